@@ -97,7 +97,12 @@ export interface BenchRound {
   /** In the order in which they struck. */
   readonly faults: readonly FaultCost[];
   /** Whether the answers were right, and why, in a sentence. */
-  readonly verdict: { readonly valid: Validity; readonly reason: string };
+  readonly verdict: {
+    readonly valid: Validity;
+    readonly reason: string;
+    /** Only in a valid round of a system that promises less, and gave less. */
+    readonly isLinearizable?: false;
+  };
 }
 
 /** A round without figures, because its cluster did not start, say. */

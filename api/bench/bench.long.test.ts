@@ -41,6 +41,14 @@ describe('bench', () => {
     expect(existsSync(join(path, 'bench-report.html'))).toBe(true);
   });
 
+  it('measures a hash table by its gets and puts', async () => {
+    const { valid, rounds } = await bench({ ...short, systems: 'chord', world: 'local' });
+    expect(valid).toBe('valid');
+    expect(Object.keys(rounds[0]?.latencies ?? {})).toEqual(
+      expect.arrayContaining(['read', 'write']),
+    );
+  });
+
   it('keeps what was measured by the time that its signal aborts', async () => {
     const ending = new AbortController();
     const { rounds, interrupted } = await bench({

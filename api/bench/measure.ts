@@ -102,7 +102,8 @@ export async function measure(
     };
     const record = await drive(cluster, { system, job, strike, context });
     onStage('judging');
-    return await roundOf({ ...record, cell, round, startedAt, judged: context.journal, signal });
+    const judged = context.journal;
+    return await roundOf({ ...record, system, cell, round, startedAt, judged, signal });
   } catch (error) {
     // Half a round must not look like one, to people and to `dtest check`.
     if (journalFolder !== null) await rm(journalFolder, { recursive: true, force: true });

@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto';
 import type { WorldName } from '../../core/cluster.ts';
 import type { System } from '../../core/system.ts';
 import type { Distribution } from '../../load/keys/key-source.ts';
+import { keyOperationsOf } from '../../load/key-operations.ts';
 import { type MixEntry, mixOfRatio, mixes } from '../../load/mixes.ts';
 import { leastValueBytes } from '../../load/values.ts';
 import type { Axes } from '../../runner/bench/cells.ts';
@@ -102,7 +103,7 @@ function nodesOf({ nodes }: BenchChoices, systems: readonly System[]): readonly 
 /** All that load does is read and write. */
 function refuseMisfits(systems: readonly System[]): void {
   for (const { name, operations } of systems) {
-    const missing = ['read', 'write'].filter((op) => !operations.includes(op));
+    const missing = keyOperationsOf({ operations }).filter((op) => !operations.includes(op));
     if (missing.length === 0) continue;
     throw new UsageError(
       `a benchmark reads and writes keys, and the system "${name}" has no ${missing.join(' and no ')} (it has ${operations.join(', ')})`,

@@ -6,7 +6,10 @@ import { type Latencies } from '../../load/figures/latencies.ts';
 import { measuredIn } from '../../load/figures/measured.ts';
 import { successesAfter, windowsOf } from '../../load/figures/windows.ts';
 import type { Generated } from '../../load/generator.ts';
+import type { System } from '../../core/system.ts';
 import { type RoundVerdict, judgeColumns } from '../../load/judge/judge-columns.ts';
+import { judgeHashTable } from '../../load/judge/judge-hash-table.ts';
+import { isHashTable } from '../../load/key-operations.ts';
 import { type Struck, faultCostOf } from '../../runner/bench/fault-cost.ts';
 import { warmUpMsOf } from '../../runner/bench/warm-up.ts';
 
@@ -21,6 +24,7 @@ export interface RoundRecord {
 }
 
 export interface RoundOfOptions extends RoundRecord {
+  readonly system: System;
   readonly cell: BenchCell;
   readonly round: number;
   readonly startedAt: string;
@@ -75,7 +79,7 @@ function encoded(all: Readonly<Record<string, Latencies>>): Record<string, strin
 }
 
 async function verdictOn(
-  { judged, generated, signal }: RoundOfOptions,
+  { system, judged, generated, signal }: RoundOfOptions,
   ok: number,
   commonestError: string | null,
 ): Promise<RoundVerdict> {
@@ -84,7 +88,8 @@ async function verdictOn(
     return { valid: 'unknown', reason: `no operation succeeded while it was measured${why}` };
   }
   if (!judged) return { valid: 'unknown', reason: 'not judged: --journal off' };
-  return judgeColumns(generated.columns, signal);
+  const judge = isHashTable(system) ? judgeHashTable : judgeColumns;
+  return judge(generated.columns, signal);
 }
 
 /** Faults that were in force, with the moments between which they were. */

@@ -12,7 +12,7 @@ export default class Bench extends BaseCommand {
 
   static override readonly description =
     'dtest measures every combination of the values that you give; each combination is a cell. Every round of a cell runs on a new cluster. Systems take turns, so a machine that gets slower slows all of them. ' +
-    'All operations are written down, and every round is checked for linearizability. The system "null" shows what the generator itself can do. ' +
+    'All operations are written down, and every round is checked for linearizability; a hash table may answer with old values. The system "null" shows what the generator itself can do. ' +
     'You can name a system several times, with other settings (raft raft:reads=lease) or the same. ' +
     'Exit codes: 0 all rounds valid, 1 a system answered wrongly, 2 a round proved nothing, 3 a change of --fail-on was seen, 254 bad arguments, 255 the harness failed. ' +
     'Ctrl-C ends the benchmark after taking the cluster down; what was measured by then is kept.';

@@ -1,6 +1,7 @@
 import { errorsIn, sumOfReasons } from '../../core/errors.ts';
 import type { Bench, BenchCell, BenchRound, ObjectiveFound } from '../../core/bench.ts';
 import { estimateOf } from '../../reports/bench/estimate.ts';
+import { weakerAnswers } from '../../reports/bench/weaker-answers.ts';
 import { count, digits, duration, plural } from '../../reports/figures.ts';
 import { oneLine } from '../../reports/markup/one-line.ts';
 import { errorsInWords } from '../../reports/outcomes.ts';
@@ -38,6 +39,7 @@ export function benchText(bench: Bench, { path, brokenOff, problem }: BenchEndin
   const measured = bench.cells
     .map((cell) => ({ cell, rounds: bench.rounds.filter((round) => round.cell === cell.id) }))
     .filter(({ rounds }) => rounds.length > 0);
+  const weaker = weakerAnswers(bench.rounds);
   const rows = measured.map(({ cell, rounds }) => rowOf(cell, rounds));
   return [
     ...(brokenOff ? [`ended early, after ${plural(bench.rounds.length, 'round')}`] : []),
@@ -46,6 +48,7 @@ export function benchText(bench: Bench, { path, brokenOff, problem }: BenchEndin
     ...faultLines(measured),
     ...bench.objectives.map(objectiveLine),
     ...verdictLines(bench.rounds),
+    ...(weaker === null ? [] : [weaker]),
     ...limitLines(bench.rounds),
     ...failureLines(bench),
     '',

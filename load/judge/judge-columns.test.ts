@@ -4,6 +4,7 @@ import { decodeJournals } from '../journal/decoder.ts';
 import { type JournalEncoder, journalEncoder } from '../journal/encoder.ts';
 import type { Columns } from '../journal/columns.ts';
 import { judgeColumns } from './judge-columns.ts';
+import { judgeHashTable } from './judge-hash-table.ts';
 
 function columnsOf(happens: (encoder: JournalEncoder) => void): Columns {
   const chunks: Uint8Array[] = [];
@@ -82,4 +83,28 @@ it('judging ends when it is no more wanted, and says so', async () => {
     valid: 'unknown',
     reason: 'judging was broken off after 0 keys',
   });
+});
+
+it.each([
+  ['the latest value', 2, 'valid', undefined],
+  ['an old value', 1, 'valid', false],
+  ['nothing', -1, 'valid', false],
+  ['a value that is put later', 3, 'invalid', undefined],
+  ["another key's value", 4, 'invalid', undefined],
+  ['a damaged value', -2, 'invalid', undefined],
+])('a hash table that answers with %s (%i) is %s', async (_, found, valid, isLinearizable) => {
+  const columns = columnsOf((encoder) => {
+    const put = (value: number, key = 0): void => {
+      encoder.invoke(write, by(1, value, key));
+      encoder.ok(write, 1, -1);
+    };
+    put(4, 9);
+    put(1);
+    put(2);
+    encoder.invoke(read, by(0));
+    encoder.ok(read, 0, found);
+    put(3);
+  });
+  const verdict = await judgeHashTable(columns);
+  expect([verdict.valid, verdict.isLinearizable]).toEqual([valid, isLinearizable]);
 });

@@ -1,5 +1,6 @@
+import type { BenchRound } from '../../core/bench.ts';
 import { historyOf } from '../../core/history.ts';
-import type { Validity, Verdict } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict.ts';
 import { linearizable } from '../../checkers/linearizability/index.ts';
 import { operationsFrom } from '../../checkers/linearizability/operations.ts';
 import { createUniqueRegister } from '../../checkers/linearizability/monitors/unique-register.ts';
@@ -10,10 +11,7 @@ import { placesByKey } from './places.ts';
 import { timedAt } from './timed-operations.ts';
 
 /** Whether the answers of a round were right, and why, in a sentence. */
-export interface RoundVerdict {
-  readonly valid: Validity;
-  readonly reason: string;
-}
+export type RoundVerdict = BenchRound['verdict'];
 
 const model = modelNamed('register');
 

@@ -2,6 +2,7 @@ import type { Node } from '../../core/cluster.ts';
 import type { Outcome } from '../../core/event.ts';
 import type { LoadClient, LoadTarget } from '../../core/load-client.ts';
 import type { Client, System, LoadClientOptions } from '../../core/system.ts';
+import { keyOperationsOf } from '../key-operations.ts';
 
 /** A client for load: the system's own where it has a lean one, else one around what `connect` gives. */
 export function loadClient(
@@ -19,6 +20,7 @@ interface Attempt {
 
 function adapted(system: System, target: LoadTarget, options: LoadClientOptions): LoadClient {
   const { onEnd } = options;
+  const [read, write] = keyOperationsOf(system);
   let connected: Promise<Client> | null = null;
   let current: Attempt | null = null;
 
@@ -36,7 +38,7 @@ function adapted(system: System, target: LoadTarget, options: LoadClientOptions)
     const attempt = { isRead };
     current = attempt;
     connected ??= system.connect(nodeAt(target), options);
-    const op = { op: isRead ? 'read' : 'write', key, value };
+    const op = { op: isRead ? read : write, key, value };
     connected.then(
       async (client) => {
         // It may have taken longer to connect than anybody waited.

@@ -12,6 +12,7 @@ import { type MeasuredCell, measuredCells, subjectsIn } from './cells.ts';
 import { chartSection } from './chart-section.ts';
 import type { BenchCharts } from './charts.ts';
 import { faultCostSection, generatorSection, objectiveSection } from './sections.ts';
+import { weakerAnswers } from './weaker-answers.ts';
 import { type Winner, ratioFigures, ratioText, winnersInWords } from './winner.ts';
 
 /** What a bench page shows beside the bench itself. */
@@ -63,12 +64,13 @@ function resultSection(
   const [first, ...others] =
     comparison === null ? bestInWords(measured) : winnersInWords(comparison);
   const wrong = bench.rounds.find(({ verdict }) => verdict.valid !== 'valid');
+  const linearizable = `the answers of ${bench.rounds.length === 1 ? 'the round' : `all ${count(bench.rounds.length)} rounds`} were linearizable`;
   return markup`<section id="verdict" class="verdict ${valid}">
 <p class="about small"><span class="value">${clip(bench.name, 200)}</span>: ${plural(bench.cells.length, 'cell')}, ${plural(bench.rounds.length, 'round')}, started ${bench.startedAt}</p>
 <h1><span class="word value">${first?.headline ?? 'Nothing was measured'}</span></h1>
 <p class="reason value">${first?.detail}</p>
 ${others.slice(0, 20).map((each) => markup`<p class="reason value"><strong>${each.headline}.</strong> ${each.detail}</p>`)}
-${wrong === undefined && bench.rounds.length > 0 && markup`<p class="reason"><span class="mark good">✓ valid</span>: the answers of ${bench.rounds.length === 1 ? 'the round' : `all ${count(bench.rounds.length)} rounds`} were linearizable.</p>`}
+${wrong === undefined && bench.rounds.length > 0 && markup`<p class="reason"><span class="mark good">✓ valid</span>: <span class="value">${clip(weakerAnswers(bench.rounds) ?? linearizable, 600)}.</span></p>`}
 ${wrong !== undefined && markup`<p class="reason"><span class="mark bad">✗ ${wrong.verdict.valid}</span> <span class="value">not all answers were right, which takes the worth from the figures: ${shorten(wrong.cell, 120)}, round ${wrong.round}: ${clip(wrong.verdict.reason, 400)}</span></p>`}
 ${failureWords(bench)}
 ${limited.length > 0 && markup`<p class="reason"><span class="mark unsure">△ limited by the load generator</span> in ${plural(limited.length, 'cell')}: those figures say more about the generator than about the system. They are marked △ in tables and hollow in charts.</p>`}
