@@ -31,7 +31,7 @@ function findingsPage(measured: Measured): string {
     product,
     source === undefined ? summary : `[${summary}](${source})`,
     why,
-    ...(run === undefined ? ['not tried', '', ''] : countedCells('invalid', run, measured)),
+    ...(run === undefined ? ['no command', '', ''] : countedCells('invalid', run, measured)),
   ]);
   const safe = Object.entries(soaks).map(([name, run]) => [
     name in knownToFail ? `${name} ([why](${knownToFail[name]}))` : name,

@@ -19,4 +19,5 @@ export const soaks: Readonly<Record<string, string>> = {
 /** Soaks that a published bug of the product makes invalid now and then, and where the manual explains it. */
 export const knownToFail: Readonly<Record<string, string>> = {
   zookeeper: '../databases.md#commits-that-are-lost-after-an-election',
+  nats: '../databases.md#messages-that-are-lost-under-kills-and-pauses',
 };

@@ -73,8 +73,7 @@ export function mariadbFiles(
     innodb_buffer_pool_size: '64M',
     // Not that dtest looks in and leaves.
     log_warnings: 1,
-    // Below the time that clients wait.
-    innodb_lock_wait_timeout: 1,
+    innodb_lock_wait_timeout: settings.innodb_lock_wait_timeout ?? '',
     ...more,
   };
   const lines = Object.entries(variables).map(([name, value]) => `${name}=${value}`);

@@ -18,6 +18,10 @@ export const mariadbSettings = {
     decides:
       'Whether a commit waits for the disk (1), for the operating system (2), or for nothing (0).',
   },
+  innodb_lock_wait_timeout: {
+    choice: ['1', '5', '50'],
+    decides: 'Seconds that a statement waits for a lock. Keep it below the time-out of clients.',
+  },
   consistency: {
     choice: [
       'serializable',
