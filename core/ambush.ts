@@ -1,6 +1,14 @@
 import type { Cluster } from './cluster.ts';
 
-export const ambushShapes = ['files', 'sync', 'cut-off', 'new-leader', 'second-election'] as const;
+export const ambushShapes = [
+  'files',
+  'sync',
+  'cut-off',
+  'new-leader',
+  'second-election',
+  'hung-disk',
+  'bare-majority',
+] as const;
 
 export type AmbushShape = (typeof ambushShapes)[number];
 

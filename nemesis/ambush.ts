@@ -37,6 +37,9 @@ const summaries: Readonly<Record<AmbushShape, string>> = {
   'cut-off': 'nodes are cut off as they take a rare step',
   'new-leader': 'each leader is cut off soon after it has won',
   'second-election': 'voters lose power after they have answered, and each winner is cut off',
+  'hung-disk': 'the disks of candidates and leaders hang, and then their power fails',
+  'bare-majority':
+    'each leader has a bare majority for a moment, and the others get its messages much later',
 };
 
 function shapeOf(variant: string): AmbushShape {

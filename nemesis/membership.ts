@@ -9,7 +9,8 @@ import type { JsonObject } from '../core/json.ts';
 import type { Fault, FaultContext, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { tallied } from './tally.ts';
-import { chooseNodes, listed, nodeVariants } from './targets.ts';
+import { chooseChange } from './member-changes.ts';
+import { nodeVariants } from './targets.ts';
 
 /** How long a change of members may take when the fault begins, and when it is healed. */
 const strikeMs = 2000;
@@ -29,21 +30,26 @@ export const membership: Nemesis = {
   name: 'membership',
   summary:
     'removes members, replaces them, or cuts the leader off and tells it to go on with other members',
-  variants: [...nodeVariants, 'swap', 'torn'],
+  variants: [...nodeVariants, 'swap', 'torn', 'halfway', 'churn'],
+  onlyNamed: ['halfway', 'churn'],
   means: meansOfRequests,
   needs: 'a system that can be told who its members are',
   cutsLinks: true,
   isPatient: true,
   misfit: misfitOfAdministered,
-  choose: (variant, context) =>
-    variant === 'torn' ? chooseTorn(context) : chooseLeaving(variant, context),
+  choose: chooseChange,
   async inject(fault, cluster) {
-    if (fault.variant === 'torn') await cluster.network.apply(cutAround(fault, cluster));
-    const answer = await change(cluster, membersIn(fault, 'after'), strikeMs);
+    const { variant, data } = fault;
+    if (variant === 'churn') return churn(fault, cluster);
+    const after = membersIn(fault, 'after');
+    if (variant === 'torn') await cluster.network.apply(cutAround(after, cluster));
+    const answer = await change(cluster, after, Number(data.waitMs ?? strikeMs));
+    if (variant === 'halfway')
+      await cluster.network.apply(cutAround(membersIn(fault, 'side'), cluster));
     return evidenceOf(cluster, answer);
   },
   async heal(fault, cluster) {
-    if (fault.variant === 'torn') await cluster.network.apply(healthyLinks);
+    if (['torn', 'halfway'].includes(fault.variant)) await cluster.network.apply(healthyLinks);
     const members = membersIn(fault, 'before');
     const { done, said } = await change(cluster, members, healMs);
     if (done) return { members };
@@ -63,44 +69,21 @@ export function evidenceOf(
   return { done, said, ...tallied(cluster, tally) };
 }
 
-/** Removes members. With `swap`, the nodes that are not members replace them. */
-function chooseLeaving(variant: string, context: FaultContext): Fault | null {
-  const { nodes, leader, members = nodes, afflicted } = context;
-  const ofMembers = { ...context, nodes: members };
-  const leaving = chooseNodes(variant === 'swap' ? 'minority' : variant, ofMembers);
-  if (leaving === null || leaving.length === members.length) return null;
-  const joining = variant === 'swap' ? waitingIn(context).filter((id) => !afflicted.has(id)) : [];
-  const after = [...members.filter((node) => !leaving.includes(node)), ...joining];
-  const out = `${listed(leaving, leader)} no longer a member`;
-  const summary = joining.length === 0 ? out : `${out}, but ${joining.join(', ')}`;
-  const data = { before: members, after };
-  return { kind: 'membership', variant, targets: leaving, summary, data };
+async function churn({ data }: Fault, cluster: Cluster): Promise<JsonObject> {
+  const steps = data.steps as readonly (readonly NodeId[])[];
+  const answers = [];
+  for (const nodes of steps) {
+    answers.push(await change(cluster, nodes, strikeMs / steps.length));
+  }
+  const granted = answers.filter(({ done }) => done).length;
+  return evidenceOf(cluster, {
+    done: granted > 0,
+    isRefused: answers.every(({ isRefused }) => isRefused),
+    said: `${granted} of ${answers.length} were granted in time`,
+  });
 }
 
-/**
- * Cuts the leader off from the other members and at the same time tells it to go on with the nodes
- * that are not members or, if there are none, with some of the members. Its side must not act as
- * the whole cluster (Raft §6, figure 10).
- */
-function chooseTorn(context: FaultContext): Fault | null {
-  const { nodes, members = nodes, leader = members[0], maxAfflicted, rng } = context;
-  if (leader === undefined || context.afflicted.size > 0) return null;
-  const others = rng.shuffle(members.filter((node) => node !== leader));
-  const waiting = waitingIn(context);
-  const joining = waiting.length > 0 ? waiting : others.slice(0, maxAfflicted - 1);
-  const after = [leader, ...joining];
-  if (others.every((node) => after.includes(node))) return null;
-  const summary = `cluster split, ${after.join(', ')} told to go on alone`;
-  const data = { before: members, after };
-  return { kind: 'membership', variant: 'torn', targets: [], alone: true, summary, data };
-}
-
-function waitingIn({ nodes, members = nodes }: FaultContext): readonly NodeId[] {
-  return nodes.filter((node) => !members.includes(node));
-}
-
-function cutAround(fault: Fault, { nodes }: Cluster): LinkState {
-  const side = membersIn(fault, 'after');
+function cutAround(side: readonly NodeId[], { nodes }: Cluster): LinkState {
   const rest = nodes.map(({ id }) => id).filter((id) => !side.includes(id));
   const pairs = side.flatMap((one) => rest.map((other) => [one, other] as const));
   return {
@@ -111,7 +94,7 @@ function cutAround(fault: Fault, { nodes }: Cluster): LinkState {
   };
 }
 
-function membersIn({ data }: Fault, when: 'before' | 'after'): readonly NodeId[] {
+function membersIn({ data }: Fault, when: 'before' | 'after' | 'side'): readonly NodeId[] {
   return data[when] as readonly NodeId[];
 }
 

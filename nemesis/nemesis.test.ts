@@ -90,6 +90,20 @@ describe('membership', () => {
     expect(after).toHaveLength(3);
   });
 
+  it('cuts the leader off halfway, and never with a former member', () => {
+    const sides = Array.from({ length: 40 }, (_, seed) => {
+      const given = context(4, { members: ['n1', 'n2', 'n3'], leader: 'n2' }, seed);
+      return JSON.stringify(chosen('halfway', given)?.data.side);
+    });
+    expect(new Set(sides)).toEqual(new Set(['["n2"]', '["n2","n4"]']));
+  });
+
+  it('churns through different members, but never through none', () => {
+    const steps = chosen('churn', context(5, { members: ['n1'] }))?.data.steps as string[][];
+    expect(new Set(steps.map(({ length }) => length))).toEqual(new Set([1, 2]));
+    expect(new Set(steps.flat()).size).toBeGreaterThan(2);
+  });
+
   it('leaves a member over', () => {
     expect(chosen('one', context(5, { members: ['n1'] }))).toBeNull();
   });

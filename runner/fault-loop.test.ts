@@ -13,7 +13,7 @@ const observer = {
   leader: () => undefined,
   members: () => undefined,
   silence: () => undefined,
-  look: () => Promise.reject(new Error('nobody looks')),
+  look: () => Promise.resolve({ timeNs: 0, statuses: {} }),
   [Symbol.asyncDispose]: () => Promise.resolve(),
 };
 

@@ -213,6 +213,8 @@ async function heal(
   if (nemesis.mayEndNodes === true && cluster.world !== 'sim') await revive(fault, loop.options);
   const counts = await countsOf(cluster);
   recorder.fault({ ...common, phase: 'end', value: { ...about, seen, ...counts } });
+  // The next such fault heals to the members that were seen last, so these must not be the ones of this fault.
+  if (nemesis.isPatient === true) await loop.options.observer.look();
   loop.inForce.delete(id);
 }
 

@@ -47,6 +47,8 @@ export interface MachineState {
   life: number;
   isUp: boolean;
   isPaused: boolean;
+  /** The life in which no sync ends any more. */
+  hungLife: number | null;
   /** When power is to fail, and how likely; null for never. */
   failing: { readonly moment: PowerMoment; readonly share: number } | null;
   /** The moment in which power is to fail once; null for none. */
@@ -85,4 +87,9 @@ export function whileUp(state: MachineState, act: () => void, begun = state.life
     else act();
   };
   return guarded;
+}
+
+/** As `whileUp`, for what the disk does. */
+export function unlessHung(state: MachineState, act: () => void, begun: number): () => void {
+  return whileUp(state, () => (state.hungLife === begun ? undefined : act()), begun);
 }

@@ -14,7 +14,13 @@ import { messageOf } from '../core/message-of.ts';
 import type { Dialable } from '../wire/resp-line.ts';
 import { drive } from './drive.ts';
 import { clientConnections } from './client-connections.ts';
-import { type MachineState, type MachineOptions, unsyncedOf, whileUp } from './machine-state.ts';
+import {
+  type MachineState,
+  type MachineOptions,
+  unlessHung,
+  unsyncedOf,
+  whileUp,
+} from './machine-state.ts';
 import { localClock } from './local-clock.ts';
 import { drawMs } from './conditions.ts';
 import { mountedDisk } from './mounted-disk.ts';
@@ -27,6 +33,8 @@ export interface Machine extends Node, Pausable, Powered, Clocked, Disked, Diala
   receive(from: NodeId, parcel: Parcel): void;
   /** Power fails when the turn under way is over, and comes back at once. */
   flicker(why: string): void;
+  /** No sync of this life ends any more. Power fails after a while, and comes back at once. */
+  hangDisk(forMs: number, why: string): void;
   /** Adds a line to its log. */
   note(message: string): void;
   /** Of its protocol; undefined while it does not run. */
@@ -53,6 +61,7 @@ export function machine(options: MachineOptions): Machine {
     life: 0,
     isUp: false,
     isPaused: false,
+    hungLife: null,
     failing: null,
     awaited: null,
     held: [],
@@ -90,6 +99,7 @@ export function machine(options: MachineOptions): Machine {
     wipeDisk: () => settledBy(() => state.drive.wipe()),
     receive: (from, parcel) => receive(state, from, parcel),
     flicker: (why) => flicker(state, `lost power (${why})`),
+    hangDisk: (forMs, why) => hangDisk(state, forMs, why),
     note: (message) => note(state, 'info', message),
     dial: lines.dial,
     inspect: () => inspect(state),
@@ -130,7 +140,7 @@ async function boot(state: MachineState): Promise<void> {
     rng: own.split('disk'),
     onAppend: (bytes) => simulation.trace?.note(id, 'writes', bytes),
     isOver,
-    after: (delayMs, act) => simulation.after(delayMs * 1e6, whileUp(state, act, begun)),
+    after: (delayMs, act) => simulation.after(delayMs * 1e6, unlessHung(state, act, begun)),
     onSync() {
       state.synced();
       onSync?.();
@@ -234,6 +244,13 @@ function flicker(state: MachineState, reason?: string): void {
     start(state);
   };
   simulation.soon(whileUp(state, act));
+}
+
+function hangDisk(state: MachineState, forMs: number, why: string): void {
+  state.hungLife = state.life;
+  note(state, 'info', `its disk hangs (${why})`);
+  const fail = whileUp(state, () => flicker(state, 'lost power (its disk hung)'));
+  state.options.simulation.after(1e6 * forMs, fail);
 }
 
 function awaitMoment(state: MachineState, moment: string | null): void {

@@ -28,7 +28,8 @@ export function senderFor(
       arrived?.();
       machines.get(to)?.receive(from, isDuplicated ? duplicateOf(parcel) : parcel);
     };
-    if (isolated.isBetween(from, to)) isolated.stop(() => network.send(from, to, deliver));
+    if (isolated.isBetween(from, to))
+      isolated.stop(from, to, () => network.send(from, to, deliver));
     else network.send(from, to, deliver);
   };
 }

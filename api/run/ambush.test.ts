@@ -13,6 +13,8 @@ describe.each([
   ['cut-off', /cut off \(handing over\)/u],
   ['new-leader', /cut off \(leading term [3-9]\)/u],
   ['second-election', /lost power \(first answer in term \d\)/u],
+  ['hung-disk', /its disk hangs \(candidate in term \d\)[^]*lost power \(its disk hung\)/u],
+  ['bare-majority', /cut off \(left out of term [3-9]\)/u],
 ])('ambush:%s', (shape, moment) => {
   it('strikes in its moment, and a correct Raft survives it', async () => {
     const logs: string[] = [];

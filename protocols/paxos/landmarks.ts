@@ -1,4 +1,5 @@
 import { type Landmark, killedWhile, lived } from '../../core/landmark.ts';
+import { latest } from './membership.ts';
 import type { PaxosState } from './state.ts';
 
 /** Where mistakes of Multi-Paxos have hidden. */
@@ -16,7 +17,7 @@ export const paxosLandmarks: readonly Landmark<PaxosState>[] = [
     leading: ({ role }) => role.kind === 'leading',
     preparing: ({ role }) => role.kind === 'preparing',
     'with slots open': ({ role }) => role.kind === 'leading' && role.batches.length > 0,
-    'changing members': ({ configurations }) => configurations.length > 1,
+    'changing members': (state) => latest(state).slot > 0 && latest(state).from > state.chosen,
     'handing over': ({ role }) => role.kind === 'leading' && role.handover !== undefined,
     'taking a snapshot': ({ incoming }) => incoming !== undefined,
   }),

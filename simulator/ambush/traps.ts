@@ -26,7 +26,12 @@ export interface Scene {
   isRare(moment: string): boolean;
   /** Power fails when the node's turn is over, and comes back at once. */
   cutPower(node: NodeId, why: string): void;
+  /** No sync ends any more, and after a while power fails. */
+  hangDisk(node: NodeId, why: string): void;
+  /** Among four nodes or more, some others may go with it. */
   cutOff(node: NodeId, why: string): void;
+  /** Cuts each off by itself. Their messages arrive link by link, at the end of this cut or a later one. */
+  holdBack(nodes: readonly NodeId[], why: string): void;
 }
 
 export const traps: Readonly<Record<AmbushShape, (scene: Scene) => Trap>> = {
@@ -55,6 +60,8 @@ export const traps: Readonly<Record<AmbushShape, (scene: Scene) => Trap>> = {
       },
     };
   },
+  'hung-disk': (scene) => ({ turned: atContenders(scene) }),
+  'bare-majority': (scene) => ({ sends: atBareMajorities(scene) }),
 };
 
 type Strike = (node: NodeId, why: string) => void;
@@ -108,5 +115,44 @@ function atVoters(scene: Scene): (node: NodeId) => void {
     if (standing === undefined || standing.term <= (terms.get(node) ?? 0)) return;
     terms.set(node, standing.term);
     if (standing.role === 'follower') scene.cutPower(node, `first answer in term ${standing.term}`);
+  };
+}
+
+/** Once a term and life: as a node stands, or some turns later. Whatever it claims meanwhile is not on its disk. */
+function atContenders(scene: Scene): (node: NodeId) => void {
+  const turnsLeft = new Map<NodeId, { readonly term: number; left: number }>();
+  return (node) => {
+    const standing = scene.standing(node);
+    if (standing?.role !== 'candidate' && standing?.role !== 'leader') {
+      turnsLeft.delete(node);
+      return;
+    }
+    const { term, role } = standing;
+    const known = turnsLeft.get(node);
+    const bid = known?.term === term ? known : { term, left: scene.rng.pick([0, 8, 64, 256]) };
+    turnsLeft.set(node, bid);
+    if (bid.left-- === 0) scene.hangDisk(node, `${role} in term ${term}`);
+  };
+}
+
+/**
+ * Each leader reaches a bare majority, for a few rounds of messages. Then it is cut off, and the next one is elected
+ * by a bare majority too. So quorums meet in one node, and all rests on that node.
+ */
+function atBareMajorities(scene: Scene): (node: NodeId) => void {
+  const { nodes, rng } = scene;
+  const minority = Math.floor((nodes.length - 1) / 2);
+  let reign = { term: -1, left: 0 };
+  return (node) => {
+    const standing = scene.standing(node);
+    if (standing?.role !== 'leader' || standing.term < reign.term) return;
+    const { term } = standing;
+    const others = (): NodeId[] => rng.shuffle(nodes.filter((other) => other !== node));
+    if (term > reign.term) {
+      reign = { term, left: nodes.length * rng.pick([2, 4, 8]) };
+      scene.holdBack(others().slice(0, minority), `left out of term ${term}`);
+    } else if (--reign.left === 0) {
+      scene.holdBack([node, ...others()].slice(0, minority), `at the end of term ${term}`);
+    }
   };
 }

@@ -2,6 +2,7 @@ import { compareBallots } from '../ballot.ts';
 import type { PaxosRecord } from '../records.ts';
 import { type PaxosBug, bent, bendReceived, bendSent, hasten, messageOf } from './altered-paxos.ts';
 import {
+  bareMajorities,
   compactedLogs,
   longTails,
   returningLeaders,
@@ -81,9 +82,7 @@ export const acceptorBugs: readonly PaxosBug[] = [
     source: 'apache/cassandra#1327; brooker.co.za, 2021-11-16',
     anomaly: 'two values are chosen for a slot',
     hunt: suspectedLeaders,
-    whyHidden:
-      'An acceptor must miss the prepare of a ballot, accept its value, and get a late accept of an older ballot for that slot. A third leader must then recover the slot before it hears that a value was chosen.',
-    huntFromOutside: returningLeaders,
+    huntFromOutside: bareMajorities,
     plant: bent((base, state, input, nowMs) => {
       const { promised } = state;
       const effects = base.step(state, input, nowMs);

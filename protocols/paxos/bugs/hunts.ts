@@ -1,4 +1,5 @@
 import { wordsOf } from '../../../core/bug.ts';
+import { hastyWriters } from '../../hasty-writers.ts';
 
 /** Ways to look for a bug, as words of `dtest run`, that serve more than one. */
 
@@ -69,4 +70,19 @@ export const returningLeaders = wordsOf(
 /** Nobody reads until the end, so that leaders send accepts and few heartbeats, and learn late of each other. */
 export const rivalWriters = wordsOf(
   'set -n 5 -c 60 --rate 150 --time 4s --read-ratio 0 --timeout 500ms --set pipeline=100 --set electionMs=60 --set heartbeatMs=30 --nemesis flaky:loss,flaky:slow,ambush:new-leader --nemesis-interval 300ms',
+);
+
+/** Quorums meet in one acceptor, which gets the messages of former leaders late. */
+export const bareMajorities = wordsOf(
+  `${hastyWriters} -n 5 -c 40 --rate 100 --set pipeline=100 --set heartbeatMs=30 --nemesis ambush:bare-majority`,
+);
+
+/** New members are in force at once, and the former ones are cut off before they learn of it. */
+export const suddenChanges = wordsOf(
+  `${hastyWriters} -n 4 -c 12 --rate 60 --set members=n1,n2,n3 --set alpha=1 --set heartbeatMs=30 --nemesis membership:halfway`,
+);
+
+/** The leader is lost while the former members still decide on writes that the new ones lack. */
+export const slowChanges = wordsOf(
+  `${hastyWriters} -n 5 -c 60 --rate 250 --set members=n1,n2,n3 --set alpha=100 --set maxBatch=1 --set heartbeatMs=30 --nemesis membership:halfway`,
 );

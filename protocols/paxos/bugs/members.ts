@@ -3,6 +3,7 @@ import { firstMembers } from '../../members.ts';
 import { chosenMembers, configuration, isQuorum, latest, votersOf } from '../membership.ts';
 import type { PaxosState } from '../state.ts';
 import { type PaxosBug, type PaxosInput, bendReceived, bent, messageOf } from './altered-paxos.ts';
+import { slowChanges, suddenChanges } from './hunts.ts';
 
 /**
  * Two of three members change places with two that wait, and the cluster falls apart between those who
@@ -34,8 +35,8 @@ export const memberBugs: readonly PaxosBug[] = [
     summary: 'Phase 1 asks the new members only, though slots of the former ones are open.',
     source: 'Paxos Made Simple §3; Reconfiguring a State Machine §3.1',
     anomaly: 'an acknowledged write is lost',
-    whyHidden: 'It shows from outside, but seldom: in seed 144 of its hunt.',
     hunt: changingSides,
+    huntFromOutside: slowChanges,
     plant: bent((base, state, input, nowMs) => {
       forgoFormer(state, input);
       return base.step(state, input, nowMs);
@@ -47,8 +48,7 @@ export const memberBugs: readonly PaxosBug[] = [
     source: 'Reconfiguring a State Machine §3.1',
     anomaly: 'two values are chosen for a slot',
     hunt: changingSides,
-    whyHidden:
-      'The missing promises matter only if an earlier leader has had a value chosen by the new members, and none of the old members that promised knows of it.',
+    huntFromOutside: suddenChanges,
     plant: bent((base, state, input, nowMs) => {
       const { role } = state;
       if (role.kind === 'leading') {

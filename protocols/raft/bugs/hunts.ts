@@ -1,4 +1,5 @@
 import { wordsOf } from '../../../core/bug.ts';
+import { hastyWriters } from '../../hasty-writers.ts';
 
 /** Ways to look for a bug, as words of `dtest run`, that serve more than one. */
 
@@ -27,11 +28,6 @@ export const hastyVotes = wordsOf(
 /** A leader that is cut off goes on talking to the clients on its side. */
 export const lonelyLeaders = wordsOf(
   'register -n 3 --rate 100 --time 10s --nemesis partition:isolate-leader --nemesis-interval 2s',
-);
-
-/** Members come and go around one alone, whose disk may be full when it votes for itself. */
-export const lonelyVoters = wordsOf(
-  'register -n 3 --rate 20 --time 10s --set members=n2 --set electionMs=100 --set electionSpreadMs=20 --set heartbeatMs=20 --set preVote=off --nemesis membership:one,membership:leader,disk:full --nemesis-interval 150ms',
 );
 
 /** An even number of nodes, cut in two again and again. */
@@ -65,4 +61,14 @@ export const hastyWords = wordsOf(
 /** Voters forget, the winner is cut off with writes of its own, and another stands for the same term. */
 export const secondElections = wordsOf(
   'register -n 3 -c 20 --rate 100 --time 5s --read-ratio 0.3 --timeout 500ms --set electionMs=100 --set heartbeatMs=20 --nemesis ambush:second-election --nemesis-interval 500ms',
+);
+
+/** The only voter brings in newcomers while its disk hangs. */
+export const hungVoters = wordsOf(
+  `${hastyWriters} -n 3 --rate 60 --set members=n2 --set heartbeatMs=20 --set preVote=off --nemesis membership:churn,ambush:hung-disk`,
+);
+
+/** Each new leader is cut off, and asked for another change of members than the one before it. */
+export const rivalChanges = wordsOf(
+  `${hastyWriters} -n 4 -c 8 --rate 30 --set heartbeatMs=20 --nemesis membership:churn,ambush:new-leader`,
 );

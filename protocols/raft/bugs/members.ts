@@ -4,6 +4,7 @@ import { type Quorum, quorumsOf, votersOf } from '../membership.ts';
 import { configurationOf } from '../log.ts';
 import type { RaftState } from '../state.ts';
 import { type RaftBug, type RaftInput, bent } from './altered-raft.ts';
+import { rivalChanges } from './hunts.ts';
 
 /** The leader is cut off with newcomers, and told to go on with them. */
 const tornApart = wordsOf(
@@ -59,8 +60,7 @@ export const memberBugs: readonly RaftBug[] = [
       'Ongaro 2015 (raft-dev, bug in single-server membership changes); atomix/copycat#23, baidu/braft#182, databendlabs/openraft#2051',
     anomaly: 'two majorities that do not know of each other',
     hunt: hastyChanges,
-    whyHidden:
-      'It takes two leaders in a row that each begin another change, and then the return of the first. The fault `membership` has only one change under way at a time.',
+    huntFromOutside: rivalChanges,
     plant: bent(oneByOne({ before: skipNoOp })),
   },
 ];

@@ -11,8 +11,8 @@ import {
   doubledVotes,
   evenHalves,
   hastyVotes,
+  hungVoters,
   lonelyLeaders,
-  lonelyVoters,
   lostLeaders,
   secondElections,
 } from './hunts.ts';
@@ -65,9 +65,7 @@ export const voteBugs: readonly RaftBug[] = [
       'Its own vote counts before it is durable: the only voter leads a term that it may forget.',
     source: 'a campaign over this Raft, before it was mended',
     anomaly: 'one term has two leaders',
-    hunt: lonelyVoters,
-    whyHidden:
-      'The only voter must send an entry to a newcomer, crash before its first sync, and lead the same term again. Clients see it only if the newcomer then serves from the entry of the first life.',
+    hunt: hungVoters,
     plant: (base) => ({
       ...base,
       step(state, input, nowMs) {

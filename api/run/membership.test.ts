@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest';
+import { isFaultEvent } from '../../core/event.ts';
+import { plannerFor } from '../bugs/hunt.ts';
+import { simulate } from './simulate.ts';
+
+it.each(['one', 'halfway', 'churn'])(
+  'membership:%s heals to all members, however soon the next one follows',
+  async (shape) => {
+    const words = `set -n 4 --rate 20 --time 4s --nemesis-interval 200ms --nemesis membership:${shape}`;
+    const plan = plannerFor({ system: 'raft', bug: null, words: words.split(' ') })(1);
+    const { results, conducted } = await simulate(plan);
+    expect(results.valid, results.reason).toBe('valid');
+    const ends = [...conducted.history.events()]
+      .filter(isFaultEvent)
+      .filter(({ phase }) => phase === 'end');
+    expect(ends.length).toBeGreaterThan(1);
+    for (const { value } of ends) expect(value).toHaveProperty('seen.members.length', 4);
+  },
+);
