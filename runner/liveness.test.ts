@@ -96,6 +96,16 @@ describe('liveness', () => {
     expect(judged([], { notAtRest: 'n1 lags' }, safety)?.valid).toBe('invalid');
   });
 
+  it.each([
+    ['long after a death', every(2, 11, 49), 'invalid'],
+    ['only until it is noticed', every(0.25, 10, 13), 'valid'],
+    ['also before any fault', every(2, 1, 49), 'valid'],
+  ])('judges operations that stay without an answer %s', (_, seconds, valid) => {
+    const unanswered = seconds.map((at): Timed => [at, { process: 1, op: 'write', phase: 'info' }]);
+    const events = [...fault(10, 50), ...operations(...every(1, 0, 61)), ...unanswered];
+    expect(judged(events)?.valid).toBe(valid);
+  });
+
   it('is broken when no operation succeeds in the end', () => {
     const asked: Timed = [61, { process: 0, op: 'read', value: null, phase: 'invoke' }];
     const safety = { mode: 'safety' } as const;

@@ -16,7 +16,13 @@ export function livenessVerdict(plan: Plan, conducted: Conducted): Verdict | nul
   const { notRecovered, notAtRest, outside, unread = null } = conducted;
   const wrong = [notRecovered, notAtRest, mute(conducted), unread].filter((each) => each !== null);
   const stretches = plan.mode === 'liveness' ? stretchesOf(plan, conducted) : [];
-  wrong.push(...stretches.flatMap((stretch) => [...gapsIn(stretch, plan), ...unrestIn(stretch)]));
+  wrong.push(
+    ...stretches.flatMap((stretch) => [
+      ...gapsIn(stretch, plan),
+      ...unrestIn(stretch),
+      ...waitsIn(stretch, plan),
+    ]),
+  );
   const [first] = wrong;
   if (first !== undefined) {
     const valid = outside.length === 0 ? 'invalid' : 'unknown';
@@ -46,6 +52,8 @@ interface Stretch {
   readonly fromNs: number;
   readonly toNs: number;
   readonly faults: readonly string[];
+  /** Nothing is wrong but that nodes are dead, and before the first fault every operation had an answer. */
+  readonly owesAnswers: boolean;
   readonly operations: readonly OpEvent[];
   readonly sightings: Conducted['sightings'];
 }
@@ -61,13 +69,18 @@ export function progressBoundMs({
   return 3000 + timeoutMs + 5 * Number(settings.electionMs ?? 0);
 }
 
+const deaths = new Set(['kill', 'power']);
+
 /** Stretches with a fault in force, long enough to judge, of runs with clients on every node. */
 function stretchesOf(plan: Plan, conducted: Conducted): Stretch[] {
   const { history, sightings, mainEndNs } = conducted;
   if (plan.concurrency < plan.nodes || (plan.rate > 0 && plan.rate < plan.nodes)) return [];
   const operations = operationsOf(history);
-  const inForce = new Map<number, string>();
+  const inForce = new Map<number, FaultEvent>();
   const stretches: Stretch[] = [];
+  const firstTrouble = [...history.events()].find(
+    (each) => isFaultEvent(each) || each.phase === 'info',
+  );
   let fromNs = 0;
   const close = (toNs: number): void => {
     const faults = [...inForce.values()];
@@ -75,14 +88,16 @@ function stretchesOf(plan: Plan, conducted: Conducted): Stretch[] {
       timeNs > fromNs && timeNs <= toNs;
     if (faults.length > 0 && toNs - fromNs > 1e6 * progressBoundMs(plan)) {
       const seen = { operations: operations.filter(isIn), sightings: sightings.filter(isIn) };
-      stretches.push({ fromNs, toNs, faults, ...seen });
+      const owesAnswers =
+        firstTrouble?.phase !== 'info' && faults.every(({ fault }) => deaths.has(fault));
+      stretches.push({ fromNs, toNs, faults: faults.map(summaryOf), owesAnswers, ...seen });
     }
     fromNs = toNs;
   };
   for (const event of history.events()) {
     if (!isFaultEvent(event) || event.timeNs > mainEndNs) continue;
     close(event.timeNs);
-    if (event.phase === 'active') inForce.set(event.faultId, summaryOf(event));
+    if (event.phase === 'active') inForce.set(event.faultId, event);
     if (event.phase === 'end' || event.phase === 'failed') inForce.delete(event.faultId);
   }
   close(mainEndNs);
@@ -109,6 +124,24 @@ function gapsIn({ fromNs, toNs, faults, operations }: Stretch, plan: Plan): stri
     sinceNs = timeNs;
   }
   return [];
+}
+
+/** Fewer operations without an answer, or a smaller share of all, may be bad luck. */
+const mostUnanswered = { count: 5, share: 0.1 };
+
+/**
+ * Finds living nodes that go on waiting for dead ones. A dead node refuses connections, so every operation without an
+ * answer was sent to one that lives.
+ */
+function waitsIn({ fromNs, faults, owesAnswers, operations }: Stretch, plan: Plan): string[] {
+  const noticedNs = fromNs + 1e6 * progressBoundMs(plan);
+  const late = operations.filter(({ timeNs, phase }) => timeNs > noticedNs && phase !== 'invoke');
+  const unanswered = late.filter(({ phase }) => phase === 'info').length;
+  const most = Math.max(mostUnanswered.count, mostUnanswered.share * late.length);
+  if (!owesAnswers || unanswered <= most) return [];
+  return [
+    `from ${secondsOf(noticedNs)} on, living nodes left ${unanswered} of ${late.length} operations without an answer, although they had had time to notice who is dead (${faults.join('; ')})`,
+  ];
 }
 
 /** More leaders than this cannot be explained by one change of faults. */

@@ -15,9 +15,10 @@ export const balancerBugs: readonly BalancerBug[] = [
     summary: 'Failed health checks do not take a backend out.',
     source: 'TykTechnologies/tyk#825',
     anomaly: 'requests go to a dead backend for as long as it is dead',
-    whyHidden:
-      'Requests to the dead backend time out. That costs errors and time, but no answer is wrong.',
     hunt: wordsOf('set -n 3 --rate 100 --time 10s --nemesis kill:one --nemesis-interval 2s'),
+    huntFromOutside: wordsOf(
+      'set -n 3 --rate 20 --time 30s --read-ratio 0 --set policy=round-robin --mode liveness --nemesis kill:one',
+    ),
     plant: afterwards(({ pool }) => {
       for (const backend of pool.backends) backend.health = healthy;
     }),
