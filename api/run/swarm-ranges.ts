@@ -1,5 +1,7 @@
+import type { Nemesis } from '../../core/nemesis.ts';
 import type { Rng } from '../../core/rng.ts';
 import type { Plan } from '../../core/run.ts';
+import { drawConditions } from '../../simulator/conditions.ts';
 
 /** What clients ask of a cluster, as `dtest run` has it unless somebody says. */
 export type Load = Pick<Plan, 'concurrency' | 'rate' | 'keys' | 'readRatio'>;
@@ -11,8 +13,8 @@ export interface Range {
   readonly nodes: readonly number[];
   readonly timeoutsMs: readonly number[];
   readonly intervalsMs: readonly number[];
-  /** Only two faults strike, again and again, and both are faults of links. */
-  readonly hasFewFaults?: boolean;
+  /** Only one shape for each of these strikes, again and again. */
+  readonly fewFaults?: readonly ((nemesis: Nemesis, variant: string) => boolean)[];
   load(rng: Rng): Load;
   /** One of the values that are worth trying, or undefined for the default. */
   setting(values: readonly string[], rng: Rng, name: string): string | undefined;
@@ -49,16 +51,39 @@ const tight: Range = {
  */
 const split: Range = {
   ...tight,
-  intervalsMs: [500, 1000],
-  hasFewFaults: true,
+  intervalsMs: [500, 500, 1000],
+  fewFaults: [
+    ({ cutsLinks, atLeader }, variant) => cutsLinks === true && [atLeader, 'lag'].includes(variant),
+    ({ cutsLinks }) => cutsLinks === true,
+  ],
   setting(values, rng, name) {
     const isSize = !name.endsWith('Ms') && !Number.isNaN(leastOf(values));
     return isSize ? undefined : mostlyLeast(values, rng);
   },
 };
 
-/** A seed of a wide swarm takes one of them. */
-export const wideRanges: readonly Range[] = [mixed, mixed, tight, split];
+/**
+ * Nodes miss many writes, and leaders are lost before they have caught up. Batches are small and logs stay long, so
+ * catching up takes longer than any time-out.
+ */
+const backlog: Range = {
+  nodes: [5],
+  timeoutsMs: [500],
+  intervalsMs: [2500],
+  fewFaults: [
+    (_, variant) => variant === 'minority',
+    (_, variant) => variant === 'leader' || variant === 'all',
+  ],
+  load: () => ({ concurrency: 10, rate: 50, keys: 5, readRatio: 0.1 }),
+  setting: (values, rng, name) => (name.endsWith('Entries') ? undefined : mostlyLeast(values, rng)),
+};
+
+/** A seed of a wide swarm takes one of them. A split needs quick links, and a backlog slow ones. */
+export function wideRangesOf(seed: number): readonly Range[] {
+  const [, mostDelayMs] = drawConditions(seed).network.delayMs;
+  const fitting = mostDelayMs > 10 ? backlog : split;
+  return [mixed, mixed, tight, fitting, fitting];
+}
 
 /** The smallest value in four draws of five; any value where they are not numbers. */
 function mostlyLeast(values: readonly string[], rng: Rng): string {

@@ -53,7 +53,7 @@ describe('a swarm', () => {
     expect(drawn('on')).toEqual([false, false]);
   });
 
-  it('draws all that is tight at once in some seeds, and two faults of links alone in others', () => {
+  it('draws all that is tight at once in some seeds, and faults of links alone in others', () => {
     const plans = seeds.map((seed) => plan(seed, { swarm: 'wide' }));
     const hasty = plans.filter(
       ({ concurrency, keys, settings }) =>
@@ -61,10 +61,25 @@ describe('a swarm', () => {
     );
     const tight = hasty.filter(({ settings }) => settings.maxBatch === '1');
     const split = hasty.filter(({ nemesis }) =>
-      /^((partition|flaky):[\w-]+,?){2}$/.test(nemesis.join()),
+      /^((partition|flaky):[\w-]+,?){1,2}$/.test(nemesis.join()),
     );
     expect(tight.length).toBeGreaterThan(5);
     expect(split.length).toBeGreaterThan(5);
+  });
+
+  it('lets a minority of five members fall behind, over slow links and in small batches', () => {
+    const plans = seeds.map((seed) => plan(seed, { swarm: 'wide' }));
+    const lagging = plans.filter(
+      ({ nemesis }) => nemesis.length === 2 && nemesis.join().includes(':minority'),
+    );
+    const fitting = lagging.filter(
+      ({ nodes, settings, conditions }) =>
+        nodes === 5 &&
+        settings.members === 'all' &&
+        settings.maxBatch === '1' &&
+        conditions?.network.delayMs[1] === 20,
+    );
+    expect(fitting.length).toBeGreaterThan(5);
   });
 
   it('gives a hash table dozens of nodes, but only in the simulator', () => {

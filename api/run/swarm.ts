@@ -2,7 +2,7 @@ import { nodeIds } from '../../core/node-id.ts';
 import { type Rng, rngOf } from '../../core/rng.ts';
 import type { SettingSpec, Settings } from '../../core/settings.ts';
 import type { NemesisChoice } from './nemesis-choice.ts';
-import { type Load, narrow, wideRanges } from './swarm-ranges.ts';
+import { type Load, type Range, narrow, wideRangesOf } from './swarm-ranges.ts';
 
 /**
  * Lets a seed choose what the user did not (swarm testing; Groce et al., "Swarm Testing", ISSTA
@@ -28,7 +28,7 @@ export interface Swarm {
 export function swarmOf(seed: number, isWide: boolean, ancestors: readonly number[] = []): Swarm {
   const source = (label: string): Rng => rngOf(donorOf(label, seed, ancestors), 'swarm');
   const stream = (label: string): Rng => source(label).split(label);
-  const range = isWide ? stream('range').pick(wideRanges) : narrow;
+  const range = isWide ? stream('range').pick(wideRangesOf(seed)) : narrow;
   return {
     isWide,
     nodes(usual) {
@@ -45,7 +45,9 @@ export function swarmOf(seed: number, isWide: boolean, ancestors: readonly numbe
       const drawn = specs.flatMap((spec): [string, string][] => {
         const { name, swarm, wideSwarm = swarm, wideSwarmAmong } = spec;
         const own = stream(`setting ${name}`);
-        const values = isWide ? (wideSwarmAmong?.(nodeIds(nodes)) ?? wideSwarm) : swarm;
+        // Where no fault changes the members, machines that wait would only make the cluster smaller.
+        const among = range.fewFaults === undefined ? wideSwarmAmong?.(nodeIds(nodes)) : undefined;
+        const values = isWide ? (among ?? wideSwarm) : swarm;
         if (values.length === 0 || name in given) return [];
         const value = range.setting(values, own, name);
         return value === undefined ? [] : [[name, value]];
@@ -54,7 +56,7 @@ export function swarmOf(seed: number, isWide: boolean, ancestors: readonly numbe
     },
     faults(kinds) {
       const rng = source('kinds');
-      const few = range.hasFewFaults === true ? twoFaultsOfLinks(kinds, rng) : [];
+      const few = fewFaultsOf(range, kinds, rng);
       if (few.length > 0) return few;
       const some = atLeastOne(kinds, () => rng.float() < 0.5, rng.split('kinds'));
       return some.map(({ nemesis, variants }) => {
@@ -74,21 +76,23 @@ function donorOf(label: string, seed: number, [parent, ...earlier]: readonly num
   return donorOf(label, parent, earlier);
 }
 
-/** Two shapes of those that strike links and nothing else, or as many as there are. */
-function twoFaultsOfLinks(kinds: readonly NemesisChoice[], rng: Rng): NemesisChoice[] {
-  const ofLinks = kinds.filter(
-    ({ nemesis }) => nemesis.cutsLinks === true && nemesis.isPatient !== true,
+/** None that the cluster itself has to take back: those would stay in force under the others. */
+function fewFaultsOf(
+  { fewFaults = [] }: Range,
+  kinds: readonly NemesisChoice[],
+  rng: Rng,
+): NemesisChoice[] {
+  const shapes = kinds
+    .filter(({ nemesis }) => nemesis.isPatient !== true)
+    .flatMap(({ nemesis, variants }) => variants.map((variant) => ({ nemesis, variant })));
+  const drawn = fewFaults.flatMap(
+    (fits) => rng.shuffle(shapes).find(({ nemesis, variant }) => fits(nemesis, variant)) ?? [],
   );
-  const shapes = ofLinks.flatMap(({ nemesis, variants }) =>
-    variants.map((each) => `${nemesis.name}:${each}`),
-  );
-  const two = rng.shuffle(shapes).slice(0, 2);
-  return ofLinks
-    .map(({ nemesis, variants }) => ({
-      nemesis,
-      variants: variants.filter((each) => two.includes(`${nemesis.name}:${each}`)),
-    }))
-    .filter(({ variants }) => variants.length > 0);
+  const few = shapes.filter((shape) => drawn.includes(shape));
+  return [...Map.groupBy(few, ({ nemesis }) => nemesis)].map(([nemesis, own]) => ({
+    nemesis,
+    variants: own.map(({ variant }) => variant),
+  }));
 }
 
 function atLeastOne<T>(all: readonly T[], isOn: () => boolean, rng: Rng): T[] {
