@@ -35,10 +35,10 @@ export function planOf({ workload, system }: Parts, world: WorldName, options: C
   const timeMs = parseDuration(options.time, '--time');
   const seed = options.seed ?? randomInt(2 ** 32);
   const mode = modeOf(options, world);
-  const swarm = swarmFor(options, seed);
+  const swarm = swarmFor({ ...options, seed }, system, world);
   // If a seed drew these, a cluster would often need longer to recover than any fault lasts.
   const pace = mode === 'safety' ? swarm : null;
-  const nodes = options.nodes ?? nodesOf(system, world, swarm);
+  const nodes = options.nodes ?? swarm?.nodes ?? usualNodesOf(system);
   const settings = settingsOf(system, { ...options, nodes }, pace);
   refuseElsewhere(system, settings, world);
   const timeoutMs = timeoutOf(options, pace);
@@ -86,14 +86,15 @@ function frontOf(
   return { viaBalancer };
 }
 
-function swarmFor({ swarm = 'off', ancestors }: Choices, seed: number): Swarm | null {
-  return swarm === 'off' ? null : swarmOf(seed, swarm === 'wide', ancestors);
-}
-
 /** Dozens of nodes are drawn only where they cost no processes. */
-function nodesOf(system: System, world: WorldName, swarm: Swarm | null): number {
-  const usual = usualNodesOf(system);
-  return swarm?.nodes(world === 'sim' ? usual : Math.min(usual, 5)) ?? usual;
+function swarmFor(
+  { swarm = 'off', ancestors = [], seed }: Choices & { readonly seed: number },
+  system: System,
+  world: WorldName,
+): Swarm | null {
+  if (swarm === 'off') return null;
+  const usualNodes = Math.min(usualNodesOf(system), world === 'sim' ? Infinity : 5);
+  return swarmOf(seed, { isWide: swarm === 'wide', usualNodes, ancestors });
 }
 
 function loadOf(options: Choices, swarm: Swarm | null): Load {

@@ -78,8 +78,26 @@ const backlog: Range = {
   setting: (values, rng, name) => (name.endsWith('Entries') ? undefined : mostlyLeast(values, rng)),
 };
 
-/** A seed of a wide swarm takes one of them. A split needs quick links, and a backlog slow ones. */
-export function wideRangesOf(seed: number): readonly Range[] {
+/** Half of the nodes go away, again and again, under a light load: the others have to mend their routes all the time. */
+const turnover: Range = {
+  ...mixed,
+  intervalsMs: [500, 1000],
+  fewFaults: [(_, variant) => variant === 'minority'],
+  load: () => ({ concurrency: 3, rate: 17, keys: 5, readRatio: 0.5 }),
+  setting: mostlyLeast,
+};
+
+/**
+ * A seed of a wide swarm takes one of them. A system that usually has more than five nodes, as hash tables do, shows
+ * some mistakes only with dozens. Of the others a split needs quick links, and a backlog slow ones.
+ */
+export function wideRangesOf(seed: number, usualNodes: number): readonly Range[] {
+  if (usualNodes > 5) {
+    const dozens = 4 * usualNodes;
+    const nodes = [...mixed.nodes, usualNodes, usualNodes, dozens];
+    const usual = [mixed, mixed, tight, backlog].map((range) => ({ ...range, nodes }));
+    return [...usual, { ...turnover, nodes: [dozens] }];
+  }
   const [, mostDelayMs] = drawConditions(seed).network.delayMs;
   const fitting = mostDelayMs > 10 ? backlog : split;
   return [mixed, mixed, tight, fitting, fitting];

@@ -11,8 +11,7 @@ import { type Load, type Range, narrow, wideRangesOf } from './swarm-ranges.ts';
  */
 export interface Swarm {
   readonly isWide: boolean;
-  /** A system that usually has more than five nodes, as hash tables do, shows some mistakes only with dozens. */
-  nodes(usual: number): number;
+  readonly nodes: number;
   /** Only a wide swarm draws it. */
   readonly load: Load;
   readonly timeoutMs: number;
@@ -24,17 +23,20 @@ export interface Swarm {
   faults(kinds: readonly NemesisChoice[]): NemesisChoice[];
 }
 
-/** A seed with `ancestors`, its parent first, draws most things as they did. */
-export function swarmOf(seed: number, isWide: boolean, ancestors: readonly number[] = []): Swarm {
+interface SwarmOptions {
+  readonly isWide: boolean;
+  readonly usualNodes: number;
+  /** The seed draws most things as they did; its parent comes first. */
+  readonly ancestors: readonly number[];
+}
+
+export function swarmOf(seed: number, { isWide, usualNodes, ancestors }: SwarmOptions): Swarm {
   const source = (label: string): Rng => rngOf(donorOf(label, seed, ancestors), 'swarm');
   const stream = (label: string): Rng => source(label).split(label);
-  const range = isWide ? stream('range').pick(wideRangesOf(seed)) : narrow;
+  const range = isWide ? stream('range').pick(wideRangesOf(seed, usualNodes)) : narrow;
   return {
     isWide,
-    nodes(usual) {
-      const many = isWide && usual > 5 ? [usual, usual, 4 * usual] : [];
-      return stream('nodes').pick([...range.nodes, ...many]);
-    },
+    nodes: stream('nodes').pick(range.nodes),
     load: range.load(stream('load')),
     timeoutMs: stream('timeout').pick(range.timeoutsMs),
     intervalMs(timeMs) {

@@ -23,7 +23,7 @@ and writes docs/appendix/bugs.md. Ends with 1 when a bug got away from its own w
   --seconds N       of CPU for each bug; default 60
   --sample N        seeds to go on to after a conviction, to print how many convict; default 1
   --correct N       seeds without a bug; default 100
-  --dark N          seconds for a bug that an invariant convicts, without invariants; default 15
+  --dark N          seconds for a bug that an invariant convicts, without invariants; default 60
   --journal FILE    keeps results, and goes on from those that it has; for one version of the code
   --workers N       threads; default one for each core
 `;
@@ -35,7 +35,7 @@ const { only, workers, ...flags } = scriptFlags(usage, {
   seconds: 60,
   sample: 1,
   correct: 100,
-  dark: 15,
+  dark: 60,
   workers: availableParallelism(),
 });
 
