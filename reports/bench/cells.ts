@@ -75,7 +75,7 @@ export function groupsOf(measured: readonly MeasuredCell[]): Group[] {
 function conditionsOf(cell: BenchCell): string {
   const { world, nodes, load, mix, keys, valueBytes, fault } = cell;
   return [
-    `${world}, ${String(nodes)} nodes`,
+    `${world}, ${plural(nodes, 'node')}`,
     `mix ${shorten(mix.name, 24)}`,
     `values of ${count(valueBytes)} B`,
     `${keys.distribution} over ${count(keys.count)} keys`,

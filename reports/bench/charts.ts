@@ -1,4 +1,5 @@
 import type { Bench } from '../../core/bench.ts';
+import { plural } from '../figures.ts';
 import {
   type ChartDefinition,
   type MarkName,
@@ -255,7 +256,7 @@ function bestBySize(
     y: best.map(({ throughput }) => roundValue(throughput?.mean ?? 0)),
     low: best.map(({ throughput }) => throughput?.low ?? null),
     high: best.map(({ throughput }) => throughput?.high ?? null),
-    names: best.map(({ cell }) => `${String(cell.nodes)} nodes at ${loadName(cell.load)}`),
+    names: best.map(({ cell }) => `${plural(cell.nodes, 'node')} at ${loadName(cell.load)}`),
     nameOf: best.map((_, at) => at),
     limited: best.map(({ limitedBy }) => limitedBy !== null),
   };
