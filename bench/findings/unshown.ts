@@ -16,7 +16,7 @@ export const unshownFindings: readonly UnshownFinding[] = [
     product: 'etcd 3.4',
     summary: 'A leader that was stuck revokes leases which are being renewed.',
     source: 'https://github.com/etcd-io/etcd/issues/15247',
-    why: 'The report stalls the fsync of the leader alone; a pause stops all of it.',
+    why: 'The report stalls the fsync of the leader alone; a pause stops all of it, and shows two holders only in some runs.',
     run: 'lease --system etcd --nodes 3 --set locks=service --set electionMs=600 --concurrency 20 --keys 6 --nemesis pause:leader --nemesis-interval 4s --time 20s',
   },
   {
