@@ -33,7 +33,8 @@ interface SwarmOptions {
 export function swarmOf(seed: number, { isWide, usualNodes, ancestors }: SwarmOptions): Swarm {
   const source = (label: string): Rng => rngOf(donorOf(label, seed, ancestors), 'swarm');
   const stream = (label: string): Rng => source(label).split(label);
-  const range = isWide ? stream('range').pick(wideRangesOf(seed, usualNodes)) : narrow;
+  const ranges = isWide ? wideRangesOf(donorOf('range', seed, ancestors), usualNodes) : [narrow];
+  const range = stream('range').pick(ranges);
   return {
     isWide,
     nodes: stream('nodes').pick(range.nodes),
