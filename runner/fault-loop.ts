@@ -213,7 +213,7 @@ async function heal(
   if (nemesis.mayEndNodes === true && cluster.world !== 'sim') await revive(fault, loop.options);
   const counts = await countsOf(cluster);
   recorder.fault({ ...common, phase: 'end', value: { ...about, seen, ...counts } });
-  // The next such fault heals to the members that were seen last, so these must not be the ones of this fault.
+  // Refresh the list of members: the next change of members heals to the list that was seen last.
   if (nemesis.isPatient === true) await loop.options.observer.look();
   loop.inForce.delete(id);
 }

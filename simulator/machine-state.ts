@@ -89,7 +89,7 @@ export function whileUp(state: MachineState, act: () => void, begun = state.life
   return guarded;
 }
 
-/** As `whileUp`, for what the disk does. */
+/** As `whileUp`, but drops the act if the disk hangs. */
 export function unlessHung(state: MachineState, act: () => void, begun: number): () => void {
   return whileUp(state, () => (state.hungLife === begun ? undefined : act()), begun);
 }

@@ -13,7 +13,7 @@ export interface Range {
   readonly nodes: readonly number[];
   readonly timeoutsMs: readonly number[];
   readonly intervalsMs: readonly number[];
-  /** Only one shape for each of these strikes, again and again. */
+  /** The seed draws one fault that passes each of these tests, and no other fault strikes. */
   readonly fewFaults?: readonly ((nemesis: Nemesis, variant: string) => boolean)[];
   load(rng: Rng): Load;
   /** One of the values that are worth trying, or undefined for the default. */

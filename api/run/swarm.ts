@@ -79,7 +79,7 @@ function donorOf(label: string, seed: number, [parent, ...earlier]: readonly num
   return donorOf(label, parent, earlier);
 }
 
-/** None that the cluster itself has to take back: those would stay in force under the others. */
+/** Draws the range's faults. It leaves out changes of members, which may not heal while other faults go on. */
 function fewFaultsOf(
   { fewFaults = [] }: Range,
   kinds: readonly NemesisChoice[],

@@ -11,7 +11,7 @@ export interface Cut extends Pick<Ambush, 'cutMs' | 'holds'> {
 
 /** One cut at a time, apart from what partitions do to the links. */
 export interface Isolation {
-  /** The nodes that were cut off until now come back. What is under way still arrives. */
+  /** Replaces the cut that is in force. Messages under way still arrive. */
   begin(cut: Cut): void;
   /** No message is held afterwards. */
   end(): void;

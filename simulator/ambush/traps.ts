@@ -118,7 +118,7 @@ function atVoters(scene: Scene): (node: NodeId) => void {
   };
 }
 
-/** Once a term and life: as a node stands, or some turns later. Whatever it claims meanwhile is not on its disk. */
+/** Hangs the disk of each candidate or leader, at once or some turns later. What it sends then is not durable. */
 function atContenders(scene: Scene): (node: NodeId) => void {
   const turnsLeft = new Map<NodeId, { readonly term: number; left: number }>();
   return (node) => {
