@@ -2,11 +2,12 @@ import type Docker from 'dockerode';
 import type { Node, Pausable, Rationed } from '../core/cluster.ts';
 import { type Stoppable, stopGraceMs } from '../core/real-node.ts';
 import { demultiplex, lastOf } from './demultiplex.ts';
-import { unless } from './errors.ts';
+import { messageOf, unless } from './errors.ts';
 import { readFileLogs } from './file-logs.ts';
 import { processorLimit } from './limits.ts';
 
 const killTimeoutMs = 10_000;
+const freezeTimeoutMs = 30_000;
 const maxLogBytes = 1 << 20;
 const killedCode = 137;
 
@@ -59,7 +60,7 @@ export function containerNode(
       return [printed, written].filter((text) => text !== '').join('\n');
     },
     pause: async () => {
-      if (!(await state()).Paused) await container().pause();
+      if (!(await state()).Paused) await freeze(container());
     },
     resume: async () => {
       if ((await state()).Paused) await container().unpause();
@@ -85,6 +86,22 @@ async function printedByBoth(first: Version, second: Version): Promise<string> {
   const lines = texts.flatMap((text) => [...text.matchAll(/^(\S+Z) (.*)$/gm)]);
   lines.sort(([, one = ''], [, other = '']) => Number(one > other) - Number(one < other));
   return lines.map(([, , line = '']) => `${line}\n`).join('');
+}
+
+/**
+ * A thread freezes only when it next runs. Where one waits for a processor or a disk, the runtime soon gives up, thaws
+ * the others, and leaves it to its caller to ask again (opencontainers/runc#4388).
+ */
+async function freeze(container: Docker.Container): Promise<void> {
+  const deadlineMs = performance.now() + freezeTimeoutMs;
+  for (;;) {
+    try {
+      await container.pause();
+      return;
+    } catch (error) {
+      if (!messageOf(error).includes('to freeze') || performance.now() > deadlineMs) throw error;
+    }
+  }
 }
 
 async function gone(id: string, container: Docker.Container): Promise<void> {

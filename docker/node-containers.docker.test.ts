@@ -78,6 +78,20 @@ describe('a node', () => {
     expect(await answer()).toMatchObject({ starts: starts + 1 });
   });
 
+  it('can be paused while it waits for a processor', async () => {
+    if (!isRationed(node)) throw new Error('expected a node whose processor can be rationed');
+    await node.kill();
+    // Its start keeps it busy.
+    await node.start();
+    await node.rationProcessor(0.01);
+    for (let round = 0; round < 10; round++) {
+      await expect(node.pause()).resolves.toBeUndefined();
+      await node.resume();
+    }
+    await node.rationProcessor(null);
+    await answer();
+  });
+
   it('refuses a pause when dead, as there is nothing to pause', async () => {
     await node.kill();
     await expect(node.pause()).rejects.toThrow('not running');
