@@ -185,3 +185,26 @@ it('does not call a fault failed that waited for one of its kind until the run w
   });
   expect(phases).toEqual(['begin', 'active', 'heal', 'end']);
 });
+
+it('counts the time that cures take, also while one is under way', async () => {
+  const time = simulation();
+  const { clock } = time;
+  const common = { kind: 'slow', variant: 'one', draw: 1, durationMs: 1000 };
+  const loop = faultLoop({
+    plan: [0, 10_000].map((atMs) => ({ ...common, atMs })),
+    nemeses: new Map([['slow', nemesisOf('slow', () => clock.sleep(3000).then(() => ({})))]]),
+    recorder: recorderTo(
+      { append: () => undefined, flush: () => Promise.resolve() },
+      clock,
+      () => undefined,
+    ),
+    ...{ cluster, observer, clock, signal: new AbortController().signal },
+  });
+  await time.run(async () => {
+    const over = loop.run();
+    await clock.sleep(3000);
+    expect(loop.delayNs()).toBe(2e9);
+    await over;
+  });
+  expect(loop.delayNs()).toBe(6e9);
+});

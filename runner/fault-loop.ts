@@ -22,6 +22,8 @@ export interface FaultLoop {
   inForce(): readonly string[];
   /** Whether a planned kind of fault has not happened yet, but still can. */
   isKindOwed(): boolean;
+  /** How long it has taken so far to put faults in force and to heal them. The plan leaves no time for that. */
+  delayNs(): number;
 }
 
 export interface FaultLoopOptions {
@@ -36,7 +38,7 @@ export interface FaultLoopOptions {
 
 export function faultLoop(options: FaultLoopOptions): FaultLoop {
   const inForce = new Map<number, Strike>();
-  const oneAtATime = mutex();
+  const { oneAtATime, heldNs } = timedMutex(options.clock);
   const waiting = new Set<PlannedFault>();
   const seen = new Set<string>();
 
@@ -55,7 +57,26 @@ export function faultLoop(options: FaultLoopOptions): FaultLoop {
     run,
     inForce: () => [...inForce.values()].map(({ fault }) => fault.summary),
     isKindOwed: () => [...waiting].some(({ kind }) => !seen.has(kind)),
+    delayNs: heldNs,
   };
+}
+
+function timedMutex(clock: Clock): { readonly oneAtATime: Mutex; readonly heldNs: () => number } {
+  const inner = mutex();
+  let totalNs = 0;
+  let sinceNs: number | null = null;
+  const heldNs = (): number => totalNs + (sinceNs === null ? 0 : clock.nowNs() - sinceNs);
+  const release = (): void => {
+    [totalNs, sinceNs] = [heldNs(), null];
+  };
+  const oneAtATime: Mutex = (work) =>
+    inner(() => {
+      sinceNs = clock.nowNs();
+      const done = work();
+      done.then(release, release);
+      return done;
+    });
+  return { oneAtATime, heldNs };
 }
 
 interface Loop {

@@ -6,6 +6,9 @@ import { recorded } from '../generators/recorded.ts';
 import type { FaultLoop } from './fault-loop.ts';
 import type { Test } from './test.ts';
 
+const leastOvertimeNs = 5e9;
+const mostOvertimeNs = 30e9;
+
 /**
  * The main phase's operations: those that the plan lays down, or the workload's own, until the time is
  * over. With a rate the workload's own fall due at Poisson arrivals, whoever is busy.
@@ -15,12 +18,13 @@ import type { Test } from './test.ts';
  */
 export function mainOperations(
   { plan, workload, world }: Test,
-  faults: Pick<FaultLoop, 'isKindOwed'>,
+  faults: Pick<FaultLoop, 'isKindOwed' | 'delayNs'>,
 ): OpGenerator {
   const endNs = plan.timeMs * 1e6;
-  const latestNs = endNs + Math.min(Math.max(plan.timeMs / 2, 5000), 30_000) * 1e6;
+  const graceNs = Math.max(endNs / 2, leastOvertimeNs);
+  const latestNs = (): number => endNs + Math.min(graceNs + faults.delayNs(), mostOvertimeNs);
   const isRealTime = world.time === undefined;
-  const end = (): number => (isRealTime && faults.isKindOwed() ? latestNs : endNs);
+  const end = (): number => (isRealTime && faults.isKindOwed() ? latestNs() : endNs);
   return timeLimit(end, plannedOrDrawn(plan, workload));
 }
 
