@@ -91,10 +91,20 @@ describe.each(Object.entries(ways))('installed from %s', (way, words) => {
   });
 
   it('dtest runs a cluster, judges it and draws charts with text in them', async () => {
-    const words = ['-w', 'local', '-n', '3', '-t', '5s', '--nemesis', 'partition', '--json'];
+    const words = [
+      '-w',
+      'local',
+      '-n',
+      '3',
+      '-t',
+      '5s',
+      '--nemesis',
+      'partition:isolate-leader',
+      '--json',
+    ];
     const { stdout } = await npx(folder, 'run', 'register', ...words, '--nemesis-interval', '2s');
     const json = JSON.parse(stdout) as Results & { path: string };
-    expect(json.valid).toBe('valid');
+    expect(json.valid, json.reason).toBe('valid');
     const charts = join(folder, json.path, 'charts');
     expect(await inkInTitle(join(charts, 'latency-raw.png'))).toBeGreaterThan(1000);
     // Checks in worker threads, which must find their own file.

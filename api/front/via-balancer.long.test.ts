@@ -23,7 +23,7 @@ describe.concurrent('a run through a load balancer', () => {
       nemesis: 'kill,pause',
       nemesisInterval: '2s',
     });
-    expect([results.valid, results.reason]).toEqual(['valid', results.reason]);
+    expect(results.valid, results.reason).toBe('valid');
     expect(Object.values(results.stats.shares ?? {}).every((bytes) => bytes > 0)).toBe(true);
   });
 
@@ -45,7 +45,7 @@ describe.concurrent('a run through a load balancer', () => {
       nemesis: 'kill',
       nemesisInterval: '2s',
     });
-    expect([results.valid, results.reason]).toEqual(['valid', results.reason]);
+    expect(results.valid, results.reason).toBe('valid');
   });
 
   const overHttp = './systems/own/testing/kv.system.ts';
@@ -64,7 +64,7 @@ describe.concurrent('a run through a load balancer', () => {
       rate: 100,
       nemesis: 'none',
     });
-    expect([results.valid, results.reason]).toEqual(['valid', results.reason]);
+    expect(results.valid, results.reason).toBe('valid');
     const shares = Object.values(results.stats.shares ?? {});
     expect([shares.length, Math.min(...shares) > 0]).toEqual([3, true]);
   });

@@ -16,7 +16,7 @@ it.each(['write-skew', 'long-fork', 'unique-ids', 'monotonic', 'lease', 'watch']
   '%s is valid on Raft under faults',
   async (workload) => {
     const { valid, reason } = await resultsOf(workload, '--time 10s --nemesis-interval 3s', 1);
-    expect([valid, reason]).toEqual(['valid', reason]);
+    expect(valid, reason).toBe('valid');
   },
 );
 

@@ -17,7 +17,7 @@ it('raft keeps its promise on lossy, slow and broken links', async () => {
     ...{ system: 'raft', store, world: 'docker', nodes: 3, concurrency: 3, rate: 50 },
     ...{ nemesis: 'flaky,congestion,reset,unreachable', nemesisInterval: '2s', time: '12s' },
   });
-  expect([valid, reason]).toEqual(['valid', reason]);
+  expect(valid, reason).toBe('valid');
   for (const { fault, injected, failed, bit } of faults) {
     expect([fault, injected > 0, failed, bit > 0]).toEqual([fault, true, 0, true]);
   }

@@ -20,7 +20,7 @@ const calm = { nodes: 3, nemesis: 'none', ops: 150, time: '10s', concurrency: 3,
 describe('a program for Maelstrom', () => {
   it.each(['broadcast', 'lin-kv'])('that is right passes %s', async (workload) => {
     const { valid, reason } = await run({ ...calm, workload, system: system('primary'), store });
-    expect([valid, reason]).toEqual(['valid', expect.any(String)]);
+    expect(valid, reason).toBe('valid');
   });
 
   it('is convicted where its nodes do not tell each other, and again when that is replayed', async () => {
@@ -37,7 +37,7 @@ describe('a program for Maelstrom', () => {
       system: system('asking'),
       store,
     });
-    expect([valid, reason]).toEqual(['valid', expect.any(String)]);
+    expect(valid, reason).toBe('valid');
   });
 
   it('bears partitions and pauses, which reach it', async () => {

@@ -25,7 +25,7 @@ describe.concurrent('Maelstrom’s workloads', () => {
       const system = (manner: string): string =>
         `maelstrom:${process.execPath} ${node} ${manner} ${workload}`;
       const right = await run({ ...calm, workload, system: system('primary'), store });
-      expect([right.valid, right.reason]).toEqual(['valid', expect.any(String)]);
+      expect(right.valid, right.reason).toBe('valid');
       const wrong = await run({ ...calm, workload, system: system('alone'), store });
       expect(wrong.valid).toBe(workload === 'echo' ? 'valid' : 'invalid');
     },

@@ -46,7 +46,7 @@ it('a Compose project is broken and judged', async () => {
     ...{ system, store: folder, world: 'docker', nemesis: 'partition' },
     ...{ nemesisInterval: '2s', time: '6s', concurrency: 3 },
   });
-  expect([valid, reason]).toEqual(['valid', reason]);
+  expect(valid, reason).toBe('valid');
   expect(faults[0]?.bit).toBeGreaterThan(0);
   const log = readFileSync(join(path, 'nodes/n1/node.log'), 'utf8');
   expect(log).toMatch(/a listens on 8080[^]*==> log\.jsonl <==/);

@@ -26,6 +26,6 @@ it.concurrent.for(some)('$name, with its $side', async ({ name, side, isHere }, 
   const finding = databaseFindings.find((each) => each.name === name)!;
   const expected = side === 'flaw' ? 'invalid' : 'valid';
   const { valid, reason, excerpt } = await tryRun(`${finding.run} ${finding[side]}`, expected);
-  expect([valid, reason]).toEqual([expected, reason]);
+  expect(valid, reason).toBe(expected);
   expect(excerpt.length > 0).toBe(side === 'flaw');
 });

@@ -34,7 +34,7 @@ describe.concurrent('systems of others, in containers,', () => {
       reason,
       faults: struck,
     } = await run('-s', 'etcd', '-n', '3', '-t', '15s', ...faults);
-    expect([valid, reason]).toEqual(['valid', reason]);
+    expect(valid, reason).toBe('valid');
     for (const { fault, injected, bit } of struck) {
       expect([fault, injected > 0, bit > 0]).toEqual([fault, true, true]);
     }
@@ -58,6 +58,6 @@ describe.concurrent('systems of others, in containers,', () => {
 
   it('one Redis is linearizable by itself', async () => {
     const { valid, reason } = await run('-s', 'redis', '-t', '3s', '--nemesis', 'none');
-    expect([valid, reason]).toEqual(['valid', reason]);
+    expect(valid, reason).toBe('valid');
   });
 });

@@ -59,7 +59,7 @@ it('a seat that is sold twice convicts the box office, also when it is replayed 
 
 it('a careful box office is valid, and its own fault counts as one that bit', async () => {
   const { valid, reason, faults } = await run();
-  expect([valid, reason]).toEqual(['valid', reason]);
+  expect(valid, reason).toBe('valid');
   expect(faults).toMatchObject([
     { fault: 'rush', bit: expect.toSatisfy((bit) => bit > 0) as number },
   ]);

@@ -39,13 +39,13 @@ it("a protocol of one's own is judged in memory, where a seed brings its mistake
   const { notes } = await dtest('replay', trusting.path);
   expect(notes).toEqual(['the same history, byte for byte']);
   const careful = await run(seed, 'careful');
-  expect([careful.valid, careful.reason]).toEqual(['valid', careful.reason]);
+  expect(careful.valid, careful.reason).toBe('valid');
 });
 
 it('the same file runs as processes, which find it beside their data', async () => {
   const words = ['--system', protocol, '-w', 'local', '-t', '3s', '--nemesis', 'none'];
   const { valid, reason } = await dtest('run', ...words);
-  expect([valid, reason]).toEqual(['valid', reason]);
+  expect(valid, reason).toBe('valid');
 });
 
 it("a protocol of one's own has campaigns", async () => {

@@ -38,7 +38,7 @@ describe('dtest in the sim world', () => {
   it.each(['raft', 'paxos'])('%s is right, and one seed is one execution', async (system) => {
     const words = ['-s', system, '--seed', '42', '--nemesis', 'all'];
     const [one, other] = [await run(...words), await run(...words)];
-    expect([one.valid, one.reason]).toEqual(['valid', one.reason]);
+    expect(one.valid, one.reason).toBe('valid');
     expect(one.faults.some(({ bit }) => bit > 0)).toBe(true);
     for (const name of ['history.jsonl', 'sightings.jsonl', 'nodes/n1/node.log']) {
       expect(textOf(one.path, name)).not.toBe('');

@@ -32,9 +32,15 @@ export function acceptance(
 
     it.each(['raft', 'paxos'])('%s survives partitions, kills and pauses', async (system) => {
       const { folder, run } = openStage(home, world);
-      const faults = ['--nemesis', 'partition,kill,pause', '--nemesis-interval', '2s'];
+      // Other shapes may cut only a link between followers, which can be idle for as long as the cut lasts.
+      const faults = [
+        '--nemesis',
+        'partition:isolate-leader,kill,pause',
+        '--nemesis-interval',
+        '2s',
+      ];
       const json = await run('register', '-s', system, '-n', '3', '-t', '8s', ...faults);
-      expect([json.valid, json.reason]).toEqual(['valid', json.reason]);
+      expect(json.valid, json.reason).toBe('valid');
       for (const { fault, injected, bit } of json.faults) {
         expect([fault, injected > 0, bit > 0]).toEqual([fault, true, true]);
       }
@@ -51,7 +57,7 @@ export function acceptance(
         const { run } = openStage(home, world);
         const faults = ['--nemesis', 'kill', '--nemesis-interval', '2s'];
         const json = await run(workload, '-n', '3', '-t', '5s', ...faults);
-        expect([json.valid, json.reason]).toEqual(['valid', json.reason]);
+        expect(json.valid, json.reason).toBe('valid');
       },
     );
 
