@@ -34,6 +34,31 @@ export const lockBugs: readonly LockBug[] = [
     rules: { ...lockRules, isNews: () => false },
   },
   {
+    name: 'lock-local-expiry',
+    summary: 'Each client ends a lease by its own clock, and the log never hears of it.',
+    source: "Ongaro's dissertation, §6.3",
+    anomaly: 'two clients hold a lock at once',
+    hunt,
+    rules: {
+      ...lockRules,
+      takeOver: (_client, _key, value) => Promise.resolve({ phase: 'ok', value }),
+    },
+  },
+  {
+    name: 'lock-old-revoker',
+    summary:
+      'The decision to end a lease is carried out even if the lock has a new holder by then.',
+    source: 'etcd-io/etcd#15247',
+    anomaly: 'two clients hold a lock at once',
+    hunt: wordsOf(
+      'lock -n 3 --time 10s --keys 1 --rate 200 --nemesis flaky:slow,pause --nemesis-interval 1s',
+    ),
+    rules: {
+      ...lockRules,
+      takeOver: (client, key, [, value]) => client.invoke({ op: 'write', key, value }),
+    },
+  },
+  {
     name: 'lock-never-expires',
     summary: 'A lock stays with its holder until that lets go of it.',
     source: 'redis.io, Distributed Locks with Redis; apache/accumulo#1086, zk-ruby/zk#54',

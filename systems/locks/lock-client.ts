@@ -26,6 +26,12 @@ export interface LockRules {
   isNews(record: LockRecord, seen: LockRecord): boolean;
   /** Whether a lock that has not changed for so long may be taken over. */
   isOver(unchangedMs: number, leaseMs: number): boolean;
+  /** Replaces the record of a holder whose lease is over. */
+  takeOver(
+    client: Client,
+    key: Key,
+    change: readonly [from: LockRecord, to: LockRecord],
+  ): Promise<Outcome>;
   /** What the holder of a token has to find to let go of the lock. */
   mustFind(client: Client, key: Key, token: number): Promise<LockRecord> | LockRecord;
   /** What a lock holds once the holder of this token has let go of it. */
@@ -37,6 +43,7 @@ export interface LockRules {
 export const lockRules: LockRules = {
   isNews: (record, seen) => record !== seen,
   isOver: (unchangedMs, leaseMs) => unchangedMs > leaseMs,
+  takeOver: (client, key, change) => client.invoke({ op: 'cas', key, value: change }),
   mustFind: (_client, _key, token) => heldWith(token),
   freedBy: releasedBy,
   mayWrite: (token, highest) => token >= highest,
@@ -78,7 +85,9 @@ async function acquire(lock: Lock, { key = 0, value }: Op): Promise<Outcome> {
     return refusal(`held with token ${tokenOf(found)}`);
   }
   const token = tokenOf(found) + 1;
-  const outcome = await swap(lock, key, found, heldWith(token));
+  const outcome = isHeld(found)
+    ? await lock.rules.takeOver(lock.client, key, [found, heldWith(token)])
+    : await swap(lock, key, found, heldWith(token));
   return outcome.phase === 'ok' ? { phase: 'ok', value: token } : outcome;
 }
 
