@@ -17,4 +17,12 @@ export const zookeeperBugs: readonly Bug[] = [
     anomaly: 'two clients hold a lock at once',
     hunt,
   },
+  {
+    name: 'zookeeper-lock-old-ephemeral',
+    summary:
+      'A client with a new session relies on the node of its last one, which is about to expire.',
+    source: 'CURATOR-604',
+    anomaly: 'two clients hold a lock at once',
+    hunt,
+  },
 ];

@@ -9,6 +9,8 @@ export interface ZooKeeper {
   lease(leaseMs: number): Promise<Session>;
   /** The locks that it got, by key. */
   readonly held: Map<string, HeldLock>;
+  /** Its nodes in the queues of locks, from sessions that it has left. Only a planted bug keeps any. */
+  readonly oldPlaces: Map<string, string>;
   close(): void;
 }
 
@@ -37,6 +39,7 @@ export function openZooKeeper(node: OpenTarget): ZooKeeper {
     },
     lease,
     held,
+    oldPlaces: new Map(),
     close() {
       clearInterval(pings);
       lasting?.then((session) => session.close()).catch(() => undefined);

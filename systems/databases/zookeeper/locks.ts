@@ -15,13 +15,17 @@ export const locks: Pick<Operations<ZooKeeper>, 'acquire' | 'release' | 'guarded
     const session = await connection.lease(leaseMs);
     const folder = `/lock-${key}`;
     try {
-      const path = await queueUp(session, folder);
+      const path = connection.oldPlaces.get(key) ?? (await queueUp(session, folder));
+      connection.oldPlaces.delete(key);
       if (await isFirst(session, path, { folder, withinMs: leaseMs / 2, bug: settings.bug })) {
         const token = numberOf(path) + 1;
         connection.held.set(key, { token, path, session });
         return token;
       }
-      await session.end();
+      if (settings.bug === 'zookeeper-lock-old-ephemeral') {
+        connection.oldPlaces.set(key, path);
+        session.close();
+      } else await session.end();
       return false;
     } catch (error) {
       session.close();
