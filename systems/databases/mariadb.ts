@@ -1,4 +1,5 @@
 import { defineSystem } from '../own/definition.ts';
+import { consistency } from './consistency.ts';
 import { mariadbClient } from './mariadb-client.ts';
 import type { Mariadb } from './mariadb-connection.ts';
 import { mariadbFiles, startMariadb } from './mariadb-start.ts';
@@ -22,16 +23,7 @@ export const mariadbSettings = {
     choice: ['1', '5', '50'],
     decides: 'Seconds that a statement waits for a lock. Keep it below the time-out of clients.',
   },
-  consistency: {
-    choice: [
-      'serializable',
-      'snapshot-isolation',
-      'read-atomic',
-      'read-committed',
-      'strict-serializable',
-    ],
-    decides: 'The level that the verdict holds transactions to.',
-  },
+  consistency,
 } as const;
 
 export const mariadb = defineSystem<Mariadb>({

@@ -1,4 +1,5 @@
 import { defineSystem } from '../own/definition.ts';
+import { consistency } from './consistency.ts';
 import { until } from './own-faults.ts';
 import { postgresqlClient, schema } from './postgresql-client.ts';
 import { type Postgresql, askOnce, user } from './postgresql-connection.ts';
@@ -53,16 +54,7 @@ export const postgresqlSettings = {
     choice: ['serializable', 'repeatable-read', 'read-committed'],
     decides: 'The isolation level that clients ask for.',
   },
-  consistency: {
-    choice: [
-      'serializable',
-      'snapshot-isolation',
-      'read-atomic',
-      'read-committed',
-      'strict-serializable',
-    ],
-    decides: 'The level that the verdict holds transactions to.',
-  },
+  consistency,
   target_session_attrs: {
     choice: ['any', 'primary'],
     decides: 'Whether clients take any server, so that standbys answer reads, or only the primary.',
