@@ -1,4 +1,5 @@
 import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 
 // What a test file takes, by its ending. All others take a second or so, and nothing but Node.js.
@@ -31,6 +32,8 @@ export default defineConfig({
     // Files share a process, because half of the time went into loading the same modules for each.
     isolate: false,
     maxWorkers: cores,
+    // As `bin/start.js` has it. Otherwise each node and thread that a test starts would strip its types anew.
+    env: { NODE_COMPILE_CACHE: join(import.meta.dirname, 'node_modules/.cache/dtest') },
     // Half of the time of the long ones goes into waiting: for faults, elections, containers and timeouts. So some
     // go on at once, but not so many that clusters have no time left to answer.
     maxConcurrency: 3,

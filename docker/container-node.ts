@@ -90,7 +90,7 @@ async function printedByBoth(first: Version, second: Version): Promise<string> {
 
 /**
  * A thread freezes only when it next runs. Where one waits for a processor or a disk, the runtime soon gives up, thaws
- * the others, and leaves it to its caller to ask again (opencontainers/runc#4388).
+ * the others, and leaves it to its caller to ask again (https://github.com/opencontainers/runc/pull/4388).
  */
 async function freeze(container: Docker.Container): Promise<void> {
   const deadlineMs = performance.now() + freezeTimeoutMs;

@@ -129,7 +129,7 @@ describe('a node', () => {
       await once(output.resume(), 'end');
       return (await count()) - before;
     };
-    await node.rationProcessor(0.01);
+    await node.rationProcessor(0.04);
     expect(await throttled()).toBeGreaterThan(3);
     await node.rationProcessor(null);
     expect(await throttled()).toBe(0);

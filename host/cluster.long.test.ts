@@ -48,6 +48,18 @@ async function confirm(host: HostProcess, bytes: string, expected: string): Prom
   });
 }
 
+/** By many clients at once: a hash table may wait a while for its dead node with each key. */
+async function expectKept(host: HostProcess, keys: readonly string[]): Promise<void> {
+  const shares = Map.groupBy(keys, (_, at) => at % 20).values();
+  await Promise.all(
+    shares.map(async (share) => {
+      const reads = share.map((key) => command('GET', key)).join('');
+      const values = '$1\r\nx\r\n'.repeat(share.length);
+      expect(await ask(host.clientPort, reads, values)).toBe(values);
+    }),
+  );
+}
+
 /** The backends behind a balancer share nothing, and a ring keeps one copy of each key. */
 const sharing = Object.keys(stores).filter((name) => name !== 'balancer' && name !== 'ring');
 
@@ -64,6 +76,7 @@ describe.each(sharing)('three nodes of %s', (protocol) => {
   it('keep what they acknowledged when the leader is killed under load, and again when all are', async () => {
     await start(protocol);
     const leader = await leaderAmong(hosts);
+    const { role } = await leader.status();
     await confirm(leader, command('SET', 'first', '1'), '+OK\r\n');
     // In a sharded store other nodes lead some of the keys, and what is passed on to a node that is just starting is lost.
     for (let at = 0; at < 10; at++) {
@@ -85,12 +98,11 @@ describe.each(sharing)('three nodes of %s', (protocol) => {
       return replies.flatMap((reply, at) => (reply === '+OK' ? [`${writer}/${at}`] : []));
     });
     expect(acked.length).toBeGreaterThanOrEqual(100);
-    const reads = acked.map((key) => command('GET', key)).join('');
-    const values = '$1\r\nx\r\n'.repeat(acked.length);
     const others = hosts.filter((host) => host !== leader);
-    const next = await leaderAmong(others);
+    // A hash table looks for its dead node for a minute before it calls itself ready, and serves meanwhile.
+    const next = role === 'equal' ? others[0]! : await leaderAmong(others);
     await confirm(next, command('GET', 'first'), '$1\r\n1\r\n');
-    expect(await ask(next.clientPort, reads, values)).toBe(values);
+    await expectKept(next, acked);
 
     for (const host of others) host.signal('SIGKILL');
     await Promise.all(others.map((host) => host.ended()));
@@ -98,6 +110,6 @@ describe.each(sharing)('three nodes of %s', (protocol) => {
     await Promise.all(hosts.map(serving));
     const last = await leaderAmong(hosts);
     await confirm(last, command('GET', 'first'), '$1\r\n1\r\n');
-    expect(await ask(last.clientPort, reads, values)).toBe(values);
+    await expectKept(last, acked);
   });
 });

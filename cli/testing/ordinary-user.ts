@@ -42,7 +42,12 @@ export async function ordinaryUser(folder: string): Promise<OrdinaryUser> {
   // Without what npm adds for the scripts of this project: the tests look for the installed dtest.
   const others = (process.env.PATH ?? '').split(delimiter);
   const path = [programs, ...others.filter((each) => !each.includes('node_modules'))];
-  const own = { HOME: home, npm_config_cache: cache, PATH: path.join(delimiter) };
+  const own = {
+    HOME: home,
+    NODE_COMPILE_CACHE: undefined,
+    npm_config_cache: cache,
+    PATH: path.join(delimiter),
+  };
   return {
     owns,
     run: async (command, words, { cwd, env }) => {
