@@ -50,7 +50,7 @@ async function confirm(host: HostProcess, bytes: string, expected: string): Prom
 
 /** By many clients at once: a hash table may wait a while for its dead node with each key. */
 async function expectKept(host: HostProcess, keys: readonly string[]): Promise<void> {
-  const shares = Map.groupBy(keys, (_, at) => at % 20).values();
+  const shares = [...Map.groupBy(keys, (_, at) => at % 20).values()];
   await Promise.all(
     shares.map(async (share) => {
       const reads = share.map((key) => command('GET', key)).join('');

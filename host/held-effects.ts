@@ -4,7 +4,7 @@ export interface HeldEffects {
   hold(afterPersist: number, act: () => void): void;
   /** Runs, in order, everything that waited for this persist or an earlier one. */
   release(durable: number): void;
-  readonly size: number;
+  size(): number;
 }
 
 export function heldEffects(): HeldEffects {
@@ -17,8 +17,6 @@ export function heldEffects(): HeldEffects {
       held = stays < 0 ? [] : held.slice(stays);
       for (const { act } of free) act();
     },
-    get size() {
-      return held.length;
-    },
+    size: () => held.length,
   };
 }

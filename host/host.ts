@@ -168,7 +168,7 @@ function nodeStatus(parts: Parts): FullStatus | null {
   return statusOf(parts.options.config.place.id, {
     protocol: loop.status(),
     counters: loop.counters(),
-    loop: loop.stats,
+    loop: loop.stats(),
     wal: wal.stats(),
     peers: parts.peers.stats,
     resp: parts.resp.stats,

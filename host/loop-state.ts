@@ -123,7 +123,7 @@ export function statsOf<State, Message>(running: Running<State, Message>): LoopS
     inputs: running.inputCount,
     maxTurnInputs: running.maxTurnInputs,
     openRequests: running.open.size,
-    heldEffects: running.held.size,
+    heldEffects: running.held.size(),
     requestsRefused: running.requestsRefused,
     messagesDropped: running.messagesDropped,
   };

@@ -172,7 +172,7 @@ describe('the effect loop', () => {
     for (let at = 0; at < 100; at++) loop.request({ op: 'get', key: 'k' }, () => undefined);
     await turn();
     expect(state.seen).toHaveLength(100);
-    expect(loop.stats).toMatchObject({ turns: 1, maxTurnInputs: 100 });
+    expect(loop.stats()).toMatchObject({ turns: 1, maxTurnInputs: 100 });
   });
 
   it('ticks when the protocol wants it, and not before', async () => {
@@ -217,7 +217,7 @@ describe('the effect loop', () => {
     await turn();
     expect(replies).toEqual([{ kind: 'refused', reason: 'overloaded' }]);
     expect(state.seen).toEqual([]);
-    expect(loop.stats).toMatchObject({ requestsRefused: 1, messagesDropped: 1 });
+    expect(loop.stats()).toMatchObject({ requestsRefused: 1, messagesDropped: 1 });
   });
 
   it('reports a protocol that throws, with state and input, and does nothing more', async () => {

@@ -32,7 +32,7 @@ export interface Loop<Parcel = Uint8Array> {
   stop(): void;
   /** Open requests end unknown. */
   abandon(reason: string): void;
-  readonly stats: LoopStats;
+  stats(): LoopStats;
 }
 
 /** One turn takes this many inputs at most, then lets sockets and timers have theirs. */
@@ -72,9 +72,7 @@ export function loopOf<State, Message, Parcel>(
       for (const onReply of running.open.values()) onReply({ kind: 'unknown', reason });
       running.open.clear();
     },
-    get stats() {
-      return statsOf(running);
-    },
+    stats: () => statsOf(running),
   };
 }
 

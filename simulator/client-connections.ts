@@ -60,9 +60,7 @@ export function clientConnections(machine: MachineState): ClientConnections {
       if (machine.process === null) throw machine.refused;
       open.add(line);
       return {
-        get isOpen() {
-          return line.closed === null;
-        },
+        isOpen: () => line.closed === null,
         ask: (commands, answerMs) => ask(line, commands, answerMs),
         close: () => shut(line, 'disconnected', 'this client closed the connection'),
       };

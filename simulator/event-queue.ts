@@ -1,6 +1,6 @@
 /** What happens when. Events of one moment happen in the order in which they were added. */
 export interface EventQueue {
-  readonly size: number;
+  size(): number;
   add(timeNs: number, act: () => void, isQuiet: boolean): QueuedEvent;
   /** Takes the next event out that is not called off; undefined when there is none. */
   take(): QueuedEvent | undefined;
@@ -20,9 +20,7 @@ export function eventQueue(): EventQueue {
   const heap: QueuedEvent[] = [];
   let added = 0;
   return {
-    get size() {
-      return heap.length;
-    },
+    size: () => heap.length,
     add(timeNs, act, isQuiet) {
       const event: QueuedEvent = { timeNs, order: added++, act, isQuiet };
       siftUp(heap, heap.length, event);
@@ -37,7 +35,7 @@ export function eventQueue(): EventQueue {
 }
 
 function takeFirst(heap: QueuedEvent[]): QueuedEvent | undefined {
-  const [first] = heap;
+  const first = heap[0];
   const last = heap.pop();
   if (last !== undefined && heap.length > 0) siftDown(heap, last);
   return first;
@@ -65,9 +63,9 @@ function siftDown(heap: QueuedEvent[], event: QueuedEvent): void {
   let hole = 0;
   for (;;) {
     const left = 2 * hole + 1;
-    let child = heap[left];
-    if (child === undefined) break;
-    const right = heap[left + 1];
+    if (left >= heap.length) break;
+    let child = heap[left] as QueuedEvent;
+    const right = left + 1 < heap.length ? heap[left + 1] : undefined;
     const isRight = right !== undefined && isBefore(right, child);
     if (isRight) child = right;
     if (!isBefore(child, event)) break;

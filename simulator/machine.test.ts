@@ -57,7 +57,7 @@ async function booted(work: (bench: Bench) => Promise<void>, syncMs = 2): Promis
       sent,
       dial,
       set: (line, key, value, timeoutMs = 500) => ask(line, ['SET', key, value], timeoutMs),
-      get: (key) => (own.state as SingleState | undefined)?.values.get(key) ?? null,
+      get: (key) => (own.protocolState() as SingleState | undefined)?.values.get(key) ?? null,
       sleep: (ms) => time.clock.sleep(ms),
     });
     await own.kill();
@@ -86,7 +86,7 @@ describe('a machine', () => {
       const answer = set(line, 'a', '1');
       await own.kill();
       expect(await answer).toBe('the server closed the connection');
-      expect(line.isOpen).toBe(false);
+      expect(line.isOpen()).toBe(false);
       await expect(dial()).rejects.toThrow('connection refused');
     }));
 
@@ -98,10 +98,10 @@ describe('a machine', () => {
       await sleep(1000);
       expect(get('a')).toBeNull();
       await expect(own.inspect()).rejects.toThrow('no answer');
-      const { ticks } = own.state as SingleState;
+      const { ticks } = own.protocolState() as SingleState;
       await own.resume();
       expect(await answer).toBe(ok);
-      expect((own.state as SingleState).ticks).toBeLessThan(ticks + 3);
+      expect((own.protocolState() as SingleState).ticks).toBeLessThan(ticks + 3);
     }));
 
   it('never answers a later request with the late reply to an earlier one', () =>
@@ -109,12 +109,12 @@ describe('a machine', () => {
       const line = await dial();
       await own.pause();
       expect(await set(line, 'a', '1', 50)).toBe('no reply within 50 ms');
-      expect(line.isOpen).toBe(false);
+      expect(line.isOpen()).toBe(false);
       await own.resume();
       const next = await dial();
       expect(await set(next, 'b', '2')).toBe(ok);
       await sleep(1000);
-      expect(next.isOpen).toBe(true);
+      expect(next.isOpen()).toBe(true);
     }));
 
   it('lets nothing of a former life act: neither its timers nor its disk', () =>
@@ -126,9 +126,9 @@ describe('a machine', () => {
       await own.start();
       await sleep(1000);
       expect(sent).toEqual([]);
-      const { ticks } = own.state as SingleState;
+      const { ticks } = own.protocolState() as SingleState;
       await sleep(1000);
-      expect((own.state as SingleState).ticks - ticks).toBeLessThanOrEqual(21);
+      expect((own.protocolState() as SingleState).ticks - ticks).toBeLessThanOrEqual(21);
     }, 20));
 
   it('comes back at once from power that fails after sending, without what was not synced', () =>
@@ -153,7 +153,7 @@ describe('a machine', () => {
       const line = await dial();
       await set(line, 'key', 'x');
       await sleep(1);
-      expect(line.isOpen).toBe(false);
+      expect(line.isOpen()).toBe(false);
       await own.neverFail();
       await sleep(100);
       expect(await own.isRunning()).toBe(true);
@@ -164,7 +164,7 @@ describe('a machine', () => {
     booted(async ({ own, sleep }) => {
       expect(own.moments).toEqual(['late']);
       await expect(own.failWhen('never heard of')).rejects.toThrow('never heard of');
-      const ticks = (): number => (own.state as SingleState).ticks;
+      const ticks = (): number => (own.protocolState() as SingleState).ticks;
       await own.failWhen('late');
       const before = await own.logs();
       await sleep(5000);
@@ -201,15 +201,15 @@ describe('a machine', () => {
       await own.wipeDisk();
       await own.start();
       await sleep(200);
-      expect((own.state as SingleState).values.size).toBe(0);
+      expect((own.protocolState() as SingleState).values.size).toBe(0);
     }));
 
   it('sees time by a clock of its own', () =>
     booted(async ({ own, sleep }) => {
       await sleep(1000);
-      const { ticks } = own.state as SingleState;
+      const { ticks } = own.protocolState() as SingleState;
       await own.setClockRate(2);
       await sleep(1000);
-      expect((own.state as SingleState).ticks - ticks).toBeGreaterThan(30);
+      expect((own.protocolState() as SingleState).ticks - ticks).toBeGreaterThan(30);
     }));
 });

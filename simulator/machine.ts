@@ -38,7 +38,7 @@ export interface Machine extends Node, Pausable, Powered, Clocked, Disked, Diala
   /** Adds a line to its log. */
   note(message: string): void;
   /** Of its protocol; undefined while it does not run. */
-  readonly state: unknown;
+  protocolState(): unknown;
 }
 
 /** Between the start of the program and its first look at the disk. */
@@ -78,9 +78,7 @@ export function machine(options: MachineOptions): Machine {
   return {
     id,
     addresses: {},
-    get state() {
-      return state.process?.state;
-    },
+    protocolState: () => state.process?.state,
     start: () => settledBy(() => start(state)),
     kill: () => settledBy(() => end(state, 'killed')),
     isRunning: () => Promise.resolve(state.isUp),

@@ -83,8 +83,8 @@ export function simulation({ trace, isWary = false }: SimulationOptions = {}): S
     trace?.event(events, nowNs);
     event.act?.();
     ready.doAll();
-    if (queue.size > mostEvents) {
-      throw new Error(`expected at most ${mostEvents} events under way, got ${queue.size}`);
+    if (queue.size() > mostEvents) {
+      throw new Error(`expected at most ${mostEvents} events under way, got ${queue.size()}`);
     }
   };
 

@@ -141,7 +141,10 @@ function watched(time: Simulation, { system, onBreach }: WorldOptions): Invarian
 /** The states of all that run. */
 function statesOf(machines: ReadonlyMap<NodeId, Machine>): ReadonlyMap<NodeId, unknown> {
   const states = new Map<NodeId, unknown>();
-  for (const [id, { state }] of machines) if (state !== undefined) states.set(id, state);
+  for (const [id, each] of machines) {
+    const state = each.protocolState();
+    if (state !== undefined) states.set(id, state);
+  }
   return states;
 }
 

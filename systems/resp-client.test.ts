@@ -381,9 +381,7 @@ describe('a client with sessions', () => {
     const open = async (withinMs: number): Promise<RespConnection> => {
       const connection = await openResp({ host: '127.0.0.1', port }, withinMs);
       return {
-        get isOpen() {
-          return connection.isOpen;
-        },
+        isOpen: () => connection.isOpen(),
         ask(commands, answerMs) {
           waitsMs.push(answerMs);
           return connection.ask(commands, answerMs);

@@ -35,13 +35,13 @@ export async function respClient(options: RespClientOptions): Promise<Client> {
 
   const wire: Wire = {
     async ask(commands, untilMs) {
-      if (!connection.isOpen) {
+      if (!connection.isOpen()) {
         const opened = await tryOpen(options, leftMs(untilMs));
         if (typeof opened === 'string') return { kind: 'unsent', error: opened };
         connection = opened;
       }
       if (isDisposed) connection.close();
-      if (!connection.isOpen) return { kind: 'unsent', error: 'the connection is closed' };
+      if (!connection.isOpen()) return { kind: 'unsent', error: 'the connection is closed' };
       return connection.ask(commands, leftMs(untilMs));
     },
     hangUp: () => connection.close(),

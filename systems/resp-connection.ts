@@ -29,9 +29,7 @@ export async function openResp(address: Address, timeoutMs: number): Promise<Res
   socket.on('close', () => shut(line, 'disconnected', closedByServer));
   socket.on('end', () => shut(line, 'disconnected', closedByServer));
   return {
-    get isOpen() {
-      return line.closed === undefined;
-    },
+    isOpen: () => line.closed === undefined,
     ask: (commands, answerMs) => ask(line, commands, answerMs),
     close: () => shut(line, 'disconnected', 'this client closed the connection'),
   };

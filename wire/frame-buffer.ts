@@ -25,55 +25,58 @@ const nothing = new Uint8Array(0);
 export function byteBuffer(
   allocate: (size: number) => Uint8Array = (size) => new Uint8Array(size),
 ): ByteBuffer {
-  let bytes: Uint8Array = nothing;
-  let start = 0;
-  let end = 0;
+  return new Store(allocate);
+}
 
-  const moveTo = (store: Uint8Array): void => {
-    store.set(bytes.subarray(start, end));
-    end -= start;
-    start = 0;
-    bytes = store;
-  };
+/** A class, because every connection has one, and an object literal with getters is slow to make and to read. */
+class Store implements ByteBuffer {
+  bytes: Uint8Array = nothing;
+  start = 0;
+  end = 0;
+  readonly #allocate: (size: number) => Uint8Array;
 
-  return {
-    get bytes() {
-      return bytes;
-    },
-    get start() {
-      return start;
-    },
-    get end() {
-      return end;
-    },
-    get length() {
-      return end - start;
-    },
-    get capacity() {
-      return bytes.length;
-    },
-    append(chunk) {
-      if (start === end) {
-        bytes = chunk;
-        start = 0;
-        end = chunk.length;
-        return;
-      }
-      const needed = end - start + chunk.length;
-      // A chunk taken over from the caller is exactly full, so this never writes into foreign memory.
-      if (end + chunk.length > bytes.length) moveTo(allocate(Math.max(64, needed * 2)));
-      bytes.set(chunk, end);
-      end += chunk.length;
-    },
-    consume(count) {
-      start += count;
-      if (start === end) {
-        bytes = nothing;
-        start = end = 0;
-      }
-    },
-    shrink() {
-      if ((end - start) * 4 < bytes.length) moveTo(allocate(end - start));
-    },
-  };
+  constructor(allocate: (size: number) => Uint8Array) {
+    this.#allocate = allocate;
+  }
+
+  get length(): number {
+    return this.end - this.start;
+  }
+
+  get capacity(): number {
+    return this.bytes.length;
+  }
+
+  append(chunk: Uint8Array): void {
+    if (this.length === 0) {
+      this.#hold(chunk, chunk.length);
+      return;
+    }
+    // A chunk taken over from the caller is exactly full, so this never writes into foreign memory.
+    if (this.end + chunk.length > this.capacity)
+      this.#resize(Math.max(64, 2 * (this.length + chunk.length)));
+    this.bytes.set(chunk, this.end);
+    this.end += chunk.length;
+  }
+
+  consume(count: number): void {
+    this.start += count;
+    if (this.length === 0) this.#hold(nothing, 0);
+  }
+
+  shrink(): void {
+    if (4 * this.length < this.capacity) this.#resize(this.length);
+  }
+
+  #resize(capacity: number): void {
+    const store = this.#allocate(capacity);
+    store.set(this.bytes.subarray(this.start, this.end));
+    this.#hold(store, this.length);
+  }
+
+  #hold(bytes: Uint8Array, length: number): void {
+    this.bytes = bytes;
+    this.start = 0;
+    this.end = length;
+  }
 }

@@ -15,7 +15,7 @@ export type Answer =
  * surprise, so that a late reply can never answer a later request.
  */
 export interface RespConnection {
-  readonly isOpen: boolean;
+  isOpen(): boolean;
   /**
    * Sends commands together and collects a reply to each. Never rejects. Call it only when the
    * connection is open and nothing else is under way.

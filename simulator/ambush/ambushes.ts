@@ -88,11 +88,11 @@ function sightOf({ machines, protocol, landmarks, rng }: AmbushOptions): Sight {
   return {
     rng,
     standing(node) {
-      const state = machines.get(node)?.state;
+      const state = machines.get(node)?.protocolState();
       return state === undefined ? undefined : standingOf(protocol, state);
     },
     landmarks(node) {
-      const state = machines.get(node)?.state;
+      const state = machines.get(node)?.protocolState();
       return state === undefined ? [] : landmarks.filter((each) => each.isReached(state));
     },
     isRare(moment) {

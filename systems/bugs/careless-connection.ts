@@ -12,9 +12,7 @@ export function carelessConnection(clock: Clock): (connection: RespConnection) =
   return (connection) => {
     let late: Promise<Answer> | undefined;
     return {
-      get isOpen() {
-        return connection.isOpen;
-      },
+      isOpen: () => connection.isOpen(),
       async ask(commands, timeoutMs) {
         const expected = late ?? connection.ask(commands, foreverMs);
         const given = await withinTime(expected, timeoutMs, clock);
@@ -24,7 +22,7 @@ export function carelessConnection(clock: Clock): (connection: RespConnection) =
           return { kind: 'lost', reason: 'timeout', error };
         }
         if (late !== undefined)
-          late = connection.isOpen ? connection.ask(commands, foreverMs) : undefined;
+          late = connection.isOpen() ? connection.ask(commands, foreverMs) : undefined;
         return given;
       },
       close: () => connection.close(),

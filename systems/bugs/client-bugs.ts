@@ -99,9 +99,7 @@ function alwaysNew(): (connection: RespConnection) => RespConnection {
       ? [...words.slice(0, 3), String(++attempts)]
       : words;
   return (connection) => ({
-    get isOpen() {
-      return connection.isOpen;
-    },
+    isOpen: () => connection.isOpen(),
     ask: (commands, timeoutMs) => connection.ask(commands.map(renumbered), timeoutMs),
     close: () => connection.close(),
   });

@@ -4,9 +4,7 @@ import type { RespReply } from '../../wire/resp-reply.ts';
 /** A connection that sends the steps of a transaction one after another, so others get in between. */
 export function stepsApart(): (connection: RespConnection) => RespConnection {
   return (connection) => ({
-    get isOpen() {
-      return connection.isOpen;
-    },
+    isOpen: () => connection.isOpen(),
     ask(commands, timeoutMs) {
       const at = commands.findIndex(([name]) => name === 'MULTI');
       return at < 0
