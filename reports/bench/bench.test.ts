@@ -172,3 +172,13 @@ describe('bench-report.html', () => {
     expect(/[^\P{Cc}\n\t]|\p{Bidi_Control}|\p{Cs}/u.test(page)).toBe(false);
   });
 });
+
+it('the page names the cells that were valid without being linearizable', async () => {
+  const [first, ...others] = bench.rounds;
+  const weaker = { ...first!, verdict: { ...first!.verdict, isLinearizable: false as const } };
+  const rounds = others.slice(0, 1);
+  expect(await pageFor({ ...bench, rounds: [weaker, ...rounds] }, null)).toContain(
+    `1 of 2 rounds had old or missing values, which a hash table allows: ${weaker.cell}`,
+  );
+  expect(await pageFor({ ...bench, rounds }, null)).not.toContain('old or missing values');
+});

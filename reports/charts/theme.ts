@@ -33,6 +33,7 @@ const orange = '#d97700';
 const green = '#009e73';
 const vermilion = '#d55e00';
 const purple = '#a7488a';
+const violet = '#5b2fd1';
 const black = '#1b1b1b';
 
 const lightMarks: Readonly<Record<MarkName, Mark>> = {
@@ -51,7 +52,7 @@ const lightMarks: Readonly<Record<MarkName, Mark>> = {
   kind4: { color: '#7a6a00', shape: 'dash', dash: [10, 3, 2, 3], width: 2 },
   kind5: { color: vermilion, shape: 'triangle', dash: [], width: 2 },
   kind6: { color: black, shape: 'crossRot', dash: [4, 3], width: 2 },
-  kind7: { color: orange, shape: 'circle', dash: [2, 3], width: 2 },
+  kind7: { color: violet, shape: 'circle', dash: [2, 3], width: 2 },
   kind8: { color: '#6b6b6b', shape: 'rect', dash: [6, 6], width: 2 },
   leader: { color: blue, shape: 'rect', dash: [], width: 1 },
   candidate: { color: orange, shape: 'triangle', dash: [], width: 1 },
@@ -67,6 +68,7 @@ function lighter(marks: Readonly<Record<MarkName, Mark>>): Readonly<Record<MarkN
     [green]: '#35c79c',
     [vermilion]: '#ff8a4c',
     [purple]: '#dc8fc3',
+    [violet]: '#a58cff',
     [black]: '#f4f4f4',
     '#6b6b6b': '#a8a8a8',
     '#2f9ad0': '#9ad7ff',
