@@ -34,7 +34,8 @@ function releasesOthers({ concurrency }: WorkloadOptions, history: History): boo
   return events
     .filter(({ op, phase }) => op === 'release' && phase === 'invoke')
     .some(
-      ({ token, worker }) => grants.get(token)?.every((each) => each.worker !== worker) === true,
+      ({ token, worker, index }) =>
+        grants.get(token)?.every((each) => each.worker !== worker || each.index > index) === true,
     );
 }
 

@@ -27,7 +27,9 @@ it('a run counts for nothing in which a client releases the lock of another', ()
     const common = { index: 0, timeNs: 0, key: 0, value: 7 };
     const history = historyOf([
       { ...common, process: 1, op: 'acquire', phase: 'ok' },
-      { ...common, process, op: 'release', phase: 'invoke' },
+      { ...common, index: 1, process, op: 'release', phase: 'invoke' },
+      // A store with a bug may give it the same token afterwards.
+      { ...common, index: 2, process, op: 'acquire', phase: 'ok' },
     ]);
     return lock.isMisused?.({ concurrency: 3, keys: 1, opsPerKey: 1, readRatio: 0 }, history);
   };
