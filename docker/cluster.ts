@@ -17,7 +17,7 @@ import type { Engine } from './engine.ts';
 import { messageOf, settleAll } from './errors.ts';
 import { type ReadyImages, ensureImages, ensurePulled } from './images/index.ts';
 import { toLabels, resourceName } from './labels.ts';
-import { type PodNetwork, createPodNetwork } from './links.ts';
+import { type PacketNetwork, createPacketNetwork } from '../worlds/links/packet-network.ts';
 import { planMounts } from './mount-plan.ts';
 import { type PreparedMounts, prepareMounts } from './mounts.ts';
 import { joinNetwork } from './own-container.ts';
@@ -70,7 +70,7 @@ async function bringUp(start: StartContext): Promise<Cluster> {
     createDisks(start, specs),
   ]);
   const mounts = await prepareClusterMounts(start, specs);
-  const network = createPodNetwork(pods.map(({ holder }) => holder));
+  const network = createPacketNetwork(pods.map(({ holder }) => holder));
   const createNodeInPod = ({ pod, holder }: (typeof pods)[number]) => {
     const place = createNodeConfig({ cluster: options.runId, id: pod.id }, addresses, pod.ports);
     const image = images.system.reference;
@@ -115,7 +115,7 @@ function createCluster(
   { engine, options, cluster }: StartContext,
   parts: {
     readonly nodes: readonly (Node & Pausable)[];
-    readonly network: PodNetwork;
+    readonly network: PacketNetwork;
     readonly facts: JsonObject;
   },
 ): Cluster {

@@ -1,3 +1,5 @@
+export { settleAll } from '../core/settle-all.ts';
+
 /** Returns the HTTP status of a Docker API error, or undefined for any other error. */
 export function getStatusCode(error: unknown): number | undefined {
   const { statusCode } = error as { readonly statusCode?: unknown };
@@ -21,15 +23,4 @@ export async function ignoreStatus(
   } catch (error) {
     if (!statuses.includes(getStatusCode(error) ?? 0)) throw error;
   }
-}
-
-/**
- * Like `Promise.all`, but waits for every promise before it rejects, so that cleanup does not race
- * with resources that are still being created.
- */
-export async function settleAll<const Work extends readonly Promise<unknown>[]>(
-  work: Work,
-): Promise<{ -readonly [At in keyof Work]: Awaited<Work[At]> }> {
-  await Promise.allSettled(work);
-  return Promise.all(work);
 }

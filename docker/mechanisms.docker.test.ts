@@ -7,9 +7,9 @@ import {
   type ImpairmentMechanism,
   impairmentMechanisms,
   formatNetemArgs,
-} from './link-impairments.ts';
-import { mechanisms } from './link-rules.ts';
-import { createPodNetwork } from './links.ts';
+} from '../worlds/links/link-impairments.ts';
+import { mechanisms } from '../worlds/links/link-rules.ts';
+import { createPacketNetwork } from '../worlds/links/packet-network.ts';
 import { type Holder, startHolder } from './node-containers.ts';
 import { listResources, removeAll } from './remove.ts';
 import { assignAddresses } from './subnets.ts';
@@ -57,7 +57,7 @@ describe('holders without a system', () => {
     const impairments = [
       { ...netem!, prepare: 'true', apply: (peers: never[]) => withoutNetem(netem!.apply(peers)) },
     ] as ImpairmentMechanism[];
-    const network = createPodNetwork(holders, { impairments });
+    const network = createPacketNetwork(holders, { impairments });
     const impaired = { from: 'n1', to: 'n3', loss: 0, duplication: 0, slowMs: 0, delayMs: 10 };
     expect(await network.impair([impaired])).toMatchObject({ probes: 6, mechanism: 'netem' });
     expect((await network.flawed?.())?.delayed).toBeGreaterThan(0);
@@ -76,7 +76,7 @@ describe('holders without a system', () => {
   it.each(mechanisms)(
     'cut peer and client links with $name, and count the drops',
     async (mechanism) => {
-      const network = createPodNetwork(holders, { cuts: [mechanism] });
+      const network = createPacketNetwork(holders, { cuts: [mechanism] });
       const cut = [
         { from: 'n1', to: 'n2' },
         { from: 'n3', to: 'n1' },
@@ -96,7 +96,7 @@ describe('holders without a system', () => {
   );
 
   it.each(mechanisms)('count packets by link, without probes, with $name', async (mechanism) => {
-    const network = createPodNetwork(holders, { cuts: [mechanism] });
+    const network = createPacketNetwork(holders, { cuts: [mechanism] });
     const [n1, n2] = holders;
     const send = () => n1!.shell.run(`echo hello > /dev/udp/${n2!.address}/9`);
     await network.apply({ cut: [{ from: 'n1', to: 'n2' }] });
@@ -115,18 +115,18 @@ describe('holders without a system', () => {
   it('fall back to the next mechanism if the kernel lacks one', async () => {
     const [nft, ...others] = mechanisms;
     const absent = { ...nft!, name: 'absent', prepare: 'nft add table nonsense dtest' };
-    const network = createPodNetwork(holders, { cuts: [absent, ...others] });
+    const network = createPacketNetwork(holders, { cuts: [absent, ...others] });
     expect(await network.apply({ cut: [] })).toMatchObject({ mechanism: 'iptables' });
   });
 
   it('report the error of each mechanism if none works', async () => {
     const absent = { ...mechanisms[0]!, name: 'absent', prepare: 'no-such-tool' };
-    const network = createPodNetwork(holders, { cuts: [absent] });
+    const network = createPacketNetwork(holders, { cuts: [absent] });
     await expect(network.apply({ cut: [] })).rejects.toThrow(/absent: .*no-such-tool.*not found/s);
   });
 
   it('are not reported healthy while a foreign rule cuts a link, and name that link', async () => {
-    const network = createPodNetwork(holders);
+    const network = createPacketNetwork(holders);
     await network.apply({ cut: [] });
     const rule = `ip saddr ${holder('n1').address} drop`;
     await inHolder(
@@ -141,14 +141,14 @@ describe('holders without a system', () => {
   });
 
   it('report a missing holder', async () => {
-    const network = createPodNetwork(holders);
+    const network = createPacketNetwork(holders);
     await network.apply({ cut: [] });
     await holder('n2').container.kill();
     await expect(network.apply({ cut: [] })).rejects.toThrow('n2');
   });
 
   it('reopen their shells after a lost connection', async () => {
-    const network = createPodNetwork(holders);
+    const network = createPacketNetwork(holders);
     await network.apply({ cut: [] });
     // This kills the shell, which is the parent of the command.
     await expect(inHolder('n1', 'kill -9 $$')).rejects.toThrow('ended');

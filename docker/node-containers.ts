@@ -8,7 +8,7 @@ import type { Version } from './container-node.ts';
 import type { Reach } from './endpoint.ts';
 import type { Engine } from './engine.ts';
 import { toCreateOptions } from './companions.ts';
-import type { LinkEnd } from './link-end.ts';
+import type { LinkEnd } from '../worlds/links/link-end.ts';
 import type { PreparedMounts } from './mounts.ts';
 import { dataDir } from './node-config.ts';
 import { createShell } from './shell.ts';

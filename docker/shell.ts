@@ -1,21 +1,17 @@
 import type Docker from 'dockerode';
-import { randomBytes } from 'node:crypto';
-import { PassThrough, type Duplex } from 'node:stream';
+import { PassThrough } from 'node:stream';
+import {
+  type Session,
+  type Shell,
+  createSession,
+  scriptTimeoutMs,
+  timeoutError,
+} from '../worlds/links/shell.ts';
 
 /**
- * A persistent shell in a container. A script takes about 1 ms, compared with 60 ms for a new exec.
+ * Creates a persistent shell in a container, which saves 60 ms per script. It connects on first use,
+ * and reconnects after a lost connection.
  */
-export interface Shell {
-  /** Queues a script. Resolves with its output, and rejects if it fails. */
-  run(script: string): Promise<string>;
-  close(): void;
-}
-
-const scriptTimeoutMs = 10_000;
-/** More than any of dtest's scripts prints. A shell that exceeds it is broken. */
-const maxOutputLength = 4 << 20;
-
-/** Creates a shell that connects on first use, and reconnects after a lost connection. */
 export function createShell(container: Docker.Container, name: string): Shell {
   let session: Promise<Session> | undefined;
   return {
@@ -41,10 +37,6 @@ export function createShell(container: Docker.Container, name: string): Shell {
       session = undefined;
     },
   };
-}
-
-interface Session extends Shell {
-  alive(): boolean;
 }
 
 async function openSession(container: Docker.Container, name: string): Promise<Session> {
@@ -75,98 +67,4 @@ async function openStream(container: Docker.Container, name: string): Promise<Se
   const stdout = new PassThrough();
   (container.modem as Docker['modem']).demuxStream(stream, stdout, stdout);
   return createSession(stream, stdout, name);
-}
-
-/** Settles a pending script with its result or an error. */
-type Settle = (result: ScriptResult | Error) => void;
-
-function createSession(stream: Duplex, stdout: PassThrough, name: string): Session {
-  const marker = `dtest-${randomBytes(8).toString('hex')}`;
-  const waiting: Settle[] = [];
-  let broken: Error | undefined;
-
-  const fail = (error: Error) => {
-    broken ??= error;
-    stream.destroy();
-    for (const settle of waiting.splice(0)) settle(broken);
-  };
-  const lost = (cause?: unknown) =>
-    fail(new Error(`The shell in ${name} ended. Is the container gone?`, { cause }));
-  stream.on('error', lost).on('close', lost).on('end', lost);
-
-  const results = createResultReader(marker);
-  stdout.setEncoding('utf8').on('data', (chunk: string) => {
-    for (const result of results.add(chunk)) waiting.shift()?.(result);
-    if (results.pendingLength() > maxOutputLength) {
-      fail(new Error(`A script in ${name} exceeded the output limit.`));
-    }
-  });
-
-  const send = (script: string) =>
-    new Promise<ScriptResult>((resolve, reject) => {
-      const timer = setTimeout(() => fail(timeoutError(name, script)), scriptTimeoutMs);
-      waiting.push((result) => {
-        clearTimeout(timer);
-        if (result instanceof Error) reject(result);
-        else resolve(result);
-      });
-      stream.write(frameScript(script, marker));
-    });
-  return {
-    alive: () => broken === undefined,
-    close: () => fail(new Error(`The shell in ${name} was closed.`)),
-    run: async (script) => {
-      if (broken !== undefined) throw broken;
-      const result = await send(script);
-      if (result.code !== 0) throw scriptError(name, script, result);
-      return result.output;
-    },
-  };
-}
-
-interface ScriptResult {
-  readonly output: string;
-  readonly code: number;
-}
-
-/**
- * Wraps a script so that a unique marker line follows its output. Its input is /dev/null, because
- * the shell's input holds the later scripts.
- */
-export function frameScript(script: string, marker: string): string {
-  return `{ :\n${script}\n} < /dev/null 2>&1\nprintf '\\n%s %d\\n' ${marker} $?\n`;
-}
-
-/** Splits a shell's output into the results of its scripts, in order. */
-export function createResultReader(marker: string) {
-  const end = new RegExp(`\\n${marker} (\\d+)\\n`);
-  let pending = '';
-  return {
-    add(chunk: string): ScriptResult[] {
-      pending += chunk;
-      const results: ScriptResult[] = [];
-      for (let found = end.exec(pending); found !== null; found = end.exec(pending)) {
-        results.push({ output: pending.slice(0, found.index), code: Number(found[1]) });
-        pending = pending.slice(found.index + found[0].length);
-      }
-      return results;
-    },
-    pendingLength: () => pending.length,
-  };
-}
-
-function timeoutError(name: string, script: string): Error {
-  const seconds = String(scriptTimeoutMs / 1000);
-  return new Error(`A script in ${name} did not finish within ${seconds} s: ${firstLine(script)}`);
-}
-
-function scriptError(name: string, script: string, { output, code }: ScriptResult): Error {
-  const tail = output.trim().slice(-2000);
-  return new Error(
-    `A script in ${name} exited with code ${String(code)}: ${firstLine(script)}\n${tail}`,
-  );
-}
-
-function firstLine(script: string): string {
-  return script.split('\n')[0] ?? '';
 }

@@ -1,4 +1,4 @@
-import type { Link, LinkTraffic } from '../core/cluster.ts';
+import type { Link, LinkTraffic } from '../../core/cluster.ts';
 import type { LinkEnd } from './link-end.ts';
 import type { Mechanism } from './link-rules.ts';
 

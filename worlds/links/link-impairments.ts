@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ImpairmentCounts, LinkImpairments } from '../core/cluster.ts';
+import type { ImpairmentCounts, LinkImpairments } from '../../core/cluster.ts';
 import { probePort } from './link-rules.ts';
 
 /** The impairments of the packets that a node sends to one peer. */
@@ -16,7 +16,7 @@ export interface OutboundCounts {
   readonly met: ReadonlyMap<string, number>;
 }
 
-/** A mechanism for impairing a node's outgoing packets, as shell scripts for its holder. */
+/** A mechanism for impairing a node's outgoing packets, as shell scripts for its network namespace. */
 export interface ImpairmentMechanism {
   readonly name: string;
   /** A script that fails if the kernel lacks support. */
@@ -68,8 +68,8 @@ tc qdisc del dev lo root
 };
 
 /**
- * Builds one traffic class per peer. Other traffic bypasses them. Docker names a container's first
- * device eth0.
+ * Builds one traffic class per peer. Other traffic bypasses them. In both worlds, a node's device
+ * is eth0.
  */
 function buildClassTree(peers: readonly PeerImpairments[]): string {
   const lines = peers.flatMap(({ peer, impairments }, at) => {
@@ -110,23 +110,23 @@ function parseHexAddress(hex: string): string {
   return [...Buffer.from(hex, 'hex')].join('.');
 }
 
-const program = readFileSync(join(import.meta.dirname, 'images/helper/link-flaws.pl'), 'utf8');
+const program = readFileSync(join(import.meta.dirname, 'link-impairments.pl'), 'utf8');
 const queueNumber = 61;
 /** The firewall mark of packets that have already been impaired. */
 const mark = 61;
 
 /**
  * A user-space program that receives every packet for an impaired peer through NFQUEUE. It exits
- * with the holder's shell, so impairments never outlive the dtest process that created them.
+ * with the shell, so impairments never outlive the dtest process that created them.
  */
 const queue: ImpairmentMechanism = {
   name: 'nfqueue',
   prepare: `
 if [ -z "\${FLAWS_PID:-}" ]; then
-cat > /run/link-flaws.pl << 'END-OF-PROGRAM'
+read -r -d '' flaws_program << 'END-OF-PROGRAM'
 ${program}
 END-OF-PROGRAM
-coproc FLAWS { exec perl /run/link-flaws.pl ${String(queueNumber)} ${String(mark)} ${String(probePort)}; }
+coproc FLAWS { exec perl -e "$flaws_program" ${String(queueNumber)} ${String(mark)} ${String(probePort)}; }
 read -r said <&"\${FLAWS[0]}"
 fi &&
 for tables in iptables-nft iptables-legacy; do

@@ -22,7 +22,7 @@ export interface InboundCounts {
 }
 
 /**
- * A mechanism for applying rules, as shell scripts for the node's holder. Each gives two
+ * A mechanism for applying rules, as shell scripts for the node's network namespace. Each gives two
  * guarantees. The rules change and the probe counters are reset in one transaction, so every count
  * belongs to the current rules. The `dropped` counter is never reset.
  */

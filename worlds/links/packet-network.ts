@@ -5,9 +5,9 @@ import type {
   LinkEvidence,
   LinkState,
   Network,
-} from '../core/cluster.ts';
-import { healthyLinks } from '../core/cluster.ts';
-import type { NodeId } from '../core/node-id.ts';
+} from '../../core/cluster.ts';
+import { healthyLinks } from '../../core/cluster.ts';
+import type { NodeId } from '../../core/node-id.ts';
 import { probePortState } from './port-probe.ts';
 import type { LinkEnd } from './link-end.ts';
 import { type ImpairmentMechanism, impairmentMechanisms } from './link-impairments.ts';
@@ -19,9 +19,9 @@ import {
   probeScript,
 } from './link-rules.ts';
 import { createTrafficCounter } from './link-traffic.ts';
-import { createPodImpairments } from './pod-impairments.ts';
+import { createPacketImpairments } from './packet-impairments.ts';
 
-export interface PodNetwork extends Network, ImpairableNetwork, ClientCuts {
+export interface PacketNetwork extends Network, ImpairableNetwork, ClientCuts {
   dropped(): Promise<number>;
   /** The name of the mechanism that cuts links, detected on first use. */
   mechanism(): Promise<string>;
@@ -46,16 +46,16 @@ export interface Candidates {
 }
 
 /**
- * Creates the network between pods. Its links can be changed whatever the state of the nodes'
+ * Creates the network between network namespaces. Its links can be changed whatever the state of the nodes'
  * processes.
  */
-export function createPodNetwork(
+export function createPacketNetwork(
   ends: readonly LinkEnd[],
   { cuts = mechanisms, impairments: impairmentCandidates = impairmentMechanisms }: Candidates = {},
-): PodNetwork {
+): PacketNetwork {
   let chosen: Promise<Mechanism> | undefined;
   let wanted: DesiredState = { ...healthyLinks, closed: new Set() };
-  const impairments = createPodImpairments(ends, impairmentCandidates);
+  const impairments = createPacketImpairments(ends, impairmentCandidates);
   const traffic = createTrafficCounter(ends);
   // Changes are serialized, because two concurrent ones would leave a mix of both states.
   let last: Promise<unknown> = Promise.resolve();
@@ -140,7 +140,7 @@ async function chooseMechanism(
     }
   }
   throw new Error(
-    `Links cannot be cut on this Docker host: its kernel supports none of the mechanisms.\n${reasons.join('\n')}`,
+    `Links cannot be cut on this machine: its kernel supports none of the mechanisms.\n${reasons.join('\n')}`,
   );
 }
 
@@ -264,7 +264,7 @@ function createUnconfirmedError(open: readonly Probe[]): Error {
   );
   return new Error(
     `Expected a probe on every link within ${String(verifyTimeoutMs / 1000)} s, ` +
-      `saw none on ${links.join(', ')}. Are the holder containers of these nodes running?`,
+      `saw none on ${links.join(', ')}. Do the containers or network namespaces of these nodes still exist?`,
   );
 }
 

@@ -1,11 +1,12 @@
-import type { ImpairmentCounts, ImpairedLink } from '../core/cluster.ts';
-import { assertSupportedImpairments } from '../core/cluster.ts';
-import { messageOf, settleAll } from './errors.ts';
+import type { ImpairmentCounts, ImpairedLink } from '../../core/cluster.ts';
+import { assertSupportedImpairments } from '../../core/cluster.ts';
+import { messageOf } from '../../core/message-of.ts';
+import { settleAll } from '../../core/settle-all.ts';
 import type { ImpairmentMechanism, OutboundCounts, PeerImpairments } from './link-impairments.ts';
 import type { LinkEnd } from './link-end.ts';
 
-/** The impairments of all links between pods. The caller must serialize changes. */
-export interface PodImpairments {
+/** The impairments of all links between network namespaces. The caller must serialize changes. */
+export interface PacketImpairments {
   /** Replaces all impairments, and resolves with the name of the mechanism. */
   put(links: readonly ImpairedLink[]): Promise<string>;
   /**
@@ -23,11 +24,11 @@ const packetImpairments = [
   ...(['delayMs', 'slowMs', 'correlation', 'backlog', 'afterMs'] as const),
 ];
 
-/** Creates the controller of the network impairments between pods. */
-export function createPodImpairments(
+/** Creates the controller of the network impairments between network namespaces. */
+export function createPacketImpairments(
   ends: readonly LinkEnd[],
   candidates: readonly ImpairmentMechanism[],
-): PodImpairments {
+): PacketImpairments {
   let working: Promise<readonly ImpairmentMechanism[]> | undefined;
   let current: ImpairmentMechanism | undefined;
   let wanted: readonly ImpairedLink[] = [];
@@ -49,7 +50,7 @@ export function createPodImpairments(
       const found = await find();
       const next = found.find(({ supports }) => links.every(supports));
       if (next === undefined)
-        throw new Error('No mechanism on this Docker host supports all these impairments.');
+        throw new Error('No mechanism on this machine supports all these impairments.');
       add(past, await read());
       if (current !== undefined && current !== next) await apply(current, ends, []);
       current = next;
@@ -116,6 +117,6 @@ async function findWorkingMechanisms(
   }
   if (found.length > 0) return found;
   throw new Error(
-    `Links cannot be impaired on this Docker host: its kernel supports none of the mechanisms.\n${reasons.join('\n')}`,
+    `Links cannot be impaired on this machine: its kernel supports none of the mechanisms.\n${reasons.join('\n')}`,
   );
 }

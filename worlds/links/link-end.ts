@@ -1,8 +1,8 @@
-import type { Address } from '../core/cluster.ts';
-import type { NodeId } from '../core/node-id.ts';
+import type { Address } from '../../core/cluster.ts';
+import type { NodeId } from '../../core/node-id.ts';
 import type { Shell } from './shell.ts';
 
-/** A node as an endpoint of links: its address, and a shell in its holder container. */
+/** A node as an endpoint of links: its address, and a shell in its network namespace. */
 export interface LinkEnd {
   readonly id: NodeId;
   readonly address: string;
