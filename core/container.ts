@@ -11,8 +11,46 @@ export interface Container {
   readonly mounts?: readonly Mount[];
   /** The health check, in Docker's format. */
   readonly healthCheck?: HealthCheck;
-  /** How to build the image if it is missing, as a sentence. */
-  readonly remedy?: string;
+  /** How to build `image`. Default: it is pulled. */
+  readonly build?: Build;
+  /** The Compose service that it is a replica of. */
+  readonly service?: string;
+  /** The services that must be up before it starts. */
+  readonly dependsOn?: readonly Dependency[];
+  readonly hostname?: string;
+  /** Its DNS names in the cluster's network. */
+  readonly aliases?: readonly string[];
+  /** Entries of `/etc/hosts`, as `host:address`. */
+  readonly extraHosts?: readonly string[];
+  /** Directories in memory, as `path` or `path:options`. */
+  readonly tmpfs?: readonly string[];
+  /** Linux capabilities in addition to Docker's defaults. */
+  readonly capabilities?: readonly string[];
+  readonly stopSignal?: string;
+  /** Whether Docker restarts it after a failure. Ignored for nodes, which only dtest restarts. */
+  readonly restartsOnFailure?: boolean;
+}
+
+/** The inputs of `docker build`. */
+export interface Build {
+  /** An absolute path or a URL. */
+  readonly context: string;
+  /** Relative to the context. */
+  readonly dockerfile: string;
+  /** The text of a Dockerfile, which replaces `dockerfile`. */
+  readonly inline?: string;
+  readonly args: Readonly<Record<string, string>>;
+  readonly target?: string;
+  /** Whether an existing image of that name is used instead of a new build. */
+  readonly reusesImage: boolean;
+}
+
+/** A state that all replicas of a service must reach before a container starts. */
+export interface Dependency {
+  readonly service: string;
+  readonly condition: 'started' | 'healthy' | 'completed';
+  /** If false, the container also starts when the condition fails. */
+  readonly isRequired: boolean;
 }
 
 export type Mount = BindMount | VolumeMount;
@@ -40,15 +78,18 @@ export interface VolumeMount {
 }
 
 export interface HealthCheck {
+  /** Empty for the image's test, and `['NONE']` for no health check. */
   readonly test: readonly string[];
+  /** Failures within this time after the start do not count. */
+  readonly startPeriodMs: number;
   readonly intervalMs: number;
   readonly timeoutMs: number;
   readonly retries: number;
 }
 
 /**
- * A supporting service, such as a database. It starts before the nodes, is reachable by its name,
- * and is never the target of a fault.
+ * A supporting service, such as a database. It is reachable by its name, and is never
+ * the target of a fault.
  */
 export interface Companion extends Container {
   readonly name: string;

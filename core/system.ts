@@ -38,6 +38,8 @@ export interface System {
   readonly extensions?: Extensions;
   /** The user's file that defines it. Absent for bundled systems and those passed as values. */
   readonly file?: SourceFile;
+  /** The parts of its definition that dtest does not apply, one sentence each. */
+  readonly warnings?: readonly string[];
   /** The bugs that the setting `bug` can plant. */
   readonly bugs?: readonly Bug[];
 }
@@ -190,8 +192,10 @@ export interface Launch {
   alias?(node: NodeId): string | undefined;
   /** The name of a third-party program, and how to install it, as a sentence. */
   readonly program?: { readonly name: string; readonly remedy: string };
-  /** Additional settings of a node's container. Must return the same object for a node each time. */
+  /** Additional settings of a node's container. */
   container?(node: NodeId): Container | undefined;
+  /** The ports of a node's container, if their numbers differ between nodes. Default: `ports`. */
+  getPorts?(node: NodeId): readonly PortSpec[];
   /** Supporting services that run in containers beside the nodes. */
   readonly companions?: readonly Companion[];
   /**
@@ -214,9 +218,11 @@ export interface PortSpec {
  * `registry`: a public image. If no registry is reachable, it is built from the Debian `packages`,
  * if any are given.
  * `packages`: always built from these Debian packages.
+ * `host`: the program of this machine, mounted into a minimal image.
  */
 export type ImageSpec =
   | { readonly kind: 'bundled' }
+  | { readonly kind: 'host' }
   | {
       readonly kind: 'registry';
       readonly reference: string;

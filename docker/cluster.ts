@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
 import { type Cluster, type Node, type Pausable, healthyLinks } from '../core/cluster.ts';
-import type { Container } from '../core/container.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { NodeId } from '../core/node-id.ts';
 import type { WorldOptions } from '../core/system.ts';
@@ -10,7 +9,8 @@ import {
   storageFacts,
   explainNoVolumes,
 } from '../worlds/local/storage/disk-tool.ts';
-import { startCompanions } from './companions.ts';
+import { buildServiceImages } from './build.ts';
+import { createCompanion } from './companions.ts';
 import { createNetwork } from './create-network.ts';
 import { type Reach, detectReach } from './endpoint.ts';
 import type { Engine } from './engine.ts';
@@ -19,11 +19,12 @@ import { type ReadyImages, ensureImages, ensurePulled } from './images/index.ts'
 import { toLabels, resourceName } from './labels.ts';
 import { type PacketNetwork, createPacketNetwork } from '../worlds/links/packet-network.ts';
 import { planMounts } from './mount-plan.ts';
-import { type PreparedMounts, prepareMounts } from './mounts.ts';
+import { type GetMounts, prepareMounts } from './mounts.ts';
 import { joinNetwork } from './own-container.ts';
-import { createNodeConfig } from './node-config.ts';
+import { type NodePlan, planNodes } from './node-plans.ts';
 import { type PodSpec, startHolder, dataVolumeName } from './node-containers.ts';
 import { listResources, removeAll } from './remove.ts';
+import { startInOrder } from './start-order.ts';
 import { assignAddresses } from './subnets.ts';
 import { startDisks } from './disks.ts';
 import { createNode } from './create-node.ts';
@@ -39,10 +40,7 @@ interface StartContext {
 
 /** Starts a cluster. A failed start leaves nothing behind. */
 export async function startCluster(engine: Engine, options: WorldOptions): Promise<Cluster> {
-  const report = options.onProgress ?? (() => undefined);
-  const images = await ensureImages(engine.streams, options.system.launch.image, report);
-  const reference = options.upgrade?.image;
-  if (reference !== undefined) await ensurePulled(engine.streams, { reference }, report);
+  const images = await prepareImages(engine, options);
   const cluster = randomBytes(6).toString('hex');
   try {
     return await bringUp({ engine, options, images, cluster });
@@ -55,6 +53,21 @@ export async function startCluster(engine: Engine, options: WorldOptions): Promi
   }
 }
 
+/** Builds or pulls the images of all nodes and companions. */
+async function prepareImages({ streams }: Engine, options: WorldOptions): Promise<ReadyImages> {
+  const report = options.onProgress ?? (() => undefined);
+  const { launch } = options.system;
+  const nodes = options.nodes.flatMap((id) => launch.container?.(id) ?? []);
+  const companions = launch.companions ?? [];
+  await buildServiceImages(streams, [...nodes, ...companions], report);
+  const images = await ensureImages(streams, launch.image, report);
+  const others = [...nodes.filter(({ image }) => image !== nodes[0]?.image), ...companions];
+  for (const reference of [options.upgrade?.image, ...others.map(({ image }) => image)]) {
+    if (reference !== undefined) await ensurePulled(streams, { reference }, report);
+  }
+  return images;
+}
+
 async function bringUp(start: StartContext): Promise<Cluster> {
   const { engine, options, images, cluster } = start;
   const bridge = resourceName(options.runId, cluster);
@@ -62,30 +75,38 @@ async function bringUp(start: StartContext): Promise<Cluster> {
   await joinNetwork(engine.docker, bridge);
   const addresses = assignAddresses(subnet, options.nodes);
   const reach = await detectReach(engine.docker);
-  const specs = options.nodes.map((id) =>
-    createPodSpec(start, { id, bridge, reach, address: addresses.get(id) ?? '' }),
-  );
+  const plans = planNodes(options, images.system.reference, addresses).map((plan) => ({
+    ...plan,
+    pod: createPodSpec(start, plan, { bridge, reach }),
+  }));
   const [pods, disks] = await settleAll([
-    settleAll(specs.map(async (pod) => ({ pod, holder: await startHolder(engine, pod) }))),
-    createDisks(start, specs),
+    settleAll(
+      plans.map(async (plan) => ({ ...plan, holder: await startHolder(engine, plan.pod) })),
+    ),
+    createDisks(
+      start,
+      plans.map(({ pod }) => pod),
+    ),
   ]);
-  const mounts = await prepareClusterMounts(start, specs);
+  const getMounts = await prepareClusterMounts(start, plans);
   const network = createPacketNetwork(pods.map(({ holder }) => holder));
-  const createNodeInPod = ({ pod, holder }: (typeof pods)[number]) => {
-    const place = createNodeConfig({ cluster: options.runId, id: pod.id }, addresses, pod.ports);
-    const image = images.system.reference;
-    const data = disks.get(pod.id);
-    return createNode(engine.docker, { options, pod, holder, place, image, data, mounts });
-  };
-  try {
-    // Start companions after the holders, so that they cannot take the holders' fixed addresses.
-    await startCompanions(engine.docker, options.system.launch.companions ?? [], {
-      network: bridge,
-      labels: toLabels({ ...options, cluster }),
-      nameOf: (companion) => resourceName(options.runId, companion),
-      mounts,
-      report: options.onProgress ?? (() => undefined),
+  const createNodeInPod = (plan: (typeof pods)[number]) =>
+    createNode(engine.docker, {
+      ...plan,
+      options,
+      data: disks.get(plan.id),
+      mounts: getMounts(plan.pod.name),
     });
+  try {
+    // The holders already run, so no companion can take one of their fixed addresses.
+    const companions = await settleAll(
+      (options.system.launch.companions ?? []).map((companion) => {
+        const name = getCompanionName(options, companion.name);
+        const labels = toLabels({ ...options, cluster });
+        const spec = { name, network: bridge, labels, mounts: getMounts(name) };
+        return createCompanion(engine.docker, companion, spec);
+      }),
+    );
     // Verify every link before the system starts, so that later failures are due to the system or a
     // fault.
     const [nodes] = await settleAll([
@@ -93,7 +114,13 @@ async function bringUp(start: StartContext): Promise<Cluster> {
       options.linkFaults ? network.apply(healthyLinks) : Promise.resolve(),
       options.linkImpairments === true ? network.impair([]) : Promise.resolve(),
     ]);
-    await settleAll(nodes.map((node) => node.start()));
+    const startables = nodes.map((node, index) => ({
+      name: options.system.launch.alias?.(node.id) ?? node.id,
+      settings: plans[index]?.container,
+      container: node.container(),
+      start: () => node.start(),
+    }));
+    await startInOrder(startables, companions, options.onProgress ?? (() => undefined));
     const facts = {
       engine: engine.version,
       api: engine.apiVersion,
@@ -137,42 +164,52 @@ function createCluster(
 
 function createPodSpec(
   { options, images, cluster }: StartContext,
-  at: {
-    readonly id: NodeId;
-    readonly bridge: string;
-    readonly reach: Reach;
-    readonly address: string;
-  },
+  { id, place, ports, aliases, container }: NodePlan,
+  at: { readonly bridge: string; readonly reach: Reach },
 ): PodSpec {
   return {
-    id: at.id,
-    name: resourceName(options.runId, at.id),
-    labels: toLabels({ ...options, cluster }, at.id),
+    id,
+    name: resourceName(options.runId, id),
+    labels: toLabels({ ...options, cluster }, id),
     network: at.bridge,
-    aliases: [options.system.launch.alias?.(at.id) ?? []].flat(),
-    address: at.address,
-    ports: options.system.launch.ports,
+    aliases,
+    hostname: container?.hostname,
+    extraHosts: container?.extraHosts,
+    address: place.host,
+    ports,
     reach: at.reach,
     helperImage: images.helper.reference,
   };
 }
 
+/** Returns the name of a companion's container. A service may be called like a node, such as `n1`. */
+function getCompanionName({ runId, nodes }: WorldOptions, name: string): string {
+  const isTaken = nodes.some((id) => name === id || name.startsWith(`${id}-`));
+  return resourceName(runId, isTaken ? `service-${name}` : name);
+}
+
 function prepareClusterMounts(
   { engine, options, images, cluster }: StartContext,
-  pods: readonly PodSpec[],
-): Promise<ReadonlyMap<Container, PreparedMounts>> {
-  const { launch } = options.system;
-  const nodes = pods.flatMap((pod) => {
-    const container = launch.container?.(pod.id);
-    return container === undefined ? [] : [{ container, dataVolume: dataVolumeName(pod) }];
-  });
-  const companions = (launch.companions ?? []).map((container) => ({ container }));
+  plans: readonly (NodePlan & { readonly pod: PodSpec })[],
+): Promise<GetMounts> {
+  const nodes = plans.map(({ pod, image, container }) => ({
+    name: pod.name,
+    image,
+    mounts: container?.mounts ?? [],
+    dataVolume: dataVolumeName(pod),
+  }));
+  const companions = (options.system.launch.companions ?? []).map(
+    ({ name, image, mounts = [] }) => ({
+      name: getCompanionName(options, name),
+      image,
+      mounts,
+    }),
+  );
   return prepareMounts(
     engine,
     planMounts([...nodes, ...companions], resourceName(options.runId, cluster)),
     {
       helperImage: images.helper.reference,
-      nodeImage: images.system.reference,
       labels: toLabels({ ...options, cluster }),
       report: options.onProgress ?? (() => undefined),
     },

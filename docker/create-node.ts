@@ -12,7 +12,7 @@ import { canSetWallClocks } from '../worlds/local/wall-clock.ts';
 import { type ContainerNode, createContainerNode } from './container-node.ts';
 import { execute } from './execute.ts';
 import { limitMemory } from './limits.ts';
-import { type PreparedMounts, noMounts } from './mounts.ts';
+import type { PreparedMounts } from './mounts.ts';
 import {
   type Holder,
   type PodSpec,
@@ -34,7 +34,8 @@ export interface NodeSpec {
   readonly holder: Holder;
   readonly place: NodeConfig;
   readonly image: string;
-  readonly mounts: ReadonlyMap<Container, PreparedMounts>;
+  readonly container: Container | undefined;
+  readonly mounts: PreparedMounts;
   /** Absent if no fault needs the node's data. */
   readonly data: DataAccess | undefined;
 }
@@ -92,21 +93,21 @@ export async function createNode(docker: Docker, spec: NodeSpec): Promise<Contai
 }
 
 function systemSpec(
-  { options, pod, place, image, data, mounts }: NodeSpec,
+  { options, pod, place, image, data, container, mounts }: NodeSpec,
   settings: Settings,
 ): SystemSpec {
   const { launch } = options.system;
-  const container = launch.container?.(pod.id);
   const startsItself = launch.image.kind === 'registry' && launch.image.startsItself === true;
   return {
     name: pod.name,
     image,
     command: startsItself ? [] : launch.command(place, settings),
     container,
-    mounts: (container && mounts.get(container)) ?? noMounts,
+    mounts,
     fileLogs: launch.logs ?? [],
     files: () => launch.files?.(place, settings) ?? {},
     environment: {
+      ...container?.environment,
       ...launch.environment?.(place, settings),
       ...faultEnvironment(options, '', canPatch(pod)),
     },

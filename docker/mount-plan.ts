@@ -1,11 +1,15 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import type { BindMount, Container, Mount } from '../core/container.ts';
+import type { BindMount, Mount } from '../core/container.ts';
 import { containsPath } from '../core/contains-path.ts';
 import { dataDir } from './node-config.ts';
 
+/** A container and the mounts that it asks for. */
 export interface MountOwner {
-  readonly container: Container;
+  /** The container's name, which is unique in the cluster. */
+  readonly name: string;
+  readonly image: string;
+  readonly mounts: readonly Mount[];
   /** The volume that disk faults hit; absent for a companion. */
   readonly dataVolume?: string;
 }
@@ -34,15 +38,16 @@ export interface Seed {
   readonly from:
     | { readonly kind: 'empty' }
     | { readonly kind: 'directory' | 'file'; readonly path: string }
-    /** A directory of the nodes' image. Docker itself copies it only to the root of a volume. */
-    | { readonly kind: 'image'; readonly path: string };
+    /** A directory of an image. Docker itself copies it only to the root of a volume. */
+    | { readonly kind: 'image'; readonly image: string; readonly path: string };
 }
 
 export interface MountPlan {
   /** The volumes to create, in addition to the nodes' own. */
   readonly volumes: readonly string[];
   readonly seeds: readonly Seed[];
-  readonly mounts: ReadonlyMap<Container, readonly PlannedMount[]>;
+  /** By the name of the owner. Every owner has an entry. */
+  readonly mounts: ReadonlyMap<string, readonly PlannedMount[]>;
 }
 
 /** The `wipe` command of `disk-tool.pl` empties directories with this prefix instead of removing them. */
@@ -60,7 +65,7 @@ const systemPath = /^\/(?:(?:proc|sys)(?:\/.*)?|dev|run|var\/run|var\/lib\/docke
  */
 export function planMounts(owners: readonly MountOwner[], volumePrefix: string): MountPlan {
   const uses = owners.flatMap((owner) =>
-    (owner.container.mounts ?? []).map((mount) => ({
+    owner.mounts.map((mount) => ({
       owner,
       given: mount,
       mount: resolveLinks(mount),
@@ -87,9 +92,9 @@ export function planMounts(owners: readonly MountOwner[], volumePrefix: string):
     const siblings = [...data].filter(({ owner }) => owner === use.owner);
     const isRoot = siblings.length === 1 || mount.target === dataDir;
     const at = { volume, subpath: isRoot ? '' : `${subdirectoryPrefix}${siblings.indexOf(use)}` };
+    const fromImage = { kind: 'image', image: use.owner.image, path: mount.target } as const;
     if (mount.kind === 'bind') seeds.push({ at, from: describeSource(mount.source) });
-    else
-      seeds.push({ at, from: isRoot ? { kind: 'empty' } : { kind: 'image', path: mount.target } });
+    else seeds.push({ at, from: isRoot ? { kind: 'empty' } : fromImage });
     return at;
   };
   const plan = (use: Use): PlannedMount => {
@@ -118,7 +123,7 @@ export function planMounts(owners: readonly MountOwner[], volumePrefix: string):
   };
 
   const mounts = new Map(
-    owners.map((owner) => [owner.container, uses.filter((use) => use.owner === owner).map(plan)]),
+    owners.map((owner) => [owner.name, uses.filter((use) => use.owner === owner).map(plan)]),
   );
   return { volumes: [...shared.values()].map(({ volume }) => volume), seeds, mounts };
 }

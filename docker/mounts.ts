@@ -1,6 +1,5 @@
 import type Docker from 'dockerode';
 import { join } from 'node:path/posix';
-import type { Container } from '../core/container.ts';
 import { demultiplex, tailOf } from './demultiplex.ts';
 import type { Engine } from './engine.ts';
 import { settleAll } from './errors.ts';
@@ -12,11 +11,11 @@ export interface PreparedMounts {
   readonly volumes: readonly Docker.MountSettings[];
 }
 
-export const noMounts: PreparedMounts = { binds: [], volumes: [] };
+/** Returns the mounts of the container of that name. Throws if the plan does not include it. */
+export type GetMounts = (name: string) => PreparedMounts;
 
 export interface MountOptions {
   readonly helperImage: string;
-  readonly nodeImage: string;
   readonly labels: Record<string, string>;
   readonly report: (message: string) => void;
 }
@@ -36,7 +35,7 @@ export async function prepareMounts(
   engine: Engine,
   plan: MountPlan,
   options: MountOptions,
-): Promise<ReadonlyMap<Container, PreparedMounts>> {
+): Promise<GetMounts> {
   const { docker } = engine;
   await settleAll(
     plan.volumes.map((Name) => docker.createVolume({ Name, Labels: options.labels })),
@@ -48,11 +47,13 @@ export async function prepareMounts(
       for (const seed of seeds) await applySeed(engine, seed, options);
     }),
   );
-  const prepared = new Map<Container, PreparedMounts>();
-  for (const [container, mounts] of plan.mounts) {
-    prepared.set(container, await convertMounts(docker, mounts));
-  }
-  return prepared;
+  const prepared = new Map<string, PreparedMounts>();
+  for (const [name, mounts] of plan.mounts) prepared.set(name, await convertMounts(docker, mounts));
+  return (name) => {
+    const mounts = prepared.get(name);
+    if (mounts !== undefined) return mounts;
+    throw new Error(`Expected the mounts of ${name} to be planned, but they were not.`);
+  };
 }
 
 /** Copies in a container, which preserves ownership and can read files that the user cannot. */
@@ -64,7 +65,7 @@ async function applySeed(
   const binds = [`${at.volume}:/to`];
   if (from.kind === 'image') {
     const extracted = `${at.volume}${at.subpath}`;
-    await extractFromImage(docker, from.path, extracted, options);
+    await extractFromImage(docker, from, extracted, options);
     binds.push(`${extracted}:/from:ro`);
   } else if (from.kind !== 'empty') {
     options.report(`copying ${from.path}, so that the run does not write to it`);
@@ -95,13 +96,13 @@ async function applySeed(
 /** Docker copies an image's directory into an empty volume when it creates a container. */
 async function extractFromImage(
   docker: Docker,
-  path: string,
+  { image, path }: { readonly image: string; readonly path: string },
   volume: string,
-  { nodeImage, labels }: MountOptions,
+  { labels }: MountOptions,
 ): Promise<void> {
   await docker.createVolume({ Name: volume, Labels: labels });
   await docker.createContainer({
-    Image: nodeImage,
+    Image: image,
     Labels: labels,
     Entrypoint: ['never-started'],
     HostConfig: { NetworkMode: 'none', Binds: [`${volume}:${path}`] },

@@ -11,7 +11,7 @@ describe('a node configuration', () => {
       { name: 'client', port: 7000, reachedBy: 'clients' },
       { name: 'peer', port: 7001, reachedBy: 'peers' },
     ] as const;
-    expect(createNodeConfig({ cluster: 'run', id: 'n1' }, addresses, ports)).toEqual({
+    expect(createNodeConfig({ cluster: 'run', id: 'n1' }, addresses, () => ports)).toEqual({
       cluster: 'run',
       id: 'n1',
       nodes: ['n1', 'n2'],

@@ -7,23 +7,23 @@ export const dataDir = '/var/lib/dtest';
 
 /**
  * Builds a node's configuration as seen from its container. Each node has a separate network
- * namespace, so all use the same ports.
+ * namespace, so all use their usual ports.
  */
 export function createNodeConfig(
   { cluster, id }: { readonly cluster: string; readonly id: NodeId },
   addresses: ReadonlyMap<NodeId, string>,
-  ports: readonly PortSpec[],
+  getPorts: (node: NodeId) => readonly PortSpec[],
 ): NodeConfig {
-  const at = (host: string): Record<string, Address> =>
-    Object.fromEntries(ports.map(({ name, port }) => [name, { host, port }]));
+  const at = (node: NodeId, host: string): Record<string, Address> =>
+    Object.fromEntries(getPorts(node).map(({ name, port }) => [name, { host, port }]));
   return {
     cluster,
     id,
     nodes: [...addresses.keys()],
     host: addresses.get(id) ?? id,
-    listen: at('0.0.0.0'),
+    listen: at(id, '0.0.0.0'),
     peers: Object.fromEntries(
-      [...addresses].flatMap(([peer, host]) => (peer === id ? [] : [[peer, at(host)]])),
+      [...addresses].flatMap(([peer, host]) => (peer === id ? [] : [[peer, at(peer, host)]])),
     ),
     dataDir,
     packageRoot: '/opt/dtest',

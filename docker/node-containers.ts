@@ -7,7 +7,7 @@ import type { PortSpec } from '../core/system.ts';
 import type { Version } from './container-node.ts';
 import type { Reach } from './endpoint.ts';
 import type { Engine } from './engine.ts';
-import { toCreateOptions } from './companions.ts';
+import { toCreateOptions, toHostConfig } from './container-options.ts';
 import type { LinkEnd } from '../worlds/links/link-end.ts';
 import type { PreparedMounts } from './mounts.ts';
 import { dataDir } from './node-config.ts';
@@ -22,8 +22,12 @@ export interface PodSpec {
   readonly name: string;
   readonly labels: Record<string, string>;
   readonly network: string;
-  /** Additional DNS names of the node. */
+  /** The DNS names of the node. Default: its ID. */
   readonly aliases?: readonly string[];
+  /** Default: its ID. */
+  readonly hostname?: string | undefined;
+  /** Entries of `/etc/hosts`, as `host:address`. */
+  readonly extraHosts?: readonly string[] | undefined;
   readonly address: string;
   readonly ports: readonly PortSpec[];
   readonly reach: Reach;
@@ -53,19 +57,20 @@ export async function startHolder({ docker, streams }: Engine, spec: PodSpec): P
   const container = await docker.createContainer({
     name: `${spec.name}-holder`,
     Image: spec.helperImage,
-    Hostname: spec.id,
+    Hostname: spec.hostname ?? spec.id,
     Labels: spec.labels,
     ExposedPorts: Object.fromEntries(published.map(({ port }) => [`${String(port)}/tcp`, {}])),
     HostConfig: {
       NetworkMode: spec.network,
       ...holderPrivileges,
       PortBindings: portBindings(spec),
+      ExtraHosts: [...(spec.extraHosts ?? [])],
     },
     NetworkingConfig: {
       EndpointsConfig: {
         [spec.network]: {
           IPAMConfig: { IPv4Address: spec.address },
-          Aliases: [spec.id, ...(spec.aliases ?? [])],
+          Aliases: [...(spec.aliases ?? [spec.id])],
         },
       },
     },
@@ -154,6 +159,7 @@ export async function createSystemContainer(
     Env: Object.entries(system.environment).map((each) => each.join('=')),
     Labels: spec.labels,
     HostConfig: {
+      ...(system.container === undefined ? {} : toHostConfig(system.container)),
       NetworkMode: `container:${holder.container.id}`,
       // As PID 1, Node.js would ignore SIGTERM and would not reap zombies.
       Init: true,

@@ -4,6 +4,7 @@ import type { System } from '../../core/system.ts';
 import { isProtocolDefinition } from '../../bundled/protocols/custom/define-protocol.ts';
 import { nemeses } from '../../nemesis/index.ts';
 import { systems } from '../../systems/index.ts';
+import { ComposeError } from '../../systems/custom/compose/compose-error.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { workloads } from '../../workloads/index.ts';
 import { UsageError, messageOf } from '../failure.ts';
@@ -65,6 +66,7 @@ async function loadAndValidate(
     assertNamesAvailable(nemeses, system.extensions?.nemeses);
     return system;
   } catch (error) {
+    if (error instanceof ComposeError) throw new UsageError(error.message);
     throw new UsageError(`${what}: ${messageOf(error)}`);
   }
 }

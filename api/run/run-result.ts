@@ -30,6 +30,7 @@ export async function cleanAndRun(
   request: RunRequest,
   { signal, onProgress, onNote }: ProgressOptions,
 ): Promise<RunResult> {
+  for (const warning of request.parts.system.warnings ?? []) onNote?.(`warning: ${warning}`);
   for (const line of await removeLeftovers(request.world)) onNote?.(line);
   const { run, problems } = await executeRun(request, {
     ...(signal && { signal }),

@@ -106,6 +106,7 @@ export async function recordRun(
   const name = `${plan.workload}-${toFileName(plan.system)}`;
   const folder = await createRunDirectory(request.store, name, startedAt);
   const { operations, ...rest } = plan;
+  const { warnings = [] } = parts.system;
   const saved: SavedTest = {
     schema: 1,
     hasRecoveryCheck: true,
@@ -113,7 +114,12 @@ export async function recordRun(
     startedAt: startedAt.toISOString(),
     command: formatReproduceCommand(plan, parts, folder),
     ...makePortable(rest, folder.path),
-    facts: { ...describeMachine(), ...bugFacts(plan, parts), ...request.facts },
+    facts: {
+      ...describeMachine(),
+      ...bugFacts(plan, parts),
+      ...(warnings.length === 0 ? {} : { warnings: [...warnings] }),
+      ...request.facts,
+    },
   };
   await writeJson(join(folder.path, planFile), saved);
   if (operations !== undefined) await writeArtifacts(folder, [serializeOperations(operations)]);

@@ -45,6 +45,8 @@ export interface TryResult {
   readonly findings: readonly Finding[];
   /** The workloads that the system supports, the default one first. */
   readonly workloads: readonly string[];
+  /** The parts of the system's Compose files that are not applied. Absent if there are none. */
+  readonly warnings?: readonly string[];
   /** The last lines that each node printed. */
   readonly logs: Readonly<Record<NodeId, readonly string[]>>;
 }
@@ -62,7 +64,9 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
   const settings = resolveSettings(system, (options.set ?? []).map(parseSetting));
   assertWorldSupported(system, guessWorld(options.world, system));
   const nodes = options.nodes ?? getDefaultNodes(system);
+  const { warnings = [] } = system;
   const common = {
+    ...(warnings.length === 0 ? {} : { warnings }),
     system: system.name,
     nodes,
     workloads: listSupportedWorkloads(system).map(({ name }) => name),
@@ -77,6 +81,7 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
   onNote?.(
     `dtest try · ${system.name} · ${formatWorld(world.name)} (${why}) · ${plural(nodes, 'node')}`,
   );
+  for (const warning of warnings) onNote?.(`warning: ${warning}`);
   for (const line of await removeLeftovers(world)) onNote?.(line);
   const workDir = await mkdtemp(join(tmpdir(), 'dtest-try-'));
   try {

@@ -46,14 +46,19 @@ export async function chooseWorld(name: string, system?: System): Promise<Chosen
     return { world, why: 'requested' };
   }
   const docker = await loadWorld('docker');
-  const noDocker = unsupportedReason('docker') ?? (await docker.unavailable());
+  // A program of this machine may rely on more of it than a container sees.
+  const unsuitable =
+    system?.launch.image.kind === 'host'
+      ? 'the system has no image; --world docker runs its program in containers'
+      : unsupportedReason('docker');
+  const noDocker = unsuitable ?? (await docker.unavailable());
   if (noDocker === null) return { world: docker, why: 'Docker is available' };
   const local = await loadWorld('local');
   const noLocal = unsupportedReason('local') ?? (await local.unavailable());
   if (noLocal === null)
     return {
       world: local,
-      why: `no Docker${unsupportedReason('docker') === null ? '; see dtest doctor' : ' for this system'}`,
+      why: `no Docker${unsuitable === null ? '; see dtest doctor' : ' for this system'}`,
     };
   throw new Error(`no world works here. docker: ${noDocker}. local: ${noLocal}`);
 }
@@ -67,5 +72,6 @@ export function isWorldName(name: string): name is WorldName {
  */
 export function guessWorld(name: string, system: System): WorldName {
   if (isWorldName(name)) return name;
+  if (system.existing === undefined && system.launch.image.kind === 'host') return 'local';
   return worldNames.find((world) => whyWorldUnsupported(system, world) === null) ?? 'local';
 }

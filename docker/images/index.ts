@@ -45,6 +45,8 @@ function ensureSystem(docker: Docker, spec: ImageSpec, report: Report): Promise<
   switch (spec.kind) {
     case 'bundled':
       return ensureBundled(docker, report);
+    case 'host':
+      return ensureHelper(docker, report);
     case 'packages':
       return ensurePackaged(docker, spec.packages, report);
     case 'registry':

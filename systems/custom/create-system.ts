@@ -94,6 +94,7 @@ export function createCustomSystem(
       ...(given === undefined ? {} : { maxNodes: given }),
     },
     ...(existing === undefined ? {} : { existing }),
+    ...(composed === null ? {} : { warnings: composed.warnings }),
     settings: createSettingSpecs(definition),
     constraints: {
       checkWorld: (world) => findUnsupportedReason(definition, world),
@@ -122,7 +123,10 @@ function findUnsupportedReason(
   world: WorldName,
 ): string | null {
   if (world === 'docker' && (image ?? packages ?? compose) === undefined) {
-    return 'its definition has neither `image` nor `compose`';
+    if (command === undefined) return 'its definition has neither `image` nor `compose`';
+    if (process.platform !== 'linux') {
+      return "its definition has neither `image` nor `compose`, and only on Linux can a container run this machine's programs";
+    }
   }
   if (world === 'local' && command === undefined) return 'its definition has no `command`';
   return null;
@@ -185,7 +189,7 @@ function createLaunch(
     ports: listPorts({ port: composed?.port ?? 8080, ...definition }),
     image: createImageSpec(definition, first),
     ...(definition.sharesAddresses === true ? { sharesAddresses: true } : {}),
-    ...(composed === null ? {} : createComposeLaunch(composed, names)),
+    ...(composed === null ? {} : createComposeLaunch(definition, composed, names)),
     folder,
     ...(logs === undefined ? {} : { logs }),
     command: (...place) =>
@@ -208,8 +212,9 @@ function createImageSpec(
 ): ImageSpec {
   const reference = image ?? composed?.image ?? '';
   if (packages === undefined) {
-    const remedy = composed?.remedy === undefined ? {} : { remedy: composed.remedy };
-    return { kind: 'registry', reference, startsItself: true, ...remedy };
+    return reference === ''
+      ? { kind: 'host' }
+      : { kind: 'registry', reference, startsItself: true };
   }
   return reference === ''
     ? { kind: 'packages', packages }
@@ -218,9 +223,27 @@ function createImageSpec(
 
 /** Services address each other by their names in the Compose file. */
 function createComposeLaunch(
-  { nodes, companions }: ComposeProject,
+  definition: SystemDefinition<unknown>,
+  { nodes, companions, port: commonPort = 8080 }: ComposeProject,
   names: NodeNames,
-): Pick<Launch, 'alias' | 'container' | 'companions'> {
-  for (const [id, { name }] of nodes) names.learn([{ id, address: name }]);
-  return { alias: (id) => nodes.get(id)?.name, container: (id) => nodes.get(id), companions };
+): Pick<Launch, 'alias' | 'container' | 'companions' | 'getPorts'> {
+  const allAliases = [...nodes.values()].flatMap(({ aliases = [] }) => aliases);
+  const isUnique = (alias: string): boolean =>
+    allAliases.indexOf(alias) === allAliases.lastIndexOf(alias);
+  for (const [id, { name, aliases = [] }] of nodes) {
+    names.learn([name, ...aliases.filter(isUnique)].map((address) => ({ id, address })));
+  }
+  return {
+    alias: (id) => nodes.get(id)?.name,
+    container: (id) => nodes.get(id),
+    getPorts(id) {
+      const { configuredPort, port = commonPort } = nodes.get(id) ?? {};
+      const specs = listPorts({ port, ...definition });
+      // Clients connect to the first port.
+      return specs.map((spec, at) =>
+        at === 0 ? { ...spec, port: configuredPort ?? spec.port } : spec,
+      );
+    },
+    companions,
+  };
 }

@@ -145,10 +145,15 @@ export interface SystemDefinition<Connection = undefined> {
 
 /** The services of a Compose file that are the nodes. */
 export interface ComposeNodes {
-  /** The path of the Compose file, such as `docker-compose.yml`, relative to the system file. */
-  readonly file: string;
-  /** The names of the services that are nodes. */
+  /**
+   * The path of the Compose file, such as `docker-compose.yml`, relative to the system file. In a
+   * list, later files override earlier ones.
+   */
+  readonly file: string | readonly string[];
+  /** The names of the services that are nodes. Each replica of a service is one node. */
   readonly nodes: readonly string[];
+  /** The client port of a service, by its name. Default: `port`, or the first that the service declares. */
+  readonly ports?: Readonly<Record<string, number>>;
 }
 
 /**

@@ -1,140 +1,152 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
-import { parseEnv } from 'node:util';
-import { parse } from 'yaml';
+import { existsSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import type { Container } from '../../../core/container.ts';
-import { parseCommand } from '../commands.ts';
-import { stringify } from '../outcomes.ts';
-import { type ComposeService, parseContainer } from './containers.ts';
-import { interpolateDeep } from './interpolate.ts';
+import { runComposeConfig } from './compose-cli.ts';
+import { ComposeError } from './compose-error.ts';
+import { type ProjectContext, createContainer } from './containers.ts';
+import type { Variables } from './interpolate.ts';
+import { type ComposeModel, type ServiceModel, withLocation } from './model.ts';
+import { selectEnabled } from './profiles.ts';
+import { readProjectVariables, resolveModel } from './resolve.ts';
+import { listWarnings } from './unapplied.ts';
+
+/** What one or more Compose files define. */
+export interface ComposeContents {
+  /** The name of the project. */
+  readonly name: string;
+  /** The services that Compose would start, sorted by name. */
+  readonly services: readonly Service[];
+  /** What dtest does differently from Compose, one sentence each. */
+  readonly warnings: readonly string[];
+}
 
 /** A service of a Compose file. */
 export interface Service {
   readonly name: string;
+  readonly replicas: number;
   readonly container: Container;
-  /** The client port, or undefined if the file declares none. */
+  /** The first of `ports`, or undefined if the file declares none. */
   readonly port: number | undefined;
+  /** The TCP ports of the container: those of `expose`, then those of `ports`. */
+  readonly ports: readonly number[];
+  /** The ports of the host that Compose would forward to the container. */
+  readonly publishedPorts: readonly { readonly published: number; readonly target: number }[];
+}
+
+const defaultNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
+
+/** Returns the names of the files that `docker compose up` would read in a directory. */
+export function findComposeFiles(folder: string): readonly string[] {
+  const findFirst = (names: readonly string[]): string | undefined =>
+    names.find((name) => existsSync(join(folder, name)));
+  const base = findFirst(defaultNames);
+  if (base === undefined) return [];
+  const override = findFirst(defaultNames.map((name) => name.replace('.', '.override.')));
+  return override === undefined ? [base] : [base, override];
 }
 
 /**
- * Reads the services that Compose would start, plus the `requested` ones whatever their profiles. Throws if the file
- * uses a feature that dtest does not support.
+ * Reads Compose files, of which later ones override earlier ones. The `requested` services are
+ * enabled whatever their profiles. It uses `docker compose config` if that is installed, unless
+ * `reader` is `own`.
  */
-export function readComposeFile(
-  path: string,
+export function readCompose(
+  paths: readonly string[],
   requested: readonly string[] = [],
-): readonly Service[] {
+  reader: 'auto' | 'own' = 'auto',
+): ComposeContents {
+  const [path] = paths;
+  if (path === undefined) throw new Error('expected at least one Compose file, got none');
   const folder = dirname(path);
-  if (!existsSync(path)) throw new Error(`expected a Compose file, found none at ${path}`);
-  const dotEnv = join(folder, '.env');
-  const dotEnvVariables = existsSync(dotEnv) ? parseEnv(readFileSync(dotEnv, 'utf8')) : {};
-  const variables = { ...dotEnvVariables, ...process.env };
-  const whole = interpolateDeep(parse(readFileSync(path, 'utf8'), { merge: true }), variables);
-  const { services, include } = (whole ?? {}) as ComposeDocument;
-  if (services === undefined || include !== undefined)
-    throw createUnsupportedError(path, 'include');
-  const all = new Map(Object.entries(services).map(([name, given]) => [name, given ?? {}]));
-  const unknown = requested.find((name) => !all.has(name));
+  const variables = readProjectVariables(folder, process.env);
+  const { model, warnings } = loadModel(paths, variables, reader);
+  const names = Object.keys(model.services).sort(
+    new Intl.Collator('en', { numeric: true }).compare,
+  );
+  if (names.length === 0) {
+    throw new ComposeError(`${path}: expected \`services\` with at least one service, found none`);
+  }
+  const unknown = requested.find((name) => !names.includes(name));
   if (unknown !== undefined) {
     throw new Error(
-      `expected services of ${path} in \`nodes\` (${[...all.keys()].join(', ')}), got "${unknown}"`,
+      `expected services of ${path} in \`nodes\` (${names.join(', ')}), got "${unknown}"`,
     );
   }
-  const enabled = selectEnabled(all, requested, variables.COMPOSE_PROFILES ?? '');
-  return [...all]
-    .filter(([name]) => enabled.has(name))
-    .map(([name, service]) => {
-      if (service.extends !== undefined) throw createUnsupportedError(path, 'extends');
-      const environment = {
-        ...readEnvFiles(service.env_file, folder),
-        ...parseEnvironment(service.environment),
-      };
-      return {
-        name,
-        container: parseContainer(
-          name,
-          { ...service, environment },
-          { folder, words: parseCommand },
-        ),
-        port: findPort(service),
-      };
-    });
+  const enabled = selectEnabled(model.services, requested, variables.COMPOSE_PROFILES ?? '');
+  const project = { model, folder, variables, enabled };
+  const services = names
+    .filter((name) => enabled.has(name))
+    .map((name) => withLocation(`${path}: service "${name}"`, () => createService(name, project)));
+  return {
+    name: model.name,
+    services,
+    warnings: [...warnings, ...warnOfOverride(paths), ...listWarnings(project, requested)],
+  };
 }
 
-/**
- * A service with `profiles` is enabled only if one of them is active, if it is requested, or if it is a dependency
- * that shares a profile with a requested service (Compose Specification, "Profiles").
- */
-function selectEnabled(
-  services: ReadonlyMap<string, ComposeService>,
-  requested: readonly string[],
-  composeProfiles: string,
-): ReadonlySet<string> {
-  const listProfiles = (name: string): readonly string[] =>
-    [services.get(name)?.profiles ?? []].flat().map(String);
-  const active = composeProfiles.split(',').map((profile) => profile.trim());
-  const isActive = (name: string): boolean =>
-    listProfiles(name).length === 0 ||
-    active.includes('*') ||
-    listProfiles(name).some((profile) => active.includes(profile));
-  const implied = new Set(requested.flatMap(listProfiles));
-  const enabled = new Set([...requested, ...[...services.keys()].filter(isActive)]);
-  // The loop also visits the services that it adds.
-  for (const name of enabled) {
-    const needs = services.get(name)?.depends_on ?? [];
-    const dependencies = Array.isArray(needs) ? needs.map(String) : Object.keys(needs);
-    for (const dependency of dependencies) {
-      if (listProfiles(dependency).some((profile) => implied.has(profile))) enabled.add(dependency);
-    }
+/** Reads the services of a single Compose file. */
+export function readComposeFile(path: string): readonly Service[] {
+  return readCompose([path]).services;
+}
+
+function loadModel(
+  paths: readonly string[],
+  variables: Variables,
+  reader: 'auto' | 'own',
+): { readonly model: ComposeModel; readonly warnings: readonly string[] } {
+  const config = reader === 'auto' ? runComposeConfig(paths) : undefined;
+  const unset = new Set(config?.kind === 'resolved' ? config.unset : []);
+  // If Compose rejects the files, dtest's reader either names the line, or finds that the problem
+  // is in a part that it does not use.
+  const model =
+    config?.kind === 'resolved'
+      ? config.model
+      : resolveModel(paths, variables, (name) => unset.add(name));
+  const warnings = [...unset]
+    .sort()
+    .map((name) => `the Compose variable ${name} is not set, and is replaced by an empty string`);
+  if (config?.kind === 'rejected') {
+    warnings.push(
+      `dtest read the files itself, since docker compose config failed: ${config.message}`,
+    );
   }
-  return enabled;
+  return { model, warnings };
 }
 
-interface ComposeDocument {
-  readonly services?: Readonly<Record<string, ComposeService | null>>;
-  readonly include?: unknown;
+/** `docker compose up` reads an override file by itself, but not if files are named, as here. */
+function warnOfOverride([path = '', ...others]: readonly string[]): readonly string[] {
+  const [base, override] = findComposeFiles(dirname(path));
+  if (others.length > 0 || override === undefined || base !== basename(path)) return [];
+  return [`${override} is not applied; to apply it, list both files in \`compose.file\``];
 }
 
-function createUnsupportedError(path: string, what: string): Error {
-  return new Error(
-    `expected services in ${path}, without "${what}"; let Compose resolve it: docker compose -f ${path} config > whole.yml, and use that file`,
-  );
+function createService(name: string, project: ProjectContext): Service {
+  const service = project.model.services[name] ?? {};
+  const mapped = (service.ports ?? []).filter(({ protocol = 'tcp' }) => protocol === 'tcp');
+  const exposed = (service.expose ?? []).filter((port) => /^[\d-]+(?:\/tcp)?$/.test(port));
+  const ports = [...exposed, ...mapped.map(({ target }) => target)].map(parsePort);
+  return {
+    name,
+    replicas: countReplicas(service),
+    container: createContainer(name, service, project),
+    port: ports[0],
+    ports: [...new Set(ports)],
+    publishedPorts: mapped
+      .map(({ published = 0, target }) => ({
+        published: parsePort(published),
+        target: parsePort(target),
+      }))
+      .filter(({ published }) => published > 0),
+  };
 }
 
-/**
- * Parses `NAME=value` entries or a map. A variable without a value inherits it from this process.
- */
-function parseEnvironment(given: unknown): Record<string, string> {
-  const pairs: (readonly [string, unknown])[] = Array.isArray(given)
-    ? given.map((line) => {
-        const [name = '', ...rest] = String(line).split('=');
-        return [name, rest.length === 0 ? null : rest.join('=')] as const;
-      })
-    : Object.entries(given ?? {});
-  return Object.fromEntries(
-    pairs.flatMap(([name, value]) => {
-      const text = value ?? process.env[name];
-      return text === undefined ? [] : [[name, stringify(text)]];
-    }),
-  );
+/** Returns a port, or the first of a range. */
+function parsePort(port: string | number): number {
+  return Number.parseInt(String(port), 10);
 }
 
-function readEnvFiles(given: unknown, folder: string): Record<string, string | undefined> {
-  const files = [given ?? []].flat() as unknown as readonly (string | { readonly path: string })[];
-  const all = files.map((file) => resolve(folder, typeof file === 'string' ? file : file.path));
-  return Object.assign({}, ...all.map((file) => parseEnv(readFileSync(file, 'utf8')))) as Record<
-    string,
-    string
-  >;
-}
-
-/**
- * Returns the container port of `8080`, `80:8080`, `127.0.0.1:80:8080/tcp` or `{ target: 8080 }`.
- */
-function findPort({ expose = [], ports = [] }: ComposeService): number | undefined {
-  const [first] = [...expose, ...ports];
-  if (first === undefined) return undefined;
-  const { target = first } = (typeof first === 'object' ? first : {}) as { target?: unknown };
-  const number = /(\d+)(?:-\d+)?(?:\/\w+)?$/.exec(String(target))?.[1];
-  return number === undefined ? undefined : Number(number);
+function countReplicas({ scale, deploy }: ServiceModel): number {
+  const given = String(scale ?? deploy?.replicas ?? 1);
+  if (/^\d{1,3}$/.test(given)) return Number(given);
+  throw new Error(`expected from 0 to 999 replicas, got "${given}"`);
 }

@@ -1,85 +1,173 @@
-import type { Container, HealthCheck } from '../../../core/container.ts';
-import { stringify } from '../outcomes.ts';
-import { parseMount } from './mounts.ts';
+import { posix } from 'node:path';
+import type { Build, Container, Dependency, HealthCheck, Mount } from '../../../core/container.ts';
+import { containsPath } from '../../../core/contains-path.ts';
+import { isConfinedCapability, isEngineSocket } from './host-access.ts';
+import type { Variables } from './interpolate.ts';
+import {
+  type BuildModel,
+  type ComposeModel,
+  type HealthCheckModel,
+  type ServiceModel,
+  type VolumeModel,
+  parseBoolean,
+} from './model.ts';
+import { inheritVariables, resolveEnvironment } from './resolve.ts';
 
-/** The fields of a Compose service that dtest reads. All others are ignored. */
-export interface ComposeService {
-  readonly image?: string;
-  readonly build?: unknown;
-  readonly command?: string | readonly string[];
-  readonly entrypoint?: string | readonly string[];
-  readonly environment?: unknown;
-  readonly env_file?: unknown;
-  readonly expose?: readonly (string | number)[];
-  readonly ports?: readonly unknown[];
-  readonly volumes?: readonly unknown[];
-  readonly user?: string;
-  readonly working_dir?: string;
-  readonly healthcheck?: unknown;
-  readonly extends?: unknown;
-  readonly profiles?: readonly string[];
-  readonly depends_on?: readonly string[] | Readonly<Record<string, unknown>>;
-}
-
-interface Context {
-  /** The directory of the Compose file. */
+/** The project that a service belongs to. */
+export interface ProjectContext {
+  readonly model: ComposeModel;
+  /** The directory of the first Compose file. */
   readonly folder: string;
-  /** Splits a command into arguments. */
-  readonly words: (command: string) => readonly string[];
+  readonly variables: Variables;
+  /** The names of the services that are started. */
+  readonly enabled: ReadonlySet<string>;
 }
 
-export function parseContainer(
+/** Converts a service to the settings of its containers. `unapplied.ts` names what this leaves out. */
+export function createContainer(
   name: string,
-  service: Omit<ComposeService, 'environment'> & {
-    readonly environment: Readonly<Record<string, string | undefined>>;
-  },
-  { folder, words }: Context,
+  service: ServiceModel,
+  project: ProjectContext,
 ): Container {
-  const { image, build, command, entrypoint, environment, user, working_dir: start } = service;
-  if (image === undefined) {
-    throw new Error(
-      `expected an image of the service "${name}", got none; name the one that is built, as in \`image: ${name}\` beside \`build\``,
-    );
+  const { image, build, command, entrypoint, user, working_dir: folder, hostname } = service;
+  if (image === undefined && build === undefined) {
+    throw new Error('expected `image` or `build`, got neither');
   }
-  const toArgv = (given: string | readonly string[]): readonly string[] =>
-    typeof given === 'string' ? words(given) : given.map(String);
-  const mounts = (service.volumes ?? []).flatMap((each) => parseMount(each, folder) ?? []);
-  const healthCheck = parseHealthCheck(service.healthcheck);
+  const { volumes = [], healthcheck, restart = 'no', stop_signal: stopSignal } = service;
+  const healthCheck = healthcheck && parseHealthCheck(healthcheck);
   return {
-    image,
-    environment: Object.fromEntries(
-      Object.entries(environment).flatMap(([key, value]) =>
-        value === undefined ? [] : [[key, value]],
-      ),
-    ),
-    ...(entrypoint == null ? {} : { entrypoint: toArgv(entrypoint) }),
-    ...(command == null ? {} : { command: toArgv(command) }),
-    ...(user === undefined ? {} : { user }),
-    ...(start === undefined ? {} : { folder: start }),
-    ...(mounts.length === 0 ? {} : { mounts }),
+    image: image ?? `${project.model.name}-${name}`.toLowerCase(),
+    ...(build === undefined ? {} : { build: parseBuild(build, service, project.variables) }),
+    environment: resolveEnvironment(service, project.variables),
+    ...(entrypoint == null ? {} : { entrypoint }),
+    ...(command == null ? {} : { command }),
+    ...(user === undefined ? {} : { user: String(user) }),
+    ...(folder === undefined ? {} : { folder }),
+    ...(hostname === undefined ? {} : { hostname }),
     ...(healthCheck === undefined ? {} : { healthCheck }),
-    ...(build === undefined ? {} : { remedy: `Build it: docker compose build ${name}.` }),
+    ...(stopSignal === undefined ? {} : { stopSignal }),
+    mounts: [
+      ...volumes.flatMap((volume) => parseMount(volume, project.folder) ?? []),
+      ...listFileMounts(service, project.model),
+    ],
+    tmpfs: [
+      ...(service.tmpfs ?? []),
+      ...volumes.filter(({ type }) => type === 'tmpfs').map(({ target }) => target),
+    ],
+    aliases: listAliases(name, service, project.model),
+    extraHosts: (service.extra_hosts ?? []).map((entry) => entry.replace('=', ':')).sort(),
+    capabilities: (service.cap_add ?? []).filter(isConfinedCapability),
+    restartsOnFailure: /^(?:always|unless-stopped|on-failure)/.test(restart),
+    dependsOn: listDependencies(service, project),
   };
 }
 
-function parseHealthCheck(given: unknown): HealthCheck | undefined {
-  const { test, interval, timeout, retries, disable } = (given ?? {}) as Readonly<
-    Record<string, unknown>
-  >;
-  if (test === undefined || disable === true) return undefined;
+function parseBuild(build: BuildModel, service: ServiceModel, variables: Variables): Build {
+  const { context = '.', dockerfile = 'Dockerfile', dockerfile_inline: inline, target } = build;
   return {
-    test: typeof test === 'string' ? ['CMD-SHELL', test] : (test as readonly string[]).map(String),
-    intervalMs: parseDurationMs(interval, 1000),
-    timeoutMs: parseDurationMs(timeout, 10_000),
-    retries: Number(retries ?? 30),
+    context,
+    dockerfile,
+    args: inheritVariables(build.args ?? {}, variables),
+    ...(inline === undefined ? {} : { inline }),
+    ...(target === undefined || target === '' ? {} : { target }),
+    reusesImage: service.image !== undefined && service.pull_policy !== 'build',
   };
 }
 
-const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+function parseMount(volume: VolumeModel, projectFolder: string): Mount | null {
+  const { type, source = '', target, bind } = volume;
+  const readOnly = parseBoolean(volume.read_only);
+  if (type === 'volume') return { kind: 'volume', name: source || null, target, readOnly };
+  if (type !== 'bind' || isEngineSocket(volume)) return null;
+  const options = [bind?.selinux, bind?.propagation].filter((option) => option !== undefined);
+  const containsProject = containsPath(source, projectFolder);
+  return { kind: 'bind', source, target, readOnly, options, containsProject };
+}
+
+/** Compose mounts the files of secrets and configs read-only. */
+function listFileMounts(service: ServiceModel, model: ComposeModel): readonly Mount[] {
+  return (['secrets', 'configs'] as const).flatMap((section) =>
+    (service[section] ?? []).flatMap(({ source: name, target = name }): Mount[] => {
+      const source = model[section][name]?.file;
+      if (source === undefined) return [];
+      const path = posix.resolve(section === 'secrets' ? '/run/secrets' : '/', target);
+      return [
+        { kind: 'bind', source, target: path, readOnly: true, options: [], containsProject: false },
+      ];
+    }),
+  );
+}
+
+function listAliases(name: string, service: ServiceModel, model: ComposeModel): readonly string[] {
+  const linked = Object.values(model.services)
+    .flatMap(({ links = [] }) => links.map((link) => link.split(':')))
+    .flatMap(([target, alias]) => (target === name ? [alias] : []));
+  const declared = Object.values(service.networks ?? {}).flatMap((each) => each?.aliases ?? []);
+  const names = [name, service.container_name, service.hostname, ...declared, ...linked];
+  return [...new Set(names.filter((each) => each !== undefined))].sort();
+}
+
+const conditions: Readonly<Record<string, Dependency['condition']>> = {
+  service_started: 'started',
+  service_healthy: 'healthy',
+  service_completed_successfully: 'completed',
+};
+
+function listDependencies(service: ServiceModel, project: ProjectContext): readonly Dependency[] {
+  const { links = [], volumes_from: volumesFrom = [], network_mode: networkMode } = service;
+  const implied = [
+    ...links,
+    ...[volumesFrom].flat().filter((source) => !String(source).startsWith('container:')),
+    ...(/^service:(.*)/.exec(String(networkMode))?.slice(1) ?? []),
+  ].map((reference) => [String(reference).replace(/:.*/, ''), {}] as const);
+  const declared: NonNullable<ServiceModel['depends_on']> = {
+    ...Object.fromEntries(implied),
+    ...service.depends_on,
+  };
+  return Object.keys(declared)
+    .sort()
+    .flatMap((name) => {
+      const { condition: given = 'service_started', required } = declared[name] ?? {};
+      const condition = conditions[given];
+      if (condition === undefined) {
+        const known = Object.keys(conditions).join(', ');
+        throw new Error(`expected a condition of \`depends_on\` (${known}), got "${given}"`);
+      }
+      const isRequired = parseBoolean(required, true);
+      if (project.enabled.has(name)) return [{ service: name, condition, isRequired }];
+      // A service that a profile disables is never started implicitly. A warning names it.
+      if (!isRequired || name in project.model.services) return [];
+      throw new Error(`expected a service of the project in \`depends_on\`, got "${name}"`);
+    });
+}
+
+function parseHealthCheck(check: HealthCheckModel): HealthCheck {
+  return {
+    test: parseBoolean(check.disable) ? ['NONE'] : (check.test ?? []),
+    intervalMs: parseDurationMs(check.interval, 1000),
+    timeoutMs: parseDurationMs(check.timeout, 10_000),
+    startPeriodMs: parseDurationMs(check.start_period, 0),
+    retries: Number(check.retries ?? 30),
+  };
+}
+
+const unitsMs: Readonly<Record<string, number>> = {
+  ns: 1e-6,
+  us: 1e-3,
+  µs: 1e-3,
+  ms: 1,
+  s: 1000,
+  m: 60_000,
+  h: 3_600_000,
+};
 
 /** Parses a Compose duration such as `1m30s`. */
-function parseDurationMs(given: unknown, defaultMs: number): number {
-  const parts = [...stringify(given ?? '').matchAll(/([\d.]+)(ms|s|m|h)/g)];
-  if (parts.length === 0) return defaultMs;
+function parseDurationMs(given: string | number | undefined, defaultMs: number): number {
+  if (given === undefined) return defaultMs;
+  const text = String(given);
+  const parts = [...text.matchAll(/(\d*\.?\d+)([nuµm]?s|m|h)/g)];
+  if (text !== '0' && parts.map(([part]) => part).join('') !== text) {
+    throw new Error(`expected a duration such as 1m30s in \`healthcheck\`, got "${text}"`);
+  }
   return parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (unitsMs[unit] ?? 0), 0);
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { interpolateDeep } from './interpolate.ts';
+import { interpolate } from './interpolate.ts';
 
 const variables = { HOST: 'db', EMPTY: '' };
 
@@ -13,13 +13,18 @@ it.each([
   ['${EMPTY-a}', ''],
   ['${HOST:+a}', 'a'],
   ['${EMPTY:+a}', ''],
+  ['${HOST:-${NONE}}', 'db'],
+  ['${NONE:-$HOST}', 'db'],
+  ['${NONE:-${EMPTY:-x}y}z', 'xyz'],
+  ['${HOST:-${NONE:?unused}}', 'db'],
+  ['$1', '$1'],
   ['a $ b', 'a $ b'],
 ])('%s in a Compose file is "%s"', (text, wanted) => {
-  expect(interpolateDeep({ all: [text] }, variables)).toEqual({ all: [wanted] });
+  expect(interpolate(text, variables)).toBe(wanted);
 });
 
 it('a missing required variable is reported by name', () => {
-  expect(() => interpolateDeep('${NONE:?say who}', variables)).toThrow(
+  expect(() => interpolate('${NONE:?say who}', variables)).toThrow(
     'expected the variable NONE to be set: say who',
   );
 });

@@ -60,6 +60,56 @@ describe('a Compose file', () => {
     ]);
   });
 
+  it('gives each replica and each tier its own node, image and port', () => {
+    write(`
+name: shop
+services:
+  store: { build: ., deploy: { replicas: 2 }, expose: ['53/udp', 7001] }
+  gate: { image: gate, ports: ['80:7002'] }
+  audit: { image: gate, expose: [9, 7001] }
+  spare: { image: gate, scale: 0 }
+`);
+    const { nodes, companions } = loadComposeProject(
+      { file, nodes: ['store', 'gate', 'audit'] },
+      folder,
+    );
+    expect([...nodes.values()]).toMatchObject([
+      { name: 'store-1', image: 'shop-store', port: 7001, aliases: ['store', 'shop-store-1'] },
+      { name: 'store-2', image: 'shop-store', port: 7001, aliases: ['store', 'shop-store-2'] },
+      { name: 'gate', image: 'gate', port: 7002 },
+      { name: 'audit', port: 7001 },
+    ]);
+    expect(companions).toEqual([]);
+  });
+
+  it('gives no access to the host, and names every key that is not applied', () => {
+    write(`
+services:
+  a:
+    image: a
+    privileged: true
+    network_mode: host
+    pid: host
+    devices: [/dev/null:/dev/other]
+    cap_add: [IPC_LOCK, SYS_ADMIN]
+    restart: always
+    deploy: { resources: { limits: { memory: 1g } } }
+    volumes: ['/var/run/docker.sock:/engine:ro', '/run:/host-run:ro']
+`);
+    writeFileSync(join(folder, 'docker-compose.override.yml'), 'services: {}');
+    const { nodes, warnings } = loadComposeProject({ file, nodes: ['a'] }, folder);
+    expect(nodes.get('n1')).toMatchObject({
+      capabilities: ['IPC_LOCK'],
+      mounts: [{ source: '/run' }],
+    });
+    expect(warnings.map((warning) => /key `(.*)` of a /.exec(warning)?.[1] ?? warning)).toEqual([
+      expect.stringContaining('docker-compose.override.yml is not applied'),
+      ...['cap_add: SYS_ADMIN', 'deploy.resources', 'devices', 'network_mode', 'pid'],
+      ...['privileged', 'restart', 'volumes: the Docker socket'],
+      'a mounts /run, through which it can act on the host',
+    ]);
+  });
+
   const withProfiles = `
 services:
   app: { image: app }
@@ -99,10 +149,31 @@ services:
   });
 
   it.each([
-    ['names no such service', whole, ['kv3'], '(kv1, kv2, db), got "kv3"'],
-    ['has nodes of several images', whole, ['kv1', 'db'], 'expected nodes of one image'],
-    ['builds an image without a name', 'services: { a: { build: . } }', ['a'], 'image: a'],
-    ['extends others', 'services: { a: { extends: b } }', ['a'], 'docker compose -f'],
+    ['names no such service', whole, ['kv3'], '(db, kv1, kv2), got "kv3"'],
+    ['is indented with tabs', 'services:\n\ta: {}', ['a'], `${file}:2: expected valid YAML`],
+    ['has no services', 'volumes: {}', ['a'], 'expected `services` with at least one service'],
+    ['has an invalid port', 'services:\n  a:\n    ports: [web]', ['a'], `${file}:3: ports:`],
+    [
+      'lacks a variable',
+      'services:\n  a:\n    image: ${NO_TAG?}',
+      ['a'],
+      `${file}:3: expected the variable`,
+    ],
+    ['has no image', 'services: { a: { user: me } }', ['a'], 'expected `image` or `build`'],
+    ['extends itself', 'services: { a: { extends: a } }', ['a'], 'expected no cycle'],
+    ['depends on itself', 'services: { a: { image: a, depends_on: [a] } }', ['a'], 'a -> a'],
+    [
+      'depends on nothing known',
+      'services: { a: { image: a, depends_on: [b] } }',
+      ['a'],
+      'got "b"',
+    ],
+    [
+      'lacks an env_file',
+      'services: { a: { image: a, env_file: no.env } }',
+      ['a'],
+      'required: false',
+    ],
   ])('is rejected if it %s', (_, text, nodes, words) => {
     write(text);
     expect(() => loadComposeProject({ file, nodes }, folder)).toThrow(words);

@@ -1,37 +1,87 @@
 import { resolve } from 'node:path';
-import type { Companion, Container } from '../../../core/container.ts';
+import type { Companion } from '../../../core/container.ts';
 import { nodeIds } from '../../../core/node-id.ts';
 import type { ComposeNodes } from '../definition.ts';
-import { readComposeFile } from './compose-file.ts';
+import { type Service, readCompose } from './compose-file.ts';
 
 /** The nodes and companion services that a Compose file defines. */
 export interface ComposeProject {
+  /** The client port of the first node that declares one. */
   readonly port: number | undefined;
   /** Keyed by node ID. */
-  readonly nodes: ReadonlyMap<string, Companion>;
+  readonly nodes: ReadonlyMap<string, ComposeNode>;
   readonly companions: readonly Companion[];
+  readonly warnings: readonly string[];
 }
 
+/** One replica of a service that is listed in `nodes`. */
+interface ComposeNode extends Companion {
+  /** The client port that the Compose file suggests. */
+  readonly port: number | undefined;
+  /** The client port in `compose.ports`. */
+  readonly configuredPort: number | undefined;
+}
+
+/** Reads the Compose files of a system definition, whose paths are relative to `folder`. */
 export function loadComposeProject(compose: ComposeNodes, folder: string): ComposeProject {
-  const path = resolve(folder, compose.file);
-  const services = readComposeFile(path, compose.nodes);
-  const chosen = compose.nodes.flatMap((name) => services.filter((each) => each.name === name));
-  if (chosen.length === 0) throw new Error('expected at least one service in `nodes`, got none');
-  const toCompanion = (service: {
-    readonly name: string;
-    readonly container: Container;
-  }): Companion => ({
-    name: service.name,
-    ...service.container,
-  });
-  const images = new Set(chosen.map(({ container }) => container.image));
-  if (images.size > 1) {
-    throw new Error(`expected nodes of one image, got ${[...images].join(', ')}`);
+  const paths = [compose.file].flat().map((file) => resolve(folder, file));
+  const { name: project, services, warnings } = readCompose(paths, compose.nodes);
+  expectNoCycle(services);
+  const { ports = {} } = compose;
+  for (const [name, port] of Object.entries(ports)) {
+    if (compose.nodes.includes(name) && Number.isInteger(port) && port > 0 && port < 65_536)
+      continue;
+    throw new Error(
+      `expected services of \`nodes\` and their port numbers in \`compose.ports\`, got ${name}: ${port}`,
+    );
   }
-  const ids = nodeIds(chosen.length);
+  const chosen = [...new Set(compose.nodes)].flatMap((name) =>
+    services.filter((service) => service.name === name),
+  );
+  const port = chosen.find((service) => service.port !== undefined)?.port;
+  const nodes = chosen.flatMap((service) =>
+    listReplicas(service, project).map((replica) => ({
+      ...replica,
+      // Services of one kind may list the same ports in different orders.
+      port: service.ports.find((each) => each === port) ?? service.port,
+      configuredPort: ports[service.name],
+    })),
+  );
+  if (nodes.length === 0) {
+    throw new Error('expected at least one service with a replica in `nodes`, got none');
+  }
+  const ids = nodeIds(nodes.length);
   return {
-    port: chosen[0]?.port,
-    nodes: new Map(chosen.map((service, at) => [ids[at] ?? service.name, toCompanion(service)])),
-    companions: services.filter((service) => !chosen.includes(service)).map(toCompanion),
+    port,
+    nodes: new Map(nodes.map((node, at) => [ids[at] ?? node.name, node])),
+    companions: services
+      .filter((service) => !chosen.includes(service))
+      .flatMap((service) => listReplicas(service, project)),
+    warnings,
   };
+}
+
+/** As in Compose, the service's name resolves to all replicas, and `project-service-N` to one. */
+function listReplicas({ name, replicas, container }: Service, project: string): Companion[] {
+  return Array.from({ length: replicas }, (_, index) => ({
+    ...container,
+    name: replicas === 1 ? name : `${name}-${index + 1}`,
+    service: name,
+    aliases: [...(container.aliases ?? []), `${project}-${name}-${index + 1}`],
+  }));
+}
+
+function expectNoCycle(services: readonly Service[]): void {
+  const dependencies = new Map(services.map(({ name, container }) => [name, container.dependsOn]));
+  const verified = new Set<string>();
+  const visit = (name: string, dependents: readonly string[]): void => {
+    const path = [...dependents, name];
+    if (dependents.includes(name)) {
+      throw new Error(`expected no cycle in \`depends_on\`, got ${path.join(' -> ')}`);
+    }
+    if (verified.has(name)) return;
+    for (const { service } of dependencies.get(name) ?? []) visit(service, path);
+    verified.add(name);
+  };
+  for (const { name } of services) visit(name, []);
 }

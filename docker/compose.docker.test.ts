@@ -1,0 +1,170 @@
+import Docker from 'dockerode';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { ownerMark } from '../api/owner.ts';
+import { findSystem } from '../api/registry/find-system.ts';
+import { chooseWorld } from '../api/worlds/worlds.ts';
+import type { Cluster } from '../core/cluster.ts';
+import { collectFaultNeeds } from '../core/fault-needs.ts';
+import { nodeIds } from '../core/node-id.ts';
+import type { System } from '../core/system.ts';
+import { eventually } from '../core/testing/eventually.ts';
+import { http } from '../systems/custom/http-requests.ts';
+import { execute } from './execute.ts';
+import { ensureImages } from './images/index.ts';
+import { docker as world } from './index.ts';
+import { resourceName } from './labels.ts';
+
+const runId = `compose-${process.pid}`;
+const client = http({ read: 'GET /{key}' });
+let project = '';
+let image = '';
+beforeEach(async () => {
+  project = mkdtempSync(join(tmpdir(), 'dtest-compose-'));
+  image = (await ensureImages(new Docker(), { kind: 'host' }, () => undefined)).helper.reference;
+});
+afterEach(() => {
+  rmSync(project, { recursive: true });
+});
+
+function start(system: System): Promise<Cluster> {
+  return world.start({
+    runId,
+    owner: ownerMark(),
+    keep: false,
+    nodes: nodeIds(system.traits?.defaultNodes ?? 1),
+    system,
+    settings: {},
+    workDir: project,
+    ...collectFaultNeeds([]),
+  });
+}
+
+function loadCompose(text: string, nodes: readonly string[]): Promise<System> {
+  const file = join(project, 'compose.yaml');
+  writeFileSync(file, `name: ${runId}\n${text}`);
+  return findSystem({ name: 'composed', compose: { file, nodes }, client });
+}
+
+function shell(container: string, script: string): Promise<string> {
+  return execute(new Docker().getContainer(resourceName(runId, container)), ['sh', '-ec', script]);
+}
+
+it('nodes have the image, names, port and replicas of their service', async () => {
+  const dockerfile = [
+    `FROM ${image} AS chosen`,
+    'ARG FLAVOR',
+    'ENV FLAVOR=$FLAVOR',
+    'COPY . /source',
+    'FROM chosen',
+    'ENV FLAVOR=wrong',
+  ];
+  writeFileSync(join(project, 'Recipe'), dockerfile.join('\n'));
+  writeFileSync(join(project, '.dockerignore'), '*.yaml');
+  const system = await loadCompose(
+    `
+services:
+  pool: { image: "${image}", scale: 2, expose: [7001] }
+  built:
+    build: { dockerfile: Recipe, target: chosen, args: { FLAVOR: mint } }
+    hostname: tower
+    container_name: keep
+    networks: { default: { aliases: [gate] } }
+    extra_hosts: ['far:192.0.2.7']
+    tmpfs: /fast
+    expose: [7002]
+`,
+    ['pool', 'built'],
+  );
+  onTestFinished(async () => {
+    await new Docker().getImage(`${runId}-built`).remove();
+  });
+  await using cluster = await start(system);
+
+  expect(cluster.nodes.map(({ id }) => system.launch.getPorts?.(id)[0]?.port)).toEqual([
+    7001, 7001, 7002,
+  ]);
+  expect(await shell('n3', 'echo $FLAVOR $(ls /source) $(uname -n) $(stat -fc %T /fast)')).toBe(
+    'mint Recipe tower tmpfs',
+  );
+  const lookUp = async (from: string, name: string): Promise<readonly string[]> =>
+    (await shell(from, `getent ahostsv4 ${name} | cut -d' ' -f1 | sort -u`)).split('\n');
+  const third = await lookUp('n1', 'n3');
+  expect(third).toEqual([expect.stringMatching(/^\d/)]);
+  for (const name of ['built', 'tower', 'keep', 'gate']) {
+    expect(await lookUp('n1', name)).toEqual(third);
+  }
+  expect(await lookUp('n3', 'pool')).toHaveLength(2);
+  expect(await lookUp('n3', 'far')).toEqual(['192.0.2.7']);
+});
+
+it('services start in the order of depends_on, also those that wait for a node', async () => {
+  // The first check of the database fails, which only its start period excuses.
+  const system = await loadCompose(
+    `
+x-common: &common { image: "${image}", volumes: ['log:/log'] }
+services:
+  database:
+    <<: *common
+    healthcheck:
+      test: test -e /tmp/second && echo database > /tmp/line && cp -n /tmp/line /log/order || ! touch /tmp/second
+      interval: 200ms
+      retries: 1
+      start_period: 1m
+  migration:
+    <<: *common
+    command: sh -c "echo \\"migration\\" >> /log/order"
+    depends_on: { database: { condition: service_healthy } }
+  node:
+    <<: *common
+    command: sh -c 'echo node >> /log/order; sleep infinity'
+    healthcheck: { test: grep node /log/order, interval: 200ms, retries: 500 }
+    depends_on: { migration: { condition: service_completed_successfully } }
+  proxy:
+    <<: *common
+    command: sh -c 'echo proxy >> /log/order'
+    depends_on: { node: { condition: service_healthy } }
+  unchecked: { <<: *common, healthcheck: { test: [NONE] } }
+volumes: { log: }
+`,
+    ['node'],
+  );
+  await using _cluster = await start(system);
+  const readOrder = (): Promise<string> => shell('n1', 'cat /log/order');
+  await eventually('the proxy', async () => (await readOrder()).includes('proxy'));
+  expect(await readOrder()).toBe('database\nmigration\nnode\nproxy');
+});
+
+it('a failed job ends the start with its exit code and log', async () => {
+  const system = await loadCompose(
+    `
+services:
+  job: { image: "${image}", command: sh -c 'echo no schema; exit 7' }
+  node: { image: "${image}", depends_on: { job: { condition: service_completed_successfully } } }
+`,
+    ['node'],
+  );
+  await expect(start(system)).rejects.toThrow(/job .* exited with code 7.*no schema/s);
+});
+
+it.runIf(process.platform === 'linux')(
+  'a program of the host runs in a container on request, and cannot write to the project',
+  async () => {
+    const script = `
+      try { require('node:fs').writeFileSync('written', '') } catch ({ code }) { console.log(code, process.version) }
+      setInterval(() => {}, 1000)`;
+    writeFileSync(join(project, 'main.cjs'), script);
+    const command = [process.execPath, 'main.cjs'];
+    const system = await findSystem({ name: 'hosted', nodes: 1, cwd: project, command, client });
+    expect((await chooseWorld('auto', system)).world.name).toBe('local');
+
+    await using cluster = await start(system);
+    const output = await eventually(
+      'output',
+      async () => (await cluster.nodes[0]?.logs()) || false,
+    );
+    expect(output).toContain(`EROFS ${process.version}`);
+  },
+);

@@ -1,0 +1,58 @@
+import type { Container } from '../core/container.ts';
+import type { NodeId } from '../core/node-id.ts';
+import type { NodeConfig, PortSpec, WorldOptions } from '../core/system.ts';
+import { createHostContainer } from './host-program.ts';
+import { createNodeConfig } from './node-config.ts';
+
+/** What one node runs, and where. */
+export interface NodePlan {
+  readonly id: NodeId;
+  readonly place: NodeConfig;
+  readonly ports: readonly PortSpec[];
+  readonly image: string;
+  /** Its DNS names. */
+  readonly aliases: readonly string[];
+  readonly container: Container | undefined;
+}
+
+/** Decides the image, names, ports and container settings of each node. */
+export function planNodes(
+  options: WorldOptions,
+  systemImage: string,
+  addresses: ReadonlyMap<NodeId, string>,
+): readonly NodePlan[] {
+  const { launch } = options.system;
+  const getPorts = (id: NodeId): readonly PortSpec[] => launch.getPorts?.(id) ?? launch.ports;
+  const declared = options.nodes.map((id) => launch.container?.(id));
+  const serviceNames = [...declared, ...(launch.companions ?? [])].flatMap(
+    (container) => container?.aliases ?? [],
+  );
+  return options.nodes.map((id, index) => {
+    const place = createNodeConfig({ cluster: options.runId, id }, addresses, getPorts);
+    const container =
+      launch.image.kind === 'host'
+        ? createHostContainer(systemImage, launch.command(place, options.settings), {
+            folder: launch.folder ?? process.cwd(),
+            searchPath:
+              launch.environment?.(place, options.settings).PATH ?? process.env.PATH ?? '',
+          })
+        : declared[index];
+    // The system's image stands for the first node's, which a definition can override.
+    const hasOwnImage =
+      container !== undefined && declared[0] && container.image !== declared[0].image;
+    const aliases = [
+      // A service called n2 need not be the second node, and then the name is the service's.
+      ...(serviceNames.includes(id) ? [] : [id]),
+      ...[launch.alias?.(id) ?? []].flat(),
+      ...(container?.aliases ?? []),
+    ];
+    return {
+      id,
+      place,
+      ports: getPorts(id),
+      image: hasOwnImage ? container.image : systemImage,
+      aliases: [...new Set(aliases)],
+      container,
+    };
+  });
+}

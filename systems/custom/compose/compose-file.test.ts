@@ -1,0 +1,119 @@
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { runComposeConfig } from './compose-cli.ts';
+import { type ComposeContents, findComposeFiles, readCompose } from './compose-file.ts';
+
+const files: Readonly<Record<string, string>> = {
+  '.env':
+    'RELEASE=3\nexport LABEL="v${RELEASE}" # nested\nLITERAL=\'$RELEASE\'\nZONE=north # home\n',
+  'ledger.env': 'FROM_FILE=${ZONE}-1\nSHADOWED=file\nLINES="a\\nb"\n',
+  'compose.yaml': String.raw`
+name: bank
+include: [extra/compose.yaml]
+services:
+  ledger:
+    extends: { file: base/common.yaml, service: common }
+    command: sh -c "echo \"a b\" && run $$HOME" 'c d'
+    env_file: [ledger.env, { path: absent.env, required: false }]
+    environment: [ZONE, LITERAL, SHADOWED=inline, NOT_SET_ANYWHERE]
+    hostname: ledger.internal
+    container_name: the-ledger
+    networks: { default: { aliases: [books] } }
+    ports: ['6000-6001:7000-7001', '53:53/udp']
+    volumes: [{ type: bind, source: conf, target: /conf }, 'journal:/data']
+    secrets: [token]
+    depends_on: { cache: { condition: service_healthy } }
+    dns: [192.0.2.1]
+    tmpfs: /scratch
+volumes: { journal: }
+secrets: { token: { file: ./ledger.env } }
+`,
+  'compose.override.yaml': `
+services:
+  ledger:
+    environment: { ADDED: 1 }
+    volumes: ['./other:/conf:ro']
+    dns: !reset []
+    tmpfs: !override [/fast]
+    build: { target: release }
+`,
+  'base/common.yaml': `
+services:
+  common:
+    build: { context: ./source, args: [ZONE] }
+    environment: { INHERITED: "\${MISSING:-\${LABEL}}" }
+    healthcheck: { test: 'true', start_period: 1m30s }
+`,
+  'extra/.env': 'CACHE=memo\nRELEASE=overridden',
+  'extra/compose.yaml': `
+services:
+  cache: { image: "\${CACHE}:\${RELEASE}", volumes: ['./seed:/seed:ro'], healthcheck: { test: [NONE] } }
+`,
+};
+
+let folder = '';
+beforeEach(() => {
+  folder = realpathSync(mkdtempSync(join(tmpdir(), 'dtest-compose-')));
+});
+afterEach(() => {
+  rmSync(folder, { recursive: true });
+});
+
+function writeProject(encode: (text: string) => string): readonly string[] {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), encode(text));
+  }
+  return findComposeFiles(folder).map((name) => join(folder, name));
+}
+
+describe.each([
+  ['Unix line endings', (text: string) => text],
+  ['CRLF and a byte order mark', (text: string) => `\uFEFF${text.replaceAll('\n', '\r\n')}`],
+])('a project with %s', (_, encode) => {
+  const readOwn = (): ComposeContents => readCompose(writeProject(encode), [], 'own');
+
+  it('is read by the rules of the Compose Specification', () => {
+    const { services, warnings } = readOwn();
+    const [cache, ledger] = services;
+    expect(warnings).toEqual([]);
+    expect(cache?.container).toMatchObject({
+      image: 'memo:3',
+      mounts: [{ source: join(folder, 'extra/seed') }],
+    });
+    expect(ledger?.ports).toEqual([7000, 7001]);
+    expect(ledger?.container.environment).toEqual({
+      ADDED: '1',
+      FROM_FILE: 'north-1',
+      INHERITED: 'v3',
+      LINES: 'a\nb',
+      LITERAL: '$RELEASE',
+      SHADOWED: 'inline',
+      ZONE: 'north',
+    });
+    expect(ledger?.container).toMatchObject({
+      image: 'bank-ledger',
+      build: { context: join(folder, 'base/source'), args: { ZONE: 'north' }, target: 'release' },
+      command: ['sh', '-c', 'echo "a b" && run $HOME', 'c d'],
+      aliases: ['books', 'ledger', 'ledger.internal', 'the-ledger'],
+      dependsOn: [{ service: 'cache', condition: 'healthy' }],
+      healthCheck: { test: ['CMD-SHELL', 'true'], startPeriodMs: 90_000 },
+      tmpfs: ['/fast'],
+      mounts: [
+        { source: join(folder, 'other'), target: '/conf', readOnly: true },
+        { name: 'journal', target: '/data' },
+        { source: join(folder, 'ledger.env'), target: '/run/secrets/token', readOnly: true },
+      ],
+    });
+  });
+
+  it('is read as docker compose config reads it', ({ skip }) => {
+    const paths = writeProject(encode);
+    const { kind } = runComposeConfig(paths);
+    skip(kind === 'not-installed', 'Compose is not installed');
+    expect(kind).toBe('resolved');
+    expect(readOwn()).toEqual(readCompose(paths));
+  });
+});

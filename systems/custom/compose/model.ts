@@ -1,0 +1,144 @@
+import { ComposeError } from './compose-error.ts';
+
+/**
+ * A Compose project in the canonical form that `docker compose config` prints: merged, interpolated,
+ * in the long syntax, and with absolute paths.
+ */
+export interface ComposeModel {
+  readonly name: string;
+  readonly services: Readonly<Record<string, ServiceModel>>;
+  readonly volumes: Readonly<Record<string, Mapping | null>>;
+  readonly networks: Readonly<Record<string, Mapping | null>>;
+  readonly secrets: Readonly<Record<string, FileDefinition | null>>;
+  readonly configs: Readonly<Record<string, FileDefinition | null>>;
+}
+
+/** A YAML mapping whose keys have not been interpreted. */
+export type Mapping = Readonly<Record<string, unknown>>;
+
+/** A value that is a string if it came from a variable. */
+type Interpolated<Value> = Value | string;
+
+/** The keys of a service that dtest reads. It may have others. */
+export interface ServiceModel extends Mapping {
+  readonly image?: string;
+  readonly build?: BuildModel;
+  readonly pull_policy?: string;
+  readonly command?: readonly string[] | null;
+  readonly entrypoint?: readonly string[] | null;
+  /** Null stands for a variable that is inherited from the caller. */
+  readonly environment?: Readonly<Record<string, string | null>>;
+  readonly env_file?: readonly EnvFileModel[];
+  readonly expose?: readonly string[];
+  readonly ports?: readonly PortModel[];
+  readonly volumes?: readonly VolumeModel[];
+  readonly tmpfs?: readonly string[];
+  readonly secrets?: readonly FileReference[];
+  readonly configs?: readonly FileReference[];
+  readonly user?: Interpolated<number>;
+  readonly working_dir?: string;
+  readonly healthcheck?: HealthCheckModel;
+  readonly profiles?: readonly string[];
+  readonly depends_on?: Readonly<Record<string, DependencyModel>>;
+  readonly links?: readonly string[];
+  readonly hostname?: string;
+  readonly container_name?: string;
+  readonly networks?: Readonly<Record<string, { readonly aliases?: readonly string[] } | null>>;
+  /** Entries of the form `host=address`. */
+  readonly extra_hosts?: readonly string[];
+  readonly cap_add?: readonly string[];
+  readonly restart?: string;
+  readonly stop_signal?: string;
+  readonly scale?: Interpolated<number>;
+  readonly deploy?: { readonly replicas?: Interpolated<number> };
+}
+
+/** The `build` section of a service. */
+export interface BuildModel extends Mapping {
+  readonly context?: string;
+  readonly dockerfile?: string;
+  readonly dockerfile_inline?: string;
+  readonly args?: Readonly<Record<string, string | null>>;
+  readonly target?: string;
+}
+
+/** An entry of `env_file`. */
+export interface EnvFileModel {
+  readonly path: string;
+  readonly required?: Interpolated<boolean>;
+  readonly format?: string;
+}
+
+/** An entry of `ports`. */
+export interface PortModel {
+  readonly target: Interpolated<number>;
+  readonly published?: Interpolated<number>;
+  readonly host_ip?: string;
+  readonly protocol?: string;
+}
+
+/** An entry of a service's `volumes`. */
+export interface VolumeModel extends Mapping {
+  readonly type: string;
+  readonly source?: string;
+  readonly target: string;
+  readonly read_only?: Interpolated<boolean>;
+  readonly bind?: { readonly selinux?: string; readonly propagation?: string };
+}
+
+/** An entry of a service's `secrets` or `configs`. */
+export interface FileReference extends Mapping {
+  readonly source: string;
+  readonly target?: string;
+}
+
+/** An entry of the top-level `secrets` or `configs`. */
+export interface FileDefinition extends Mapping {
+  readonly file?: string;
+}
+
+/** The `healthcheck` section of a service. */
+export interface HealthCheckModel extends Mapping {
+  readonly test?: readonly string[];
+  readonly interval?: string;
+  readonly timeout?: string;
+  readonly start_period?: string;
+  readonly retries?: Interpolated<number>;
+  readonly disable?: Interpolated<boolean>;
+}
+
+/** An entry of `depends_on`. */
+export interface DependencyModel {
+  readonly condition?: string;
+  readonly required?: Interpolated<boolean>;
+}
+
+/** Tells a YAML mapping from a sequence or a scalar. */
+export function isMapping(value: unknown): value is Mapping {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** Reads a boolean, which Compose also accepts as a string in the spellings of YAML 1.1. */
+export function parseBoolean(value: Interpolated<boolean> | undefined, absent = false): boolean {
+  return value === undefined ? absent : /^(?:true|y|yes|on)$/i.test(String(value));
+}
+
+/** Transforms the values of a mapping. */
+export function mapValues<From, To>(
+  mapping: Readonly<Record<string, From>>,
+  transform: (value: From, key: string) => To,
+): Record<string, To> {
+  return Object.fromEntries(
+    Object.entries(mapping).map(([key, value]) => [key, transform(value, key)]),
+  );
+}
+
+/** Runs `work`, and prefixes the message of its error with where in the project it happened. */
+export function withLocation<Result>(location: string, work: () => Result): Result {
+  try {
+    return work();
+  } catch (cause) {
+    const message = cause instanceof Error ? cause.message : String(cause);
+    throw new ComposeError(`${location}: ${message}`, { cause });
+  }
+}
