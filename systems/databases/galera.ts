@@ -120,7 +120,6 @@ function replicationOptions({
     binlog_format: 'ROW',
     innodb_autoinc_lock_mode: 2,
     wsrep_on: 'ON',
-    wsrep_provider: '/usr/lib/galera/libgalera_smm.so',
     wsrep_cluster_name: 'dtest',
     wsrep_cluster_address: `gcomm://${nodes.map((node) => `${node.host}:${node.ports.group}`).join()}`,
     wsrep_node_name: nodes[index]?.id ?? '',

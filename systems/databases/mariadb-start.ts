@@ -1,6 +1,15 @@
 import type { StartingNode } from '../custom/peer.ts';
 import { database, user } from './mariadb-connection.ts';
 
+/** Where Debian, RPM and source packages install the Galera library. */
+const galeraDirectories = [
+  '/usr/lib/galera',
+  '/usr/lib64/galera-4',
+  '/usr/lib64/galera',
+  '/usr/lib',
+  '/usr/local/lib',
+];
+
 /**
  * The server refuses to run as root, and its user cannot enter every directory of root's.
  * Initialization may be killed midway, so the data directory is renamed into place only when
@@ -14,6 +23,17 @@ const start = `
 cd "$1" || exit
 # It reads no file that anybody may write to.
 chmod go-w my.cnf
+if grep -q ^wsrep_on my.cnf; then
+  for provider in ${galeraDirectories.join(' ')}; do
+    provider=$provider/libgalera_smm.so
+    [ -e $provider ] && break
+  done
+  [ -e $provider ] || {
+    echo "expected libgalera_smm.so in one of ${galeraDirectories.join(', ')}; install galera-4"
+    exit 1
+  }
+  echo "wsrep_provider=$provider" >>my.cnf
+fi
 # The copying asks who the others are, though no name server answers where they are alone.
 export RES_OPTIONS='timeout:1 attempts:1'
 as=

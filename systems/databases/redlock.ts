@@ -11,7 +11,7 @@ export const redlock = defineSystem<Redlock>({
   name: 'redlock',
   summary: 'Redlock: majority locks on independent Redis servers.',
   nodes: 5,
-  image: 'redis:7',
+  image: 'redis:7.0',
   packages: ['redis-server'],
   nodesTalk: false,
   asksAllNodes: true,

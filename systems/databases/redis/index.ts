@@ -38,7 +38,7 @@ export const redis: System = {
   settings: [fsyncSetting],
   launch: {
     ports: [{ name: 'client', port: 6379, reachedBy: 'clients' }],
-    image: { kind: 'registry', reference: 'redis:7', packages: ['redis-server'] },
+    image: { kind: 'registry', reference: 'redis:7.0', packages: ['redis-server'] },
     command: ({ listen, dataDir }, settings) => [
       'redis-server',
       '--bind',

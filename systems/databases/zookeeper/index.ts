@@ -8,9 +8,12 @@ import { type ZooKeeper, openZooKeeper } from './connection.ts';
 import { locks } from './locks.ts';
 import { registers } from './registers.ts';
 
-/** The class path covers both Debian's packages and the official image. */
+/**
+ * The class path covers both Debian's packages and the official image. The image's logging
+ * configuration is in /conf; without it, every request is logged.
+ */
 const start = `
-jars="/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar:$(echo /apache-zookeeper-*/lib)/*"
+jars="/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar:$(echo /apache-zookeeper-*/lib)/*:/conf"
 exec java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$jars" \\
   org.apache.zookeeper.server.quorum.QuorumPeerMain "$1/zoo.cfg"`;
 
