@@ -3,9 +3,12 @@ import type { System } from '../../core/system.ts';
 import { bugSetting } from '../bug-setting.ts';
 import { withLocks } from '../locks/with-locks.ts';
 import { createCustomSystem } from '../custom/create-system.ts';
+import { consul } from './consul/index.ts';
 import { galera } from './galera.ts';
 import { withRequiredLibrary } from './library.ts';
 import { mariadb } from './mariadb.ts';
+import { mongodbLibrary } from './mongodb/connection.ts';
+import { mongodb } from './mongodb/index.ts';
 import { nats } from './nats/index.ts';
 import { natsLibrary } from './nats/jetstream.ts';
 import { patroni } from './patroni.ts';
@@ -15,6 +18,8 @@ import { amqpLibrary } from './rabbitmq/queues.ts';
 import { redisSentinel } from './redis-sentinel.ts';
 import { redlockBugs } from './redlock-bugs.ts';
 import { redlock } from './redlock.ts';
+import { valkeyLibrary } from './valkey/connection.ts';
+import { valkeyCluster } from './valkey/index.ts';
 import { zookeeperBugs } from './zookeeper/bugs.ts';
 import { zookeeper } from './zookeeper/index.ts';
 
@@ -28,6 +33,9 @@ const definitions = [
   zookeeper,
   nats,
   rabbitmq,
+  mongodb,
+  consul,
+  valkeyCluster,
 ];
 
 /** Planted client bugs, for testing dtest itself. */
@@ -40,6 +48,8 @@ const bugsBySystem: Readonly<Record<string, readonly Bug[]>> = {
 const librariesBySystem: Readonly<Record<string, string>> = {
   nats: natsLibrary,
   rabbitmq: amqpLibrary,
+  mongodb: mongodbLibrary,
+  'valkey-cluster': valkeyLibrary,
 };
 
 /** Third-party databases, defined with the same `defineSystem` API as custom systems. */

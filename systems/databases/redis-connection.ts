@@ -34,14 +34,26 @@ export async function openRedis(
 }
 
 /** Errors that Redis returns before it executes a command. */
-const refusals = ['READONLY', 'LOADING', 'MASTERDOWN', 'NOREPLICAS', 'MISCONF', 'OOM'];
+const refusals = [
+  'READONLY',
+  'LOADING',
+  'MASTERDOWN',
+  'CLUSTERDOWN',
+  'NOREPLICAS',
+  'MISCONF',
+  'OOM',
+];
+
+/** Converts an error reply to a `DefiniteFailure` if the command had no effect, or else an `Error`. */
+export function classifyErrorReply(text: string): Error {
+  const isRefusal = refusals.some((code) => text.startsWith(`${code} `));
+  return isRefusal ? new DefiniteFailure(text) : new Error(text);
+}
 
 function decodeReply(reply: RespReply): RedisReply {
   switch (reply.kind) {
     case 'error':
-      throw refusals.some((code) => reply.text.startsWith(`${code} `))
-        ? new DefiniteFailure(reply.text)
-        : new Error(reply.text);
+      throw classifyErrorReply(reply.text);
     case 'status':
       return reply.text;
     case 'array':

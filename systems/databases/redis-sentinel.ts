@@ -2,9 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { defineSystem } from '../custom/definition.ts';
 import type { StartingNode, Target } from '../custom/peer.ts';
 import { defineProcedure } from './procedure.ts';
-import { sendWrite } from './redis-write.ts';
-import { type Redis, type RedisReply, openRedis } from './redis-connection.ts';
+import { type Redis, openRedis } from './redis-connection.ts';
 import { redisLocks } from './redis-locks.ts';
+import { redisOperations } from './redis-operations.ts';
 
 /** The name under which the Sentinels monitor the primary and its replicas. */
 const group = 'dtest';
@@ -16,21 +16,6 @@ cd "$1"
 [ -e sentinel.conf ] || cp first-sentinel.conf sentinel.conf
 redis-server sentinel.conf --sentinel &
 exec redis-server redis.conf`;
-
-/**
- * Replicas, which may be stale, reject a script with this shebang unless it declares itself
- * read-only.
- */
-const primaryOnly = '#!lua';
-
-const read = `
-if redis.call('TYPE', KEYS[1]).ok == 'list' then return redis.call('LRANGE', KEYS[1], 0, -1) end
-return redis.call('GET', KEYS[1])`;
-
-const compareAndSet = `
-if (redis.call('GET', KEYS[1]) or 'null') ~= ARGV[1] then return 0 end
-redis.call('SET', KEYS[1], ARGV[2])
-return 1`;
 
 const failover = defineProcedure({
   name: 'failover',
@@ -45,7 +30,7 @@ const failover = defineProcedure({
 export const redisSentinel = defineSystem<Redis>({
   name: 'redis-sentinel',
   summary: 'Redis 7 with replicas, and Sentinels for automatic failover.',
-  image: 'redis:7',
+  image: 'redis:7.0',
   packages: ['redis-server'],
   sharesAddresses: true,
   command: ({ dataDir }) => ['sh', '-c', start, 'sh', dataDir],
@@ -97,21 +82,7 @@ export const redisSentinel = defineSystem<Redis>({
   client: {
     open: openRedis,
     close: (redis) => redis.close(),
-    read: async ({ key }, { connection, settings }) => {
-      const script = settings.reads === 'any' ? read : `${primaryOnly}${read}`;
-      return decodeValue(await connection.ask('EVAL', script, 1, key));
-    },
-    write: ({ key, value }, node) => sendWrite(node, 'SET', key, JSON.stringify(value)),
-    cas: async ({ key, from, to }, node) => {
-      const args = [compareAndSet, 1, key, JSON.stringify(from), JSON.stringify(to)];
-      return (await sendWrite(node, 'EVAL', ...args)) === 1;
-    },
-    add: ({ key, value }, node) => sendWrite(node, 'RPUSH', key, JSON.stringify(value)),
-    append: ({ key, value }, node) => sendWrite(node, 'RPUSH', key, JSON.stringify(value)),
-    enqueue: ({ key, value }, node) => sendWrite(node, 'RPUSH', key, JSON.stringify(value)),
-    dequeue: async ({ key }, node) => decodeValue(await sendWrite(node, 'LPOP', key)),
-    increment: ({ key }, node) => sendWrite(node, 'INCR', key),
-    delete: ({ key }, node) => sendWrite(node, 'DEL', key),
+    ...redisOperations,
     ...redisLocks,
   },
 });
@@ -149,11 +120,6 @@ function sentinelConfig({ index, nodes, dataDir, host, ports }: StartingNode): s
     // Listing the replicas avoids a wait of 10 s for the next INFO from the primary.
     ...replicas.map((each) => `sentinel known-replica ${group} ${each.host} ${each.port}`),
   ].join('\n');
-}
-
-function decodeValue(answer: RedisReply): unknown {
-  if (typeof answer === 'object') return answer?.map(decodeValue) ?? null;
-  return typeof answer === 'string' ? JSON.parse(answer) : answer;
 }
 
 /**

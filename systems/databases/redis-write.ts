@@ -12,7 +12,11 @@ export async function sendWrite(
   const reply = await connection.ask(...command);
   const wanted = Number(settings.wait);
   if (wanted === 0) return reply;
-  const copies = Number(await connection.ask('WAIT', wanted, 1000));
+  // The write has been executed, so even a definite failure of WAIT leaves it indeterminate.
+  const acknowledged = await connection.ask('WAIT', wanted, 1000).catch((cause: unknown) => {
+    throw new Error('WAIT failed after the write', { cause });
+  });
+  const copies = Number(acknowledged);
   if (copies < wanted) throw new Error(`only ${copies} replicas had it after 1 s`);
   return reply;
 }

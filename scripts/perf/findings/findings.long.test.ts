@@ -10,6 +10,7 @@ const some = [
   { name: 'postgresql-write-skew', side: 'cure', isHere: existsSync('/usr/lib/postgresql') },
   { name: 'mariadb-lost-updates', side: 'bug', isHere: isInstalled('mariadbd') },
   { name: 'redis-forgets-on-restart', side: 'bug', isHere: isInstalled('redis-server') },
+  { name: 'valkey-failover-loses-writes', side: 'bug', isHere: isInstalled('valkey-server') },
   {
     name: 'zookeeper-reads-are-stale',
     side: 'cure',

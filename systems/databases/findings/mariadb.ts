@@ -89,7 +89,7 @@ export const mariadbFindings: readonly DatabaseFinding[] = [
     anomaly: 'stale read',
     summary: 'By default, a node serves reads before it has applied the commits of other nodes.',
     source: 'https://mariadb.com/docs/xpand/ref/mdb/system-variables/wsrep_sync_wait/',
-    run: 'register --system galera --nemesis none --ops 400',
+    run: 'register --system galera --nemesis none --ops 4000 --keys 2 --concurrency 12 --read-ratio 0.8',
     trigger: '--set wsrep_sync_wait=0',
     cure: '--set wsrep_sync_wait=7',
   },

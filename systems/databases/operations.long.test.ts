@@ -29,12 +29,16 @@ function isMissing(program: string): boolean {
 }
 
 it.concurrent.for([
-  { name: 'postgresql', program: 'psql' },
-  { name: 'mariadb', program: 'mariadbd' },
-])('$name serves every operation', async ({ name, program }, { skip }) => {
+  { name: 'postgresql', program: 'psql', nodes: 1 },
+  { name: 'mariadb', program: 'mariadbd', nodes: 1 },
+  { name: 'mongodb', program: 'mongod', nodes: 1 },
+  { name: 'consul', program: 'consul', nodes: 1 },
+  // With three shards, the client has to follow redirects.
+  { name: 'valkey-cluster', program: 'valkey-server', nodes: 6 },
+])('$name serves every operation', async ({ name, program, nodes }, { skip }) => {
   skip(isMissing(program));
   const system = databases[name]!;
-  await using cluster = await foreignCluster(localWorld, system, 1);
+  await using cluster = await foreignCluster(localWorld, system, nodes);
   await system.driver.setup?.(cluster.nodes);
   const [node] = cluster.nodes;
   await eventually('the server', async () =>
