@@ -8,9 +8,14 @@ import type { NodeStatus } from './node-status.ts';
 
 /** The state of the cluster when a fault's targets are chosen. */
 export interface FaultContext {
+  /** The nodes to choose from: the whole cluster, or one of its roles. */
   readonly nodes: readonly NodeId[];
-  /** The current leader, if it is known. */
+  /** The nodes of other roles, whose links to a target a link fault also affects. Default: none. */
+  readonly otherNodes?: readonly NodeId[];
+  /** The current leader, if it is known. In a sharded cluster, the leader of one shard. */
   readonly leader: NodeId | undefined;
+  /** The leaders of all shards. Default: only `leader`. */
+  readonly leaders?: readonly NodeId[];
   /** The voting members, as the leader knows them. Absent if membership is fixed. */
   readonly members?: readonly NodeId[];
   /** The nodes that active faults have killed, paused or partitioned. */

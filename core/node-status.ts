@@ -10,6 +10,11 @@ export interface NodeStatus {
   readonly role: 'leader' | 'follower' | 'candidate' | 'other' | 'equal';
   readonly term: number;
   readonly leader?: NodeId;
+  /**
+   * Its view of each shard, by name, if every shard has its own leader. `role` is then `leader` if
+   * it leads any of them.
+   */
+  readonly shards?: Readonly<Record<string, ShardStatus>>;
   /** Why it does not serve clients, if that is known. */
   readonly obstacle?: string;
   /** The voting members, as this node knows them. Absent if membership is fixed. */
@@ -19,3 +24,6 @@ export interface NodeStatus {
   /** Counters by name (elections, messages, fsyncs, …). */
   readonly counters?: Readonly<Record<string, number>>;
 }
+
+/** A node's role in one shard, and the leader that it follows there. */
+export type ShardStatus = Pick<NodeStatus, 'role' | 'term' | 'leader'>;

@@ -16,6 +16,7 @@ import type { Nemesis } from './nemesis.ts';
 import type { NodeId } from './node-id.ts';
 import type { NodeStatus } from './node-status.ts';
 import type { Administration, Protocol } from './protocol.ts';
+import type { Role } from './roles.ts';
 import type { SettingSpec, Settings } from './settings.ts';
 import type { Dialect, Workload, WorkloadDefinition } from './workload.ts';
 
@@ -83,8 +84,10 @@ export interface SystemTraits {
   readonly hasNoLeader?: boolean;
   /** Its clients speak HTTP/1.1, so a load balancer can route each request separately. */
   readonly isHttp?: boolean;
-  /** Its clients contact several nodes for one operation and must tell them apart. */
+  /** Its clients choose the nodes themselves, so the node that served an operation is unknown. */
   readonly asksAllNodes?: boolean;
+  /** Its tiers, if its nodes are not all alike. Every node belongs to exactly one. */
+  readonly roles?: readonly Role[];
   /** Its data may outlive the cluster, for example in a database beside the nodes. */
   readonly mayHoldOldKeys?: boolean;
   /**

@@ -6,7 +6,7 @@ import {
   impairmentMechanisms,
   explainNotImpairable,
 } from './link-impairments.ts';
-import { chooseNodes, formatNodes } from './targets.ts';
+import { chooseNodes, formatNodes, listLinkedNodes } from './targets.ts';
 import { chooseAmount } from './intensity.ts';
 
 /**
@@ -38,7 +38,8 @@ export const flaky: Nemesis = {
   unsupportedReason: explainNotImpairable,
   choose(variant, context) {
     if (variant === 'lag') return chooseLag(context);
-    const { nodes, rng } = context;
+    const { rng } = context;
+    const nodes = listLinkedNodes(context);
     const impairments = impairmentsByVariant[variant]?.(chooseAmount(context, [0.05, 0.2, 0.5]));
     if (impairments === undefined) throw new Error(`expected a variant of flaky, got ${variant}`);
     const fraction = chooseAmount(context, [0.3, 1]);
@@ -55,12 +56,12 @@ export const flaky: Nemesis = {
 };
 
 function chooseLag(context: FaultContext): Fault | null {
-  const { nodes, leader, rng } = context;
+  const { leader, rng } = context;
   const [node] = chooseNodes('leader', context) ?? [];
   if (node === undefined) return null;
   const backlog = chooseAmount(context, [0.5, 1, 2]);
   const afterMs = rng.pick([100, 200, 400]);
-  const others = nodes.filter((other) => other !== node);
+  const others = listLinkedNodes(context).filter((other) => other !== node);
   const links = others.flatMap((other) => [
     { from: other, to: node, loss: 0, duplication: 0, slowMs: 0, backlog },
     { from: node, to: other, loss: 1, duplication: 0, slowMs: 0, afterMs },

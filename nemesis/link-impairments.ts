@@ -8,7 +8,7 @@ import {
 import type { JsonObject } from '../core/json.ts';
 import type { Fault, FaultContext } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
-import { chooseNodes, formatNodes } from './targets.ts';
+import { chooseNodes, formatNodes, listLinkedNodes } from './targets.ts';
 
 export const impairmentMechanisms = {
   local: 'proxies between the nodes',
@@ -50,12 +50,12 @@ export interface LinkSelection {
  * affected.
  */
 export function chooseLinks(context: FaultContext): LinkSelection | null {
-  const { nodes, leader, named, rng } = context;
+  const { leader, named, rng } = context;
   const targetKind = named === undefined ? rng.pick(['one', 'leader', 'minority']) : 'minority';
   const targets = chooseNodes(targetKind, context);
   if (targets === null) return null;
   const direction = rng.pick(['from', 'to', 'of'] as const);
-  const others = nodes.filter((node) => !targets.includes(node));
+  const others = listLinkedNodes(context).filter((node) => !targets.includes(node));
   const out = targets.flatMap((from) => others.map((to) => ({ from, to })));
   const back = out.map(({ from, to }) => ({ from: to, to: from }));
   const links = { from: out, to: back, of: [...out, ...back] }[direction];

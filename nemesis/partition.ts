@@ -3,7 +3,7 @@ import { healthyLinks } from '../core/cluster.ts';
 import type { Fault, FaultContext, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { chooseAmount } from './intensity.ts';
-import { chooseNodes } from './targets.ts';
+import { chooseNodes, listLinkedNodes } from './targets.ts';
 
 /** Partitions the network in topologies that are known to break distributed systems. */
 export const partition: Nemesis = {
@@ -62,7 +62,8 @@ const choosersByVariant: Readonly<Record<string, ChoosePartition>> = {
       ...order.filter((node) => !afflicted.has(node)),
     ];
     const minority = sorted.slice(0, maxAfflicted);
-    return minority.length < afflicted.size ? null : split(minority, sorted.slice(maxAfflicted));
+    const others = [...sorted.slice(maxAfflicted), ...(context.otherNodes ?? [])];
+    return minority.length < afflicted.size ? null : split(minority, others);
   },
 
   /** Two halves that are connected only through one node. */
@@ -74,7 +75,7 @@ const choosersByVariant: Readonly<Record<string, ChoosePartition>> = {
    */
   ring: (context) => {
     const { nodes, rng } = context;
-    if (nodes.length === 3) return bridge('ring', context);
+    if (nodes.length <= 3) return bridge('ring', context);
     const circle = rng.shuffle(nodes);
     const neighbours = Math.floor(circle.length / 2);
     const reach = Math.ceil(neighbours / 2);
@@ -94,7 +95,8 @@ const choosersByVariant: Readonly<Record<string, ChoosePartition>> = {
 
   /** Cuts directed links at random, but none within one majority. */
   random: (context) => {
-    const { nodes, rng } = context;
+    const { rng } = context;
+    const nodes = listLinkedNodes(context);
     const targets = chooseNodes('minority', context);
     if (targets === null) return null;
     const links = nodes
@@ -110,7 +112,7 @@ const choosersByVariant: Readonly<Record<string, ChoosePartition>> = {
   'one-way': (context) => {
     const node = pickHealthy(context);
     if (node === null) return null;
-    const others = context.nodes.filter((other) => other !== node);
+    const others = without([node], listLinkedNodes(context));
     const mute = context.rng.float() < 0.5;
     return partitionFault({
       variant: 'one-way',
@@ -121,7 +123,8 @@ const choosersByVariant: Readonly<Record<string, ChoosePartition>> = {
   },
 };
 
-function bridge(variant: string, { nodes, rng }: FaultContext): Fault {
+function bridge(variant: string, { nodes, rng }: FaultContext): Fault | null {
+  if (nodes.length < 3) return null;
   const [middle, ...others] = rng.shuffle(nodes);
   const half = Math.ceil(others.length / 2);
   const left = others.slice(0, half);
@@ -136,9 +139,9 @@ function bridge(variant: string, { nodes, rng }: FaultContext): Fault {
 }
 
 function isolate(variant: string, node: NodeId | null, context: FaultContext): Fault | null {
-  const { afflicted, maxAfflicted, nodes } = context;
+  const { afflicted, maxAfflicted } = context;
   if (node === null || new Set([...afflicted, node]).size > maxAfflicted) return null;
-  const others = nodes.filter((other) => other !== node);
+  const others = without([node], listLinkedNodes(context));
   return partitionFault({
     variant,
     cut: linksBetween([node], others),

@@ -51,7 +51,8 @@ export function chooseNodes(variant: string, context: FaultContext): readonly No
     case 'leader':
       return [leader !== undefined && healthy.includes(leader) ? leader : rng.pick(healthy)];
     case 'follower': {
-      const followers = healthy.filter((node) => node !== leader);
+      const { leaders = [leader] } = context;
+      const followers = healthy.filter((node) => !leaders.includes(node));
       return followers.length === 0 ? null : [rng.pick(followers)];
     }
     case 'minority':
@@ -70,6 +71,11 @@ export function chooseHealthy({
 }: FaultContext): NodeId | null {
   const healthy = named.filter((node) => !afflicted.has(node));
   return healthy.length === 0 ? null : rng.pick(healthy);
+}
+
+/** Returns the nodes that can be at the other end of a target's link, in any role. */
+export function listLinkedNodes({ nodes, otherNodes = [] }: FaultContext): readonly NodeId[] {
+  return [...nodes, ...otherNodes];
 }
 
 export function requirePowerControl(

@@ -4,6 +4,7 @@ import type { Json } from '../core/json.ts';
 import type { StatusSample } from '../core/nemesis.ts';
 import { type NodeId, nodeIds } from '../core/node-id.ts';
 import type { InvariantViolation } from '../core/invariant.ts';
+import { listClientNodes } from '../core/roles.ts';
 import type { RunStats } from '../core/run.ts';
 import type { System } from '../core/system.ts';
 import type { Verdict } from '../core/verdict.ts';
@@ -124,7 +125,7 @@ type ReadyCluster = Pick<RunContext, 'test' | 'cluster' | 'listener' | 'meter' |
 async function runClients(ready: ReadyCluster, sink: EventSink): Promise<Execution> {
   const { test, cluster, listener, stopConditions } = ready;
   const { plan, system, clock } = test;
-  await using balancer = await test.openLoadBalancer?.(cluster.nodes);
+  await using balancer = await test.openLoadBalancer?.(listClientNodes(system, cluster.nodes));
   const reachable = balancer === undefined ? cluster : { ...cluster, nodes: [balancer.node] };
   const { timeoutMs, settings, concurrency } = plan;
   const clientOptions = { cluster: reachable, system, clock, timeoutMs, settings };

@@ -2,16 +2,20 @@ import type { Clock } from '../core/clock.ts';
 import type { Cluster, Node } from '../core/cluster.ts';
 import type { StatusSample } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
+import { sameData } from '../core/same-data.ts';
 import type { NodeStatus, System } from '../core/system.ts';
+import { isSharded, listShardSeries, splitByShard } from './shards.ts';
 
 /** Polls the status of the nodes: which one leads, in which term, and which respond. */
 export interface Observer extends AsyncDisposable {
   /** All samples so far. One is added only if a role, term, leader or availability changed. */
   readonly statusSamples: readonly StatusSample[];
-  /** Returns the leader of the highest term in the latest sample. */
-  leader(): NodeId | undefined;
+  /** Returns the leaders in the latest sample: at most one, unless the cluster has shards. */
+  leaders(): readonly NodeId[];
+  /** Counts the shards on which these nodes have reported so far. */
+  countShards(nodes: readonly NodeId[]): number;
   /**
-   * Returns the voting members as that leader knows them; undefined if membership is fixed or there
+   * Returns the voting members as the leader knows them; undefined if membership is fixed or there
    * is no leader.
    */
   members(): readonly NodeId[] | undefined;
@@ -40,6 +44,7 @@ export function observe(options: ObserverOptions): Observer {
   let wake = (): void => undefined;
   let latest: StatusSample | undefined;
 
+  const shardsByNode = new Map<NodeId, readonly string[]>();
   const silences = new Map<NodeId, unknown>();
   const query = (node: Node): Promise<NodeStatus | null> =>
     system.driver.inspect(node).catch((error: unknown) => {
@@ -52,6 +57,9 @@ export function observe(options: ObserverOptions): Observer {
     for (const [at, { id }] of cluster.nodes.entries()) statuses[id] = answers[at] ?? null;
     const statusSample = { timeNs: nowNs(), statuses };
     if (latest === undefined || hasChanged(statusSample, latest)) {
+      for (const status of answers) {
+        if (status?.shards !== undefined) shardsByNode.set(status.id, Object.keys(status.shards));
+      }
       const kept = snapshot(statusSample);
       statusSamples.push(kept);
       options.onSample?.(kept);
@@ -80,7 +88,8 @@ export function observe(options: ObserverOptions): Observer {
 
   return {
     statusSamples,
-    leader: () => (latest === undefined ? undefined : findLeader(latest)),
+    leaders: () => (latest === undefined ? [] : listLeaders(latest)),
+    countShards: (nodes) => new Set(nodes.flatMap((node) => shardsByNode.get(node) ?? [])).size,
     members: () => (latest === undefined ? undefined : findMembers(latest)),
     silence: (node) => silences.get(node),
     look,
@@ -102,7 +111,16 @@ function snapshot({ timeNs, statuses }: StatusSample): StatusSample {
   return { timeNs, statuses: Object.fromEntries(copies) };
 }
 
-/** Returns the leader of the highest term, because a deposed leader may still claim to lead. */
+/** Returns the leader of every shard that has one. A node that leads several is listed once. */
+export function listLeaders(statusSample: StatusSample): readonly NodeId[] {
+  const shards = [...splitByShard(statusSample).values()];
+  return [...new Set(shards.flatMap((shard) => findLeader(shard) ?? []))];
+}
+
+/**
+ * Returns the leader of the highest term, because a deposed leader may still claim to lead. Split
+ * the sample of a sharded cluster first.
+ */
 export function findLeader(statusSample: StatusSample): NodeId | undefined {
   let found: NodeStatus | undefined;
   for (const status of Object.values(statusSample.statuses)) {
@@ -112,8 +130,15 @@ export function findLeader(statusSample: StatusSample): NodeId | undefined {
   return found?.id;
 }
 
-/** Counts the elections that were won after that of the first observed leader. */
+/** Counts the elections that were won after that of the first observed leader, in all shards. */
 export function countElections(statusSamples: readonly StatusSample[]): number {
+  return listShardSeries(statusSamples).reduce(
+    (sum, series) => sum + countShardElections(series),
+    0,
+  );
+}
+
+function countShardElections(statusSamples: readonly StatusSample[]): number {
   const won = statusSamples.flatMap((statusSample) => {
     const leader = findLeader(statusSample);
     return leader === undefined ? [] : `${statusSample.statuses[leader]?.term ?? 0} ${leader}`;
@@ -130,9 +155,17 @@ export function findMembers(statusSample: StatusSample): readonly NodeId[] | und
   return leader === undefined ? undefined : statusSample.statuses[leader]?.members;
 }
 
-/** Whether every node responds and, if the system has a leader, all members follow the same one. */
+/**
+ * Whether every node responds and, if the system has leaders, all members follow the same one in
+ * each shard.
+ */
 export function isSettled(statusSample: StatusSample): boolean {
   const said = Object.values(statusSample.statuses);
+  if (isSharded(statusSample)) {
+    const isUp = (status: NodeStatus | null): boolean =>
+      status !== null && status.role !== 'candidate' && status.obstacle === undefined;
+    return said.every(isUp) && [...splitByShard(statusSample).values()].every(isSettled);
+  }
   const serves = (status: NodeStatus | null): boolean => status?.role === 'equal';
   // If no leader is reported, some nodes may serve clients while others redirect them.
   if (said.some(serves)) return said.every((status) => serves(status) || status?.role === 'other');
@@ -162,5 +195,6 @@ function differs(one: NodeStatus | null, other: NodeStatus | null): boolean {
   if (one === null || other === null) return one !== other;
   if (one.role !== other.role || one.term !== other.term || one.leader !== other.leader)
     return true;
+  if (one.shards !== other.shards && !sameData(one.shards, other.shards)) return true;
   return one.members !== other.members && String(one.members) !== String(other.members);
 }

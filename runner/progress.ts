@@ -41,7 +41,8 @@ export function createProgressMeter(
       opsPerSecond = (counts.ok - last.ok) / ((timeNs - last.timeNs) / 1e9);
       last = { timeNs, ok: counts.ok };
     }
-    const leader = parts?.observer.leader();
+    const leaders = parts?.observer.leaders() ?? [];
+    const [leader] = leaders;
     const progress: Progress = {
       phase,
       elapsedMs: elapsedNs / 1e6,
@@ -50,6 +51,7 @@ export function createProgressMeter(
       ...counts,
       faults: parts?.faults?.active() ?? [],
       ...(leader === undefined ? {} : { leader }),
+      ...(leaders.length > 1 ? { leaders } : {}),
       ...(message === undefined ? {} : { message }),
     };
     onProgress(progress);

@@ -45,6 +45,8 @@ export interface Progress {
   /** Descriptions of the active faults. */
   readonly faults: readonly string[];
   readonly leader?: string;
+  /** The leaders of all shards, if there are several. `leader` is then the first of them. */
+  readonly leaders?: readonly string[];
   /** The current step within the phase, such as `building image …`. */
   readonly message?: string;
 }

@@ -2,6 +2,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BenchRound } from '../../core/bench.ts';
 import type { Cluster } from '../../core/cluster.ts';
+import { listClientNodes } from '../../core/roles.ts';
 import { isFaultEvent } from '../../core/event.ts';
 import { collectFaultNeeds } from '../../core/fault-needs.ts';
 import type { Nemesis } from '../../core/nemesis.ts';
@@ -96,7 +97,7 @@ export async function measureRound(
       keys: cell.keys,
       valueBytes: cell.valueBytes,
       timeoutMs: context.timeoutMs,
-      nodes: addressesOf(cluster),
+      nodes: addressesOf(listClientNodes(system, cluster.nodes)),
       seed: context.seed + round,
       journalDir,
     };
@@ -197,6 +198,7 @@ async function withFault(
     clock: realClock,
     recorder,
     signal: AbortSignal.any([signal, ended.signal]),
+    traits: system.traits,
   });
   const injecting = faults.run();
   injecting.catch(() => ended.abort());
@@ -232,7 +234,7 @@ function assertFaultSupported(fault: RoundFault | null, cluster: Cluster): void 
   );
 }
 
-function addressesOf({ nodes }: Cluster): LoadJob['nodes'] {
+function addressesOf(nodes: Cluster['nodes']): LoadJob['nodes'] {
   return nodes.map(({ id, addresses }) => ({ id, addresses: { ...addresses } }));
 }
 

@@ -80,7 +80,8 @@ function describe(progress: Progress): string {
     const mismatches = mismatch > 0 ? ` ${count(mismatch)} mismatch` : '';
     parts.push(`${count(ok)} ok${mismatches} ${count(fail - mismatch)} fail ${count(info)} info`);
   }
-  if (leader !== undefined) parts.push(`leader ${leader}`);
+  if (progress.leaders !== undefined) parts.push(`leaders ${progress.leaders.join(', ')}`);
+  else if (leader !== undefined) parts.push(`leader ${leader}`);
   parts.push(...faults);
   return parts.join(' · ');
 }

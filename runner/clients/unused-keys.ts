@@ -1,5 +1,6 @@
 import type { Cluster, Node } from '../../core/cluster.ts';
 import type { Json } from '../../core/json.ts';
+import { listClientNodes } from '../../core/roles.ts';
 import type { Client, ConnectOptions, System } from '../../core/system.ts';
 import { isEmpty } from './empty-value.ts';
 
@@ -108,7 +109,7 @@ interface Reader extends AsyncDisposable {
  */
 function createReader(options: KeyOptions): Reader {
   const clients = new Map<Node, Client>();
-  let nodes = options.cluster.nodes;
+  let nodes = listClientNodes(options.system, options.cluster.nodes);
   const read = async (node: Node, key: number): Promise<Json | undefined> => {
     try {
       const client = clients.get(node) ?? (await options.system.driver.connect(node, options));

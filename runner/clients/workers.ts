@@ -4,6 +4,7 @@ import type { Op, OpEvent, OpStage, Outcome } from '../../core/event.ts';
 import type { Draw } from '../../core/generator.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import { listClientNodes } from '../../core/roles.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { Client, System } from '../../core/system.ts';
 import type { GuardedSend } from './key-guard.ts';
@@ -60,7 +61,7 @@ const extendedTimeoutMs = 2000;
 /** Creates the client workers of a run. */
 export function createWorkers(options: WorkersOptions): Workers {
   let { timeoutMs } = options;
-  const { nodes } = options.cluster;
+  const nodes = listClientNodes(options.system, options.cluster.nodes);
   const nodeAt = (place: number): Node => nodes[place % nodes.length] as Node;
   const workers = Array.from({ length: options.concurrency }, (_, index): Worker => {
     return { index, node: nodeAt(index), process: index, client: undefined, failuresInRow: 0 };
@@ -144,7 +145,7 @@ async function perform(
     process: worker.process,
     op,
     ...(key === undefined ? {} : { key }),
-    node: worker.node.id,
+    ...(options.system.traits?.asksAllNodes === true ? {} : { node: worker.node.id }),
     ...(stage === undefined ? {} : { stage }),
   };
   const due = draw.dueNs === undefined ? {} : { dueNs: Math.round(draw.dueNs) };

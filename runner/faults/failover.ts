@@ -1,8 +1,11 @@
 import type { Clock } from '../../core/clock.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
+import type { StatusSample } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
-import type { Observer } from '../observer.ts';
+import type { SystemTraits } from '../../core/system.ts';
+import { type Observer, findLeader } from '../observer.ts';
 import type { Recorder } from '../recorder.ts';
+import { splitByShard } from '../shards.ts';
 
 export interface FailoverContext {
   readonly observer: Observer;
@@ -11,6 +14,7 @@ export interface FailoverContext {
   readonly signal: AbortSignal;
   /** The workload's read-only operations, if they are not called `read`. */
   readonly reads?: readonly string[] | undefined;
+  readonly traits?: SystemTraits | undefined;
 }
 
 /** The nodes that may be the one that accepts writes, the most likely first. */
@@ -40,12 +44,13 @@ export async function findWriters(
   const { observer, clock, recorder, signal } = context;
   const endNs = clock.nowNs() + maxWaitForWritesNs;
   for (;;) {
-    const leader = observer.leader();
+    const leader = observer.leaders().find((node) => nodes.includes(node));
     if (leader !== undefined) return { candidates: [leader], isLeader: true };
-    const writes = listWrites(recorder.since(0), context).filter(({ node }) =>
-      nodes.includes(node),
+    const writes = areWritersHidden(context) ? [] : listWrites(recorder.since(0), context);
+    const located = writes.flatMap(({ node, latencyNs }) =>
+      node !== undefined && nodes.includes(node) ? { node, latencyNs } : [],
     );
-    const candidates = [...Map.groupBy(writes, ({ node }) => node)]
+    const candidates = [...Map.groupBy(located, ({ node }) => node)]
       .map(([node, own]) => ({ node, latencyNs: median(own.map((write) => write.latencyNs)) }))
       .sort((one, other) => one.latencyNs - other.latencyNs)
       .map(({ node }) => node);
@@ -55,13 +60,25 @@ export async function findWriters(
   }
 }
 
+/**
+ * Whether the history cannot show which node applied a write, because the client or another tier
+ * chose that node.
+ */
+export function areWritersHidden({ traits }: Pick<FailoverContext, 'traits'>): boolean {
+  return traits?.asksAllNodes === true || traits?.roles?.some((role) => !role.hasClients) === true;
+}
+
+interface IsolatedNode {
+  readonly node: NodeId;
+  readonly isLeader: boolean;
+  readonly nodes: readonly NodeId[];
+  /** The last status sample before the isolation. */
+  readonly before: StatusSample | undefined;
+}
+
 /** Waits until another node takes over from the isolated one. Resolves with null at `endNs`. */
 export async function waitForTakeover(
-  isolated: {
-    readonly node: NodeId;
-    readonly isLeader: boolean;
-    readonly nodes: readonly NodeId[];
-  },
+  isolated: IsolatedNode,
   endNs: number,
   context: FailoverContext,
 ): Promise<Takeover | null> {
@@ -69,27 +86,44 @@ export async function waitForTakeover(
   const startNs = recorder.nowNs();
   const collect = createWriteCollector(context);
   let index = recorder.since(0).length;
-  let writer: { readonly node: NodeId; readonly timeNs: number } | undefined;
+  let write: Write | undefined;
   while (!signal.aborted && recorder.nowNs() < endNs) {
     await clock.sleep(pollMs, signal);
     const events = recorder.since(index);
     index += events.length;
-    writer ??= collect(events).find(
-      ({ node }) => node !== isolated.node && isolated.nodes.includes(node),
+    write ??= collect(events).find(
+      ({ node }) => node === undefined || (node !== isolated.node && isolated.nodes.includes(node)),
     );
-    if (writer === undefined) continue;
-    if (!isolated.isLeader) return { to: writer.node, afterMs: (writer.timeNs - startNs) / 1e6 };
+    if (write === undefined) continue;
+    if (!isolated.isLeader && write.node !== undefined) {
+      return { to: write.node, afterMs: (write.timeNs - startNs) / 1e6 };
+    }
     // A driver may send a write to the old leader although its client is bound to another node.
-    const statuses = Object.values(observer.statusSamples.at(-1)?.statuses ?? {});
-    const leader = statuses.find((each) => each?.role === 'leader' && each.id !== isolated.node);
-    if (leader != null) return { to: leader.id, afterMs: (recorder.nowNs() - startNs) / 1e6 };
+    const successor = findSuccessor(isolated, observer.statusSamples.at(-1));
+    if (successor !== undefined)
+      return { to: successor, afterMs: (recorder.nowNs() - startNs) / 1e6 };
   }
   return null;
 }
 
+/** Finds another node that claims to lead a shard that the isolated node led. */
+function findSuccessor(
+  { node, before }: IsolatedNode,
+  latest: StatusSample | undefined,
+): NodeId | undefined {
+  if (before === undefined || latest === undefined) return undefined;
+  const shards = splitByShard(latest);
+  const all = [...splitByShard(before)];
+  // A replay isolates the recorded node, which need not lead this time.
+  const led = all.filter(([, shard]) => findLeader(shard) === node);
+  return (led.length > 0 ? led : all)
+    .flatMap(([name]) => Object.values(shards.get(name)?.statuses ?? {}))
+    .find((status) => status?.role === 'leader' && status.id !== node)?.id;
+}
+
 interface Write {
-  /** The node that acknowledged it. */
-  readonly node: NodeId;
+  /** The node that acknowledged it, unless the client chose the node. */
+  readonly node: NodeId | undefined;
   readonly timeNs: number;
   readonly latencyNs: number;
 }
@@ -110,7 +144,7 @@ function createWriteCollector({
       if (phase === 'invoke') invokedNs.set(process, timeNs);
       const startNs = invokedNs.get(process);
       const node = event.raw?.answeredBy ?? event.node;
-      if (phase !== 'ok' || startNs === undefined || node === undefined) return [];
+      if (phase !== 'ok' || startNs === undefined) return [];
       return isWrite(event, reads) ? { node, timeNs, latencyNs: timeNs - startNs } : [];
     });
 }

@@ -1,16 +1,24 @@
 import { type Cluster, hasPowerControl } from '../../core/cluster.ts';
-import type { Fault, FaultContext, Nemesis } from '../../core/nemesis.ts';
+import type { Fault, Nemesis } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { rngOf } from '../../core/rng.ts';
 import type { PlannedFault } from '../../core/run.ts';
+import type { SystemTraits } from '../../core/system.ts';
 import type { Observer } from '../observer.ts';
 import { worldTraits } from '../world-traits.ts';
+import { type FaultScope, listFaultScopes } from './fault-scopes.ts';
 
 /** A fault that is currently injected. */
 export interface ActiveFault {
   readonly id: number;
   readonly fault: Fault;
   readonly nemesis: Nemesis;
+}
+
+interface ChoiceContext {
+  readonly cluster: Cluster;
+  readonly observer: Observer;
+  readonly traits?: SystemTraits | undefined;
 }
 
 /**
@@ -21,7 +29,7 @@ export function chooseFault(
   planned: PlannedFault,
   nemesis: Nemesis,
   busy: readonly ActiveFault[],
-  { cluster, observer }: { readonly cluster: Cluster; readonly observer: Observer },
+  { cluster, observer, traits }: ChoiceContext,
 ): Fault | 'must wait' | null {
   const isInTheWay = (other: ActiveFault): boolean =>
     other.fault.kind === planned.kind ||
@@ -29,19 +37,16 @@ export function chooseFault(
     // The impairments of all links are one state, which each such fault replaces.
     (nemesis.requires?.impairsLinks === true && other.nemesis.requires?.impairsLinks === true);
   if (busy.some(isInTheWay)) return 'must wait';
-  const afflicted = listAffectedNodes(busy);
-  const { length } = cluster.nodes;
+  const scopes = listFaultScopes(planned, nemesis, {
+    nodes: cluster.nodes.map((node) => node.id),
+    roles: traits?.roles,
+    afflicted: listAffectedNodes(busy),
+    observer,
+  });
   const { nodes: named } = planned;
-  // A single node has no quorum to keep. What it acknowledged must survive its own crash.
-  const isFree = length === 1 || named !== undefined;
-  const maxAfflicted = isFree ? length : Math.floor((length - 1) / 2);
   const members = observer.members();
   const context = {
-    nodes: cluster.nodes.map((node) => node.id),
-    leader: observer.leader(),
     ...(members === undefined ? {} : { members }),
-    afflicted,
-    maxAfflicted,
     ...(named === undefined ? {} : { named }),
     moments: cluster.nodes.find(hasPowerControl)?.moments ?? [],
     intensity: planned.intensity,
@@ -49,7 +54,8 @@ export function chooseFault(
     isReal: worldTraits[cluster.world].hasRealProcesses,
     rng: rngOf(planned.draw, planned.variant),
   };
-  const fault = reuseRecordedFault(planned, context) ?? nemesis.choose(planned.variant, context);
+  let fault = reuseRecordedFault(planned, scopes);
+  for (const scope of scopes) fault ??= nemesis.choose(planned.variant, { ...context, ...scope });
   return fault?.alone === true && busy.length > 0 ? 'must wait' : fault;
 }
 
@@ -57,13 +63,13 @@ export function chooseFault(
  * Returns the recorded fault of a replay if the quorum can still spare its targets. In a changed
  * plan they may be too many, and new ones are chosen.
  */
-function reuseRecordedFault(
-  { fault }: PlannedFault,
-  { afflicted, maxAfflicted }: FaultContext,
-): Fault | null {
+function reuseRecordedFault({ fault }: PlannedFault, scopes: readonly FaultScope[]): Fault | null {
   if (fault === undefined) return null;
-  const affected = new Set([...afflicted, ...fault.targets]);
-  return afflicted.size === 0 || affected.size <= maxAfflicted ? fault : null;
+  const canSpareTargets = ({ nodes, afflicted, maxAfflicted }: FaultScope): boolean => {
+    const targets = fault.targets.filter((node) => nodes.includes(node));
+    return afflicted.size === 0 || new Set([...afflicted, ...targets]).size <= maxAfflicted;
+  };
+  return scopes.every(canSpareTargets) ? fault : null;
 }
 
 function listAffectedNodes(faults: readonly ActiveFault[]): ReadonlySet<NodeId> {

@@ -14,7 +14,8 @@ const cluster = {
 } as unknown as Cluster;
 const observer = {
   statusSamples: [],
-  leader: () => undefined,
+  leaders: () => [],
+  countShards: () => 0,
   members: () => undefined,
   silence: () => undefined,
   look: () => Promise.resolve({ timeNs: 0, statuses: {} }),

@@ -6,8 +6,10 @@ import { messageOf } from '../../core/message-of.ts';
 import type { Nemesis } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { PlannedFault } from '../../core/run.ts';
-import { type Takeover, findWriters, waitForTakeover } from './failover.ts';
+import type { SystemTraits } from '../../core/system.ts';
+import { type Takeover, areWritersHidden, findWriters, waitForTakeover } from './failover.ts';
 import { type ActiveFault, chooseFault } from './fault-choice.ts';
+import { listFaultableNodes } from './fault-scopes.ts';
 import { restartCrashedTargets, sustainFault } from './sustain.ts';
 import { type Observer, countElections } from '../observer.ts';
 import type { Recorder } from '../recorder.ts';
@@ -41,6 +43,7 @@ export interface FaultLoopOptions {
   readonly firstId?: number;
   /** The workload's read-only operations, if they are not named `read`. */
   readonly reads?: readonly string[] | undefined;
+  readonly traits?: SystemTraits | undefined;
 }
 
 /** Creates the loop that injects and heals the planned faults. */
@@ -152,7 +155,7 @@ async function injectAndHeal(planned: PlannedFault, id: number, loop: Loop): Pro
 
 /** If the nodes name no leader, a fault for the leader targets the node that was seen to accept writes. */
 function aimAtWriter(planned: PlannedFault, { writer, options }: Loop): PlannedFault {
-  const isUnaimed = planned.variant === 'leader' && options.observer.leader() === undefined;
+  const isUnaimed = planned.variant === 'leader' && options.observer.leaders().length === 0;
   if (!isUnaimed || writer === undefined) return planned;
   return { ...planned, variant: 'one', nodes: [writer] };
 }
@@ -166,17 +169,21 @@ const pauseAfterFailoverMs = 2000;
 /**
  * Isolates or kills the node that accepts writes until another node takes over, or until the planned duration
  * is over. If that node had to be guessed and the others carried on, the next candidate follows.
+ * If a takeover cannot be observed, every candidate gets an equal share of the time.
  * Resolves with whether a node was isolated.
  */
 async function forceFailover(planned: PlannedFault, id: number, loop: Loop): Promise<boolean> {
   const { options } = loop;
-  const { clock, cluster, recorder, signal } = options;
+  const { clock, cluster, observer, recorder, signal } = options;
   const { promise, resolve } = Promise.withResolvers<undefined>();
   loop.failover = promise;
   try {
     await clock.sleep(Math.max(0, planned.atMs - recorder.nowNs() / 1e6), signal);
     const nodes = cluster.nodes.map((node) => node.id);
-    const { candidates, isLeader } = await findWriters(nodes, options);
+    const { candidates, isLeader } = await findWriters(
+      listFaultableNodes(nodes, options.traits?.roles),
+      options,
+    );
     const endNs = recorder.nowNs() + planned.durationMs * 1e6;
     const remainingMs = (): number => Math.max(0, (endNs - recorder.nowNs()) / 1e6);
     for (const [turn, node] of candidates.entries()) {
@@ -185,13 +192,19 @@ async function forceFailover(planned: PlannedFault, id: number, loop: Loop): Pro
       const aimed = isLeader ? planned : { ...planned, variant, nodes: [node] };
       // Further isolations are not in the plan, and take the ids after its last.
       const faultId = turn === 0 ? id : options.plan.length + turn - 1;
+      const before = observer.statusSamples.at(-1);
       const injected = await loop.oneAtATime(() => inject(aimed, faultId, loop));
       if (typeof injected === 'string') return turn > 0;
+      if (!isLeader && areWritersHidden(options)) {
+        await clock.sleep(remainingMs() / (candidates.length - turn), signal);
+        await loop.oneAtATime(() => heal(injected, loop));
+        continue;
+      }
       const startNs = recorder.nowNs();
       const [target = node] = injected.fault.targets;
       let takeover: Takeover | null = null;
       try {
-        takeover = await waitForTakeover({ node: target, isLeader, nodes }, endNs, options);
+        takeover = await waitForTakeover({ node: target, isLeader, nodes, before }, endNs, options);
         await clock.sleep(Math.min(holdAfterTakeoverMs, remainingMs()), signal);
       } finally {
         const failover = takeover ?? { to: null, afterMs: (recorder.nowNs() - startNs) / 1e6 };

@@ -143,7 +143,8 @@ export class BaselineProbes {
     return undefined;
   }
 
-  summarize(): Verdict {
+  /** `isRouted`: the client chose the nodes, so the verdict names none. */
+  summarize(isRouted: boolean): Verdict {
     const writers = this.#workers.nodes.filter((node) => this.#listWritesOf(node).length > 0);
     const readers = this.#listReaders();
     // Such a service can be tested, but a stale read of an absent key goes unnoticed.
@@ -154,11 +155,14 @@ export class BaselineProbes {
       unclear === undefined
         ? ''
         : `; reads of absent keys are not understood and not checked (${formatResult(unclear)})`;
+    const shown = isRouted
+      ? 'writes were read back, on nodes that the client chose'
+      : `writes through ${writers.join(', ')} were read back on ${readers.join(', ')}`;
     return {
       checker: 'baseline',
       valid: 'valid',
-      summary: `before any fault, writes through ${writers.join(', ')} were read back on ${readers.join(', ')}${note}`,
-      details: { writers, readers },
+      summary: `before any fault, ${shown}${note}`,
+      details: isRouted ? { writers: [], readers: [] } : { writers, readers },
     };
   }
 

@@ -2,6 +2,7 @@ import type { Cluster } from '../../core/cluster.ts';
 import type { Op } from '../../core/event.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { rngOf } from '../../core/rng.ts';
+import { listClientNodes } from '../../core/roles.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Probe } from '../../core/workload.ts';
 import {
@@ -39,14 +40,17 @@ export async function runBaseline(
     clock,
     settings: plan.settings,
     timeoutMs: Math.max(plan.timeoutMs, minTimeoutMs),
-    concurrency: cluster.nodes.length,
+    concurrency: listClientNodes(system, cluster.nodes).length,
   });
   await workers.connect();
   // A database beside the nodes keeps the keys of earlier runs, so these depend on the run's id.
   const firstKey = rngOf(plan.seed, test.cluster.runId).int(firstKeys.min, firstKeys.max);
   let count = 0;
+  const isRouted = system.traits?.asksAllNodes === true;
+  // A client that chooses the nodes itself can show nothing about a particular one.
+  const nodes = isRouted ? workers.nodes.map((_, index) => `client ${index}`) : workers.nodes;
   const baseline = new BaselineProbes(
-    workers,
+    { nodes, send: (worker, op) => workers.send(worker, op) },
     () => workload.probe?.(firstKey + count, 1000 + 10 * count++) as Probe,
   );
   let endNs = clock.nowNs() + writeDeadlineMs * 1e6;
@@ -63,7 +67,7 @@ export async function runBaseline(
     await clock.sleep(Math.min(1000, 50 * 2 ** round), signal);
   }
   const unnoticed = await baseline.tryRejection();
-  return unnoticed === undefined ? baseline.summarize() : toVerdict(unnoticed);
+  return unnoticed === undefined ? baseline.summarize(isRouted) : toVerdict(unnoticed);
 }
 
 /** The verdict on a cluster whose nodes never became ready. */

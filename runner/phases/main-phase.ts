@@ -33,6 +33,7 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
     recorder,
     signal: ended.signal,
     reads: test.workload.reads,
+    traits: test.system.traits,
   });
   const driver = createWorkloadDriver(context, faults);
   const source = driver.main;

@@ -116,6 +116,7 @@ async function restartAllNodes(context: RunContext, driver: WorkloadDriver): Pro
     clock,
     recorder,
     signal: stopConditions.signal,
+    traits: test.system.traits,
   });
   let killing: Promise<string | null> | undefined;
   const startKilling = (): Promise<string | null> => (killing ??= kill.run());
@@ -173,7 +174,8 @@ interface Findings {
 }
 
 function createVerdict({ test }: RunContext, { resumed, reads, restarted }: Findings): Verdict {
-  const { plan, world } = test;
+  const { plan, world, system } = test;
+  const namesNodes = system.traits?.asksAllNodes !== true;
   // A shrunk plan may send too few operations to show that one kind cannot succeed.
   const failing = resumed.failing.filter(
     ({ isPersistent }) => isPersistent || plan.operations === undefined,
@@ -182,13 +184,18 @@ function createVerdict({ test }: RunContext, { resumed, reads, restarted }: Find
     succeeded: resumed.succeeded,
     failing: failing.map((each) => ({ ...each })),
     keys: reads.keys,
-    readOn: reads.complete,
-    partlyReadOn: reads.partial,
+    readOn: namesNodes ? reads.complete : [],
+    partlyReadOn: namesNodes ? reads.partial : [],
     ...(plan.fullRestart === true ? { restarted } : {}),
   };
   const worst = failing.find(({ isPersistent }) => isPersistent) ?? failing[0];
   if (worst === undefined) {
-    return { checker: 'recovery', valid: 'valid', summary: summarize(resumed, reads), details };
+    return {
+      checker: 'recovery',
+      valid: 'valid',
+      summary: summarize(resumed, reads, namesNodes),
+      details,
+    };
   }
   // In real time, a slow machine looks the same as a cluster that makes no progress.
   const isViolation =
@@ -205,9 +212,11 @@ function createVerdict({ test }: RunContext, { resumed, reads, restarted }: Find
 function summarize(
   { succeeded }: ResumeResult,
   { keys, complete, partial }: KeyReadResult,
+  namesNodes: boolean,
 ): string {
   const operations = `${succeeded.join(', ') || 'no operation'} succeeded after the last fault`;
   if (keys === 0) return operations;
   const nodes = [...complete, ...partial.map((node) => `${node} (in part)`)].join(', ');
-  return `${operations}; ${keys === 1 ? '1 key was' : `${keys} keys were`} read on ${nodes}`;
+  const where = namesNodes ? `on ${nodes}` : 'on nodes that the client chose';
+  return `${operations}; ${keys === 1 ? '1 key was' : `${keys} keys were`} read ${where}`;
 }

@@ -6,7 +6,7 @@ import type { Cluster, Link } from '../../core/cluster.ts';
 import { type Op, type OpEvent, type Outcome, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { Plan } from '../../core/run.ts';
-import type { System, World } from '../../core/system.ts';
+import type { NodeStatus, System, World } from '../../core/system.ts';
 import { createSimulation } from '../../worlds/simulator/virtual-time.ts';
 import { executeTest } from '../execute.ts';
 import { evaluateRun } from '../verdict/evaluate.ts';
@@ -27,6 +27,8 @@ export interface Script {
   respond(node: string, op: Op, scene: Scene): Outcome;
   /** Default: 20 ms on every node. */
   latencyMs?(node: string): number;
+  /** Default: every node serves clients, and none reports a leader. */
+  inspect?(node: string, scene: Scene): NodeStatus;
   readonly storesData?: boolean;
   readonly system?: Partial<System>;
 }
@@ -60,6 +62,7 @@ export async function runScript(
     cut.filter(({ from, to }) => from === node || to === node).length === 4
       ? nowMs() - cutAtMs
       : -1;
+  const getScene = (): Scene => ({ nowMs: nowMs(), isolatedMs, ...counts });
   const cluster: Cluster = {
     world: 'local',
     facts: {},
@@ -95,7 +98,7 @@ export async function runScript(
       operations: bundled.driver.operations,
       inspect: ({ id }) =>
         running.has(id)
-          ? Promise.resolve({ id, role: 'equal', term: 0 })
+          ? Promise.resolve(script.inspect?.(id, getScene()) ?? { id, role: 'equal', term: 0 })
           : Promise.reject(new Error('down')),
       connect: ({ id }) =>
         Promise.resolve({
@@ -103,7 +106,7 @@ export async function runScript(
             await clock.sleep(script.latencyMs?.(id) ?? 20);
             if (cut.length > 0) blocked++;
             if (!running.has(id)) return { phase: 'fail', reason: 'unreachable', error: 'down' };
-            return script.respond(id, op, { nowMs: nowMs(), isolatedMs, ...counts });
+            return script.respond(id, op, getScene());
           },
           [Symbol.asyncDispose]: () => Promise.resolve(),
         }),

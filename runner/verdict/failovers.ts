@@ -1,16 +1,18 @@
 import { type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { History } from '../../core/history.ts';
+import type { StatusSample } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { isError } from '../../core/reason.ts';
 import type { Exercised } from '../../core/run.ts';
 import { isUpdate, listReads } from './blind-reads.ts';
 import { listFaultWindows } from '../faults/fault-windows.ts';
 import { findLeader } from '../observer.ts';
+import { listShardSeries } from '../shards.ts';
 import { type Observations, countChanges } from './fault-effects.ts';
 
 export interface Failovers extends Pick<Exercised, 'failovers' | 'failoverEvidence'> {
-  /** Returns the node that was the leader, or that acknowledged writes, at that time. */
-  findLeaderAt(timeNs: number): NodeId | undefined;
+  /** Returns the leader of each shard, or the node that acknowledged writes, at that time. */
+  listLeadersAt(timeNs: number): readonly NodeId[];
 }
 
 /** From this time on, this node was the leader. */
@@ -24,18 +26,27 @@ export function observeFailovers(
   { history, statusSamples }: Observations,
   reads: readonly string[] | undefined,
 ): Failovers {
-  const reported = statusSamples.flatMap((statusSample) => {
+  const reported = listShardSeries(statusSamples)
+    .map(listReportedLeaders)
+    .filter((tenures) => tenures.length > 0);
+  const shards = reported.length > 0 ? reported : [listWriters(history, listReads(reads))];
+  if (shards.every((tenures) => tenures.length === 0)) return observeForcedFailovers(history);
+  const changes = shards.map((tenures) => countChanges(tenures.map(({ node }) => node)));
+  return {
+    failovers: changes.reduce((sum, count) => sum + count, 0),
+    failoverEvidence: reported.length > 0 ? 'leader-reports' : 'acknowledged-writes',
+    listLeadersAt: (atNs) =>
+      shards.flatMap(
+        (tenures) => (tenures.findLast(({ timeNs }) => timeNs <= atNs) ?? tenures[0])?.node ?? [],
+      ),
+  };
+}
+
+function listReportedLeaders(statusSamples: readonly StatusSample[]): Tenure[] {
+  return statusSamples.flatMap((statusSample) => {
     const node = findLeader(statusSample);
     return node === undefined ? [] : { timeNs: statusSample.timeNs, node };
   });
-  const tenures = reported.length > 0 ? reported : listWriters(history, listReads(reads));
-  if (tenures.length === 0) return observeForcedFailovers(history);
-  const failoverEvidence = reported.length > 0 ? 'leader-reports' : 'acknowledged-writes';
-  return {
-    failovers: countChanges(tenures.map(({ node }) => node)),
-    failoverEvidence,
-    findLeaderAt: (atNs) => (tenures.findLast(({ timeNs }) => timeNs <= atNs) ?? tenures[0])?.node,
-  };
 }
 
 /** If writes resume sooner than this, the cluster may not have depended on the isolated node. */
@@ -53,7 +64,7 @@ function observeForcedFailovers(history: History): Failovers {
   return {
     failovers: forced.length,
     ...(forced.length === 0 ? {} : { failoverEvidence: 'acknowledged-writes' }),
-    findLeaderAt: (atNs) => forced.find(({ beginNs }) => beginNs === atNs)?.targets[0],
+    listLeadersAt: (atNs) => forced.find(({ beginNs }) => beginNs === atNs)?.targets ?? [],
   };
 }
 

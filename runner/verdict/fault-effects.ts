@@ -13,6 +13,7 @@ import { type FaultWindow, covers, listFaultWindows } from '../faults/fault-wind
 import { createLatencies } from '../../core/latencies.ts';
 import type { Monitoring } from '../monitor.ts';
 import { findLeader, findMembers } from '../observer.ts';
+import { listShardSeries } from '../shards.ts';
 
 /** What a run recorded. */
 export interface Observations extends Monitoring {
@@ -274,8 +275,8 @@ function measureSymptoms(window: FaultWindow, run: RunRecord): Symptoms {
   return {
     errors: countExcessErrors(during, run),
     slowOperations: slow > normalSlowRatio * during.length ? slow : 0,
-    leaderChanges: countChanges(all.map(findLeader)),
-    termChanges: countChanges(all.map(findHighestTerm)),
+    leaderChanges: countChangesByShard(all, findLeader),
+    termChanges: countChangesByShard(all, findHighestTerm),
     memberChanges: countChanges(all.map((statusSample) => findMembers(statusSample)?.join())),
     silentNodes: new Set(seen.flatMap(listSilentNodes)).size,
   };
@@ -298,6 +299,16 @@ function measureChanges(
 export function countChanges(values: readonly unknown[]): number {
   const known = values.filter((value) => value !== undefined);
   return known.filter((value, at) => at > 0 && value !== known[at - 1]).length;
+}
+
+function countChangesByShard(
+  statusSamples: readonly StatusSample[],
+  findValue: (statusSample: StatusSample) => unknown,
+): number {
+  const changes = listShardSeries(statusSamples).map((series) =>
+    countChanges(series.map(findValue)),
+  );
+  return changes.reduce((sum, count) => sum + count, 0);
 }
 
 function findHighestTerm({ statuses }: StatusSample): number {

@@ -70,7 +70,7 @@ function describeMissedFailover({ assessment, failovers, windows }: UntriedFacts
   const missed = failovers.failovers === 0 ? ['failover (no other node took over)'] : [];
   const partitions = assessment.effective.filter(({ fault }) => fault === 'partition');
   const wasLeaderIsolated = partitions.some(({ targets, beginNs }) =>
-    targets.includes(failovers.findLeaderAt(beginNs) ?? ''),
+    failovers.listLeadersAt(beginNs).some((leader) => targets.includes(leader)),
   );
   if (partitions.length === 0 || wasLeaderIsolated) return missed;
   return [...missed, 'isolating the leader (no partition cut it off)'];

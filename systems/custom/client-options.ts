@@ -11,4 +11,6 @@ export interface ClientOptions extends Pick<ConnectOptions, 'timeoutMs'> {
   readonly node: Peer;
   /** All nodes of the cluster. Default: only `node`. */
   readonly nodes?: readonly Peer[];
+  /** The client chooses the nodes itself, so it can work while `node` is down. Default: false. */
+  readonly asksAllNodes?: boolean;
 }

@@ -62,6 +62,7 @@ export function createCustomSystem(
       connect: (node, options) =>
         clients.connect({
           ...options,
+          asksAllNodes: definition.asksAllNodes === true,
           node: toPeer(node.id, node.addresses),
           nodes: node.isBalancer === true ? hiddenPeers : toPeers(clusters.get(node) ?? [node]),
         }),

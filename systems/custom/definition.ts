@@ -50,8 +50,9 @@ export interface SystemDefinition<Connection = undefined> {
    */
   readonly nodesTalk?: boolean;
   /**
-   * Set to `true` if the client uses `nodes` to contact several nodes, which rules out a load
-   * balancer. Default: `false`.
+   * Set to `true` if the client chooses the nodes itself, like a driver that finds the primary or
+   * routes by shard. Results then attribute no operation to a node, and a load balancer is ruled
+   * out. Default: `false`.
    */
   readonly asksAllNodes?: boolean;
   /**
@@ -171,16 +172,25 @@ export type Variables = Readonly<Record<string, string | number | undefined>>;
 export type NodeAction = Command | ((node: ExistingNode) => unknown);
 
 /**
- * The leader as reported by a node: a node's ID, address or URL; `true` or `false` for whether the
- * node itself is the leader; or `null` if it knows no leader. `term` (the term, view or epoch)
- * distinguishes a stale leader from the current one.
+ * The leader as reported by a node. If every shard has its own leader, it is one report with a
+ * `shard`, for the node's own shard, or an array with a report for each shard that the node knows.
  */
-export type Leadership =
-  | string
-  | boolean
-  | null
-  | undefined
-  | { readonly leader: string | boolean | null | undefined; readonly term?: number };
+export type Leadership = LeaderName | LeaderReport | readonly (LeaderName | LeaderReport)[];
+
+/**
+ * A node's ID, name, address or URL; `true` or `false` for whether the reporting node is the leader;
+ * or `null` if it knows no leader.
+ */
+type LeaderName = string | boolean | null | undefined;
+
+/** A leader with its term and shard. */
+interface LeaderReport {
+  readonly leader: LeaderName;
+  /** The term, view or epoch, which distinguishes a stale leader from the current one. Default: 0. */
+  readonly term?: number;
+  /** A name of the shard that survives a failover. Default: the report's position in the array. */
+  readonly shard?: string | number;
+}
 
 /**
  * Either the allowed values of a setting, of which the first is the default, or the default of a

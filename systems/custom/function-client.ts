@@ -98,7 +98,7 @@ async function connect(state: ClientState, signal: AbortSignal): Promise<string 
   const { operations, options } = state;
   const { node } = options;
   if (state.connection?.isBroken === true) void disconnect(state);
-  if (!state.isReachable) {
+  if (!state.isReachable && options.asksAllNodes !== true) {
     const obstacle = await probeConnection(node, signal);
     if (obstacle !== null) return obstacle;
     state.isReachable = true;

@@ -7,8 +7,9 @@ import type { SystemDefinition } from './definition.ts';
 import { runGuarded } from './guarded.ts';
 import { followRedirects } from './http-redirects.ts';
 import { type ParsedRequest, extractValues, parseRequest } from './http-requests.ts';
+import { parseLeadership } from './leadership.ts';
 import { toPeer } from './nodes.ts';
-import { stringify, formatError } from './outcomes.ts';
+import { formatError } from './outcomes.ts';
 import type { Target } from './peer.ts';
 import { createMask, excerpt } from './raw-exchange.ts';
 import { probeConnection } from './reachable.ts';
@@ -44,7 +45,7 @@ export function createInspector({
     if (isReady !== null) await runGuarded(signal, () => isReady(target)).result;
     if (queryLeader !== null) {
       const reported = await runGuarded(signal, () => queryLeader(target)).result;
-      return parseStatus(node.id, reported, resolveNode);
+      return parseLeadership(node.id, reported, resolveNode);
     }
     if (isReady === null) {
       const obstacle = await probeConnection(target, signal);
@@ -61,15 +62,15 @@ export function createInspector({
 type NodeQuery = (node: Target) => unknown;
 
 /**
- * Converts a request template to a function. The first value of the response is the leader, and the
- * second is the term.
+ * Converts a request template to a function. The first value of the response is the leader, the
+ * second is the term, and the third is the shard.
  */
 function asFunction(given: string | NodeQuery): NodeQuery {
   if (typeof given !== 'string') return given;
   const request = parseRequest(given);
   return async (node) => {
-    const [leader, term] = await queryNode(node, request);
-    return { leader, term };
+    const [leader, term, shard] = await queryNode(node, request);
+    return Array.isArray(leader) ? (leader as unknown[]) : { leader, term, shard };
   };
 }
 
@@ -89,25 +90,6 @@ async function queryNode(node: Target, request: ParsedRequest): Promise<readonly
   } catch (error) {
     throw createError(`${formatError(error)}, got ${text}`);
   }
-}
-
-/** Converts a reported leader to a status. The report is untrusted JSON. */
-function parseStatus(
-  id: NodeId,
-  reported: unknown,
-  resolveNode: InspectorOptions['resolveNode'],
-): NodeStatus {
-  const isObject = typeof reported === 'object' && reported !== null;
-  const { leader, term }: { readonly leader?: unknown; readonly term?: unknown } = isObject
-    ? reported
-    : { leader: reported };
-  const common = { id, term: Number(term ?? 0) || 0 };
-  if (leader === false) return { ...common, role: 'other' };
-  if (leader === null || leader === undefined || leader === '') {
-    return { ...common, role: 'candidate' };
-  }
-  const named = leader === true ? id : resolveNode(stringify(leader));
-  return { ...common, role: named === id ? 'leader' : 'follower', leader: named };
 }
 
 /** Limits the load that readiness reads put on the system. */

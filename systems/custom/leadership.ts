@@ -1,0 +1,63 @@
+import type { NodeId } from '../../core/node-id.ts';
+import type { NodeStatus, ShardStatus } from '../../core/node-status.ts';
+import { stringify } from './outcomes.ts';
+
+interface Report {
+  readonly leader?: unknown;
+  readonly term?: unknown;
+  readonly shard?: unknown;
+}
+
+/**
+ * Converts the result of a definition's `leader` to the status of node `id`. The result is untrusted
+ * JSON. Throws if it names an unknown node, or a shard twice.
+ */
+export function parseLeadership(
+  id: NodeId,
+  reported: unknown,
+  resolveNode: (text: string) => NodeId,
+): NodeStatus {
+  const reports = Array.isArray(reported)
+    ? reported.map(toReport).map((report, index) => ({ ...report, shard: report.shard ?? index }))
+    : [toReport(reported)];
+  const [first] = reports;
+  if (first !== undefined && (first.shard ?? null) === null) {
+    return { id, ...parseReport(id, first, resolveNode) };
+  }
+
+  const shards = new Map<string, ShardStatus>();
+  for (const report of reports) {
+    const name = stringify(report.shard);
+    if (shards.has(name)) {
+      throw new Error(`expected \`leader\` to report each shard once, got shard "${name}" twice`);
+    }
+    shards.set(name, parseReport(id, report, resolveNode));
+  }
+  return { id, ...summarizeShards([...shards.values()]), shards: Object.fromEntries(shards) };
+}
+
+function toReport(reported: unknown): Report {
+  return typeof reported === 'object' && reported !== null ? reported : { leader: reported };
+}
+
+function parseReport(
+  id: NodeId,
+  { leader, term: reportedTerm }: Report,
+  resolveNode: (text: string) => NodeId,
+): ShardStatus {
+  const term = Number(reportedTerm ?? 0) || 0;
+  if (leader === false) return { term, role: 'other' };
+  if (leader === null || leader === undefined || leader === '') return { term, role: 'candidate' };
+  const named = leader === true ? id : resolveNode(stringify(leader));
+  return { term, role: named === id ? 'leader' : 'follower', leader: named };
+}
+
+/** The role of a node as a whole is the first of these that it has in any shard. */
+const rolesByPriority = ['leader', 'candidate', 'follower', 'other'] as const;
+
+function summarizeShards(shards: readonly ShardStatus[]): Pick<NodeStatus, 'role' | 'term'> {
+  const role = rolesByPriority.find((each) => shards.some((shard) => shard.role === each));
+  const terms = shards.filter((shard) => shard.role === role).map(({ term }) => term);
+  // A node that knows no shard has not joined the cluster yet.
+  return { role: role ?? 'candidate', term: Math.max(0, ...terms) };
+}
