@@ -15,7 +15,7 @@ include: [extra/compose.yaml]
 services:
   ledger:
     extends: { file: base/common.yaml, service: common }
-    command: sh -c "echo \"a b\" && run $$HOME" 'c d'
+    command: sh -c "echo \"a b\" && run $$HOME" 'c d' $$(e f)
     env_file: [ledger.env, { path: absent.env, required: false }]
     environment: [ZONE, LITERAL, SHADOWED=inline, NOT_SET_ANYWHERE]
     hostname: ledger.internal
@@ -23,17 +23,17 @@ services:
     networks: { default: { aliases: [books] } }
     ports: ['6000-6001:7000-7001', '53:53/udp']
     volumes: [{ type: bind, source: conf, target: /conf }, 'journal:/data']
-    secrets: [token]
+    secrets: [token, unborn]
     depends_on: { cache: { condition: service_healthy } }
     dns: [192.0.2.1]
     tmpfs: /scratch
 volumes: { journal: }
-secrets: { token: { file: ./ledger.env } }
+secrets: { token: { file: ./ledger.env }, unborn: { file: ./absent } }
 `,
   'compose.override.yaml': `
 services:
   ledger:
-    environment: { ADDED: 1 }
+    environment: { ADDED: 9007199254740993 }
     volumes: ['./other:/conf:ro']
     dns: !reset []
     tmpfs: !override [/fast]
@@ -78,14 +78,14 @@ describe.each([
   it('is read by the rules of the Compose Specification', () => {
     const { services, warnings } = readOwn();
     const [cache, ledger] = services;
-    expect(warnings).toEqual([]);
+    expect(warnings).toEqual(['the Compose key `secrets.unborn` of ledger is not applied']);
     expect(cache?.container).toMatchObject({
       image: 'memo:3',
       mounts: [{ source: join(folder, 'extra/seed') }],
     });
     expect(ledger?.ports).toEqual([7000, 7001]);
     expect(ledger?.container.environment).toEqual({
-      ADDED: '1',
+      ADDED: '9007199254740993',
       FROM_FILE: 'north-1',
       INHERITED: 'v3',
       LINES: 'a\nb',
@@ -96,7 +96,7 @@ describe.each([
     expect(ledger?.container).toMatchObject({
       image: 'bank-ledger',
       build: { context: join(folder, 'base/source'), args: { ZONE: 'north' }, target: 'release' },
-      command: ['sh', '-c', 'echo "a b" && run $HOME', 'c d'],
+      command: ['sh', '-c', 'echo "a b" && run $HOME', 'c d', '$(e f)'],
       aliases: ['books', 'ledger', 'ledger.internal', 'the-ledger'],
       dependsOn: [{ service: 'cache', condition: 'healthy' }],
       healthCheck: { test: ['CMD-SHELL', 'true'], startPeriodMs: 90_000 },

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import type { Build, Container, Dependency, HealthCheck, Mount } from '../../../core/container.ts';
 import { containsPath } from '../../../core/contains-path.ts';
@@ -6,6 +7,7 @@ import type { Variables } from './interpolate.ts';
 import {
   type BuildModel,
   type ComposeModel,
+  type FileDefinition,
   type HealthCheckModel,
   type ServiceModel,
   type VolumeModel,
@@ -84,11 +86,18 @@ function parseMount(volume: VolumeModel, projectFolder: string): Mount | null {
   return { kind: 'bind', source, target, readOnly, options, containsProject };
 }
 
+/** Returns the file of a secret or config if it exists. Docker would create a directory in its place. */
+export function findFile(definition: FileDefinition | null | undefined): string | undefined {
+  return definition?.file !== undefined && existsSync(definition.file)
+    ? definition.file
+    : undefined;
+}
+
 /** Compose mounts the files of secrets and configs read-only. */
 function listFileMounts(service: ServiceModel, model: ComposeModel): readonly Mount[] {
   return (['secrets', 'configs'] as const).flatMap((section) =>
     (service[section] ?? []).flatMap(({ source: name, target = name }): Mount[] => {
-      const source = model[section][name]?.file;
+      const source = findFile(model[section][name]);
       if (source === undefined) return [];
       const path = posix.resolve(section === 'secrets' ? '/run/secrets' : '/', target);
       return [

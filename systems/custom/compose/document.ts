@@ -33,7 +33,11 @@ export function readDocument(
   const formatOffset = (offset: number): string => `${path}:${lineCounter.linePos(offset).line}`;
   const [error] = document.errors;
   if (error !== undefined) {
-    throw new ComposeError(`${formatOffset(error.pos[0])}: expected valid YAML: ${error.message}`);
+    const problem =
+      error.code === 'MULTIPLE_DOCS'
+        ? 'expected one YAML document, got several; split the file, or install Compose'
+        : `expected valid YAML: ${error.message}`;
+    throw new ComposeError(`${formatOffset(error.pos[0])}: ${problem}`);
   }
 
   const locate = (keys: readonly string[]): string => {
@@ -55,10 +59,7 @@ export function readDocument(
 
   visit(document, {
     Scalar(_, scalar) {
-      // Compose reads 0755 as an octal number, as YAML 1.1 does.
-      if (typeof scalar.value === 'number' && /^0[0-7]+$/.test(scalar.source ?? '')) {
-        scalar.value = Number.parseInt(scalar.source ?? '', 8);
-      }
+      if (scalar.type === 'PLAIN') scalar.value = parseInteger(scalar.source ?? '') ?? scalar.value;
     },
   });
   const discarded = extractMergeTags(document.contents, []);
@@ -72,6 +73,17 @@ export function readDocument(
 
 /** The parser's default of 100 is too low for large projects that share settings by anchors. */
 const maxAliasCount = 10_000;
+
+/**
+ * Parses an integer as Compose does: 0755 is octal, underscores are separators, and large values keep
+ * all their digits, which needs a string. Returns undefined for other text.
+ */
+function parseInteger(source: string): number | string | undefined {
+  if (!/^-?\d[\d_]*$/.test(source)) return undefined;
+  const digits = source.replaceAll('_', '');
+  const value = Number.parseInt(digits, /^-?0[0-7]+$/.test(digits) ? 8 : 10);
+  return Number.isSafeInteger(value) ? value : digits;
+}
 
 /** Returns the key paths that have a merge tag, and removes the entries tagged `!reset`. */
 function extractMergeTags(node: unknown, keys: readonly string[]): (readonly string[])[] {

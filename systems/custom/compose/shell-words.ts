@@ -1,4 +1,8 @@
-const piece = /\s+|'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)|([^\s'"\\;&|<>]+)|([;&|<>])/sy;
+/** Spaces, a single-quoted string, text that may have escapes, a substitution, or an operator. */
+const piece =
+  /\s+|'([^']*)'|"((?:\\.|[^"\\])*)"|(\\.)|(`[^`]*`|\$\([^)]*\)|[^\s'"\\;&|<>`])|([;&|<>])/sy;
+
+const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t' };
 
 /**
  * Splits a command into arguments as Compose does: with a shell's quotes and backslashes, but without
@@ -19,7 +23,11 @@ export function splitShellWords(command: string): readonly string[] {
       if (operator === '>' && /^\d/.test(word ?? '')) word = undefined;
       break;
     }
-    const text = singleQuoted ?? doubleQuoted?.replaceAll(/\\(.)/gs, '$1') ?? escaped ?? plain;
+    const unescaped = (doubleQuoted ?? escaped)?.replaceAll(
+      /\\(.)/gs,
+      (_, character: string) => escapes[character] ?? character,
+    );
+    const text = singleQuoted ?? unescaped ?? plain;
     if (text === undefined && word !== undefined) words.push(word);
     word = text === undefined ? undefined : (word ?? '') + text;
   }

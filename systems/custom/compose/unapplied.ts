@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import type { ProjectContext } from './containers.ts';
+import { type ProjectContext, findFile } from './containers.ts';
 import { isConfinedCapability, isEngineSocket } from './host-access.ts';
 import { type ServiceModel, type VolumeModel, isMapping } from './model.ts';
 
@@ -95,13 +95,13 @@ function listUnappliedKeys(service: ServiceModel, project: ProjectContext): read
       if (isEngineSocket(volume)) return ['volumes: the Docker socket'];
       if (!['bind', 'volume', 'tmpfs'].includes(type)) return [`volumes: type ${type}`];
       return [
-        ...listOtherKeys('volumes.', volume, applied.mount),
+        ...listOtherKeys(`volumes[${volume.target}].`, volume, applied.mount),
         ...listOtherKeys(`volumes.${source}.`, model.volumes[source], applied.definition),
       ];
     }),
     ...(['secrets', 'configs'] as const).flatMap((section) =>
       (service[section] ?? []).flatMap((reference) =>
-        model[section][reference.source]?.file === undefined
+        findFile(model[section][reference.source]) === undefined
           ? [`${section}.${reference.source}`]
           : listOtherKeys(`${section}.${reference.source}.`, reference, applied.fileReference),
       ),
@@ -119,7 +119,9 @@ function listOtherKeys(prefix: string, section: unknown, known: readonly string[
 /** Whether a value asks for nothing. Compose omits some of these from its output, and adds others. */
 function isEmpty(value: unknown): boolean {
   if (typeof value === 'object' && value !== null) return Object.keys(value).length === 0;
-  return value === undefined || value === null || value === false || value === '';
+  return (
+    value === undefined || value === null || value === false || value === 'false' || value === ''
+  );
 }
 
 /** Sockets and devices work through a read-only mount, also those in a mounted directory. */
