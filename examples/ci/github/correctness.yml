@@ -25,8 +25,8 @@ jobs:
     env:
       WORKLOAD: ${{ matrix.workload }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
           cache: npm
@@ -38,7 +38,7 @@ jobs:
             --junit junit.xml --markdown summary.md --quiet
       - name: Keep the report and the history
         if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: dtest-${{ matrix.workload }}
           path: |

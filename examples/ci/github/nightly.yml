@@ -26,8 +26,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
           cache: npm
@@ -38,7 +38,7 @@ jobs:
             --shard "$SHARD" --time-limit "$TIME_LIMIT" --store "parts/${SHARD%/*}" --quiet
       - name: Keep what it found
         if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: dtest-part-${{ strategy.job-index }}
           path: parts/
@@ -48,13 +48,13 @@ jobs:
     if: always()
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
           cache: npm
       - run: npm ci
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: dtest-part-*
           merge-multiple: true
@@ -63,7 +63,7 @@ jobs:
         run: node_modules/.bin/dtest merge parts --junit junit.xml --markdown summary.md
       - name: Keep the campaign and its saved runs
         if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: dtest-campaign
           path: |

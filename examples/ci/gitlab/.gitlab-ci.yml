@@ -36,6 +36,8 @@ correctness:
 campaign:
   extends: .dtest
   parallel: 4
+  # Longer than TIME_LIMIT, so that the campaign can save its results.
+  timeout: 90m
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   script:
