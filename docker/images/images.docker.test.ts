@@ -1,7 +1,11 @@
 import Docker from 'dockerode';
-import { afterEach, describe, expect, it } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { inspect } from 'node:util';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { startRegistry } from '../testing/registry.ts';
-import { buildImage, imageId } from './pull-and-build.ts';
+import { buildImage, imageId, pullImage } from './pull-and-build.ts';
 import { ensureImages } from './index.ts';
 
 const docker = new Docker();
@@ -50,6 +54,17 @@ describe('a public image', () => {
     await expect(pulling).rejects.toThrow(`Expected the image ${reference}`);
   });
 
+  it("is replaced by Debian's packages if it cannot be had, and the run says why", async () => {
+    await using registry = await startRegistry();
+    const reference = registry.reference.replace('image:1', 'other:1');
+    const spec = { kind: 'registry', reference, packages: ['redis-server'] } as const;
+    const said: string[] = [];
+    const { system } = await ensureImages(docker, spec, (line) => said.push(line));
+    expect(system.reference).toMatch(/^dtest\/redis-server:/);
+    expect(system.fallback).toContain(`instead of ${reference}, because `);
+    expect(said).toContain(system.fallback);
+  });
+
   it('fails quickly if the registry hangs', async () => {
     await using registry = await startRegistry({ silent: true });
     const pulling = ensureImages(
@@ -58,6 +73,40 @@ describe('a public image', () => {
       () => undefined,
     );
     await expect(pulling).rejects.toThrow('no registry answered within 10 s');
+  });
+});
+
+describe('a private image', () => {
+  const login = 'ada:s3cr3t:with>colon?';
+  let config = '';
+  beforeEach(() => {
+    config = mkdtempSync(join(tmpdir(), 'dtest-login-'));
+    vi.stubEnv('DOCKER_CONFIG', config);
+  });
+  afterEach(() => {
+    vi.unstubAllEnvs();
+    rmSync(config, { recursive: true });
+  });
+  const logIn = (reference: string, as: string): void => {
+    const auths = { [reference.split('/')[0]!]: { auth: btoa(as) } };
+    writeFileSync(join(config, 'config.json'), JSON.stringify({ auths }));
+  };
+
+  it('is pulled only with the right login, and errors do not reveal a wrong one', async () => {
+    await using registry = await startRegistry({ login });
+    const { reference } = registry;
+    await expect(pullImage(docker, reference)).rejects.toThrow(
+      /has no login for 127.0.0.1:\d+; if one is needed, run docker login 127/,
+    );
+
+    logIn(reference, 'ada:expired-password');
+    const error: unknown = await pullImage(docker, reference).catch((cause: unknown) => cause);
+    expect(String(error)).toContain('config.json was sent; if it has expired, run docker login');
+    expect(inspect(error, { depth: null })).not.toContain('expired-password');
+
+    logIn(reference, login);
+    await pullImage(docker, reference);
+    await expect(docker.getImage(reference).remove()).resolves.toBeDefined();
   });
 });
 

@@ -19,6 +19,8 @@ export interface ReadyImage {
   readonly reference: string;
   /** The image's content digest. */
   readonly id: string;
+  /** Why this image is used instead of the system's public one, if it is. */
+  readonly fallback?: string;
 }
 
 export interface ReadyImages {
@@ -135,18 +137,38 @@ async function ensureThirdParty(
   report: Report,
 ): Promise<ReadyImage> {
   if (packages === undefined) return ensurePulled(docker, { reference, remedy }, report);
+  const id = await imageId(docker, reference);
+  if (id !== undefined) return { reference, id };
+  let reason = await explainSkippedPull(docker, packages);
+  if (reason === null) {
+    try {
+      return await ensureBuilt(docker, reference, () => pull(docker, reference, report));
+    } catch (error) {
+      reason = `it could not be pulled (${messageOf(error)})`;
+    }
+  }
+  const fallback = `using Debian's ${packages.join(', ')} instead of ${reference}, because ${reason}; to use that image, run docker pull ${reference}`;
+  report(fallback);
+  return { ...(await ensurePackaged(docker, packages, report)), fallback };
+}
+
+/** Returns why a pull of the public image is not even attempted, as a clause, or null. */
+async function explainSkippedPull(
+  docker: Docker,
+  packages: readonly string[],
+): Promise<string | null> {
   const { reference: packaged } = await packagedRecipe(packages);
-  for (const known of [reference, packaged]) {
-    const id = await imageId(docker, known);
-    if (id !== undefined) return { reference: known, id };
+  // If even the base image had to be bootstrapped, there is no registry.
+  for (const substitute of [packaged, debianReference]) {
+    if ((await imageId(docker, substitute)) !== undefined) {
+      return `an earlier pull failed and ${substitute} was built`;
+    }
   }
-  // If even the base image had to be bootstrapped, there is no registry, and a pull would only
-  // waste time.
-  if ((await imageId(docker, debianReference)) === undefined) {
-    const pulled = await ensurePulled(docker, { reference }, report).catch(() => undefined);
-    if (pulled !== undefined) return pulled;
-  }
-  return ensurePackaged(docker, packages, report);
+  return null;
+}
+
+function pull(docker: Docker, reference: string, report: Report): Promise<void> {
+  return withProgress(`pulling image ${reference}`, report, () => pullImage(docker, reference));
 }
 
 /**
@@ -187,7 +209,7 @@ export async function ensurePulled(
 ): Promise<ReadyImage> {
   return ensureBuilt(docker, reference, async () => {
     try {
-      await withProgress(`pulling image ${reference}`, report, () => pullImage(docker, reference));
+      await pull(docker, reference, report);
     } catch (cause) {
       throw new Error(
         `Expected the image ${reference}, which is not on this machine and could not be pulled: ` +
@@ -228,12 +250,12 @@ async function chooseBaseImage(
   if ((await imageId(docker, publicImage)) !== undefined) return publicImage;
   if ((await imageId(docker, debianReference)) !== undefined) return fromPackages();
   try {
-    await withProgress(`pulling image ${publicImage}`, report, () =>
-      pullImage(docker, publicImage),
-    );
+    await pull(docker, publicImage, report);
     return publicImage;
   } catch (pulling) {
-    report(`could not pull ${publicImage}; building from Debian's packages instead`);
+    report(
+      `could not pull ${publicImage} (${messageOf(pulling)}); building from Debian's packages instead`,
+    );
     return fromPackages().catch((building: unknown) => {
       throw new Error(
         `Could not pull or build a base image.\n` +

@@ -2,8 +2,9 @@ import type Docker from 'dockerode';
 import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { getStatusCode } from '../errors.ts';
+import { getStatusCode, messageOf } from '../errors.ts';
 import { type EngineEvent, createTranscript } from './events.ts';
+import { type Credentials, findLogin } from './login.ts';
 import type { ContextFile } from './tags.ts';
 
 /** The maximum time without output. apt-get in a build step can be quiet for a long time. */
@@ -68,13 +69,39 @@ export async function buildImage(docker: Docker, build: Build): Promise<void> {
   }
 }
 
-/** Pulls an image. Rejects within ten seconds if the registry does not respond. */
+/** Pulls an image with the user's login. Rejects within ten seconds if the registry does not respond. */
 export async function pullImage(docker: Docker, reference: string): Promise<void> {
+  const { credentials, advice } = await findLogin(reference);
+  try {
+    await pullAs(docker, reference, credentials);
+  } catch (cause) {
+    if (!refusal.test(messageOf(cause))) throw cause;
+    const refused = new Error(`${messageOf(cause).trim().replace(/\.?$/, '.')} ${advice}`, {
+      cause,
+    });
+    if (credentials === undefined) throw refused;
+    // Registries reject an expired login even for a public image.
+    await pullAs(docker, reference, undefined).catch(() => Promise.reject(refused));
+  }
+}
+
+/** How registries and Docker say that a login is missing or wrong, or that a rate limit is reached. */
+const refusal =
+  /authoriz|authenticat|denied|forbidden|credentials|password|toomanyrequests|too many requests/i;
+
+async function pullAs(
+  docker: Docker,
+  reference: string,
+  credentials: Credentials | undefined,
+): Promise<void> {
   const what = `pulling ${reference}`;
   const abort = new AbortController();
   const timer = setTimeout(() => abort.abort(), registryTimeoutMs);
   try {
-    const pulled: unknown = await docker.pull(reference, { abortSignal: abort.signal });
+    const pulled: unknown = await docker.pull(reference, {
+      abortSignal: abort.signal,
+      ...(credentials && { authconfig: credentials }),
+    });
     clearTimeout(timer);
     await follow(docker, pulled as NodeJS.ReadableStream, { what, silenceMs: pullSilenceMs });
   } catch (error) {

@@ -9,10 +9,29 @@ export interface Registry extends AsyncDisposable {
   readonly reference: string;
 }
 
-/** A `silent` registry accepts connections but never responds, as on a bad network. */
-export async function startRegistry({ silent = false } = {}): Promise<Registry> {
+export interface RegistryOptions {
+  /** It accepts connections but never responds, as on a bad network. */
+  readonly silent?: boolean;
+  /** It is private, and requires this `user:password`. */
+  readonly login?: string;
+}
+
+/** Starts a registry on a free port. */
+export async function startRegistry({
+  silent = false,
+  login,
+}: RegistryOptions = {}): Promise<Registry> {
   const server = createServer((request, response) => {
     if (silent) return;
+    if (login !== undefined && request.headers.authorization !== `Basic ${btoa(login)}`) {
+      response.writeHead(401, {
+        'www-authenticate': 'Basic realm="test"',
+        'content-type': 'application/json',
+      });
+      const errors = [{ code: 'UNAUTHORIZED', message: 'authentication required' }];
+      response.end(JSON.stringify({ errors }));
+      return;
+    }
     const found = documents().get(request.url ?? '');
     response.writeHead(found === undefined ? 404 : 200, {
       'content-type': found?.type ?? 'text/plain',
