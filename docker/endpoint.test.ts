@@ -53,6 +53,7 @@ describe('ports are reached', () => {
     host: undefined,
     operatingSystem: 'Debian GNU/Linux 12',
     securityOptions: ['name=seccomp,profile=default'],
+    isInContainer: false,
     override: undefined,
   };
   const local = { kind: 'published', host: '127.0.0.1', bind: '127.0.0.1' };
@@ -65,6 +66,11 @@ describe('ports are reached', () => {
       { kind: 'address' },
     ],
     ['at published ports with Docker Desktop', { operatingSystem: 'Docker Desktop' }, local],
+    [
+      'at container addresses from a dev container on Docker Desktop',
+      { operatingSystem: 'Docker Desktop', isInContainer: true },
+      { kind: 'address' },
+    ],
     ['at published ports on macOS', { platform: 'darwin' }, local],
     ['at published ports of a rootless engine', { securityOptions: ['name=rootless'] }, local],
     [

@@ -1,10 +1,9 @@
 import type Docker from 'dockerode';
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-
-type Environment = Readonly<Record<string, string | undefined>>;
+import { type Environment, findConfigDirectory, getText, readJson } from './client-config.ts';
+import { findOwnContainer } from './own-container.ts';
 
 /**
  * Finds the daemon as the `docker` command does: `DOCKER_HOST`, then the current context, which
@@ -16,13 +15,13 @@ export function engineHost(
 ): string | undefined {
   const named = environment.DOCKER_HOST;
   if (named !== undefined && named !== '') return named;
-  const config = join(environment.DOCKER_CONFIG ?? join(home, '.docker'));
-  const chosen = environment.DOCKER_CONTEXT ?? currentContext(config);
+  const config = findConfigDirectory(environment, home);
+  const chosen =
+    environment.DOCKER_CONTEXT ?? getText(readJson(join(config, 'config.json')), 'currentContext');
   if (chosen === undefined || chosen === '' || chosen === 'default') return undefined;
   const folder = createHash('sha256').update(chosen).digest('hex');
   const meta = readJson(join(config, 'contexts', 'meta', folder, 'meta.json'));
-  const host = field(field(field(meta, 'Endpoints'), 'docker'), 'Host');
-  return typeof host === 'string' ? host : undefined;
+  return getText(meta, 'Endpoints', 'docker', 'Host');
 }
 
 /** How this process reaches the ports of a container. */
@@ -42,6 +41,8 @@ export interface ReachFacts {
   /** The operating system and security options that the daemon reports. */
   readonly operatingSystem: string;
   readonly securityOptions: readonly string[];
+  /** Whether dtest runs in a container of this daemon, and can therefore join the cluster's network. */
+  readonly isInContainer: boolean;
   /** The user's override: `address` or `published`. */
   readonly override: string | undefined;
 }
@@ -56,7 +57,7 @@ export function chooseReach(facts: ReachFacts): Reach {
     ? { kind: 'published', host: '127.0.0.1', bind: '127.0.0.1' }
     : { kind: 'published', host: remote, bind: '0.0.0.0' };
   if (facts.override === 'published') return published;
-  if (facts.override === 'address') return { kind: 'address' };
+  if (facts.override === 'address' || facts.isInContainer) return { kind: 'address' };
   const inVirtualMachine =
     facts.platform !== 'linux' || facts.operatingSystem.includes('Docker Desktop');
   const rootless = facts.securityOptions.some((option) => option.includes('rootless'));
@@ -74,25 +75,7 @@ export async function detectReach(docker: Docker): Promise<Reach> {
     host: engineHost(),
     operatingSystem: info.OperatingSystem ?? '',
     securityOptions: info.SecurityOptions ?? [],
+    isInContainer: (await findOwnContainer(docker)) !== undefined,
     override: process.env.DTEST_DOCKER_REACH,
   });
-}
-
-function currentContext(config: string): string | undefined {
-  const name = field(readJson(join(config, 'config.json')), 'currentContext');
-  return typeof name === 'string' ? name : undefined;
-}
-
-function readJson(path: string): unknown {
-  try {
-    return JSON.parse(readFileSync(path, 'utf8'));
-  } catch {
-    return undefined;
-  }
-}
-
-function field(value: unknown, name: string): unknown {
-  return typeof value === 'object' && value !== null
-    ? (value as Readonly<Record<string, unknown>>)[name]
-    : undefined;
 }

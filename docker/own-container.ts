@@ -6,7 +6,7 @@ import { hostname } from 'node:os';
  * Finds the container in which dtest itself runs, if this daemon manages it: for example, a CI job
  * with the host's Docker socket mounted.
  */
-async function findOwnContainer(docker: Docker): Promise<string | undefined> {
+export async function findOwnContainer(docker: Docker): Promise<string | undefined> {
   if (!existsSync('/.dockerenv') && !existsSync('/run/.containerenv')) return undefined;
   // The hostname is the container ID, unless the user has set it.
   const mounted = /\/containers\/([0-9a-f]{64})\//.exec(
@@ -22,18 +22,33 @@ async function findOwnContainer(docker: Docker): Promise<string | undefined> {
 }
 
 /**
+ * Finds the container that owns dtest's network namespace. There is none if dtest uses the host's
+ * network, from which every container is reachable.
+ */
+async function findNetworkOwner(docker: Docker): Promise<string | undefined> {
+  let id = await findOwnContainer(docker);
+  while (id !== undefined) {
+    const { NetworkMode: mode = '' } = (await docker.getContainer(id).inspect()).HostConfig;
+    if (mode === 'host') return undefined;
+    if (!mode.startsWith('container:')) return id;
+    id = mode.slice('container:'.length);
+  }
+  return undefined;
+}
+
+/**
  * Connects dtest's container to the cluster's network, because Docker drops traffic between its
  * networks.
  */
 export async function joinNetwork(docker: Docker, network: string): Promise<void> {
-  const own = await findOwnContainer(docker);
+  const own = await findNetworkOwner(docker);
   if (own !== undefined) await docker.getNetwork(network).connect({ Container: own });
 }
 
 /** Disconnects dtest's container first, because only an empty network can be removed. */
 export async function removeNetwork(docker: Docker, id: string): Promise<void> {
   const network = docker.getNetwork(id);
-  const own = await findOwnContainer(docker);
+  const own = await findNetworkOwner(docker);
   if (own !== undefined) {
     await network.disconnect({ Container: own, Force: true }).catch(() => undefined);
   }
