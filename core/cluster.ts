@@ -236,6 +236,8 @@ export interface ImpairableNetwork {
    * impairments. On real links, it resolves after probes have verified the new state.
    */
   impair(links: readonly ImpairedLink[]): Promise<LinkEvidence | undefined>;
+  /** Rejects if this machine has no mechanism for these impairments. It changes nothing. */
+  assertCanImpair?(links: readonly ImpairedLink[]): Promise<void>;
   /**
    * Counts the messages that impairments have affected since the cluster started, if the world can.
    */

@@ -80,6 +80,11 @@ export interface Nemesis {
   readonly effects?: FaultEffects;
   /** Returns why this cluster does not support the fault, or null if it does. */
   unsupportedReason(cluster: Cluster): string | null;
+  /**
+   * Checks, without affecting the system, that a variant can work on a real cluster whose nodes are
+   * ready. Rejects with the reason and the remedy.
+   */
+  preflight?(cluster: Cluster, variant: string): Promise<void>;
   /** Chooses the targets of a variant, or returns null if none is available. Pure. */
   choose(variant: string, context: FaultContext): Fault | null;
   /** Injects the fault and verifies that it is active. Resolves with what was observed. */

@@ -26,6 +26,7 @@ import {
   throttleContainer,
 } from './processes.ts';
 import { createTar } from './tar.ts';
+import { createContainerTrials } from './trials.ts';
 import { listVolumeFiles } from './volume-files.ts';
 
 export interface NodeSpec {
@@ -47,11 +48,17 @@ export interface NodeSpec {
 export async function createNode(docker: Docker, spec: NodeSpec): Promise<ContainerNode> {
   const { options, pod, holder, data } = spec;
   const { settings, upgrade } = options;
-  const first = await createSystemContainer(docker, pod, holder, systemSpec(spec, settings));
+  const canPatch = canSetWallClocks && (await canReachProcesses(pod.reach, holder.container));
+  const first = await createSystemContainer(
+    docker,
+    pod,
+    holder,
+    systemSpec(spec, settings, canPatch),
+  );
   const second =
     upgrade &&
     (await createSystemContainer(docker, pod, holder, {
-      ...systemSpec(spec, { ...settings, ...upgrade.settings }),
+      ...systemSpec(spec, { ...settings, ...upgrade.settings }, canPatch),
       name: `${pod.name}-upgraded`,
       image: upgrade.image ?? spec.image,
     }));
@@ -60,13 +67,15 @@ export async function createNode(docker: Docker, spec: NodeSpec): Promise<Contai
   const limitFiles = createProcessLimiter(pids);
   const limit: Limited['limit'] = async (resource, share) => {
     if (resource === 'memory') return limitMemory(node.container(), share);
-    if (share !== null) await expectProcesses(node.container());
+    if (share !== null) await expectProcesses(node.container(), 'limit:memory');
     return limitFiles(resource, share);
   };
   const storesData = async (): Promise<boolean> =>
     includesData(await listVolumeFiles(docker, pod), options, spec.place);
-  return addFaultControls({ ...node, limit, storesData }, options, {
-    canPatch: canPatch(pod),
+  const trials = createContainerTrials(docker, holder.container, node.container);
+  return addFaultControls({ ...node, limit, storesData, trials }, options, {
+    canPatch,
+    isLinux: true,
     pids,
     // Neither this shell nor Docker's init may count as a process that has loaded the library.
     survey: () =>
@@ -95,6 +104,7 @@ export async function createNode(docker: Docker, spec: NodeSpec): Promise<Contai
 function systemSpec(
   { options, pod, place, image, data, container, mounts }: NodeSpec,
   settings: Settings,
+  canPatch: boolean,
 ): SystemSpec {
   const { launch } = options.system;
   const startsItself = launch.image.kind === 'registry' && launch.image.startsItself === true;
@@ -109,15 +119,11 @@ function systemSpec(
     environment: {
       ...container?.environment,
       ...launch.environment?.(place, settings),
-      ...faultEnvironment(options, '', canPatch(pod)),
+      ...faultEnvironment(options, '', canPatch),
     },
     dropCapabilities: launch.image.kind === 'bundled',
     // Docker mounts the loop device by number, which is reserved only while the helper has it
     // mounted.
     checkVolume: async () => (data?.noVolume === null ? data.tool('device') : undefined),
   };
-}
-
-function canPatch({ reach }: PodSpec): boolean {
-  return canSetWallClocks && canReachProcesses(reach);
 }

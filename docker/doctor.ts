@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { explainNoVolumes } from '../worlds/local/storage/disk-tool.ts';
 import { startDisks } from './disks.ts';
 import { type Engine, connectEngine } from './engine.ts';
-import { detectReach } from './endpoint.ts';
+import { type Reach, detectReach } from './endpoint.ts';
 import { messageOf } from './errors.ts';
 import { explainNoBootstrap } from './images/debian.ts';
 import { imageId } from './images/pull-and-build.ts';
@@ -71,12 +71,16 @@ export async function inspectDocker(owner: string): Promise<DockerFacts> {
     engine: version,
     api: apiVersion,
     reach: reach.kind,
-    reachesProcesses: canReachProcesses(reach),
     images,
     buildWithoutRegistry: await explainNoBootstrap(),
     ...(images.helper.present
-      ? await tryMechanisms(engine, images.helper.reference, owner)
-      : { linkFaults: undefined, linkImpairments: undefined, disks: undefined }),
+      ? await tryMechanisms(engine, images.helper.reference, owner, reach)
+      : {
+          linkFaults: undefined,
+          linkImpairments: undefined,
+          disks: undefined,
+          reachesProcesses: await canReachProcesses(reach),
+        }),
   };
 }
 
@@ -85,7 +89,8 @@ async function tryMechanisms(
   { docker, streams }: Engine,
   image: string,
   owner: string,
-): Promise<Pick<DockerFacts, 'linkFaults' | 'linkImpairments' | 'disks'>> {
+  reach: Reach,
+): Promise<Pick<DockerFacts, 'linkFaults' | 'linkImpairments' | 'disks' | 'reachesProcesses'>> {
   const cluster = randomBytes(6).toString('hex');
   const runId = `doctor-${cluster}`;
   const labels = toLabels({ runId, owner, cluster, keep: false });
@@ -117,6 +122,7 @@ async function tryMechanisms(
       linkFaults,
       linkImpairments,
       disks: { 'a loop device': disks.get('n1')?.noVolume ?? null },
+      reachesProcesses: await canReachProcesses(reach, container),
     };
   } finally {
     await removeAll(() => listResources(docker, cluster));

@@ -56,6 +56,13 @@ export async function limitMemory(
   throw refusal;
 }
 
+/** Rejects unless Docker applies memory limits. It ignores them if its cgroups lack the controller. */
+export async function tryMemoryLimit(container: Docker.Container): Promise<void> {
+  await container.update({ Memory: unlimitedBytes, MemorySwap: unlimitedBytes });
+  const { Memory: found = 0 } = (await container.inspect()).HostConfig;
+  if (found === 0) throw new Error('it ignored the limit');
+}
+
 function readStats(container: Docker.Container): Promise<Docker.ContainerStats> {
   return container.stats({ stream: false, 'one-shot': true });
 }

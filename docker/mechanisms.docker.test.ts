@@ -65,6 +65,16 @@ describe('holders without a system', () => {
     expect(await inHolder('n1', 'tc qdisc show dev eth0')).not.toContain('htb');
   });
 
+  it('refuse in advance what only NFQUEUE can do, if the kernel has only netem', async () => {
+    const impairments = [{ ...impairmentMechanisms[0]!, prepare: 'true' }];
+    const network = createPacketNetwork(holders, { impairments });
+    const lossy = { from: 'n1', to: 'n3', loss: 0.5, duplication: 0, slowMs: 0 };
+    await network.assertCanImpair?.([lossy]);
+    await expect(network.assertCanImpair?.([{ ...lossy, duplication: 0.5 }])).rejects.toThrow(
+      /supports only netem.*NFQUEUE/,
+    );
+  });
+
   it('format impairments as valid netem arguments', async () => {
     const impairments = { loss: 0.1, duplication: 0, slowMs: 20, delayMs: 5, correlation: 0.25 };
     const words = formatNetemArgs({ ...impairments, corruption: 0.01, bytesPerSecond: 1000 });

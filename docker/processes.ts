@@ -4,9 +4,16 @@ import { listProcessTree } from '../worlds/local/process-tree.ts';
 import { findControlGroup, throttleGroup } from '../worlds/local/storage/throttle.ts';
 import type { Reach } from './endpoint.ts';
 
-/** Container processes can be modified only by root, and only if they run on this machine. */
-export function canReachProcesses({ kind }: Reach): boolean {
-  return process.platform === 'linux' && kind === 'address' && process.getuid?.() === 0;
+/**
+ * Whether dtest can modify the processes of containers. Only root can, and only if it sees them,
+ * which it does not from another machine or another container. That is checked on `sample`, a running container.
+ */
+export async function canReachProcesses(
+  { kind }: Reach,
+  sample?: Docker.Container,
+): Promise<boolean> {
+  if (process.platform !== 'linux' || kind !== 'address' || process.getuid?.() !== 0) return false;
+  return sample === undefined || (await listContainerPids(sample)).length > 0;
 }
 
 /** Lists the host PIDs of a container's processes. Empty if it is not running. */
@@ -19,12 +26,20 @@ export async function listContainerPids(container: Docker.Container): Promise<re
   return (await listProcessTree(first)).map(({ pid }) => pid);
 }
 
-/** Like `listContainerPids`, but rejects if the processes cannot be reached. */
-export async function expectProcesses(container: Docker.Container): Promise<readonly number[]> {
+/**
+ * Like `listContainerPids`, but rejects if the processes cannot be modified, and then recommends the
+ * `alternative` fault.
+ */
+export async function expectProcesses(
+  container: Docker.Container,
+  alternative: string,
+): Promise<readonly number[]> {
   const pids = await listContainerPids(container);
-  if (pids.length > 0 && process.getuid?.() === 0) return pids;
+  const isRoot = process.getuid?.() === 0;
+  if (pids.length > 0 && isRoot) return pids;
+  const found = isRoot ? "the container's processes are not visible from here" : 'it is not root';
   throw new Error(
-    `expected to be root on the machine where the container ${container.id.slice(0, 12)} runs; run dtest there as root, or omit this fault`,
+    `expected dtest to run as root on the Docker host, but ${found}. Run it there with sudo, or use another variant, such as ${alternative}`,
   );
 }
 
@@ -35,7 +50,10 @@ export async function throttleContainer(
   perSecond: number | null,
 ): Promise<void> {
   if (perSecond === null && process.getuid?.() !== 0) return;
-  const [first] = await (perSecond === null ? listContainerPids : expectProcesses)(container);
+  const [first] =
+    perSecond === null
+      ? await listContainerPids(container)
+      : await expectProcesses(container, 'disk:full');
   if (first === undefined) return;
   const group = await findControlGroup(first);
   if (group.includes(container.id)) await throttleGroup(group, device, perSecond);

@@ -23,7 +23,9 @@ export const clock: Nemesis = {
   },
   selection: { optInWorlds: ['local', 'docker'] },
   unsupportedReason: (cluster) =>
-    cluster.nodes.every(hasClockControl) ? null : `the ${cluster.world} world cannot set clocks`,
+    cluster.nodes.every(hasClockControl)
+      ? null
+      : 'only the monotonic clocks of bundled systems can be set; use wall-clock',
   choose(variant, context) {
     const target = chooseHealthy(context);
     if (target === null) return null;

@@ -8,6 +8,7 @@ import {
   injectImpairments,
   impairmentMechanisms,
   explainNotImpairable,
+  tryImpairments,
 } from './link-impairments.ts';
 
 /** Slows down the links of some nodes in one or both directions, like a saturated network. */
@@ -30,6 +31,7 @@ export const congestion: Nemesis = {
     impairsLinks: true,
   },
   unsupportedReason: explainNotImpairable,
+  preflight: (cluster, variant) => tryImpairments(congestion, cluster, variant),
   choose(variant, context) {
     const chooseImpairments = impairmentsByVariant[variant];
     if (chooseImpairments === undefined)

@@ -8,6 +8,7 @@ import {
 } from '../core/cluster.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { Nemesis } from '../core/nemesis.ts';
+import { tryMechanism } from '../core/preflight.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { chooseAmount } from './intensity.ts';
 import {
@@ -31,7 +32,7 @@ export const disk: Nemesis = {
   selection: { optInWorlds: ['local', 'docker'] },
   requires: {
     mechanisms: diskMechanisms,
-    prerequisites: diskPrerequisites,
+    prerequisites: `${diskPrerequisites}; to slow down the loop device of a container, also root on the Docker host`,
     unavailableVariants: {
       sim: { variants: ['read-only'], why: 'in the simulator `disk:full` rejects all writes' },
     },
@@ -40,6 +41,9 @@ export const disk: Nemesis = {
   effects: { mayCrashNodes: true },
   unsupportedReason: (cluster) =>
     cluster.nodes.every(hasDiskControl) ? null : explainNoDiskFaults(cluster),
+  async preflight(cluster, variant) {
+    if (variant === 'slow') await tryMechanism(cluster, 'disk-throttle');
+  },
   choose(variant, context) {
     const targets = chooseOne(context);
     if (targets === null) return null;

@@ -5,6 +5,7 @@ import {
   injectImpairments,
   impairmentMechanisms,
   explainNotImpairable,
+  tryImpairments,
 } from './link-impairments.ts';
 import { chooseNodes, formatNodes, listLinkedNodes } from './targets.ts';
 import { chooseAmount } from './intensity.ts';
@@ -36,6 +37,7 @@ export const flaky: Nemesis = {
     impairsLinks: true,
   },
   unsupportedReason: explainNotImpairable,
+  preflight: (cluster, variant) => tryImpairments(flaky, cluster, variant),
   choose(variant, context) {
     if (variant === 'lag') return chooseLag(context);
     const { rng } = context;

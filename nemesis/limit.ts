@@ -1,5 +1,6 @@
 import type { Cluster } from '../core/cluster.ts';
 import type { Fault, Nemesis } from '../core/nemesis.ts';
+import { tryMechanism } from '../core/preflight.ts';
 import { type Resource, supportsResourceLimits } from '../core/real-node.ts';
 import { chooseAllowance } from './intensity.ts';
 import { countRunning, tallyEvidence } from './tally.ts';
@@ -26,7 +27,8 @@ export const limit: Nemesis = {
   unsupportedReason: ({ nodes }) =>
     nodes.every(supportsResourceLimits)
       ? null
-      : 'limits of running processes can be set only on Linux',
+      : 'limits of running processes can be set only on Linux; use --world docker',
+  preflight: (cluster, variant) => tryMechanism(cluster, `${variant as Resource}-limit`),
   choose(variant, context) {
     const targets = chooseOne(context);
     if (targets === null) return null;

@@ -6,8 +6,9 @@ import {
   isImpairable,
 } from '../core/cluster.ts';
 import type { JsonObject } from '../core/json.ts';
-import type { Fault, FaultContext } from '../core/nemesis.ts';
+import type { Fault, FaultContext, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
+import { rngOf } from '../core/rng.ts';
 import { chooseNodes, formatNodes, listLinkedNodes } from './targets.ts';
 
 export const impairmentMechanisms = {
@@ -18,6 +19,24 @@ export const impairmentMechanisms = {
 /** Returns why the cluster's links cannot be impaired, or null if they can. */
 export function explainNotImpairable({ network, world }: Cluster): string | null {
   return isImpairable(network) ? null : `the ${world} world cannot impair the links of this system`;
+}
+
+/** Rejects if the network lacks a mechanism for the impairments of a sample fault of this variant. */
+export async function tryImpairments(
+  nemesis: Nemesis,
+  { nodes, network }: Cluster,
+  variant: string,
+): Promise<void> {
+  const sample = nemesis.choose(variant, {
+    nodes: nodes.map(({ id }) => id),
+    leader: nodes[0]?.id,
+    afflicted: new Set(),
+    maxAfflicted: 1,
+    intensity: 'high',
+    rng: rngOf(0),
+  });
+  if (sample === null || !isImpairable(network)) return;
+  await network.assertCanImpair?.(sample.data.links as unknown as readonly ImpairedLink[]);
 }
 
 /** Applies the fault's impairments to its links. */

@@ -2,6 +2,7 @@ import { type Node, type Pausable, isPausable } from '../core/cluster.ts';
 import type { Cluster } from '../core/cluster.ts';
 import type { NodeId } from '../core/node-id.ts';
 import type { Nemesis } from '../core/nemesis.ts';
+import { tryMechanism } from '../core/preflight.ts';
 import { tallyEvidence } from './tally.ts';
 import { getNode, nodeVariants, chooseProcessFault, rareVariants } from './targets.ts';
 
@@ -25,6 +26,7 @@ export const pause: Nemesis = {
   },
   unsupportedReason: (cluster) =>
     cluster.nodes.every(isPausable) ? null : `the ${cluster.world} world cannot pause nodes`,
+  preflight: (cluster) => tryMechanism(cluster, 'pause'),
   choose: (variant, context) =>
     chooseProcessFault({ kind: 'pause', variant, done: 'paused' }, context),
   async inject({ targets }, cluster) {

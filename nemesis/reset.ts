@@ -6,6 +6,7 @@ import {
   injectImpairments,
   impairmentMechanisms,
   explainNotImpairable,
+  tryImpairments,
 } from './link-impairments.ts';
 
 /** Repeatedly resets connections between nodes, like a firewall that loses its connection state. */
@@ -21,6 +22,7 @@ export const reset: Nemesis = {
     impairsLinks: true,
   },
   unsupportedReason: explainNotImpairable,
+  preflight: (cluster, variant) => tryImpairments(reset, cluster, variant),
   choose(variant, context) {
     const chosen = chooseLinks(context);
     if (chosen === null) return null;

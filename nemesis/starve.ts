@@ -1,5 +1,6 @@
 import { type Cluster, type Node, type CpuLimit, hasCpuLimit } from '../core/cluster.ts';
 import type { Nemesis } from '../core/nemesis.ts';
+import { tryMechanism } from '../core/preflight.ts';
 import { chooseNodes, formatNodes, getNode, nodeVariants } from './targets.ts';
 import { chooseAllowance } from './intensity.ts';
 import { tallyEvidence } from './tally.ts';
@@ -22,6 +23,7 @@ export const starve: Nemesis = {
   },
   unsupportedReason: (cluster) =>
     cluster.nodes.every(hasCpuLimit) ? null : `the ${cluster.world} world cannot limit CPU`,
+  preflight: (cluster) => tryMechanism(cluster, 'cpu-limit'),
   choose(variant, context) {
     const targets = chooseNodes(variant, context);
     if (targets === null) return null;

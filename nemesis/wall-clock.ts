@@ -5,6 +5,7 @@ import {
   hasWallClockControl,
 } from '../core/cluster.ts';
 import type { FaultContext, Nemesis } from '../core/nemesis.ts';
+import { tryMechanism } from '../core/preflight.ts';
 import { formatNodes, getNode } from './targets.ts';
 import { chooseAmount } from './intensity.ts';
 import { tallyEvidence } from './tally.ts';
@@ -34,6 +35,7 @@ export const wallClock: Nemesis = {
     nodes.every(hasWallClockControl)
       ? null
       : 'wall clocks can be set only on Linux; use --world docker',
+  preflight: (cluster) => tryMechanism(cluster, 'wall-clock'),
   choose(variant, context) {
     const nodes = context.named ?? chooseTargets(variant, context);
     const { does, ...data } = chooseSkew(variant, context);

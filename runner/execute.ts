@@ -9,7 +9,9 @@ import type { RunStats } from '../core/run.ts';
 import type { System } from '../core/system.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { collectFaultNeeds } from '../core/fault-needs.ts';
+import { assertFaultsWork } from '../core/preflight.ts';
 import { hasStorage } from '../core/real-node.ts';
+import { listFaultableNodes } from './faults/fault-scopes.ts';
 import { withAdministration } from './faults/administrator.ts';
 import { type StopConditions, createStopConditions } from './stop-conditions.ts';
 import { observe } from './observer.ts';
@@ -109,6 +111,7 @@ export async function executeTest(
     const crashes = await findEarlyExits(test, cluster);
     return { ...createEmptyExecution(cluster, stopConditions, notReady), baseline, crashes };
   }
+  if (cluster.world !== 'sim') await runPreflight(test, cluster);
   // A power failure should hit what clients wrote, not the installation.
   for (const { storage } of cluster.nodes.filter(hasStorage)) await storage.sync();
 
@@ -243,6 +246,14 @@ function listAddresses({ nodes }: Cluster): Record<NodeId, Record<string, string
     return [id, Object.fromEntries(texts) as Record<string, string>] as const;
   });
   return Object.fromEntries(named);
+}
+
+/** Tries the mechanisms of the planned faults on the nodes that they may target. */
+function runPreflight({ plan, nemeses, system }: Test, cluster: Cluster): Promise<void> {
+  const ids = cluster.nodes.map(({ id }) => id);
+  const targets = listFaultableNodes(ids, system.traits?.roles);
+  const nodes = cluster.nodes.filter(({ id }) => targets.includes(id));
+  return assertFaultsWork(plan.faults, nemeses.values(), { ...cluster, nodes });
 }
 
 function assertFaultsSupported({ nemeses }: Test, cluster: Cluster): void {

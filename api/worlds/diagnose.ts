@@ -74,7 +74,7 @@ async function dockerFindings(): Promise<Finding[]> {
         state: facts.reachesProcesses ? 'good' : 'info',
         found: facts.reachesProcesses
           ? 'works'
-          : 'needs root beside the engine; wall clocks then need libfaketime in the image',
+          : 'needs root on the Docker host; without it, limit:open-files is refused, disk:slow needs a bundled system, and wall-clock needs libfaketime in the image',
       },
     ];
   } catch (error) {

@@ -6,6 +6,7 @@ import { listClientNodes } from '../../core/roles.ts';
 import { isFaultEvent } from '../../core/event.ts';
 import { collectFaultNeeds } from '../../core/fault-needs.ts';
 import type { Nemesis } from '../../core/nemesis.ts';
+import { assertFaultsWork } from '../../core/preflight.ts';
 import { nodeIds } from '../../core/node-id.ts';
 import type { PlannedFault } from '../../core/run.ts';
 import type { NodeStatus, System, World } from '../../core/system.ts';
@@ -88,6 +89,7 @@ export async function measureRound(
     context.onFacts(cluster.facts);
     await system.driver.setup?.(cluster.nodes);
     await waitForReadiness({ system, clock: realClock }, cluster, { signal });
+    if (fault !== null) await assertFaultsWork([fault.planned], [fault.nemesis], cluster);
     const job: LoadJob = {
       system: cell.system,
       ...(system.file === undefined ? {} : { systemFile: system.file.path }),

@@ -1,16 +1,15 @@
 import { globSync } from 'node:fs';
-import { dirname } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import type { BindMount, Container } from '../../core/container.ts';
+import { assertFaultsWork } from '../../core/preflight.ts';
 import { hasStorage } from '../../core/real-node.ts';
 import type { World } from '../../core/system.ts';
 import { eventually } from '../../core/testing/eventually.ts';
+import { isRoot, itAsRoot } from '../../core/testing/root.ts';
 import { canSetWallClocks } from '../../worlds/local/wall-clock.ts';
 import { nemeses } from '../index.ts';
 import { type WitnessCluster, startWitnessCluster } from './witness-cluster.ts';
-import { ask, secondsAhead, witness } from './witness.ts';
+import { ask, secondsAhead } from './witness.ts';
 
-const isRoot = process.platform === 'linux' && process.getuid?.() === 0;
 const [faketime] = globSync('/usr/lib/*/faketime/libfaketimeMT.so.1');
 
 /**
@@ -18,7 +17,8 @@ const [faketime] = globSync('/usr/lib/*/faketime/libfaketimeMT.so.1');
  * healed.
  */
 export function testNodeFaults(world: World): void {
-  describe.skipIf(!isRoot)(`a program in ${world.name}`, () => {
+  // Only root can mount the volumes of local processes.
+  describe.runIf(isRoot || world.name === 'docker')(`a program in ${world.name}`, () => {
     let stand: WitnessCluster;
     beforeAll(async () => {
       stand = await startWitnessCluster(world, {
@@ -63,7 +63,7 @@ export function testNodeFaults(world: World): void {
       expect(await read(variant)).toHaveLength(100_010);
     });
 
-    it('waits for its syncs under disk:slow', async () => {
+    itAsRoot('waits for its syncs under disk:slow', async () => {
       const sync = async (times: number) => {
         for (let done = 0; done < times; done++) await call('write', 'slow', 1, true);
       };
@@ -140,7 +140,7 @@ export function testNodeFaults(world: World): void {
       expect(await logged('started 1')).toBe(before + 1);
     });
 
-    it.runIf(canSetWallClocks)(
+    itAsRoot(
       'reads a wall clock that jumps back, strobes or drifts',
       async () => {
         await stand.under('wall-clock:back', async () =>
@@ -152,9 +152,23 @@ export function testNodeFaults(world: World): void {
         await stand.under('wall-clock:drift', () => untilAhead((seconds) => seconds >= 1));
         expect(await secondsAhead(stand.node)).toBe(0);
       },
+      canSetWallClocks,
     );
 
-    it('cannot open files under limit:open-files', async () => {
+    it.skipIf(isRoot).each([
+      ['disk', 'slow', 'disk:full'],
+      ['limit', 'open-files', 'limit:memory'],
+    ])(
+      'is spared %s:%s without root, which is refused in advance',
+      async (kind, variant, other) => {
+        const checking = assertFaultsWork([{ kind, variant }], [nemeses[kind]!], stand.cluster);
+        await expect(checking).rejects.toThrow(
+          `the fault "${kind}:${variant}" cannot be injected: expected dtest to run as root on the Docker host, but it is not root. Run it there with sudo, or use another variant, such as ${other}`,
+        );
+      },
+    );
+
+    itAsRoot('cannot open files under limit:open-files', async () => {
       const limits = await call('file', '/proc/self/limits');
       await stand.under(
         'limit:open-files',
@@ -191,24 +205,13 @@ export function testNodeFaults(world: World): void {
   describe.runIf(process.platform === 'linux')(`${world.name} without privileges`, () => {
     afterEach(() => vi.unstubAllEnvs());
 
-    it.runIf(faketime)(
+    // dtest's images have the library.
+    it.runIf(faketime !== undefined || world.name === 'docker')(
       'sets clocks by libfaketime, damages files, and says why it cannot cut power',
       async () => {
         vi.stubEnv('DTEST_WALL_CLOCK', 'libfaketime').stubEnv('DTEST_VOLUMES', 'off');
-        const source = dirname(faketime!);
-        const library: BindMount = {
-          kind: 'bind',
-          source,
-          target: source,
-          readOnly: true,
-          options: [],
-          containsProject: false,
-        };
-        const container: Container = { image: '', environment: {}, mounts: [library] };
-        const launch = { ...witness.launch, container: () => container };
         await using stand = await startWitnessCluster(world, {
           changed: ['wall-clock', 'disk'],
-          system: { ...witness, launch },
         });
         expect(await ask(stand.node, 'file', '/proc/self/maps')).toContain('libfaketime');
         await stand.under('wall-clock:back', async () =>

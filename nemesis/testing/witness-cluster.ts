@@ -72,6 +72,7 @@ export async function startWitnessCluster(
         intensity: 'high',
         ...more,
       })!;
+      await nemesis.preflight?.(cluster, variant);
       const ended = new AbortController();
       const over = Promise.withResolvers<undefined>();
       let going: Promise<unknown> | undefined;

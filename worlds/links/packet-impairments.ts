@@ -7,6 +7,8 @@ import type { LinkEnd } from './link-end.ts';
 
 /** The impairments of all links between network namespaces. The caller must serialize changes. */
 export interface PacketImpairments {
+  /** Finds the mechanism for these impairments. Rejects, with the remedy, if there is none. */
+  choose(links: readonly ImpairedLink[]): Promise<ImpairmentMechanism>;
   /** Replaces all impairments, and resolves with the name of the mechanism. */
   put(links: readonly ImpairedLink[]): Promise<string>;
   /**
@@ -44,13 +46,20 @@ export function createPacketImpairments(
     const all = ends.map(async (end) => [end, counts(await end.shell.run(script))] as const);
     return new Map(await settleAll(all));
   };
+  const choose = async (links: readonly ImpairedLink[]): Promise<ImpairmentMechanism> => {
+    assertSupportedImpairments(links, packetImpairments, 'its links carry whole packets');
+    const found = await find();
+    const chosen = found.find(({ supports }) => links.every(supports));
+    if (chosen !== undefined) return chosen;
+    throw new Error(
+      `the kernel supports only ${found.map(({ name }) => name).join(', ')}, which cannot impair packets in this way. ` +
+        'Use a kernel with NFQUEUE (modprobe nfnetlink_queue), or flaky:loss, flaky:slow or congestion',
+    );
+  };
   return {
+    choose,
     put: async (links) => {
-      assertSupportedImpairments(links, packetImpairments, 'its links carry whole packets');
-      const found = await find();
-      const next = found.find(({ supports }) => links.every(supports));
-      if (next === undefined)
-        throw new Error('No mechanism on this machine supports all these impairments.');
+      const next = await choose(links);
       add(past, await read());
       if (current !== undefined && current !== next) await apply(current, ends, []);
       current = next;

@@ -87,6 +87,9 @@ export function createPacketNetwork(
         await impairments.verifyProbes();
         return { ...evidence, mechanism };
       }),
+    async assertCanImpair(links) {
+      await impairments.choose(links);
+    },
     cutClients: (nodes) =>
       serialize(async () => {
         const evidence = await put({ closed: new Set(nodes) });

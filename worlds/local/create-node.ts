@@ -9,7 +9,7 @@ import { includesData, listFiles } from './data-files.ts';
 import { createDutyCycle } from './duty-cycle.ts';
 import { addFaultControls, faultEnvironment } from './fault-controls.ts';
 import { faketimeSurvey } from './faketime.ts';
-import { createProcessLimiter } from './limits.ts';
+import { createProcessLimiter, tryProcessLimits } from './limits.ts';
 import { type LocalNode, createLocalNode } from './node.ts';
 import {
   type PortsByNode,
@@ -42,7 +42,9 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
   const folder = join(options.workDir, id);
   const node = createBaseNode(id, folder, context);
   const { pids, isAwake } = node;
+  const tryLimits = async (): Promise<void> => tryProcessLimits(await pids());
   const limits = {
+    trials: { 'memory-limit': tryLimits, 'open-files-limit': tryLimits },
     limitCpu: createDutyCycle(node),
     ...(process.platform === 'linux' ? { limit: createProcessLimiter(pids) } : {}),
   };
@@ -51,6 +53,7 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
     includesData(await listFiles(dataDirOf(folder)), options, place);
   return addFaultControls({ ...node, ...limits, storesData }, options, {
     canPatch: canSetWallClocks,
+    isLinux: process.platform === 'linux',
     pids,
     async survey() {
       const folders = (await pids()).map((pid) => `/proc/${pid}`);

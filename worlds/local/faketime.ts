@@ -1,4 +1,5 @@
 import type { WallClockControl } from '../../core/cluster.ts';
+import { messageOf } from '../../core/message-of.ts';
 
 export const faketimeFile = 'dtest-faketime';
 
@@ -51,7 +52,7 @@ export function createFaketimeClock(
   return {
     async setWallClock(aheadMs) {
       if (!isVerified && aheadMs !== 0 && (await isAwake())) {
-        assertUsesFaketime(id, await survey());
+        await tryFaketime(id, { survey });
         isVerified = true;
       }
       await put(faketimeFile, `${aheadMs < 0 ? '' : '+'}${aheadMs / 1000}\n`);
@@ -60,13 +61,29 @@ export function createFaketimeClock(
   };
 }
 
-function assertUsesFaketime(id: string, survey: string): void {
-  const found = survey.split('\n');
-  if (found.includes('loaded') && !found.includes('go')) return;
-  const why = found.includes('go')
-    ? 'it is a Go program, which reads the time without the C library'
-    : `it has not loaded ${faketimeLibrary}: the library is not installed where the node runs, or the program is linked statically`;
+const patchRemedy =
+  'run dtest on Linux on x86-64, where it needs no library (for containers, as root on the Docker host)';
+
+/** Rejects, with the reason and the remedy, unless a running node reads the time through libfaketime. */
+export async function tryFaketime(
+  id: string,
+  { survey }: Pick<FaketimeAccess, 'survey'>,
+): Promise<void> {
+  const expected = `expected ${id} to use libfaketime, but`;
+  const output = await survey().catch((cause: unknown) => {
+    throw new Error(
+      `${expected} could not check that with sh, env and grep (${messageOf(cause)}). Install them and libfaketime where the node runs, or ${patchRemedy}`,
+      { cause },
+    );
+  });
+  const found = output.split('\n');
+  if (found.includes('go')) {
+    throw new Error(
+      `${expected} it is a Go program, which reads the time without the C library. Omit this fault, or ${patchRemedy}`,
+    );
+  }
+  if (found.includes('loaded')) return;
   throw new Error(
-    `expected ${id} to use libfaketime, but ${why}. On Linux on x86-64 dtest needs no library; for containers it must run as root on the Docker host`,
+    `${expected} it has not loaded ${faketimeLibrary}: the library is missing, or the program is linked statically. Install libfaketime where the node runs, or ${patchRemedy}`,
   );
 }

@@ -1,17 +1,20 @@
 import type { Node, WallClockControl } from '../../core/cluster.ts';
 import { hostFaultsVariable } from '../../core/host-faults.ts';
+import { messageOf } from '../../core/message-of.ts';
+import { getTrials } from '../../core/preflight.ts';
 import type { NodeConfig, WorldOptions } from '../../core/system.ts';
 import { includesData } from './data-files.ts';
 import {
   type FaketimeAccess,
   createFaketimeClock,
   faketimeEnvironment,
+  tryFaketime,
   usesFaketime,
 } from './faketime.ts';
 import { createServerControl } from './server-control.ts';
 import type { DataAccess } from './storage/disk-tool.ts';
 import { createStorage } from './storage/storage.ts';
-import type { Throttle } from './storage/throttle.ts';
+import { type Throttle, tryThrottle } from './storage/throttle.ts';
 import { setWallClocks } from './wall-clock.ts';
 
 /**
@@ -21,6 +24,8 @@ import { setWallClocks } from './wall-clock.ts';
 export interface NodeAccess extends FaketimeAccess {
   /** Whether dtest can patch the vDSO of the node's processes. */
   readonly canPatch: boolean;
+  /** Whether the node runs on Linux. Its wall clock cannot be set elsewhere. */
+  readonly isLinux: boolean;
   readonly pids: () => Promise<readonly number[]>;
   readonly data: DataAccess | undefined;
   readonly throttle: Throttle;
@@ -59,6 +64,15 @@ export function addFaultControls<BaseNode extends Node>(
     ...node,
     ...host?.clock,
     ...createWallClockControl(node, options, access),
+    trials: {
+      ...getTrials(node),
+      'wall-clock': () =>
+        usesFaketime(access.canPatch) ? tryFaketime(node.id, access) : tryPatching(node.id, access),
+      // The bundled server slows down its own disk.
+      ...(data === undefined || host !== undefined
+        ? {}
+        : { 'disk-throttle': async () => tryThrottle(throttle, await data.tool('device')) }),
+    },
     ...(data === undefined
       ? {}
       : { storage: createStorage(node, { ...data, throttle, host, isData }) }),
@@ -77,9 +91,22 @@ function createWallClockControl(
   options: WorldOptions,
   access: NodeAccess,
 ): Partial<WallClockControl> {
+  if (!access.isLinux) return {};
   if (needsFaketime(options, access.canPatch)) return createFaketimeClock(id, access);
   if (!access.canPatch) return {};
   return { setWallClock: async (aheadMs) => setWallClocks(await access.pids(), aheadMs) };
+}
+
+/** Patches the node's processes with an offset of zero. */
+async function tryPatching(id: string, { pids }: NodeAccess): Promise<void> {
+  try {
+    await setWallClocks(await pids(), 0);
+  } catch (cause) {
+    throw new Error(
+      `dtest cannot patch the time functions of ${id} (${messageOf(cause)}). Run dtest as root, or install libfaketime where the node runs and set DTEST_WALL_CLOCK=libfaketime`,
+      { cause },
+    );
+  }
 }
 
 function needsFaketime({ changed = [] }: WorldOptions, canPatch: boolean): boolean {

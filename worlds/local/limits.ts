@@ -1,5 +1,6 @@
 import { readFile, readdir } from 'node:fs/promises';
 import { execa } from 'execa';
+import { messageOf } from '../../core/message-of.ts';
 import type { Limited, Resource } from '../../core/real-node.ts';
 import { ignoreIfExited } from './process-tree.ts';
 
@@ -28,6 +29,19 @@ export function createProcessLimiter(pids: () => Promise<readonly number[]>): Li
       await ignoreIfExited(pid, share === null ? lift(pid) : lower(pid, share));
     if (share === null) original.clear();
   };
+}
+
+/** Rejects, with the remedy, unless dtest may set the limits of these processes. */
+export async function tryProcessLimits(pids: readonly number[]): Promise<void> {
+  try {
+    // Linux requires the same permission for reading the limits of a process as for lowering them.
+    for (const pid of pids) await ignoreIfExited(pid, prlimit(pid, '--nofile'));
+  } catch (cause) {
+    throw new Error(
+      `prlimit cannot set the limits of the node's processes (${messageOf(cause)}). Install util-linux, and run dtest as the node's user or as root`,
+      { cause },
+    );
+  }
 }
 
 async function readUsage(pid: number, resource: Resource): Promise<number> {

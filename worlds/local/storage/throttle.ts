@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, readdir, rmdir, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { messageOf } from '../../../core/message-of.ts';
 import { ignoreIfExited } from '../process-tree.ts';
 
 /** Limits a node's writes per second to a device. Null lifts the limit. */
@@ -23,11 +24,38 @@ export async function throttleGroup(
   perSecond: number | null,
 ): Promise<void> {
   const number = (await readFile(`/sys/block/${basename(device)}/dev`, 'utf8')).trim();
-  const [file, limit] =
-    root() === blkioRoot
-      ? ['blkio.throttle.write_iops_device', perSecond ?? 0]
-      : ['io.max', `wiops=${perSecond ?? 'max'}`];
+  const { file, limit } = formatWriteLimit(root() === blkioRoot ? 1 : 2, perSecond);
   await writeFile(join(group, file), `${number} ${limit}`);
+}
+
+/** cgroup v2 rejects a lower limit with EINVAL (`tg_set_limit` in Linux). */
+const minWritesPerSecond = 2;
+
+/** Returns the control file and its value for a limit on writes in a version of cgroups. */
+export function formatWriteLimit(
+  version: 1 | 2,
+  perSecond: number | null,
+): { readonly file: string; readonly limit: string } {
+  if (version === 1)
+    return { file: 'blkio.throttle.write_iops_device', limit: `${perSecond ?? 0}` };
+  const limit = perSecond === null ? 'max' : Math.max(minWritesPerSecond, perSecond);
+  return { file: 'io.max', limit: `wiops=${limit}` };
+}
+
+/** Sets and lifts a limit that no disk reaches. Rejects, with the remedy, if that is impossible. */
+export async function tryThrottle(throttle: Throttle, device: string): Promise<void> {
+  try {
+    await throttle(device, 1_000_000);
+  } catch (cause) {
+    // Other errors already have a remedy.
+    if ((cause as NodeJS.ErrnoException).code === undefined) throw cause;
+    throw new Error(
+      `dtest cannot throttle ${device} (${messageOf(cause)}). Enable the cgroup controller io (blkio in cgroup v1) and mount /sys/fs/cgroup writable, or use another variant, such as disk:full`,
+      { cause },
+    );
+  } finally {
+    await throttle(device, null).catch(() => undefined);
+  }
 }
 
 /** Throttles local processes by moving them to a dedicated cgroup until the limit is lifted. */
@@ -38,7 +66,15 @@ export function createLocalThrottle(
 ): Throttle {
   return async (device, perSecond) => {
     const group = join(root(), `dtest-${mark}-${id}`);
-    if (perSecond === null) return removeGroup(group);
+    if (perSecond === null) {
+      // Writes that are already queued keep the group's limit, even after the group is removed.
+      try {
+        if (existsSync(group)) await throttleGroup(group, device, null);
+      } finally {
+        await removeGroup(group);
+      }
+      return;
+    }
     await mkdir(group, { recursive: true });
     await throttleGroup(group, device, perSecond);
     await move(await pids(), group);
