@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
+import { itAsRoot } from '../core/testing/root.ts';
 import { docker } from './index.ts';
 import { listResources } from './remove.ts';
 import { askChatter, chatterOptions, startChatter } from './testing/chatter.ts';
@@ -38,15 +39,24 @@ describe('clean', () => {
     await once(child.stdout, 'data');
     await crash(child);
     expect(await listLeftovers(runId)).toHaveLength(16);
-    const places = await listHostPaths(runId);
-    expect(places.filter((place) => !isInUse(place))).toEqual([]);
     expect(await cleanAfter(runId)).toEqual([
       `run ${runId}: removed 10 containers, 5 volumes, 1 network`,
     ]);
     expect(await listLeftovers(runId)).toEqual([]);
-    expect(places.filter(isInUse)).toEqual([]);
     expect(await listLeftovers(options.runId)).toHaveLength(7);
     expect(await askChatter(living.nodes[0]!)).toMatchObject({ id: 'n1' });
+  });
+
+  // Only root can look into Docker's directories.
+  itAsRoot('leaves no bridge, mount or namespace of a killed run on the host', async () => {
+    const runId = freshRunId();
+    const child = hold(runId);
+    await once(child.stdout, 'data');
+    await crash(child);
+    const places = await listHostPaths(runId);
+    expect(places.filter((place) => !isInUse(place))).toEqual([]);
+    await cleanAfter(runId);
+    expect(places.filter(isInUse)).toEqual([]);
   });
 
   it('removes the resources of a run killed during startup', async () => {

@@ -23,8 +23,9 @@ export async function listHostPaths(runId: string): Promise<string[]> {
       if (kind === 'volume') return [(await docker.getVolume(id).inspect()).Mountpoint];
       const { State, GraphDriver, NetworkSettings } = await docker.getContainer(id).inspect();
       if (!State.Running) return [];
-      const { MergedDir = '' } = GraphDriver.Data as Readonly<Record<string, string>>;
-      return [MergedDir, NetworkSettings.SandboxKey];
+      // Docker does not report this directory if containerd stores the images.
+      const driver = GraphDriver as { Data?: { MergedDir?: string } | null } | undefined;
+      return [driver?.Data?.MergedDir ?? '', NetworkSettings.SandboxKey];
     });
   return (await Promise.all(places)).flat().filter((place) => place !== '');
 }
