@@ -136,7 +136,7 @@ async function runLoad(cluster: Cluster, loadContext: LoadContext): Promise<Roun
   const recorder = createRecorder(
     { append: () => undefined, flush: () => Promise.resolve() },
     realClock,
-    () => generator.moveTo(addressesOf(cluster)),
+    () => generator.moveTo(addressesOf(listClientNodes(system, cluster.nodes))),
   );
   // The generator's threads use the same epoch as the recorder.
   const epochNs = process.hrtime.bigint() - BigInt(Math.round(recorder.nowNs()));
