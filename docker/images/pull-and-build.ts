@@ -87,7 +87,7 @@ export async function pullImage(docker: Docker, reference: string): Promise<void
 
 /** How registries and Docker say that a login is missing or wrong, or that a rate limit is reached. */
 const refusal =
-  /authoriz|authenticat|denied|forbidden|credentials|password|toomanyrequests|too many requests/i;
+  /authorized|authorization|authentication|denied|forbidden|credentials|password|toomanyrequests|too many requests/i;
 
 async function pullAs(
   docker: Docker,
