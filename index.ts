@@ -23,6 +23,7 @@ export type { Comparison } from './reports/comparison/comparison.ts';
 export {
   type Command,
   type Leadership,
+  type RoleDefinition,
   type SystemDefinition,
   type Variables,
   defineSystem,
@@ -51,8 +52,17 @@ export {
   DefiniteFailure,
   type Operations,
 } from './systems/custom/operations.ts';
-export type { Peer, StartingNode, Target } from './systems/custom/peer.ts';
+export type {
+  Endpoint,
+  NamedNode,
+  Peer,
+  QueryTarget,
+  SetupTarget,
+  StartingNode,
+  Target,
+} from './systems/custom/peer.ts';
 export { program } from './systems/custom/program.ts';
+export type { TlsOptions } from './systems/custom/tls.ts';
 export type {
   Effect,
   Input,

@@ -54,7 +54,7 @@ export interface Driver {
    * Runs once after all nodes have started and before dtest waits for them to be ready, for example
    * to form the cluster or create a table. `dtest try` passes no workload.
    */
-  setup?(nodes: readonly Node[], workload?: Workload): Promise<void>;
+  setup?(nodes: readonly Node[], workload?: Workload, options?: SetupOptions): Promise<void>;
   /** Releases everything but the clients when the run ends, however it ends. */
   close?(): Promise<void>;
   /** Opens a client that is bound to one node. Rejects if the node is unreachable. */
@@ -72,6 +72,13 @@ export interface Driver {
     request: Administration,
     options: Pick<ConnectOptions, 'timeoutMs'>,
   ): Promise<AdministrationResult>;
+}
+
+export interface SetupOptions {
+  /** Aborts when the user interrupts the start. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called with what the setup does or waits for. */
+  readonly onProgress?: ((message: string) => void) | undefined;
 }
 
 /** The properties of a system that change how dtest plans and checks a run. */
@@ -351,6 +358,8 @@ export interface WorldOptions extends FaultNeeds {
    */
   readonly workDir: string;
   readonly onProgress?: (message: string) => void;
+  /** Aborts when the user interrupts the start. */
+  readonly signal?: AbortSignal | undefined;
   /** Called for every invariant violation, by worlds that can inspect nodes. */
   readonly onInvariantViolation?: (violation: ReportedViolation) => void;
 }

@@ -19,9 +19,9 @@ import { areLinksUsed } from './faults/link-use.ts';
 import { shouldVerifyHealing, verifyHealing } from './faults/healing.ts';
 import { createKeyGuard } from './clients/key-guard.ts';
 import { type Monitoring, findEarlyExits, monitorCluster, unlessCrashed } from './monitor.ts';
-import { type ProgressMeter, createProgressMeter } from './progress.ts';
+import { createProgressMeter } from './progress.ts';
 import { listViolatedAssumptions } from './faults/violated-assumptions.ts';
-import { waitForRecovery } from './phases/readiness.ts';
+import { explainInterruption, waitForRecovery } from './phases/readiness.ts';
 import { createRecorder } from './recorder.ts';
 import { checkRecovery } from './phases/recovery.ts';
 import { waitForReplicas } from './phases/replica-catch-up.ts';
@@ -94,14 +94,15 @@ export async function executeTest(
   using meter = createProgressMeter(test, listener);
 
   meter.enter('starting');
-  await using started = await startCluster(test, meter, stopConditions);
+  await using started = await explainInterruption(
+    startCluster(test, { meter, stopConditions, listener }),
+    listener,
+  );
   const cluster = withAdministration(started, system, clock);
   await using _logs = saveLogsOnDispose(cluster, listener);
   assertFaultsSupported(test, cluster);
   await using _system = closeOnDispose(system);
-  await system.driver.setup?.(cluster.nodes, test.workload);
 
-  meter.say('waiting until all nodes are ready');
   const { notReady, baseline } = await checkStart(test, cluster, {
     listener,
     stopConditions,
@@ -216,8 +217,7 @@ function createEmptyExecution(
 
 function startCluster(
   { plan, system, world, cluster, nemeses }: Test,
-  meter: ProgressMeter,
-  { onInvariantViolation }: StopConditions,
+  { meter, stopConditions, listener }: Pick<RunContext, 'meter' | 'stopConditions' | 'listener'>,
 ): Promise<Cluster> {
   const planned = plan.faults.map(({ kind }) => nemeses.get(kind));
   return world.start({
@@ -230,7 +230,8 @@ function startCluster(
     ...collectFaultNeeds(planned),
     ...(plan.upgrade && { upgrade: plan.upgrade }),
     onProgress: (message) => meter.say(message),
-    onInvariantViolation,
+    signal: listener.signal,
+    onInvariantViolation: stopConditions.onInvariantViolation,
   });
 }
 

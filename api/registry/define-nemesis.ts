@@ -4,8 +4,9 @@ import type { JsonObject } from '../../core/json.ts';
 import { assertKnown } from '../../core/nearest.ts';
 import { type Fault, type Nemesis, isFaultTracker } from '../../core/nemesis.ts';
 import { chooseNodes, formatNodes, nodeVariants } from '../../nemesis/targets.ts';
-import { toPeers } from '../../systems/custom/nodes.ts';
-import type { Peer } from '../../systems/custom/peer.ts';
+import { listNamedNodes } from '../../systems/custom/bound-nemesis.ts';
+import { callHook } from '../../systems/custom/existing-cluster.ts';
+import type { NamedNode } from '../../systems/custom/peer.ts';
 
 /** A custom fault: how to inject it and how to heal it. */
 export interface NemesisDefinition {
@@ -38,9 +39,9 @@ type NodeChoice = (typeof nodeVariants)[number];
 /** The argument of a custom fault's `inject` and `heal`. */
 export interface NemesisContext {
   /** The nodes chosen for this injection. */
-  readonly targets: readonly Peer[];
+  readonly targets: readonly NamedNode[];
   /** All nodes of the cluster. */
-  readonly nodes: readonly Peer[];
+  readonly nodes: readonly NamedNode[];
 }
 
 const fields = ['name', 'summary', 'targets', 'inject', 'heal'];
@@ -74,18 +75,19 @@ export function defineNemesis(declared: NemesisDefinition): Nemesis {
     },
     inject(fault, cluster) {
       const action = async () => toEvidence(await inject(createContext(fault, cluster)));
-      const needsTracking = heal !== undefined && isFaultTracker(cluster);
-      return needsTracking ? cluster.trackInjection(fault, action) : action();
+      if (heal === undefined || !isFaultTracker(cluster)) return action();
+      return cluster.trackInjection(fault, () => callHook(`${name}.inject`, action));
     },
     heal(fault, cluster) {
       const action = async () => toEvidence(await heal?.(createContext(fault, cluster)));
-      return isFaultTracker(cluster) ? cluster.trackHealing(fault, action) : action();
+      if (!isFaultTracker(cluster)) return action();
+      return cluster.trackHealing(fault, () => callHook(`${name}.heal`, action));
     },
   };
 }
 
-function createContext({ targets }: Fault, { nodes }: Cluster): NemesisContext {
-  const peers = toPeers(nodes);
+function createContext({ targets }: Fault, cluster: Cluster): NemesisContext {
+  const peers = listNamedNodes(cluster);
   return { nodes: peers, targets: peers.filter(({ id }) => targets.includes(id)) };
 }
 

@@ -79,7 +79,10 @@ export function whyFaultUnsupported(
   fault: string,
   world: WorldName,
 ): string | null {
-  if (system.existing !== undefined) return explainUnsupportedFault(fault, system.existing.actions);
+  if (system.existing !== undefined) {
+    const isCustom = system.extensions?.nemeses?.some(({ name }) => name === fault) === true;
+    return isCustom ? null : explainUnsupportedFault(fault, system.existing.actions);
+  }
   const { ports, sharesAddresses } = system.launch;
   const isConnected = system.launch.exchange === undefined;
   if (!isConnected && socketFaults.has(fault)) {

@@ -87,7 +87,7 @@ export async function measureRound(
     const cluster = withAdministration(started, system, realClock);
     assertFaultSupported(fault, cluster);
     context.onFacts(cluster.facts);
-    await system.driver.setup?.(cluster.nodes);
+    await system.driver.setup?.(cluster.nodes, undefined, { signal });
     await waitForReadiness({ system, clock: realClock }, cluster, { signal });
     if (fault !== null) await assertFaultsWork([fault.planned], [fault.nemesis], cluster);
     const job: LoadJob = {

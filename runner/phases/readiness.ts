@@ -6,6 +6,7 @@ import type { NodeStatus } from '../../core/node-status.ts';
 import { type Observer, isSettled, isSettledByMajority, observe } from '../observer.ts';
 import { listViolatedAssumptions } from '../faults/violated-assumptions.ts';
 import type { Recorder } from '../recorder.ts';
+import { isSharded } from '../shards.ts';
 import type { Test, RunListener } from '../test.ts';
 
 const readyDeadlineMs = 60_000;
@@ -18,6 +19,25 @@ export class NotReady extends Error {}
 /** The cluster did not become ready because more than one node kept leading. */
 export class SeveralLeaders extends NotReady {}
 
+interface ReadinessListener extends RunListener {
+  /** Called after each poll with what is missing, and with the nodes that do not serve yet. */
+  readonly onUnready?: (obstacle: string, nodes: readonly NodeId[]) => void;
+}
+
+const interruptedMessage = 'ended by the user before clients began; there is nothing to check';
+
+/** Awaits a step of the start. If the user has interrupted it, its error says that instead. */
+export async function explainInterruption<Result>(
+  step: Result,
+  { signal }: RunListener,
+): Promise<Awaited<Result>> {
+  try {
+    return await step;
+  } catch (error) {
+    throw signal?.aborted === true ? new Error(interruptedMessage, { cause: error }) : error;
+  }
+}
+
 /**
  * Waits after the start until every node responds and all follow one leader. Rejects if a node
  * exits, on interruption, and at the deadline.
@@ -25,22 +45,23 @@ export class SeveralLeaders extends NotReady {}
 export async function waitForReadiness(
   { system, clock }: Pick<Test, 'system' | 'clock'>,
   cluster: Cluster,
-  { signal }: RunListener,
+  { signal, onUnready }: ReadinessListener,
 ): Promise<void> {
   const startNs = clock.nowNs();
   const nowNs = (): number => clock.nowNs() - startNs;
   await using observer = observe({ cluster, system, clock, nowNs, intervalMs: pollIntervalMs });
   for (;;) {
     const statusSample = await observer.look();
-    if (signal?.aborted === true) {
-      throw new Error('ended by the user before clients began; there is nothing to check');
-    }
+    if (signal?.aborted === true) throw new Error(interruptedMessage);
     if (isSettled(statusSample)) return;
     await assertNoneExited(cluster, statusSample);
+    const wanted = reportsRoles(statusSample)
+      ? `follow one leader${isSharded(statusSample) ? ' per shard' : ''}`
+      : 'be ready';
+    const said = describeUnreadyNodes(statusSample, observer);
+    onUnready?.(`waiting for every node to ${wanted}; ${said}`, listUnavailableNodes(statusSample));
     if (nowNs() > readyDeadlineMs * 1e6) {
       const seconds = readyDeadlineMs / 1000;
-      const wanted = reportsRoles(statusSample) ? 'follow one leader' : 'be ready';
-      const said = describeUnreadyNodes(statusSample, observer);
       const leaders = Object.values(statusSample.statuses).filter(
         (each) => each?.role === 'leader',
       );
@@ -90,6 +111,12 @@ async function assertNoneExited(cluster: Cluster, { statuses }: StatusSample): P
   }
 }
 
+function listUnavailableNodes({ statuses }: StatusSample): readonly NodeId[] {
+  return Object.entries(statuses).flatMap(([id, status]) =>
+    status === null || status.obstacle !== undefined ? id : [],
+  );
+}
+
 /** Whether any node reports a role. Many systems have no leader. */
 function reportsRoles({ statuses }: StatusSample): boolean {
   return Object.values(statuses).some(
@@ -121,7 +148,13 @@ function describeUnreadyNodes({ statuses }: StatusSample, { silence }: Observer)
   return [...nodesBy].map(([said, nodes]) => `${nodes.join(', ')}: ${said}`).join('; ');
 }
 
-function formatStatus({ role, term, leader = 'none', obstacle }: NodeStatus): string {
+function formatStatus({ role, term, leader = 'none', obstacle, shards }: NodeStatus): string {
   if (obstacle !== undefined) return obstacle;
+  if (shards !== undefined) {
+    const views = Object.entries(shards).map(
+      ([name, shard]) => `${shard.leader ?? 'no known node'} leads ${name}`,
+    );
+    return views.join(', ') || 'knows no shard';
+  }
   return role === 'equal' ? 'ready' : `${role}, term ${term}, follows ${leader}`;
 }

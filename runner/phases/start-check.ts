@@ -3,7 +3,8 @@ import type { Verdict } from '../../core/verdict.ts';
 import { createNotReadyVerdict, runBaseline } from './baseline.ts';
 import type { StopConditions } from '../stop-conditions.ts';
 import type { ProgressMeter } from '../progress.ts';
-import { NotReady, SeveralLeaders, waitForReadiness } from './readiness.ts';
+import { NotReady, SeveralLeaders, explainInterruption, waitForReadiness } from './readiness.ts';
+import { monitorStart } from './start-monitor.ts';
 import type { Test, RunListener } from '../test.ts';
 import { worldTraits } from '../world-traits.ts';
 
@@ -20,7 +21,7 @@ interface StartContext {
 }
 
 /**
- * Waits until the cluster is ready, then runs the baseline. Two failures to become ready are verdicts
+ * Sets the cluster up, waits until it is ready, then runs the baseline. Two failures to become ready are verdicts
  * and not errors: a simulated cluster that violates an invariant, throws or keeps several leaders, and a
  * user-defined cluster that runs but never forms.
  */
@@ -30,8 +31,23 @@ export async function checkStart(
   { listener, stopConditions, meter }: StartContext,
 ): Promise<StartResult> {
   const { plan, system } = test;
+  using monitor = monitorStart(
+    cluster.nodes,
+    test.clock,
+    test.world.time === undefined ? listener.onNote : undefined,
+  );
+  const { signal } = listener;
+  const say = (message: string): void => {
+    meter.say(message);
+    monitor.update(message);
+  };
+  await explainInterruption(
+    system.driver.setup?.(cluster.nodes, test.workload, { signal, onProgress: say }),
+    listener,
+  );
+  say('waiting until all nodes are ready');
   try {
-    await waitForReadiness(test, cluster, listener);
+    await waitForReadiness(test, cluster, { ...listener, onUnready: monitor.update });
   } catch (error) {
     if (error instanceof NotReady && system.traits?.needsBaseline === true) {
       return { notReady: error.message, baseline: createNotReadyVerdict(error.message) };
@@ -42,7 +58,7 @@ export async function checkStart(
     return { notReady: 'the cluster never became ready' };
   }
   if (system.traits?.needsBaseline !== true) return { notReady: null };
-  meter.say('baseline: writing through each node and reading back');
+  say('baseline: writing through each node and reading back');
   const baseline = await runBaseline(test, cluster, listener);
   return { notReady: baseline?.valid === 'unknown' ? baseline.summary : null, baseline };
 }

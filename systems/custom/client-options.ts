@@ -2,6 +2,7 @@ import type { Clock } from '../../core/clock.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { ConnectOptions } from '../../core/system.ts';
 import type { Peer } from './peer.ts';
+import type { Transport } from './transport.ts';
 
 /** Options for creating a client of a custom system. */
 export interface ClientOptions extends Pick<ConnectOptions, 'timeoutMs'> {
@@ -9,6 +10,8 @@ export interface ClientOptions extends Pick<ConnectOptions, 'timeoutMs'> {
   readonly settings?: Settings;
   readonly clock: Pick<Clock, 'after'>;
   readonly node: Peer;
+  /** Default: no TLS, and no redirect leads to a known node. */
+  readonly transport?: Transport;
   /** All nodes of the cluster. Default: only `node`. */
   readonly nodes?: readonly Peer[];
   /** The client chooses the nodes itself, so it can work while `node` is down. Default: false. */

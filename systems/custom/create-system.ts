@@ -1,26 +1,21 @@
 import { resolve } from 'node:path';
 import { fieldAliases, resolveAliases } from '../../core/aliases.ts';
-import type { Node, WorldName } from '../../core/cluster.ts';
+import type { WorldName } from '../../core/cluster.ts';
 import type { Container } from '../../core/container.ts';
-import type { Driver, ImageSpec, Launch, SourceFile, System } from '../../core/system.ts';
+import type { ImageSpec, Launch, SourceFile, System } from '../../core/system.ts';
 import type { ComposeProject } from './compose/project.ts';
-import type { ClientOptions } from './client-options.ts';
+import { bindNemesis } from './bound-nemesis.ts';
 import { parseCommand } from './commands.ts';
 import type { SystemDefinition } from './definition.ts';
-import { createFunctionClient } from './function-client.ts';
-import { createGrpcConnector } from './grpc-client.ts';
-import { createHttpClient } from './http-client.ts';
-import { createInspector } from './inspect.ts';
+import { createDirectory } from './directory.ts';
+import { createClients, createDriver, findHttpClient } from './driver.ts';
 import { type NodeNames, createNodeNames } from './node-names.ts';
-import { toPeer, toPeers, listPorts, toStartingNode } from './nodes.ts';
-import type { Peer, StartingNode } from './peer.ts';
-import { createProgramPool } from './program-client.ts';
+import { listPorts, toStartingNode } from './nodes.ts';
+import type { StartingNode } from './peer.ts';
+import { applyRoles, assignRoles, checkNodeCount } from './roles.ts';
 import { createSettingSpecs } from './settings.ts';
-import { runSetup } from './setup.ts';
-import { listExistingNodes, createExistingCluster } from './existing-cluster.ts';
-import { systemClock } from './system-clock.ts';
-import { withTransactions } from './transactions.ts';
-import { toOperationNames } from './client-call.ts';
+import { listExistingNodes, createExistingCluster, findTlsOptions } from './existing-cluster.ts';
+import { checkTls, createTlsLoader } from './tls.ts';
 
 export interface Origin {
   /** The working directory of commands, and the base of relative paths. */
@@ -35,53 +30,33 @@ export function createCustomSystem(
   origin: Origin,
   composed: ComposeProject | null,
 ): System {
-  const definition = resolveAliases(declared, fieldAliases.system);
-  const { name, summary, nodes = 3, addresses: at, workloads = [], nemeses = [] } = definition;
-  const { checkerOptions } = definition;
+  const resolved = resolveAliases(declared, fieldAliases.system);
+  const folder = resolve(origin.folder, resolved.cwd ?? '.');
   const names = createNodeNames();
-  const folder = resolve(origin.folder, definition.cwd ?? '.');
-  const places = at === undefined ? [] : listExistingNodes(at);
-  names.learn(places.map((place) => ({ id: place.id, address: place.name })));
-  const given = at === undefined ? composed?.nodes.size : places.length;
-  const clients = createClients(definition, folder, names);
-  const existing = createExistingCluster(definition);
-  const clusters = new WeakMap<Node, readonly Node[]>();
-  const reader = (node: Node) =>
-    clients.connect({
-      node: toPeer(node.id, node.addresses),
-      timeoutMs: readyMs,
-      clock: systemClock,
-    });
+  const places = listExistingNodes(resolved.addresses ?? []);
+  names.learn(places.map(({ id, name }) => ({ id, address: name, hasUnknownPorts: name !== id })));
+  const declaredNames = new Map(
+    places.length > 0
+      ? places.map(({ id, name }) => [id, name])
+      : [...(composed?.nodes ?? [])].map(([id, { name }]) => [id, name]),
+  );
+  const roles = assignRoles(resolved, declaredNames);
+  const getTls = createTlsLoader(findTlsOptions(resolved), origin.folder);
+  const directory = createDirectory({ names, declaredNames, roles, getTls });
+  const definition = applyRoles(resolved, directory);
+  const { name, summary, nodes = 3, workloads = [], nemeses = [], checkerOptions } = definition;
+  const given =
+    declaredNames.size > 0 ? declaredNames.size : roles?.flatMap((role) => role.nodes).length;
+  const clients = createClients(definition, folder);
+  const existing = createExistingCluster(definition, directory);
+  const launch = createLaunch(definition, composed, { folder, names });
   return {
     name,
     summary:
       summary ?? `A custom system${origin.file === undefined ? '' : `, ${origin.file.path}`}.`,
     ...(origin.file === undefined ? {} : { file: origin.file }),
-    driver: {
-      operations: clients.operations,
-      connect: (node, options) =>
-        clients.connect({
-          ...options,
-          asksAllNodes: definition.asksAllNodes === true,
-          node: toPeer(node.id, node.addresses),
-          nodes: node.isBalancer === true ? hiddenPeers : toPeers(clusters.get(node) ?? [node]),
-        }),
-      inspect: createInspector({
-        definition,
-        resolveNode: names.find,
-        reader: clients.operations.includes('read') ? reader : null,
-      }),
-      async setup(nodes) {
-        for (const node of nodes) clusters.set(node, nodes);
-        names.learn(nodes);
-        await runSetup(definition, nodes);
-      },
-      close() {
-        clients.close();
-        return Promise.resolve();
-      },
-    },
-    extensions: { workloads, nemeses },
+    driver: createDriver(definition, { clients, directory, names }),
+    extensions: { workloads, nemeses: nemeses.map((nemesis) => bindNemesis(nemesis, directory)) },
     traits: {
       checkerOptions: typeof checkerOptions === 'function' ? checkerOptions : () => checkerOptions,
       mayHoldOldKeys: true,
@@ -89,8 +64,11 @@ export function createCustomSystem(
       needsBaseline: definition.baseline !== false,
       fullRestart: definition.fullRestart !== false,
       defaultNodes: given ?? nodes,
-      targetsLeaderFirst: definition.leader !== undefined,
-      isHttp: 'kind' in definition.client && definition.client.kind === 'http',
+      targetsLeaderFirst: [definition, ...Object.values(definition.roles ?? {})].some(
+        ({ leader }) => leader !== undefined,
+      ),
+      isHttp: getTls === undefined && findHttpClient(definition) !== undefined,
+      ...(roles === undefined ? {} : { roles }),
       asksAllNodes: definition.asksAllNodes === true,
       ...(given === undefined ? {} : { maxNodes: given }),
     },
@@ -99,25 +77,19 @@ export function createCustomSystem(
     settings: createSettingSpecs(definition),
     constraints: {
       checkWorld: (world) => findUnsupportedReason(definition, world),
-      checkSettings: () => clients.obstacle?.() ?? null,
+      checkSettings: (_, ids) =>
+        checkNodeCount(roles, ids.length) ?? checkTls(getTls) ?? clients.obstacle?.() ?? null,
     },
-    launch: createLaunch(definition, composed, { folder, names }),
+    launch: {
+      ...launch,
+      // Every world asks for a node's environment, including those in which an image starts itself.
+      environment(config, settings) {
+        directory.learnConfig(config);
+        return launch.environment?.(config, settings) ?? {};
+      },
+    },
   };
 }
-
-const readyMs = 1000;
-
-/**
- * Stands in for `nodes` behind a load balancer, and throws on access: a client that bypassed the
- * balancer would invalidate the test.
- */
-const hiddenPeers = new Proxy<readonly Peer[]>([], {
-  get() {
-    throw new Error(
-      'the client uses `nodes`, which a load balancer hides; set `asksAllNodes: true` in the definition, or omit --via-balancer',
-    );
-  },
-});
 
 function findUnsupportedReason(
   { image, packages, command, compose }: SystemDefinition<unknown>,
@@ -131,47 +103,6 @@ function findUnsupportedReason(
   }
   if (world === 'local' && command === undefined) return 'its definition has no `command`';
   return null;
-}
-
-interface Clients {
-  readonly operations: Driver['operations'];
-  /** Why no operation can succeed, whatever the nodes do, or null. */
-  obstacle?(): string | null;
-  connect(options: ClientOptions): ReturnType<Driver['connect']>;
-  close(): void;
-}
-
-function createClients(
-  { client }: SystemDefinition<unknown>,
-  folder: string,
-  names: NodeNames,
-): Clients {
-  const noop = (): void => undefined;
-  if (!('kind' in client)) {
-    return {
-      operations: toOperationNames(withTransactions(Object.keys(client))),
-      connect: (options) => Promise.resolve(createFunctionClient(client, options)),
-      close: noop,
-    };
-  }
-  if (client.kind === 'grpc') {
-    const connector = createGrpcConnector(client, folder);
-    return {
-      obstacle: connector.obstacle,
-      operations: toOperationNames(Object.keys(client.calls)),
-      connect: (options) => Promise.resolve(connector.connect(options)),
-      close: noop,
-    };
-  }
-  if (client.kind === 'http') {
-    return {
-      operations: toOperationNames(Object.keys(client.requests)),
-      connect: (options) => Promise.resolve(createHttpClient(client, options, names.findByAddress)),
-      close: noop,
-    };
-  }
-  const pool = createProgramPool(client, folder);
-  return { operations: toOperationNames(client.operations), ...pool };
 }
 
 function createLaunch(

@@ -6,8 +6,9 @@ import type { WorkloadDefinition } from '../../core/workload.ts';
 import type { GrpcClient } from './grpc.ts';
 import type { HttpClient, HttpRequest } from './http-requests.ts';
 import type { Operations } from './operations.ts';
-import type { ExistingNode, StartingNode, Target } from './peer.ts';
+import type { ExistingNode, QueryTarget, SetupTarget, StartingNode } from './peer.ts';
 import type { ProgramClient } from './program.ts';
+import type { TlsOptions } from './tls.ts';
 
 /** A user-defined system: how to start its nodes and how clients talk to them. */
 export interface SystemDefinition<Connection = undefined> {
@@ -17,6 +18,11 @@ export interface SystemDefinition<Connection = undefined> {
   readonly summary?: string;
   /** The number of nodes. `--nodes` overrides it. Default: 3. */
   readonly nodes?: number;
+  /**
+   * The tiers of a cluster whose nodes are not all alike, by name. They replace `nodes`, and faults
+   * leave a majority of each. Default: none.
+   */
+  readonly roles?: Readonly<Record<string, RoleDefinition>>;
   /** The port on which a node listens in a container, or several ports by name. Default: 8080. */
   readonly port?: number | Readonly<Record<string, number>>;
   /** The command that starts a node as a local process. Required for `--world local`. */
@@ -85,17 +91,18 @@ export interface SystemDefinition<Connection = undefined> {
    * is ready. Default: the `leader` query if there is one; otherwise the node must accept a
    * connection and, if the client has `read`, serve a read.
    */
-  readonly ready?: HttpRequest | ((node: Target) => unknown);
+  readonly ready?: HttpRequest | ((node: QueryTarget) => unknown);
   /**
    * Asks a node for the current leader: a request such as `GET /status -> leader, term`, or a
-   * function. Default: the system has no leader.
+   * function. It may report one leader per shard. Default: the system has no leader.
    */
-  readonly leader?: HttpRequest | ((node: Target) => Leadership | Promise<Leadership>);
+  readonly leader?: HttpRequest | ((node: QueryTarget) => Leadership | Promise<Leadership>);
   /**
    * Runs once after all nodes accept connections, for example to form the cluster or create a
-   * table.
+   * table. Each node has the address at which dtest reaches it, and as `internal` the one that its
+   * peers use.
    */
-  readonly setup?: (nodes: readonly Target[]) => unknown;
+  readonly setup?: (nodes: readonly SetupTarget[]) => unknown;
   /** Set to `false` to skip the write and read through each node before a run. Default: `true`. */
   readonly baseline?: boolean;
   /**
@@ -118,7 +125,12 @@ export interface SystemDefinition<Connection = undefined> {
   /** How clients talk to a node: `http(…)`, `grpc(…)`, `program(…)`, or an object of functions. */
   readonly client: HttpClient | GrpcClient | ProgramClient | Operations<Connection>;
   /**
-   * The `host:port` addresses of an existing cluster: an array, or an object keyed by the names
+   * Makes `http`, `grpc`, `ready`, `leader` and `node.request` use TLS. Default: `true` if `addresses`
+   * has `https://` URLs, and otherwise no TLS.
+   */
+  readonly tls?: true | TlsOptions;
+  /**
+   * The `host:port` addresses or URLs of an existing cluster: an array, or an object keyed by the names
    * that the nodes use for each other. If set, dtest does not start any nodes.
    */
   readonly addresses?: readonly string[] | Readonly<Record<string, string>>;
@@ -142,6 +154,19 @@ export interface SystemDefinition<Connection = undefined> {
   readonly cut?: (
     links: readonly { readonly from: ExistingNode; readonly to: ExistingNode }[],
   ) => unknown;
+}
+
+/** A tier of the cluster. Its fields replace those of the system for its nodes. */
+export interface RoleDefinition extends Pick<
+  SystemDefinition,
+  'command' | 'env' | 'files' | 'ready' | 'leader'
+> {
+  /** The number of its nodes, or their names: Compose services, or keys of `addresses`. */
+  readonly nodes: number | readonly string[];
+  /** Set to `false` if clients do not talk to these nodes. Default: `true`. */
+  readonly clients?: boolean;
+  /** Set to `false` to keep faults from choosing these nodes as targets. Default: `true`. */
+  readonly faults?: boolean;
 }
 
 /** The services of a Compose file that are the nodes. */
@@ -240,6 +265,7 @@ const knownFields: Readonly<Record<keyof SystemDefinition, true>> = {
   name: true,
   summary: true,
   nodes: true,
+  roles: true,
   port: true,
   command: true,
   cwd: true,
@@ -264,6 +290,7 @@ const knownFields: Readonly<Record<keyof SystemDefinition, true>> = {
   checkerOptions: true,
   nemeses: true,
   client: true,
+  tls: true,
   addresses: true,
   at: true,
   kill: true,

@@ -5,8 +5,10 @@ import { type NodeId, nodeIds } from '../../core/node-id.ts';
 import type { FaultActions, ExistingCluster } from '../../core/system.ts';
 import { parseCommand } from './commands.ts';
 import type { NodeAction, SystemDefinition } from './definition.ts';
+import type { Directory } from './directory.ts';
 import { parseAddress, toPeer, listPorts } from './nodes.ts';
 import type { ExistingNode } from './peer.ts';
+import type { TlsOptions } from './tls.ts';
 
 /**
  * Builds an existing cluster from the definition's addresses and fault hooks. Returns undefined if
@@ -14,16 +16,15 @@ import type { ExistingNode } from './peer.ts';
  */
 export function createExistingCluster(
   definition: SystemDefinition<unknown>,
+  { complete }: Directory,
 ): ExistingCluster | undefined {
   const { addresses: at, cut } = definition;
   if (at === undefined) return undefined;
   const places = listExistingNodes(at);
   const [port] = listPorts(definition);
-  const known = new Map(places.map(({ id }, index) => [id, index]));
-  const describeNode = ({ id, addresses }: Node): ExistingNode => {
-    const index = known.get(id) ?? 0;
-    return { ...toPeer(id, addresses), index, name: places[index]?.name ?? id };
-  };
+  const ids = places.map(({ id }) => id);
+  const describeNode = ({ id, addresses }: Node): ExistingNode =>
+    complete(toPeer(id, addresses, ids));
   const actions: FaultActions = {
     ...createNodeActions(definition, describeNode),
     ...(cut === undefined
@@ -56,6 +57,21 @@ export function listExistingNodes(
   });
 }
 
+/** Returns the TLS options of a system, or undefined if it does not use TLS. */
+export function findTlsOptions({
+  tls,
+  addresses = [],
+}: SystemDefinition<unknown>): TlsOptions | undefined {
+  const all = listExistingNodes(addresses).map(({ address }) => address.trim().toLowerCase());
+  if (!tls && !all.some((address) => address.startsWith('https://'))) return undefined;
+  if (all.some((address) => address.startsWith('http://'))) {
+    throw new Error(
+      'expected all nodes to use TLS or none, got an http:// URL in `addresses` together with `tls` or an https:// URL',
+    );
+  }
+  return typeof tls === 'object' ? tls : {};
+}
+
 const hookNames = ['kill', 'start', 'pause', 'resume'] as const;
 
 type DescribeNode = (node: Node) => ExistingNode;
@@ -77,7 +93,7 @@ const run = promisify(execFile);
 const deadlineMs = 60_000;
 
 /** Calls a hook with a deadline, so that one that hangs cannot prevent the cluster from being healed. */
-async function callHook(name: string, hook: () => unknown): Promise<void> {
+export async function callHook<Result>(name: string, hook: () => Result): Promise<Awaited<Result>> {
   const deadline = Promise.withResolvers<never>();
   const timer = setTimeout(() => {
     deadline.reject(
@@ -87,7 +103,7 @@ async function callHook(name: string, hook: () => unknown): Promise<void> {
     );
   }, deadlineMs);
   try {
-    await Promise.race([hook(), deadline.promise]);
+    return await Promise.race([hook(), deadline.promise]);
   } finally {
     clearTimeout(timer);
   }

@@ -18,8 +18,10 @@ import { grpcStatusNames, interpretGrpcStatus } from './grpc-status.ts';
 import type { GrpcClient } from './grpc.ts';
 import { type ParsedRequest, createRequestMask, renderRequest } from './http-requests.ts';
 import { indeterminateOutcome, failOutcome, formatError } from './outcomes.ts';
+import type { Peer } from './peer.ts';
 import { type Mask, attachExchange, excerpt } from './raw-exchange.ts';
 import { probeConnection } from './reachable.ts';
+import { type Tls, explainConnectionError } from './tls.ts';
 import { toClientCall } from './client-call.ts';
 
 export interface GrpcConnector {
@@ -40,7 +42,7 @@ export function createGrpcConnector(client: GrpcClient, folder: string): GrpcCon
     if (loaded !== undefined) return loaded;
     const service = loadService(client.options, folder);
     checkCalls(client, service);
-    loaded = { ...client, service, mask: createRequestMask(client.calls) };
+    loaded = { ...client, service, mask: createRequestMask(client.calls, client.options.metadata) };
     return loaded;
   };
   return {
@@ -56,7 +58,11 @@ export function createGrpcConnector(client: GrpcClient, folder: string): GrpcCon
   };
 }
 
-function connect(client: LoadedClient, { node, clock, timeoutMs }: ClientOptions): Client {
+function connect(
+  client: LoadedClient,
+  { node, clock, timeoutMs, transport }: ClientOptions,
+): Client {
+  const tls = transport?.tls;
   const { service, calls, mask } = client;
   let stub: Stub | null = null;
   const close = (): void => {
@@ -75,22 +81,27 @@ function connect(client: LoadedClient, { node, clock, timeoutMs }: ClientOptions
       const request = `${method} ${body}`;
       if (stub === null) {
         // The library reports UNAVAILABLE whether or not it sent the request, so probe first.
-        const obstacle = await probeConnection(node, signal);
+        const obstacle = await probeConnection(
+          node,
+          signal,
+          tls && { ...tls.optionsFor(node), ALPNProtocols: ['h2'] },
+        );
         if (obstacle !== null) {
           return attachExchange(failOutcome('unreachable', obstacle), { request }, mask);
         }
-        stub = new service.Client(
-          node.address,
-          service.libraries.grpc.credentials.createInsecure(),
-        );
+        stub = createStub(service, node, tls);
       }
-      const reply = await sendCall(stub, method, encodeRequest(service, call, body), signal);
+      const reply = await sendCall(
+        stub,
+        { method, message: encodeRequest(service, call, body), metadata: createMetadata(client) },
+        signal,
+      );
       if (reply instanceof Error) {
         close();
         const outcome = indeterminateOutcome(
           op,
           signal.aborted ? 'timeout' : 'disconnected',
-          formatError(reply),
+          explainConnectionError(reply),
         );
         return attachExchange(outcome, { request }, mask);
       }
@@ -102,6 +113,23 @@ function connect(client: LoadedClient, { node, clock, timeoutMs }: ClientOptions
       return Promise.resolve();
     },
   };
+}
+
+function createStub({ Client, libraries }: GrpcService, node: Peer, tls: Tls | undefined): Stub {
+  const { credentials } = libraries.grpc;
+  if (tls === undefined) return new Client(node.address, credentials.createInsecure());
+  const { ca, key, cert } = tls.pem;
+  const { servername, checkServerIdentity, rejectUnauthorized } = tls.optionsFor(node);
+  const secure = credentials.createSsl(ca, key, cert, { checkServerIdentity, rejectUnauthorized });
+  // The library would send an IP address as the server name, which Node.js rejects.
+  const options = { 'grpc.ssl_target_name_override': servername ?? node.id };
+  return new Client(node.address, secure, options);
+}
+
+function createMetadata({ service, options }: LoadedClient): unknown {
+  const metadata = new service.libraries.grpc.Metadata();
+  for (const [name, value] of Object.entries(options.metadata ?? {})) metadata.set(name, value);
+  return metadata;
 }
 
 function classifyReply(
@@ -133,15 +161,20 @@ function encodeRequest(service: GrpcService, call: ParsedRequest, body: string):
   return message;
 }
 
+interface OutgoingCall {
+  readonly method: string;
+  readonly message: unknown;
+  readonly metadata: unknown;
+}
+
 /** Resolves with an error if the server sent no status. */
 function sendCall(
   stub: Stub,
-  method: string,
-  message: unknown,
+  { method, message, metadata }: OutgoingCall,
   signal: AbortSignal,
 ): Promise<ServiceResponse<string> | Error> {
   return new Promise((resolve) => {
-    const pending = stub[method]?.(message, (error, answer) => {
+    const pending = stub[method]?.(message, metadata, (error, answer) => {
       if (error !== null) {
         resolve(decodeError(error));
         return;

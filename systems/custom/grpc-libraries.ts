@@ -6,7 +6,11 @@ import { resolve } from 'node:path';
  */
 export interface Libraries {
   readonly grpc: {
-    readonly credentials: { createInsecure(): unknown };
+    readonly credentials: {
+      createInsecure(): unknown;
+      createSsl(ca?: Buffer, key?: Buffer, cert?: Buffer, verification?: object): unknown;
+    };
+    readonly Metadata: new () => { set(name: string, value: string): void };
     loadPackageDefinition(definition: unknown): Readonly<Record<string, unknown>>;
   };
   readonly loader: { loadSync(path: string, options: object): unknown };

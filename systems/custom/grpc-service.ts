@@ -8,6 +8,7 @@ import { formatError } from './outcomes.ts';
 export type Stub = Readonly<Record<string, Method | undefined>> & { close(): void };
 type Method = (
   request: unknown,
+  metadata: unknown,
   callback: (error: CallError | null, answer: unknown) => void,
 ) => { cancel(): void };
 
@@ -20,7 +21,7 @@ export interface CallError extends Error {
 
 /** The constructor of a stub, with the descriptor of each method. */
 interface StubConstructor {
-  new (address: string, credentials: unknown): Stub;
+  new (address: string, credentials: unknown, options?: object): Stub;
   readonly service: Readonly<Record<string, MethodDescriptor>>;
 }
 

@@ -25,6 +25,8 @@ export interface GrpcOptions extends Conditions<string> {
    * general form. Default: none.
    */
   readonly notDone?: readonly string[];
+  /** Metadata sent with every call, such as `{ authorization: 'Bearer …' }`. Default: none. */
+  readonly metadata?: Readonly<Record<string, string>>;
 }
 
 /** A declarative gRPC client. */
@@ -42,7 +44,7 @@ export function grpc(
   calls: Readonly<Record<string, GrpcCall | GrpcOperation>>,
   options: GrpcOptions,
 ): GrpcClient {
-  const known = [...conditionNames, 'notDone', 'proto', 'service'];
+  const known = [...conditionNames, 'notDone', 'proto', 'service', 'metadata'];
   assertKnown(Object.keys(options), known, 'options of grpc');
   validateConditions(options, validateGrpcStatus);
   return { kind: 'grpc', calls: parseOperations(calls, parseCall, validateGrpcStatus), options };

@@ -1,4 +1,3 @@
-import { Agent } from 'node:http';
 import { unescape } from 'node:querystring';
 import type { Op, Outcome } from '../../core/event.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
@@ -8,22 +7,21 @@ import type { ClientOptions } from './client-options.ts';
 import { createDeadline } from './deadline.ts';
 import { isRouterPage } from './failure-signals.ts';
 import { grpcStatusNames, interpretGrpcStatus } from './grpc-status.ts';
-import type { HttpResponse } from './http-exchange.ts';
+import { type HttpResponse, createAgent } from './http-exchange.ts';
 import { type FollowedExchange, followRedirects } from './http-redirects.ts';
 import { type HttpClient, type ParsedRequest, renderRequest } from './http-requests.ts';
-import type { NodeNames } from './node-names.ts';
 import { formatAddress } from './nodes.ts';
-import { indeterminateOutcome, failOutcome, formatError } from './outcomes.ts';
+import { indeterminateOutcome, failOutcome } from './outcomes.ts';
 import { attachExchange, excerpt } from './raw-exchange.ts';
+import { explainConnectionError } from './tls.ts';
 import { toClientCall } from './client-call.ts';
 
 /** A client of one node. Its connection stays open as long as every response arrives in time. */
 export function createHttpClient(
   client: HttpClient,
-  { node, timeoutMs, clock }: ClientOptions,
-  findNode: NodeNames['findByAddress'] = () => undefined,
+  { node, timeoutMs, clock, transport = {} }: ClientOptions,
 ): Client {
-  const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+  const agent = createAgent(transport, 1);
   const { headers = {} } = client.options;
   return {
     async invoke(op) {
@@ -38,16 +36,16 @@ export function createHttpClient(
       const followed = await followRedirects(
         node,
         { method, path, body, headers, agent, signal: deadline.signal },
-        (address) => findNode(address) !== undefined,
+        transport,
       );
       const { reply, redirects } = followed;
-      const last = reply.kind === 'answer' ? redirects.at(-1)?.address : undefined;
-      const isElsewhere = last !== undefined && formatAddress(last) !== node.address;
+      const last = reply.kind === 'answer' ? redirects.at(-1) : undefined;
+      const isElsewhere = last !== undefined && last.node?.id !== node.id;
       const response = formatResponse(followed);
       const raw = {
         request: `${method} ${path} ${body ?? ''}`,
         ...(response === '' ? {} : { response }),
-        ...(isElsewhere ? { answeredBy: findNode(last) ?? formatAddress(last) } : {}),
+        ...(isElsewhere ? { answeredBy: last.node?.id ?? formatAddress(last.address) } : {}),
       };
       const outcome = classifyReply({ ...followed, op, request, path, client });
       return attachExchange(outcome, raw, client.mask);
@@ -80,18 +78,18 @@ function classifyReply(completed: CompletedRequest): Outcome {
   const { op, reply } = completed;
   switch (reply.kind) {
     case 'unsent':
-      return failOutcome('unreachable', formatError(reply.error));
+      return failOutcome('unreachable', addNote(explainConnectionError(reply.error), completed));
     case 'late':
-      return indeterminateOutcome(op, 'timeout', formatError(reply.error));
+      return indeterminateOutcome(op, 'timeout', explainConnectionError(reply.error));
     case 'lost':
-      return indeterminateOutcome(op, 'disconnected', formatError(reply.error));
+      return indeterminateOutcome(op, 'disconnected', explainConnectionError(reply.error));
     case 'answer':
       return classifyAnswer(completed, reply);
   }
 }
 
 function classifyAnswer(completed: CompletedRequest, answer: HttpResponse): Outcome {
-  const { op, request, path, client, notFollowed } = completed;
+  const { op, request, path, client } = completed;
   const { status, text } = answer;
   const json = request.codec.parse(text);
   const body = isJsonObject(json) ? json : {};
@@ -108,9 +106,13 @@ function classifyAnswer(completed: CompletedRequest, answer: HttpResponse): Outc
     ...findCaveat(completed, answer),
     summarize() {
       const summary = `${request.method} ${path}: ${excerpt(formatResponse(completed), client.mask)}`;
-      return notFollowed === undefined ? summary : `${summary}; ${notFollowed}`;
+      return addNote(summary, completed);
     },
   });
+}
+
+function addNote(message: string, { note }: FollowedExchange): string {
+  return note === undefined ? message : `${message}; ${note}`;
 }
 
 function isJsonObject(json: Json | undefined): json is JsonObject {

@@ -1,12 +1,15 @@
-import { type Agent, type IncomingHttpHeaders, request } from 'node:http';
+import { Agent, type IncomingHttpHeaders, request } from 'node:http';
+import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import type { ConnectionOptions } from 'node:tls';
 import type { Address } from '../../core/cluster.ts';
+import type { Transport } from './transport.ts';
 
 export interface Exchange {
   readonly method: string;
   readonly path: string;
   readonly body: string | undefined;
   readonly headers: Readonly<Record<string, string>>;
-  readonly agent?: Agent;
+  readonly agent: Agent;
   /** Aborts at the deadline. */
   readonly signal: AbortSignal;
 }
@@ -22,10 +25,17 @@ export interface HttpResponse {
   readonly text: string;
 }
 
+/** Creates a pool of persistent connections. */
+export function createAgent({ tls }: Transport, maxSockets = Infinity): Agent {
+  const options = { keepAlive: true, maxSockets };
+  return tls === undefined ? new Agent(options) : new HttpsAgent(options);
+}
+
 /** Sends one request, without retries. Network errors are returned, not thrown. */
 export function sendRequest(
   to: Address,
-  { body, headers, agent, ...rest }: Exchange,
+  { body, headers, ...rest }: Exchange,
+  tls: ConnectionOptions | undefined,
 ): Promise<Reply> {
   return new Promise((resolve) => {
     let isSent = false;
@@ -35,8 +45,10 @@ export function sendRequest(
       resolve({ kind: isSent ? lost : 'unsent', error: signal.aborted ? signal.reason : error });
     };
     const content = body === undefined ? {} : { 'content-type': 'application/json' };
-    const sent = request({
+    const send = tls === undefined ? request : httpsRequest;
+    const sent = send({
       ...rest,
+      ...tls,
       host: to.host,
       port: to.port,
       headers: {
@@ -44,11 +56,11 @@ export function sendRequest(
         ...(body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) }),
         ...headers,
       },
-      ...(agent === undefined ? {} : { agent }),
     });
     sent.on('socket', (socket) => {
       if (!socket.connecting) isSent = true;
-      else socket.once('connect', () => (isSent = true));
+      // With TLS, no part of the request leaves before the handshake is complete.
+      else socket.once(tls === undefined ? 'connect' : 'secureConnect', () => (isSent = true));
     });
     sent.on('error', fail);
     sent.on('response', (response) => {

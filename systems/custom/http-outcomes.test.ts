@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { Address } from '../../core/cluster.ts';
 import type { Op, Outcome } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { createHttpClient } from './http-client.ts';
 import { type HttpOperation, type HttpOptions, type HttpRequest, http } from './http-requests.ts';
-import { createNodeNames } from './node-names.ts';
 import { toPeer } from './nodes.ts';
 import { systemClock } from './system-clock.ts';
 import { type OddServer, oddServer } from './testing/odd-server.ts';
@@ -21,11 +21,11 @@ const getAddress = ({ node }: OddServer): string => toPeer(node.id, node.address
 
 /** Sends the operations to n1, in a cluster whose other node is n2. */
 async function invokeAll(client: ReturnType<typeof http>, ops: readonly Op[]): Promise<Outcome[]> {
-  const names = createNodeNames();
-  names.learn([first.node, { ...second.node, id: 'n2' }]);
+  const other = toPeer('n2', second.node.addresses);
+  const findNode = ({ port }: Address) => (port === other.port ? other : undefined);
   const node = toPeer('n1', first.node.addresses);
-  const options = { node, timeoutMs: 300_000, clock: systemClock };
-  await using connected = createHttpClient(client, options, names.findByAddress);
+  const options = { node, timeoutMs: 300_000, clock: systemClock, transport: { findNode } };
+  await using connected = createHttpClient(client, options);
   const outcomes: Outcome[] = [];
   for (const op of ops) outcomes.push(await connected.invoke(op));
   return outcomes;

@@ -1,7 +1,9 @@
 import type { Address } from '../../core/cluster.ts';
 import { type Exchange, type Reply, sendRequest } from './http-exchange.ts';
-import { formatAddress } from './nodes.ts';
+import { formatAddress, toAddress } from './nodes.ts';
+import type { Peer } from './peer.ts';
 import { findSecretFields, isContentHeader } from './raw-exchange.ts';
+import type { Transport } from './transport.ts';
 
 const maxRedirects = 5;
 
@@ -10,13 +12,16 @@ export interface FollowedExchange {
   readonly reply: Reply;
   /** The redirects that were followed, in order. */
   readonly redirects: readonly Redirect[];
-  /** Why the reply, itself a redirect, was not followed. */
-  readonly notFollowed?: string;
+  /** Why the last redirect was not followed, or led nowhere. */
+  readonly note?: string;
 }
 
 export interface Redirect {
   readonly status: number;
+  /** The address in the `Location` header. */
   readonly address: Address;
+  /** The node that this address denotes, if any. */
+  readonly node: Peer | undefined;
   /** With the query. */
   readonly path: string;
 }
@@ -26,29 +31,40 @@ export interface Redirect {
  * Credentials go only to the first server and to nodes of the cluster (RFC 9110, 15.4).
  */
 export async function followRedirects(
-  first: Address,
+  first: Peer,
   request: Exchange,
-  isNode: (address: Address) => boolean = () => false,
+  { tls, findNode }: Transport,
 ): Promise<FollowedExchange> {
+  const scheme = tls === undefined ? 'http:' : 'https:';
   const redirects: Redirect[] = [];
-  let address = first;
+  let address: Address = first;
+  let node: Peer | undefined = first;
   let { path, headers } = request;
   for (;;) {
-    const reply = await sendRequest(address, { ...request, path, headers });
+    const tlsOptions = node === undefined ? tls?.outsideOptions : tls?.optionsFor(node);
+    const reply = await sendRequest(node ?? address, { ...request, path, headers }, tlsOptions);
+    if (reply.kind === 'unsent' && node === undefined) {
+      const note = `the redirect led to ${formatAddress(address)}, which is not a known name or address of a node`;
+      return { reply, redirects, note };
+    }
     if (reply.kind !== 'answer' || ![307, 308].includes(reply.status)) return { reply, redirects };
     const { location = '' } = reply.headers;
     const stop = (why: string): FollowedExchange => ({
       reply,
       redirects,
-      notFollowed: `the redirect to "${location}" was not followed: ${why}`,
+      note: `the redirect to "${location}" was not followed: ${why}`,
     });
-    const url =
-      location === '' ? null : URL.parse(location, `http://${formatAddress(address)}${path}`);
-    if (url?.protocol !== 'http:') return stop('expected an http: URL');
+    const base = `${scheme}//${formatAddress(address)}${path}`;
+    const url = location === '' ? null : URL.parse(location, base);
+    if (url?.protocol !== scheme) {
+      const advice = url?.protocol === 'https:' ? '; set `tls` to use HTTPS' : '';
+      return stop(`expected an ${scheme} URL${advice}`);
+    }
     if (redirects.length === maxRedirects) return stop(`more than ${maxRedirects} redirects`);
-    address = { host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port || 80) };
+    address = toAddress(url);
     path = `${url.pathname}${url.search}`;
-    if (formatAddress(address) !== formatAddress(first) && !isNode(address)) {
+    node = formatAddress(address) === formatAddress(first) ? first : findNode?.(address);
+    if (node === undefined) {
       if (findSecretFields(request.body ?? '').length > 0) {
         return stop('the request body has credentials, and the target is not a node');
       }
@@ -57,6 +73,6 @@ export async function followRedirects(
         Object.entries(headers).filter(([name]) => isContentHeader(name)),
       );
     }
-    redirects.push({ status: reply.status, address, path });
+    redirects.push({ status: reply.status, address, node, path });
   }
 }

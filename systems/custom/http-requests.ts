@@ -31,8 +31,8 @@ export interface HttpOptions extends Conditions<number> {
    */
   readonly notDone?: readonly number[];
   /**
-   * Headers sent with every request, but not after a redirect to a server outside the cluster.
-   * Default: none.
+   * Headers sent with every request, including those of `ready`, `leader` and `setup`, but not after
+   * a redirect to a server outside the cluster. Default: none.
    */
   readonly headers?: Readonly<Record<string, string>>;
 }

@@ -5,13 +5,10 @@ import { needsCondition } from './classify.ts';
 import { createDeadline } from './deadline.ts';
 import type { SystemDefinition } from './definition.ts';
 import { runGuarded } from './guarded.ts';
-import { followRedirects } from './http-redirects.ts';
-import { type ParsedRequest, extractValues, parseRequest } from './http-requests.ts';
-import { parseLeadership } from './leadership.ts';
-import { toPeer } from './nodes.ts';
-import { formatError } from './outcomes.ts';
-import type { Target } from './peer.ts';
-import { createMask, excerpt } from './raw-exchange.ts';
+import { parseRequest } from './http-requests.ts';
+import { parseLeadership, scopeToRole } from './leadership.ts';
+import type { CreateTarget } from './node-requests.ts';
+import type { QueryTarget } from './peer.ts';
 import { probeConnection } from './reachable.ts';
 import { systemClock } from './system-clock.ts';
 
@@ -20,6 +17,7 @@ const deadlineMs = 500;
 
 export interface InspectorOptions {
   readonly definition: SystemDefinition<unknown>;
+  readonly createTarget: CreateTarget;
   /** Resolves a name, address or URL reported by the service to a node ID. */
   readonly resolveNode: (text: string) => NodeId;
   /** Connects a client for the readiness read. Null if the client has no `read`. */
@@ -31,26 +29,35 @@ export interface InspectorOptions {
  * `leader`.
  */
 export function createInspector({
-  definition: { ready, leader },
+  definition,
+  createTarget,
   resolveNode,
   reader,
 }: InspectorOptions): (node: Node) => Promise<NodeStatus> {
-  const isReady = ready === undefined ? null : asFunction(ready);
-  const queryLeader = leader === undefined ? null : asFunction(leader);
+  const commonQueries = createQueries(definition);
+  const roles = new Map(
+    Object.entries(definition.roles ?? {}).map(([name, role]) => [
+      name,
+      { role, queries: createQueries({ ...definition, ...role }) },
+    ]),
+  );
   const probeRead = createReadProbe(reader);
   return async (node) => {
     using deadline = createDeadline(systemClock, deadlineMs);
     const { signal } = deadline;
-    const target = { ...toPeer(node.id, node.addresses), signal };
+    const target = createTarget(node, signal);
+    const { role, queries = commonQueries } = roles.get(target.role ?? '') ?? {};
+    const { isReady, queryLeader } = queries;
     if (isReady !== null) await runGuarded(signal, () => isReady(target)).result;
     if (queryLeader !== null) {
       const reported = await runGuarded(signal, () => queryLeader(target)).result;
-      return parseLeadership(node.id, reported, resolveNode);
+      const status = parseLeadership(node.id, reported, resolveNode);
+      return role?.leader === undefined ? status : scopeToRole(status, target.role ?? '');
     }
     if (isReady === null) {
       const obstacle = await probeConnection(target, signal);
       if (obstacle !== null) throw new Error(`no connection to ${target.address}: ${obstacle}`);
-      const readError = await probeRead(node);
+      const readError = role?.clients === false ? null : await probeRead(node);
       if (readError !== null) {
         return { id: node.id, role: 'other', term: 0, obstacle: `cannot be read: ${readError}` };
       }
@@ -59,37 +66,30 @@ export function createInspector({
   };
 }
 
-type NodeQuery = (node: Target) => unknown;
+type NodeQuery = (node: QueryTarget) => unknown;
 
-/**
- * Converts a request template to a function. The first value of the response is the leader, the
- * second is the term, and the third is the shard.
- */
-function asFunction(given: string | NodeQuery): NodeQuery {
-  if (typeof given !== 'string') return given;
-  const request = parseRequest(given);
-  return async (node) => {
-    const [leader, term, shard] = await queryNode(node, request);
-    return Array.isArray(leader) ? (leader as unknown[]) : { leader, term, shard };
-  };
+interface Queries {
+  readonly isReady: NodeQuery | null;
+  readonly queryLeader: NodeQuery | null;
 }
 
-async function queryNode(node: Target, request: ParsedRequest): Promise<readonly unknown[]> {
-  const { method, path, body } = request;
-  const { signal } = node;
-  const { reply } = await followRedirects(node, { method, path, body, headers: {}, signal });
-  const createError = (problem: string): Error => {
-    const mask = createMask({}, [`${path} ${body ?? ''}`]);
-    return new Error(excerpt(`${method} ${path}: ${problem}`, mask));
+function createQueries({ ready, leader }: Pick<SystemDefinition, 'ready' | 'leader'>): Queries {
+  return { isReady: toQuery(ready), queryLeader: toQuery(leader) };
+}
+
+/**
+ * Converts a request template to a function. The fields that it selects are the leader or an array of
+ * leaders, the term, and the shard.
+ */
+function toQuery(given: string | NodeQuery | undefined): NodeQuery | null {
+  if (typeof given !== 'string') return given ?? null;
+  const { length } = parseRequest(given).answers;
+  return async (node) => {
+    const selected = await node.request(given);
+    const values = length > 1 ? (selected as readonly unknown[]) : [selected];
+    const [leader, term, shard] = values.slice(0, length);
+    return Array.isArray(leader) ? (leader as unknown[]) : { leader, term, shard };
   };
-  if (reply.kind !== 'answer') throw createError(formatError(reply.error));
-  const { status, text } = reply;
-  if (status < 200 || status >= 300) throw createError(`${status} ${text}`);
-  try {
-    return request.answers.length === 0 ? [] : extractValues(request.codec.parse(text), request);
-  } catch (error) {
-    throw createError(`${formatError(error)}, got ${text}`);
-  }
 }
 
 /** Limits the load that readiness reads put on the system. */

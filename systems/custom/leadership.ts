@@ -36,6 +36,15 @@ export function parseLeadership(
   return { id, ...summarizeShards([...shards.values()]), shards: Object.fromEntries(shards) };
 }
 
+/** Keeps the leaders of one role apart from those of others, by making them shards of that name. */
+export function scopeToRole({ id, shards, ...own }: NodeStatus, role: string): NodeStatus {
+  const scoped =
+    shards === undefined
+      ? [[role, own] as const]
+      : Object.entries(shards).map(([name, shard]) => [`${role}/${name}`, shard] as const);
+  return { id, ...own, shards: Object.fromEntries(scoped) };
+}
+
 function toReport(reported: unknown): Report {
   return typeof reported === 'object' && reported !== null ? reported : { leader: reported };
 }

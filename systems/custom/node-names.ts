@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import type { Address } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { formatAddress } from './nodes.ts';
@@ -10,43 +11,72 @@ export interface NodeNames {
   learn(nodes: readonly KnownNode[]): void;
   /** Throws if no node matches. */
   readonly find: (text: string) => NodeId;
-  /** The node that listens at exactly this host and port, if any. */
-  readonly findByAddress: (address: Address) => NodeId | undefined;
+  /** Finds the node and the name of its port that an address denotes, inside or outside the cluster. */
+  readonly findByAddress: (address: Address) => NodePort | undefined;
+}
+
+interface NodePort {
+  readonly id: NodeId;
+  /** Undefined if the node is known by its name, but not the ports that it has under that name. */
+  readonly portName: string | undefined;
 }
 
 interface KnownNode {
   readonly id: NodeId;
   readonly addresses?: Readonly<Record<string, Address>>;
+  /** Another name of the node, or its `host:port`. */
   readonly address?: string;
+  /** The ports behind that name are unknown, as those of an existing cluster are. */
+  readonly hasUnknownPorts?: boolean;
 }
 
 /** Creates a resolver for the IDs, addresses and URLs by which a service refers to its nodes. */
 export function createNodeNames(): NodeNames {
   const names = new Map<string, NodeId>();
-  const ports = new Set<`${NodeId}:${number}`>();
+  const portNames = new Map<`${NodeId}:${number}`, string>();
+  const nodesByHost = new Map<string, Set<NodeId>>();
+  const namesWithUnknownPorts = new Set<string>();
+
+  /** Also accepts a qualified name, such as `kv-0.kv.default.svc` for `kv-0`. */
+  const findName = (host: string): string | undefined => {
+    const [firstLabel = ''] = host.split('.');
+    return (isIP(host) === 0 ? [host, firstLabel] : [host]).find((name) => names.has(name));
+  };
+  const findByHost = (host: string): NodeId | undefined => {
+    const [only, ...others] = host === '127.0.0.1' ? [] : (nodesByHost.get(host) ?? []);
+    return names.get(findName(host) ?? '') ?? (others.length === 0 ? only : undefined);
+  };
+  const findExactly = (address: string): NodeId | undefined =>
+    names.get(address) ?? names.get(address.replace(/^localhost:/, '127.0.0.1:'));
+
   return {
     learn(nodes) {
-      for (const { id, address, addresses = {} } of nodes) {
-        names.set(id, id);
+      for (const { id, address, addresses = {}, hasUnknownPorts = false } of nodes) {
+        // A service may use the name `n1` for the node whose ID is `n2`.
+        if (!names.has(id)) names.set(id, id);
         if (address !== undefined) names.set(address, id);
-        for (const each of Object.values(addresses)) {
+        if (address !== undefined && hasUnknownPorts) namesWithUnknownPorts.add(address);
+        for (const [portName, each] of Object.entries(addresses)) {
           names.set(formatAddress(each), id);
-          ports.add(`${id}:${each.port}`);
+          portNames.set(`${id}:${each.port}`, portName);
+          nodesByHost.set(each.host, new Set(nodesByHost.get(each.host)).add(id));
         }
       }
     },
-    findByAddress({ host, port }) {
-      const byAddress =
-        names.get(formatAddress({ host, port })) ??
-        (host === 'localhost' ? names.get(`127.0.0.1:${port}`) : undefined);
-      if (byAddress !== undefined) return byAddress;
-      const byName = names.get(host);
-      return byName !== undefined && ports.has(`${byName}:${port}`) ? byName : undefined;
+    findByAddress(address) {
+      const { host, port } = address;
+      const id = findExactly(formatAddress(address)) ?? findByHost(host);
+      if (id === undefined) return undefined;
+      const portName = portNames.get(`${id}:${port}`);
+      // Another port of a host that dtest dials directly belongs to another service.
+      const acceptsAnyPort =
+        namesWithUnknownPorts.has(findName(host) ?? '') && !nodesByHost.has(host);
+      return portName !== undefined || acceptsAnyPort ? { id, portName } : undefined;
     },
     find(text) {
       const address = text.replace(/^\w+:\/\//, '').replace(/\/.*$/, '');
       const found =
-        names.get(text) ?? names.get(address) ?? names.get(address.replace(/:\d+$/, ''));
+        names.get(text) ?? findExactly(address) ?? findByHost(address.replace(/:\d+$/, ''));
       if (found !== undefined) return found;
       const known = [...new Set(names.values())].join(', ');
       throw new Error(`expected the leader to be one of ${known}, or its address, got "${text}"`);

@@ -4,6 +4,7 @@ import type { Settings } from '../../core/settings.ts';
 import type { NodeConfig, PortSpec } from '../../core/system.ts';
 import type { SystemDefinition } from './definition.ts';
 import type { Peer, StartingNode } from './peer.ts';
+import { maskSecretFields } from './raw-exchange.ts';
 
 /** The name of the port if the definition has only one. */
 const defaultPortName = 'port';
@@ -69,8 +70,19 @@ export function formatAddress({ host, port }: Address): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
+/** Returns the host and port of an HTTP or HTTPS URL. */
+export function toAddress({ hostname, port, protocol }: URL): Address {
+  const defaultPort = protocol === 'https:' ? 443 : 80;
+  return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || defaultPort) };
+}
+
+/** Parses an entry of `addresses`: `host:port`, or an HTTP or HTTPS URL without a path. */
 export function parseAddress(text: string): Address {
-  const [, host = '', port = ''] = /^(.+):(\d+)$/.exec(text.trim()) ?? [];
+  const url = /^\s*https?:\/\//i.test(text) ? URL.parse(text) : null;
+  if (url !== null && url.href === `${url.origin}/`) return toAddress(url);
+  const [, host = '', port = ''] = /^([^/]+):(\d+)$/.exec(text.trim()) ?? [];
   if (host !== '') return { host: host.replace(/^\[|\]$/g, ''), port: Number(port) };
-  throw new Error(`expected an address such as 10.0.0.5:8080 in \`addresses\`, got "${text}"`);
+  throw new Error(
+    `expected an address such as 10.0.0.5:8080 or https://kv1.example.com, without a path or credentials, in \`addresses\`, got "${maskSecretFields(text)}"`,
+  );
 }

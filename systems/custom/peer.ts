@@ -1,24 +1,34 @@
 import type { Address } from '../../core/cluster.ts';
+import type { Json } from '../../core/json.ts';
 
-/** A node and the address at which it is reachable. */
-export interface Peer extends Address {
-  /** `n1`, `n2`, … */
-  readonly id: string;
-  /** The position of the node in the cluster, starting at 0. */
-  readonly index: number;
+/** A host with its ports. */
+export interface Endpoint extends Address {
   /** All port numbers by name. `port` is the first of them. */
   readonly ports: Readonly<Record<string, number>>;
   /** `host:port` */
   readonly address: string;
-  /** `http://host:port` */
+  /** `http://host:port`, or `https://host:port` if the system uses TLS. */
   readonly url: string;
 }
 
-/** A node of an existing cluster. */
-export interface ExistingNode extends Peer {
-  /** The node's key in `addresses`, or its ID if `addresses` is an array. */
+/** A node and the address at which it is reachable. */
+export interface Peer extends Endpoint {
+  /** `n1`, `n2`, … */
+  readonly id: string;
+  /** The position of the node in the cluster, starting at 0. */
+  readonly index: number;
+  /** The node's key in `roles`. Absent if the system has no roles. */
+  readonly role?: string;
+}
+
+/** A node with the name that the system file gives it. */
+export interface NamedNode extends Peer {
+  /** The node's key in `addresses` or its Compose service. Otherwise its ID. */
   readonly name: string;
 }
+
+/** A node of an existing cluster. */
+export type ExistingNode = NamedNode;
 
 /** A node that is about to start, with addresses as seen from its own process. */
 export interface StartingNode extends Peer {
@@ -36,4 +46,23 @@ export interface StartingNode extends Peer {
 export interface Target extends Peer {
   /** Aborts when the request times out. */
   readonly signal: AbortSignal;
+}
+
+/** The node that `ready` or `leader` queries. */
+export interface QueryTarget extends Target, NamedNode {
+  /**
+   * Sends an HTTP request such as `POST /join {"id": 2}` to the node, with the system's `tls`, the
+   * `headers` of `http` and those given here. Resolves with the parsed JSON, the text if it is not
+   * JSON, or the field after `->` (an array if there are several). Rejects unless the status is 2xx.
+   */
+  readonly request: (
+    template: string,
+    headers?: Readonly<Record<string, string>>,
+  ) => Promise<Json | undefined>;
+}
+
+/** A node as `setup` receives it. `host` and `port` are those at which dtest reaches it. */
+export interface SetupTarget extends QueryTarget {
+  /** The address at which the other nodes reach it. Use this one to form the cluster. */
+  readonly internal: Endpoint;
 }

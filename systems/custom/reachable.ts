@@ -1,25 +1,29 @@
 import { connect } from 'node:net';
+import { type ConnectionOptions, connect as connectWithTls } from 'node:tls';
 import type { Address } from '../../core/cluster.ts';
-import { getErrorCode, formatError } from './outcomes.ts';
+import { formatError } from './outcomes.ts';
+import { explainConnectionError } from './tls.ts';
 
 /**
  * Tries to connect, and returns the error message or null on success. A paused process also passes,
- * because its kernel accepts the connection.
+ * because its kernel accepts the connection. With `tls`, the handshake must succeed too.
  */
 export function probeConnection(
   { host, port }: Address,
   signal: AbortSignal,
+  tls?: ConnectionOptions,
 ): Promise<string | null> {
   return new Promise((resolve) => {
-    const socket = connect({ host, port });
+    const socket =
+      tls === undefined ? connect({ host, port }) : connectWithTls({ ...tls, host, port });
     const end = (problem: string | null): void => {
       signal.removeEventListener('abort', onAbort);
       socket.destroy();
       resolve(problem);
     };
     const onAbort = (): void => end(formatError(signal.reason));
-    socket.once('connect', () => end(null));
-    socket.once('error', (error) => end(formatError(error) || getErrorCode(error)));
+    socket.once(tls === undefined ? 'connect' : 'secureConnect', () => end(null));
+    socket.on('error', (error) => end(explainConnectionError(error)));
     signal.addEventListener('abort', onAbort);
     if (signal.aborted) onAbort();
   });

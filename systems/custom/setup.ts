@@ -1,37 +1,61 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node } from '../../core/cluster.ts';
+import type { SetupOptions } from '../../core/system.ts';
 import { createDeadline } from './deadline.ts';
 import type { SystemDefinition } from './definition.ts';
 import { runGuarded } from './guarded.ts';
-import { toPeers } from './nodes.ts';
 import { formatError } from './outcomes.ts';
+import type { SetupTarget } from './peer.ts';
 import { probeConnection } from './reachable.ts';
 import { systemClock } from './system-clock.ts';
 
 const deadlineMs = 180_000;
 const pollIntervalMs = 100;
 
+interface SetupContext extends SetupOptions {
+  readonly createTarget: (node: Node, signal: AbortSignal) => SetupTarget;
+}
+
 /**
  * Runs the definition's `setup` once all nodes accept connections. Rejects if it throws or times
- * out.
+ * out, if a node exits first, and as soon as the signal aborts.
  */
 export async function runSetup(
   { name, setup }: Pick<SystemDefinition<unknown>, 'name' | 'setup'>,
   nodes: readonly Node[],
+  { createTarget, signal: interruption, onProgress }: SetupContext,
 ): Promise<void> {
   if (setup === undefined) return;
   using deadline = createDeadline(systemClock, deadlineMs);
-  const { signal } = deadline;
-  const targets = toPeers(nodes).map((peer) => ({ ...peer, signal }));
+  const signal = AbortSignal.any([deadline.signal, ...(interruption ? [interruption] : [])]);
   try {
-    for (const target of targets) {
-      while (!signal.aborted && (await probeConnection(target, signal)) !== null)
-        await sleep(pollIntervalMs);
-    }
+    for (const node of nodes)
+      await waitUntilListening(node, createTarget(node, signal), onProgress);
+    onProgress?.('running `setup`');
+    const targets = nodes.map((node) => createTarget(node, signal));
     await runGuarded(signal, () => setup(targets)).result;
   } catch (error) {
     throw new Error(`expected the setup of ${name} to succeed, but: ${formatError(error)}`, {
       cause: error,
     });
+  }
+}
+
+async function waitUntilListening(
+  node: Node,
+  target: SetupTarget,
+  onProgress: SetupOptions['onProgress'],
+): Promise<void> {
+  const { signal, address } = target;
+  for (;;) {
+    const obstacle = await probeConnection(target, signal);
+    if (obstacle === null) return;
+    if (signal.aborted) throw new Error(`${node.id} did not listen on ${address}: ${obstacle}`);
+    if (!(await node.isRunning())) {
+      const lastLine = (await node.logs()).trimEnd().split('\n').at(-1) ?? '';
+      throw new Error(`${node.id} exited before it listened; its log ends with: ${lastLine}`);
+    }
+    onProgress?.(`waiting until ${node.id} listens on ${address}`);
+    await sleep(pollIntervalMs);
   }
 }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node } from '../../core/cluster.ts';
-import type { World } from '../../core/system.ts';
+import type { World, WorldOptions } from '../../core/system.ts';
 import { defaultStateDir } from '../local/state-directory.ts';
 import { cleanExisting } from './clean.ts';
 import { attachToCluster } from './cluster.ts';
@@ -17,7 +17,7 @@ export function createExistingWorld(stateDir: string): World {
     clean: (options) => cleanExisting(options, stateDir),
     async start(options) {
       const cluster = attachToCluster(options);
-      await waitUntilListening(cluster.nodes);
+      await waitUntilListening(cluster.nodes, options);
       return withHealing(cluster, options, stateDir);
     },
   };
@@ -29,12 +29,17 @@ export const existingWorld: World = createExistingWorld(defaultStateDir());
 const startTimeoutMs = 10_000;
 const pollIntervalMs = 100;
 
-async function waitUntilListening(nodes: readonly Node[]): Promise<void> {
+async function waitUntilListening(
+  nodes: readonly Node[],
+  { signal, onProgress }: WorldOptions,
+): Promise<void> {
   const endMs = performance.now() + startTimeoutMs;
   for (const node of nodes) {
+    const where = Object.values(node.addresses).map(({ host, port }) => `${host}:${port}`);
     while (!(await node.isRunning())) {
+      signal?.throwIfAborted();
+      onProgress?.(`waiting until ${node.id} listens on ${where.join(' and ')}`);
       if (performance.now() > endMs) {
-        const where = Object.values(node.addresses).map(({ host, port }) => `${host}:${port}`);
         throw new Error(
           `expected ${node.id} to listen on ${where.join(' and ')}, but nothing answered within ${startTimeoutMs / 1000} s; is it running, and is the address correct?`,
         );

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defineSystem } from '../../custom/definition.ts';
-import type { StartingNode, Target } from '../../custom/peer.ts';
+import type { SetupTarget, StartingNode, Target } from '../../custom/peer.ts';
 import { type JetStream, openJetStream } from './jetstream.ts';
 import { queueStream, queues } from './queues.ts';
 import { registerStream, registers } from './registers.ts';
@@ -26,7 +26,7 @@ export const nats = defineSystem<JetStream>({
     return cluster?.leader;
   },
   setup: async (nodes) => {
-    const [first] = nodes as readonly [Target];
+    const [first] = nodes as readonly [SetupTarget];
     for (const stream of [queueStream, registerStream]) {
       const config = { ...stream, num_replicas: Math.min(nodes.length, 3) };
       while (!first.signal.aborted && !(await tryCreateStream(first, config))) await sleep(200);

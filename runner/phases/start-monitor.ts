@@ -1,0 +1,53 @@
+import type { Clock } from '../../core/clock.ts';
+import type { Node } from '../../core/cluster.ts';
+import type { NodeId } from '../../core/node-id.ts';
+
+/** Tells the user what a slow start is waiting for. Dispose of it when the cluster is ready. */
+export interface StartMonitor extends Disposable {
+  /** Records the current obstacle, and the nodes whose logs may explain it. Default: all nodes. */
+  readonly update: (obstacle: string, suspects?: readonly NodeId[]) => void;
+}
+
+const firstNoteMs = 5000;
+const noteIntervalMs = 15_000;
+const maxNodes = 3;
+const maxLogLines = 3;
+const maxLineLength = 300;
+
+/** Starts to report the obstacle and the nodes' last log lines, at intervals. */
+export function monitorStart(
+  nodes: readonly Node[],
+  clock: Pick<Clock, 'after'>,
+  onNote: ((line: string) => void) | undefined,
+): StartMonitor {
+  let obstacle = 'waiting for the nodes';
+  let suspects = nodes;
+  let isEnded = false;
+  let cancel = (): void => undefined;
+
+  const report = async (elapsedMs: number): Promise<void> => {
+    const heading = `still starting after ${elapsedMs / 1000} s: ${obstacle}`;
+    const tails = await Promise.all(suspects.slice(0, maxNodes).map(readLogTail));
+    if (isEnded) return;
+    for (const line of [heading, ...tails.flat()]) onNote?.(line);
+    cancel = clock.after(noteIntervalMs, () => void report(elapsedMs + noteIntervalMs));
+  };
+  if (onNote !== undefined) cancel = clock.after(firstNoteMs, () => void report(firstNoteMs));
+
+  return {
+    update(text, ids = []) {
+      obstacle = text;
+      suspects = ids.length === 0 ? nodes : nodes.filter(({ id }) => ids.includes(id));
+    },
+    [Symbol.dispose]() {
+      isEnded = true;
+      cancel();
+    },
+  };
+}
+
+async function readLogTail(node: Node): Promise<readonly string[]> {
+  const log = await node.logs().catch(() => '');
+  const lines = log.split('\n').filter((line) => line.trim() !== '');
+  return lines.slice(-maxLogLines).map((line) => `  ${node.id} | ${line.slice(0, maxLineLength)}`);
+}

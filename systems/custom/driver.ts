@@ -1,0 +1,123 @@
+import type { Node } from '../../core/cluster.ts';
+import type { Driver } from '../../core/system.ts';
+import { toOperationNames } from './client-call.ts';
+import type { ClientOptions } from './client-options.ts';
+import type { SystemDefinition } from './definition.ts';
+import type { Directory } from './directory.ts';
+import { createFunctionClient } from './function-client.ts';
+import { createGrpcConnector } from './grpc-client.ts';
+import { createHttpClient } from './http-client.ts';
+import type { HttpClient } from './http-requests.ts';
+import { createInspector } from './inspect.ts';
+import type { NodeNames } from './node-names.ts';
+import { createTargetFactory } from './node-requests.ts';
+import type { Peer } from './peer.ts';
+import { createProgramPool } from './program-client.ts';
+import { runSetup } from './setup.ts';
+import { systemClock } from './system-clock.ts';
+import { withTransactions } from './transactions.ts';
+
+interface DriverParts {
+  readonly clients: Clients;
+  readonly directory: Directory;
+  readonly names: NodeNames;
+}
+
+const readyMs = 1000;
+
+/** Creates the client side of a custom system: its operations, status queries and setup. */
+export function createDriver(
+  definition: SystemDefinition<unknown>,
+  { clients, directory, names }: DriverParts,
+): Driver {
+  const headers = findHttpClient(definition)?.options.headers ?? {};
+  const createTarget = createTargetFactory(directory, headers);
+  const connect = (node: Node, options: Pick<ClientOptions, 'timeoutMs' | 'clock' | 'settings'>) =>
+    clients.connect({
+      ...options,
+      asksAllNodes: definition.asksAllNodes === true,
+      node: directory.describe(node),
+      nodes: node.isBalancer === true ? hiddenPeers : directory.describeCluster(node),
+      transport: directory.getTransport(node),
+    });
+  const reader = (node: Node) => connect(node, { timeoutMs: readyMs, clock: systemClock });
+  return {
+    operations: clients.operations,
+    connect,
+    inspect: createInspector({
+      definition,
+      createTarget,
+      resolveNode: names.find,
+      reader: clients.operations.includes('read') ? reader : null,
+    }),
+    async setup(nodes, _workload, options) {
+      directory.learnCluster(nodes);
+      await runSetup(definition, nodes, {
+        ...options,
+        createTarget: (node, signal) => ({
+          ...createTarget(node, signal),
+          internal: directory.getInternalEndpoint(node),
+        }),
+      });
+    },
+    close() {
+      clients.close();
+      return Promise.resolve();
+    },
+  };
+}
+
+/** Returns the definition's client if `http` created it. */
+export function findHttpClient({ client }: SystemDefinition<unknown>): HttpClient | undefined {
+  return 'kind' in client && client.kind === 'http' ? client : undefined;
+}
+
+/**
+ * Stands in for `nodes` behind a load balancer, and throws on access: a client that bypassed the
+ * balancer would invalidate the test.
+ */
+const hiddenPeers = new Proxy<readonly Peer[]>([], {
+  get() {
+    throw new Error(
+      'the client uses `nodes`, which a load balancer hides; set `asksAllNodes: true` in the definition, or omit --via-balancer',
+    );
+  },
+});
+
+interface Clients {
+  readonly operations: Driver['operations'];
+  /** Why no operation can succeed, whatever the nodes do, or null. */
+  obstacle?(): string | null;
+  connect(options: ClientOptions): ReturnType<Driver['connect']>;
+  close(): void;
+}
+
+/** Creates the source of connections for the definition's kind of client. */
+export function createClients({ client }: SystemDefinition<unknown>, folder: string): Clients {
+  const noop = (): void => undefined;
+  if (!('kind' in client)) {
+    return {
+      operations: toOperationNames(withTransactions(Object.keys(client))),
+      connect: (options) => Promise.resolve(createFunctionClient(client, options)),
+      close: noop,
+    };
+  }
+  if (client.kind === 'grpc') {
+    const connector = createGrpcConnector(client, folder);
+    return {
+      obstacle: connector.obstacle,
+      operations: toOperationNames(Object.keys(client.calls)),
+      connect: (options) => Promise.resolve(connector.connect(options)),
+      close: noop,
+    };
+  }
+  if (client.kind === 'http') {
+    return {
+      operations: toOperationNames(Object.keys(client.requests)),
+      connect: (options) => Promise.resolve(createHttpClient(client, options)),
+      close: noop,
+    };
+  }
+  const pool = createProgramPool(client, folder);
+  return { operations: toOperationNames(client.operations), ...pool };
+}

@@ -1,0 +1,72 @@
+import type { Agent } from 'node:http';
+import type { Node } from '../../core/cluster.ts';
+import type { Json } from '../../core/json.ts';
+import type { Directory } from './directory.ts';
+import { createAgent } from './http-exchange.ts';
+import { followRedirects } from './http-redirects.ts';
+import { extractValues, parseRequest } from './http-requests.ts';
+import { formatError } from './outcomes.ts';
+import type { QueryTarget } from './peer.ts';
+import { createMask, excerpt } from './raw-exchange.ts';
+import { explainConnectionError } from './tls.ts';
+import type { Transport } from './transport.ts';
+
+type Headers = Readonly<Record<string, string>>;
+
+/** Creates the argument of `ready`, `leader` and `setup` for one node. */
+export type CreateTarget = (node: Node, signal: AbortSignal) => QueryTarget;
+
+/** Creates targets whose requests use the system's TLS configuration and the client's headers. */
+export function createTargetFactory(directory: Directory, clientHeaders: Headers): CreateTarget {
+  let agent: Agent | undefined;
+  return (node, signal) => {
+    const transport = directory.getTransport(node);
+    const sharedAgent = (agent ??= createAgent(transport));
+    const target: QueryTarget = {
+      ...directory.describe(node),
+      signal,
+      request: (template, headers) =>
+        sendTemplate(template, {
+          target,
+          transport,
+          agent: sharedAgent,
+          headers: { ...clientHeaders, ...headers },
+        }),
+    };
+    return target;
+  };
+}
+
+interface RequestOptions {
+  readonly target: QueryTarget;
+  readonly transport: Transport;
+  readonly agent: Agent;
+  readonly headers: Headers;
+}
+
+async function sendTemplate(
+  template: string,
+  { target, transport, agent, headers }: RequestOptions,
+): Promise<Json | undefined> {
+  const request = parseRequest(template);
+  const { method, path, body } = request;
+  const exchange = { method, path, body, headers, agent, signal: target.signal };
+  const { reply, note } = await followRedirects(target, exchange, transport);
+  const createError = (problem: string): Error => {
+    const mask = createMask(headers, [`${path} ${body ?? ''}`]);
+    return new Error(
+      excerpt(`${method} ${path}: ${problem}${note === undefined ? '' : `; ${note}`}`, mask),
+    );
+  };
+  if (reply.kind !== 'answer') throw createError(explainConnectionError(reply.error));
+  const { status, text } = reply;
+  if (status < 200 || status >= 300) throw createError(`${status} ${text}`);
+  const json = request.codec.parse(text);
+  if (request.answers.length === 0) return json === undefined ? text : json;
+  try {
+    const values = extractValues(json, request);
+    return values.length === 1 ? values[0] : values.map((value) => value ?? null);
+  } catch (error) {
+    throw createError(`${formatError(error)}, got ${text}`);
+  }
+}

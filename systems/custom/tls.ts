@@ -1,0 +1,148 @@
+import { readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import { resolve } from 'node:path';
+import { type ConnectionOptions, checkServerIdentity, createSecureContext } from 'node:tls';
+import { assertKnown } from '../../core/nearest.ts';
+import { formatError } from './outcomes.ts';
+import type { Peer } from './peer.ts';
+
+/**
+ * How clients connect with TLS. Certificates and keys are PEM text, or paths relative to the system
+ * file. The certificate of a node is always verified.
+ */
+export interface TlsOptions {
+  /** The CA that signed the nodes' certificates, or a self-signed one. Default: the CAs of Node.js. */
+  readonly ca?: string;
+  /** The client's certificate, for mutual TLS. Default: none. */
+  readonly cert?: string;
+  /** The private key of `cert`. */
+  readonly key?: string;
+  /** The name that a node's certificate must have. Default: the host of the node's address. */
+  readonly serverName?: string | ((node: Peer) => string);
+}
+
+/** The loaded TLS configuration of a system. */
+export interface Tls {
+  readonly pem: Readonly<Partial<Record<PemField, Buffer>>>;
+  /** Returns the options of a connection to a node. */
+  optionsFor(node: Peer): ConnectionOptions;
+  /** The options of a connection to any other server, which gets no client certificate. */
+  readonly outsideOptions: ConnectionOptions;
+}
+
+const pemFields = ['ca', 'cert', 'key'] as const;
+type PemField = (typeof pemFields)[number];
+
+/**
+ * Returns a function that reads the certificates on its first call, or undefined without `options`.
+ * Listing a system or healing its cluster therefore does not need them.
+ */
+export function createTlsLoader(
+  options: TlsOptions | undefined,
+  folder: string,
+): (() => Tls) | undefined {
+  if (options === undefined) return undefined;
+  let tls: Tls | undefined;
+  return () => (tls ??= loadTls(options, folder));
+}
+
+/** Returns why the certificates cannot be loaded, or null if they can. */
+export function checkTls(getTls: (() => Tls) | undefined): string | null {
+  try {
+    getTls?.();
+    return null;
+  } catch (error) {
+    return formatError(error);
+  }
+}
+
+function loadTls(options: TlsOptions, folder: string): Tls {
+  assertKnown(Object.keys(options), [...pemFields, 'serverName'], 'fields of `tls`');
+  if ((options.cert === undefined) !== (options.key === undefined)) {
+    throw new Error('expected `tls` to have both `cert` and `key`, or neither; got only one');
+  }
+  const pem: Partial<Record<PemField, Buffer>> = {};
+  for (const field of pemFields) {
+    const source = options[field];
+    if (source !== undefined) pem[field] = readPem(field, source, folder);
+  }
+  const secureContext = createContext(pem);
+  const { serverName } = options;
+  // An explicit value takes precedence over NODE_TLS_REJECT_UNAUTHORIZED.
+  const verified = { rejectUnauthorized: true };
+  return {
+    pem,
+    outsideOptions: { ...verified, ca: pem.ca },
+    optionsFor(node) {
+      const name = (typeof serverName === 'function' ? serverName(node) : serverName) ?? node.host;
+      return {
+        ...verified,
+        secureContext,
+        // Server Name Indication cannot carry an IP address (RFC 6066, section 3).
+        ...(isIP(name) === 0 ? { servername: name } : {}),
+        checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
+      };
+    },
+  };
+}
+
+const pemHeader = '-----BEGIN ';
+
+function readPem(field: PemField, source: string, folder: string): Buffer {
+  if (source.includes(pemHeader)) return Buffer.from(source);
+  const expected = `expected \`tls.${field}\` to be PEM text or the path of a PEM file`;
+  const path = resolve(folder, source);
+  let content: Buffer;
+  try {
+    content = readFileSync(path);
+  } catch (error) {
+    throw new Error(`${expected}, but: ${formatError(error)}`, { cause: error });
+  }
+  if (content.includes(pemHeader)) return content;
+  throw new Error(`${expected}, but ${path} has no "${pemHeader.trim()}" line`);
+}
+
+function createContext(pem: Tls['pem']): ReturnType<typeof createSecureContext> {
+  try {
+    return createSecureContext(pem);
+  } catch (error) {
+    throw new Error(
+      `expected \`tls.key\` to be the unencrypted private key of \`tls.cert\`, but: ${formatError(error)}`,
+      { cause: error },
+    );
+  }
+}
+
+/** Matched against messages, because the gRPC library does not keep error codes. */
+const remedies: readonly (readonly [RegExp, string])[] = [
+  [
+    /self.signed certificate|unable to (?:verify the first|get local issuer)|certificate signature failure/,
+    "the node's certificate is not trusted; set `tls.ca` to the CA that signed it",
+  ],
+  [
+    /does not match certificate's altnames/,
+    "set `tls.serverName` to one of the names in the node's certificate",
+  ],
+  [
+    /certificate has expired|certificate is not yet valid/,
+    "renew the node's certificate, or check the clock",
+  ],
+  [
+    /alert (?:certificate|bad certificate|unknown ca|handshake failure)/,
+    'the node requires a client certificate that it trusts; check `tls.cert` and `tls.key`',
+  ],
+  [
+    /wrong version number|packet length too long/,
+    'this port does not use TLS; remove `tls` and `https://`, or use another port',
+  ],
+];
+
+/** Formats a connection error. If TLS caused it, the message says what to change. */
+export function explainConnectionError(error: unknown): string {
+  const message = formatError(error);
+  const [, remedy] = remedies.find(([pattern]) => pattern.test(message)) ?? [];
+  if (remedy === undefined) return message;
+  // OpenSSL surrounds its reason with codes and a source location.
+  const [, reason = message] = /SSL routines:\w*:([^:]+)/.exec(message) ?? [];
+  return `TLS: ${remedy} (${reason.replace(/; if the root CA.*/s, '').trim()})`;
+}

@@ -1,0 +1,14 @@
+import type { Address } from '../../core/cluster.ts';
+import type { Peer } from './peer.ts';
+import type { Tls } from './tls.ts';
+
+/** How dtest reaches the nodes of one cluster. */
+export interface Transport {
+  /** Undefined if connections are not encrypted. */
+  readonly tls?: Tls | undefined;
+  /**
+   * Returns the node that an address denotes, with the host and port at which dtest reaches it.
+   * Nodes redirect to addresses that may exist only inside the cluster.
+   */
+  readonly findNode?: (address: Address) => Peer | undefined;
+}
