@@ -75,7 +75,7 @@ async function bringUp(start: StartContext): Promise<Cluster> {
   await joinNetwork(engine.docker, bridge);
   const addresses = assignAddresses(subnet, options.nodes);
   const reach = await detectReach(engine.docker);
-  const plans = planNodes(options, images.system.reference, addresses).map((plan) => ({
+  const plans = planNodes(options, images, addresses).map((plan) => ({
     ...plan,
     pod: createPodSpec(start, plan, { bridge, reach }),
   }));

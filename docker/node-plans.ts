@@ -2,6 +2,7 @@ import type { Container } from '../core/container.ts';
 import type { NodeId } from '../core/node-id.ts';
 import type { NodeConfig, PortSpec, WorldOptions } from '../core/system.ts';
 import { createHostContainer } from './host-program.ts';
+import type { ReadyImages } from './images/index.ts';
 import { createNodeConfig } from './node-config.ts';
 
 /** What one node runs, and where. */
@@ -18,10 +19,15 @@ export interface NodePlan {
 /** Decides the image, names, ports and container settings of each node. */
 export function planNodes(
   options: WorldOptions,
-  systemImage: string,
+  images: ReadyImages,
   addresses: ReadonlyMap<NodeId, string>,
 ): readonly NodePlan[] {
   const { launch } = options.system;
+  const systemImage = images.system.reference;
+  // The helper's image is the fallback of a system that has no Debian packages.
+  const isHostProgram =
+    launch.image.kind === 'host' ||
+    (images.system.fallback !== undefined && systemImage === images.helper.reference);
   const getPorts = (id: NodeId): readonly PortSpec[] => launch.getPorts?.(id) ?? launch.ports;
   const declared = options.nodes.map((id) => launch.container?.(id));
   const serviceNames = [...declared, ...(launch.companions ?? [])].flatMap(
@@ -30,7 +36,7 @@ export function planNodes(
   return options.nodes.map((id, index) => {
     const place = createNodeConfig({ cluster: options.runId, id }, addresses, getPorts);
     const container =
-      launch.image.kind === 'host'
+      isHostProgram
         ? createHostContainer(systemImage, launch.command(place, options.settings), {
             folder: launch.folder ?? process.cwd(),
             searchPath:

@@ -139,7 +139,8 @@ async function ensureThirdParty(
   if (packages === undefined) return ensurePulled(docker, { reference, remedy }, report);
   const id = await imageId(docker, reference);
   if (id !== undefined) return { reference, id };
-  let reason = await explainSkippedPull(docker, packages);
+  const hasPackages = packages.length > 0;
+  let reason = hasPackages ? await explainSkippedPull(docker, packages) : null;
   if (reason === null) {
     try {
       return await ensureBuilt(docker, reference, () => pull(docker, reference, report));
@@ -147,9 +148,11 @@ async function ensureThirdParty(
       reason = `it could not be pulled (${messageOf(error)})`;
     }
   }
-  const fallback = `using Debian's ${packages.join(', ')} instead of ${reference}, because ${reason}; to use that image, run docker pull ${reference}`;
+  const substitute = hasPackages ? `Debian's ${packages.join(', ')}` : "this machine's program";
+  const fallback = `using ${substitute} instead of ${reference}, because ${reason}; to use that image, run docker pull ${reference}`;
   report(fallback);
-  return { ...(await ensurePackaged(docker, packages, report)), fallback };
+  const image = hasPackages ? ensurePackaged(docker, packages, report) : ensureHelper(docker, report);
+  return { ...(await image), fallback };
 }
 
 /** Returns why a pull of the public image is not even attempted, as a clause, or null. */

@@ -42,7 +42,7 @@ export interface SystemDefinition<Connection = undefined> {
   /**
    * Debian packages that provide the program in `command`. If set, containers run `command` too: in
    * `image`, or in an image built from these packages if `image` is not set or no registry is
-   * reachable.
+   * reachable. With `[]`, the program of this machine replaces an `image` that cannot be pulled.
    */
   readonly packages?: readonly string[];
   /**

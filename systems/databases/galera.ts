@@ -40,6 +40,8 @@ export const galera = defineSystem<Mariadb>({
   image: 'mariadb:10.11',
   packages: ['mariadb-server', 'galera-4', 'rsync'],
   sharesAddresses: true,
+  // After all nodes have crashed, Galera may wait for an operator to bootstrap the cluster.
+  fullRestart: false,
   port: { mariadb: 3306, group: 4567, increments: 4568, copies: 4444 },
   settings: {
     ...mariadbSettings,

@@ -2,10 +2,13 @@ import { defineSystem } from '../../custom/definition.ts';
 import type { StartingNode } from '../../custom/peer.ts';
 import { consulClient } from './operations.ts';
 
-/** Since 1.14, servers also listen on a fixed gRPC port. Earlier versions reject the flag. */
-const start = `
+/**
+ * Since 1.14, servers also listen on a fixed gRPC port, which nodes on one address cannot share.
+ * Earlier versions reject the flag that disables it.
+ */
+const startOnSharedAddress = `
 consul agent -help 2>&1 | grep -q grpc-tls-port && grpc=-grpc-tls-port=-1
-exec consul agent -config-file="$1/consul.json" $grpc`;
+exec "$@" $grpc`;
 
 export const consul = defineSystem({
   name: 'consul',
@@ -21,7 +24,10 @@ export const consul = defineSystem({
         'The consistency mode of reads: confirmed by a quorum, served by the leader under its lease, or served by any server.',
     },
   },
-  command: ({ dataDir }) => ['sh', '-c', start, 'sh', dataDir],
+  command({ host, dataDir }) {
+    const command = ['consul', 'agent', `-config-file=${dataDir}/consul.json`];
+    return host === '0.0.0.0' ? command : ['sh', '-c', startOnSharedAddress, 'sh', ...command];
+  },
   files: (node) => ({ 'consul.json': JSON.stringify(buildConfig(node)) }),
   async leader({ url, signal }) {
     const response = await fetch(`${url}/v1/status/leader`, { signal });

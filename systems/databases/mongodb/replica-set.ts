@@ -48,7 +48,7 @@ export async function initiateReplicaSet(nodes: readonly Peer[]): Promise<void> 
 /** Asks a member for the primary. A member that is starting or rolling back reports none. */
 export async function findPrimary(node: Peer): Promise<Leadership> {
   const { isWritablePrimary, secondary, primary, lastWrite } = await sayHello(node);
-  const term = Number(lastWrite?.opTime.t ?? 0);
+  const term = lastWrite?.opTime.t ?? 0;
   if (isWritablePrimary) return { leader: true, term };
   // An elected member names itself before it accepts writes.
   return { leader: secondary && primary !== node.address ? primary : null, term };

@@ -1,4 +1,5 @@
 // cspell:ignore ADDSLOTSRANGE MYID
+import type { Leadership } from '../../custom/definition.ts';
 import type { Peer } from '../../custom/peer.ts';
 import type { Replication } from '../lagging-failover.ts';
 import { waitFor } from '../procedure.ts';
@@ -56,12 +57,10 @@ export async function assertReady(node: Peer): Promise<void> {
   }
 }
 
-/** Returns the address of each shard's primary as the node knows it, in the order of the slots. */
-export async function listPrimaries(node: Peer): Promise<readonly string[]> {
+/** Returns the address of each shard's primary as the node knows it, named by its first slot. */
+export async function listPrimaries(node: Peer): Promise<Leadership> {
   const ranges = (await runCommand(node, 'CLUSTER', 'SLOTS')) as unknown as readonly SlotRange[];
-  return ranges
-    .toSorted(([one], [other]) => one - other)
-    .map(([, , [host, port]]) => `${host}:${port}`);
+  return ranges.map(([first, , [host, port]]) => ({ shard: first, leader: `${host}:${port}` }));
 }
 
 /** The replication within one shard. */

@@ -30,8 +30,7 @@ export const valkeyCluster = defineSystem<Redis>({
   files: (node) => ({ 'valkey.conf': buildConfig(node) }),
   setup: formCluster,
   ready: assertReady,
-  // The primary of the first shard is the target of faults that aim at the leader.
-  leader: async (node) => (await listPrimaries(node))[0],
+  leader: listPrimaries,
   nemeses: [defineLaggingFailover(shardReplication)],
   client: {
     open: openValkeyCluster,
