@@ -9,6 +9,8 @@ export interface FaultNeeds {
   readonly linkFaults: boolean;
   /** Links that can be slow or lossy. Default: false. */
   readonly linkImpairments?: boolean;
+  /** Links that are streams of bytes, which can be delivered in pieces. Default: false. */
+  readonly needsStreams?: boolean;
   /** Clients can be cut off from nodes. Default: false. */
   readonly clientFaults?: boolean;
   /** The parts of nodes that faults change. Default: none. */
@@ -18,6 +20,11 @@ export interface FaultNeeds {
 
 /** How the second version of a system differs from the first; only containers have an image. */
 export type Upgrade = Readonly<{ settings: Settings; image?: string }>;
+
+/** Whether a fault works only on links that are streams of bytes. */
+export function isStreamFault(kind: string, variant: string): boolean {
+  return kind === 'congestion' && variant === 'drip';
+}
 
 /** Determines what a world must prepare so that these nemeses can inject their faults. */
 export function collectFaultNeeds(nemeses: readonly (Nemesis | undefined)[]): FaultNeeds {

@@ -213,6 +213,16 @@ export interface Launch {
    * one per direction.
    */
   readonly sharesAddresses?: boolean;
+  /**
+   * A user configures the nodes, which may use UDP or advertise their addresses. The `local` world
+   * cuts their links with network namespaces where it can.
+   */
+  readonly mayBypassProxies?: boolean;
+  /**
+   * Every node listens on the declared ports, and so needs an address of its own. `auto` assumes so
+   * if the node is never told a port. Default: false.
+   */
+  readonly fixedPorts?: boolean | 'auto';
 }
 
 export interface PortSpec {

@@ -60,6 +60,8 @@ describe('holders without a system', () => {
     const network = createPacketNetwork(holders, { impairments });
     const impaired = { from: 'n1', to: 'n3', loss: 0, duplication: 0, slowMs: 0, delayMs: 10 };
     expect(await network.impair([impaired])).toMatchObject({ probes: 6, mechanism: 'netem' });
+    expect(await network.flawed?.()).toEqual({ delayed: 0, lost: 0 });
+    await inHolder('n1', `echo x > /dev/udp/${holder('n3').address}/9`);
     expect((await network.flawed?.())?.delayed).toBeGreaterThan(0);
     await network.impair([]);
     expect(await inHolder('n1', 'tc qdisc show dev eth0')).not.toContain('htb');
@@ -73,6 +75,23 @@ describe('holders without a system', () => {
     await expect(network.assertCanImpair?.([{ ...lossy, duplication: 0.5 }])).rejects.toThrow(
       /supports only netem.*NFQUEUE/,
     );
+  });
+
+  it('let probes bypass a full netem queue, which holds at most 2 s of traffic', async () => {
+    const [netem] = impairmentMechanisms;
+    // A queue without room stands in for netem, which the kernel may lack.
+    const apply = (peers: never[]) => {
+      const script = netem!.apply(peers);
+      if (peers.length > 0) expect(script).toContain('netem limit 8 ');
+      return script.replaceAll(/netem limit.*?( &&|$)/gm, 'pfifo limit 0$1');
+    };
+    const impairments = [{ ...netem!, prepare: 'true', apply }] as ImpairmentMechanism[];
+    const network = createPacketNetwork(holders, { impairments });
+    const link = { from: 'n1', to: 'n3' };
+    await network.impair([{ ...link, loss: 0, duplication: 0, slowMs: 0, bytesPerSecond: 6000 }]);
+    await inHolder('n1', `echo x > /dev/udp/${holder('n3').address}/9`);
+    expect((await network.flawed?.())?.lost).toBeGreaterThan(0);
+    expect(await network.apply({ cut: [link] })).toMatchObject({ probes: 6 });
   });
 
   it('format impairments as valid netem arguments', async () => {

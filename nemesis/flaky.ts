@@ -30,7 +30,7 @@ export const flaky: Nemesis = {
       },
       local: {
         variants: ['loss', 'duplication', 'corruption'],
-        why: 'local links are streams of bytes, which cannot drop, duplicate or corrupt data; `congestion` and `reset` reproduce the effects of packet loss on a stream',
+        why: 'without network namespaces, local links are streams of bytes, which cannot drop, duplicate or corrupt data; `congestion` and `reset` reproduce the effects of packet loss on a stream',
       },
     },
     cutsLinks: true,

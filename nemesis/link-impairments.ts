@@ -12,7 +12,7 @@ import { rngOf } from '../core/rng.ts';
 import { chooseNodes, formatNodes, listLinkedNodes } from './targets.ts';
 
 export const impairmentMechanisms = {
-  local: 'proxies between the nodes',
+  local: 'as in Docker with network namespaces, otherwise proxies between the nodes',
   docker: "netem on outgoing packets, or a dtest helper in the node's network namespace",
 };
 

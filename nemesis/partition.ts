@@ -19,7 +19,7 @@ export const partition: Nemesis = {
   requires: {
     mechanisms: {
       sim: 'the simulated network',
-      local: 'proxies between the nodes',
+      local: 'firewall rules in network namespaces, or proxies between the nodes',
       docker: 'nft or iptables rules on incoming packets',
       there: 'your `cut` hook',
     },

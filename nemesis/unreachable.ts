@@ -10,7 +10,7 @@ export const unreachable: Nemesis = {
   selection: { leaderVariant: 'leader', minorityVariants: nodeVariants },
   requires: {
     mechanisms: {
-      local: 'proxies between clients and nodes',
+      local: 'firewall rules in network namespaces, or proxies between clients and nodes',
       docker: 'nft or iptables rules on incoming packets',
     },
     cutsLinks: true,

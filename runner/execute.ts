@@ -8,7 +8,7 @@ import { listClientNodes } from '../core/roles.ts';
 import type { RunStats } from '../core/run.ts';
 import type { System } from '../core/system.ts';
 import type { Verdict } from '../core/verdict.ts';
-import { collectFaultNeeds } from '../core/fault-needs.ts';
+import { collectFaultNeeds, isStreamFault } from '../core/fault-needs.ts';
 import { assertFaultsWork } from '../core/preflight.ts';
 import { hasStorage } from '../core/real-node.ts';
 import { listFaultableNodes } from './faults/fault-scopes.ts';
@@ -228,6 +228,7 @@ function startCluster(
     seed: plan.seed,
     ...(plan.conditions === undefined ? {} : { conditions: plan.conditions }),
     ...collectFaultNeeds(planned),
+    needsStreams: plan.faults.some(({ kind, variant }) => isStreamFault(kind, variant)),
     ...(plan.upgrade && { upgrade: plan.upgrade }),
     onProgress: (message) => meter.say(message),
     signal: listener.signal,

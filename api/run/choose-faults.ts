@@ -4,12 +4,18 @@ import { rngOf } from '../../core/rng.ts';
 import type { Mode, Plan } from '../../core/run.ts';
 import type { Settings } from '../../core/settings.ts';
 import { planFailoverFirst, planFaults } from '../../runner/faults/fault-plan.ts';
+import { usesNamespaces } from '../../worlds/local/network-mode.ts';
 import { UsageError } from '../failure.ts';
 import { type Parts, getNemeses } from '../registry/parts.ts';
 import { whyTooFewNodes, whyFaultUnsupported } from '../worlds/compatibility.ts';
 import { chooseUpgrade } from './choose-upgrade.ts';
 import type { FaultSchedule } from './fault-schedule.ts';
-import { type NemesisScope, chooseNemeses, formatNemesisChoice } from './nemesis-choice.ts';
+import {
+  type NemesisScope,
+  chooseNemeses,
+  findVariantWorld,
+  formatNemesisChoice,
+} from './nemesis-choice.ts';
 import { planSchedule } from './plan-schedule.ts';
 import type { Swarm } from './swarm.ts';
 
@@ -75,6 +81,7 @@ function draftFaults(
     world,
     mode,
     aims: swarm?.isWide === true,
+    hasPacketLinks: () => world === 'local' && usesNamespaces(system),
     outside: (kind) => system.constraints?.violatedAssumption?.(kind, frame.settings) ?? null,
     impossible: (kind) => whyFaultUnsupported(system, kind, world) ?? whyTooFewNodes(kind, nodes),
     usual: isTargeted
@@ -98,7 +105,9 @@ function draftFaults(
   // dtest cannot see whether an existing cluster stores its data.
   const restarts = targets('kill') && world !== 'there' && system.traits?.fullRestart !== false;
   return {
-    nemesis: kinds.flatMap((choice) => formatNemesisChoice(choice, world)),
+    nemesis: kinds.flatMap((choice) =>
+      formatNemesisChoice(choice, findVariantWorld(choice.nemesis, scope)),
+    ),
     ...(restarts ? { fullRestart: true } : {}),
     faults: (forcesFailover ? planFailoverFirst : planFaults)({
       kinds,

@@ -20,6 +20,8 @@ export interface NemesisScope {
   readonly mode: Mode;
   /** Whether `all` includes state-triggered faults. */
   readonly aims?: boolean;
+  /** Whether the nodes of the `local` world get network namespaces. Default: false. */
+  hasPacketLinks?(): boolean;
   /** The assumption of the system that a fault violates, or null. */
   outside(fault: string): string | null;
   /** Why a fault cannot be injected, as a clause, or null. */
@@ -167,8 +169,29 @@ function isDefaultVariant(
   return !optIn.includes(variant);
 }
 
-function listAllowedVariants(nemesis: Nemesis, { mode, world }: NemesisScope): readonly string[] {
-  const variants = listAvailableVariants(nemesis, world);
+function listAllowedVariants(nemesis: Nemesis, scope: NemesisScope): readonly string[] {
+  return restrictToMode(
+    listAvailableVariants(nemesis, findVariantWorld(nemesis, scope)),
+    nemesis,
+    scope,
+  );
+}
+
+/**
+ * Returns the world whose variants a fault has by default. Links between network namespaces carry
+ * packets, as in Docker.
+ */
+export function findVariantWorld(nemesis: Nemesis, scope: NemesisScope): WorldName {
+  const isPacketFault =
+    nemesis.requires?.impairsLinks === true && scope.hasPacketLinks?.() === true;
+  return isPacketFault ? 'docker' : scope.world;
+}
+
+function restrictToMode(
+  variants: readonly string[],
+  nemesis: Nemesis,
+  { mode }: NemesisScope,
+): readonly string[] {
   const { selection: { minorityVariants: minority = [] } = {} } = nemesis;
   return mode === 'safety' ? variants : minority.filter((variant) => variants.includes(variant));
 }
@@ -195,12 +218,13 @@ function assertVariantAvailable(nemesis: Nemesis, variant: string, scope: Nemesi
     );
   }
   const absent = unavailable?.[scope.world];
-  if (absent?.variants.includes(variant) === true) {
+  const isAvailable = isAvailableIn(findVariantWorld(nemesis, scope), nemesis, variant);
+  if (absent?.variants.includes(variant) === true && !isAvailable) {
     throw new UsageError(
       `the fault "${name}:${variant}" is impossible in --world ${formatWorld(scope.world)}: ${absent.why}`,
     );
   }
-  if (listAllowedVariants(nemesis, scope).includes(variant)) return;
+  if (restrictToMode([variant], nemesis, scope).length > 0) return;
   throw new UsageError(
     `the fault "${name}:${variant}" can hit a majority of the nodes, but --mode liveness needs a majority without faults`,
   );

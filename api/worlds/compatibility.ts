@@ -3,6 +3,7 @@ import { nodeIds } from '../../core/node-id.ts';
 import { type SettingSpec, type Settings, defaultOf } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
 import { explainUnsupportedFault } from '../../worlds/existing/fault-actions.ts';
+import { findNamespaceSupport } from '../../worlds/local/network-mode.ts';
 import { UsageError } from '../failure.ts';
 
 /** Why a system cannot run in a world, as a clause; null if it can. */
@@ -89,7 +90,10 @@ export function whyFaultUnsupported(
     return 'its nodes have no connections: their messages go through dtest, which can cut links';
   }
   if (linkFaults.has(fault) && world === 'local' && sharesAddresses === true) {
-    return 'its nodes have to know each other by the same addresses, so that only --world docker can cut links';
+    const { reason } = findNamespaceSupport();
+    if (reason !== undefined) {
+      return `its nodes advertise their addresses and ${reason}, so only --world docker can cut links`;
+    }
   }
   const isSilent = isConnected && ports.every(({ reachedBy }) => reachedBy === 'clients');
   if (linkFaults.has(fault) && fault !== 'unreachable' && isSilent) {

@@ -37,12 +37,24 @@ async function localFindings(): Promise<Finding[]> {
   const reason = await (await loadWorld('local')).unavailable();
   if (reason !== null) return [{ what: 'world local', state: 'missing', found: reason }];
   const { inspectLocal } = await import('../../worlds/local/doctor.ts');
-  const { disks, clocks } = await inspectLocal();
+  const { namespaces, disks, clocks } = await inspectLocal();
   return [
-    { what: 'world local', state: 'good', found: 'child processes, link proxies; no root needed' },
+    { what: 'world local', state: 'good', found: 'child processes; no root needed' },
+    describeLocalLinks(namespaces),
     ...mechanismFindings('local volumes', disks),
     ...mechanismFindings('local wall clocks', clocks),
   ];
+}
+
+function describeLocalLinks(noNamespaces: string | null): Finding {
+  const what = 'local links';
+  if (noNamespaces === null) return { what, state: 'good', found: 'a network namespace per node' };
+  return {
+    what,
+    state: 'info',
+    found: `TCP proxies, because ${noNamespaces}`,
+    help: 'proxies miss UDP and addresses that nodes advertise; use --world docker for such systems',
+  };
 }
 
 async function dockerFindings(): Promise<Finding[]> {

@@ -4,7 +4,7 @@ import type { BenchRound } from '../../core/bench.ts';
 import type { Cluster } from '../../core/cluster.ts';
 import { listClientNodes } from '../../core/roles.ts';
 import { isFaultEvent } from '../../core/event.ts';
-import { collectFaultNeeds } from '../../core/fault-needs.ts';
+import { collectFaultNeeds, isStreamFault } from '../../core/fault-needs.ts';
 import type { Nemesis } from '../../core/nemesis.ts';
 import { assertFaultsWork } from '../../core/preflight.ts';
 import { nodeIds } from '../../core/node-id.ts';
@@ -83,6 +83,8 @@ export async function measureRound(
       workDir,
       seed: context.seed,
       ...collectFaultNeeds([fault?.nemesis]),
+      needsStreams:
+        fault?.variants.some((variant) => isStreamFault(fault.nemesis.name, variant)) === true,
     });
     const cluster = withAdministration(started, system, realClock);
     assertFaultSupported(fault, cluster);

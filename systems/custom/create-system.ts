@@ -120,6 +120,8 @@ function createLaunch(
   return {
     ports: listPorts({ port: composed?.port ?? 8080, ...definition }),
     image: createImageSpec(definition, first),
+    mayBypassProxies: true,
+    fixedPorts: definition.fixedPorts ?? (dialsNodes(definition) ? 'auto' : false),
     ...(definition.sharesAddresses === true ? { sharesAddresses: true } : {}),
     ...(composed === null ? {} : createComposeLaunch(definition, composed, names)),
     folder,
@@ -136,6 +138,11 @@ function createLaunch(
     },
     files: (...place) => (typeof files === 'function' ? files(describeNode(...place)) : files),
   };
+}
+
+/** Other clients may use ports that the file computes itself, or may not connect to nodes at all. */
+function dialsNodes({ client }: SystemDefinition<unknown>): boolean {
+  return 'kind' in client && (client.kind === 'http' || client.kind === 'grpc');
 }
 
 function createImageSpec(

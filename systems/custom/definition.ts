@@ -46,10 +46,17 @@ export interface SystemDefinition<Connection = undefined> {
    */
   readonly packages?: readonly string[];
   /**
-   * Set to `true` if nodes advertise their addresses to each other. Such nodes bypass local
-   * proxies, so partitions require `--world docker`. Default: `false`.
+   * Set to `true` if nodes advertise their addresses to each other. Where the local world has no
+   * network namespaces, dtest then refuses link faults instead of missing their traffic. Default:
+   * `false`.
    */
   readonly sharesAddresses?: boolean;
+  /**
+   * Set to `true` to give each node its own address and the ports of `port` in the local world, as
+   * in a container. Requires network namespaces. Default: `true` if the client is `http` or `grpc`
+   * and `command`, `env` and `files` do not pass the node any of its ports.
+   */
+  readonly fixedPorts?: boolean;
   /**
    * Set to `false` if nodes never connect to each other, so that there are no links to cut.
    * Default: `true`.
@@ -273,6 +280,7 @@ const knownFields: Readonly<Record<keyof SystemDefinition, true>> = {
   image: true,
   packages: true,
   sharesAddresses: true,
+  fixedPorts: true,
   nodesTalk: true,
   asksAllNodes: true,
   compose: true,

@@ -12,7 +12,7 @@ export interface PeerImpairments {
 /** A node's counters of outgoing packets under the current impairments. */
 export interface OutboundCounts {
   readonly totals: ImpairmentCounts;
-  /** The number of packets that passed through an impairment, by peer address. */
+  /** The number of probes that were sent over an impaired link, by peer address. */
   readonly met: ReadonlyMap<string, number>;
 }
 
@@ -57,30 +57,57 @@ tc qdisc del dev lo root
     for (const [, id = '', sent, dropped] of output.matchAll(
       /class htb 1:(\w+)[^]*?Sent \d+ bytes (\d+) pkt \(dropped (\d+)/g,
     )) {
+      const packets = Number(sent) + Number(dropped);
+      if (Number.parseInt(id, 16) < firstProbeClass) {
+        delayed += Number(sent);
+        lost += Number(dropped);
+        continue;
+      }
       const peer = new RegExp(`flowid 1:${id}\\b[^]*?match (\\w{8})/ffffffff at 16`).exec(output);
-      if (peer?.[1] !== undefined)
-        met.set(parseHexAddress(peer[1]), Number(sent) + Number(dropped));
-      delayed += Number(sent);
-      lost += Number(dropped);
+      if (peer?.[1] !== undefined) met.set(parseHexAddress(peer[1]), packets);
     }
     return { totals: { delayed, lost }, met };
   },
 };
 
+const firstPeerClass = 0x10;
+const firstProbeClass = 0x1000;
+
 /**
- * Builds one traffic class per peer. Other traffic bypasses them. In both worlds, a node's device
- * is eth0.
+ * Builds two traffic classes per peer. One impairs its packets. The other only counts probes, which
+ * must not wait behind a backlog. In both worlds, a node's device is eth0.
  */
 function buildClassTree(peers: readonly PeerImpairments[]): string {
+  const addClass = (id: string): string =>
+    `tc class add dev eth0 parent 1: classid 1:${id} htb rate 10gbit quantum 60000`;
+  const addFilter = (priority: number, match: string, id: string): string =>
+    `tc filter add dev eth0 parent 1: protocol ip prio ${priority} u32 ${match} flowid 1:${id}`;
+  const isProbe = `match ip protocol 17 0xff match ip dport ${probePort} 0xffff`;
   const lines = peers.flatMap(({ peer, impairments }, at) => {
-    const id = (at + 16).toString(16);
+    const id = (firstPeerClass + at).toString(16);
+    const probeId = (firstProbeClass + at).toString(16);
+    const limit = computeQueueLimit(impairments);
     return [
-      `tc class add dev eth0 parent 1: classid 1:${id} htb rate 10gbit quantum 60000`,
-      `tc qdisc add dev eth0 parent 1:${id} netem limit 10000 ${formatNetemArgs(impairments)}`,
-      `tc filter add dev eth0 parent 1: protocol ip prio 1 u32 match ip dst ${peer}/32 flowid 1:${id}`,
+      addClass(id),
+      `tc qdisc add dev eth0 parent 1:${id} netem limit ${limit} ${formatNetemArgs(impairments)}`,
+      addClass(probeId),
+      addFilter(1, `match ip dst ${peer}/32 ${isProbe}`, probeId),
+      addFilter(2, `match ip dst ${peer}/32`, id),
     ];
   });
   return ['tc qdisc add dev eth0 root handle 1: htb default 0', ...lines].join(' &&\n');
+}
+
+const maxQueuedPackets = 10_000;
+/** The longest backlog of a link with limited bandwidth, as in `link-impairments.pl`. */
+const maxBacklogMs = 2000;
+const maxPacketBytes = 1500;
+
+/** Returns the number of packets that netem may hold, which includes those that it only delays. */
+function computeQueueLimit({ bytesPerSecond, delayMs = 0, slowMs }: LinkImpairments): number {
+  if (bytesPerSecond === undefined) return maxQueuedPackets;
+  const bytes = (bytesPerSecond * (maxBacklogMs + delayMs + slowMs)) / 1000;
+  return Math.min(maxQueuedPackets, Math.ceil(bytes / maxPacketBytes));
 }
 
 /**

@@ -18,6 +18,7 @@ import {
   mechanisms,
   probeScript,
 } from './link-rules.ts';
+import { createSerializer } from './serializer.ts';
 import { createTrafficCounter } from './link-traffic.ts';
 import { createPacketImpairments } from './packet-impairments.ts';
 
@@ -58,12 +59,7 @@ export function createPacketNetwork(
   const impairments = createPacketImpairments(ends, impairmentCandidates);
   const traffic = createTrafficCounter(ends);
   // Changes are serialized, because two concurrent ones would leave a mix of both states.
-  let last: Promise<unknown> = Promise.resolve();
-  const serialize = <Result>(work: () => Promise<Result>): Promise<Result> => {
-    const mine = last.then(work);
-    last = mine.catch(() => undefined);
-    return mine;
-  };
+  const serialize = createSerializer();
   const choose = () => {
     chosen ??= chooseMechanism(ends, cuts);
     chosen.catch(() => (chosen = undefined));

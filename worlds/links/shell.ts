@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import type { Duplex, Readable } from 'node:stream';
+import type { Readable, Writable } from 'node:stream';
 
 /** A persistent bash in a container or a network namespace. A script takes about 1 ms. */
 export interface Shell {
@@ -21,7 +21,7 @@ const maxOutputLength = 4 << 20;
 type Settle = (result: ScriptResult | Error) => void;
 
 /** Runs scripts in a bash that reads from `stream` and writes to `stdout`. */
-export function createSession(stream: Duplex, stdout: Readable, name: string): Session {
+export function createSession(stream: Writable, stdout: Readable, name: string): Session {
   const marker = `dtest-${randomBytes(8).toString('hex')}`;
   const waiting: Settle[] = [];
   let broken: Error | undefined;

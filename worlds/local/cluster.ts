@@ -2,15 +2,15 @@ import { randomUUID } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Cluster } from '../../core/cluster.ts';
-import type { Exchange } from '../../core/exchange.ts';
 import type { WorldOptions } from '../../core/system.ts';
 import { atExit } from './at-exit.ts';
-import { createDirectNetwork, createProxiedNetwork } from './links.ts';
+import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';
+import { openDirectNetwork, startProxiedNetwork } from './links.ts';
+import { chooseNetworkMode } from './network-mode.ts';
 import { createNode } from './create-node.ts';
-import { dataDirOf, assignPorts, listPeerRoutes, listClientRoutes } from './node-config.ts';
+import { dataDirOf, assignPorts } from './node-config.ts';
 import { reservePorts } from './ports.ts';
 import { assertSupported } from './requirements.ts';
-import { type Proxies, startProxies } from './proxies.ts';
 import { type RunRecord, createRunFile } from './run-record.ts';
 import { createMarkedDirectory, removeMarkedDirectory } from './run-mark.ts';
 import {
@@ -34,11 +34,11 @@ export async function startCluster(options: WorldOptions, stateDir: string): Pro
   await using undo = new AsyncDisposableStack();
 
   const ports = undo.use(await reservePorts(ids.length * system.launch.ports.length));
-  const listens = assignPorts(ids, system.launch.ports, ports.ports);
+  const reserved = assignPorts(ids, system.launch.ports, ports.ports);
   const record = createInitialRecord(options, mark);
   const runFile = undo.use(await createRunFile(stateDir, record));
   undo.defer(() => settleAll(record.folders.map((folder) => removeMarkedDirectory(folder, mark))));
-  for (const folder of record.folders) await createMarkedDirectory(folder, mark);
+  for (const id of ids) await createMarkedDirectory(join(workDir, id), mark);
   for (const id of ids) await mkdir(dataDirOf(join(workDir, id)));
   const data = await openAllData(options, mark, undo);
 
@@ -48,23 +48,11 @@ export async function startCluster(options: WorldOptions, stateDir: string): Pro
     seed: options.seed ?? 0,
     onInvariantViolation: (brokenInvariant) => options.onInvariantViolation?.(brokenInvariant),
   });
-  const proxies =
-    options.linkFaults && exchange === undefined
-      ? undo.use(await startProxies({ mark, keep, folder: join(workDir, proxiesDirectory) }))
-      : undefined;
-  if (proxies !== undefined) {
-    options.onProgress?.('opening a proxy for every link');
-    await runFile.add('proxies', proxies.process);
-  }
-  const specs = system.launch.ports;
-  const routes = [
-    ...listPeerRoutes(ids, specs, listens),
-    ...(options.clientFaults === true ? listClientRoutes(specs, listens) : []),
-  ];
-  const dial = (await proxies?.open(routes)) ?? [];
+  const folder = join(workDir, proxiesDirectory);
+  const links = undo.use(await startNetwork({ options, mark, folder, runFile, reserved }));
 
   const nodes = ids.map((id, at) =>
-    createNode(id, { options, mark, listens, dial, runFile, exchange, data: data[at] }),
+    createNode(id, { options, mark, links, runFile, exchange, data: data[at] }),
   );
   undo.defer(() => settleAll(nodes.map((node) => node.kill())));
   undo.defer(
@@ -79,25 +67,34 @@ export async function startCluster(options: WorldOptions, stateDir: string): Pro
   return {
     world: 'local',
     nodes,
-    network:
-      exchange?.network ??
-      (proxies === undefined ? createDirectNetwork() : createProxiedNetwork(ids, proxies)),
+    network: exchange?.network ?? links.network,
     facts: {
-      links: describeLinks(exchange, proxies),
+      ...links.facts,
+      ...(exchange === undefined ? {} : { links: 'exchange' }),
       platform: process.platform,
       ...storageFacts(data),
     },
     [Symbol.asyncDispose]: async () => {
       if (!keep) return rest.disposeAsync();
-      proxies?.abandon();
+      await links.abandon();
       await ports[Symbol.asyncDispose]();
     },
   };
 }
 
-function describeLinks(exchange: Exchange | undefined, proxies: Proxies | undefined): string {
-  if (exchange !== undefined) return 'exchange';
-  return proxies === undefined ? 'direct' : 'proxy';
+async function startNetwork(context: NetworkContext): Promise<ClusterNetwork> {
+  const mode = chooseNetworkMode(context.options, context.reserved);
+  if (mode.kind !== 'direct') await createMarkedDirectory(context.folder, context.mark);
+  switch (mode.kind) {
+    case 'direct':
+      return openDirectNetwork(context);
+    case 'proxies':
+      return startProxiedNetwork(context, mode.fallbackReason);
+    case 'namespaces': {
+      const { startNamespaces } = await import('./namespaces/network.ts');
+      return startNamespaces(context, mode.tools, mode.addressing);
+    }
+  }
 }
 
 /** Opens each node's data for disk faults, if any are planned. `undo` unmounts the volumes. */
@@ -121,8 +118,8 @@ async function openAllData(
 const proxiesDirectory = '.proxies';
 
 function createInitialRecord(options: WorldOptions, mark: string): RunRecord {
-  const { runId, owner, keep, workDir, nodes, linkFaults } = options;
-  const folders = [...nodes, ...(linkFaults ? [proxiesDirectory] : [])];
+  const { runId, owner, keep, workDir, nodes } = options;
+  const folders = [...nodes, proxiesDirectory];
   return {
     runId,
     owner,

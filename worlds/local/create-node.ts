@@ -5,21 +5,15 @@ import type { Exchange } from '../../core/exchange.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { NodeConfig, WorldOptions } from '../../core/system.ts';
+import type { ClusterNetwork } from './cluster-network.ts';
 import { includesData, listFiles } from './data-files.ts';
 import { createDutyCycle } from './duty-cycle.ts';
 import { addFaultControls, faultEnvironment } from './fault-controls.ts';
 import { faketimeSurvey } from './faketime.ts';
 import { createProcessLimiter, tryProcessLimits } from './limits.ts';
 import { type LocalNode, createLocalNode } from './node.ts';
-import {
-  type PortsByNode,
-  dataDirOf,
-  selectPorts,
-  createNodeConfig,
-  getClientAddresses,
-} from './node-config.ts';
+import { dataDirOf, selectPorts, createNodeConfig, getClientAddresses } from './node-config.ts';
 import type { Program } from './node-start.ts';
-import type { Route } from './proxy/messages.ts';
 import { markedEnvironment } from './run-mark.ts';
 import type { RunFile } from './run-record.ts';
 import type { DataAccess } from './storage/disk-tool.ts';
@@ -29,8 +23,7 @@ import { canSetWallClocks } from './wall-clock.ts';
 export interface NodeContext {
   readonly options: WorldOptions;
   readonly mark: string;
-  readonly listens: PortsByNode;
-  readonly dial: readonly Route[];
+  readonly links: ClusterNetwork;
   readonly runFile: RunFile;
   readonly exchange: Exchange | undefined;
   readonly data: DataAccess | undefined;
@@ -74,7 +67,7 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
 function configFor(
   id: NodeId,
   folder: string,
-  { options, listens, dial }: NodeContext,
+  { options, links: { listens, dial } }: NodeContext,
 ): NodeConfig {
   return createNodeConfig({
     cluster: options.runId,
@@ -87,12 +80,13 @@ function configFor(
 }
 
 function createBaseNode(id: NodeId, folder: string, context: NodeContext): LocalNode {
-  const { options, mark, listens, dial, runFile, exchange } = context;
+  const { options, mark, links, runFile, exchange } = context;
+  const namespace = links.namespaces?.get(id);
   const { upgrade } = options;
   const { launch } = options.system;
   const place = configFor(id, folder, context);
   const programWith = (settings: Settings): Program => ({
-    command: launch.command(place, settings),
+    command: [...(namespace?.enter ?? []), ...launch.command(place, settings)],
     environment: {
       ...launch.environment?.(place, settings),
       ...faultEnvironment(options, folder, canSetWallClocks),
@@ -108,9 +102,10 @@ function createBaseNode(id: NodeId, folder: string, context: NodeContext): Local
     ...(launch.logs === undefined ? {} : { fileLogs: launch.logs }),
     ...programWith(options.settings),
     ...(upgrade && { upgraded: programWith({ ...options.settings, ...upgrade.settings }) }),
-    addresses: getClientAddresses(id, listens, dial),
-    listens: Object.values(place.listen),
-    awaited: Object.values(selectPorts(place.listen, forClients)),
+    addresses: namespace?.addresses ?? getClientAddresses(id, links.listens, links.dial),
+    listens: namespace === undefined ? Object.values(place.listen) : [],
+    awaited: Object.values(selectPorts(namespace?.addresses ?? place.listen, forClients)),
+    refreshPorts: namespace?.refresh,
     exchange,
     onSpawn: (process) => runFile.add(id, process),
   });

@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { faketimeLibrary } from './faketime.ts';
+import { findNamespaceSupport } from './network-mode.ts';
 import { explainNoVolumes } from './storage/disk-tool.ts';
 import { openData, unmountVolume } from './storage/volume.ts';
 import { canSetWallClocks } from './wall-clock.ts';
@@ -11,8 +12,10 @@ import { canSetWallClocks } from './wall-clock.ts';
 /** Maps each mechanism to the reason why it is unavailable, or null if it works. */
 type MechanismSupport = Readonly<Record<string, string | null>>;
 
-/** Probes which disk and clock faults work on local processes. */
+/** Probes which link, disk and clock faults work on local processes. */
 export async function inspectLocal(): Promise<{
+  /** Why nodes cannot have network namespaces, or null if they can. */
+  readonly namespaces: string | null;
   readonly disks: MechanismSupport;
   readonly clocks: MechanismSupport;
 }> {
@@ -26,6 +29,7 @@ export async function inspectLocal(): Promise<{
   await rm(folder, { recursive: true });
   const hasLibrary = globSync(faketimeLibrary.replace('$LIB', '{lib,lib64,lib/*}')).length > 0;
   return {
+    namespaces: findNamespaceSupport().reason ?? null,
     disks: { 'a loop device': noVolume },
     clocks: {
       vDSO: canSetWallClocks ? null : 'needs Linux on x86-64',

@@ -9,13 +9,67 @@ import {
   assertSupportedImpairments,
 } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
-import { clientsEndpoint } from './node-config.ts';
-import type { Proxies } from './proxies.ts';
+import { createSerializer } from '../links/serializer.ts';
+import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';
+import { clientsEndpoint, listClientRoutes, listPeerRoutes } from './node-config.ts';
+import { type Proxies, startProxies } from './proxies.ts';
+
+/**
+ * Opens a proxy for every link. `fallbackReason` says why the nodes have no network namespaces,
+ * if they should have.
+ */
+export async function startProxiedNetwork(
+  { options, mark, folder, runFile, reserved }: NetworkContext,
+  fallbackReason: string | undefined,
+): Promise<ClusterNetwork> {
+  const { nodes, keep, system, clientFaults } = options;
+  await using undo = new AsyncDisposableStack();
+  const proxies = undo.use(await startProxies({ mark, keep, folder }));
+  options.onProgress?.('opening a proxy for every link');
+  if (fallbackReason !== undefined) options.onProgress?.(describeFallback(fallbackReason));
+  await runFile.add('proxies', proxies.process);
+  const dial = await proxies.open([
+    ...listPeerRoutes(nodes, system.launch.ports, reserved),
+    ...(clientFaults === true ? listClientRoutes(system.launch.ports, reserved) : []),
+  ]);
+  undo.move();
+  return {
+    network: createProxiedNetwork(nodes, proxies),
+    facts: {
+      network: 'proxies',
+      links: 'proxy',
+      ...(fallbackReason === undefined ? {} : { networkFallback: fallbackReason }),
+    },
+    listens: reserved,
+    dial,
+    abandon: () => Promise.resolve(proxies.abandon()),
+    [Symbol.asyncDispose]: () => proxies[Symbol.asyncDispose](),
+  };
+}
+
+function describeFallback(reason: string): string {
+  return (
+    `links go through TCP proxies, because ${reason}. Faults miss UDP and addresses that nodes ` +
+    'advertise to each other; if the nodes use either, use --world docker'
+  );
+}
+
+/** Leaves the nodes on the host's loopback, where their links cannot be cut. */
+export function openDirectNetwork({ reserved }: NetworkContext): ClusterNetwork {
+  return {
+    network: createDirectNetwork(),
+    facts: { network: 'direct', links: 'direct' },
+    listens: reserved,
+    dial: [],
+    abandon: () => Promise.resolve(),
+    [Symbol.asyncDispose]: () => Promise.resolve(),
+  };
+}
 
 /**
  * Creates a network whose links can be cut and impaired through proxies. Changes are serialized.
  */
-export function createProxiedNetwork(
+function createProxiedNetwork(
   nodes: readonly NodeId[],
   proxies: Proxies,
 ): Network & ImpairableNetwork & ClientCuts {
@@ -67,18 +121,8 @@ const streamImpairments = [
   ...(['bytesPerSecond', 'pieceBytes', 'resets'] as const),
 ];
 
-/** Creates a function that runs asynchronous tasks one at a time. */
-function createSerializer(): <Result>(work: () => Promise<Result>) => Promise<Result> {
-  let last: Promise<unknown> = Promise.resolve();
-  return (work) => {
-    const mine = last.then(work);
-    last = mine.catch(() => undefined);
-    return mine;
-  };
-}
-
 /** Creates the network of a cluster without proxies, whose links cannot be cut. */
-export function createDirectNetwork(): Network {
+function createDirectNetwork(): Network {
   const evidence: LinkEvidence = { mechanism: 'direct', appliedMs: 0, verifiedMs: 0, probes: 0 };
   return {
     apply: ({ cut }: LinkState) =>
@@ -87,7 +131,7 @@ export function createDirectNetwork(): Network {
         : Promise.reject(
             new Error(
               'expected healthy links, because this cluster was started without link faults, got ' +
-                `${cut.length} to cut; plan a link fault, so that it starts with proxies`,
+                `${cut.length} to cut; plan a link fault`,
             ),
           ),
     dropped: () => Promise.resolve(0),

@@ -108,7 +108,7 @@ export function createNodeConfig({
     cluster,
     id,
     nodes,
-    host: loopback,
+    host: Object.values(listens[id] ?? {})[0]?.host ?? loopback,
     listen: listens[id] ?? {},
     peers: Object.fromEntries(peers),
     dataDir: dataDirOf(folder),

@@ -38,6 +38,8 @@ export interface LocalNodeOptions {
   readonly listens: readonly Address[];
   /** The process counts as started once these accept connections. */
   readonly awaited: readonly Address[];
+  /** Brings the node's ports on the host up to date, if it listens in a network namespace. */
+  readonly refreshPorts?: (() => Promise<void>) | undefined;
   /**
    * The message router, if the node communicates on its standard streams. It then decides when the
    * process has started.
@@ -95,6 +97,7 @@ async function startWithRetries(
   const { id, folder, startIn = folder, command, environment, listens, exchange } = options;
   await writeFiles(dataDirOf(folder), options.files());
   for (let attempt = 1; ; attempt++) {
+    await options.refreshPorts?.();
     await waitUntilFree(listens, id);
     const logStart = await fileSize(logPath);
     assertNotKilled(activation, id);
@@ -158,7 +161,7 @@ function assertNotKilled({ isKilled }: Activation, id: NodeId): void {
 /** Resolves with `started`, or with a description of how the process failed to start. */
 async function waitForStart(
   child: NodeProcess,
-  { awaited, onSpawn }: LocalNodeOptions,
+  { awaited, onSpawn, refreshPorts }: LocalNodeOptions,
   member: ExchangeMember | undefined,
 ): Promise<string> {
   const abort = new AbortController();
@@ -167,7 +170,9 @@ async function waitForStart(
     if (identity !== null) await onSpawn(identity);
     const started =
       member === undefined
-        ? waitUntilListening(awaited, startGraceMs, abort.signal).then(() => 'started')
+        ? waitUntilListening(awaited, startGraceMs, abort.signal, refreshPorts).then(
+            () => 'started',
+          )
         : member.ready.then((obstacle) => obstacle ?? 'started');
     return await Promise.race([child.ended, started]);
   } catch (error) {

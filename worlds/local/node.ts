@@ -36,6 +36,7 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
     if (ending === undefined) return;
     ending.isKilled = true;
     await ending.child?.kill();
+    await options.refreshPorts?.();
     if (activation === ending) activation = undefined;
   };
   return {

@@ -92,17 +92,23 @@ export async function waitUntilFree(addresses: readonly Address[], owner: NodeId
 }
 
 const listenPollMs = 15;
+/** A refresh starts a process. */
+const refreshPollMs = 40;
 
-/** Waits until every address accepts a connection, or until the timeout. */
+/** Waits until every address accepts a connection, or until the timeout. `refresh` runs between attempts. */
 export async function waitUntilListening(
   addresses: readonly Address[],
   timeoutMs: number,
   signal: AbortSignal,
+  refresh?: () => Promise<void>,
 ): Promise<void> {
   const startedMs = performance.now();
   const isOver = (): boolean => signal.aborted || performance.now() - startedMs > timeoutMs;
   for (const address of addresses) {
-    while (!isOver() && !(await accepts(address))) await sleep(listenPollMs);
+    while (!isOver() && !(await accepts(address))) {
+      await sleep(refresh === undefined ? listenPollMs : refreshPollMs);
+      await refresh?.();
+    }
   }
 }
 

@@ -4,16 +4,10 @@ import { delimiter, join } from 'node:path';
 import type { System, WorldOptions } from '../../core/system.ts';
 
 /** Rejects, with the remedy, if the system cannot run in this world with these options. */
-export async function assertSupported({ system, linkFaults, keep }: WorldOptions): Promise<void> {
+export async function assertSupported({ system, keep }: WorldOptions): Promise<void> {
   if (keep && system.launch.exchange !== undefined) {
     throw new Error(
       `expected a cluster that ends with the run, but was asked to keep one of ${system.name}, whose nodes communicate only through dtest; omit --keep`,
-    );
-  }
-  if (linkFaults && system.launch.sharesAddresses === true) {
-    throw new Error(
-      `expected links that can go through proxies, but the nodes of ${system.name} must know each ` +
-        'other by the same addresses; use --world docker, or faults that do not affect links',
     );
   }
   await assertProgramInstalled(system);

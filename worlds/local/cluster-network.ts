@@ -1,0 +1,42 @@
+import type { Cluster, Network } from '../../core/cluster.ts';
+import type { NodeId } from '../../core/node-id.ts';
+import type { WorldOptions } from '../../core/system.ts';
+import type { Ports, PortsByNode } from './node-config.ts';
+import type { Route } from './proxy/messages.ts';
+import type { RunFile } from './run-record.ts';
+
+/** The network of a local cluster, whichever mechanism connects its nodes. */
+export interface ClusterNetwork extends AsyncDisposable {
+  readonly network: Network;
+  /** The mechanisms, for the run's record. */
+  readonly facts: Cluster['facts'];
+  /** Where each node listens. */
+  readonly listens: PortsByNode;
+  /** The proxy addresses that replace those of `listens` on some links. */
+  readonly dial: readonly Route[];
+  /** Absent if the nodes share the host's network. */
+  readonly namespaces?: ReadonlyMap<NodeId, NodeNamespace>;
+  /** Leaves running what a kept cluster needs, and releases the rest. */
+  abandon(): Promise<void>;
+}
+
+/** The network namespace of one node. */
+export interface NodeNamespace {
+  /** Where clients on the host reach the node. */
+  readonly addresses: Ports;
+  /** The command prefix that runs a program in it. */
+  readonly enter: readonly string[];
+  /** Publishes the ports on which the node listens now, and withdraws the others. */
+  readonly refresh: () => Promise<void>;
+}
+
+/** What a network needs from the cluster that is starting. */
+export interface NetworkContext {
+  readonly options: WorldOptions;
+  readonly mark: string;
+  /** A directory for the logs of helper processes. It exists unless the network is direct. */
+  readonly folder: string;
+  readonly runFile: RunFile;
+  /** A free port on the host's loopback for each port of each node. */
+  readonly reserved: PortsByNode;
+}

@@ -1,0 +1,170 @@
+import { getServers } from 'node:dns';
+import { isIPv4 } from 'node:net';
+import { type Network, healthyLinks } from '../../../core/cluster.ts';
+import type { NodeId } from '../../../core/node-id.ts';
+import { settleAll } from '../../../core/settle-all.ts';
+import type { WorldOptions } from '../../../core/system.ts';
+import type { LinkEnd } from '../../links/link-end.ts';
+import { probePort } from '../../links/link-rules.ts';
+import { type PacketNetwork, createPacketNetwork } from '../../links/packet-network.ts';
+import type { ClusterNetwork, NetworkContext } from '../cluster-network.ts';
+import { type PortsByNode, selectPorts } from '../node-config.ts';
+import { type Holder, startHolder } from './holder.ts';
+import {
+  type Addressing,
+  type Subnet,
+  buildHubScript,
+  buildNodeScript,
+  chooseSubnet,
+} from './layout.ts';
+import { type PortSync, type SyncedNode, startPortSync } from './port-sync.ts';
+import { startRelays } from './relays.ts';
+import { type NamespaceTools, createUnshareCommand, createUserCommand } from './support.ts';
+import { assignUsualPorts } from './usual-ports.ts';
+
+/** Gives each node a network namespace, connects them, and makes the nodes reachable from the host. */
+export async function startNamespaces(
+  context: NetworkContext,
+  tools: NamespaceTools,
+  addressing: Addressing,
+): Promise<ClusterNetwork> {
+  const { options, mark, folder, runFile, reserved } = context;
+  options.onProgress?.('creating a network namespace for every node');
+  await using undo = new AsyncDisposableStack();
+  const subnet = chooseSubnet(options.nodes);
+  const { listens, onHost } =
+    addressing === 'loopback'
+      ? { listens: reserved, onHost: reserved }
+      : await assignUsualPorts(subnet, options.system.launch.ports, reserved);
+  const hold = async (prefix: readonly string[], name: string): Promise<Holder> =>
+    undo.use(await startHolder(prefix, name, mark));
+
+  const hub = await hold(createUnshareCommand(tools), 'the network namespace of the hub');
+  const enterHub = createEnterCommand(tools, hub);
+  const relays = undo.use(
+    await startRelays({ mark, keep: options.keep, folder, enterHub, runFile }),
+  );
+  const host = await hold([], 'the network namespace of the host');
+  const nodes = await settleAll(
+    [...subnet.addresses].map(async ([id, address]) => {
+      const prefix = [...enterHub, tools.unshare, '--net'];
+      const { pid, shell } = await hold(prefix, `the network namespace of ${id}`);
+      return { id, address, pid, shell, declared: mapDeclaredPorts(id, listens, onHost) };
+    }),
+  );
+  const nameServer = getServers().find(isIPv4);
+  await connectNodes({ hub, nodes, subnet, nameServer }, tools);
+  await relays.openGateway(
+    subnet.hub,
+    nameServer === undefined ? undefined : { host: nameServer, port: 53 },
+  );
+  const sync = undo.use(
+    startPortSync({
+      addressing,
+      hub: subnet.hub,
+      iptables: tools.iptables,
+      nodes,
+      hostShell: host.shell,
+      relays,
+      permanent: options.clientFaults === true ? nodes.map(createClientProbe) : [],
+    }),
+  );
+  await sync.refresh();
+  const network = createPacketNetwork(nodes.map((node) => toLinkEnd(node, options, listens)));
+  const mechanisms = await verifyLinks(network, options);
+
+  const resources = undo.move();
+  return {
+    network: guardNetwork(network, sync),
+    facts: { network: 'namespaces', addressing, subnet: subnet.cidr, ...mechanisms },
+    listens,
+    dial: [],
+    namespaces: new Map(
+      nodes.map((node) => [
+        node.id,
+        {
+          addresses: onHost[node.id] ?? {},
+          enter: [...createEnterCommand(tools, node), ...createUserCommand(tools)],
+          refresh: () => sync.refresh(node.id),
+        },
+      ]),
+    ),
+    async abandon() {
+      await sync.refresh();
+      await sync[Symbol.asyncDispose]();
+      relays.abandon();
+      await resources.disposeAsync();
+    },
+    [Symbol.asyncDispose]: () => resources.disposeAsync(),
+  };
+}
+
+/** Returns the command prefix that runs a program in a holder's namespace. The PID does not change. */
+function createEnterCommand(tools: NamespaceTools, { pid }: Pick<Holder, 'pid'>): string[] {
+  const user = tools.needsUserNamespace ? ['--user', '--preserve-credentials'] : [];
+  return [tools.nsenter, `--target=${pid}`, ...user, '--net', '--'];
+}
+
+interface Topology {
+  readonly hub: Holder;
+  readonly nodes: readonly (SyncedNode & Pick<Holder, 'pid'>)[];
+  readonly subnet: Subnet;
+  readonly nameServer: string | undefined;
+}
+
+async function connectNodes(topology: Topology, { iptables }: NamespaceTools): Promise<void> {
+  const { hub, nodes, subnet, nameServer } = topology;
+  const pids = nodes.map(({ pid }) => pid);
+  await hub.shell.run(buildHubScript(subnet, pids, iptables));
+  await settleAll(
+    nodes.map(({ address, shell }) =>
+      shell.run(buildNodeScript({ subnet, address, iptables, nameServer })),
+    ),
+  );
+}
+
+function mapDeclaredPorts(id: NodeId, listens: PortsByNode, onHost: PortsByNode) {
+  const ports = Object.entries(listens[id] ?? {});
+  return new Map(ports.map(([name, { port }]) => [port, onHost[id]?.[name]?.port ?? port]));
+}
+
+/** Client cuts are verified on a port of their own, because the ports of a dead node are not published. */
+function createClientProbe({ address }: SyncedNode) {
+  const target = { host: address, port: probePort };
+  return { protocol: 'tcp', ...target, target } as const;
+}
+
+function toLinkEnd(node: SyncedNode, { system }: WorldOptions, listens: PortsByNode): LinkEnd {
+  const { id, address, shell } = node;
+  const specs = system.launch.ports.filter(({ reachedBy }) => reachedBy !== 'peers');
+  const ports = Object.values(selectPorts(listens[id] ?? {}, specs)).map(({ port }) => port);
+  const forClients = { ports: [...ports, probePort], at: createClientProbe(node).target };
+  return { id, address, shell, forClients };
+}
+
+/** Probes every link before the system starts, and returns the names of the mechanisms. */
+async function verifyLinks(
+  network: PacketNetwork,
+  { linkFaults, linkImpairments }: WorldOptions,
+): Promise<Readonly<Record<string, string>>> {
+  if (!linkFaults) return { links: 'direct' };
+  const { mechanism: links } = await network.apply(healthyLinks);
+  if (linkImpairments !== true) return { links };
+  return { links, flaws: await network.impairmentMechanisms() };
+}
+
+/** Makes link changes fail after forwarding has failed, so that the run ends with the real cause. */
+function guardNetwork(network: PacketNetwork, sync: PortSync): Network {
+  return {
+    ...network,
+    async apply(state) {
+      sync.assertHealthy();
+      return network.apply(state);
+    },
+    // Nodes that exchange nothing cannot be partitioned, which the runner reports early.
+    async carried() {
+      const links = (await network.traffic?.()) ?? [];
+      return links.reduce((sum, { delivered }) => sum + delivered, 0);
+    },
+  };
+}

@@ -1,0 +1,102 @@
+import { networkInterfaces } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { NodeId } from '../../../core/node-id.ts';
+import { settleAll } from '../../../core/settle-all.ts';
+import { createSerializer } from '../../links/serializer.ts';
+import type { Shell } from '../../links/shell.ts';
+import { type NodeSockets, type PublishedPort, planForwarding } from './forwarding.ts';
+import { type Addressing, restoreNat } from './layout.ts';
+import { type Listener, listenersScript, parseListeners } from './listeners.ts';
+import type { Relays } from './relays.ts';
+
+/** Keeps the NAT rules and the published ports in line with the sockets that programs open and close. */
+export interface PortSync extends AsyncDisposable {
+  /** Looks at one node now. Default: at all nodes and the host. */
+  refresh(node?: NodeId): Promise<void>;
+  /** Throws if a periodic refresh has failed, because clients may then have lost a node. */
+  assertHealthy(): void;
+}
+
+export interface PortSyncOptions {
+  readonly addressing: Addressing;
+  readonly hub: string;
+  readonly iptables: string;
+  readonly nodes: readonly SyncedNode[];
+  readonly hostShell: Shell;
+  readonly relays: Relays;
+  /** Ports that are published whether or not anything listens behind them. */
+  readonly permanent: readonly PublishedPort[];
+}
+
+export interface SyncedNode extends Omit<NodeSockets, 'listeners'> {
+  readonly id: NodeId;
+  readonly shell: Shell;
+}
+
+const refreshIntervalMs = 400;
+
+/** Starts to refresh periodically, until it is disposed. */
+export function startPortSync(options: PortSyncOptions): PortSync {
+  const serialize = createSerializer();
+  const update = createUpdater(options);
+  const stopped = new AbortController();
+  const refresh = (node?: NodeId): Promise<void> =>
+    serialize(async () => {
+      if (!stopped.signal.aborted) await update(node);
+    });
+  let failure: Error | undefined;
+  const repeat = async (): Promise<void> => {
+    for (;;) {
+      await sleep(refreshIntervalMs, undefined, { signal: stopped.signal });
+      await refresh();
+    }
+  };
+  repeat().catch((error: Error) => {
+    if (!stopped.signal.aborted) failure = error;
+  });
+  return {
+    refresh,
+    assertHealthy() {
+      if (failure !== undefined) throw failure;
+    },
+    async [Symbol.asyncDispose]() {
+      stopped.abort();
+      await refresh();
+    },
+  };
+}
+
+function createUpdater(options: PortSyncOptions): (only?: NodeId) => Promise<void> {
+  const { addressing, hub, iptables, nodes, hostShell, relays, permanent } = options;
+  const hostAddresses = Object.values(networkInterfaces())
+    .flatMap((addresses) => addresses ?? [])
+    .filter(({ family, internal }) => family === 'IPv4' && !internal)
+    .map(({ address }) => address);
+  const listeners = new Map<Shell, readonly Listener[]>();
+  const appliedScripts = new Map<Shell, string>();
+  const readListeners = async (shell: Shell): Promise<void> => {
+    const found = parseListeners(await shell.run(listenersScript));
+    listeners.set(
+      shell,
+      shell === hostShell ? found.filter((each) => !relays.isPublished(each)) : found,
+    );
+  };
+  const applyRules = async (shell: Shell, rules: readonly string[]): Promise<void> => {
+    const script = restoreNat(iptables, rules);
+    if (appliedScripts.get(shell) !== script) await shell.run(script);
+    appliedScripts.set(shell, script);
+  };
+  return async (only) => {
+    const shells = nodes.filter(({ id }) => id === (only ?? id)).map(({ shell }) => shell);
+    await settleAll((only === undefined ? [...shells, hostShell] : shells).map(readListeners));
+    const { rules, published } = planForwarding({
+      addressing,
+      hub,
+      nodes: nodes.map((node) => ({ ...node, listeners: listeners.get(node.shell) ?? [] })),
+      hostListeners: listeners.get(hostShell) ?? [],
+      hostAddresses,
+    });
+    await settleAll(nodes.map(({ shell }, index) => applyRules(shell, rules[index] ?? [])));
+    await relays.publish([...permanent, ...published]);
+  };
+}

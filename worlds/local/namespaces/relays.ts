@@ -1,0 +1,94 @@
+import { join } from 'node:path';
+import type { Address } from '../../../core/cluster.ts';
+import { entryUrl } from '../../../core/entry-point.ts';
+import { type HelperOptions, startHelperProcess } from '../helper-process.ts';
+import type { RunFile } from '../run-record.ts';
+import type { PublishedPort } from './forwarding.ts';
+import { gatewayPort } from './layout.ts';
+import type { Listener } from './listeners.ts';
+import type { RelayRequest, RelayTarget } from './relay-messages.ts';
+import { type ServerSocket, openServerSocket } from './server-socket.ts';
+
+/**
+ * The two processes that connect the host with the namespaces, which only root could do with a
+ * network device. One runs in the hub and serves sockets of the host; the other does the reverse.
+ */
+export interface Relays extends AsyncDisposable {
+  /** Lets nodes reach the host, other machines and the name server. */
+  openGateway(hub: string, nameServer: Address | undefined): Promise<void>;
+  /** Makes exactly these ports reachable on the host. A port that is in use is tried again next time. */
+  publish(ports: readonly PublishedPort[]): Promise<void>;
+  /** Whether a listener on the host is one of the published ports. */
+  isPublished(listener: Listener): boolean;
+  /** Detaches from the processes, which keep running. */
+  abandon(): void;
+}
+
+export interface RelayOptions extends Pick<HelperOptions, 'mark' | 'keep'> {
+  /** An existing directory for their logs. */
+  readonly folder: string;
+  /** The command prefix that enters the hub. */
+  readonly enterHub: readonly string[];
+  readonly runFile: RunFile;
+}
+
+/** Starts both relays. The caller must not call their methods concurrently. */
+export async function startRelays(options: RelayOptions): Promise<Relays> {
+  const { mark, keep, folder, enterHub, runFile } = options;
+  await using undo = new AsyncDisposableStack();
+  const start = async (name: string, prefix: readonly string[]) => {
+    const entry = entryUrl('worlds/local/namespaces/relay-main.ts');
+    const logPath = join(folder, `${name}.log`);
+    const helper = undo.use(
+      await startHelperProcess<RelayRequest>({
+        name: 'relays',
+        entry,
+        prefix,
+        mark,
+        keep,
+        logPath,
+      }),
+    );
+    await runFile.add(`${name} relay`, helper.process);
+    return helper;
+  };
+  const inbound = await start('inbound', enterHub);
+  const outbound = await start('outbound', []);
+  const published = new Set<string>();
+  const openOutbound = async (listener: Listener, target: RelayTarget): Promise<void> => {
+    const { socket } = await inbound.send({ kind: 'open', ...listener });
+    await outbound.send({ kind: 'serve', key: toKey(listener), target }, socket as ServerSocket);
+  };
+  const processes = undo.move();
+  return {
+    async openGateway(hub, nameServer) {
+      const gateway = { host: hub, port: gatewayPort };
+      await openOutbound({ protocol: 'tcp', ...gateway }, { hub });
+      if (nameServer !== undefined) await openOutbound({ protocol: 'udp', ...gateway }, nameServer);
+    },
+    async publish(ports) {
+      const wanted = new Map(ports.map((port) => [toKey(port), port]));
+      for (const key of published) {
+        if (wanted.has(key)) continue;
+        await inbound.send({ kind: 'close', key });
+        published.delete(key);
+      }
+      for (const [key, port] of wanted) {
+        const socket = published.has(key) ? null : await openServerSocket(port).catch(() => null);
+        if (socket === null) continue;
+        published.add(key);
+        await inbound.send({ kind: 'serve', key, target: port.target }, socket);
+      }
+    },
+    isPublished: (listener) => published.has(toKey(listener)),
+    abandon() {
+      inbound.abandon();
+      outbound.abandon();
+    },
+    [Symbol.asyncDispose]: () => processes.disposeAsync(),
+  };
+}
+
+function toKey({ protocol, host, port }: Listener): string {
+  return `${protocol} ${host}:${port}`;
+}

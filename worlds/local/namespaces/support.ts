@@ -1,0 +1,122 @@
+import { spawnSync } from 'node:child_process';
+import { accessSync, constants } from 'node:fs';
+import { delimiter, join } from 'node:path';
+
+/** How this machine creates and enters network namespaces. */
+export interface NamespaceTools {
+  /** The absolute paths of `unshare` and `nsenter`, because a node may have another PATH. */
+  readonly unshare: string;
+  readonly nsenter: string;
+  /** The variant of iptables that can translate addresses. */
+  readonly iptables: string;
+  /** False for root, whose nodes must be able to switch to other users. */
+  readonly needsUserNamespace: boolean;
+}
+
+/** The tools, or the reason why network namespaces are unavailable, as a clause. */
+export type NamespaceSupport =
+  | { readonly tools: NamespaceTools; readonly reason?: undefined }
+  | { readonly tools?: undefined; readonly reason: string };
+
+const programs = ['unshare', 'nsenter', 'bash', 'ip', 'ss', 'iptables', 'perl'];
+const probeTimeoutMs = 30_000;
+
+/** Uses each kernel feature once, and prints the variant of iptables that works. */
+const probeScript = `
+ip -batch - << 'END' || exit
+link add name br0 type bridge
+link add name left0 type veth peer name right0
+END
+echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet || exit
+for tables in iptables-nft iptables-legacy; do
+$tables-restore -w << 'END' && echo $tables && exit
+*nat
+-A OUTPUT -p tcp -m multiport --dports 1 -j DNAT --to-destination 127.0.0.2
+-A PREROUTING -p tcp -j REDIRECT --to-ports 1
+-A INPUT -j SNAT --to-source 127.0.0.1
+COMMIT
+END
+done
+exit 1`;
+
+let cached: NamespaceSupport | undefined;
+
+/**
+ * Finds out whether this user can give nodes network namespaces, by creating one. It is synchronous
+ * because planning depends on it, and runs once per process.
+ */
+export function detectNamespaces(): NamespaceSupport {
+  cached ??= probeNamespaces();
+  return cached;
+}
+
+/** Returns the environment of dtest's own scripts. A user's PATH often lacks the network tools. */
+export function createToolEnvironment(): NodeJS.ProcessEnv {
+  return {
+    PATH: [process.env.PATH ?? '', '/usr/sbin', '/sbin'].join(delimiter),
+    LC_ALL: 'C',
+    // The default lock of iptables-legacy is writable only by root. Each namespace has one writer.
+    XTABLES_LOCKFILE: '/proc/self/comm',
+  };
+}
+
+/** Returns the command prefix that runs a program in a new network namespace, with root's rights in it. */
+export function createUnshareCommand(tools: Omit<NamespaceTools, 'iptables'>): string[] {
+  return [tools.unshare, ...(tools.needsUserNamespace ? ['--map-root-user'] : []), '--net'];
+}
+
+/** Returns the command prefix that turns the root of a user namespace back into this user. */
+export function createUserCommand(tools: Omit<NamespaceTools, 'iptables'>): string[] {
+  if (!tools.needsUserNamespace) return [];
+  const ids = [`--map-user=${process.getuid?.()}`, `--map-group=${process.getgid?.()}`];
+  return [tools.unshare, ...ids, '--'];
+}
+
+function probeNamespaces(): NamespaceSupport {
+  if (process.platform !== 'linux') return { reason: 'network namespaces need Linux' };
+  const env = createToolEnvironment();
+  const paths = new Map(programs.map((name) => [name, findProgram(name, env.PATH ?? '')]));
+  const missing = programs.filter((name) => paths.get(name) === undefined);
+  if (missing.length > 0) {
+    return {
+      reason: `network namespaces need ${missing.join(', ')} (from the packages util-linux, iproute2, iptables, bash and perl)`,
+    };
+  }
+  const tools = {
+    unshare: paths.get('unshare') ?? '',
+    nsenter: paths.get('nsenter') ?? '',
+    needsUserNamespace: process.getuid?.() !== 0,
+  };
+  const [file = '', ...args] = createUnshareCommand(tools);
+  const script = `"$@" true || exit\n${probeScript}`;
+  const result = spawnSync(
+    file,
+    [...args, 'bash', '-c', script, 'bash', ...createUserCommand(tools)],
+    {
+      env,
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'pipe'],
+      timeout: probeTimeoutMs,
+    },
+  );
+  if (result.status === 0) return { tools: { ...tools, iptables: result.stdout.trim() } };
+  const detail = result.error?.message ?? result.stderr.trim().split('\n')[0];
+  return { reason: `this user cannot set up network namespaces (${detail})` };
+}
+
+function findProgram(name: string, path: string): string | undefined {
+  return path
+    .split(delimiter)
+    .filter((directory) => directory.startsWith('/'))
+    .map((directory) => join(directory, name))
+    .find(isExecutable);
+}
+
+function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
