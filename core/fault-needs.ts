@@ -22,7 +22,10 @@ export interface FaultNeeds {
 export type Upgrade = Readonly<{ settings: Settings; image?: string }>;
 
 /** Whether a fault works only on links that are streams of bytes. */
-export function isStreamFault(kind: string, variant: string): boolean {
+export function isStreamFault({
+  kind,
+  variant,
+}: Readonly<Record<'kind' | 'variant', string>>): boolean {
   return kind === 'congestion' && variant === 'drip';
 }
 

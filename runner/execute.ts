@@ -228,7 +228,7 @@ function startCluster(
     seed: plan.seed,
     ...(plan.conditions === undefined ? {} : { conditions: plan.conditions }),
     ...collectFaultNeeds(planned),
-    needsStreams: plan.faults.some(({ kind, variant }) => isStreamFault(kind, variant)),
+    needsStreams: plan.faults.some(isStreamFault),
     ...(plan.upgrade && { upgrade: plan.upgrade }),
     onProgress: (message) => meter.say(message),
     signal: listener.signal,

@@ -83,8 +83,7 @@ export async function measureRound(
       workDir,
       seed: context.seed,
       ...collectFaultNeeds([fault?.nemesis]),
-      needsStreams:
-        fault?.variants.some((variant) => isStreamFault(fault.nemesis.name, variant)) === true,
+      needsStreams: fault !== null && isStreamFault(fault.planned),
     });
     const cluster = withAdministration(started, system, realClock);
     assertFaultSupported(fault, cluster);

@@ -82,7 +82,9 @@ it('the node that accepts writes is killed if links cannot be cut', async () => 
   const { launch } = getBundledParts('rw', 'raft').system;
   const run = await runScript({
     ...script,
-    system: { launch: { ...launch, sharesAddresses: true } },
+    system: {
+      launch: { ...launch, ports: launch.ports.filter(({ reachedBy }) => reachedBy === 'clients') },
+    },
   });
   expect(run.faultEvents[0]?.fault).toBe('kill');
   expect(listIsolations(run)).toEqual([{ targets: ['n3'], to: null, afterS: 25 }]);

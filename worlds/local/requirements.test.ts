@@ -10,10 +10,4 @@ describe('a system that cannot run in this world', () => {
       'expected the program no-such-program of heartbeats on PATH, but it was not found. Get it from your shop.',
     );
   });
-
-  it('is rejected if link faults are planned and its links cannot be proxied', async () => {
-    await using stage = await openStage();
-    const system = { ...heartbeats, launch: { ...heartbeats.launch, sharesAddresses: true } };
-    await expect(stage.start({ system })).rejects.toThrow('use --world docker');
-  });
 });

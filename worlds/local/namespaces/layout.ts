@@ -83,6 +83,7 @@ export function buildNodeScript({ subnet, address, iptables, nameServer }: NodeL
       ':DTEST-IN - [0:0]',
       ':DTEST-OUT - [0:0]',
       '-A PREROUTING -j DTEST-IN',
+      `-A OUTPUT -d ${address} -j DTEST-IN`,
       '-A INPUT -i eth0 -d 127.0.0.1 -j SNAT --to-source 127.0.0.1',
       ...(nameServer === undefined
         ? []

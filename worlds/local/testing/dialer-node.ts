@@ -1,0 +1,50 @@
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
+
+/**
+ * A test node that uses the network on command: `dialer-node.ts ID HOST PORT`. It serves one line
+ * per TCP connection, and acknowledges and remembers the datagrams that it receives on the same port.
+ */
+const [id = '', host = '', port = ''] = process.argv.slice(2);
+const received: string[] = [];
+
+const udp = createSocket('udp4', (datagram, sender) => {
+  if (String(datagram).startsWith('ack')) return;
+  received.push(String(datagram));
+  udp.send(`ack ${id}`, sender.port, sender.address);
+}).bind(Number(port), host);
+
+async function respond(line: string): Promise<string> {
+  const [command, toHost = '', toPort = '', message = ''] = line.split(' ');
+  switch (command) {
+    case 'dial':
+      return (await text(connect(Number(toPort), toHost).end('id\n'))).trim();
+    case 'send':
+      udp.send(message, Number(toPort), toHost);
+      return 'sent';
+    case 'received':
+      return received.join(',');
+    case 'listen': {
+      const server = createServer((socket) => socket.resume().end(`extra ${id}\n`));
+      await once(server.listen(Number(toPort), toHost), 'listening');
+      return 'listening';
+    }
+    default:
+      return id;
+  }
+}
+
+await once(udp, 'listening');
+createServer({ allowHalfOpen: true }, (socket) => {
+  socket.on('error', () => undefined);
+  createInterface({ input: socket })
+    .on('error', () => undefined)
+    .once('line', (line) => {
+      void respond(line)
+        .catch((error: NodeJS.ErrnoException) => error.code)
+        .then((answer) => socket.end(`${answer}\n`));
+    });
+}).listen(Number(port), host);
