@@ -295,6 +295,8 @@ export interface LinkEvidence {
 export interface LinkTraffic extends Link {
   readonly delivered: number;
   readonly blocked: number;
+  /** The sender also reaches the receiver on a path that faults do not affect. Default: false. */
+  readonly isBypassed?: boolean;
 }
 
 export interface Network {

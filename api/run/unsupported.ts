@@ -1,4 +1,5 @@
 import type { Plan } from '../../core/run.ts';
+import { explainProxyFallback } from '../../worlds/local/network-mode.ts';
 import type { Parts } from '../registry/parts.ts';
 import { whyFaultUnsupported } from '../worlds/compatibility.ts';
 
@@ -13,6 +14,14 @@ export function listUnsupported(plan: Plan, { system, workload }: Parts): string
       plan.nemesis.length > 0 && !plan.nemesis.some((name) => name.startsWith(fault));
     return fault === 'partition' && isOmitted ? 'partition (not requested)' : [];
   });
+  const hasPartitions =
+    plan.world === 'local' && plan.faults.some(({ kind }) => kind === 'partition');
+  const fallback = hasPartitions ? explainProxyFallback(system) : undefined;
+  if (fallback !== undefined) {
+    faults.push(
+      `faults on UDP and on advertised addresses (links go through proxies, because ${fallback}; use --world docker)`,
+    );
+  }
   // `rw` is the default workload only for a client that cannot run `register`.
   const lacksCas = workload.name === 'rw' && !system.driver.operations.includes('cas');
   return lacksCas ? [...faults, 'cas (the client has no such operation)'] : faults;

@@ -97,5 +97,5 @@ function subtractTraffic(
       const { delivered = 0, blocked = 0 } = earlier.get(nameLink(link)) ?? {};
       return { ...link, delivered: link.delivered - delivered, blocked: link.blocked - blocked };
     })
-    .filter(({ delivered, blocked }) => delivered + blocked > 0);
+    .filter(({ delivered, blocked, isBypassed }) => delivered + blocked > 0 || isBypassed === true);
 }

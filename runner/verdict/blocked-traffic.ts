@@ -12,8 +12,9 @@ export interface TrafficRecord {
 /**
  * - `flowing`: it blocked traffic that would have been delivered between two running nodes.
  * - `reconnects`: it blocked only traffic to a node that was down, or from one that had just restarted.
+ * - `bypassed`: two nodes that it should have separated had a connection that it could not cut.
  */
-export type BlockedTraffic = 'flowing' | 'reconnects' | 'nothing';
+export type BlockedTraffic = 'flowing' | 'reconnects' | 'bypassed' | 'nothing';
 
 /** For this long after a restart, a node's traffic may be nothing but an attempt to rejoin. */
 const rejoinNs = 10e9;
@@ -32,11 +33,16 @@ export function classifyBlockedTraffic(
   record: TrafficRecord,
 ): BlockedTraffic {
   const { beginNs, healNs = Infinity, endNs, cut } = partition;
+  const isCut = (link: Link): boolean => cut?.some((each) => isSamePair(each, link)) !== false;
+  const isBypassed = record.samples.some(({ links }) =>
+    links.some((link) => link.isBypassed === true && isCut(link)),
+  );
+  if (isBypassed) return 'bypassed';
   let result: BlockedTraffic = 'nothing';
   for (const sample of record.samples) {
     if (sample.toNs < beginNs || sample.fromNs > Math.min(healNs, endNs)) continue;
     for (const link of sample.links) {
-      if (link.blocked === 0 || cut?.some((each) => isSamePair(each, link)) === false) continue;
+      if (link.blocked === 0 || !isCut(link)) continue;
       const startNs = findLatestStart(link, sample, record);
       if (startNs !== null) {
         const isRejoining = startNs > 0 && startNs > beginNs - rejoinNs;

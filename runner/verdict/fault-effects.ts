@@ -103,7 +103,7 @@ function assessFault(window: FaultWindow, run: RunRecord): Finding {
 }
 
 const otherAddresses =
-  'If the nodes advertise their own addresses to each other, set `sharesAddresses: true` and use --world docker';
+  'If the nodes use UDP or advertise their own addresses, and `dtest doctor` finds no network namespaces, use --world docker';
 
 /** An operation this slow was held up by the cut, and not by a busy machine. */
 const minStallNs = 0.5e9;
@@ -113,6 +113,9 @@ function assessPartition(window: FaultWindow, run: RunRecord): Finding {
   if (samples !== undefined && lifetimes !== undefined) {
     const blocked = classifyBlockedTraffic(window, { samples, lifetimes, windows });
     if (blocked === 'flowing') return true;
+    if (blocked === 'bypassed') {
+      return 'nodes connected to each other directly, bypassing the proxies that cut links. Use --world docker, or a machine where `dtest doctor` finds network namespaces';
+    }
     const what =
       blocked === 'nothing'
         ? 'no traffic was blocked'

@@ -10,6 +10,7 @@ import { chooseNetworkMode } from './network-mode.ts';
 import { createNode } from './create-node.ts';
 import { dataDirOf, assignPorts } from './node-config.ts';
 import { reservePorts } from './ports.ts';
+import { detectBypasses } from './proxy-bypass.ts';
 import { assertSupported } from './requirements.ts';
 import { type RunRecord, createRunFile } from './run-record.ts';
 import { createMarkedDirectory, removeMarkedDirectory } from './run-mark.ts';
@@ -63,11 +64,14 @@ export async function startCluster(options: WorldOptions, stateDir: string): Pro
   options.onProgress?.(`starting ${ids.join(', ')}`);
   await settleAll(nodes.map((node) => node.start()));
 
+  const mayBypass = links.dial.length > 0 && system.launch.mayBypassProxies === true;
   const rest = undo.move();
   return {
     world: 'local',
     nodes,
-    network: exchange?.network ?? links.network,
+    network:
+      exchange?.network ??
+      (mayBypass ? detectBypasses(links.network, nodes, reserved) : links.network),
     facts: {
       ...links.facts,
       ...(exchange === undefined ? {} : { links: 'exchange' }),

@@ -39,6 +39,11 @@ export function usesNamespaces({ launch }: System): boolean {
   return prefersNamespaces(launch) && findNamespaceSupport().tools !== undefined;
 }
 
+/** Returns why this machine gives the system proxies in place of network namespaces, as a clause. */
+export function explainProxyFallback({ launch }: System): string | undefined {
+  return prefersNamespaces(launch) ? findNamespaceSupport().reason : undefined;
+}
+
 /** Chooses the simplest network that supports the system and its faults. Throws if there is none. */
 export function chooseNetworkMode(options: WorldOptions, reserved: PortsByNode): NetworkMode {
   const { launch, name } = options.system;

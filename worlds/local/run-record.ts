@@ -16,7 +16,7 @@ export interface RunRecord {
   readonly mark: string;
   readonly workDir: string;
   readonly folders: readonly string[];
-  /** Keyed by node ID, or `proxies`. */
+  /** Keyed by node ID, or by the name of a helper such as `proxies`. */
   readonly processes: Readonly<Record<string, RecordedProcess>>;
 }
 
