@@ -3,8 +3,9 @@ import { execa } from 'execa';
 import { existsSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
 import type { Build, Container } from '../core/container.ts';
+import type { WorldOptions } from '../core/system.ts';
 import { tailOf } from './demultiplex.ts';
-import { type Report, withProgress } from './images/progress.ts';
+import { withProgress } from './images/progress.ts';
 import { imageId } from './images/pull-and-build.ts';
 
 const buildTimeoutMs = 3_600_000;
@@ -13,7 +14,7 @@ const buildTimeoutMs = 3_600_000;
 export async function buildServiceImages(
   docker: Docker,
   containers: readonly Container[],
-  report: Report,
+  { onProgress: report = () => undefined, signal }: Pick<WorldOptions, 'onProgress' | 'signal'>,
 ): Promise<void> {
   const builds = new Map(containers.flatMap(({ image, build }) => (build ? [[image, build]] : [])));
   for (const [image, build] of builds) {
@@ -21,7 +22,7 @@ export async function buildServiceImages(
       report(`using the existing image ${image}; \`pull_policy: build\` rebuilds it for each run`);
       continue;
     }
-    await withProgress(`building image ${image}`, report, () => runBuild(image, build));
+    await withProgress(`building image ${image}`, report, () => runBuild(image, build, signal));
   }
 }
 
@@ -29,7 +30,7 @@ export async function buildServiceImages(
  * Uses the `docker` command rather than the engine's API, because BuildKit, `.dockerignore` and
  * registry credentials are implemented in the client.
  */
-async function runBuild(image: string, build: Build): Promise<void> {
+async function runBuild(image: string, build: Build, signal?: AbortSignal): Promise<void> {
   const { context, dockerfile, inline, args, target } = build;
   const isLocal = isAbsolute(context);
   if (isLocal && !existsSync(context)) {
@@ -48,7 +49,9 @@ async function runBuild(image: string, build: Build): Promise<void> {
     all: true,
     reject: false,
     timeout: buildTimeoutMs,
+    ...(signal && { cancelSignal: signal }),
   });
+  signal?.throwIfAborted();
   if (!result.failed) return;
   if (result.code === 'ENOENT') {
     throw new Error(

@@ -59,7 +59,7 @@ async function prepareImages({ streams }: Engine, options: WorldOptions): Promis
   const { launch } = options.system;
   const nodes = options.nodes.flatMap((id) => launch.container?.(id) ?? []);
   const companions = launch.companions ?? [];
-  await buildServiceImages(streams, [...nodes, ...companions], report);
+  await buildServiceImages(streams, [...nodes, ...companions], options);
   const images = await ensureImages(streams, launch.image, report);
   const others = [...nodes.filter(({ image }) => image !== nodes[0]?.image), ...companions];
   for (const reference of [options.upgrade?.image, ...others.map(({ image }) => image)]) {
@@ -120,7 +120,7 @@ async function bringUp(start: StartContext): Promise<Cluster> {
       container: node.container(),
       start: () => node.start(),
     }));
-    await startInOrder(startables, companions, options.onProgress ?? (() => undefined));
+    await startInOrder(startables, companions, options);
     const facts = {
       engine: engine.version,
       api: engine.apiVersion,

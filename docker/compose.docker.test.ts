@@ -9,7 +9,7 @@ import { chooseWorld } from '../api/worlds/worlds.ts';
 import type { Cluster } from '../core/cluster.ts';
 import { collectFaultNeeds } from '../core/fault-needs.ts';
 import { nodeIds } from '../core/node-id.ts';
-import type { System } from '../core/system.ts';
+import type { System, WorldOptions } from '../core/system.ts';
 import { eventually } from '../core/testing/eventually.ts';
 import { http } from '../systems/custom/http-requests.ts';
 import { execute } from './execute.ts';
@@ -29,7 +29,7 @@ afterEach(() => {
   rmSync(project, { recursive: true });
 });
 
-function start(system: System): Promise<Cluster> {
+function start(system: System, overrides: Partial<WorldOptions> = {}): Promise<Cluster> {
   return world.start({
     runId,
     owner: ownerMark(),
@@ -39,6 +39,7 @@ function start(system: System): Promise<Cluster> {
     settings: {},
     workDir: project,
     ...collectFaultNeeds([]),
+    ...overrides,
   });
 }
 
@@ -147,6 +148,24 @@ services:
     ['node'],
   );
   await expect(start(system)).rejects.toThrow(/job .* exited with code 7.*no schema/s);
+});
+
+it('an interruption ends the wait for a dependency', async () => {
+  const system = await loadCompose(
+    `
+services:
+  endless: { image: "${image}" }
+  node: { image: "${image}", depends_on: { endless: { condition: service_completed_successfully } } }
+`,
+    ['node'],
+  );
+  const interruption = new AbortController();
+  const onProgress = (message: string): void => {
+    if (message.includes('waiting for endless')) interruption.abort(new Error('interrupted'));
+  };
+  await expect(start(system, { onProgress, signal: interruption.signal })).rejects.toThrow(
+    'interrupted',
+  );
 });
 
 it.runIf(process.platform === 'linux')(

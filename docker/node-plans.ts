@@ -35,17 +35,15 @@ export function planNodes(
   );
   return options.nodes.map((id, index) => {
     const place = createNodeConfig({ cluster: options.runId, id }, addresses, getPorts);
-    const container =
-      isHostProgram
-        ? createHostContainer(systemImage, launch.command(place, options.settings), {
-            folder: launch.folder ?? process.cwd(),
-            searchPath:
-              launch.environment?.(place, options.settings).PATH ?? process.env.PATH ?? '',
-          })
-        : declared[index];
+    const container = isHostProgram
+      ? createHostContainer(systemImage, launch.command(place, options.settings), {
+          folder: launch.folder ?? process.cwd(),
+          searchPath: launch.environment?.(place, options.settings).PATH ?? process.env.PATH ?? '',
+        })
+      : declared[index];
     // The system's image stands for the first node's, which a definition can override.
-    const hasOwnImage =
-      container !== undefined && declared[0] && container.image !== declared[0].image;
+    const ownImage = declared[index]?.image;
+    const hasOwnImage = ownImage !== undefined && ownImage !== declared[0]?.image;
     const aliases = [
       // A service called n2 need not be the second node, and then the name is the service's.
       ...(serviceNames.includes(id) ? [] : [id]),
@@ -56,7 +54,7 @@ export function planNodes(
       id,
       place,
       ports: getPorts(id),
-      image: hasOwnImage ? container.image : systemImage,
+      image: hasOwnImage ? ownImage : systemImage,
       aliases: [...new Set(aliases)],
       container,
     };

@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Container, Dependency } from '../core/container.ts';
+import type { WorldOptions } from '../core/system.ts';
 import { demultiplex, tailOf } from './demultiplex.ts';
 import { messageOf } from './errors.ts';
 
@@ -32,7 +33,7 @@ const pollIntervalMs = 200;
 export async function startInOrder(
   nodes: readonly Startable[],
   companions: readonly Startable[],
-  report: (message: string) => void,
+  { onProgress: report = () => undefined, signal }: Pick<WorldOptions, 'onProgress' | 'signal'>,
 ): Promise<void> {
   const members = [...companions, ...nodes];
   const listDeclared = ({ settings }: Startable): readonly Prerequisite[] =>
@@ -55,6 +56,7 @@ export async function startInOrder(
     });
 
   const failure = new AbortController();
+  const ended = AbortSignal.any([failure.signal, ...(signal === undefined ? [] : [signal])]);
   const starts = new Map<Startable, Promise<void>>();
   const startOnce = (member: Startable): Promise<void> => {
     const started = starts.get(member) ?? startAfterPrerequisites(member);
@@ -64,16 +66,16 @@ export async function startInOrder(
   const satisfy = async ({ member, condition, isRequired }: Prerequisite): Promise<void> => {
     await startOnce(member);
     try {
-      await waitForCondition(member, condition, { report, signal: failure.signal });
+      await waitForCondition(member, condition, { report, signal: ended });
     } catch (error) {
-      if (isRequired || failure.signal.aborted) throw error;
+      if (isRequired || ended.aborted) throw error;
       report(`continuing without the optional ${member.name}: ${messageOf(error)}`);
     }
   };
   const startAfterPrerequisites = async (member: Startable): Promise<void> => {
     const prerequisites = [...listDeclared(member), ...(nodes.includes(member) ? implied : [])];
     await Promise.all(prerequisites.map(satisfy));
-    failure.signal.throwIfAborted();
+    ended.throwIfAborted();
     await member.start();
   };
 
@@ -81,7 +83,7 @@ export async function startInOrder(
   await Promise.all(
     members.map((member) => startOnce(member).catch((error: unknown) => failure.abort(error))),
   );
-  failure.signal.throwIfAborted();
+  ended.throwIfAborted();
 }
 
 async function waitForCondition(

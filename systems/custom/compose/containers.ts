@@ -123,11 +123,11 @@ const conditions: Readonly<Record<string, Dependency['condition']>> = {
 };
 
 function listDependencies(service: ServiceModel, project: ProjectContext): readonly Dependency[] {
-  const { links = [], volumes_from: volumesFrom = [], network_mode: networkMode } = service;
+  const { links = [], volumes_from: volumesFrom = [], network_mode: network, ipc, pid } = service;
   const implied = [
     ...links,
     ...[volumesFrom].flat().filter((source) => !String(source).startsWith('container:')),
-    ...(/^service:(.*)/.exec(String(networkMode))?.slice(1) ?? []),
+    ...[network, ipc, pid].flatMap((mode) => /^service:(.*)/.exec(String(mode))?.slice(1) ?? []),
   ].map((reference) => [String(reference).replace(/:.*/, ''), {}] as const);
   const declared: NonNullable<ServiceModel['depends_on']> = {
     ...Object.fromEntries(implied),
