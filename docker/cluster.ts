@@ -114,13 +114,13 @@ async function bringUp(start: StartContext): Promise<Cluster> {
       options.linkFaults ? network.apply(healthyLinks) : Promise.resolve(),
       options.linkImpairments === true ? network.impair([]) : Promise.resolve(),
     ]);
-    const startables = nodes.map((node, index) => ({
+    const members = nodes.map((node, index) => ({
       name: options.system.launch.alias?.(node.id) ?? node.id,
       settings: plans[index]?.container,
       container: node.container(),
       start: () => node.start(),
     }));
-    await startInOrder(startables, companions, options);
+    await startInOrder(members, companions, options);
     const facts = {
       engine: engine.version,
       api: engine.apiVersion,

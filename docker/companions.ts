@@ -2,7 +2,7 @@ import type Docker from 'dockerode';
 import type { Companion } from '../core/container.ts';
 import { toCreateOptions, toHostConfig } from './container-options.ts';
 import type { PreparedMounts } from './mounts.ts';
-import type { Startable } from './start-order.ts';
+import type { Member } from './start-order.ts';
 
 /** Where a companion runs, and under which name. */
 export interface CompanionSpec {
@@ -20,7 +20,7 @@ export async function createCompanion(
   docker: Docker,
   companion: Companion,
   spec: CompanionSpec,
-): Promise<Startable> {
+): Promise<Member> {
   const { name, hostname = name, aliases = [], extraHosts = [] } = companion;
   const container = await docker.createContainer({
     ...toCreateOptions(companion),

@@ -6,7 +6,7 @@ import { demultiplex, tailOf } from './demultiplex.ts';
 import { messageOf } from './errors.ts';
 
 /** A node or companion whose container has been created. */
-export interface Startable {
+export interface Member {
   readonly name: string;
   readonly settings: Container | undefined;
   readonly container: Docker.Container;
@@ -17,7 +17,7 @@ export interface Startable {
 type Condition = Dependency['condition'] | 'available';
 
 interface Prerequisite {
-  readonly member: Startable;
+  readonly member: Member;
   readonly condition: Condition;
   readonly isRequired: boolean;
 }
@@ -31,18 +31,18 @@ const pollIntervalMs = 200;
  * companions that do not depend on a node. The dependencies must have no cycle.
  */
 export async function startInOrder(
-  nodes: readonly Startable[],
-  companions: readonly Startable[],
+  nodes: readonly Member[],
+  companions: readonly Member[],
   { onProgress: report = () => undefined, signal }: Pick<WorldOptions, 'onProgress' | 'signal'>,
 ): Promise<void> {
   const members = [...companions, ...nodes];
-  const listDeclared = ({ settings }: Startable): readonly Prerequisite[] =>
+  const listDeclared = ({ settings }: Member): readonly Prerequisite[] =>
     (settings?.dependsOn ?? []).flatMap(({ service, condition, isRequired }) =>
       members
         .filter((member) => member.settings?.service === service)
         .map((member) => ({ member, condition, isRequired })),
     );
-  const needsNode = (member: Startable): boolean =>
+  const needsNode = (member: Member): boolean =>
     nodes.includes(member) || listDeclared(member).some((each) => needsNode(each.member));
   const declared = members.flatMap(listDeclared);
   const implied = companions
@@ -57,8 +57,8 @@ export async function startInOrder(
 
   const failure = new AbortController();
   const ended = AbortSignal.any([failure.signal, ...(signal === undefined ? [] : [signal])]);
-  const starts = new Map<Startable, Promise<void>>();
-  const startOnce = (member: Startable): Promise<void> => {
+  const starts = new Map<Member, Promise<void>>();
+  const startOnce = (member: Member): Promise<void> => {
     const started = starts.get(member) ?? startAfterPrerequisites(member);
     starts.set(member, started);
     return started;
@@ -72,7 +72,7 @@ export async function startInOrder(
       report(`continuing without the optional ${member.name}: ${messageOf(error)}`);
     }
   };
-  const startAfterPrerequisites = async (member: Startable): Promise<void> => {
+  const startAfterPrerequisites = async (member: Member): Promise<void> => {
     const prerequisites = [...listDeclared(member), ...(nodes.includes(member) ? implied : [])];
     await Promise.all(prerequisites.map(satisfy));
     ended.throwIfAborted();
@@ -87,7 +87,7 @@ export async function startInOrder(
 }
 
 async function waitForCondition(
-  { name, container, settings }: Startable,
+  { name, container, settings }: Member,
   condition: Condition,
   { report, signal }: { readonly report: (message: string) => void; readonly signal: AbortSignal },
 ): Promise<void> {

@@ -174,7 +174,7 @@ const unitsMs: Readonly<Record<string, number>> = {
 function parseDurationMs(given: string | number | undefined, defaultMs: number): number {
   if (given === undefined) return defaultMs;
   const text = String(given);
-  const parts = [...text.matchAll(/(\d*\.?\d+)([nuµm]?s|m|h)/g)];
+  const parts = [...text.matchAll(/(\d*\.?\d+)(ns|us|µs|ms|s|m|h)/g)];
   if (text !== '0' && parts.map(([part]) => part).join('') !== text) {
     throw new Error(`expected a duration such as 1m30s in \`healthcheck\`, got "${text}"`);
   }
