@@ -2,6 +2,7 @@ import type { Node } from '../../core/cluster.ts';
 import type { Outcome } from '../../core/event.ts';
 import { formatOutcome } from './deviation.ts';
 import type { Finding } from './finding.ts';
+import { adviceOnRecovery } from './restart.ts';
 import { type Trial, invokeOnce, connectClient, whyNotReady, readUntil } from './trial.ts';
 
 /**
@@ -16,9 +17,12 @@ export async function tryDeadNode(trial: Trial, serving: Node): Promise<readonly
   const obstacle = trial.obstacleTo('kill');
   if (change === undefined) return [];
   const did = `${change} to a dead node`;
-  const expected = 'failed or indeterminate, never ok';
+  const choosesNodes = trial.system.traits?.asksAllNodes === true;
+  const expected = choosesNodes
+    ? 'any outcome, since the client chooses its nodes'
+    : 'failed or indeterminate, never ok';
   if (obstacle !== null) return [{ did, came: obstacle, expected, result: 'skipped' }];
-  const victim = trial.cluster.nodes.findLast((node) => node !== serving) ?? serving;
+  const victim = trial.clientNodes.findLast((node) => node !== serving) ?? serving;
   const [old, fresh] = [trial.freshKey(), trial.freshKey()];
   const outcomes: Outcome[] = [];
   {
@@ -33,13 +37,13 @@ export async function tryDeadNode(trial: Trial, serving: Node): Promise<readonly
   const came = [...new Set(outcomes.map(formatOutcome))].join('; ');
   const common = { did: `${change} to ${victim.id}, which is dead`, expected };
   if (notReady !== null) return [{ ...common, ...describeFailedRestart(victim, notReady) }];
-  if (outcomes.some(({ phase }) => phase === 'ok')) {
+  if (!choosesNodes && outcomes.some(({ phase }) => phase === 'ok')) {
     return [
       {
         ...common,
         came: 'ok',
         result: 'wrong',
-        next: 'the client talks to another node: it has to use the `host` and `port` that it is given, and no balancer',
+        next: 'the client talks to another node. If its driver finds the primary itself, set `asksAllNodes: true`; otherwise use the `host` and `port` that it is given, and no load balancer',
       },
     ];
   }
@@ -62,7 +66,7 @@ function describeFailedRestart(
   return {
     came: `${victim.id} did not recover after its restart: ${why}`,
     result: 'wrong',
-    next: 'a node must be able to restart with what a kill left in its `dataDir`, such as a lock or a pid file',
+    next: adviceOnRecovery,
   };
 }
 
@@ -76,7 +80,7 @@ async function isFailedWriteVisible(
     const key = keys[at];
     if (outcome.phase !== 'fail' || key === undefined) continue;
     const isAnswered = ({ phase }: Outcome): boolean => phase === 'ok';
-    const read = await readUntil(trial, trial.cluster.nodes, key, isAnswered);
+    const read = await readUntil(trial, trial.clientNodes, key, isAnswered);
     if (read.phase === 'ok' && [read.value].flat().includes(6)) return true;
   }
   return false;

@@ -1,6 +1,7 @@
 import type { Outcome } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { sameData } from '../../core/same-data.ts';
+import type { Change } from './finding.ts';
 import type { ProbeStep, Expected } from './probe-cases.ts';
 
 /** A response that differs from the expected one, with advice. */
@@ -8,6 +9,7 @@ export interface Deviation {
   readonly came: string;
   readonly expected: string;
   readonly next: string;
+  readonly change?: Change;
 }
 
 /** Compares an outcome with the expected one. Returns null if they match. */
@@ -21,7 +23,8 @@ export function findDeviation(
     return {
       came,
       expected: formatExpected(wanted),
-      next: 'add the condition that this error names to the client',
+      next: 'add the condition that this error names to the client, if that is what the response means',
+      ...findConditionChange(op, outcome),
     };
   }
   if (wanted.kind === 'refused') {
@@ -29,9 +32,46 @@ export function findDeviation(
     return { came, expected: 'failure', next: adviceOnRefusal(outcome) };
   }
   const expected = formatExpected(wanted);
+  const absence =
+    op === 'read' && wanted.kind === 'answer' && wanted.value === null
+      ? proposeAbsence(outcome)
+      : null;
+  if (absence !== null) return { came, expected, ...absence };
   if (outcome.phase !== 'ok') return { came, expected, next: adviceOnFailure(op, outcome) };
   if (matchesExpected(wanted, outcome.value)) return null;
   return { came, expected, next: adviceOnValue(getExpectedValue(wanted), outcome.value) };
+}
+
+/** Finds the condition that the client's error suggests first. */
+export function findConditionChange(op: string, outcome: Outcome): Pick<Deviation, 'change'> {
+  const error = outcome.phase === 'ok' ? '' : outcome.error;
+  const condition = /.*; (?:or |check the path, or )?add `((?:absent|fail): [^`…]+)`/s.exec(
+    error,
+  )?.[1];
+  return condition === undefined ? {} : { change: { op, condition } };
+}
+
+/**
+ * Proposes an `absent` condition from the response to a read of a missing key, if the client did not
+ * understand it. A server error is no evidence of absence unless its body says so.
+ */
+function proposeAbsence(outcome: Outcome): Pick<Deviation, 'next' | 'change'> | null {
+  const [, status = '', body = ''] =
+    /(?:^|, then )(\d{3}) ((?:(?!, then ).)*)$/s.exec(outcome.raw?.response ?? '') ?? [];
+  const phrase = /not[ _]?found|no such key|does(?: not|n.t) exist/i.exec(body)?.[0];
+  if (outcome.phase === 'ok' && outcome.value === null) return null;
+  if (phrase !== undefined) {
+    return {
+      next: 'this is how the service reports a missing key: say so with an `absent` condition',
+      change: { op: 'read', condition: `absent: { status: ${status}, body: /${phrase}/ }` },
+    };
+  }
+  const field = /expected JSON with "([\w.]+)"/.exec(formatOutcome(outcome))?.[1];
+  if (field === undefined || status !== '200' || !body.startsWith('{')) return null;
+  return {
+    next: `if the service omits \`${field}\` only when a key has no value, mark the field as optional`,
+    change: { op: 'read', answer: `${field}?` },
+  };
 }
 
 /** Returns whether a result matches the expectation. Elements may be in any order. */
@@ -124,13 +164,10 @@ function adviceOnValue(wanted: Json, came: Json): string {
     return `the value is at \`${path}\` in the response: end the request with \`-> ${path}\`, or return that`;
   }
   if (typeof wanted === 'number' && came === String(wanted)) {
-    return 'a number came back as a string: return it as it was written';
+    return 'a number came back as a string: write it as "{value}" in a JSON body, or send a plain body with the header `content-type: text/plain`; a client function must return it as it was written';
   }
   if (came === null) {
-    return (
-      'does the client select the right field of the response, and under the key that was written? ' +
-      'A 404 counts as no value, so its path may be wrong too'
-    );
+    return 'the update was acknowledged, but the read found no value: do both requests name the key in the way that the service expects?';
   }
   return 'does each key have a separate value, and does the client return that and nothing else?';
 }
@@ -139,7 +176,7 @@ function adviceOnValue(wanted: Json, came: Json): string {
  * The path of a value in a response, such as `data.value`. Null if it is absent or is the whole
  * response.
  */
-function findPath(wanted: Json, came: unknown, depth = 0): string | null {
+export function findPath(wanted: Json, came: unknown, depth = 0): string | null {
   if (typeof came !== 'object' || came === null || depth > 4) return null;
   for (const [name, value] of Object.entries(came)) {
     if (sameData(value, wanted) || (typeof wanted === 'number' && value === String(wanted)))

@@ -1,3 +1,5 @@
+import type { Node } from '../../core/cluster.ts';
+import type { Outcome, RawExchange } from '../../core/event.ts';
 import type { Validity } from '../../core/verdict.ts';
 
 /** One check of `dtest try` and its result. */
@@ -14,6 +16,34 @@ export interface Finding {
   readonly next?: string;
   /** The `--nemesis` to use if the default faults cannot be injected or would prove nothing. */
   readonly nemesis?: string;
+  /** The requests and responses behind a result that is not good, with secrets masked. */
+  readonly exchanges?: readonly Exchange[];
+  /** The change to the client that `next` describes. */
+  readonly change?: Change;
+  /** The line of the system file that makes this change, if there is exactly one. */
+  readonly edit?: {
+    readonly file: string;
+    readonly line: number;
+    readonly before: string;
+    readonly after: string;
+  };
+}
+
+/** A request and its response. */
+export interface Exchange extends RawExchange {
+  /** Absent if the request went to several nodes in turn. */
+  readonly node?: string;
+}
+
+/** A new path after `->`, or a new condition such as `absent: 404`, for the request of an operation. */
+export type Change =
+  | { readonly op: string; readonly answer: string }
+  | { readonly op: string; readonly condition: string };
+
+/** Returns the exchange of an outcome, or none if the client does not record it. */
+export function toExchanges(node: Node | null, { raw }: Outcome): readonly Exchange[] {
+  if (raw === undefined) return [];
+  return [node === null ? raw : { node: node.id, ...raw }];
 }
 
 const validities: Readonly<Record<Finding['result'], Validity>> = {

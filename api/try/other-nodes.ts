@@ -1,48 +1,98 @@
 import type { Node } from '../../core/cluster.ts';
-import { formatOutcome } from './deviation.ts';
-import type { Finding } from './finding.ts';
+import type { Outcome } from '../../core/event.ts';
+import { findConditionChange, formatOutcome } from './deviation.ts';
+import { type Finding, toExchanges } from './finding.ts';
 import { type Trial, invokeOnce, readUntil } from './trial.ts';
 
-/**
- * Checks that the nodes form one cluster: the others return a value written through one node, or
- * reject the read.
- */
+interface Response {
+  readonly node: Node;
+  readonly outcome: Outcome;
+}
+
+/** Reads and writes through every node other than the one that is known to accept writes. */
 export async function tryOtherNodes(trial: Trial, serving: Node): Promise<readonly Finding[]> {
-  const others = trial.cluster.nodes.filter((node) => node !== serving);
-  const {
-    driver: { operations },
-  } = trial.system;
-  if (others.length === 0 || !operations.includes('read') || !operations.includes('write'))
-    return [];
+  const others = trial.clientNodes.filter((node) => node !== serving);
+  const { driver, traits } = trial.system;
+  const canReadBack = driver.operations.includes('read') && driver.operations.includes('write');
+  if (others.length === 0 || !canReadBack || traits?.asksAllNodes === true) return [];
+  return [...(await tryReads(trial, serving, others)), await tryWrites(trial, others)];
+}
+
+/** The nodes form one cluster if the others return a value written through one node, or reject the read. */
+async function tryReads(
+  trial: Trial,
+  serving: Node,
+  others: readonly Node[],
+): Promise<readonly Finding[]> {
   const key = trial.freshKey();
-  const did = `write 5 through ${serving.id}, then read through ${others.map(({ id }) => id).join(', ')}`;
+  const isWritten = (read: Outcome): boolean => read.phase === 'ok' && read.value === 5;
   await invokeOnce(trial, serving, { op: 'write', key, value: 5 });
-  const own = await invokeOnce(trial, serving, { op: 'read', key, value: null });
   // A problem with the operations themselves has already been reported.
-  if (own.phase !== 'ok' || own.value !== 5) return [];
-  const answers: string[] = [];
-  let isWrong = false;
-  for (const node of others) {
-    const outcome = await readUntil(
-      trial,
-      [node],
-      key,
-      (each) => each.phase === 'fail' || (each.phase === 'ok' && each.value === 5),
-    );
-    answers.push(`${node.id}: ${formatOutcome(outcome)}`);
-    if (outcome.phase === 'ok' && outcome.value !== 5) isWrong = true;
-  }
+  if (!isWritten(await readUntil(trial, [serving], key, isWritten))) return [];
+  const responses = await Promise.all(
+    others.map(async (node) => ({
+      node,
+      outcome: await readUntil(
+        trial,
+        [node],
+        key,
+        (read) => read.phase === 'fail' || isWritten(read),
+      ),
+    })),
+  );
   const common = {
-    did,
-    came: answers.join('; '),
+    did: `write 5 through ${serving.id}, then read through ${formatNodes(others)}`,
+    came: formatResponses(responses),
     expected: '5, or that a node does not serve reads',
   };
-  if (!isWrong) return [{ ...common, result: 'good' }];
+  const missed = responses.filter(({ outcome }) => outcome.phase === 'ok' && !isWritten(outcome));
+  if (missed.length === 0) return [{ ...common, ...judgeRefusals('read', responses) }];
+  const proxies = trial.usesProxies
+    ? '. They see the addresses of the link proxies; if they identify each other by address, use --world docker'
+    : '';
   return [
     {
       ...common,
       result: 'wrong',
-      next: 'do the nodes know each other? `env` and `command` are given the `peers` of each',
+      next: `the value did not reach ${formatNodes(missed.map(({ node }) => node))} within 5 s. Do the nodes know each other? \`env\` and \`command\` are given the \`peers\` of each${proxies}`,
+      exchanges: missed.flatMap(({ node, outcome }) => toExchanges(node, outcome)),
     },
   ];
+}
+
+async function tryWrites(trial: Trial, others: readonly Node[]): Promise<Finding> {
+  const responses: Response[] = [];
+  for (const node of others) {
+    const outcome = await invokeOnce(trial, node, { op: 'write', key: trial.freshKey(), value: 4 });
+    responses.push({ node, outcome });
+  }
+  return {
+    did: `write 4 through ${formatNodes(others)}`,
+    came: formatResponses(responses),
+    expected: 'ok, or that a node does not accept writes',
+    ...judgeRefusals('write', responses),
+  };
+}
+
+/** A node may refuse an operation, but the client must understand the refusal. */
+function judgeRefusals(
+  op: string,
+  responses: readonly Response[],
+): Omit<Finding, 'did' | 'came' | 'expected'> {
+  const unclear = responses.find(({ outcome }) => 'needsCondition' in outcome);
+  if (unclear === undefined) return { result: 'good' };
+  return {
+    result: 'unclear',
+    next: `a run would count this response of ${unclear.node.id} as indeterminate: add the condition that its error names, if that is what it means`,
+    exchanges: toExchanges(unclear.node, unclear.outcome),
+    ...findConditionChange(op, unclear.outcome),
+  };
+}
+
+function formatNodes(nodes: readonly Node[]): string {
+  return nodes.map(({ id }) => id).join(', ');
+}
+
+function formatResponses(responses: readonly Response[]): string {
+  return responses.map(({ node, outcome }) => `${node.id}: ${formatOutcome(outcome)}`).join('; ');
 }

@@ -1,11 +1,11 @@
-import type { Node } from '../../core/cluster.ts';
 import { type ProbeStep, listProbeCases } from './probe-cases.ts';
 import { findDeviation, formatOutcome, formatExpected } from './deviation.ts';
 import type { Finding } from './finding.ts';
+import { waitForFirstWrite } from './first-write.ts';
 import { type Trial, invokeOnce, whyNotReady, readUntil } from './trial.ts';
 
 /** Checks that acknowledged writes survive killing and restarting all nodes. */
-export async function tryRestart(trial: Trial, serving: Node): Promise<readonly Finding[]> {
+export async function tryRestart(trial: Trial): Promise<readonly Finding[]> {
   const known = listProbeCases(trial.system.driver.operations).find(
     ({ steps }) => steps.length > 1,
   );
@@ -15,9 +15,23 @@ export async function tryRestart(trial: Trial, serving: Node): Promise<readonly 
   const common = { did, expected: formatExpected(last.wanted) };
   const obstacle = trial.obstacleTo('kill');
   if (obstacle !== null) return [{ ...common, came: obstacle, result: 'skipped' }];
+  // The earlier checks may have moved the leader.
+  const first = await waitForFirstWrite(trial);
+  if ('problem' in first) {
+    return [
+      {
+        ...first.problem,
+        did: `${first.problem.did}, after a node was restarted`,
+        next: adviceOnRecovery,
+      },
+    ];
+  }
   const key = trial.freshKey();
   for (const each of known.steps) {
-    const outcome = await invokeOnce(trial, serving, { op: each.op, key, value: each.value });
+    const outcome =
+      each.op === 'read'
+        ? await readUntil(trial, [first.serving], key, (read) => findDeviation(each, read) === null)
+        : await invokeOnce(trial, first.serving, { op: each.op, key, value: each.value });
     // A problem with the operations themselves has already been reported.
     if (findDeviation(each, outcome) !== null) return [];
   }
@@ -28,10 +42,12 @@ export async function tryRestart(trial: Trial, serving: Node): Promise<readonly 
         ...common,
         came: `the nodes did not recover: ${notReady}`,
         result: 'wrong',
-        next: 'a node must be able to restart with what a kill left in its `dataDir`, such as a lock or a pid file',
+        next: adviceOnRecovery,
       },
     ];
   }
+  // Many systems apply their log only after an election and a new write.
+  await waitForFirstWrite(trial);
   return [{ ...common, ...(await checkStillPresent(trial, last, key)) }];
 }
 
@@ -46,6 +62,9 @@ export async function restartAll(trial: Trial): Promise<string | null> {
   return whyNotReady(trial);
 }
 
+export const adviceOnRecovery =
+  'see the logs. A node restarts with the same command, on what the kill left in its `dataDir`. If the service does not support that, test it with --nemesis partition,pause';
+
 export const adviceOnLoss =
   'does a node keep its data in the `dataDir` that it is given, and write it before it responds? ' +
   'An in-memory service can only be tested with --nemesis partition,pause';
@@ -57,7 +76,7 @@ async function checkStillPresent(
 ): Promise<Pick<Finding, 'came' | 'result' | 'next'>> {
   const outcome = await readUntil(
     trial,
-    trial.cluster.nodes,
+    trial.clientNodes,
     key,
     (each) => findDeviation(last, each) === null,
   );

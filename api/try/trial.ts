@@ -10,6 +10,10 @@ import { messageOf } from '../failure.ts';
 export interface Trial {
   readonly system: System;
   readonly cluster: Cluster;
+  /** The nodes that serve clients. */
+  readonly clientNodes: readonly Node[];
+  /** Whether the nodes reach each other through proxies, and therefore see other addresses than their own. */
+  readonly usesProxies: boolean;
   readonly clock: Clock;
   readonly settings: Settings;
   readonly timeoutMs: number;
@@ -40,13 +44,13 @@ export async function invokeOnce(trial: Trial, node: Node, op: Op): Promise<Outc
 /**
  * The nodes with the leader first, if it is known, because the others may redirect their clients.
  */
-export async function sortLeaderFirst({ system, cluster }: Trial): Promise<readonly Node[]> {
-  const asked = cluster.nodes.map((node) => system.driver.inspect(node).catch((): null => null));
+export async function sortLeaderFirst({ system, clientNodes }: Trial): Promise<readonly Node[]> {
+  const asked = clientNodes.map((node) => system.driver.inspect(node).catch((): null => null));
   const statuses = await Promise.all(asked);
-  const leads = cluster.nodes.map((_, at) => statuses[at]?.role === 'leader');
+  const leads = clientNodes.map((_, at) => statuses[at]?.role === 'leader');
   return [
-    ...cluster.nodes.filter((_, at) => leads[at]),
-    ...cluster.nodes.filter((_, at) => !leads[at]),
+    ...clientNodes.filter((_, at) => leads[at]),
+    ...clientNodes.filter((_, at) => !leads[at]),
   ];
 }
 
@@ -66,7 +70,7 @@ const settleMs = 5000;
 const pollIntervalMs = 100;
 
 /**
- * Repeats a read for up to 5 s, since replicas may lag, until its outcome is accepted. Resolves
+ * Repeats a read for up to 5 s by default, since replicas may lag, until its outcome is accepted. Resolves
  * with the last outcome.
  */
 export async function readUntil(
@@ -74,8 +78,9 @@ export async function readUntil(
   nodes: readonly Node[],
   key: Key,
   isWanted: (outcome: Outcome) => boolean,
+  maxWaitMs = settleMs,
 ): Promise<Outcome> {
-  const endNs = trial.clock.nowNs() + settleMs * 1e6;
+  const endNs = trial.clock.nowNs() + maxWaitMs * 1e6;
   for (;;) {
     let last: Outcome | undefined;
     for (const node of nodes) {

@@ -11,6 +11,7 @@ import { whyFaultUnsupported } from '../worlds/compatibility.ts';
 import { tryLinks } from './cut-links.ts';
 import { tryDeadNode } from './dead-node.ts';
 import type { Finding } from './finding.ts';
+import { waitForFirstWrite } from './first-write.ts';
 import { tryOperations } from './operations.ts';
 import { tryCustomWorkloads } from './custom-workloads.ts';
 import { tryOtherNodes } from './other-nodes.ts';
@@ -69,15 +70,18 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
   const trial = createTrial(request, cluster, firstKey);
   const came = `ready after ${afterMs} ms${await describeLeader(trial)}`;
   const findings: Finding[] = [{ did, expected, came, result: 'good' }];
-  onProgress?.('sending each operation');
-  const { findings: answers, serving } = await tryOperations(trial);
-  findings.push(...answers);
+  onProgress?.('waiting for the first successful write');
+  const first = await waitForFirstWrite(trial);
+  if ('problem' in first)
+    return { findings: [...findings, first.problem], logs: await readLogTails(cluster) };
+  const { serving } = first;
   const parts = [
+    ['sending each operation', () => tryOperations(trial, serving)],
     ['running your workloads with one client', () => tryCustomWorkloads(trial, serving)],
-    ['reading through the other nodes', () => tryOtherNodes(trial, serving)],
+    ['reading and writing through the other nodes', () => tryOtherNodes(trial, serving)],
     ['cutting the links', () => tryLinks(trial)],
     ['killing a node', () => tryDeadNode(trial, serving)],
-    ['killing all nodes, and starting them again', () => tryRestart(trial, serving)],
+    ['killing all nodes, and starting them again', () => tryRestart(trial)],
   ] as const;
   for (const [doing, work] of parts) {
     signal?.throwIfAborted();
@@ -113,6 +117,8 @@ function createTrial(request: ClusterTrial, cluster: Cluster, firstKey: number):
   return {
     system,
     cluster,
+    clientNodes: cluster.nodes,
+    usesProxies: cluster.facts.network === 'proxies',
     clock: clockOf(world),
     settings,
     timeoutMs,

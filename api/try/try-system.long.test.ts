@@ -40,8 +40,8 @@ function troubles({ findings }: TryResult): readonly string[] {
   return found.map(({ did, next }: Finding) => `${did}: ${next ?? ''}`);
 }
 
-it('finds nothing to fix in a correct definition', async () => {
-  const result = await tried(copies());
+it('finds nothing to fix in a correct definition whose nodes reject the first writes', async () => {
+  const result = await tried(copies({ REFUSES: '2' }));
   expect(troubles(result)).toEqual([]);
   expect([result.valid, result.workloads[0]]).toEqual(['valid', 'register']);
 });
@@ -55,6 +55,17 @@ it('distinguishes a client that confuses values, unconnected nodes, and data los
     expect.stringMatching(/^write 5 through n1, then read through n2.*know each other/),
     expect.stringMatching(/^cut all links.*--nemesis none/),
     expect.stringMatching(/^write 1, kill all nodes.*`dataDir`/),
+  ]);
+});
+
+it('stops at a read that misses the value, and shows the exchange', async () => {
+  const { findings } = await tried(copies({}, { read: 'GET /keys/{key}' }));
+  expect(findings.slice(1)).toMatchObject([
+    {
+      result: 'wrong',
+      change: { op: 'read', answer: 'value' },
+      exchanges: [{ node: 'n1', response: '200 {}' }, { response: '200 {"value":7341}' }],
+    },
   ]);
 });
 

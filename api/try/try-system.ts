@@ -17,6 +17,7 @@ import type { ProgressOptions } from '../progress-options.ts';
 import { removeLeftovers } from '../worlds/clean-worlds.ts';
 import { assertValidSettings, assertWorldSupported } from '../worlds/compatibility.ts';
 import { chooseWorld, guessWorld } from '../worlds/worlds.ts';
+import { proposeEdits } from './edits.ts';
 import { type Finding, getFindingValidity } from './finding.ts';
 import { findPlaceholders } from './placeholders.ts';
 import { type TryFlags, tryOptions } from './options.ts';
@@ -89,7 +90,8 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
     const work = () => tryCluster(request);
     const tried = await (world.time === undefined ? work() : world.time.run(work));
     const valid = mergeValidity(tried.findings.map(getFindingValidity));
-    return { ...common, valid, world: world.name, ...tried };
+    const findings = await proposeEdits(system, tried.findings);
+    return { ...common, valid, world: world.name, findings, logs: tried.logs };
   } finally {
     await rm(workDir, { recursive: true, force: true });
   }

@@ -2,7 +2,7 @@ import type { InitResult } from './generate/init.ts';
 import { getProgramName } from '../shared/program-name.ts';
 
 /**
- * Formats the result of `dtest init`: the files written, what was inferred, what is missing, and
+ * Formats the result of `dtest init`: the files written, what was found, guessed and left open, and
  * the next commands.
  */
 export function formatInitResult({
@@ -10,15 +10,19 @@ export function formatInitResult({
   system,
   isConfigured,
   found,
+  guessed,
   open,
+  notes,
 }: InitResult): string {
   const named = isConfigured ? '' : ` ./${system}`;
   const option = isConfigured ? '' : ` --system ./${system}`;
   const program = getProgramName();
   return [
     `wrote ${written.join(' and ')}`,
-    ...found.map((each) => `  found  ${each}`),
-    ...open.map((each) => `  open   ${each}`),
+    ...found.map((each) => `  found    ${each}`),
+    ...guessed.map((each) => `  guessed  ${each}`),
+    ...open.map((each) => `  open     ${each}`),
+    ...notes.map((each) => `  note     ${each}`),
     '',
     `next  ${program} try${named}   smoke-test the system definition`,
     `then  ${program} run${option}   test it with fault injection`,

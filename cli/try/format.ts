@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
-import type { Finding } from '../../api/try/finding.ts';
+import type { Exchange, Finding } from '../../api/try/finding.ts';
 import type { TryResult } from '../../api/try/try-system.ts';
 
 const signs = { good: '✓', wrong: '✗', unclear: '?', skipped: '-' } as const;
@@ -11,17 +11,38 @@ const signs = { good: '✓', wrong: '✗', unclear: '?', skipped: '-' } as const
 export function formatTryResult(tried: TryResult, given: string, program: string): string {
   const { findings, valid, logs } = tried;
   return [
-    ...findings.flatMap(lines),
+    ...findings.flatMap(formatFinding),
     ...(valid === 'invalid' ? formatLogs(logs) : []),
     '',
     formatNextStep(tried, given, program),
   ].join('\n');
 }
 
-function lines({ did, came, expected, result, next }: Finding): readonly string[] {
+function formatFinding(finding: Finding): readonly string[] {
+  const { did, came, expected, result, next, exchanges = [], edit } = finding;
   const wanted = result === 'good' || result === 'skipped' ? '' : `; expected ${expected}`;
-  const advice = next === undefined ? [] : [`    ${next}`];
-  return [`${signs[result]} ${did}: ${oneLine(came)}${wanted}`, ...advice];
+  const details = [
+    ...exchanges.flatMap(formatExchange),
+    ...(next === undefined ? [] : [next]),
+    ...(edit === undefined
+      ? []
+      : [
+          `${edit.file}:${edit.line}`,
+          `- ${edit.before.trim()}`,
+          `+ ${stripVTControlCharacters(edit.after).trim()}`,
+        ]),
+  ];
+  return [
+    `${signs[result]} ${did}: ${oneLine(came)}${wanted}`,
+    ...details.map((line) => `    ${line}`),
+  ];
+}
+
+function formatExchange({ node, request, response = 'no response' }: Exchange): readonly string[] {
+  return [
+    `> ${oneLine(request)}${node === undefined ? '' : `   (to ${node})`}`,
+    `< ${oneLine(response)}`,
+  ];
 }
 
 function formatLogs(logs: TryResult['logs']): readonly string[] {

@@ -59,13 +59,27 @@ type HttpRequests = Readonly<
 export function http(requests: HttpRequests, options: HttpOptions = {}): HttpClient {
   assertKnown(Object.keys(options), [...conditionNames, 'notDone', 'headers'], 'options of http');
   validateConditions(options, validateHttpStatus);
-  const parsed = parseOperations(requests, parseRequest, validateHttpStatus);
+  const parse = isTextBody(options.headers) ? parseTextRequest : parseRequest;
+  const parsed = parseOperations(requests, parse, validateHttpStatus);
   return {
     kind: 'http',
     requests: parsed,
     options,
     mask: createRequestMask(parsed, options.headers),
   };
+}
+
+function isTextBody(headers: HttpOptions['headers'] = {}): boolean {
+  return Object.entries(headers).some(
+    ([name, value]) => /^content-type$/i.test(name) && /text\/plain|form-urlencoded/i.test(value),
+  );
+}
+
+/** A service stores a value from a text or form body as a string. */
+function parseTextRequest(text: string): ParsedRequest {
+  const request = parseRequest(text);
+  const isText = /^(?:.*=)?\{value\}(?:&.*)?$/.test(request.body ?? '');
+  return isText ? { ...request, sendsStrings: true } : request;
 }
 
 function validateHttpStatus(status: unknown, where: string): void {

@@ -1,13 +1,15 @@
 // A register a key, copied to every peer before it answers. Environment: PORT, HOST, PEERS, DATA_DIR; FORGETS
-// keeps nothing on disk, ALONE tells no peer.
+// keeps nothing on disk, ALONE tells no peer, REFUSES is the number of first writes that it rejects.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 
-const { PORT, HOST, PEERS = '', DATA_DIR = '.', FORGETS, ALONE } = process.env;
+const { PORT, HOST, PEERS = '', DATA_DIR = '.', FORGETS, ALONE, REFUSES = 0 } = process.env;
 const file = join(DATA_DIR, 'data.json');
 const data = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
 const peers = ALONE === undefined ? PEERS.split(',').filter((url) => url !== '') : [];
+
+let refusals = Number(REFUSES);
 
 function keep(key, value) {
   data[key] = value;
@@ -24,6 +26,7 @@ async function tell(key, value) {
 async function serve({ method, url }, body) {
   const [, what, key] = url.split('/');
   if (method === 'GET') return [200, { value: data[key] ?? null }];
+  if (what !== 'copy' && refusals-- > 0) return [409, {}];
   const { value, from, to } = JSON.parse(body);
   if (method === 'POST' && (data[key] ?? null) !== from) return [409, { found: data[key] ?? null }];
   const next = method === 'POST' ? to : value;

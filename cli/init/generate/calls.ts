@@ -5,13 +5,13 @@ import {
   listScalarFields,
   findValueField,
 } from './scalar-fields.ts';
-import type { Field, GrpcMethod, GrpcService } from './protos.ts';
-import type { GuessedRequest } from './requests.ts';
+import type { Field, GrpcMethod, GrpcService } from '../sources/protos.ts';
+import type { ClientRequest } from './requests.ts';
 
 /** A gRPC service and the operations inferred from its method names. */
 export interface GuessedCalls {
   readonly service: GrpcService;
-  readonly calls: readonly GuessedRequest[];
+  readonly calls: readonly ClientRequest[];
 }
 
 /**
@@ -36,8 +36,8 @@ export function inferGrpcCalls(services: readonly GrpcService[]): GuessedCalls |
   return guesses.find(({ calls }) => calls.length > 0) ?? guesses[0] ?? null;
 }
 
-function inferCalls({ methods, file }: GrpcService): readonly GuessedRequest[] {
-  const found = new Map<string, GuessedRequest>();
+function inferCalls({ methods, file }: GrpcService): readonly ClientRequest[] {
+  const found = new Map<string, ClientRequest>();
   for (const method of methods) {
     const operation = operationPatterns.find(([pattern]) => pattern.test(method.name))?.[1];
     const request = operation === undefined ? null : buildCall(operation, method);

@@ -2,53 +2,291 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { parseCommand } from '../../../systems/custom/commands.ts';
+import type { SystemDefinition } from '../../../systems/custom/definition.ts';
+import { toStartingNode } from '../../../systems/custom/nodes.ts';
+import type { NodeConfig } from '../../../core/system.ts';
+import { nodeIds } from '../../../core/node-id.ts';
 import { init } from './init.ts';
 import { initProject } from './testing/init-project.ts';
 
 /** Loaded by Node.js itself, which resolves the package by its name. */
-const { loadSystem } = createRequire(import.meta.url)(
-  '../../../systems/custom/load.ts',
-) as typeof import('../../../systems/custom/load.ts');
+const require = createRequire(import.meta.url);
+const { loadSystem } =
+  require('../../../systems/custom/load.ts') as typeof import('../../../systems/custom/load.ts');
 
-const express = `
-const { PORT = 3000, DATA_DIR } = process.env;
-app.get('/accounts/:id', (req, res) => {
-  if (!(req.params.id in accounts)) return res.status(404).json({ error: 'no such account' });
-  res.json({ id: req.params.id, balance: accounts[req.params.id] });
+const fence = (...lines: readonly string[]): string => ['```sh', ...lines, '```'].join('\n');
+
+/**
+ * Evaluates a generated file and returns the command line of each node. Node 2 has the host h2, the
+ * ports 21 and 22, and the directory /d2.
+ */
+async function listCommandLines({
+  folder,
+  system,
+}: {
+  readonly folder: string;
+  readonly system: string;
+}): Promise<readonly string[]> {
+  const path = join(folder, system);
+  await loadSystem(path);
+  const source = readFileSync(path, 'utf8')
+    .replace(/^import.*/, '')
+    .replace('export default', 'return');
+  const keep = (value: unknown): unknown => value;
+  // eslint-disable-next-line @typescript-eslint/no-implied-eval
+  const evaluate = new Function('defineSystem', 'http', source) as (
+    ...imports: unknown[]
+  ) => SystemDefinition;
+  const { command = '', env = {}, port = 0, nodes = 0 } = evaluate(keep, keep);
+  const ids = nodeIds(nodes);
+  const names = typeof port === 'number' ? ['port'] : Object.keys(port);
+  const getAddresses = (number: number): NodeConfig['listen'] =>
+    Object.fromEntries(
+      names.map((name, at) => [name, { host: `h${number}`, port: number * 10 + at + 1 }]),
+    );
+  const peers = Object.fromEntries(ids.map((id, at) => [id, getAddresses(at + 1)]));
+  return ids.map((id, at) => {
+    const config = {
+      id,
+      nodes: ids,
+      host: `h${at + 1}`,
+      listen: getAddresses(at + 1),
+      peers,
+      dataDir: `/d${at + 1}`,
+    };
+    const node = toStartingNode(config as NodeConfig, {});
+    const variables = Object.entries(typeof env === 'function' ? env(node) : env).flatMap(
+      ([name, value]) => (value === undefined ? [] : [`${name}=${value}`]),
+    );
+    return [
+      ...variables,
+      ...parseCommand(typeof command === 'function' ? command(node) : command),
+    ].join(' ');
+  });
+}
+
+describe('dtest init generalizes start commands', () => {
+  it.each([
+    [
+      'options with a list of the other nodes',
+      [
+        '$ python3 shelf.py --id a --port 7001 --peers localhost:7002,localhost:7003 --timeout 5000 &',
+        '$ python3 shelf.py --id b --port 7002 --peers localhost:7001,localhost:7003 --timeout 5000 &',
+        '$ python3 shelf.py --id c --port 7003 --peers localhost:7001,localhost:7002 --timeout 5000 &',
+        '$ python3 client.py --port 7001 put a 1',
+      ],
+      'python3 shelf.py --id b --port 21 --peers h1:11,h3:31 --timeout 5000',
+    ],
+    [
+      'variables with a list of all nodes and their names',
+      [1, 2, 3].map(
+        (n) =>
+          `NAME=s${n} ADDR=:700${n} CLUSTER=s1=http://a:7001,s2=http://a:7002,s3=http://a:7003 \\\n DATA_DIR=d${n} node shelf.js > log${n} 2>&1`,
+      ),
+      'NAME=s2 ADDR=h2:21 CLUSTER=s1=http://h1:11,s2=http://h2:21,s3=http://h3:31 DATA_DIR=/d2 node shelf.js',
+    ],
+    [
+      'two ports, and a first node that the others join',
+      [
+        'go run . -id=0 -raft=:9000 -http=:8000 -bootstrap',
+        'go run . -id=1 -raft=:9001 -http=:8001 -join=:8000',
+        'go run . -id=2 -raft=:9002 -http=:8002 -join=:8000',
+      ],
+      'go run . -id=1 -raft=h2:22 -http=h2:21 -join=h1:11',
+    ],
+    [
+      'positional ports',
+      [
+        'node shelf.js 7001 7002 7003',
+        'node shelf.js 7002 7001 7003',
+        'node shelf.js 7003 7001 7002',
+      ],
+      'node shelf.js 21 11 31',
+    ],
+    [
+      'a repeated option, after an example of one node',
+      [
+        'java -jar shelf.jar --port 7001',
+        'java -jar shelf.jar --port 7001 --peer x:7002 --peer x:7003',
+        'java -jar shelf.jar --port 7002 --peer x:7001 --peer x:7003',
+        'java -jar shelf.jar --port 7003 --peer x:7001 --peer x:7002',
+      ],
+      'java -jar shelf.jar --port 21 --peer h1:11 --peer h3:31',
+    ],
+    [
+      'a port that only the list states',
+      [0, 1, 2].map(
+        (n) => `go run . --node ${n} --http :800${n} --cluster "0,:9000;1,:9001;2,:9002"`,
+      ),
+      'go run . --node 1 --http h2:21 --cluster 0,h1:12;1,h2:22;2,h3:32',
+    ],
+  ])('%s', async (_, lines, second) => {
+    const result = await initProject({ 'README.md': fence(...lines) });
+    const commands = await listCommandLines(result);
+    expect([commands.length, commands[1]]).toEqual([3, second]);
+    expect(result.guessed).toEqual([]);
+    expect(result.open).toEqual([expect.stringContaining('how a value is read')]);
+  });
+
+  it('and marks what it concludes from a single command as guessed', async () => {
+    const result = await initProject({
+      'README.md': fence(
+        'python3 check_test.py --port 7001',
+        'python3 shelf.py --id a --port 7001 --peers x:7002,x:7003 --data-dir d',
+      ),
+      Dockerfile: 'FROM python\nCMD ["python3", "shelf.py"]',
+    });
+    expect((await listCommandLines(result))[0]).toBe(
+      'python3 shelf.py --id n1 --port 11 --peers h2:21,h3:31 --data-dir /d1',
+    );
+    expect(result.guessed).toContain('--peers is the other nodes');
+    expect(result.text).toContain("'--id', id, // Guessed from README.md:3");
+  });
+
+  it.each([
+    [{ Procfile: 'release: migrate\nweb: shelf --bind 0.0.0.0:$PORT' }, 'shelf --bind 0.0.0.0:11'],
+    [
+      { 'package.json': '{"scripts": {"test": "node a.js", "start": "node shelf.js"}}' },
+      'PORT=11 node shelf.js',
+    ],
+    [
+      { Dockerfile: 'FROM a\nENV HTTP_PORT 7000\nENTRYPOINT ["shelf"]\nCMD ["serve"]' },
+      'HTTP_PORT=11 shelf serve',
+    ],
+  ])('and says so if it finds only one node: %j', async (files, command) => {
+    const result = await initProject(files);
+    expect(await listCommandLines(result)).toEqual([command]);
+    expect(result.open.join()).toContain('one node, which does not test replication');
+    expect(result.text).toContain('nodes: 1, // Open:');
+  });
+
+  it('but never chooses a test, or a command that says nothing about a node', async () => {
+    const { text, notes } = await initProject({
+      'README.md': fence('python3 acceptance.py --port 7001', 'python3 plot.py'),
+      'package.json': '{"scripts": {"start": "node smoke-test.js"}}',
+    });
+    expect(text).toContain('your-path/program');
+    expect(notes).toEqual([
+      'unused candidates for the start command: python3 plot.py (README.md:3)',
+    ]);
+  });
 });
-app.put('/accounts/:id', (req, res) => {
-  accounts[req.params.id] = req.body.balance;
-  res.status(204).end();
+
+describe('dtest init derives requests from curl commands', () => {
+  it.each([
+    [
+      `curl -X PUT x:1/kv/a \\\n --json '{"count": 5}'\ncurl x:1/kv/a\n# {"key": "a", "count": 5}`,
+      'GET /kv/{key} -> count',
+      'PUT /kv/{key} {"count": {value}}',
+    ],
+    [
+      `curl x:1/status\ncurl x:1/set -d '{"key":"a",\n"value":"b"}'\ncurl x:1/get/a | jq`,
+      'GET /get/{key}',
+      'POST /set {"key": "{key}", "value": "{value}"}',
+    ],
+    [
+      'curl "http://x:1/set?key=a&value=b"\ncurl x:1/get\\?key\\=a',
+      'GET /get?key={key}',
+      'GET /set?key={key}&value={value}',
+    ],
+    [
+      `curl -XPOST x:1/key -d '{"a": "b"}'\ncurl x:1/key/a\n{"a":"b"}`,
+      'GET /key/{key} -> {key}',
+      'POST /key {"{key}": "{value}"}',
+    ],
+    ['curl -sX PUT x:1/a -d b\ncurl -L x:1/a', 'GET /{key}', 'PUT /{key} {value}'],
+    [
+      'curl -d value=5 x:1/kv/a\ncurl -G x:1/kv -d key=a',
+      'GET /kv?key={key}',
+      'POST /kv/{key} value={value}',
+    ],
+  ])('%s', async (examples, read, write) => {
+    const { text, folder, system } = await initProject({ 'README.md': fence(examples) });
+    expect(text).toContain(`read: '${read}', // From README.md:`);
+    expect(text).toContain(`write: '${write}', // From README.md:`);
+    await loadSystem(join(folder, system));
+  });
+
+  it('and lists them as candidates if none reads what another writes', async () => {
+    const { text, open } = await initProject({
+      'README.md': fence('curl x:1/status', 'curl -d 5 x:1/orders'),
+    });
+    expect(text).toContain('/your-path/{key}');
+    expect(open.join()).toContain(
+      'candidates: GET /status (README.md:2), POST /orders (README.md:3)',
+    );
+  });
+
+  it('and rejects flags that show no such pair', async () => {
+    await expect(initProject({}, { curl: ['curl x:1/kv/a'] })).rejects.toThrow('got GET /kv/a');
+  });
 });
-app.delete('/accounts/:id', (req, res) => res.status(204).end());
-app.listen(PORT);`;
 
-const flask = `
-app = Flask(__name__)
-engine = create_engine(os.environ.get("DATABASE_URL", "sqlite:///local.db"))
+it('derives requests from an OpenAPI description', async () => {
+  const body = {
+    content: { 'application/json': { schema: { $ref: '#/components/schemas/Cell' } } },
+  };
+  const description = {
+    servers: [{ url: 'http://localhost/v1' }],
+    paths: {
+      '/cells/{name}': {
+        get: { responses: { 200: body } },
+        put: { requestBody: body },
+        delete: {},
+      },
+    },
+    components: { schemas: { Cell: { properties: { content: { type: 'integer' } } } } },
+  };
+  const { text } = await initProject({ 'api/openapi.json': JSON.stringify(description) });
+  expect(text).toContain("read: 'GET /v1/cells/{key} -> content'");
+  expect(text).toContain(`write: 'PUT /v1/cells/{key} {"content": {value}}'`);
+  expect(text).toContain("delete: 'DELETE /v1/cells/{key}'");
+});
 
-@app.route("/stock/<string:sku>", methods=["GET"])
-def level(sku):
-    return jsonify(sku=sku, level=levels[sku])
+it('asks for what no file states', async () => {
+  const answers = [
+    'shelf --port 7001 --peers :7002',
+    'shelf --port 7002 --peers :7001',
+    '',
+    'curl -d 5 x:7001/kv/a',
+    'curl x:7001/kv/a',
+  ];
+  const result = await initProject({}, { ask: () => Promise.resolve(answers.shift() ?? '') });
+  expect(await listCommandLines(result)).toEqual([
+    'shelf --port 11 --peers h2:21',
+    'shelf --port 21 --peers h1:11',
+  ]);
+  expect(result.text).toContain("write: 'POST /kv/{key} {value}', // From your answer.");
+  expect(result.open).toEqual([]);
+});
 
-@app.route("/stock/<string:sku>", methods=["PUT", "POST"])
-def set_level(sku):
-    levels[sku] = request.json["level"]
-    return "", 204`;
+describe('dtest init reads a Compose file', () => {
+  it('whose nodes are built', async () => {
+    const { text } = await initProject({
+      'compose.yaml':
+        'services:\n  red: { build: . }\n  blue: { build: . }\n  db: { image: postgres }',
+    });
+    expect(text).toContain("compose: { file: 'compose.yaml', nodes: ['blue', 'red'] }, // From");
+  });
 
-const fastapi = `
-api = FastAPI()
+  it('with tiers of one image', async () => {
+    const commands = { a1: 'vote', a2: 'vote', a3: 'vote', b1: 'keep', b2: 'keep', c: 'route' };
+    const services = Object.entries(commands).map(
+      ([name, command]) => `  ${name}: { image: all, command: ${command} }`,
+    );
+    const { open, guessed } = await initProject({
+      'compose.yaml': `services:\n${services.join('\n')}`,
+    });
+    expect(guessed).toEqual(['a cluster of a1, a2, a3, from compose.yaml']);
+    expect(open[0]).toContain('[a1, a2, a3] or [b1, b2]');
+  });
 
-class Cell(BaseModel):
-    content: int
-
-@api.get("/cells/{name}")
-def read(name: str):
-    return {"name": name, "content": cells.get(name)}
-
-@api.put("/cells/{name}")
-def write(name: str, cell: Cell):
-    cells[name] = cell.content`;
+  it('or says why it cannot', async () => {
+    const { notes } = await initProject({ 'compose.yml': 'services:\n\ta: {}' });
+    expect(notes.join()).toMatch(/compose\.yml was not used: .*compose\.yml:2/);
+  });
+});
 
 const proto = `
 syntax = "proto3";
@@ -67,129 +305,15 @@ message Level { int64 count = 1; bool found = 2; }
 message Swap { string sku = 1; int64 expected = 2; int64 next = 3; }
 message Swapped { bool done = 1; }`;
 
-const grpcInGo = `
-addr := os.Getenv("GRPC_ADDR")
-peers := strings.Split(os.Getenv("PEERS"), ",")
-server := grpc.NewServer()`;
-
-const documented = `
-// GET  /kv/KEY                        -> 200 {"value": …}
-// PUT  /kv/KEY     {"value": …}       -> 200 {}
-// POST /kv/KEY/cas {"old":…,"new":…}  -> 200 {}  or 409 {"error":…}
-// PEERS=n2=http://host:port,…
-const env = process.env;
-createServer(handle).listen(env.PORT, env.PEERS);`;
-
-const shownByCurl = `
-    java -jar shelf.jar --verbose   # listens on 7000
-
-    curl -X PUT -H 'Content-Type: text/plain' --data 12 localhost:7000/items/apples
-    curl localhost:7000/items/apples | more
-    curl -X DELETE "http://localhost:7000/items/apples?now=1"
-    curl localhost:7000/health`;
-
-describe('dtest init analyses a service', () => {
-  it.each([
-    [
-      'Express',
-      {
-        'package.json': '{"name":"@bank/accounts","scripts":{"start":"node src/index.js"}}',
-        'src/index.js': express,
-      },
-      [
-        "name: 'accounts'",
-        "command: 'node src/index.js'",
-        'PORT: port',
-        'DATA_DIR: dataDir',
-        "read: 'GET /accounts/{key} -> balance'",
-        `write: 'PUT /accounts/{key} {"balance": {value}}'`,
-        "delete: 'DELETE /accounts/{key}'",
-      ],
-    ],
-    [
-      'Flask',
-      { 'stock/app.py': flask },
-      [
-        'python3 -m flask --app stock.app run --host ${host} --port ${port}',
-        'DATABASE_URL: `sqlite:///${dataDir}/data.db`',
-        "read: 'GET /stock/{key} -> level'",
-        `write: 'PUT /stock/{key} {"level": {value}}'`,
-      ],
-    ],
-    [
-      'FastAPI',
-      { 'main.py': fastapi },
-      [
-        'python3 -m uvicorn main:api --host ${host} --port ${port}',
-        "read: 'GET /cells/{key} -> content'",
-        `write: 'PUT /cells/{key} {"content": {value}}'`,
-      ],
-    ],
-    [
-      'gRPC',
-      { 'go.mod': 'module stock', 'main.go': grpcInGo, 'api/stock.proto': proto },
-      [
-        "import { defineSystem, grpc } from 'dtest'",
-        "command: 'go run .'",
-        'GRPC_ADDR: `${host}:${port}`',
-        "PEERS: peers.map((peer) => peer.address).join(',')",
-        `read: 'Get {"sku": "{key}"} -> count if found', // Guessed from api/stock.proto:10.`,
-        `write: 'Set {"sku": "{key}", "count": {value}}'`,
-        `cas: 'CompareAndSet {"sku": "{key}", "expected": {from}, "next": {to}} -> done'`,
-        "{ proto: 'api/stock.proto', service: 'shop.v1.Stock' }",
-      ],
-    ],
-    [
-      'a program whose routes only its comments tell',
-      { 'server.js': documented, Dockerfile: 'FROM node\nEXPOSE 7000\n' },
-      [
-        'port: 7000',
-        "PEERS: peers.map((peer) => `${peer.id}=${peer.url}`).join(',')",
-        "read: 'GET /kv/{key} -> value'",
-        `cas: 'POST /kv/{key}/cas {"old": {from}, "new": {to}}'`,
-      ],
-    ],
-    [
-      'a program that only its manual shows at work',
-      { 'README.md': shownByCurl, 'Shelf.java': 'new HttpServer(System.getenv("PORT"));' },
-      [
-        "command: 'java -jar shelf.jar --verbose'",
-        "read: 'GET /items/{key}'",
-        "write: 'PUT /items/{key} {value}'",
-        "delete: 'DELETE /items/{key}'",
-      ],
-    ],
-  ])('%s', async (_, files, expected) => {
-    const { text, folder, system, open } = await initProject(files);
-    for (const each of expected) expect(text).toContain(each);
-    expect((await loadSystem(join(folder, system))).driver.operations).toEqual(
-      expect.arrayContaining(['read', 'write']),
-    );
-    expect(open.filter((each) => !/^(?:whether it is a cluster|libraries)/.test(each))).toEqual([]);
-  });
-
-  it('reports what it cannot infer, and still writes a loadable file', async () => {
-    const { text, open, folder, system } = await initProject({});
-    expect(text).toContain('/your-path/{key}');
-    expect(open.join()).toMatch(/how a node is started.*how a value is read/);
-    expect((await loadSystem(join(folder, system))).driver.operations).toEqual(['read', 'write']);
-  });
-});
-
-it('infers fields and responses from curl commands, and ignores forms', async () => {
-  const json = [
-    `curl -X PUT localhost:1/kv/a \\\n  --json '{"count": 5}'`,
-    'curl localhost:1/kv/a',
-    '{"key": "a", "count": 5}',
-  ].join('\n');
-  const { text } = await initProject({ 'README.md': json });
-  expect(text).toContain("read: 'GET /kv/{key} -> count'");
-  expect(text).toContain(`write: 'PUT /kv/{key} {"count": {value}}'`);
-  const form = 'curl -d value=5 localhost:1/kv/a\ncurl localhost:1/kv/a';
-  const part = 'curl -d 5 localhost:1/users/7/age\ncurl localhost:1/users/7/age';
-  for (const unclear of [form, part]) {
-    expect((await initProject({ 'README.md': unclear })).text).toContain('/your-path/');
-  }
+it('guesses the operations of a gRPC service', async () => {
+  const { text } = await initProject({ 'api/stock.proto': proto });
+  expect(text).toContain(
+    `read: 'Get {"sku": "{key}"} -> count if found', // Guessed from api/stock.proto:10.`,
+  );
+  expect(text).toContain(
+    `cas: 'CompareAndSet {"sku": "{key}", "expected": {from}, "next": {to}} -> done'`,
+  );
+  expect(text).toContain("{ proto: 'api/stock.proto', service: 'shop.v1.Stock' }");
 });
 
 it('reports a gRPC service whose calls it cannot infer, and missing libraries', async () => {
@@ -233,71 +357,6 @@ describe('dtest init inspects nested gRPC messages', () => {
       'there are Get (key), Put (old: { key, value, version }, new: { key, value, version })',
     );
   });
-});
-
-it('uses the cluster of a Compose file if the source does not configure peers', async () => {
-  const node = (name: string): string =>
-    `  ${name}: { image: 'cells:1', command: 'serve ${name}' }\n`;
-  const compose = `services:\n${node('c1')}${node('c2')}  db: { image: 'postgres:17' }\n`;
-  const { text, open } = await initProject({ 'compose.yaml': compose, 'main.py': fastapi });
-  expect(text).toContain("compose: { file: 'compose.yaml', nodes: ['c1', 'c2'] }");
-  expect(text).not.toContain('command:');
-  expect(open).toEqual([]);
-});
-
-it('gives each node a separate data file, but not a separate configuration file', async () => {
-  const source = `
-    const file = process.env.ORDERS_FILE || './orders.json';
-    const settings = process.env.CONFIG_FILE || 'settings.json';
-    server.listen(process.env.PORT);`;
-  const { text } = await initProject({ 'server.js': source });
-  expect(text).toContain('ORDERS_FILE: `${dataDir}/orders.json`');
-  expect(text).not.toContain('CONFIG_FILE');
-  const python = 'db = os.environ.get("SHOP_DB", "shop.db")';
-  expect((await initProject({ 'app.py': python })).text).toContain('SHOP_DB: `${dataDir}/shop.db`');
-});
-
-it('reports every environment variable as set, missing or defaulted', async () => {
-  const { text, found, open, folder, system } = await initProject({
-    'server.js': `
-      const cluster = process.env.CLUSTER.split(',');
-      const others = cluster.filter((url) => url !== process.env.SELF);
-      const { TOKEN, LEVEL = 'info' } = process.env;
-      const database = process.env.DATABASE_URL || 'postgres://db/shop';
-      const size = Number(process.env.POOL_SIZE) || 5;
-      if (process.env.DEBUG) trace();
-      if (process.env.NODE_ENV === 'production') trim();
-      server.listen(process.env.PORT);`,
-  });
-  expect(text).toContain("CLUSTER: nodes.map((peer) => peer.url).join(',')");
-  expect(text).toContain('SELF: nodes[index]?.url');
-  expect(found).toContain(
-    "variables left at their defaults: DATABASE_URL ('postgres://db/shop'), POOL_SIZE (5), DEBUG (unset), LEVEL ('info')",
-  );
-  expect(open.filter((each) => each.includes('server.js'))).toEqual([
-    'what TOKEN has to be, which server.js reads: set it in `env`',
-  ]);
-  await loadSystem(join(folder, system));
-});
-
-it.each([
-  ['an id', 'ME', 'PEERS=n1=http://a:1', 'ME: id,'],
-  ['an address', 'SELF', 'PEERS=a:1,b:2', 'SELF: nodes[index]?.address,'],
-  ['a URL, by its name', 'PUBLIC_URL', 'PEERS=a:1,b:2', 'PUBLIC_URL: nodes[index]?.url,'],
-])("passes the node's identity in %s", async (_, name, example, expected) => {
-  const source = `# ${example}\npeers = os.environ["PEERS"]\nme = os.environ["${name}"]`;
-  expect((await initProject({ 'app.py': source })).text).toContain(expected);
-});
-
-it.each([
-  ['Python', 'a.py', 'a = os.environ.get("LEVEL", "low")\nb = os.environ["TOKEN"]'],
-  ['pydantic', 'a.py', 'class S(BaseSettings):\n    level: str = "low"\n    token: str\n'],
-  ['Go', 'a.go', 'a := os.Getenv("LEVEL")\nif a == "" {\n\ta = "low"\n}\nb := os.Getenv("TOKEN")'],
-  ['Rust', 'a.rs', 'env::var("LEVEL").unwrap_or("low".into()); env::var("TOKEN").unwrap();'],
-])('detects defaults of variables in %s', async (_, path, source) => {
-  const { found, open } = await initProject({ [path]: source });
-  expect(found).toContain('variables left at their defaults: LEVEL ("low")');
-  expect(open).toContain(`what TOKEN has to be, which ${path} reads: set it in \`env\``);
 });
 
 it('writes files that a CommonJS package can load', async () => {

@@ -1,154 +1,265 @@
-import { listResponseFields, listRequestFields } from './go-structs.ts';
-import type { Project, SourceFile } from './project.ts';
-import type { Route } from './routes.ts';
+/* Turns examples of HTTP requests into the request templates of a client. */
+import type { Json } from '../../../core/json.ts';
+import { type HttpExample, parseJson } from '../sources/curl.ts';
 
-/** An inferred request template for `http`, with its source location. */
-export interface GuessedRequest {
+/** The request template of an operation, and the location of its example. */
+export interface ClientRequest {
   readonly operation: string;
   readonly request: string;
   readonly from: string;
-  /** Whether its path may have a prefix that the source does not show. */
-  readonly isPartial?: boolean | undefined;
 }
 
-/** Maps the path suffix after a resource to an operation. */
-const operationPatterns: readonly (readonly [RegExp, string])[] = [
-  [/(?:cas|swap|compare)/i, 'cas'],
-  [/(?:incr|increment|inc)$/i, 'increment'],
-  [/append$/i, 'append'],
-  [/(?:add|members|items|elements)$/i, 'add'],
-];
+export interface InferredRequests {
+  /** A read, a write, and possibly other operations. */
+  readonly requests: readonly ClientRequest[];
+  readonly headers: Readonly<Record<string, string>>;
+  /** Whether an example shows the response to a read. */
+  readonly showsResponse: boolean;
+}
 
-/**
- * Infers the operations of the first resource, such as `/kv/{key}`, that can be both read and
- * updated. Returns none otherwise, because a wrong guess costs more than a placeholder.
- */
-export function inferRequests(
-  routes: readonly Route[],
-  project: Project,
-): readonly GuessedRequest[] {
-  const objects = routes.filter(
-    ({ method, path }) => method === 'GET' && /^\/[^{}]*\{\w+\}$/.test(path),
+/** A place in a request that may hold the key or a value. */
+interface Slot {
+  readonly place: 'path' | 'query' | 'form' | 'json' | 'text';
+  /** The position of a path segment, or the path of a field. */
+  readonly path: readonly string[];
+  readonly value: Json;
+}
+
+const keyName = /^(?:key|k|name|id|key_?name)$/i;
+const valueName = /^(?:value|val|v|data|new_?value|new|to)$/i;
+const oldValueName = /from|old|expect|prev|current/i;
+const administrative =
+  /^(?:status|health\w*|ready\w*|metrics|stats|info|leader|join|leave|cluster|admin|debug|peers|members|nodes|raft|ping|state|logs?|snapshot|watch|batch)$/i;
+
+/** Infers the operations from a read and a write of one key. Returns null if there is no such pair. */
+export function inferRequests(examples: readonly HttpExample[]): InferredRequests | null {
+  const byOperation = Map.groupBy(examples, classifyExample);
+  const pairs = (byOperation.get('write') ?? []).flatMap((write) =>
+    (byOperation.get('read') ?? []).flatMap((read) => matchPair(read, write) ?? []),
   );
-  for (const read of objects) {
-    const own = routes.filter((route) =>
-      normalizePath(route.path).startsWith(normalizePath(read.path)),
-    );
-    const changes = own.flatMap((route) => inferUpdate(route, read, project));
-    if (changes.length === 0) continue;
-    const answer = findResponseField(read, project.sources);
-    const request = `GET ${keyed(read.path)}${answer === null ? '' : ` -> ${answer}`}`;
-    const first = new Map(
-      [{ operation: 'read', request, ...getLocation(read) }, ...changes]
-        .map((each) => [each.operation, each] as const)
-        .reverse(),
-    );
-    return [...first.values()].reverse();
-  }
-  return [];
-}
-
-function inferUpdate(route: Route, read: Route, { sources }: Project): readonly GuessedRequest[] {
-  const { method, path } = route;
-  if (method === 'GET') return [];
-  const rest = normalizePath(path).slice(normalizePath(read.path).length);
-  const place = getLocation(route);
-  const line = `${method} ${keyed(path)}`;
-  if (rest === '') {
-    if (method === 'DELETE') return [{ operation: 'delete', request: line, ...place }];
-    if (route.takesText === true) {
-      return [{ operation: 'write', request: `${line} {value}`, ...place }];
-    }
-    const field = bodyFields(route, sources)[0] ?? 'value';
-    return [{ operation: 'write', request: `${line} {"${field}": {value}}`, ...place }];
-  }
-  const operation = operationPatterns.find(([pattern]) => pattern.test(rest))?.[1];
-  if (operation === undefined || rest.includes('{')) return [];
-  if (operation === 'increment') {
-    const answer = findResponseField(route, sources);
-    return [{ operation, request: `${line}${answer === null ? '' : ` -> ${answer}`}`, ...place }];
-  }
-  const fields = bodyFields(route, sources);
-  if (operation === 'cas') {
-    const from = fields.find((name) => /from|old|expect|prev|current/i.test(name)) ?? 'from';
-    const to = fields.find((name) => name !== from && /to|new|value|next/i.test(name)) ?? 'to';
-    return [{ operation, request: `${line} {"${from}": {from}, "${to}": {to}}`, ...place }];
-  }
-  return [{ operation, request: `${line} {"${fields[0] ?? 'value'}": {value}}`, ...place }];
-}
-
-/** Removes parameter names, so that `/kv/{id}` equals `/kv/{key}`. */
-function normalizePath(path: string): string {
-  return path.replaceAll(/\{\w+\}/g, '{}').replace(/\/$/, '');
-}
-
-function keyed(path: string): string {
-  return path.replace(/\{\w+\}/, '{key}');
-}
-
-function getLocation({ file, line, isPartial }: Route): Pick<GuessedRequest, 'from' | 'isPartial'> {
-  return { from: `${file}:${line}`, isPartial };
-}
-
-const notValues =
-  /^(?:error|errors|message|msg|detail|status|code|ok|success|key|id|name|version|self|return|req|request|res)$/i;
-
-/**
- * Finds the response field that holds the value. Returns null if the whole body seems to be the
- * value.
- */
-function findResponseField(
-  { handler, path }: Route,
-  sources: readonly SourceFile[],
-): string | null {
-  const parameter = /\{(\w+)\}/.exec(path)?.[1]?.toLowerCase();
-  const shown = /->\s*(?:\d+\s*)?(\{[^}]*\})/.exec(handler);
-  const objects = [
-    ...(shown === null ? [] : [shown]),
-    ...handler.matchAll(
-      /(?:json|send|end|write|stringify|Response|H|return|jsonify|Encode|\])\W{0,30}?(\{[^{}]*\})/g,
-    ),
-    ...handler.matchAll(/jsonify\(([^(){}]*)\)/g),
-    ...handler.matchAll(/(?:Encode|JSON)\([^{}\n]*\bmap\[string\][\w.]+(\{[^{}]*\})/gi),
+  const pair = pairs.find(({ isSameKey }) => isSameKey) ?? pairs[0];
+  if (pair === undefined) return null;
+  const { read, write, readRequest, writeRequest, key, value } = pair;
+  const answer = findAnswer(read.response, key, value.value);
+  const others = (['cas', 'delete'] as const).flatMap((operation) =>
+    (byOperation.get(operation) ?? [])
+      .flatMap((example) => inferOther(operation, example, key))
+      .slice(0, 1),
+  );
+  const { 'content-type': _type, ...headers } = { ...read.headers, ...write.headers };
+  const contentType = { text: 'text/plain', form: 'application/x-www-form-urlencoded' }[
+    String(value.place)
   ];
-  const typed = listResponseFields(handler, sources);
-  const names = typed.length > 0 ? typed : objects.flatMap(([, inside = '']) => listKeys(inside));
-  const values = names.filter((name) => name.toLowerCase() !== parameter && !notValues.test(name));
-  return values.find((name) => name === 'value') ?? values[0] ?? null;
+  return {
+    requests: [
+      {
+        operation: 'read',
+        request: `${readRequest}${answer === null ? '' : ` -> ${answer}`}`,
+        from: read.from,
+      },
+      { operation: 'write', request: writeRequest, from: write.from },
+      ...others,
+    ],
+    headers: contentType === undefined ? headers : { ...headers, 'content-type': contentType },
+    showsResponse: answer !== null,
+  };
 }
 
-/** Lists the keys in `{ value: data.get(key), ttl }`, `"value": row[0]` or `value=row[0]`. */
-function listKeys(object: string): readonly string[] {
-  return object
-    .replaceAll(/^\{|\}$/g, '')
-    .split(',')
-    .flatMap((each) => /^\s*["']?([A-Za-z_]\w*)["']?\s*(?:[:=]|$)/.exec(each)?.[1] ?? []);
+function classifyExample(example: HttpExample): 'read' | 'write' | 'cas' | 'delete' | 'other' {
+  const { method } = example;
+  const slots = listSlots(example);
+  const segments = slots.filter(({ place }) => place === 'path');
+  const verbs = [
+    ...segments,
+    ...slots.filter((slot) => /^(?:op|operation|action|command|cmd|type)$/i.test(getName(slot))),
+  ];
+  const says = (pattern: RegExp): boolean =>
+    verbs.some(({ value }) => typeof value === 'string' && pattern.test(value));
+  if (says(/^(?:cas|compare.*|swap)$/i)) return 'cas';
+  if (method === 'DELETE' || says(/^(?:del|delete|remove)$/i)) return 'delete';
+  if (says(/^(?:put|set|write)$/i)) return 'write';
+  if (says(/^(?:get|read)$/i)) return 'read';
+  const first = segments.find(({ value }) => !/^(?:api|v\d)$/.test(toText(value)));
+  if (administrative.test(toText(first?.value ?? '')) || says(/^(?:append|incr\w*)$/i))
+    return 'other';
+  return method === 'GET' ? 'read' : 'write';
 }
 
-/** Lists the fields that a handler reads from the request body. */
-function bodyFields({ handler }: Route, sources: readonly SourceFile[]): readonly string[] {
-  const [, typed] = /\w+\s*:\s*([A-Z]\w+)/.exec(handler.split('\n').slice(0, 4).join('\n')) ?? [];
-  const model =
-    typed === undefined
-      ? null
-      : new RegExp(`class ${typed}\\([\\w.]*BaseModel\\):\\n((?:[ \\t]+\\w+.*\\n?)+)`);
-  const fields = sources
-    .map(({ text }) => model?.exec(text)?.[1])
-    .find((each) => each !== undefined);
-  if (fields !== undefined)
-    return [...fields.matchAll(/^\s+(\w+)\s*:/gm)].map(([, name = '']) => name);
-  const decoded = listRequestFields(handler, sources);
-  if (decoded.length > 0) return decoded;
-  const documented = /^[A-Z]+\s+\/\S*\s+(\{[^}]*\})/.exec(handler)?.[1];
-  if (documented !== undefined) return listKeys(documented);
-  const destructured =
-    /\{([^{}]*)\}\s*(?::[^=\n]*)?=\s*(?:await\s+)?(?:\w+\.)*(?:body|json\(\)|payload)/.exec(
-      handler,
-    )?.[1];
-  if (destructured !== undefined) return listKeys(destructured);
-  const read = handler.matchAll(
-    /(?:body|payload|data|json|get_json\(\)|json\(\))(?:\?)?(?:\.get\(\s*["'](\w+)["']|\[\s*["'](\w+)["']\s*\]|\.([a-zA-Z_]\w*)\b(?!\())/g,
+function listSlots({ target, body }: HttpExample): readonly Slot[] {
+  const [path = '', query = ''] = target.split('?');
+  const segments = path
+    .split('/')
+    .map((value, at): Slot => ({ place: 'path', path: [String(at)], value }));
+  const parameters = (place: 'query' | 'form', text: string): readonly Slot[] =>
+    [...new URLSearchParams(text)].map(([name, value]) => ({ place, path: [name], value }));
+  const inUrl = [...segments.filter(({ value }) => value !== ''), ...parameters('query', query)];
+  if (body === undefined) return inUrl;
+  const json = parseJson(body);
+  if (isObject(json)) return [...inUrl, ...listFields(json)];
+  if (/^\w+=/.test(body)) return [...inUrl, ...parameters('form', body)];
+  return [...inUrl, { place: json === undefined ? 'text' : 'json', path: [], value: json ?? body }];
+}
+
+/** Lists the scalar fields of a JSON value. An object in a field such as `value` counts as one. */
+function listFields(value: Json, path: readonly string[] = []): readonly Slot[] {
+  const isValue = /^val(?:ue)?$/.test(path.at(-1) ?? '');
+  if (!isObject(value) || isValue) return [{ place: 'json', path, value }];
+  return Object.entries(value).flatMap(([name, inner]) => listFields(inner, [...path, name]));
+}
+
+function isObject(value: Json | undefined): value is Readonly<Record<string, Json>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function getName({ place, path }: Slot): string {
+  return place === 'path' ? '' : (path.at(-1) ?? '');
+}
+
+function toText(value: Json): string {
+  return typeof value === 'string' ? value : JSON.stringify(value);
+}
+
+/** The key is in a field with a name such as `key`, or else it is the last segment of the path. */
+function findKey(slots: readonly Slot[]): Slot | undefined {
+  const last = slots.findLast(({ place }) => place === 'path');
+  const isVerb = /^(?:get|read|put|set|write|del|delete|cas|all|keys|list)$/i.test(
+    toText(last?.value ?? ''),
   );
-  const names = [...read].map(([, got, at, dotted]) => got ?? at ?? dotted ?? '');
-  return [...new Set(names)].filter((name) => name !== '' && !/^(?:json|get|body)$/.test(name));
+  return slots.find((slot) => keyName.test(getName(slot))) ?? (isVerb ? undefined : last);
+}
+
+interface Pair {
+  readonly read: HttpExample;
+  readonly write: HttpExample;
+  readonly readRequest: string;
+  readonly writeRequest: string;
+  /** The key in the example of the read. */
+  readonly key: string;
+  readonly value: Slot;
+  readonly isSameKey: boolean;
+}
+
+function matchPair(read: HttpExample, write: HttpExample): Pair | null {
+  const readKey = findKey(listSlots(read));
+  if (readKey === undefined) return null;
+  const key = toText(readKey.value);
+  const slots = listSlots(write);
+  const named = slots.find((slot) => /^(?:key|k)$/i.test(getName(slot)));
+  const same = slots.findLast((slot) => toText(slot.value) === key);
+  // In `{"apples": 5}`, the name of the field is the key.
+  const field =
+    named === undefined && same === undefined
+      ? slots.find((slot) => getName(slot) === key)
+      : undefined;
+  // `GET /items` lists what `POST /items {"key": …}` adds.
+  if (named !== undefined && same !== undefined && named.value !== same.value) return null;
+  const writeKey = named ?? same;
+  const value = field ?? (writeKey === undefined ? undefined : findValue(slots, writeKey));
+  if (value === undefined) return null;
+  const changes = new Map([[value, 'value']]);
+  if (writeKey !== undefined) changes.set(writeKey, 'key');
+  const writeRequest = formatRequest(write, changes);
+  return {
+    read,
+    write,
+    readRequest: formatRequest(read, new Map([[readKey, 'key']])),
+    writeRequest:
+      field === undefined
+        ? writeRequest
+        : writeRequest.replace(`${JSON.stringify(key)}:`, '"{key}":'),
+    key,
+    value,
+    isSameKey: same !== undefined || field !== undefined,
+  };
+}
+
+function findValue(slots: readonly Slot[], key: Slot): Slot | undefined {
+  const rest = slots.filter(
+    (slot) =>
+      slot !== key &&
+      (slot.place !== 'path' || (key.place === 'path' && slots.indexOf(slot) > slots.indexOf(key))),
+  );
+  const inBody = rest.filter(({ place }) => place !== 'path' && place !== 'query');
+  const candidates = inBody.length > 0 ? inBody : rest;
+  return (
+    rest.find((slot) => valueName.test(getName(slot))) ??
+    (candidates.length === 1 ? candidates[0] : undefined)
+  );
+}
+
+function inferOther(
+  operation: 'cas' | 'delete',
+  example: HttpExample,
+  key: string,
+): readonly ClientRequest[] {
+  const slots = listSlots(example);
+  const own =
+    slots.findLast((slot) => toText(slot.value) === key) ??
+    slots.find((slot) => /^key$/i.test(getName(slot)));
+  if (own === undefined) return [];
+  const changes = new Map([[own, 'key']]);
+  if (operation === 'cas') {
+    const from = slots.find(
+      (slot) => oldValueName.test(getName(slot)) && !/version|index|rev/i.test(getName(slot)),
+    );
+    const to = slots.find((slot) => valueName.test(getName(slot)));
+    if (from === undefined || to === undefined) return [];
+    changes.set(from, 'from').set(to, 'to');
+  }
+  return [{ operation, request: formatRequest(example, changes), from: example.from }];
+}
+
+/** Formats an example with placeholders in the given slots. */
+function formatRequest(example: HttpExample, changes: ReadonlyMap<Slot, string>): string {
+  const findPlaceholder = (place: Slot['place'], path: readonly string[]): string | undefined => {
+    const word = [...changes].find(
+      ([slot]) => slot.place === place && slot.path.join('.') === path.join('.'),
+    )?.[1];
+    return word === undefined ? undefined : `{${word}}`;
+  };
+  const formatParameters = (place: 'query' | 'form', text: string): string =>
+    text.replaceAll(
+      /([^&=]+)=([^&]*)/g,
+      (_, name: string, value: string) =>
+        `${name}=${findPlaceholder(place, [name]) ?? escapeConstant(value)}`,
+    );
+  const formatJson = (value: Json, path: readonly string[]): string => {
+    const placeholder = findPlaceholder('json', path);
+    if (placeholder !== undefined)
+      return typeof value === 'string' ? `"${placeholder}"` : placeholder;
+    if (!isObject(value)) return JSON.stringify(value).replace(/^"\{(\w+)\}"$/, '"$1"');
+    const fields = Object.entries(value).map(
+      ([name, inner]) => `${JSON.stringify(name)}: ${formatJson(inner, [...path, name])}`,
+    );
+    return `{${fields.join(', ')}}`;
+  };
+  const { method, target, body } = example;
+  const [path = '', query] = target.split('?');
+  const segments = path
+    .split('/')
+    .map((segment, at) => findPlaceholder('path', [String(at)]) ?? escapeConstant(segment));
+  const line = `${method} ${segments.join('/')}${query === undefined ? '' : `?${formatParameters('query', query)}`}`;
+  if (body === undefined) return line;
+  const json = parseJson(body);
+  if (json !== undefined) return `${line} ${formatJson(json, [])}`;
+  return `${line} ${findPlaceholder('text', []) ?? formatParameters('form', body)}`;
+}
+
+/** A parameter that is neither the key nor a value, such as `{bucket}`, becomes a constant. */
+function escapeConstant(text: string): string {
+  return text.replaceAll(/[{}]/g, '').replaceAll(' ', '%20');
+}
+
+/** Finds the path of the value in the response to a read. */
+function findAnswer(response: Json | undefined, key: string, written: Json): string | null {
+  if (!isObject(response)) return null;
+  const fields = listFields(response).flatMap((slot) =>
+    isObject(slot.value) && !isObject(written)
+      ? listFields(slot.value).map((inner) => ({ ...inner, path: [...slot.path, ...inner.path] }))
+      : [slot],
+  );
+  const field =
+    fields.find((slot) => /^val(?:ue)?$/i.test(getName(slot))) ??
+    fields.find(({ value }) => toText(value) === toText(written));
+  return field?.path.map((name) => (name === key ? '{key}' : name)).join('.') ?? null;
 }

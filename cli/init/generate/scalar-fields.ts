@@ -1,4 +1,4 @@
-import type { Field } from './protos.ts';
+import type { Field } from '../sources/protos.ts';
 
 /** A scalar field of a protobuf message or of a nested message. */
 export interface ScalarField {

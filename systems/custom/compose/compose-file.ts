@@ -84,11 +84,6 @@ export function readCompose(
   };
 }
 
-/** Reads the services of a single Compose file. */
-export function readComposeFile(path: string): readonly Service[] {
-  return readCompose([path]).services;
-}
-
 function loadModel(
   paths: readonly string[],
   variables: Variables,

@@ -2,11 +2,13 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import type { UserInput } from '../analyze.ts';
 import { type InitResult, init } from '../init.ts';
 
 /** Creates a project with these files and runs `dtest init` in it. */
 export async function initProject(
   files: Readonly<Record<string, string>>,
+  input: UserInput = {},
 ): Promise<InitResult & { readonly folder: string; readonly text: string }> {
   const folder = mkdtempSync(join(tmpdir(), 'dtest-init-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -14,6 +16,6 @@ export async function initProject(
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text);
   }
-  const done = await init({ folder, force: false });
+  const done = await init({ folder, force: false, ...input });
   return { ...done, folder, text: readFileSync(join(folder, done.system), 'utf8') };
 }

@@ -1,0 +1,61 @@
+/* The pieces of TypeScript that make up a system file. */
+
+/** A line of the system file and its origin. */
+export interface Line {
+  readonly code: string;
+  /** The trailing comment: `From …`, `Guessed …` or `Open: …`. */
+  readonly origin?: string;
+}
+
+/** Lines of the system file, with what `dtest init` reports about them. */
+export interface Section {
+  readonly lines: readonly Line[];
+  /** What a file or the user states. */
+  readonly found: readonly string[];
+  /** What dtest concluded from names or conventions. */
+  readonly guessed: readonly string[];
+  /** What the user must fill in. */
+  readonly open: readonly string[];
+}
+
+/** Text and expressions that are concatenated. */
+export type Template = readonly (string | { readonly expression: string })[];
+
+/** Formats text as a string literal. */
+export function quote(text: string): string {
+  return `'${JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
+}
+
+/** Formats a template as a string literal or a template literal. */
+export function formatString(template: Template): string {
+  if (template.every((part) => typeof part === 'string')) return quote(template.join(''));
+  const [first] = template;
+  const isString = /^(?:id|host|dataDir|peer\.address|peer\.url)$|\?\? id$|\.join\('.'\)$/;
+  if (template.length === 1 && typeof first === 'object' && isString.test(first.expression)) {
+    return first.expression;
+  }
+  const parts = template.map((part) =>
+    typeof part === 'string'
+      ? part.replaceAll(/[`\\]|\$(?=\{)/g, '\\$&')
+      : `\${${part.expression}}`,
+  );
+  return `\`${parts.join('')}\``;
+}
+
+/** Formats a template as an expression of any type. */
+export function formatValue(template: Template): string {
+  const [first] = template;
+  return template.length === 1 && typeof first === 'object'
+    ? first.expression
+    : formatString(template);
+}
+
+/** Formats the name of a property, with quotes if it needs them. */
+export function formatProperty(name: string): string {
+  return /^[A-Za-z_]\w*$/.test(name) ? name : quote(name);
+}
+
+/** Indents lines by one level. */
+export function indent(lines: readonly Line[]): readonly Line[] {
+  return lines.map((line) => ({ ...line, code: `  ${line.code}` }));
+}

@@ -1,0 +1,274 @@
+/* Turns the values that a setting has in the start commands into one expression of the node. */
+import { basename, extname } from 'node:path';
+import {
+  type Endpoint,
+  type Setting,
+  isPeerName,
+  parseEndpoint,
+  toPhrase,
+} from '../sources/settings.ts';
+import { type Template, formatString, formatValue, quote } from './code.ts';
+import {
+  type Column,
+  type Layout,
+  type PortRole,
+  endpointPattern,
+  findOwner,
+  findRole,
+  listEndpoints,
+  splitList,
+} from './layout.ts';
+
+/** The value of a setting for any node. */
+export interface GeneralValue {
+  /** The value, or each item of a list. Null for a switch. */
+  readonly template: Template | null;
+  /** Set if the template is repeated for each `peer` of an array. */
+  readonly list?: {
+    readonly array: 'peers' | 'nodes';
+    readonly separator: string;
+    readonly size: number;
+  };
+  /** Set if only some nodes have the setting. */
+  readonly condition?: string | undefined;
+  /** What the value stands for. Absent if it is copied. */
+  readonly meaning?: string;
+  /** Whether the meaning follows only from the name of the setting. */
+  readonly isGuess?: boolean;
+  /** What the user must check or change. */
+  readonly problem?: string;
+}
+
+/** Generalizes one setting of the start commands. */
+export function generalize(column: Column, layout: Layout): GeneralValue {
+  const isGuess = column.cells.length === 1;
+  const cell = column.cells.findLast((each) => each !== undefined);
+  const value = cell?.values.join(' ') ?? '';
+  const role = layout.ownPorts.get(column);
+  const endpoint = parseEndpoint(value);
+  if (role !== undefined && endpoint !== null) {
+    const template = formatEndpoint(endpoint, role, layout, '');
+    return { template, meaning: "the node's own port", isGuess };
+  }
+  if (column === layout.ids) {
+    return { template: formatId(listIds(column), ''), meaning: "the node's name", isGuess };
+  }
+  return (
+    (cell === undefined ? null : generalizePeers(column, cell, layout)) ??
+    generalizeResource(column, value, layout) ??
+    copyValues(column)
+  );
+}
+
+/** `owner` is empty for the starting node, or else a prefix such as `peer.`. */
+function formatEndpoint(
+  { scheme, host }: Endpoint,
+  role: PortRole,
+  { roles }: Layout,
+  owner: string,
+): Template {
+  const port = { expression: role === roles[0] ? `${owner}port` : `${owner}ports.${role.name}` };
+  if (host === undefined) return [port];
+  if (owner !== '' && role === roles[0] && /^(?:http:\/\/)?$/.test(scheme)) {
+    return [{ expression: `${owner}${scheme === '' ? 'address' : 'url'}` }];
+  }
+  return [scheme, { expression: `${owner}host` }, ':', port];
+}
+
+/** Continues a sequence such as `node1`, `node2`. Other names are kept, or else replaced by dtest's. */
+function formatId(ids: readonly string[], owner: string): Template {
+  const [, prefix = '', digits] = /^(.*?)(\d+)$/.exec(ids[0] ?? '') ?? [];
+  const first = ids.length === 1 ? Math.min(Number(digits), 1) : Number(digits);
+  if (digits !== undefined && ids.slice(1).every((id, at) => id === `${prefix}${first + at + 1}`)) {
+    const number = { expression: first === 0 ? `${owner}index` : `${owner}index + ${first}` };
+    return prefix === '' ? [number] : [prefix, number];
+  }
+  if (ids.length === 1) return [{ expression: `${owner}id` }];
+  return [{ expression: `[${ids.map(quote).join(', ')}][${owner}index] ?? ${owner}id` }];
+}
+
+/** Generalizes a list of nodes, or the address of the node that the others join. */
+function generalizePeers(column: Column, cell: Setting, layout: Layout): GeneralValue | null {
+  const { items, separator } = splitList(cell);
+  const [item] = items;
+  const [endpoint] = listEndpoints(item ?? '');
+  if (item === undefined || endpoint === undefined) return null;
+  if (endpoint.host === undefined && !isPeerName(column.name)) return null;
+  const role = findRole(layout.roles, endpoint);
+  if (role === undefined) return null;
+  const condition = findCondition(column);
+  const isGuess = column.cells.length === 1;
+  const isSeed =
+    column.cells.length > 2 || /join|seed|leader|primary|master|bootstrap/i.test(column.name);
+  if (items.length === 1 && isSeed && findOwner(role, endpoint) <= 0) {
+    const template = formatItem(item, listIds(layout.ids), layout, 'nodes[0]?.');
+    const isStatedByFirst = column.cells[0]?.values.join() === cell.values.join() && !isGuess;
+    return {
+      template,
+      condition: isStatedByFirst ? undefined : 'index > 0',
+      meaning: 'the first node',
+      isGuess,
+    };
+  }
+  const position = column.cells.lastIndexOf(cell);
+  const includesSelf = items.some((each) =>
+    listEndpoints(each).some((one) => findOwner(role, one) === position),
+  );
+  return {
+    template: formatItem(
+      item,
+      includesSelf && column.cells.length > 1
+        ? items.map((each) => splitItem(each).id ?? '')
+        : listIds(layout.ids),
+      layout,
+      'peer.',
+    ),
+    list: {
+      array: includesSelf ? 'nodes' : 'peers',
+      separator,
+      size: items.length + (includesSelf ? 0 : 1),
+    },
+    condition,
+    meaning: includesSelf ? 'all nodes' : 'the other nodes',
+    isGuess,
+  };
+}
+
+function listIds(column: Column | undefined): readonly string[] {
+  return column?.cells.map((cell) => cell?.values.join() ?? '') ?? [];
+}
+
+/** Separates the name in `node2=localhost:7002` or `2:localhost:7002` from the rest. */
+function splitItem(item: string): { readonly id?: string; readonly text: string } {
+  const [, id, text = ''] =
+    /^([\w-]+)((?:[=@,|/]|:(?=[\w.-]*[a-z][\w.-]*:\d|[\d.]{7,}:\d|\w+:\/\/)).*)$/.exec(item) ?? [];
+  return id === undefined || parseEndpoint(id) !== null ? { text: item } : { id, text };
+}
+
+/** Generalizes an item of a list. `ids` are the names of the nodes, if they are known. */
+function formatItem(item: string, ids: readonly string[], layout: Layout, owner: string): Template {
+  const { id, text } = splitItem(item);
+  const template = id === undefined ? [] : [...formatId(ids.length > 0 ? ids : [id], owner)];
+  let end = 0;
+  for (const { 0: match, index } of text.matchAll(endpointPattern)) {
+    const endpoint = parseEndpoint(match);
+    const role = endpoint === null ? undefined : findRole(layout.roles, endpoint);
+    if (endpoint === null || role === undefined) continue;
+    template.push(text.slice(end, index), ...formatEndpoint(endpoint, role, layout, owner));
+    end = index + match.length;
+  }
+  return [...template, text.slice(end)].filter((part) => part !== '');
+}
+
+/** Generalizes the host, the data directory and `$PORT`. */
+function generalizeResource(
+  { name, cells }: Column,
+  value: string,
+  { columns }: Layout,
+): GeneralValue | null {
+  const phrase = toPhrase(name);
+  if (
+    /^(?:localhost|127\.0\.0\.\d+|0\.0\.0\.0)$/.test(value) &&
+    /^(?:(?:http|node|server|raft|listen|bind) )?(?:host|ip|bind|addr|address)$/.test(phrase)
+  ) {
+    return { template: [{ expression: 'host' }], meaning: "the node's own host", isGuess: true };
+  }
+  const [before = '', after] = value.split(/\$\{?PORT\b\}?/);
+  if (after !== undefined) {
+    return { template: [before, { expression: 'port' }, after], meaning: "the node's own port" };
+  }
+  if (!isDataPath(name, cells)) return null;
+  const isFirst = columns.find((each) => isDataPath(each.name, each.cells))?.name === name;
+  const file = extname(value) === '' ? phrase.replaceAll(' ', '-') : basename(value);
+  const suffix = isFirst && extname(value) === '' ? [] : [`/${file}`];
+  return {
+    template: [{ expression: 'dataDir' }, ...suffix],
+    meaning: "the node's data",
+    isGuess: cells.length === 1,
+  };
+}
+
+function isDataPath(name: string, cells: Column['cells']): boolean {
+  const values = cells.flatMap((cell) => cell?.values ?? []);
+  const phrase = toPhrase(name);
+  if (values.length === 0 || /conf|cert|key|static|web|level/.test(phrase)) return false;
+  if (values.some((value) => /:|^\d+$|^(?:true|false)$|\.(?:ya?ml|toml|conf|ini)$/.test(value)))
+    return false;
+  if (
+    /dir$|directory$|data$|(?:data|db|wal|log|state|storage|store|snapshot) ?(?:path|file)$/.test(
+      phrase,
+    )
+  )
+    return true;
+  const isDistinct = values.length > 1 && new Set(values).size === values.length;
+  return (
+    isDistinct &&
+    (/storage|store|db|wal|path/.test(phrase) ||
+      values.every((value) => value.includes('/') && extname(value) !== '.json'))
+  );
+}
+
+/** Returns the condition under which a node has a setting, or undefined if all have it. */
+function findCondition({ cells }: Column): string | undefined {
+  const indexes = cells.flatMap((cell, at) => (cell === undefined ? [] : [at]));
+  if (indexes.length === cells.length) return undefined;
+  if (indexes.length === 1) return `index === ${indexes.join()}`;
+  if (indexes.length === cells.length - 1 && cells[0] === undefined) return 'index > 0';
+  return `[${indexes.join(', ')}].includes(index)`;
+}
+
+function copyValues(column: Column): GeneralValue {
+  const condition = findCondition(column);
+  const values = column.cells.map((cell) => cell?.values.join(' ') ?? '');
+  const stated = column.cells.flatMap((cell) => cell?.values.join(' ') ?? []);
+  const [first = '', second = ''] = stated;
+  if (column.cells.every((cell) => (cell?.values.length ?? 0) === 0))
+    return { template: null, condition };
+  const problem = describeProblem(stated);
+  const common = problem === null ? { condition } : { condition, problem };
+  if (new Set(stated).size === 1) return { ...common, template: [first] };
+  const isFirstSpecial = condition === undefined && new Set(stated.slice(1)).size === 1;
+  const expression = isFirstSpecial
+    ? `index === 0 ? ${quote(first)} : ${quote(second)}`
+    : `[${values.map(quote).join(', ')}][index]`;
+  return { ...common, template: [{ expression }] };
+}
+
+function describeProblem(values: readonly string[]): string | null {
+  if (values.some((value) => /\$[{\w]|^<.*>$|^~/.test(value))) {
+    return 'no shell expands this value; replace it';
+  }
+  if (values.some((value) => /:\d{4}/.test(value))) {
+    return 'this address is fixed; if it belongs to a node, build it from `host`, `port` or `peers`';
+  }
+  if (values.some((value) => /\.(?:json|ya?ml|toml|conf|ini|txt|properties)$/.test(value))) {
+    return 'if this file contains addresses or data paths, generate it with `files`';
+  }
+  return null;
+}
+
+/** Formats a value as one template, with the items of a list joined. */
+export function joinList({ template, list }: GeneralValue): Template {
+  if (list === undefined) return template ?? [];
+  const item = formatValue(template ?? []);
+  return [{ expression: `${list.array}.map((peer) => ${item}).join(${quote(list.separator)})` }];
+}
+
+/** Formats a setting as the elements of a command array. */
+export function formatArguments({ name, style, cells }: Column, value: GeneralValue): string {
+  const { template, list, condition } = value;
+  const option = style === 'positional' ? [] : [quote(name)];
+  const words = cells.findLast((cell) => cell !== undefined)?.values ?? [];
+  const item = formatString(template ?? []);
+  let elements: readonly string[];
+  if (template === null) elements = option;
+  else if (list !== undefined && style === 'repeated')
+    elements = [`...${list.array}.flatMap((peer) => [${quote(name)}, ${item}])`];
+  else if (list !== undefined && words.length > 1)
+    elements = [...option, `...${list.array}.map((peer) => ${item})`];
+  else if (words.length > 1) elements = words.flatMap((word) => [...option, quote(word)]);
+  else if (style === 'joined') elements = [formatString([`${name}=`, ...joinList(value)])];
+  else elements = [...option, formatString(joinList(value))];
+  const code = elements.join(', ');
+  return condition === undefined ? code : `...(${condition} ? [${code}] : [])`;
+}

@@ -1,0 +1,256 @@
+/* Generates the fields of a system file that say how its nodes start. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { ComposeCluster } from '../sources/compose.ts';
+import type { Project } from '../sources/project.ts';
+import type { StartGroup } from '../sources/start-commands.ts';
+import { type Line, type Section, formatProperty, formatValue, indent, quote } from './code.ts';
+import { type GeneralValue, formatArguments, generalize, joinList } from './generalize.ts';
+import { type Column, type Layout, findLayout } from './layout.ts';
+
+export interface LaunchSources {
+  readonly project: Project;
+  readonly group: StartGroup;
+  /** The ports to which the examples send requests. */
+  readonly clientPorts: readonly number[];
+  /** The number of nodes, if the user gave it. */
+  readonly nodes: number | undefined;
+}
+
+/** The fields that say how the nodes start. */
+export interface Launch extends Section {
+  /** Whether no source states the number of nodes. */
+  readonly isSizeOpen: boolean;
+  /** Whether the fields tell each node where the others are. */
+  readonly hasPeers: boolean;
+}
+
+interface GeneralSetting extends GeneralValue {
+  readonly column: Column;
+}
+
+const nodeFields = ['id', 'index', 'host', 'port', 'ports', 'dataDir', 'peers', 'nodes'];
+
+/** Generates `command`, `env`, `port` and `nodes` from the start commands of one cluster. */
+export function generateLaunch({ project, group, clientPorts, nodes }: LaunchSources): Launch {
+  const from = formatLocations(group);
+  const program = group[0]?.program ?? [];
+  const layout = findLayout(group, clientPorts);
+  const settings = layout.columns.map((column) => ({ column, ...generalize(column, layout) }));
+  const size = generateSize(settings, group, nodes);
+  const hasPort =
+    layout.roles.length > 0 || settings.some(({ meaning }) => meaning?.endsWith('port'));
+  const variables = settings
+    .filter(({ column }) => column.style === 'variable')
+    .map((setting) => ({ code: formatVariable(setting), origin: describeOrigin(setting, from) }));
+  if (!hasPort)
+    variables.push({ code: 'PORT: port,', origin: 'Guessed: no source names a port setting.' });
+  const options = settings
+    .filter(({ column }) => column.style !== 'variable')
+    .map((setting) => ({
+      code: `${formatArguments(setting.column, setting)},`,
+      origin: describeOrigin(setting, from),
+    }));
+  const guesses = settings.filter(({ isGuess }) => isGuess === true);
+  return {
+    lines: [
+      ...formatCommand(program, options, from),
+      ...formatPorts(layout, project, from),
+      ...size.lines,
+      ...(variables.length === 0
+        ? []
+        : [
+            { code: `env: ${formatParameters(variables)} => ({` },
+            ...indent(variables),
+            { code: '}),' },
+          ]),
+    ],
+    found: [`start command: ${program.join(' ')}, from ${from}`, ...size.found],
+    guessed: [
+      ...guesses.map(({ column, meaning = '' }) => `${describeColumn(column)} is ${meaning}`),
+      ...size.guessed,
+    ],
+    open: [
+      ...checkProgram(program, project),
+      ...(hasPort
+        ? []
+        : [
+            'how a node gets its port: the file sets PORT, which is only a convention; change it in `env` or `command`',
+          ]),
+      ...settings.flatMap(({ column, problem }) =>
+        problem === undefined ? [] : [`${describeColumn(column)}: ${problem}`],
+      ),
+      ...size.open,
+    ],
+    isSizeOpen: size.isSizeOpen,
+    hasPeers: size.hasPeers,
+  };
+}
+
+/** Formats locations as `README.md:3, 5, 7`. */
+export function formatLocations(group: StartGroup): string {
+  const locations = [...new Set(group.map(({ from }) => from))];
+  return locations
+    .map((each, at) => (at === 0 ? each : each.replace(/^.*:(?=\d+$)/, '')))
+    .join(', ');
+}
+
+function describeColumn({ name, cells }: Column): string {
+  return name.startsWith('#') ? `the argument ${cells.at(-1)?.values.join(' ') ?? ''}` : name;
+}
+
+function describeOrigin({ meaning, isGuess, problem }: GeneralValue, from: string): string {
+  if (problem !== undefined) return `Open: ${problem} (${from}).`;
+  if (meaning === undefined) return `From ${from}.`;
+  return `${isGuess === true ? 'Guessed from' : 'From'} ${from}: ${meaning}.`;
+}
+
+function formatVariable(setting: GeneralSetting): string {
+  const { column, condition } = setting;
+  const value = formatValue(joinList(setting));
+  return `${column.name}: ${condition === undefined ? value : `${condition} ? ${value} : undefined`},`;
+}
+
+function formatCommand(
+  program: readonly string[],
+  options: readonly Line[],
+  from: string,
+): readonly Line[] {
+  const origin = `From ${from}.`;
+  if (options.length === 0 && !program.some((word) => /[\s'"]/.test(word))) {
+    return [{ code: `command: ${quote(program.join(' '))},`, origin }];
+  }
+  return [
+    { code: `command: ${formatParameters(options)} => [` },
+    ...indent([{ code: `${program.map(quote).join(', ')},`, origin }, ...options]),
+    { code: '],' },
+  ];
+}
+
+/** Formats the parameter list of a function whose body is these lines. */
+function formatParameters(lines: readonly Line[]): string {
+  const source = lines
+    .map(({ code }) => code.replace(/^\w+:/, '').replaceAll(/'(?:\\.|[^'\\])*'/g, ''))
+    .join(' ');
+  // A field starts an expression, so it follows a space, a bracket or a spread.
+  const used = nodeFields.filter((field) =>
+    new RegExp(`(?:[ ({[]|\\.{3})${field}\\b`).test(source),
+  );
+  return used.length === 0 ? '()' : `({ ${used.join(', ')} })`;
+}
+
+function formatPorts({ roles }: Layout, { dockerfile }: Project, from: string): readonly Line[] {
+  const ports = roles.map(({ name, endpoints }) => ({
+    name,
+    port: endpoints.find((each) => each !== null)?.port ?? 0,
+  }));
+  const [first] = ports;
+  if (first === undefined) {
+    const exposed = /^EXPOSE\s+(\d+)/im.exec(dockerfile?.text ?? '')?.[1];
+    return exposed === undefined ? [] : [{ code: `port: ${exposed},`, origin: 'From Dockerfile.' }];
+  }
+  if (ports.length === 1) return [{ code: `port: ${first.port},`, origin: `From ${from}.` }];
+  const fields = ports.map(({ name, port }) => `${formatProperty(name)}: ${port}`).join(', ');
+  return [{ code: `port: { ${fields} },`, origin: `From ${from}. Clients use the first port.` }];
+}
+
+function generateSize(
+  settings: readonly GeneralSetting[],
+  group: StartGroup,
+  given: number | undefined,
+): Launch {
+  const listed = Math.max(0, ...settings.map(({ list }) => list?.size ?? 0));
+  const hasPeers = listed > 0 || settings.some(({ meaning }) => meaning === 'the first node');
+  const stated = Math.max(listed, group.length);
+  const empty = { found: [], guessed: [], open: [], isSizeOpen: false, hasPeers };
+  const peers =
+    'how a node learns of the others: no setting lists them; pass `peers` in `env` or `command`';
+  if (given !== undefined || stated > 1) {
+    const nodes = given ?? stated;
+    const from = given === undefined ? formatLocations(group) : '--nodes';
+    return {
+      ...empty,
+      lines: [{ code: `nodes: ${nodes},`, origin: `From ${from}.` }],
+      found: [`number of nodes: ${nodes}, from ${from}`],
+      open: hasPeers || nodes === 1 ? [] : [peers],
+    };
+  }
+  if (hasPeers) {
+    return {
+      ...empty,
+      lines: [
+        { code: 'nodes: 3,', origin: 'Guessed: the smallest cluster that survives a failure.' },
+      ],
+      guessed: ['the cluster has 3 nodes'],
+    };
+  }
+  return {
+    ...empty,
+    lines: [
+      {
+        code: 'nodes: 1,',
+        origin: 'Open: no source describes a cluster. One node does not test replication.',
+      },
+    ],
+    open: [
+      'the number of nodes and their peers: no source describes a cluster, so the file starts one node, which does not test replication; give the command of each node with --start, or set `nodes` and pass `peers` in `env` or `command`',
+    ],
+    isSizeOpen: true,
+  };
+}
+
+function checkProgram([program = '']: readonly string[], { folder }: Project): readonly string[] {
+  if (!program.includes('/') || existsSync(resolve(folder, program))) return [];
+  return [`${program} does not exist: build it, or correct its path in \`command\``];
+}
+
+/** Generates `compose` for one tier of a Compose file. */
+export function generateComposeLaunch(
+  { files, tiers, others }: ComposeCluster,
+  chosen: number | undefined,
+): Launch {
+  const file = files.join(' and ');
+  const paths = files.map(quote).join(', ');
+  const nodes = tiers[chosen ?? 0] ?? [];
+  const rest = tiers.filter((tier) => tier !== nodes);
+  const isGuess = rest.length > 0 && chosen === undefined;
+  const cluster = `a cluster of ${nodes.join(', ')}, from ${file}`;
+  const companions = [...rest.flat(), ...others];
+  return {
+    lines: [
+      {
+        code: `compose: { file: ${files.length === 1 ? paths : `[${paths}]`}, nodes: [${nodes.map(quote).join(', ')}] },`,
+        origin: isGuess ? `Guessed from ${file}: its largest tier.` : `From ${file}.`,
+      },
+    ],
+    found: [
+      ...(isGuess ? [] : [cluster]),
+      ...(companions.length === 0
+        ? []
+        : [`services that run other programs, and start without faults: ${companions.join(', ')}`]),
+    ],
+    guessed: isGuess ? [cluster] : [],
+    open: isGuess
+      ? [
+          `which tier to test: set \`compose.nodes\` to ${tiers.map((tier) => `[${tier.join(', ')}]`).join(' or ')}`,
+        ]
+      : [],
+    isSizeOpen: false,
+    hasPeers: true,
+  };
+}
+
+/** The fields to fill in if no source states a start command. */
+export const unknownLaunch: Launch = {
+  lines: [
+    { code: "command: './your-path/program',", origin: 'Open: how is a node started?' },
+    { code: 'nodes: 3,', origin: 'Open: how many nodes are there?' },
+  ],
+  found: [],
+  guessed: [],
+  open: [
+    'how a node is started, and how many there are: give the command of each node with --start, or set `command` and `nodes`',
+  ],
+  isSizeOpen: true,
+  hasPeers: false,
+};

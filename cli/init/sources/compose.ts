@@ -1,0 +1,66 @@
+import { dirname, join } from 'node:path';
+import { messageOf } from '../../../api/failure.ts';
+import {
+  type Service,
+  findComposeFiles,
+  readCompose,
+} from '../../../systems/custom/compose/compose-file.ts';
+import type { Project } from './project.ts';
+
+/** The services of a Compose file that may form a cluster. */
+export interface ComposeCluster {
+  /** The Compose file, and its override file if there is one. */
+  readonly files: readonly string[];
+  /** The sets of services that run the same program, the largest first. Never empty. */
+  readonly tiers: readonly (readonly string[])[];
+  /** The services that are in no tier. */
+  readonly others: readonly string[];
+}
+
+export interface ComposeSearch {
+  readonly cluster: ComposeCluster | null;
+  /** Why each Compose file before it could not be used. */
+  readonly problems: readonly string[];
+}
+
+/** Finds the first Compose file in which several services run the same program. */
+export function findComposeCluster({ folder, composeFiles }: Project): ComposeSearch {
+  const problems: string[] = [];
+  for (const { path: file } of composeFiles) {
+    try {
+      const directory = dirname(file);
+      const files = findComposeFiles(join(folder, directory)).map((name) => join(directory, name));
+      const { services } = readCompose(files.map((each) => join(folder, each)));
+      const groups = [...Map.groupBy(services, identifyProgram).values()].sort(
+        (one, other) => countNodes(other) - countNodes(one),
+      );
+      const tiers = groups.filter((group) => countNodes(group) > 1).map(listNames);
+      const others = groups.filter((group) => countNodes(group) <= 1).flatMap(listNames);
+      if (tiers.length > 0) return { cluster: { files, tiers, others }, problems };
+      problems.push(`${file} was not used: no two of its services run the same program`);
+    } catch (error) {
+      problems.push(`${file} was not used: ${messageOf(error).split('\n')[0] ?? ''}`);
+    }
+  }
+  return { cluster: null, problems };
+}
+
+/** The image and the leading words of the command, without what names an individual node. */
+function identifyProgram({ name, container }: Service): string {
+  const words = [...(container.entrypoint ?? []), ...(container.command ?? [])];
+  const end = words.findIndex((word) => /^-|[\s=:]/.test(word) || word.includes(name));
+  const program = (end < 0 ? words : words.slice(0, end)).join(' ').replaceAll(/\d+/g, '');
+  const { build, image } = container;
+  return JSON.stringify([
+    build === undefined ? image : [build.context, build.dockerfile, build.target],
+    program,
+  ]);
+}
+
+function countNodes(services: readonly Service[]): number {
+  return services.reduce((sum, { replicas }) => sum + replicas, 0);
+}
+
+function listNames(services: readonly Service[]): readonly string[] {
+  return services.map(({ name }) => name);
+}

@@ -1,0 +1,106 @@
+import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
+import { basename, join, relative } from 'node:path';
+
+/** The files that describe a service. `dtest init` does not read source code. */
+export interface Project {
+  readonly folder: string;
+  /** The name of the service. */
+  readonly name: string;
+  /** READMEs and shell scripts that start the service, those nearest to the root first. */
+  readonly documents: readonly SourceFile[];
+  readonly procfile: SourceFile | undefined;
+  readonly dockerfile: SourceFile | undefined;
+  readonly composeFiles: readonly SourceFile[];
+  readonly openApiFiles: readonly SourceFile[];
+  readonly protos: readonly SourceFile[];
+  /** Undefined if there is no `package.json`. */
+  readonly manifest: Manifest | undefined;
+}
+
+export interface SourceFile {
+  /** Relative to the project directory. */
+  readonly path: string;
+  readonly text: string;
+}
+
+/** The relevant fields of `package.json`. */
+export interface Manifest {
+  readonly name?: string;
+  readonly type?: string;
+  readonly scripts?: Readonly<Record<string, string>>;
+}
+
+const maxFiles = 300;
+const maxBytes = 1_000_000;
+const maxDepth = 5;
+const ignoredDirectories =
+  /^(?:\..*|node_modules|dist|build|out|target|vendor|third_party|venv|env|__pycache__|tests?|coverage|store)$/;
+
+/** Each pattern matches a path relative to the project directory. */
+const patterns = {
+  readme: /^(?:docs?\/)?(?:readme|quick.?start|getting.?started|usage)(?:\.\w+)?$/i,
+  script: /^(?:scripts?\/)?(?:start|run|launch|cluster)[\w-]*\.sh$/i,
+  procfile: /^Procfile$/,
+  dockerfile: /^Dockerfile$/i,
+  compose: /^(?:[^/]+\/)?(?:docker-)?compose\.ya?ml$/,
+  openApi: /(?:^|[/.])(?:openapi|swagger)\.(?:json|ya?ml)$/i,
+  proto: /\.proto$/,
+};
+
+/** Reads the files that describe the service in a directory. */
+export function readProject(folder: string): Project {
+  const paths = listFiles(folder);
+  const read = (pattern: RegExp): readonly SourceFile[] =>
+    paths
+      .filter((path) => pattern.test(path) && statSync(join(folder, path)).size <= maxBytes)
+      .slice(0, maxFiles)
+      .map((path) => ({ path, text: readFileSync(join(folder, path), 'utf8') }));
+  const manifest = readManifest(folder);
+  return {
+    folder,
+    name: toSystemName(manifest?.name ?? basename(folder)),
+    documents: [...read(patterns.readme), ...read(patterns.script)],
+    procfile: read(patterns.procfile)[0],
+    dockerfile: read(patterns.dockerfile)[0],
+    composeFiles: read(patterns.compose),
+    openApiFiles: read(patterns.openApi),
+    protos: read(patterns.proto),
+    manifest,
+  };
+}
+
+/** Lists relative paths in breadth-first order. */
+function listFiles(folder: string): readonly string[] {
+  const paths: string[] = [];
+  let level = [folder];
+  for (let depth = 0; depth < maxDepth; depth++) {
+    const entries = level.flatMap((each) => readdirSync(each, { withFileTypes: true }));
+    level = [];
+    for (const entry of entries) {
+      const path = join(entry.parentPath, entry.name);
+      if (entry.isFile()) paths.push(relative(folder, path));
+      else if (entry.isDirectory() && !ignoredDirectories.test(entry.name)) level.push(path);
+    }
+  }
+  return paths;
+}
+
+/** Removes the scope of a package name and any special characters. */
+function toSystemName(text: string): string {
+  const name = text
+    .replace(/^@[^/]*\//, '')
+    .replaceAll(/[^\w.-]+/g, '-')
+    .replaceAll(/^-+|-+$/g, '');
+  return name === '' ? 'my-system' : name;
+}
+
+function readManifest(folder: string): Manifest | undefined {
+  const path = join(folder, 'package.json');
+  if (!existsSync(path)) return undefined;
+  try {
+    const value: unknown = JSON.parse(readFileSync(path, 'utf8'));
+    return typeof value === 'object' && value !== null ? value : {};
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,165 @@
+import type { Project, SourceFile } from './project.ts';
+import {
+  type Setting,
+  type StartCommand,
+  isAboutNode,
+  isIdName,
+  isPeerName,
+  parseEndpoint,
+  parseStartCommand,
+} from './settings.ts';
+import { listShellCommands, parseShellCommand } from './shell.ts';
+
+/** The commands that start the nodes of one cluster, in order. Never empty. */
+export type StartGroup = readonly StartCommand[];
+
+const interpreter =
+  /^(?:python[\d.]*|node|deno|bun|tsx|ts-node|npx|java|ruby|php|perl|dotnet|uvicorn|gunicorn|flask|(?:go|cargo|uv|poetry) run|(?:npm|yarn|pnpm) (?:start|run))(?: |$)/;
+const otherTool =
+  /^(?:curl|wget|http|git|cd|docker\S*|podman|kubectl|helm|pip\d*|echo|export|p?kill|ssh|nc|telnet|grpcurl|redis-cli|ab|wrk|hey|lsof|rm|mkdir|cat|tail|sleep|for|if|while|[A-Z]\S*)$/;
+/** Names of programs, scripts and subcommands that do not start a node. */
+const otherPurpose =
+  /(?:^|[^a-z])(?:(?:py|unit)?tests?|spec|acceptance|e2e|smoke|bench\w*|demo|lint|build|install|pip|venv|setup|proxy|dashboard|jest|vitest|mocha)(?:[^a-z]|$)|(?:client|cli|ctl)(?:[^a-z]|$)/i;
+const clientVerb = /^(?:get|put|set|del|delete|status)$/i;
+
+/**
+ * Lists the ways to start the service that its files state. Those that say most about a cluster come
+ * first: several commands, then one with a port or peers, then any other.
+ */
+export function findStartGroups(project: Project): readonly StartGroup[] {
+  const groups = [
+    ...groupCommands(readProcfile(project.procfile)),
+    ...groupCommands(readPackageScripts(project)),
+    ...project.documents.flatMap((file) => groupCommands(readDocument(file))),
+    ...groupCommands(readDockerfile(project.dockerfile)),
+  ];
+  return groups.toSorted((one, other) => rankGroup(other) - rankGroup(one));
+}
+
+/** Whether a source states that these commands start the service. A README shows many others too. */
+export function isStated(group: StartGroup): boolean {
+  return rankGroup(group) > 0;
+}
+
+function rankGroup(group: StartGroup): number {
+  const settings = group.flatMap((command) => command.settings).filter(isAboutNode);
+  if (group.length > 1 || settings.some(({ name }) => isPeerName(name))) {
+    return 2 + Math.min(group.length, 3);
+  }
+  if (settings.some(({ name, values }) => isIdName(name) || /\d{4}|PORT/.test(values.join())))
+    return 2;
+  return /^(?:Procfile|package\.json|Dockerfile)/.test(group[0]?.from ?? '') ? 1 : 0;
+}
+
+function readProcfile(file: SourceFile | undefined): readonly StartCommand[] {
+  return (file?.text ?? '').split('\n').flatMap((line, at) => {
+    const command = /^(?!release:)[\w-]+:\s*(.+)/.exec(line)?.[1];
+    return command === undefined ? [] : [parseLine(command, `Procfile:${at + 1}`)];
+  });
+}
+
+function readPackageScripts({ manifest }: Project): readonly StartCommand[] {
+  return Object.entries(manifest?.scripts ?? {})
+    .filter(([name]) => /^(?:start|serve|(?:start\W?)?(?:node|server|replica)?\W?\d)$/.test(name))
+    .map(([name, script]) => {
+      const from = `package.json (scripts.${name})`;
+      // Without npm in between, the node receives signals directly and its log has no npm output.
+      const isPlain = /^(?:\w+=\S* +)*node [^&|;<>`]*$/.test(script);
+      return parseLine(isPlain ? script : `npm run --silent ${name}`, from);
+    });
+}
+
+function readDocument(file: SourceFile): readonly StartCommand[] {
+  return listShellCommands(file)
+    .map(parseStartCommand)
+    .filter(({ program, settings }) => {
+      const [first = ''] = program;
+      // The variables of a script, and placeholders such as `<port>`, state no value.
+      if (settings.some(({ values }) => /\$(?!\{?PORT\b)|^[<[]\w/.test(values.join())))
+        return false;
+      if (!/^[\w.~$/{}-]+$/.test(first) || otherTool.test(first)) return false;
+      if (interpreter.test(program.join(' '))) return program.length + settings.length > 1;
+      const hasOption = settings.some(({ style }) => style !== 'positional');
+      const isPath = /^(?:\.|~|\$\S+|bin|target|build)\//.test(first);
+      return (isPath || hasOption) && settings.some(isAboutNode);
+    });
+}
+
+/** Combines `ENV`, `ENTRYPOINT` and `CMD` of the last stage. */
+function readDockerfile(file: SourceFile | undefined): readonly StartCommand[] {
+  const stage =
+    (file?.text ?? '')
+      .replaceAll(/\\\r?\n/g, ' ')
+      .split(/^FROM\s/im)
+      .at(-1) ?? '';
+  const read = (instruction: string): readonly string[] =>
+    [...stage.matchAll(new RegExp(`^${instruction}\\s+(.+)`, 'gim'))].map(([, text = '']) => text);
+  const command = [read('ENTRYPOINT').at(-1), read('CMD').at(-1)]
+    .map((text = '') => (text.startsWith('[') ? text.match(/"(?:\\.|[^"\\])*"/g)?.join(' ') : text))
+    .join(' ');
+  if (command.trim() === '') return [];
+  const variables = read('ENV')
+    .map((text) => text.replace(/^(\w+)\s+/, '$1='))
+    .filter((text) => !text.startsWith('PATH='));
+  return [parseLine(`${variables.join(' ')} ${command}`, 'Dockerfile')];
+}
+
+/** Parses a command line as a start command. */
+export function parseLine(text: string, from: string): StartCommand {
+  return parseStartCommand(parseShellCommand(text, from));
+}
+
+/** Groups consecutive commands of one program that start different nodes. */
+function groupCommands(commands: readonly StartCommand[]): readonly StartGroup[] {
+  const byProgram = Map.groupBy(commands.filter(startsNode), ({ program }) => program.join(' '));
+  return [...byProgram.values()].flatMap((same) => {
+    const groups: StartCommand[][] = [];
+    for (const command of same) {
+      const last = groups.at(-1);
+      if (last !== undefined && continuesGroup(last, command)) last.push(command);
+      else groups.push([command]);
+    }
+    return groups;
+  });
+}
+
+function startsNode({ program, settings }: StartCommand): boolean {
+  const positional = settings.flatMap(({ style, values }) =>
+    style === 'positional' ? values : [],
+  );
+  const targets = settings.flatMap(({ name, values }) => (name === '--bin' ? values : []));
+  const options = settings.map(({ name }) => name).filter((name) => name === '--test');
+  return (
+    program.length > 0 &&
+    ![...program, ...targets, ...options].some((word) =>
+      otherPurpose.test(word.replace(/^(?:\.\/)?build\//, '')),
+    ) &&
+    ![...program, ...positional].some((word) => clientVerb.test(word))
+  );
+}
+
+function continuesGroup(group: StartGroup, command: StartCommand): boolean {
+  const own = listIdentity(command);
+  const isAnotherNode = group.every((each) => {
+    const other = listIdentity(each);
+    return own.length > 0 && other.length > 0 && !own.some((text) => other.includes(text));
+  });
+  // The first node may be special. A later one with other options is another example, such as a new member.
+  const listNames = (each?: StartCommand): string =>
+    (each?.settings ?? []).map(({ name }) => name).join();
+  return isAnotherNode && (group.length < 3 || listNames(group.at(-1)) === listNames(command));
+}
+
+/** Lists the settings that no two nodes of a cluster share. */
+function listIdentity({ settings }: StartCommand): readonly string[] {
+  const identifies = (setting: Setting): boolean =>
+    isAboutNode(setting) &&
+    !isPeerName(setting.name) &&
+    setting.values.length === 1 &&
+    !/[,;]/.test(setting.values.join());
+  const candidates = settings.filter(identifies);
+  const ids = candidates.filter(({ name }) => isIdName(name));
+  const endpoint = candidates.find(({ values }) => parseEndpoint(values.join()) !== null);
+  const chosen = ids.length > 0 ? ids : [endpoint ?? candidates[0] ?? []].flat();
+  return chosen.map(({ name, values }) => `${name}=${values.join()}`);
+}
