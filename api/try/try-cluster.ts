@@ -1,5 +1,6 @@
 import type { Cluster } from '../../core/cluster.ts';
 import { type NodeId, nodeIds } from '../../core/node-id.ts';
+import { listClientNodes } from '../../core/roles.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { System, World } from '../../core/system.ts';
 import { messageOf } from '../failure.ts';
@@ -117,7 +118,7 @@ function createTrial(request: ClusterTrial, cluster: Cluster, firstKey: number):
   return {
     system,
     cluster,
-    clientNodes: cluster.nodes,
+    clientNodes: listClientNodes(system, cluster.nodes),
     usesProxies: cluster.facts.network === 'proxies',
     clock: clockOf(world),
     settings,
