@@ -39,7 +39,14 @@ export function findDeviation(
   if (absence !== null) return { came, expected, ...absence };
   if (outcome.phase !== 'ok') return { came, expected, next: adviceOnFailure(op, outcome) };
   if (matchesExpected(wanted, outcome.value)) return null;
-  return { came, expected, next: adviceOnValue(getExpectedValue(wanted), outcome.value) };
+  const path = findPath(getExpectedValue(wanted), outcome.value);
+  const hasRequest = outcome.raw !== undefined && op === 'read';
+  return {
+    came,
+    expected,
+    next: adviceOnValue(getExpectedValue(wanted), outcome.value),
+    ...(path !== null && hasRequest ? { change: { op, answer: path } } : {}),
+  };
 }
 
 /** Finds the condition that the client's error suggests first. */
@@ -168,6 +175,9 @@ function adviceOnValue(wanted: Json, came: Json): string {
   }
   if (came === null) {
     return 'the update was acknowledged, but the read found no value: do both requests name the key in the way that the service expects?';
+  }
+  if (wanted === null && typeof came === 'object') {
+    return 'select the value with `->`, as in `-> value?`, or describe this response with an `absent` condition';
   }
   return 'does each key have a separate value, and does the client return that and nothing else?';
 }

@@ -17,6 +17,7 @@ import { tryOperations } from './operations.ts';
 import { tryCustomWorkloads } from './custom-workloads.ts';
 import { tryOtherNodes } from './other-nodes.ts';
 import { tryRestart } from './restart.ts';
+import { explainUnreadiness, explainUsedKeys, startAdvice } from './start-problems.ts';
 import { createRunId } from '../run/run-id.ts';
 import { type Trial, sortLeaderFirst, whyNotReady } from './trial.ts';
 
@@ -61,16 +62,25 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
   await using cluster = started;
   await using _system = { [Symbol.asyncDispose]: async () => system.driver.close?.() };
   const fresh = createTrial(request, cluster, 0);
-  const obstacle = (await runSetup(fresh)) ?? (await whyNotReady(fresh));
+  const setupError = await runSetup(fresh, onProgress);
+  const obstacle = setupError ?? (await whyNotReady(fresh));
   if (obstacle !== null) {
-    const finding = { did, expected, came: obstacle, result: 'wrong', next: startAdvice } as const;
+    const advice =
+      setupError === null
+        ? await explainUnreadiness(fresh)
+        : { next: 'see `setup`, and the logs of the nodes' };
+    const finding = { did, expected, came: obstacle, result: 'wrong', ...advice } as const;
     return { findings: [finding], logs: await readLogTails(cluster) };
   }
   const afterMs = Math.round((fresh.clock.nowNs() - startedNs) / 1e6);
-  const { firstKey } = await findUnusedKeys(fresh);
-  const trial = createTrial(request, cluster, firstKey);
-  const came = `ready after ${afterMs} ms${await describeLeader(trial)}`;
+
+  const came = `ready after ${afterMs} ms${await describeLeader(fresh)}`;
   const findings: Finding[] = [{ did, expected, came, result: 'good' }];
+  const keys = await findUnusedKeys(fresh).catch(messageOf);
+  if (typeof keys === 'string') {
+    return { findings: [...findings, await explainUsedKeys(fresh, keys)], logs: {} };
+  }
+  const trial = createTrial(request, cluster, keys.firstKey);
   onProgress?.('waiting for the first successful write');
   const first = await waitForFirstWrite(trial);
   if ('problem' in first)
@@ -91,10 +101,6 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
   }
   return { findings, logs: await readLogTails(cluster) };
 }
-
-const startAdvice =
-  'check the end of its log: does `env` or `command` give it the address to listen on? ' +
-  'Does `ready` say when it serves, or else does `client` read as the service expects?';
 
 function startCluster(request: ClusterTrial): Promise<Cluster> {
   const { system, world, nodes, settings, workDir, onProgress } = request;
@@ -137,11 +143,15 @@ function clockOf({ time }: World): Trial['clock'] {
   return time?.clock ?? realClock;
 }
 
-async function runSetup({ system, cluster }: Trial): Promise<string | null> {
+async function runSetup(
+  { system, cluster, signal }: Trial,
+  onProgress: ClusterTrial['onProgress'],
+): Promise<string | null> {
   try {
-    await system.driver.setup?.(cluster.nodes);
+    await system.driver.setup?.(cluster.nodes, undefined, { signal, onProgress });
     return null;
   } catch (error) {
+    signal?.throwIfAborted();
     return messageOf(error);
   }
 }

@@ -17,24 +17,37 @@ export function generateHttpClient({
   requests,
   headers,
   showsResponse,
+  health,
 }: InferredRequests): ClientSection {
   const lines = requests.map((each) => formatRequest(each, 'From'));
   const fields = Object.entries(headers).map(
     ([name, value]) => `${formatProperty(name)}: ${quote(value)}`,
   );
+  const ready =
+    health === undefined
+      ? []
+      : [
+          {
+            code: `ready: ${quote(`GET ${health.target}`)},`,
+            origin: `Guessed from ${health.from}.`,
+          },
+        ];
   const options = {
     code: `{ headers: { ${fields.join(', ')} } },`,
     origin: `From ${requests[1]?.from ?? ''}.`,
   };
   return {
     kind: 'http',
-    lines: formatClient('http', lines, fields.length === 0 ? null : options),
+    lines: [...ready, ...formatClient('http', lines, fields.length === 0 ? null : options)],
     found: requests.map(({ operation, request, from }) => `${operation}: ${request}, from ${from}`),
-    guessed: showsResponse
-      ? []
-      : [
-          'the response to a read is the bare value; if it is not, dtest try proposes the line to change',
-        ],
+    guessed: [
+      ...(health === undefined ? [] : [`a node is ready when it serves GET ${health.target}`]),
+      ...(showsResponse
+        ? []
+        : [
+            'the response to a read is the bare value; if it is not, dtest try proposes the line to change',
+          ]),
+    ],
     open: [],
   };
 }

@@ -54,8 +54,11 @@ async function listCommandLines({
       listen: getAddresses(at + 1),
       peers,
       dataDir: `/d${at + 1}`,
+      cluster: '',
+      packageRoot: '',
+      nodeBinary: '',
     };
-    const node = toStartingNode(config as NodeConfig, {});
+    const node = toStartingNode(config, {});
     const variables = Object.entries(typeof env === 'function' ? env(node) : env).flatMap(
       ([name, value]) => (value === undefined ? [] : [`${name}=${value}`]),
     );

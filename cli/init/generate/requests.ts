@@ -15,6 +15,8 @@ export interface InferredRequests {
   readonly headers: Readonly<Record<string, string>>;
   /** Whether an example shows the response to a read. */
   readonly showsResponse: boolean;
+  /** A request that any running node is likely to serve. */
+  readonly health: HttpExample | undefined;
 }
 
 /** A place in a request that may hold the key or a value. */
@@ -62,6 +64,10 @@ export function inferRequests(examples: readonly HttpExample[]): InferredRequest
     ],
     headers: contentType === undefined ? headers : { ...headers, 'content-type': contentType },
     showsResponse: answer !== null,
+    health: examples.find(
+      ({ method, target }) =>
+        method === 'GET' && /^(?:\/\w+)?\/(?:healthz?|status|ping)$/.test(target),
+    ),
   };
 }
 
