@@ -19,6 +19,7 @@ export async function loadModel(text: string): Promise<ModelEntry> {
   );
 }
 
+/** Whether the value of `--model` is a file path rather than the name of a bundled model. */
 export function isModelFile(text: string): boolean {
   return /[/\\]|\.[cm]?[jt]s$/.test(text);
 }

@@ -39,7 +39,10 @@ function readStartTime(pid: number): string | undefined {
   }
 }
 
-/** The start time according to ps(1). Its format depends on the time zone and the locale, so both are pinned. */
+/**
+ * Reads a process's start time from ps(1). Its format depends on the time zone and the locale, so
+ * both are pinned.
+ */
 export function readStartFromPs(pid: number): string {
   const env = { ...process.env, LC_ALL: 'C', TZ: 'UTC' };
   const started = execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], {

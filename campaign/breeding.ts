@@ -27,8 +27,8 @@ const childFraction = 0.5;
 const rareFraction = 0.2;
 
 /**
- * Returns a seed's parent, grandparent and so on. Each rare coverage point gets an equal fraction
- * of the children.
+ * Chooses the earlier seeds (parent, grandparent and so on) from which coverage-guided search
+ * derives a seed. Each rare coverage point gets an equal fraction of the children.
  */
 export function chooseAncestors(seed: number, parents: readonly Parent[]): readonly number[] {
   const older = parents.filter(({ after }) => after < seed);
@@ -40,8 +40,8 @@ export function chooseAncestors(seed: number, parents: readonly Parent[]): reado
 }
 
 /**
- * Selects the seeds of a generation that reached rare coverage points. The order of the runs does
- * not matter.
+ * Selects the seeds that reached rare coverage points, from which later seeds are derived. The
+ * order of the runs does not matter.
  */
 export function selectParents(
   generation: readonly SeedCoverage[],

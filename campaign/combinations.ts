@@ -118,7 +118,10 @@ async function toCombination(choice: Choice): Promise<Combination> {
   return { workload: workload.name, words };
 }
 
-/** Creates an axis without duplicates. `all` expands to every system or workload. */
+/**
+ * Creates the list of distinct values that a campaign tries for one option. `all` expands to every
+ * system or workload.
+ */
 export function createAxis(flag: string, values: readonly string[], separator = ','): Axis {
   if (values.length === 0 || values.includes('')) {
     throw new UsageError(

@@ -94,7 +94,7 @@ export async function assertReproducible(
   });
 }
 
-/** Formats the fields that distinguish one execution from another. */
+/** Formats a run's outcome and counts, to compare two executions of the same seed. */
 export function fingerprint({ outcome, ok, fail, info, events }: Digest): string {
   return `${outcome}, ${ok} ok, ${fail} fail, ${info} info, ${events} events`;
 }

@@ -59,6 +59,7 @@ export interface SaveResult {
   readonly problems: readonly string[];
 }
 
+/** Creates a pool of worker threads that simulate and check runs. */
 export function createSimulatorPool(workers: number): RunPool {
   const threads = Array.from({ length: workers }, () => createThread());
   const idle = channel<Thread>(workers);

@@ -20,6 +20,9 @@ export interface StopCondition extends Disposable {
   why(): string;
 }
 
+/**
+ * Creates the signal that stops a campaign at its time limit, its failure limit or an interrupt.
+ */
 export function createStopCondition(
   { timeMs, failures }: CampaignLimits,
   interrupted: AbortSignal | undefined,

@@ -89,6 +89,7 @@ export function createTally(combinations: number): Tally {
   };
 }
 
+/** Sums the run counts of all outcomes. */
 export function totalRuns(counts: OutcomeCounts): number {
   return outcomes.reduce((sum, outcome) => sum + counts[outcome], 0);
 }

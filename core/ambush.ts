@@ -30,6 +30,7 @@ export interface Ambushable {
   endAmbush(): Promise<number>;
 }
 
+/** Whether the cluster supports faults that a node's internal state triggers. */
 export function isAmbushable(cluster: Cluster): cluster is Cluster & Ambushable {
   return 'beginAmbush' in cluster;
 }

@@ -11,6 +11,7 @@ export function findMin(values: readonly number[]): number {
   return values.reduce((min, value) => Math.min(min, value), Infinity);
 }
 
+/** Appends all items to `target`. Unlike `push(...items)`, it cannot overflow the stack. */
 export function pushAll<Item>(target: Item[], items: Iterable<Item>): void {
   for (const item of items) target.push(item);
 }

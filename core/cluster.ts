@@ -170,6 +170,7 @@ export interface Administrable {
   ): Promise<{ readonly done: boolean; readonly isRefused: boolean; readonly said: string }>;
 }
 
+/** Whether the cluster accepts membership changes and leadership transfers. */
 export function isAdministrable(cluster: Cluster): cluster is Cluster & Administrable {
   return 'administer' in cluster;
 }
@@ -184,6 +185,10 @@ export interface Quiescence {
   atRest(): void;
 }
 
+/**
+ * Whether the cluster can stop its background message loss and check the invariants of a healed
+ * cluster.
+ */
 export function hasQuiescence(cluster: Cluster): cluster is Cluster & Quiescence {
   return 'atRest' in cluster;
 }
@@ -247,6 +252,7 @@ export type ImpairmentCounts = Readonly<
   Partial<Record<'delayed' | 'lost' | 'duplicated' | 'corrupted' | 'resets', number>>
 >;
 
+/** Whether the network can impair links, for example with delay or packet loss. */
 export function isImpairable(network: Network): network is Network & ImpairableNetwork {
   return 'impair' in network;
 }
@@ -273,6 +279,7 @@ export interface ClientCuts {
   cutClients(nodes: readonly NodeId[]): Promise<LinkEvidence>;
 }
 
+/** Whether the network can cut the links between clients and nodes. */
 export function canCutClients(network: Network): network is Network & ClientCuts {
   return 'cutClients' in network;
 }

@@ -9,6 +9,7 @@ export function reasonCounts(counts: ReadonlyMap<Reason, number>): Reasons {
   return Object.fromEntries(pairs.filter(([, count]) => count > 0));
 }
 
+/** Adds up counts of failed and indeterminate operations by reason. */
 export function sumReasons(all: readonly Reasons[]): Reasons {
   const sumOf = (reason: Reason): number =>
     all.reduce((sum, counts) => sum + (counts[reason] ?? 0), 0);

@@ -34,7 +34,7 @@ export function formatFaultActiveLine(version: number): string {
   return `faults of version ${version} are in force`;
 }
 
-/** Returns the line that it logs for each sync that the fault state affects. */
+/** Returns the line that the server logs for each sync that a fault state affects. */
 export function formatFaultHitLine(version: number): string {
   return `a fault of version ${version} hit a sync`;
 }

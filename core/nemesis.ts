@@ -164,6 +164,7 @@ export interface FaultTracker {
   trackHealing<Result>(fault: Fault, heal: () => Promise<Result>): Promise<Result>;
 }
 
+/** Whether the cluster keeps a record of injected faults, so that it can heal them later. */
 export function isFaultTracker(cluster: Cluster): cluster is Cluster & FaultTracker {
   return 'trackInjection' in cluster;
 }

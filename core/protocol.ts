@@ -186,7 +186,10 @@ export interface RoleInfo {
   readonly leader?: NodeId | undefined;
 }
 
-/** Returns a node's role, term and leader, through `standing` if the protocol has it. */
+/**
+ * Returns a node's role, term and leader, from the protocol's `standing` method or else its full
+ * `status`.
+ */
 export function getRoleInfo<State>(
   protocol: Pick<Protocol<State, never>, 'status' | 'standing'>,
   state: State,

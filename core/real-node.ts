@@ -3,6 +3,7 @@ import type { DiskFault, Node } from './cluster.ts';
 /** Counters of what a fault did, such as `{ lostBytes: 512 }`. They are evidence of its effect. */
 export type Tally = Readonly<Record<string, number>>;
 
+/** Adds up named counters, name by name. */
 export function sumTallies(all: readonly Tally[]): Tally {
   const sum: Record<string, number> = {};
   for (const [name, count] of all.flatMap((each) => Object.entries(each))) {

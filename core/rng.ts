@@ -25,8 +25,9 @@ export type DrawListener = (stream: string, draw: number) => void;
 let listener: DrawListener | null = null;
 
 /**
- * Listens to all streams that are made from now on, until it is disposed of; one listener at a time.
- * This is how two runs of one seed are compared, draw by draw.
+ * Reports every random number of the generators that are created from now on, until it is disposed
+ * of. Only one listener is allowed at a time. The determinism check uses it to compare two runs of
+ * a seed.
  */
 export function listenToDraws(onDraw: DrawListener): Disposable {
   if (listener !== null)

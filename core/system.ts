@@ -288,6 +288,7 @@ export interface Inspectable {
   inspect(): Promise<NodeStatus>;
 }
 
+/** Whether the node reports its status directly, without a network request. */
 export function isInspectable(node: Node): node is Node & Inspectable {
   return 'inspect' in node;
 }

@@ -62,8 +62,8 @@ export const membership: Nemesis = {
 };
 
 /**
- * Builds the fault's evidence. A request that timed out may have started a change; only one that
- * was always rejected had no effect.
+ * Records the outcome of an administrative request as a fault's evidence. A request that timed out
+ * may have started a change; only one that was always rejected had no effect.
  */
 export function createEvidence(
   cluster: Cluster,
@@ -110,7 +110,10 @@ function changeMembers(
   return requireAdministrable(cluster).administer({ op: 'members', nodes }, withinMs);
 }
 
-/** Throws if the system does not accept administrative requests. */
+/**
+ * Returns the cluster's interface for membership changes and leadership transfers. Throws if it has
+ * none.
+ */
 export function requireAdministrable(cluster: Cluster): Administrable {
   if (isAdministrable(cluster)) return cluster;
   throw new Error(`expected a cluster that can be administered, got one of ${cluster.world}`);

@@ -14,6 +14,7 @@ export const fileMechanisms = { sim: 'the simulated disk', local: byFiles, docke
 export const diskPrerequisites =
   'a bundled system, or loop devices (in `local`, these require root on Linux)';
 
+/** Returns the target nodes. Throws if dtest cannot modify the files of one of them. */
 export function requireStorage(
   cluster: Cluster,
   targets: readonly NodeId[],
@@ -31,7 +32,7 @@ export function explainNoDiskFaults({ nodes, world }: Cluster): string | null {
   return nodes.find(({ storage }) => storage.obstacle !== null)?.storage.obstacle ?? null;
 }
 
-/** A disk fault has no effect on a system that stores its data somewhere else, or not at all. */
+/** Whether any target has data in its data directory. Otherwise a disk fault has no effect. */
 export async function hasStoredData(
   cluster: Cluster,
   targets: readonly NodeId[],

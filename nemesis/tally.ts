@@ -10,7 +10,10 @@ export function isReal({ world }: Cluster): boolean {
   return world === 'local' || world === 'docker';
 }
 
-/** Sums the tallies into the part of a fault's evidence that the vacuity report reads. */
+/**
+ * Sums counters of a fault's effects, which decide whether it was effective. Empty unless the nodes
+ * are real processes.
+ */
 export function tallyEvidence(cluster: Cluster, ...all: readonly Tally[]): JsonObject {
   return isReal(cluster) ? { tally: sumTallies(all) } : {};
 }

@@ -72,6 +72,7 @@ export function chooseHealthy({
   return healthy.length === 0 ? null : rng.pick(healthy);
 }
 
+/** Returns the target nodes. Throws if one of them does not support power loss. */
 export function requirePowerControl(
   cluster: Cluster,
   targets: readonly NodeId[],

@@ -13,7 +13,10 @@ import { cell, table } from './markup/markdown-text.ts';
 
 const maxRows = 20;
 
-/** The witness of a run as Markdown blocks: its anomaly, operations and faults. None unless it is invalid. */
+/**
+ * Formats a run's counterexample as Markdown blocks: its anomaly, operations and faults. Empty
+ * unless the run is invalid.
+ */
 export function formatWitnessMarkdown(run: Run): string[] {
   const counterexample = findCounterexample(run);
   if (counterexample === null) return [];

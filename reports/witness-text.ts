@@ -23,7 +23,10 @@ import type { ReportInput } from './records.ts';
 const fullLimits = { maxFaults: 12, maxOtherViolations: 8 };
 const briefLimits = { maxFaults: 4, maxOtherViolations: 3 };
 
-/** The witness of a run as plain text: operations, raw exchanges and faults. Empty unless it is invalid. */
+/**
+ * Formats a run's counterexample as plain text: operations, raw exchanges and faults. Empty unless
+ * the run is invalid.
+ */
 export function formatWitness(
   run: Pick<ReportInput, 'history' | 'results'>,
   { brief = false }: { readonly brief?: boolean } = {},

@@ -18,6 +18,7 @@ interface Parts {
 
 const intervalMs = 500;
 
+/** Creates the reporter of a run's phase, operation counts and throughput. */
 export function createProgressMeter(
   { clock, plan }: Test,
   { onProgress }: RunListener,

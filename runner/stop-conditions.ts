@@ -19,7 +19,8 @@ export interface StopConditions {
 }
 
 /**
- * An invariant violation always ends the run; an invalid history does so only with `--fail-fast`.
+ * Creates the conditions that end a run early: an interrupt, an invariant violation or, with
+ * `--fail-fast`, an invalid history.
  */
 export function createStopConditions(
   { plan, workload, clock }: Test,

@@ -8,6 +8,7 @@ export function encodeValue(value: Json): string {
   return toBytes(JSON.stringify(value));
 }
 
+/** Encodes a key as UTF-8 in a byte string (one character per byte). */
 export function encodeKey(key: string | number): string {
   return toBytes(String(key));
 }

@@ -21,9 +21,9 @@ import { isSameHistory } from '../run/trace-messages.ts';
 import { createTraceRecorder } from './trace-recorder.ts';
 
 /**
- * Explains the witness of an invalid run; null for other runs. A simulated run is repeated with every
- * step traced. For other runs, or if the seed no longer produces this history, only the recorded history
- * and node statuses are used.
+ * Explains the counterexample of an invalid run; null for other runs. A simulated run is repeated
+ * with every step traced. For other runs, or if the seed no longer produces this history, only the
+ * recorded history and node statuses are used.
  */
 export async function explainRun(run: Run): Promise<Explanation | null> {
   const { plan, history } = run;

@@ -6,8 +6,8 @@ import { encodeAppended, encodeValue, encodeKey } from '../../systems/json-bytes
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Creates a function that describes a message of any protocol and finds the violation's writes in
- * it.
+ * Creates a function that describes a message of any protocol, and detects whether it carries a
+ * write of the counterexample.
  */
 export function createMessageReader({
   operations,

@@ -33,6 +33,9 @@ interface Recording {
 /** Above this many entries, the older half keeps only role changes, restarts and history events. */
 const maxEntries = 60_000;
 
+/**
+ * Creates a recorder of the steps that a simulation takes up to a violation, for its explanation.
+ */
 export function createTraceRecorder(
   violation: Violation,
   summarize: (state: unknown) => StateSummary,

@@ -17,6 +17,7 @@ export interface BackendConnections {
   readonly bytes: () => Readonly<Record<NodeId, number>>;
 }
 
+/** Creates the load balancer's connections to its backends, and counts the bytes sent to each. */
 export function createBackendConnections(nodes: readonly Node[], pool: Pool): BackendConnections {
   const all = new Map(pool.backends.map((backend) => [backend, new Set<Socket>()] as const));
   const written = new Map<Backend, number>();

@@ -3,7 +3,7 @@ import type { JsonObject } from '../../core/json.ts';
 import type { Workload } from '../../core/workload.ts';
 import { formatCheckerFlags } from '../check/option-values.ts';
 
-/** The same workload, whose verdicts state the guarantee that checker options selected. */
+/** Wraps a workload so that its verdicts name the consistency guarantee that was checked. */
 export function withStatedGuarantee(workload: Workload): Workload {
   return {
     ...workload,

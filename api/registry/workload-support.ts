@@ -17,6 +17,7 @@ export function supportsWorkload(system: System, workload: Workload): boolean {
   );
 }
 
+/** Whether a system and a workload use the same kind of operations: dtest's or Maelstrom's. */
 export function hasSameDialect(system: System, { dialect }: Workload): boolean {
   return dialect === 'any' || dialect === system.driver.dialect;
 }

@@ -5,7 +5,10 @@ import { supportsWorkload } from '../registry/workload-support.ts';
 import { getWorkload } from '../registry/parts.ts';
 import { resolveSettings } from './settings.ts';
 
-/** A saved plan with the system that `--system` names. Throws `UsageError` if that system cannot run the plan. */
+/**
+ * Replaces the system of a saved plan with the one that `--system` names. Throws `UsageError` if
+ * that system cannot run the plan.
+ */
 export async function replaceSystem(plan: Plan, name: string | undefined): Promise<Plan> {
   if (name === undefined) return plan;
   const system = await findSystem(name);

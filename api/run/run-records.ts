@@ -11,7 +11,10 @@ import {
 import { explainRun } from '../explain/explain-run.ts';
 import { traceViolationMessages } from './trace-messages.ts';
 
-/** Adds the messages around the violations of an invalid run, and the explanation of its witness. */
+/**
+ * Adds to an invalid run the messages around its violations and the explanation of its
+ * counterexample. Both are cached in the run's directory.
+ */
 export async function withRecords(run: Run, folder: RunDirectory): Promise<Run> {
   const messages = await loadOrCreate(folder, { file: messagesFile, lists: ['windows'] }, () =>
     traceViolationMessages(run),

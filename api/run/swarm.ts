@@ -30,7 +30,7 @@ interface SwarmOptions {
   readonly ancestors: readonly number[];
 }
 
-/** Creates the seeded chooser of unset options for swarm testing. */
+/** Creates the seeded chooser of the options that the user did not set (swarm testing). */
 export function createSwarm(
   seed: number,
   { isWide, defaultNodes, ancestors }: SwarmOptions,

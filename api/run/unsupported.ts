@@ -2,7 +2,9 @@ import type { Plan } from '../../core/run.ts';
 import type { Parts } from '../registry/parts.ts';
 import { whyFaultUnsupported } from '../worlds/compatibility.ts';
 
-/** Lists the default faults and operations that a run leaves out from the start, for "not tried". */
+/**
+ * Lists the default faults and operations that a run cannot or does not include, with the reasons.
+ */
 export function listUnsupported(plan: Plan, { system, workload }: Parts): string[] {
   const defaultFaults = plan.nodes === 1 ? ['kill'] : ['partition', 'kill'];
   const faults = defaultFaults.flatMap((fault) => {

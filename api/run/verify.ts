@@ -22,6 +22,7 @@ export function verifyPlan(plan: Plan): Promise<DeterminismResult> {
   });
 }
 
+/** Throws `UsageError` unless the world is the simulator, which `--verify` requires. */
 export function assertVerifiable(world: string): void {
   if (world === 'sim') return;
   throw new UsageError(

@@ -34,7 +34,7 @@ export function assertValidSettings(system: System, settings: Settings, nodes: n
   if (reason !== null) throw new UsageError(reason);
 }
 
-/** The settings that have a non-default value but no effect in this world. */
+/** Lists the settings that have a non-default value but no effect in this world. */
 export function listIneffectiveSettings(
   system: System,
   settings: Settings,

@@ -13,6 +13,10 @@ const loaders: Readonly<Record<string, () => Promise<World>>> = {
 
 export const worldNames = Object.keys(loaders) as readonly WorldName[];
 
+/**
+ * Imports and creates the environment in which nodes run, by name. Throws `UsageError` if it is
+ * unknown.
+ */
 export async function loadWorld(name: string): Promise<World> {
   const load = loaders[name];
   if (load === undefined) {
@@ -63,7 +67,8 @@ export function isWorldName(name: string): name is WorldName {
 }
 
 /**
- * The requested world; for `auto`, one that the system supports, whether or not it is available.
+ * Returns the requested world or, for `auto`, one that the system supports, without checking that
+ * it is available.
  */
 export function guessWorld(name: string, system: System): WorldName {
   if (isWorldName(name)) return name;

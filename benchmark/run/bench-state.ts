@@ -40,6 +40,7 @@ export interface BenchState {
   clustersStarted: number;
 }
 
+/** Creates the state of a benchmark before its first round. */
 export function emptyState(): BenchState {
   return {
     cells: [],

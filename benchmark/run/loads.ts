@@ -37,6 +37,7 @@ export function parseLoads({
   );
 }
 
+/** Parses the service level objectives of `--slo`, with the load at which each search starts. */
 export function parseObjectives(options: ResolvedBenchOptions): readonly Objective[] {
   const { slo = [], rate, concurrency, arrivals } = options;
   const [firstRate = defaultFirstRate] = rate === undefined ? [] : parseRates(rate);

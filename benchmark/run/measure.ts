@@ -236,7 +236,10 @@ function addressesOf({ nodes }: Cluster): LoadJob['nodes'] {
   return nodes.map(({ id, addresses }) => ({ id, addresses: { ...addresses } }));
 }
 
-/** `raft n3 c64 r0.5 v16` and 2 → `raft-n3-c64-r0.5-v16-2`. */
+/**
+ * Returns the directory name of a benchmark round: `raft-n3-c64-r0.5-v16-2` for round 2 of `raft n3
+ * c64 r0.5 v16`.
+ */
 export function roundDirectoryName(cell: string, round: number): string {
   return `${cell.replaceAll(/[^\w.=-]+/g, '-')}-${round}`;
 }

@@ -39,6 +39,10 @@ export interface BenchProgressOptions extends Pick<
 
 const everyMs = 250;
 
+/**
+ * Creates the reporter of a benchmark's progress, which notifies the listener and writes the
+ * progress file.
+ */
 export function createBenchProgress(options: BenchProgressOptions): BenchProgress {
   const { onProgress, onNote } = options;
   const startMs = performance.now();

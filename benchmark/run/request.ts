@@ -32,6 +32,7 @@ export interface BenchRequest extends Omit<Axes, 'faults'> {
 
 const minTimeMs = 1000;
 
+/** Validates the options of `dtest bench` and converts them to the systems and loads to measure. */
 export function parseBenchRequest(
   options: ResolvedBenchOptions,
   world: WorldName,

@@ -15,11 +15,14 @@ export interface Cell {
 /** The initial value of every key on every node. */
 export const emptyCell: Cell = { count: 0, writer: '', value: null };
 
-/** Returns whether the first cell has the newer version: by counter, then by writer. */
+/**
+ * Returns whether the first versioned value is newer than the second: by counter, then by writer.
+ */
 export function isLater(one: Cell, other: Cell): boolean {
   return one.count > other.count || (one.count === other.count && one.writer > other.writer);
 }
 
+/** Whether two versioned values come from the same write: their counters and writers are equal. */
 export function isSameWrite(one: Cell, other: Cell): boolean {
   return one.count === other.count && one.writer === other.writer;
 }
@@ -27,7 +30,7 @@ export function isSameWrite(one: Cell, other: Cell): boolean {
 /** Upper bound on a cell's overhead in memory and on disk. */
 const overheadBytes = 64;
 
-/** Estimates the size of a key and its cell in bytes. */
+/** Estimates the size of a key and its versioned value in bytes. */
 export function sizeOf(key: string, { value }: Cell): number {
   return key.length + (value?.length ?? 0) + overheadBytes;
 }

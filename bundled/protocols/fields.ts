@@ -6,11 +6,13 @@ export type Fields<Kind extends string> = {
   readonly [Each in Kind]: Readonly<Record<string, Check>>;
 };
 
+/** Whether the value is a non-negative safe integer. */
 export const isNatural: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
 export const isBoolean: Check = (value) => typeof value === 'boolean';
 export const isString: Check = (value) => typeof value === 'string';
 export const isStringArray: Check = (value) => Array.isArray(value) && value.every(isString);
 
+/** Whether the value is an object of a known `kind` whose fields pass the checks for that kind. */
 export function hasFields(value: unknown, kinds: Fields<string>): boolean {
   if (!isObject(value) || typeof value.kind !== 'string' || !Object.hasOwn(kinds, value.kind)) {
     return false;

@@ -5,6 +5,7 @@ export type Log = (
   fields?: Readonly<Record<string, unknown>>,
 ) => void;
 
+/** Writes a log record to standard output as one line of JSON. */
 export const stdoutLog: Log = (level, message, fields) => {
   const time = new Date().toISOString();
   process.stdout.write(`${JSON.stringify({ time, level, message, ...fields })}\n`);

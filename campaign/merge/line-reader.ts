@@ -14,6 +14,7 @@ export interface LineReader extends Disposable {
 
 const newline = 0x0a;
 
+/** Opens a file for reading the line at any byte offset, through a buffer. */
 export function openLineReader(path: string, windowBytes = 1 << 18): LineReader {
   const file = openSync(path, 'r');
   let buffer = Buffer.allocUnsafe(windowBytes);

@@ -6,8 +6,9 @@ const interruptedCode = 130;
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
- * The first SIGINT, SIGTERM or SIGHUP aborts the signal, and the command stops in an orderly way. The second one exits
- * as soon as any existing cluster is healed; the next run or `dtest clean` removes what is left.
+ * Handles termination signals until it is disposed of. The first SIGINT, SIGTERM or SIGHUP aborts
+ * the signal, and the command stops in an orderly way. The second one exits as soon as any existing
+ * cluster is healed; the next run or `dtest clean` removes what is left.
  */
 export function interruptible(onFirst: () => void): Disposable & { readonly signal: AbortSignal } {
   const controller = new AbortController();

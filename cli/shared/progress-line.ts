@@ -18,6 +18,10 @@ export interface StatusLine extends Disposable {
 
 const plainIntervalMs = 5000;
 
+/**
+ * Creates the progress display on standard error: one updating line on a terminal, otherwise plain
+ * lines.
+ */
 export async function createStatusLine(quiet: boolean): Promise<StatusLine> {
   if (quiet) return { show: ignore, note: ignore, [Symbol.dispose]: ignore };
   return process.stderr.isTTY ? liveLine() : plainLines();

@@ -22,6 +22,7 @@ export function checkFlagsFor(given: Partial<CheckFlags> = {}): CheckFlags {
   };
 }
 
+/** Returns the per-file results in the JSON output of `dtest check`. */
 export function filesOf({ json }: CommandOutcome): readonly CheckedFile[] {
   return (json as { readonly files: readonly CheckedFile[] }).files;
 }

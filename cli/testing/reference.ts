@@ -61,7 +61,10 @@ function formatFlag(flag: NamedFlag): string[] {
   return [label, formatHelp(flag.description, flag.default)];
 }
 
-/** A default that the description states takes precedence, because it may depend on the machine. */
+/**
+ * Formats a flag's description as Markdown, and appends its default. A default that the description
+ * states takes precedence, because it may depend on the machine.
+ */
 export function formatHelp(description = '', defaultValue?: unknown): string {
   const hasDefault = typeof defaultValue === 'string' || typeof defaultValue === 'number';
   const text = toMarkdown(description);
@@ -76,6 +79,7 @@ function toMarkdown(text: string): string {
   );
 }
 
+/** Formats a Markdown table, or an empty string if there are no rows. */
 export function formatTable(
   columns: readonly string[],
   rows: readonly (readonly string[])[],
@@ -86,6 +90,7 @@ export function formatTable(
     .join('\n');
 }
 
+/** Wraps lines in a Markdown code block. */
 export function fence(language: string, lines: readonly string[]): string {
   return ['```' + language, ...lines, '```'].join('\n');
 }

@@ -7,6 +7,7 @@ import { Packr } from 'msgpackr';
  */
 const packr = new Packr({ useRecords: false, mapsAsObjects: true, int64AsType: 'number' });
 
+/** Encodes a value as MessagePack. */
 export function encodePayload(value: unknown): Uint8Array {
   return packr.pack(value);
 }

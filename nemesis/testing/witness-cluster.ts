@@ -27,6 +27,7 @@ export interface WitnessCluster extends AsyncDisposable {
   ): Promise<JsonObject>;
 }
 
+/** Starts a cluster of the test program that reports the faults that it experiences. */
 export async function startWitnessCluster(
   world: World,
   options: Partial<WorldOptions>,

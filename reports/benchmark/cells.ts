@@ -104,6 +104,7 @@ export function loadSize(load: Load): number {
   return load.kind === 'closed' ? load.clients : load.rate;
 }
 
+/** Lists the distinct names of the benchmarked systems. */
 export function listSubjectNames(cells: readonly MeasuredCell[]): string[] {
   return [...new Set(cells.map(({ cell }) => cell.subject))];
 }

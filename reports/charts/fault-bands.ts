@@ -28,7 +28,10 @@ export const nonFaultKinds: readonly string[] = ['warm-up', 'final reads', 'idle
 export const maxBands = 400;
 const maxLanes = 5;
 
-/** Builds bands sorted by start time. A fault without an end lasts until `lastNs`. */
+/**
+ * Builds the shaded time ranges that show faults in charts, sorted by start time. A fault without
+ * an end lasts until `lastNs`.
+ */
 export function faultBands(events: readonly FaultEvent[], lastNs: number): FaultBand[] {
   const byId = new Map<number, FaultEvent[]>();
   for (const event of events) {
@@ -73,7 +76,10 @@ export function placeLabel(
   return behind === undefined ? null : { text: behind, x: to + 4 };
 }
 
-/** Returns how far a band's label may extend: to the start of the next band in its lane. */
+/**
+ * Returns how far the label of a fault's band in a chart may extend: to the start of the next band
+ * in its lane.
+ */
 export function labelLimitS(band: FaultBand, bands: readonly FaultBand[]): number {
   const later = bands.filter(({ lane, beginS }) => lane === band.lane && beginS > band.beginS);
   return findMin(later.map(({ beginS }) => beginS));

@@ -48,7 +48,9 @@ const maxOps = 200;
 /** Maximum number of distinct keys. */
 const maxKeys = 1 << 20;
 
-/** Collects the columns in one pass over the history. */
+/**
+ * Collects the times and outcomes of a history's operations into columns for charts, in one pass.
+ */
 export function observe(history: History, bound = maxOperations): Observations {
   const columns = growingColumns(bound);
   const pending = new Map<number, number>();

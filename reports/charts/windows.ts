@@ -31,6 +31,7 @@ export function windowsOver(endS: number, maxWindows = 80): Windows {
   };
 }
 
+/** Formats the width of a chart's time windows, in ms or s. */
 export function formatWindowWidth(widthS: number): string {
   return widthS < 1 ? `${String(Math.round(widthS * 1000))} ms` : `${String(widthS)} s`;
 }

@@ -33,7 +33,7 @@ export function estimateText(change: Change | null): string {
   return signed(change.estimate, change.kind === 'percent' ? ' %' : '');
 }
 
-/** `−2.1 … +3.4 %` */
+/** Formats the confidence interval of a change: `−2.1 … +3.4 %`. */
 export function intervalText(change: Change | null): string {
   if (change === null) return '–';
   const { kind, low, high } = change;
@@ -47,7 +47,7 @@ export function intervalText(change: Change | null): string {
 /** Larger bounds are shown as "over +999 %", because they are uninformative. */
 const maxPercent = 999;
 
-/** `p99 of raft n3 c64: 12 ms → 15 ms, +25 % (+18 … +33 %)` */
+/** Formats the change of one metric: `p99 of raft n3 c64: 12 ms → 15 ms, +25 % (+18 … +33 %)`. */
 export function changeText(row: ComparedMetric): string {
   const where = shorten(row.cell === '' ? row.thing : row.cell, 120);
   const values = `${formatMetric(row.baseline, row.unit)} → ${formatMetric(row.candidate, row.unit)}`;

@@ -4,7 +4,10 @@ import type { Witness, WitnessFault } from '../../core/witness.ts';
 import { formatSeconds } from '../explanation/explanation.ts';
 import { shorten } from '../markup/visible.ts';
 
-/** `51 on n2`, or `51 on n2, answered by n3` after a redirect. */
+/**
+ * Formats an operation's process and node: `51 on n2`, or `51 on n2, answered by n3` after a
+ * redirect.
+ */
 export function describeProcess({ process, node, raw }: EvidenceOperation): string {
   const contacted = node === null ? '' : ` on ${shorten(node, 24)}`;
   const answeredBy = raw?.answeredBy;
@@ -12,12 +15,15 @@ export function describeProcess({ process, node, raw }: EvidenceOperation): stri
   return `${String(process)}${contacted}${isRedirected ? `, answered by ${shorten(answeredBy, 40)}` : ''}`;
 }
 
-/** `lost write, key 27`. */
+/** Formats a counterexample's anomaly and key: `lost write, key 27`. */
 export function describeAnomaly({ anomaly, key }: Witness): string {
   return shorten(key === null ? anomaly : `${anomaly}, key ${key}`, 200);
 }
 
-/** A dirty read is also what a client produces if it reports an indeterminate write as failed. */
+/**
+ * Returns a warning for a dirty read, which a client also produces if it reports an indeterminate
+ * write as failed. Returns null for other anomalies.
+ */
 export function describeCaveat({ anomaly, operations }: Witness): string | null {
   const failed = operations.find(({ phase }) => phase === 'fail');
   if (anomaly !== 'dirty read' || failed === undefined) return null;
@@ -32,7 +38,7 @@ export function wasInjectedSlowly({ beginNs, activeNs }: WitnessFault): boolean 
   return activeNs !== null && activeNs - beginNs > slowInjectionNs;
 }
 
-/** `1.742 s (in effect by 1.982 s) to 4.000 s`. */
+/** Formats when a fault was active: `1.742 s (in effect by 1.982 s) to 4.000 s`. */
 export function describeInterval(fault: WitnessFault): string {
   const { beginNs, activeNs, endNs } = fault;
   const active = wasInjectedSlowly(fault)
@@ -41,7 +47,7 @@ export function describeInterval(fault: WitnessFault): string {
   return `${formatSeconds(beginNs)}${active} to ${endNs === null ? 'the end' : formatSeconds(endNs)}`;
 }
 
-/** The summaries of the invalid parts of a verdict other than the witness's. */
+/** Lists the summaries of a verdict's invalid parts, except the one that is `shown`. */
 export function listOtherViolations(verdict: Verdict, shown: Verdict): string[] {
   if (verdict.valid !== 'invalid' || verdict === shown) return [];
   const { parts = [], checker, summary } = verdict;
@@ -49,7 +55,9 @@ export function listOtherViolations(verdict: Verdict, shown: Verdict): string[] 
   return parts.flatMap((part) => listOtherViolations(part, shown));
 }
 
-/** When a fault was active relative to the witness: `during write 5888`. */
+/**
+ * Describes when a fault was active relative to a counterexample's operations: `during write 5888`.
+ */
 export function describeTiming({ timing, operations }: WitnessFault, witness: Witness): string {
   if (timing === 'before') return 'ended earlier';
   if (timing === 'between') return 'between these operations';
@@ -60,7 +68,7 @@ export function describeTiming({ timing, operations }: WitnessFault, witness: Wi
     : `during ${labels.join(', ')}`;
 }
 
-/** Presents the operations of a finding in the form that the table and the timeline draw. */
+/** Converts a counterexample to the input of the operations table and the timeline. */
 export function toDrawable({ key, summary, operations }: Witness): LinearizabilityFailure {
   return {
     key,

@@ -13,11 +13,13 @@ export function parseArray<T>(value: Json | undefined, read: (item: Json) => T |
   return items.some((item) => item === null) ? null : items.filter((item) => item !== null);
 }
 
+/** Returns a string or number as a string, and null for any other value. */
 export function parseName(value: Json | undefined): string | null {
   if (typeof value === 'string') return value;
   return typeof value === 'number' ? String(value) : null;
 }
 
+/** Returns the value if it is `ok`, `info` or `fail`, and otherwise null. */
 export function parsePhase(value: Json | undefined): 'ok' | 'info' | 'fail' | null {
   return value === 'ok' || value === 'info' || value === 'fail' ? value : null;
 }

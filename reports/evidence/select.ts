@@ -22,9 +22,9 @@ export type SelectedEvidence = {
 );
 
 /**
- * The only place that decides which violation the reports describe. It selects what the headline
- * quotes, so the two agree for every checker and for runs saved by earlier versions. Returns null if
- * the verdict is not invalid.
+ * Selects the violation that all reports describe. It is the one that the verdict's summary quotes,
+ * so the two agree for every checker and for runs saved by earlier versions. Returns null if the
+ * verdict is not invalid.
  */
 export function selectEvidence(verdict: Verdict): SelectedEvidence | null {
   const part = findDecidingPart(verdict);

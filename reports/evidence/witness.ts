@@ -25,7 +25,10 @@ interface CheckedHistory {
 /** Several reporters need the same counterexample, and the history may be on disk. */
 const cache = new WeakMap<Verdict, { history: History; found: Counterexample }>();
 
-/** Resolves the evidence that the headline quotes against the history. Null unless the verdict is invalid. */
+/**
+ * Looks up the operations and faults of the violation that the verdict's summary quotes. Returns
+ * null unless the verdict is invalid.
+ */
 export function findCounterexample({ history, results }: CheckedHistory): Counterexample | null {
   const cached = cache.get(results.verdict);
   if (cached?.history === history) return cached.found;

@@ -10,7 +10,7 @@ const maxSteps = 200;
 const maxStepLength = 500;
 
 /**
- * Selects and ranks the steps that led to the witness. The score of a step depends on its kind, on how
+ * Selects and ranks the steps that led to the counterexample. The score of a step depends on its kind, on how
  * closely it precedes a turning point, and on how late it is. Repeated steps that change nothing, such
  * as heartbeats, score lowest.
  */
@@ -67,7 +67,7 @@ function isReportable(entry: Entry, { witness, atNs }: Violation): boolean {
   return fault !== undefined && (wasInjectedSlowly(fault) || (fault.activeNs ?? Infinity) > atNs);
 }
 
-/** Leaves out the operations, faults and node activity that have nothing to do with the witness. */
+/** Leaves out the operations, faults and node activity that have nothing to do with the counterexample. */
 function isRelevant(entry: Entry, violation: Violation, evidence: ReadonlySet<number>): boolean {
   if (entry.kind === 'event') {
     const { event } = entry;
@@ -91,7 +91,7 @@ function isRelevant(entry: Entry, violation: Violation, evidence: ReadonlySet<nu
   }
 }
 
-/** The trace ends at the violation, but a witness can include later operations that confirm it. */
+/** The trace ends at the violation, but a counterexample can include later operations that confirm it. */
 function listLaterEvents({ operations, atNs }: Violation): Entry[] {
   return operations
     .flatMap(({ invoke, complete }) => (complete === undefined ? [invoke] : [invoke, complete]))

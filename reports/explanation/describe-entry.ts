@@ -38,12 +38,12 @@ function faultText(event: FaultEvent): string {
   return `${phase}${describeFault(event)}`;
 }
 
-/** `write 5 of key 2`. */
+/** Formats an invocation: `write 5 of key 2`. */
 export function callText({ op, key, value }: OpEvent): string {
   return `${op}${value === null ? '' : ` ${formatBriefly(value)}`}${key === undefined ? '' : ` of key ${key}`}`;
 }
 
-/** `ok, 5`, `failed (timeout)`. */
+/** Formats a completion: `ok, 5` or `failed (timeout)`. */
 export function outcomeText({ phase, value, error, reason }: OpEvent): string {
   if (phase === 'ok') return `ok, ${value === null ? 'null' : formatBriefly(value)}`;
   return `${phase === 'fail' ? 'failed' : 'indeterminate'} (${error ?? reason ?? 'no reason'})`;

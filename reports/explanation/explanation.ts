@@ -1,10 +1,10 @@
 import type { StateSummary } from '../../core/state-summary.ts';
 import type { Run } from '../../core/run.ts';
 
-/** The contents of `explanation.json`: the events that led to the witness of an invalid run. */
+/** The contents of `explanation.json`: the events that led to the counterexample of an invalid run. */
 export interface Explanation {
   readonly schema: 1;
-  /** The summary of the witness that it explains. Absent from older saved runs. */
+  /** The summary of the counterexample that it explains. Absent from older saved runs. */
   readonly summary?: string;
   /** The time of the violation on the run's clock. */
   readonly atNs: number;
@@ -34,6 +34,7 @@ export interface Explained {
   readonly explanation: Explanation;
 }
 
+/** Whether a run has an explanation of its violation. */
 export function isExplained(run: Run): run is Run & Explained {
   return 'explanation' in run;
 }

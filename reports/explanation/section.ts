@@ -7,7 +7,10 @@ import { type ExplainedStep, type Explanation, isExplained, formatSeconds } from
 /** Number of steps shown before the details are expanded. */
 const maxKeySteps = 20;
 
-/** The story and the steps that led to the witness; null if the run has no explanation. */
+/**
+ * Renders the "What happened" section: the events and key steps that led to the violation. Returns
+ * null if the run has no explanation.
+ */
 export function explanationSection(run: Run): Markup | null {
   if (!isExplained(run)) return null;
   const { story, steps } = run.explanation;

@@ -17,9 +17,9 @@ const maxOfOneKind = 3;
 const maxFaults = 6;
 
 /**
- * Tells the witness's faults and operations, with the leader changes and crashes among them, in
- * chronological order, and then the violation. It reports what was recorded and does not guess a
- * cause. `rule` describes the invariant that was violated, if any.
+ * Describes a counterexample's faults and operations, with the leader changes and crashes among
+ * them, in chronological order, and then the violation. It reports what was recorded and does not
+ * guess a cause. `rule` describes the invariant that was violated, if any.
  */
 export function buildStory(
   trace: RunTrace,
@@ -59,7 +59,7 @@ function describeFaults({ witness }: Violation): Sentence[] {
     });
 }
 
-/** The first events after the witness began; for a witness without operations, the last events. */
+/** The first events after the counterexample began; for a counterexample without operations, the last events. */
 function selectNearest(all: readonly Sentence[], { fromNs }: Violation): readonly Sentence[] {
   if (fromNs === -Infinity) return all.slice(-maxOfOneKind);
   return all.filter(({ timeNs }) => timeNs >= fromNs).slice(0, maxOfOneKind);

@@ -5,15 +5,15 @@ import type { Json } from '../../core/json.ts';
 import type { Witness } from '../../core/witness.ts';
 import type { Counterexample } from '../evidence/witness.ts';
 
-/** A witness in the form that the story and the steps need. */
+/** A counterexample in the form that the story and the steps need. */
 export interface Violation {
   readonly witness: Witness;
   /** Infinity if the violation is a property of the whole run. */
   readonly atNs: number;
-  /** The start of the witness's first operation or fault. Earlier node activity is irrelevant. */
+  /** The start of the counterexample's first operation or fault. Earlier node activity is irrelevant. */
   readonly fromNs: number;
   readonly brokenInvariant?: InvariantViolation;
-  /** The events of each of the witness's operations. */
+  /** The events of each of the counterexample's operations. */
   readonly operations: readonly Operation[];
   /** The operations that exposed the violation. */
   readonly blamed: readonly Operation[];

@@ -20,6 +20,9 @@ const maxBuffered = 20_000;
 /** Extra time around a region, to show what came before and after. */
 const marginNs = 5e6;
 
+/**
+ * Creates a collector of the simulated messages that are sent in the time ranges around violations.
+ */
 export function createMessageCollector(
   regions: readonly EvidenceRegion[],
   nodes: readonly string[],

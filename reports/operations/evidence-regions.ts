@@ -45,7 +45,7 @@ const maxRegions = 24;
 const invariantLeadNs = 250e6;
 const invariantFocusNs = 20e6;
 
-/** The intervals that the evidence of a verdict covers, the witness first. */
+/** The intervals that the evidence of a verdict covers, the counterexample first. */
 export function findEvidenceRegions(
   run: Pick<ReportInput, 'history' | 'results'>,
 ): EvidenceRegion[] {

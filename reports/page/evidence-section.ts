@@ -22,7 +22,10 @@ import { renderExchanges, renderWitnessFaults } from './witness-details.ts';
 const maxFailures = 12;
 const maxSteps = 400;
 
-/** The witness, and below it, collapsed, all other evidence. Null if there is nothing to show. */
+/**
+ * Renders the main counterexample and below it, collapsed, all other evidence. Returns null if
+ * there is none.
+ */
 export function evidenceSection(recorded: ReportInput): Markup | null {
   const counterexample = findCounterexample(recorded);
   if (counterexample === null) return null;

@@ -4,6 +4,7 @@ export async function cspHash(text: string): Promise<string> {
   return `sha256-${base64(new Uint8Array(digest))}`;
 }
 
+/** Encodes bytes as base64. */
 export function base64(bytes: Uint8Array): string {
   const chunk = 0x8000;
   let text = '';

@@ -7,7 +7,7 @@ import { clip, shorten } from '../markup/visible.ts';
 const maxFaults = 50;
 const maxRawLength = 2000;
 
-/** The faults of the witness, each with its relation to the operations. */
+/** Renders the faults of a counterexample, each with its timing relative to the operations. */
 export function renderWitnessFaults(witness: Witness): Markup | null {
   if (witness.faults.length === 0) return null;
   const items = witness.faults
@@ -19,7 +19,7 @@ export function renderWitnessFaults(witness: Witness): Markup | null {
   return markup`<ul class="small">${items}</ul>`;
 }
 
-/** The raw request and response of each operation that has them. */
+/** Renders the raw request and response of each operation that has them. */
 export function renderExchanges(operations: readonly EvidenceOperation[]): Markup | null {
   const rows = operations.flatMap((operation) => {
     const { raw, label } = operation;

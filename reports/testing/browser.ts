@@ -40,6 +40,7 @@ export interface WatchedPage extends AsyncDisposable {
   readonly requests: readonly string[];
 }
 
+/** Opens a browser page that records its console messages, errors and requests. */
 export async function watchedPage(
   browser: Browser,
   options: BrowserContextOptions = {},

@@ -37,6 +37,7 @@ function checkText(text: string): void {
     throw new Error(`expected characters legal in XML, got ${JSON.stringify(text)}`);
 }
 
+/** Decodes the numeric character references in HTML or XML text. */
 export function unescaped(text: string): string {
   return text.replace(/&#(\d+);/gu, (_, code: string) => String.fromCharCode(Number(code)));
 }

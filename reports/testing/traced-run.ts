@@ -41,7 +41,10 @@ function messageAt(at: number): RecordedMessage {
   };
 }
 
-/** n1 leads and stops responding during a partition, and n2 is elected. */
+/**
+ * Builds status samples in which the leader n1 stops responding during a partition, and n2 is
+ * elected.
+ */
 export function statusSamples(): StatusSample[] {
   const at = (
     timeS: number,

@@ -14,6 +14,7 @@ export interface ByteWriter {
 
 const bufferBytes = 64 << 10;
 
+/** Creates a buffered writer of bytes, variable-length integers and text. */
 export function createByteWriter(sink: ByteSink): ByteWriter {
   let buffer = Buffer.allocUnsafeSlow(bufferBytes);
   let at = 0;

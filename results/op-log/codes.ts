@@ -42,6 +42,7 @@ export interface JournalHeader {
   readonly slots: number;
 }
 
+/** Returns the name of the file in which a load thread records its operations. */
 export const journalFileName = (thread: number): string => `thread-${thread}.ops`;
 
 function indexByName<Name extends string>(names: readonly Name[]): Readonly<Record<Name, number>> {

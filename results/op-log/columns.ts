@@ -36,6 +36,7 @@ export interface GrowingColumns extends Columns {
   readonly reasons: (Reason | undefined)[];
 }
 
+/** Allocates a table of operations with one typed array per field. */
 export function emptyColumns(capacity: number): GrowingColumns {
   return {
     count: 0,
@@ -64,6 +65,7 @@ export function isCounted({ tag }: Columns, at: number): boolean {
   return ((tag[at] ?? 0) & (partFlag | preloadFlag)) === 0;
 }
 
+/** Whether the operation in a row succeeded. */
 export function isOk({ phase }: Columns, at: number): boolean {
   return phase[at] === phaseCodes.ok;
 }

@@ -55,6 +55,7 @@ const maxMessageBytes = 300;
  */
 const maxErrors = 1000;
 
+/** Creates the encoder of a load thread's binary operation log, and writes its header. */
 export function createJournalEncoder(
   header: JournalHeader,
   nowNs: () => number,

@@ -48,6 +48,7 @@ function sortByInvocation({ callNs }: Columns, rows: Uint32Array): Uint32Array {
   return rows;
 }
 
+/** Whether the operation in a row is a read. */
 export function isRead({ tag }: Columns, at: number): boolean {
   return operationCode(tag[at] ?? 0) === operationCodes.read;
 }

@@ -8,8 +8,9 @@ import { precheckedKeys } from './unused-keys.ts';
 export type GuardedSend = (client: Client, op: Op) => Promise<Outcome>;
 
 /**
- * Protects existing data. A long run reaches keys that were not checked before it began, so each of
- * them is read once before its first operation. `firstKey` is the start of the run's keys.
+ * Creates a send function that keeps a run from overwriting existing data. A long run reaches keys
+ * that were not checked before it began, so each of them is read once before its first operation.
+ * `firstKey` is the start of the run's keys.
  */
 export function createKeyGuard(firstKey: number): GuardedSend {
   const checks = new Map<number, Promise<Outcome | null>>();

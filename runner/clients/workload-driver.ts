@@ -24,6 +24,10 @@ export interface WorkloadDriver {
 const minOvertimeNs = 5e9;
 const maxOvertimeNs = 30e9;
 
+/**
+ * Creates the source of a run's workload operations, for the main phase and for resuming after
+ * faults.
+ */
 export function createWorkloadDriver(stage: RunContext, faults: FaultProgress): WorkloadDriver {
   const { test, recorder } = stage;
   const { plan } = test;

@@ -9,9 +9,9 @@ const deadlineMs = 30_000;
 const retryIntervalMs = 1000;
 
 /**
- * The final phase of simulated runs and campaigns that were saved without a recovery check. They
- * must reproduce event for event, so its behavior must never change. Resolves with the keys that no
- * node returned.
+ * Runs the final reads of simulated runs and campaigns that were saved without a recovery check.
+ * They must reproduce event for event, so this behavior must never change. Resolves with the keys
+ * that no node returned.
  */
 export async function runLegacyFinalReads(
   context: RunContext,

@@ -13,8 +13,8 @@ export interface Clue {
 }
 
 /**
- * Keeps only the operations up to the violation and on its keys. It runs once, because later passes
- * move the times.
+ * Creates the shrink pass that keeps only the operations up to the violation and on its keys. It
+ * runs once, because later passes move the times.
  */
 export function createTruncationPass({ atNs, keys }: Clue): Pass<Plan> {
   let isUsed = false;
@@ -35,8 +35,8 @@ export function createTruncationPass({ atNs, keys }: Clue): Pass<Plan> {
 }
 
 /**
- * Keeps only the operations of the evidence. It follows the faults pass, since two distant
- * operations may need every fault between them.
+ * Creates the shrink pass that keeps only the operations of the counterexample. It follows the
+ * faults pass, since two distant operations may need every fault between them.
  */
 export function createEvidenceOnlyPass({ named }: Clue): Pass<Plan> {
   return {

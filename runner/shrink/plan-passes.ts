@@ -21,7 +21,10 @@ export interface PassesOptions {
   readonly clue?: Clue;
 }
 
-/** Lists the passes that shrink an explicit plan, large cuts first. */
+/**
+ * Lists the passes that shrink a plan with explicit operations and faults, those that remove the
+ * most first.
+ */
 export function listPlanPasses({ settings, calm, clue }: PassesOptions): readonly Pass<Plan>[] {
   return [
     ...(clue === undefined ? [] : [createTruncationPass(clue)]),

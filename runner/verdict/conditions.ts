@@ -76,7 +76,10 @@ export const evidenceConditions: readonly EvidenceCondition[] = [
   },
 ];
 
-/** Returns the parts of the run's verdict. The last one, `vacuity`, covers all evidence conditions. */
+/**
+ * Checks every condition of a valid run, and returns their verdicts. The last one, `vacuity`, says
+ * whether the run tested enough.
+ */
 export function checkConditions(facts: RunFacts): Verdict[] {
   const baseline = baselineCondition.check(facts);
   const parts =

@@ -13,8 +13,8 @@ export interface ExcuseContext extends Pick<Test, 'plan' | 'system' | 'nemeses'>
 const addressInUse = /EADDRINUSE|address already in use/i;
 
 /**
- * Returns the crash with its excuse, if it has one. `startNs` is when the crashed process started;
- * it is unknown for a crash that only the log shows.
+ * Marks a crash as expected if a fault, a declaration or a port conflict explains it. `startNs` is
+ * when the crashed process started; it is unknown for a crash that only the log shows.
  */
 export function excuseCrash(crash: Crash, context: ExcuseContext, startNs = -Infinity): Crash {
   const fault = context.windows.find((window) => explains(window, { crash, startNs }, context));

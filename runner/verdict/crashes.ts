@@ -120,7 +120,7 @@ function mayAffect({ targets }: FaultWindow, node: NodeId): boolean {
 
 const maxReportedCrashes = 16;
 
-/** Returns null if every crash has an excuse. */
+/** Returns an invalid verdict if a node crashed unexpectedly, and otherwise null. */
 export function checkCrashes(all: readonly Crash[]): Verdict | null {
   const crashes = all.filter(({ excuse }) => excuse === undefined);
   const [first] = crashes;

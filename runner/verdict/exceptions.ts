@@ -4,8 +4,9 @@ import type { Verdict } from '../../core/verdict.ts';
 export const exceptionsChecker = 'exceptions';
 
 /**
- * A simulated protocol must not throw, even if the cluster continues without that node. Returns null if
- * none did, or if the run had faults outside the system's assumptions, after which a node may stop.
+ * Returns an invalid verdict if a simulated protocol threw, even if the cluster continued without
+ * that node. Returns null if none did, or if the run had faults outside the system's assumptions,
+ * after which a node may stop.
  */
 export function checkExceptions(
   thrown: readonly Thrown[],

@@ -19,7 +19,10 @@ interface Tenure {
   readonly node: NodeId;
 }
 
-/** Uses the nodes' leader reports if there are any, and else which node acknowledged writes. */
+/**
+ * Finds a run's leader changes, from the nodes' reports if there are any, and otherwise from which
+ * node acknowledged writes.
+ */
 export function observeFailovers(
   { history, statusSamples }: Observations,
   reads: readonly string[] | undefined,

@@ -218,6 +218,7 @@ function medians(
   };
 }
 
+/** Counts the right, wrong and unknown verdicts, given the expected ones. */
 export function countVerdicts(
   verdicts: readonly Validity[],
   expected: readonly (Validity | null)[],

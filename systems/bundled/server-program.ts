@@ -41,7 +41,10 @@ export function buildServerCommand(
   return [nodeBinary, ...memoryFlags, path, JSON.stringify(config), ...more];
 }
 
-/** Looks up the address on every call, because it may change when a node restarts. */
+/**
+ * Opens a RESP connection to a node. It looks up the address on every call, because it may change
+ * when the node restarts.
+ */
 export function openNode(node: Node, timeoutMs: number, name?: string): Promise<RespConnection> {
   if (isDialable(node)) return node.dial(timeoutMs, name);
   return openResp(getAddress(node, 'client'), timeoutMs);

@@ -38,7 +38,7 @@ export function readMessage(line: string): WireMessage | string {
   return `printed \`${shown}\`, which is not a message: ${wanted}`;
 }
 
-/** The body for a service, which has to store a large integer and return it as a number. */
+/** Parses the body of a request to a Maelstrom service, keeping large integers exact. */
 export function readServiceRequest({ line }: WireMessage): JsonObject {
   const keepSource = (_name: string, value: unknown, context?: { source?: string }): unknown =>
     isLargeInteger(context?.source) ? toRawNumber(context.source) : value;

@@ -26,7 +26,7 @@ export const operationNames = [
   'delete',
 ] as const;
 
-/** Returns undefined for an unsupported operation. */
+/** Maps an operation to its RESP command. Returns undefined if it is unsupported. */
 export function respOperation({ op, key = 'default', value }: Op): RespOperation | undefined {
   const name = encodeKey(key);
   switch (op) {

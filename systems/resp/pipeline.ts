@@ -48,6 +48,7 @@ interface PipelineState {
 /** Each read is processed synchronously, so all connections can share one buffer. */
 const readBuffer = Buffer.allocUnsafe(256 << 10);
 
+/** Opens a RESP connection on which several requests can be in flight at once. */
 export function createRespPipeline({ host, port }: Address, timeoutMs: number): RespPipeline {
   const socket = connect({
     host,

@@ -132,6 +132,7 @@ interface Transfer {
   readonly amount: number;
 }
 
+/** Whether the value is a bank transfer, with `from`, `to` and `amount`. */
 export function isTransfer(value: Json): value is Transfer & Readonly<Record<string, Json>> {
   if (!isObject(value)) return false;
   return isKey(value.from) && isKey(value.to) && typeof value.amount === 'number';

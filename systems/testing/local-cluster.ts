@@ -24,6 +24,7 @@ export interface LocalCluster extends AsyncDisposable {
 /** The operation timeout. */
 const operationMs = 30_000;
 
+/** Starts a three-node cluster of local processes whose links can be cut. */
 export function localCluster(
   world: (stateDir: string) => World,
   system: System,

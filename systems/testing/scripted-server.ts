@@ -15,6 +15,7 @@ export interface ScriptedServer extends AsyncDisposable {
   stopListening(): Promise<void>;
 }
 
+/** Starts a TCP server that handles each request with the next step of a script. */
 export async function scriptedServer(steps: readonly Step[], port = 0): Promise<ScriptedServer> {
   const left = [...steps];
   const requests: string[] = [];

@@ -5,7 +5,7 @@ import type { Rng } from '../../core/rng.ts';
 /** The empty generator. */
 export const none: OpGenerator = { next: () => ({ kind: 'done' }), update: () => none };
 
-/** An endless stream of independent operations. */
+/** Generates an endless stream of independent operations. */
 export function endless(draw: (rng: Rng) => Op): OpGenerator {
   const self: OpGenerator = {
     next: (context) => ({ kind: 'op', draw: { op: draw(context.rng) }, then: self }),
@@ -25,7 +25,7 @@ export function sequence(ops: readonly Op[], from = 0): OpGenerator {
   return self;
 }
 
-/** At most `count` operations of another generator. */
+/** Limits a generator to at most `count` operations. */
 export function limit(count: number, inner: OpGenerator): OpGenerator {
   if (count <= 0) return none;
   return wrap(
@@ -55,7 +55,7 @@ export function mix(parts: readonly OpGenerator[]): OpGenerator {
   };
 }
 
-/** One generator after another, each to its end. */
+/** Runs generators one after another, each to its end. */
 export function phases(...parts: readonly OpGenerator[]): OpGenerator {
   const [first, ...rest] = parts;
   if (first === undefined) return none;

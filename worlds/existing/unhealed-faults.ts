@@ -25,7 +25,7 @@ export interface FaultRecord extends UnhealedFaults {
 
 export const noFaults: UnhealedFaults = { links: false, paused: [], killed: [], custom: [] };
 
-/** `cut links, paused n1, killed n2, n3`; empty if there is no fault. */
+/** Formats unhealed faults: `cut links, paused n1, killed n2, n3`. Empty if there are none. */
 export function describeFaults({ links, paused, killed, custom = [] }: UnhealedFaults): string {
   return [
     ...(links ? ['cut links'] : []),

@@ -7,8 +7,9 @@ import { attachToCluster } from './cluster.ts';
 import { withHealing } from './self-healing.ts';
 
 /**
- * Clusters that are already running. dtest injects faults only through the hooks that the system defines, and heals
- * them when the cluster is disposed of. `stateDir` holds the record of unhealed faults.
+ * Creates the world of clusters that are already running. dtest injects faults only through the
+ * hooks that the system defines, and heals them when the cluster is disposed of. `stateDir` holds
+ * the record of unhealed faults.
  */
 export function createExistingWorld(stateDir: string): World {
   return {

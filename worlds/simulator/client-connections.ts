@@ -28,6 +28,7 @@ interface Connection {
   readonly inFlight: Set<number>;
 }
 
+/** Creates the simulated connections from clients to one machine. */
 export function createClientConnections(machine: MachineState): ClientConnections {
   const { rng, simulation } = machine.options;
   const open = new Set<Connection>();

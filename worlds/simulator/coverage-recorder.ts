@@ -8,6 +8,10 @@ export interface CoverageRecorder {
   readonly over: () => void;
 }
 
+/**
+ * Creates a recorder that adds to `reached` the coverage points that a node's state satisfies when
+ * its process ends.
+ */
 export function createCoverageRecorder(
   points: readonly CoveragePoint[],
   reached: Set<string>,

@@ -15,7 +15,8 @@ export interface SendContext {
 }
 
 /**
- * Creates a machine's send function, which passes through the trace and the ambush before the link.
+ * Creates a simulated machine's send function, which traces each message and may trigger a fault
+ * before the link carries it.
  */
 export function createSender(
   from: NodeId,

@@ -55,6 +55,7 @@ interface PoolState {
 /** Maximum scan length, as in YCSB. */
 const maxScanLength = 100;
 
+/** Creates the clients of one load generator thread, which choose, send and record operations. */
 export function createClientPool(options: ClientPoolOptions): ClientPool {
   const { job, slots, firstClient, clock } = options;
   const rng = rngOf(job.seed, `operations of thread ${job.thread}`);

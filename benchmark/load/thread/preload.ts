@@ -20,7 +20,10 @@ export interface Preload {
 
 const deadlineMs = 30_000;
 
-/** Starts the preload. An unsuccessful write is retried. */
+/**
+ * Starts writing the initial value of each key before a benchmark round. An unsuccessful write is
+ * retried.
+ */
 export function startPreload(options: PreloadOptions): Preload {
   const { pool, slots, thread, threads, keys, nowNs } = options;
   const inFlight = new Map<number, number>();

@@ -17,6 +17,10 @@ export function isBalancerMessage(value: unknown): value is BalancerMessage {
   return hasFields(value, fields);
 }
 
+/**
+ * Whether an untrusted value is a valid drain configuration: the backends that receive no new
+ * requests.
+ */
 export function isDrain(value: unknown): value is Drain {
   if (!isObject(value) || !isNatural(value.number) || !isString(value.by)) return false;
   return isStringArray(value.nodes);

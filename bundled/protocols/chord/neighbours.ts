@@ -71,8 +71,8 @@ export function settlesAtMs(state: StepContext['state']): number {
 }
 
 /**
- * Marks the node as settled when due, and reports a move, because lookups in the meantime may have
- * returned outdated replicas.
+ * Marks the node's ring position as stable when due. It then emits `moved`, because lookups in the
+ * meantime may have returned outdated replicas.
  */
 export function settle({ state, nowMs, effects }: StepContext): void {
   if (state.place === 'joining' || nowMs < settlesAtMs(state)) return;

@@ -108,8 +108,8 @@ function endRound({ state, nowMs, effects }: StepContext, shouldNotify = true): 
 }
 
 /**
- * Zave's `rectify`: a closer node replaces the predecessor immediately, any other node only if the
- * predecessor is dead.
+ * Updates the predecessor after a node offers itself (Zave's `rectify`): a closer node replaces it
+ * immediately, any other node only if it is dead.
  */
 export function rectify(context: StepContext, from: NodeId): void {
   const { state } = context;

@@ -20,6 +20,7 @@ export function getCell({ held }: DhtState<unknown>, key: string): Cell {
   return held.get(key)?.cell ?? emptyCell;
 }
 
+/** Whether the disk write with this sequence number has been synced. */
 export function isDurable({ durable }: DhtState<unknown>, persist: number): boolean {
   return persist <= durable;
 }

@@ -40,6 +40,7 @@ const belowZero: Reply = { kind: 'refused', reason: 'below-zero' };
 const full: Reply = { kind: 'refused', reason: 'overloaded' };
 const noSession: Reply = { kind: 'refused', reason: 'no-session' };
 
+/** Creates a key-value state machine without keys or sessions. */
 export function emptyMachine(): KvMachine {
   return { values: new Map(), sessions: emptySessions(), sizeBytes: 0 };
 }

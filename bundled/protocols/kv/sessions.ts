@@ -25,6 +25,7 @@ const maxCachedReplyBytes = 2 ** 14;
 
 const newSession: Session = { sequence: 0, reply: { kind: 'ok', value: null } };
 
+/** Creates an empty table of client sessions. */
 export function emptySessions(): Sessions {
   return { byId: new Map() };
 }

@@ -21,6 +21,7 @@ export function createSlotLog(base: number): SlotLog {
   return { base, entries: [] };
 }
 
+/** Returns the entry in a slot, or undefined if the slot is empty or compacted. */
 export function entryAt(log: SlotLog, slot: number): Entry | undefined {
   return log.entries[slot - log.base - 1];
 }

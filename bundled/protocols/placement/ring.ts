@@ -39,7 +39,10 @@ export function createRing(
   return { nodes, points, hash };
 }
 
-/** Yields each node once, starting with the key's owner. The first nodes are the key's replicas. */
+/**
+ * Yields each node once, in ring order from the key's owner. The first nodes are the key's
+ * replicas.
+ */
 export function* preferenceList({ nodes, points, hash }: Ring, key: string): Generator<NodeId> {
   const first = lowerBound(points, hash(key));
   const seen = new Set<NodeId>();

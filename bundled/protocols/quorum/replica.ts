@@ -13,6 +13,7 @@ export function getEntry({ held }: QuorumState, key: string): StoredEntry {
   return held.get(key) ?? emptyEntry;
 }
 
+/** Whether a stored entry has been synced to disk. */
 export function isDurable({ durable }: QuorumState, { persist }: StoredEntry): boolean {
   return persist <= durable;
 }

@@ -32,6 +32,7 @@ export interface Counters {
   handovers: number;
 }
 
+/** Creates a Raft node's statistics counters, all zero. */
 export function zeroCounters(): Counters {
   return {
     preVotes: 0,

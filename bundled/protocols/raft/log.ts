@@ -23,6 +23,7 @@ export interface RaftLog {
   readonly configurations: IndexedConfiguration[];
 }
 
+/** Creates a log without entries that continues after `baseIndex`. */
 export function emptyLog(baseIndex: number, baseTerm: number, first: Configuration): RaftLog {
   return {
     baseIndex,
@@ -48,10 +49,12 @@ function latest(configurations: readonly IndexedConfiguration[]): IndexedConfigu
   return last;
 }
 
+/** Returns the index of the log's last entry, or its base index if it is empty. */
 export function lastIndexOf(log: RaftLog): number {
   return log.baseIndex + log.entries.length;
 }
 
+/** Returns the term of the log's last entry, or its base term if it is empty. */
 export function lastTermOf(log: RaftLog): number {
   return log.entries.at(-1)?.term ?? log.baseTerm;
 }
@@ -62,6 +65,7 @@ export function termAt(log: RaftLog, index: number): number | undefined {
   return log.entries[index - log.baseIndex - 1]?.term;
 }
 
+/** Returns the entry at a log index, or undefined if it is absent or compacted. */
 export function entryAt(log: RaftLog, index: number): Entry | undefined {
   return log.entries[index - log.baseIndex - 1];
 }

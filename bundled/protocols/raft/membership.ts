@@ -43,6 +43,7 @@ export function votersOf({ members, former = [] }: Configuration): NodeId[] {
   return [...new Set([...former, ...members])];
 }
 
+/** Whether a node votes: it is a member or, during joint consensus, an old member. */
 export function isVoter({ members, former }: Configuration, node: NodeId): boolean {
   return members.includes(node) || former?.includes(node) === true;
 }

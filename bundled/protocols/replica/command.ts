@@ -53,6 +53,7 @@ export function isAdministration(request: ReplicaRequest): request is Administra
   return request.op === 'members' || request.op === 'transfer';
 }
 
+/** Whether an untrusted value is a valid client request. */
 export function isRequest(value: unknown): value is ReplicaRequest {
   if (typeof value !== 'object' || value === null) return false;
   const request = value as Readonly<Record<string, unknown>>;

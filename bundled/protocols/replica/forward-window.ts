@@ -20,6 +20,7 @@ const maxIncarnations = 1000;
 
 const minPruneSize = 256;
 
+/** Creates an empty record of received forwarded requests, which is used to detect duplicates. */
 export function emptyWindow(): ForwardWindow {
   return { incarnations: new Map() };
 }

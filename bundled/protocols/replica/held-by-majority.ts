@@ -16,10 +16,10 @@ export type EntryAt<Inner> = (
 export type StaticMembers<Inner> = (agreement: Inner) => readonly NodeId[] | null;
 
 /**
- * A committed entry is on the disks of a majority, so it survives any crash and a later leader
- * learns it from one of them (Raft §5.4.1; Paxos Made Simple §2.1, P2). This is checked whenever a
- * node restarts from its disk. The check stops after a membership change, because other nodes may
- * then hold the entry.
+ * Creates the invariant that a committed entry is on the disks of a majority, so that it survives
+ * any crash and a later leader learns it from one of them (Raft §5.4.1; Paxos Made Simple §2.1,
+ * P2). It is checked whenever a node restarts from its disk. The check stops after a membership
+ * change, because other nodes may then hold the entry.
  */
 export function heldByMajority<Inner>(
   entryAt: EntryAt<Inner>,

@@ -73,6 +73,7 @@ const reasons = new Set([
   'gave-up',
 ]);
 
+/** Whether an untrusted value is a valid reply to a client request. */
 export function isReply(value: unknown): value is Reply {
   if (!isObject(value)) return false;
   const { value: result, reason, leader } = value;

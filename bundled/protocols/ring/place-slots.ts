@@ -6,6 +6,9 @@ import type { Placement } from './state.ts';
 const cache = new Map<string, ReturnType<Placement>>();
 const maxCacheSize = 1000;
 
+/**
+ * Assigns each hash slot to a member with the configured placement method. The result is cached.
+ */
 export const placeSlots: Placement = ({ nodes, settings: { placement, points } }, members) => {
   const name = JSON.stringify([placement, points, nodes, members]);
   const owners = cache.get(name) ?? methods[placement](slotNames, { nodes, members, points });

@@ -8,7 +8,7 @@ interface Lock {
   readonly isShared: boolean;
 }
 
-/** Whether these steps conflict with a lock. */
+/** Whether any of these transaction steps conflicts with a lock. */
 export function areLocked(locks: Locks, steps: readonly Step[]): boolean {
   if (locks.size === 0) return false;
   return steps.some(({ op, key }) => {

@@ -47,8 +47,8 @@ export function createPart(role: PartAction, steps: readonly Step[] = []): Part 
 }
 
 /**
- * Validates a command, which may come from another node. An invalid one has no effect on any
- * replica.
+ * Validates the log command for one shard's part of a transaction, which may come from another
+ * node. An invalid one has no effect on any replica.
  */
 export function isPart(command: { readonly op: string }): command is Part {
   if (command.op !== 'txn' || !('part' in command)) return false;

@@ -27,6 +27,7 @@ export interface PreparedPart extends PrepareAction {
   readonly growth: number;
 }
 
+/** Creates a shard's state machine: a key-value store with the state of two-phase commit. */
 export function createShardMachine(machine: KvMachine = emptyMachine()): ShardMachine {
   return {
     ...machine,

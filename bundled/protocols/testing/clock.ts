@@ -4,6 +4,7 @@ export interface SkewedClock {
   toTrue(localMs: number): number;
 }
 
+/** Creates the conversions between true time and a clock with an offset and a drift rate. */
 export function skewedClock(offsetMs: number, rate: number): SkewedClock {
   return {
     toLocal: (trueMs) => offsetMs + trueMs * rate,

@@ -20,6 +20,10 @@ interface Run<State, Message> extends ClusterContext<State, Message> {
   asked: number;
 }
 
+/**
+ * Creates an in-memory cluster of a consensus protocol on virtual time, with seeded links and
+ * disks.
+ */
 export function createTestCluster<State, Message>(
   options: ClusterOptions<State, Message>,
 ): TestCluster<State, Message> {

@@ -27,6 +27,7 @@ export interface Disk {
   durable(): Durable;
 }
 
+/** Creates an in-memory disk whose writes become durable only when they are synced. */
 export function createDisk(): Disk {
   let snapshot: ConsensusSnapshot | undefined;
   let records: unknown[] = [];

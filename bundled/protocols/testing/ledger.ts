@@ -37,6 +37,9 @@ interface LedgerState {
   readonly proposals: Map<string, Proposal>;
 }
 
+/**
+ * Creates a record of applied commands, which checks that all nodes apply the same ones in order.
+ */
 export function createLedger(): Ledger {
   const state: LedgerState = { log: [], indexes: new Map(), proposals: new Map() };
   const { log } = state;

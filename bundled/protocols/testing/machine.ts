@@ -9,6 +9,7 @@ export interface Machine {
   snapshot(): string;
 }
 
+/** Creates a state machine that only stores the commands applied to it. */
 export function machine(): Machine {
   let commands: Command[] = [];
   return {

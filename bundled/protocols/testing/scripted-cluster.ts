@@ -63,6 +63,7 @@ interface ClusterState<State, Message> {
   nowMs: number;
 }
 
+/** Creates a cluster that the commands of a scenario transcript drive step by step. */
 export function createScriptedCluster<State, Message>(
   text: TranscriptText<State, Message>,
   nodes: number,

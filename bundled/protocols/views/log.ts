@@ -15,10 +15,12 @@ export interface ViewLog {
   readonly entries: Entry[];
 }
 
+/** Returns the index of the log's last entry, or its base index if it is empty. */
 export function lastIndexOf({ baseIndex, entries }: ViewLog): number {
   return baseIndex + entries.length;
 }
 
+/** Returns the entry at a log index, or undefined if it is absent or compacted. */
 export function entryAt({ baseIndex, entries }: ViewLog, index: number): Entry | undefined {
   return entries[index - baseIndex - 1];
 }

@@ -125,6 +125,7 @@ export interface ViewCounters {
   snapshotsInstalled: number;
 }
 
+/** Creates a node's statistics counters, all zero. */
 export function zeroCounters(): ViewCounters {
   return {
     messagesSent: 0,

@@ -29,6 +29,7 @@ export interface StepContext {
   restores: 'no' | 'forward' | 'back';
 }
 
+/** Creates the context that collects the effects of one protocol step. */
 export function createStepContext(
   topology: Topology,
   state: ViewState,

@@ -13,6 +13,7 @@ export interface Sample {
 
 export const metricsContentType = 'text/plain; version=0.0.4; charset=utf-8';
 
+/** Formats metrics in the Prometheus text format. */
 export function formatMetrics(metrics: readonly Metric[]): string {
   return metrics
     .flatMap(({ name, help, type, samples }) => [

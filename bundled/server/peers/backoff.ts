@@ -9,6 +9,7 @@ export interface Backoff {
   reset(): void;
 }
 
+/** Creates an exponential backoff with jitter, from `firstMs` up to `capMs`. */
 export function createBackoff(rng: Rng, firstMs: number, capMs: number): Backoff {
   let failures = 0;
   return {

@@ -2,7 +2,10 @@ import type { TransportName } from '../../../core/transport.ts';
 import type { Carrier } from './carrier.ts';
 import { tcpCarrier } from './tcp/carrier.ts';
 
-/** Returns the carrier for a transport. gRPC and HTTP are loaded only on demand. */
+/**
+ * Loads the implementation of a peer transport (TCP, HTTP or gRPC). gRPC and HTTP are loaded only
+ * on demand.
+ */
 export async function loadCarrier(name: TransportName): Promise<Carrier> {
   switch (name) {
     case 'tcp':

@@ -11,6 +11,7 @@ export interface MemoryBudget {
   readonly taken: number;
 }
 
+/** Creates a counter of reserved bytes that rejects reservations beyond `maxBytes`. */
 export function createMemoryBudget(maxBytes: number): MemoryBudget {
   let taken = 0;
   return {

@@ -1,6 +1,6 @@
 import type { Reply, Value } from '../../../core/protocol.ts';
 
-/** Encoders for RESP2 replies, as byte strings. RESP3 differs only in nulls and maps. */
+/** Encodes a RESP2 bulk string, or the null reply. RESP3 differs only in nulls and maps. */
 export function bulk(value: string | null): string {
   return value === null ? '$-1\r\n' : `$${value.length}\r\n${value}\r\n`;
 }
@@ -41,7 +41,7 @@ export const renderBulk = renderWith((value) => bulk(value === null ? null : Str
 export const renderBulk3 = renderWith((value) => (value === null ? nullText : bulk(String(value))));
 export const renderInteger = renderWith((value) => integer(Number(value ?? 0)));
 
-/** SETNX returns 1 if the key was set, and 0 if it already existed. */
+/** Encodes the reply to SETNX: 1 if the key was set, and 0 if it already existed. */
 export const renderSetIfAbsent: Render = (reply) => {
   if (reply.kind === 'ok') return integer(1);
   const isTaken = reply.kind === 'refused' && reply.reason === 'cas-mismatch';

@@ -79,6 +79,7 @@ process.once('exit', () => {
   for (const child of alive) child.kill('SIGKILL');
 });
 
+/** Spawns a node of the bundled server and captures its output. */
 export function launch(
   config: HostConfig,
   { program = 'single-main.ts', prefix = [] }: LaunchOptions = {},

@@ -37,6 +37,7 @@ interface Drive {
   failure: { readonly step: number; readonly error: Error } | null;
 }
 
+/** Creates an in-memory disk that can lose its unsynced writes, as in a power failure. */
 export function createPowerLossDisk(): PowerLossDisk {
   return withPower({
     cached: new Map(),

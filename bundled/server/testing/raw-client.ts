@@ -13,6 +13,7 @@ export interface RawClient extends Disposable {
   closed(): Promise<true>;
 }
 
+/** Connects a TCP client that sends and receives unparsed bytes. */
 export async function rawClient(port: number): Promise<RawClient> {
   const socket = connect({ port, host: '127.0.0.1' });
   let received = '';
@@ -47,6 +48,7 @@ export async function ask(port: number, bytes: string, expected: string): Promis
   return await client.receive(expected.length);
 }
 
+/** Encodes a command as a RESP array. */
 export function command(...words: readonly string[]): string {
   return `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
 }

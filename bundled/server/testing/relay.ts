@@ -12,6 +12,7 @@ export interface Relay {
   close(): void;
 }
 
+/** Starts a TCP proxy to `target` that records what clients send. */
 export async function startRelay(listen: Address, target: Address): Promise<Relay> {
   const pairs: { readonly near: Socket; readonly far: Socket }[] = [];
   const sent: Buffer[] = [];

@@ -8,10 +8,12 @@ export type LogFile =
   /** A snapshot that a crash left unfinished. */
   | { readonly kind: 'temporary'; readonly name: string };
 
+/** Returns the file name of the WAL segment with this number. */
 export function segmentName(number: number): string {
   return `segment-${String(number).padStart(12, '0')}.log`;
 }
 
+/** Returns the file name of the snapshot with this number. */
 export function snapshotName(number: number): string {
   return `snapshot-${String(number).padStart(12, '0')}.log`;
 }

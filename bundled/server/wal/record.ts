@@ -14,6 +14,7 @@ export const recordHeaderBytes = 16;
 /** A larger length indicates corruption. */
 export const maxPayloadBytes = 1 << 30;
 
+/** Encodes a WAL record: a header with length, checksum and sequence number, then the payload. */
 export function encodeRecord(sequence: number, parts: readonly Uint8Array[]): Uint8Array {
   let length = 0;
   for (const part of parts) length += part.length;

@@ -23,6 +23,7 @@ interface CachedEntry {
   readonly entry: Entry | null;
 }
 
+/** Creates a cached index of the runs, benchmarks and campaigns in the results directory. */
 export function createStoreIndex(store: string, nowMs: () => number = Date.now): StoreIndex {
   const cache = new Map<string, CachedEntry>();
   const refresh = async (id: EntryId): Promise<Entry | null> => {

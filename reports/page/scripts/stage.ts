@@ -16,8 +16,8 @@ export interface Stage {
 }
 
 /**
- * Starts a stage in `root`, which must contain a `.scene` with a canvas, `.details`, `.note` and
- * buttons.
+ * Starts an interactive, zoomable diagram in `root`, which must contain a `.scene` with a canvas,
+ * `.details`, `.note` and buttons.
  */
 export function startStage(root: Element, source: SceneSource): Stage | null {
   const scroller = root.querySelector<HTMLElement>('.scene');

@@ -15,7 +15,10 @@ export interface Cost {
   readonly peakMb: number;
 }
 
-/** The median costs of two commands. A first run of each fills the caches and is not counted. */
+/**
+ * Runs two commands alternately, and returns their median costs. A first run of each fills the
+ * caches and is not counted.
+ */
 export async function measureInAlternation(
   first: Command,
   second: Command,

@@ -28,7 +28,8 @@ export interface Subjects extends Disposable {
 }
 
 /**
- * Generated files are cached in the given directory, or written to a temporary one if it is null.
+ * Creates the provider of the history files to measure. Generated files are cached in the given
+ * directory, or written to a temporary one if it is null.
  */
 export function createHistoryFiles(directory: string | null): HistoryFiles {
   return {

@@ -8,6 +8,7 @@ import { createTransactions } from './transactions.ts';
 /** Generates the next value to write. */
 export type ValueGenerator = () => number;
 
+/** Creates a generator of values to write: unique ones, or random integers below `values`. */
 export function createValueGenerator(
   draw: () => number,
   { values = 'unique' }: HistoryOptions,

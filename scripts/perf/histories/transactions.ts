@@ -5,7 +5,10 @@ import type { SimulatedObject } from './simulated.ts';
 
 const maxSteps = 4;
 
-/** Transactions of one to four steps, each a read or a write (an append to a list) of one key. */
+/**
+ * Creates a simulated store whose transactions have one to four steps, each a read or a write (an
+ * append to a list) of one key.
+ */
 export function createTransactions(
   { kind, keys = 1, zipf = 0, appendsPerKey = Infinity }: HistoryOptions,
   draw: () => number,

@@ -26,6 +26,7 @@ const faultHealedBy: Readonly<Record<string, string>> = {
   refill: 'drain',
 };
 
+/** Starts in-process HTTP servers that stand in for an existing cluster. */
 export async function startStagingCluster(): Promise<StagingCluster> {
   const ports = (await allocateAddresses(names.length + 1)).map(({ port }) => port);
   const values = new Map<string, number>();

@@ -94,8 +94,9 @@ function withLearners({ log, leading }: RaftState): readonly Quorum[] {
 }
 
 /**
- * Single-server membership changes, which need no joint phase because majorities of sets that
- * differ by one node always intersect (dissertation §4.1). This is correct in itself.
+ * Creates a Raft variant with single-server membership changes, which need no joint phase because
+ * majorities of sets that differ by one node always intersect (dissertation §4.1). This is correct
+ * in itself.
  */
 export function singleServerChanges({ before }: Pick<RaftMutation, 'before'> = {}): RaftMutation {
   return {

@@ -40,6 +40,7 @@ export interface LoneOptions {
 
 export const fakeReplica = replicate(fakeConsensus);
 
+/** Creates a single replica on a fake consensus protocol, which a test steps by hand. */
 export function createLoneReplica(options: LoneOptions = {}): LoneReplica {
   const { settings = {}, durable = { records: [] }, seed = 1 } = options;
   const nodes = ['n1', 'n2', 'n3'];

@@ -28,6 +28,7 @@ export interface SampleRun {
   readonly events?: readonly HistoryEvent[];
 }
 
+/** Creates a temporary results directory to which a test can add sample results. */
 export function sampleStore(): SampleStore {
   const path = mkdtempSync(join(tmpdir(), 'dtest-serve-'));
   const file = (name: string, content: string | Uint8Array): void => {

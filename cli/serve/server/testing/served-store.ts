@@ -10,6 +10,7 @@ export interface ServedStore {
   readonly request: (path: string, options?: TestRequest) => Promise<TestResponse>;
 }
 
+/** Serves a sample results directory for the duration of a test suite. */
 export function servedStore(): ServedStore {
   let store: SampleStore | undefined;
   let server: RunningServer | undefined;
