@@ -106,7 +106,7 @@ async function createCampaign(
     fresh.every((_, combination) => countShardSeeds(shard, combination, countSeeds(seeds)) === 0)
   ) {
     throw new UsageError(
-      `expected runs in shard ${shard.number} of ${shard.of}, but ${size} are too few for so many`,
+      `expected runs in shard ${shard.number} of ${shard.of}, but ${size} are too few for that many shards`,
     );
   }
   const { breed = 0, workers } = options;
@@ -131,7 +131,7 @@ async function createCampaign(
   const part = plan.shard === undefined ? '' : ` · shard ${plan.shard}`;
   const heading = [`dtest campaign · ${size}${part} · ${describeWorkers(options)} · ${path}`];
   if (skipped > 0) {
-    heading.push(`skipped: ${plural(skipped, 'combination')} whose parts do not fit together`);
+    heading.push(`skipped: ${plural(skipped, 'unsupported combination')}`);
   }
   return { plan, path, planners, seeds, shard, lines: [], saved: [], heading };
 }
@@ -156,7 +156,7 @@ async function resumeCampaign(
   const { version } = readPackageJson();
   if (plan.dtest !== version) {
     throw new UsageError(
-      `expected a campaign of dtest ${version} in ${rest.path}, got one of ${plan.dtest}; results of two versions cannot be counted together, so start a new campaign`,
+      `expected a campaign of dtest ${version} in ${rest.path}, got one of ${plan.dtest}; results of two versions cannot be combined, so start a new campaign`,
     );
   }
   const planners = await Promise.all(plan.combinations.map(createPlanner));

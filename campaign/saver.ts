@@ -74,7 +74,7 @@ function listProblems({ outcome, seed, kind }: ResultLine, saved: SaveResult): r
   if (outcome === 'invalid' && saved.path !== null && saved.failure !== kind) {
     const again = saved.failure ?? 'no failure';
     problems.push(
-      `seed ${seed} had another result when it was run again: ${again} (${saved.path})`,
+      `seed ${seed} had a different result when it was rerun: ${again} (${saved.path})`,
     );
   }
   return problems;

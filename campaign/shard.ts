@@ -17,7 +17,7 @@ export function parseShard(text: string): Shard {
   const shard = { number: Number(number), of: Number(of) };
   if (shard.number >= 1 && shard.number <= shard.of) return shard;
   const hint = number === '0' ? '; the first shard is 1' : '';
-  throw new UsageError(`expected --shard to be a part such as 3/16, got "${text}"${hint}`);
+  throw new UsageError(`expected --shard to be INDEX/COUNT, such as 3/16, got "${text}"${hint}`);
 }
 
 /**

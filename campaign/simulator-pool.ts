@@ -117,10 +117,10 @@ function toDigest(answer: TaskOutcome): Digest {
 
 function describeTaskFailure(answer: TaskOutcome): string {
   if (answer.kind === 'unsaved') return answer.message;
-  if (answer.kind === 'overdue') return `no end within ${deadlineMs / 1000} s`;
+  if (answer.kind === 'overdue') return `did not finish within ${deadlineMs / 1000} s`;
   return answer.kind === 'died'
     ? answer.error.message
-    : `expected another answer, got ${answer.kind}`;
+    : `expected another kind of response, got ${answer.kind}`;
 }
 
 /** Creates a handle for one worker thread, which is replaced if it dies or times out. */
@@ -156,7 +156,7 @@ function runTask(worker: Worker, task: Task): Promise<TaskOutcome> {
     const onExit = (code: number): void =>
       settle({
         kind: 'died',
-        error: new Error(`the thread ended (code ${code}) before it answered`),
+        error: new Error(`the thread exited (code ${code}) before it responded`),
       });
     const deadline = setTimeout(() => settle({ kind: 'overdue' }), deadlineMs);
     worker.on('message', settle).on('error', onError).on('exit', onExit);

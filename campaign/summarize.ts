@@ -134,10 +134,10 @@ function computeVerdict({
     const [some] = idle;
     const name = some === undefined ? '' : describeCombination(some);
     const why = unknowns[0]?.kind ?? 'none was run';
-    const reason = `no run of ${name} proved anything (${why})`;
+    const reason = `no run of ${name} was conclusive (${why})`;
     return { valid: 'unknown', reason, exitCode: exitCodes.unknown };
   }
-  const rest = counts.unknown > 0 ? `; ${count(counts.unknown)} more proved nothing` : '';
+  const rest = counts.unknown > 0 ? `; ${count(counts.unknown)} more inconclusive` : '';
   const reason = `no failure in ${plural(counts.valid, 'run')} of ${plural(combinations.length, 'combination')}${rest}`;
   return { valid: 'valid', reason, exitCode: exitCodes.valid };
 }

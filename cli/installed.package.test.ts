@@ -306,7 +306,7 @@ describe('installed without what is optional', () => {
     await install(folder, '--omit=optional', tarball);
     const run = await npx(folder, 'run', 'register', '-w', 'sim', '-t', '5s', '--seed', '1');
     expect(run.exitCode, run.stderr).toBe(0);
-    expect(run.stdout).toContain('the report "charts" could not be drawn');
+    expect(run.stdout).toContain('the report "charts" could not be rendered');
     expect(readFileSync(join(folder, 'store/latest/report.html'), 'utf8')).toContain('<canvas>');
   });
 });

@@ -1,3 +1,4 @@
+import { formatWorld } from '../core/cluster.ts';
 import type { Reporter } from '../core/reporter.ts';
 import type { Run } from '../core/run.ts';
 import { describeExercised } from './exercised.ts';
@@ -44,7 +45,7 @@ function markdownText(run: Run): string {
       .join('\n'),
     ...formatWitnessMarkdown(run),
     isExplained(run) ? cell(run.explanation.story.join(' '), 4000) : '',
-    `${plan.world}, ${plural(plan.nodes, 'node')}, ${plural(ok + fail + info, 'operation')} in ${duration(stats.durationMs)}: ${formatOutcomes(stats)}; ${rate(stats.throughput)}.`,
+    `${formatWorld(plan.world)}, ${plural(plan.nodes, 'node')}, ${plural(ok + fail + info, 'operation')} in ${duration(stats.durationMs)}: ${formatOutcomes(stats)}; ${rate(stats.throughput)}.`,
     formatErrors(stats),
     formatInDoubt(stats),
     table(

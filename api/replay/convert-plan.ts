@@ -1,4 +1,4 @@
-import type { WorldName } from '../../core/cluster.ts';
+import { type WorldName, formatWorld } from '../../core/cluster.ts';
 import type { Plan } from '../../core/run.ts';
 import { defaultOf } from '../../core/settings.ts';
 import { type Nemesis, isAvailableIn, listSupportingWorlds } from '../../core/nemesis.ts';
@@ -74,7 +74,7 @@ function describeUnsupportedFaults(
     const nemesis = nemeses[name];
     const where = nemesis === undefined ? undefined : listSupportingWorlds(nemesis)?.join(' or ');
     const only = where === undefined ? '' : ` (only ${where})`;
-    return `${plural(count, `${name} fault`)}, which ${world} cannot inject${only}`;
+    return `${plural(count, `${name} fault`)}, which ${formatWorld(world)} cannot inject${only}`;
   });
 }
 

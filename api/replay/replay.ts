@@ -1,3 +1,4 @@
+import { formatWorld } from '../../core/cluster.ts';
 import type { Plan } from '../../core/run.ts';
 import { type Validity, mergeValidity } from '../../core/verdict.ts';
 import { plural } from '../../reports/format.ts';
@@ -85,8 +86,8 @@ function formatHeading(
 ): string {
   const { saved, turn, options } = context;
   const { operations, faults, seed, world } = plan;
-  const amount = operations === undefined ? 'as it was' : plural(operations.length, 'operation');
-  return `replay ${turn} of ${options.times} · ${saved.folder.path} · ${world} · ${amount} · ${plural(faults.length, 'fault')} · seed ${seed}`;
+  const amount = operations === undefined ? 'original workload' : plural(operations.length, 'operation');
+  return `replay ${turn} of ${options.times} · ${saved.folder.path} · ${formatWorld(world)} · ${amount} · ${plural(faults.length, 'fault')} · seed ${seed}`;
 }
 
 function summarizeReplays(runs: readonly RunResult[], notes: readonly string[]): ReplayResult {

@@ -1,3 +1,4 @@
+import { formatWorld } from '../../core/cluster.ts';
 import type { Plan } from '../../core/run.ts';
 import type { System } from '../../core/system.ts';
 import { UsageError } from '../failure.ts';
@@ -24,7 +25,7 @@ export function chooseUpgrade(
     throw new UsageError(`expected --upgrade-to image=NAME or name=value, got "${wrong}"`);
   const { image, ...settings } = Object.fromEntries(assignments.map(parseSetting));
   if (image !== undefined && plan.world !== 'docker') {
-    throw new UsageError(`--upgrade-to image=${image} needs --world docker, got ${plan.world}`);
+    throw new UsageError(`--upgrade-to image=${image} needs --world docker, got ${formatWorld(plan.world)}`);
   }
   assertValidSettings(
     system,

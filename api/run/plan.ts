@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import type { Checker } from '../../core/checker.ts';
-import type { WorldName } from '../../core/cluster.ts';
+import { type WorldName, formatWorld } from '../../core/cluster.ts';
 import type { Mode, Plan } from '../../core/run.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
@@ -141,7 +141,7 @@ function planSimulation(seed: number, mode: Mode): Pick<Plan, 'mode' | 'conditio
 function parseMode({ mode }: Choices, world: WorldName): Mode {
   if (mode !== 'liveness') return 'safety';
   if (world === 'sim') return mode;
-  throw new UsageError(`--mode liveness needs the virtual time of --world sim, got ${world}`);
+  throw new UsageError(`--mode liveness needs the virtual time of --world sim, got ${formatWorld(world)}`);
 }
 
 /** Throws if the system lacks an operation that the workload needs. */
@@ -185,7 +185,7 @@ function assertNodeCount(
 ): void {
   if (world !== 'sim' && nodes > maxRealNodes) {
     throw new UsageError(
-      `expected at most ${maxRealNodes} nodes in --world ${world}, got --nodes ${nodes}; --world sim can have more`,
+      `expected at most ${maxRealNodes} nodes in --world ${formatWorld(world)}, got --nodes ${nodes}; --world sim can have more`,
     );
   }
   if (nodes <= maxNodes) return;

@@ -11,7 +11,7 @@ import { type RunDirectory, tryWriteArtifacts } from '../../results/run-director
 export async function renderReports(run: Run, folder: RunDirectory): Promise<readonly string[]> {
   const { artifacts, failures } = await renderAll(run, Object.values(reporters));
   const renderErrors = failures.map(
-    ({ reporter, error }) => `the report "${reporter}" could not be drawn: ${messageOf(error)}`,
+    ({ reporter, error }) => `the report "${reporter}" could not be rendered: ${messageOf(error)}`,
   );
   return [...renderErrors, ...(await tryWriteArtifacts(folder, artifacts))];
 }

@@ -1,3 +1,4 @@
+import { formatWorld } from '../../core/cluster.ts';
 import type { HistoryEvent } from '../../core/event.ts';
 import type { Plan, Run } from '../../core/run.ts';
 import {
@@ -17,7 +18,7 @@ export function verifyPlan(plan: Plan): Promise<DeterminismResult> {
     try {
       await simulate(plan, { trace });
     } catch (error) {
-      trace.note('the run', 'breaks off', messageOf(error));
+      trace.note('the run', 'aborts', messageOf(error));
     }
   });
 }
@@ -26,7 +27,7 @@ export function verifyPlan(plan: Plan): Promise<DeterminismResult> {
 export function assertVerifiable(world: string): void {
   if (world === 'sim') return;
   throw new UsageError(
-    `expected --world sim for --verify, got ${world}; only the simulator is deterministic`,
+    `expected --world sim for --verify, got ${formatWorld(world)}; only the simulator is deterministic`,
   );
 }
 

@@ -20,7 +20,7 @@ export type ShrinkStep =
       readonly tried: number;
       /** A description of the smallest failing candidate so far. */
       readonly smallest: string;
-      /** What the current pass removes. */
+      /** The name of the current pass. */
       readonly pass?: string;
     }
   | Progress;

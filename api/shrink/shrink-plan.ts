@@ -80,7 +80,7 @@ async function save(
 ): Promise<RunResult> {
   const { world } = await chooseWorld('sim');
   const facts = { shrunkFrom: folder.path, shrinkRuns: budget.runs(), signature };
-  work.onNote?.(`the smallest run again, from ${shellQuote(folder.path)}`);
+  work.onNote?.(`running and saving the smallest plan, shrunk from ${shellQuote(folder.path)}`);
   const parts = await loadParts(plan);
   return cleanAndRun({ plan, parts, world, store: work.store, keep: false, facts }, work);
 }

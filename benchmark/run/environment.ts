@@ -1,3 +1,4 @@
+import { formatWorld } from '../../core/cluster.ts';
 import type { System, World } from '../../core/system.ts';
 import { defaultThreadCount } from '../load/generator.ts';
 import { UsageError } from '../../api/failure.ts';
@@ -35,7 +36,7 @@ export async function resolveEnvironment(options: ResolvedBenchOptions): Promise
   const threads = threadsFor(first, options.threads);
   const { world, why } = await worldFor(first, options.world, custom);
   const request = parseBenchRequest({ ...named, seed: first.seed }, world.name, known);
-  return { request, world, where: `${world.name} (${why})`, threads };
+  return { request, world, where: `${formatWorld(world.name)} (${why})`, threads };
 }
 
 /** No-op systems do not need Docker. */

@@ -21,7 +21,7 @@ export async function renderReport(
     await writeArtifacts(directory, await renderBench(bench, { comparison, path }));
     return null;
   } catch (error) {
-    return `the report could not be drawn: ${messageOf(error)}`;
+    return `the report could not be rendered: ${messageOf(error)}`;
   }
 }
 

@@ -82,7 +82,7 @@ describe('sharded campaigns', () => {
   it('are rejected if they belong to different campaigns or disagree', async () => {
     await campaign({ ...small, seeds: '1', store: at('other') });
     const mismatched = merge({ folders: [at('parts'), at('other')], store: at('no') });
-    await expect(mismatched).rejects.toThrow('expected parts of one campaign');
+    await expect(mismatched).rejects.toThrow('expected shards of one campaign');
     cpSync(at('parts', 'job-1'), at('changed'), { recursive: true });
     const [stamp = ''] = readdirSync(at('changed', 'campaign'));
     const results = at('changed', 'campaign', stamp, 'results.jsonl');

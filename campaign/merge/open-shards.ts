@@ -63,7 +63,7 @@ function assertSameCampaign(parts: readonly CampaignShard[]): void {
   const describe = ({ path, plan }: CampaignShard): string =>
     `\`${plan.command}\` of dtest ${plan.dtest} in ${path}`;
   throw new UsageError(
-    `expected parts of one campaign, got ${describe(first)} and ${describe(mismatch)}; specify only the directories of one campaign`,
+    `expected shards of one campaign, got ${describe(first)} and ${describe(mismatch)}; specify only the directories of one campaign`,
   );
 }
 

@@ -83,6 +83,6 @@ function assertSameResult(one: ResultLine, other: ResultLine): void {
   const is = fingerprint(other);
   if (was === is) return;
   throw new UsageError(
-    `expected seed ${one.seed} to have one result, got ${was} in one part and ${is} in another; were they made by the same dtest?`,
+    `expected seed ${one.seed} to have one result, got ${was} in one shard and ${is} in another; were they made by the same dtest?`,
   );
 }

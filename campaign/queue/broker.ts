@@ -102,15 +102,15 @@ async function connectRedis(url: URL, onNote?: (line: string) => void): Promise<
   } catch (error) {
     redis.disconnect();
     const cause = latest ?? error;
-    throw new Error(`expected a Redis at ${address}, got ${messageOf(cause)}`, { cause });
+    throw new Error(`expected a Redis server at ${address}, got ${messageOf(cause)}`, { cause });
   }
   // Not emitted on a deliberate disconnect.
   redis.on('reconnecting', () => {
-    if (!isDisconnected) onNote?.(`the Redis at ${address} is away; waiting for it`);
+    if (!isDisconnected) onNote?.(`the Redis server at ${address} is unreachable; reconnecting`);
     isDisconnected = true;
   });
   redis.on('ready', () => {
-    if (isDisconnected) onNote?.(`the Redis at ${address} is back`);
+    if (isDisconnected) onNote?.(`the Redis server at ${address} is reachable again`);
     isDisconnected = false;
   });
   return redis;

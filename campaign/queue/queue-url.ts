@@ -18,7 +18,7 @@ export function parseQueueUrl(text: string, env: NodeJS.ProcessEnv = process.env
   const url = URL.parse(text);
   if (url === null || !/^rediss?:$/u.test(url.protocol) || url.hostname === '') {
     throw new UsageError(
-      'expected --queue to be the URL of a Redis, such as redis://host:6379, got something else',
+      'expected --queue to be the URL of a Redis server, such as redis://host:6379, got something else',
     );
   }
   const password = env.DTEST_QUEUE_PASSWORD;

@@ -72,7 +72,7 @@ describe('a queued campaign', () => {
       ]);
     }
     expect(notes.join('\n')).not.toContain('sesame');
-    expect(notes).toContain(`the Redis at 127.0.0.1:${redis.port} is back`);
+    expect(notes).toContain(`the Redis server at 127.0.0.1:${redis.port} is reachable again`);
     workers[2]?.kill('SIGINT');
     const third = await workers[2];
     expect(third?.exitCode).toBe(0);
@@ -124,7 +124,7 @@ describe('a queued campaign', () => {
 
   it.each([
     ['http://:sesame@127.0.0.1', 'expected --queue to be the URL of a Redis'],
-    ['redis://:sesame@127.0.0.1:1', 'expected a Redis at 127.0.0.1:1'],
+    ['redis://:sesame@127.0.0.1:1', 'expected a Redis server at 127.0.0.1:1'],
   ])('is rejected with %s, and leaves no files', async (queue, message) => {
     const refused = campaign({ ...small, queue, store: join(directory, 'no') });
     await expect(refused).rejects.toThrow(message);

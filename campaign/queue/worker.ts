@@ -43,7 +43,7 @@ export async function worker(call: WorkerOptions): Promise<WorkerResult> {
   const { signal, onProgress, onNote, ...given } = call;
   const { queue, workers: threads, idle } = validateOptions(workerOptions, given);
   if (queue === undefined)
-    throw new UsageError('expected --queue with the URL of a Redis, got none');
+    throw new UsageError('expected --queue with the URL of a Redis server, got none');
   const url = parseQueueUrl(queue);
   const idleMs = idle === undefined ? Infinity : parseDuration(idle, '--idle');
   await using broker = await connectBroker(url, onNote);

@@ -1,3 +1,4 @@
+import { formatWorld } from '../../core/cluster.ts';
 import { countErrors, sumReasons } from '../../core/errors.ts';
 import type { Bench, BenchCell, BenchRound, ObjectiveFound } from '../../core/bench.ts';
 import { estimateMean } from '../../reports/benchmark/estimate.ts';
@@ -54,7 +55,7 @@ export function formatBench(bench: Bench, { path, interrupted, problem }: BenchO
     '',
     `saved      ${path}/bench.json`,
     ...(bench.rounds.length === 0 ? [] : [`report     ${problem ?? `${path}/bench-report.html`}`]),
-    ...(typeof bench.facts.world === 'string' ? [`world      ${bench.facts.world}`] : []),
+    ...(typeof bench.facts.world === 'string' ? [`world      ${formatWorld(bench.facts.world)}`] : []),
     `reproduce  ${bench.command}`,
   ].join('\n');
 }

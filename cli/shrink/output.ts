@@ -18,7 +18,7 @@ export function outputShrink(shrunk: ShrunkRun | ShrunkHistory): CommandOutcome 
 function formatShrunkRun({ kind: _, before, after, run, ...shrunk }: ShrunkRun): CommandOutcome {
   const { shrunkFrom, runs, isMinimal, signature } = shrunk;
   const text = [
-    `shrunk  ${shrunkFrom} in ${runs} runs${isMinimal ? '' : '; the budget is spent, so a larger --budget may shrink it further'}`,
+    `shrunk  ${shrunkFrom} in ${runs} runs${isMinimal ? '' : '; the budget is exhausted, so a larger --budget may shrink it further'}`,
     `fails   ${signature}`,
     '',
     changesTable(before, after),

@@ -7,6 +7,6 @@ import { type ProgressLine, describeRun } from '../shared/progress-line.ts';
 export function describeShrinking(step: ShrinkStep): ProgressLine {
   if (step.phase !== 'shrinking') return describeRun(step);
   const { tried, pass, smallest } = step;
-  const now = pass === undefined ? '' : `, now ${pass}`;
-  return { text: `shrinking: ${tried} tried${now} · ${smallest}`, stage: 'shrinking' };
+  const currentPass = pass === undefined ? '' : ` (pass: ${pass})`;
+  return { text: `shrinking: ${tried} tried${currentPass} · ${smallest}`, stage: 'shrinking' };
 }

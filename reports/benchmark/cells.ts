@@ -1,3 +1,4 @@
+import { formatWorld } from '../../core/cluster.ts';
 import { countErrors } from '../../core/errors.ts';
 import type { Bench, BenchCell, BenchRound, Load } from '../../core/bench.ts';
 import { count, plural, rate } from '../format.ts';
@@ -80,7 +81,7 @@ export function groupCells(measured: readonly MeasuredCell[]): Group[] {
 function describeConditions(cell: BenchCell): string {
   const { world, nodes, load, mix, keys, valueBytes, fault } = cell;
   return [
-    `${world}, ${plural(nodes, 'node')}`,
+    `${formatWorld(world)}, ${plural(nodes, 'node')}`,
     `mix ${shorten(mix.name, 24)}`,
     `values of ${count(valueBytes)} B`,
     `${keys.distribution} over ${count(keys.count)} keys`,

@@ -1,3 +1,4 @@
+import { formatWorld } from '../../core/cluster.ts';
 import type { Plan } from '../../core/run.ts';
 import { count, duration, plural } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
@@ -76,7 +77,7 @@ function gather(run: ReportInput): ChartData {
 function describePlan(name: string, plan: Plan): readonly string[] {
   return [
     `${name}: ${shorten(plan.workload, 40)} on ${shorten(plan.system, 40)}`,
-    plan.world,
+    formatWorld(plan.world),
     plural(plan.nodes, 'node'),
     plural(plan.concurrency, 'client'),
     ...(plan.rate > 0 ? [`${count(plan.rate)} ops/s open loop`] : []),

@@ -1,3 +1,4 @@
+import { formatWorld } from '../../core/cluster.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { Results, Run } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
@@ -35,7 +36,7 @@ const tones = { valid: 'good', invalid: 'bad', unknown: 'unsure' } as const;
 /** Renders the verdict, its reason and the command that reproduces the run. */
 export function verdictSection(run: Run): Markup {
   const { plan, results, command } = run;
-  const about = `: ${plan.workload} on ${plan.system}, ${plan.world}, ${plan.nodes} nodes, started ${run.startedAt}`;
+  const about = `: ${plan.workload} on ${plan.system}, ${formatWorld(plan.world)}, ${plan.nodes} nodes, started ${run.startedAt}`;
   const note = markup`${bugNote(run)}${listExercised(run)}`;
   return verdictCard({ name: run.name, about, results, command, note });
 }

@@ -28,14 +28,14 @@ const maxOvertimeNs = 30e9;
  * Creates the source of a run's workload operations, for the main phase and for resuming after
  * faults.
  */
-export function createWorkloadDriver(stage: RunContext, faults: FaultProgress): WorkloadDriver {
-  const { test, recorder } = stage;
+export function createWorkloadDriver(context: RunContext, faults: FaultProgress): WorkloadDriver {
+  const { test, recorder } = context;
   const { plan } = test;
   let resumedUntilNs: number | undefined;
   let resumptions = 0;
   const endNs = (): number => resumedUntilNs ?? findMainEndNs(test, faults);
   const operations = listPlanned(plan) ?? pace(plan, test.workload.generator(plan), 0);
-  const main = createPhaseSource(stage, 'main', timeLimit(endNs, operations), plan.ops);
+  const main = createPhaseSource(context, 'main', timeLimit(endNs, operations), plan.ops);
   let last = main;
   return {
     main,
@@ -44,7 +44,7 @@ export function createWorkloadDriver(stage: RunContext, faults: FaultProgress): 
       const planned = listPlanned(plan, { name, startNs: nowNs });
       resumedUntilNs = untilNs;
       const generator = planned ?? timeLimit(endNs, pace(plan, last.remaining(), nowNs));
-      last = createPhaseSource(stage, `${name}/${resumptions++}`, generator, 0);
+      last = createPhaseSource(context, `${name}/${resumptions++}`, generator, 0);
       return last;
     },
   };

@@ -36,12 +36,12 @@ const maxFailures = { untilFirstResult: 3, afterFirstResult: 10 };
  * find a lost write or a diverged replica that no client has read.
  */
 export async function readKeysOnEveryNode(
-  stage: RunContext,
+  context: RunContext,
   options: KeyReadOptions,
 ): Promise<KeyReadResult> {
-  const { test, recorder, workers, listener, stopConditions } = stage;
+  const { test, recorder, workers, listener, stopConditions } = context;
   const { clock, plan, workload } = test;
-  const reading = new Reading(stage, workload.finalReads?.(plan, recorder.history()) ?? []);
+  const reading = new Reading(context, workload.finalReads?.(plan, recorder.history()) ?? []);
   const deadlineNs = deadlinesMs[options.stage] * 1e6;
   const endNs = clock.nowNs() + deadlineNs;
   const isLate = (): boolean => clock.nowNs() > endNs;
@@ -80,21 +80,21 @@ class Reading {
   /** The time of the last result for a key that had none. */
   progressNs: number;
   readonly reads: readonly KeyRead[];
-  readonly #stage: RunContext;
+  readonly #context: RunContext;
   readonly #answered = new Set<KeyRead>();
   /** The reads that a node has not answered, the next one last. */
   readonly #pending = new Map<NodeId, KeyRead[]>();
   readonly #servers = new Set<NodeId>();
 
-  constructor(stage: RunContext, reads: readonly KeyRead[]) {
-    this.#stage = stage;
+  constructor(context: RunContext, reads: readonly KeyRead[]) {
+    this.#context = context;
     this.reads = reads;
-    this.progressNs = stage.test.clock.nowNs();
+    this.progressNs = context.test.clock.nowNs();
   }
 
   /** Creates a source that tries each pending read once on the workers' current nodes. */
   createSource(wantsAllKeys: (node: NodeId) => boolean, isOver: () => boolean): WorkSource {
-    const { workers, test } = this.#stage;
+    const { workers, test } = this.#context;
     const { concurrency } = test.plan;
     const inFlight = new Map<number, KeyRead>();
     const failures = new Map<number, number>();
@@ -148,7 +148,7 @@ class Reading {
   }
 
   result(): KeyReadResult {
-    const servers = this.#stage.workers.nodes.filter((node) => this.#servers.has(node));
+    const servers = this.#context.workers.nodes.filter((node) => this.#servers.has(node));
     const isComplete = (node: NodeId): boolean =>
       this.#queueOf(node).every((read) => !this.#answered.has(read));
     return {
@@ -164,7 +164,7 @@ class Reading {
    * not send operations on a key that holds the user's own data.
    */
   #isRequired({ written }: KeyRead): boolean {
-    const { test, readsAbsentKeys } = this.#stage;
+    const { test, readsAbsentKeys } = this.#context;
     if (written === 'ok' || test.system.traits?.mayHoldOldKeys !== true) return true;
     return written === 'info' && readsAbsentKeys;
   }

@@ -38,11 +38,11 @@ const persistentAfterNs = 10e9;
  * A mismatch, such as a failed comparison, counts: the system processed the operation.
  */
 export async function resumeWorkload(
-  stage: RunContext,
+  context: RunContext,
   driver: WorkloadDriver,
   { stage: name, sinceNs, minMs = 0, onSuccess }: ResumeOptions,
 ): Promise<ResumeResult> {
-  const { test, recorder, workers, stopConditions } = stage;
+  const { test, recorder, workers, stopConditions } = context;
   const tally = new Tally(sinceNs, test.workload.setup ?? []);
   for (const event of recorder.history().events()) tally.add(event);
   const startNs = recorder.nowNs();

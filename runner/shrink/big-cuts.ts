@@ -19,7 +19,7 @@ export interface Clue {
 export function createTruncationPass({ atNs, keys }: Clue): Pass<Plan> {
   let isUsed = false;
   return {
-    name: 'the evidence',
+    name: 'counterexample',
     async run(search) {
       if (isUsed) return;
       isUsed = true;
@@ -40,7 +40,7 @@ export function createTruncationPass({ atNs, keys }: Clue): Pass<Plan> {
  */
 export function createEvidenceOnlyPass({ named }: Clue): Pass<Plan> {
   return {
-    name: 'the evidence',
+    name: 'counterexample',
     async run(search) {
       const all = getPlannedOperations(search.best());
       const few = all.filter(({ worker, op, key, value }) =>
@@ -58,7 +58,7 @@ export function createEvidenceOnlyPass({ named }: Clue): Pass<Plan> {
  * Starts the run shortly before one of the last faults, which makes every later attempt much
  * cheaper.
  */
-export const beginningPass: Pass<Plan> = { name: 'the beginning', run: beginLater };
+export const beginningPass: Pass<Plan> = { name: 'start time', run: beginLater };
 
 /** Operations within this time before a fault are kept, so that it has data to damage. */
 const leadMs = 200;
@@ -86,9 +86,9 @@ async function beginLater(search: Search<Plan>): Promise<void> {
 /**
  * Keeps every nth operation, for failures that need continuous traffic but no particular operation.
  */
-export const thinningPass: Pass<Plan> = { name: 'the rate', run: thinOut };
+export const thinningPass: Pass<Plan> = { name: 'operation rate', run: reduceRate };
 
-async function thinOut(search: Search<Plan>): Promise<void> {
+async function reduceRate(search: Search<Plan>): Promise<void> {
   const all = getPlannedOperations(search.best());
   const writes = all.filter(({ value }, at) => value !== null || at === all.length - 1);
   for (const every of [16, 4, 2, 1]) {

@@ -29,10 +29,10 @@ export function listPlanPasses({ settings, calm, clue }: PassesOptions): readonl
   return [
     ...(clue === undefined ? [] : [createTruncationPass(clue)]),
     beginningPass,
-    { name: 'the end', run: endEarlier },
+    { name: 'end time', run: endEarlier },
     listPass('faults', ({ faults }) => faults, withFaults),
     ...(clue === undefined ? [] : [createEvidenceOnlyPass(clue)]),
-    { name: 'all but the last', run: onlyTheLast },
+    { name: 'earlier operations', run: keepLastOperations },
     thinningPass,
     listPass('clients', workersIn, withWorkers),
     listPass('keys', keysIn, withKeys),
@@ -81,7 +81,7 @@ async function endEarlier(search: Search<Plan>): Promise<void> {
  * Most failures need little more than the operations just before them. If they also need a rare
  * timing, bisection loses it, whereas a cut this large is worth many seeds.
  */
-async function onlyTheLast(search: Search<Plan>): Promise<void> {
+async function keepLastOperations(search: Search<Plan>): Promise<void> {
   const operations = getPlannedOperations(search.best()).toSorted((a, b) => a.atNs - b.atNs);
   const last = operations.at(-1);
   const onKey = operations.filter(({ key }) => key === last?.key);

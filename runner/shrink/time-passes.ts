@@ -2,7 +2,7 @@ import type { Plan, PlannedFault } from '../../core/run.ts';
 import type { Pass, Search } from './search.ts';
 
 /** Shortens the idle gaps between the plan's operations and faults. */
-export const gapsPass: Pass<Plan> = { name: 'silences', run: shorterGaps };
+export const gapsPass: Pass<Plan> = { name: 'idle periods', run: shorterGaps };
 
 /** Shortens the faults. */
 export const durationsPass: Pass<Plan> = { name: 'durations', run: shorterFaults };

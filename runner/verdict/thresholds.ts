@@ -43,7 +43,7 @@ export function parseThreshold(text: string): Threshold {
   if (match === null || measure === undefined || unit === undefined) {
     const names = Object.keys(metrics).join(', ');
     throw new Error(
-      `expected a threshold like "p99<50ms", "throughput>1000" or "errors<1%" (figures: ${names}), got "${text}"`,
+      `expected a threshold like "p99<50ms", "throughput>1000" or "errors<1%" (metrics: ${names}), got "${text}"`,
     );
   }
   const operator = match[2] as Threshold['operator'];
@@ -81,7 +81,7 @@ function assertMeaningful({ text, name, operator, limit }: Demand): void {
     throw new Error(`expected a threshold that can be met, above 0, got "${text}"${instead}`);
   }
   if (isErrors && (limit > 100 || (limit === 100 && operator === '<='))) {
-    throw new Error(`expected a share of errors below 100 %, got "${text}", which all runs meet`);
+    throw new Error(`expected an error rate below 100 %, got "${text}", which all runs meet`);
   }
 }
 

@@ -157,7 +157,7 @@ const byInvariant = 'invariants: ';
 
 function findDetector({ verdict }: Results): string {
   const kind = classifyFailure(verdict);
-  if (kind === null) return 'nobody';
+  if (kind === null) return 'none';
   return kind.signature.startsWith(byInvariant)
     ? `invariant: ${kind.signature.slice(byInvariant.length)}`
     : kind.checker;

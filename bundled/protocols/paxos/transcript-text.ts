@@ -74,7 +74,7 @@ function formatRecord(record: PaxosRecord): string {
 }
 
 function formatState({ role, promised, chosen, leader, log, configurations }: PaxosState): string {
-  const follows = role.kind === 'following' ? ` ${leader ?? 'nobody'}` : '';
+  const follows = role.kind === 'following' ? ` ${leader ?? 'no leader'}` : '';
   const base = log.base === 0 ? '' : `, compacted to ${log.base}`;
   const members = configurations
     .filter(({ slot }) => slot > 0)

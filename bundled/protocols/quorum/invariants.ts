@@ -91,7 +91,7 @@ const heldByQuorum: QuorumInvariant = {
       });
       if (holders.length >= writeQuorum) return null;
       const nodes = holders.map(([node]) => node).join(', ');
-      return `${formatTimestamp(cell)} of ${key} was settled, and only ${nodes || 'nobody'} holds it or a later one`;
+      return `${formatTimestamp(cell)} of ${key} was settled, but it or a later version is stored on ${nodes === '' ? 'no node' : `only ${nodes}`}`;
     };
     return {
       look(node, state) {

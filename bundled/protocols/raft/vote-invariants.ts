@@ -29,7 +29,7 @@ export const durableVotes: Invariant<RaftState> = {
         if (isSame && role !== 'candidate') return null;
         known.set(node, { state, term, vote, role });
         if (before?.role === 'leader' && term < before.term) {
-          return `${node} has led term ${before.term}, and is back in term ${term}: it may lead that term again`;
+          return `${node} has led term ${before.term}, but restarted in term ${term}: it may lead that term again`;
         }
         for (const { state: other } of known.values()) {
           const violation = findMiscount(other, state) ?? findMiscount(state, other);
@@ -49,6 +49,6 @@ function findMiscount({ self, role, term, votes }: RaftState, voter: RaftState):
   const counts = (role === 'candidate' || role === 'leader') && votes[voter.self] === true;
   if (!counts || voter.term > term) return null;
   if (voter.term === term && voter.vote === self) return null;
-  const is = `is in term ${voter.term} and has voted for ${voter.vote ?? 'nobody'}`;
+  const is = `is in term ${voter.term} and has voted for ${voter.vote ?? 'no candidate'}`;
   return `${self} counts the vote of ${voter.self} in term ${term}, who ${is}`;
 }

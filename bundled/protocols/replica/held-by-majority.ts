@@ -95,7 +95,7 @@ function findLostCommand<Inner>(
     const holders = [...states].filter(([, { state }]) => holds(state, index, applied));
     if (holders.length >= majority) continue;
     const names = holders.map(([id]) => id).join(', ');
-    return `what was applied at index ${index} is kept by ${names === '' ? 'nobody' : names} only`;
+    return `the entry applied at index ${index} is stored on ${names === '' ? 'no node' : `only ${names}`}`;
   }
   return null;
 }

@@ -97,7 +97,7 @@ function guardAll(hono: Hono, options: AppOptions): void {
     context.header('Content-Security-Policy', pagePolicy);
     const host = header('host');
     if (!isAllowedHost(host, options)) {
-      return context.text('This server answers only to its own address.\n', 421);
+      return context.text('The Host header does not match the address of this server.\n', 421);
     }
     if (context.req.method !== 'GET' && context.req.method !== 'HEAD') {
       const origins = { host, origin: header('origin'), fetchSite: header('sec-fetch-site') };
@@ -214,7 +214,7 @@ function createLiveHandler({
         context,
         429,
         'Too many live pages',
-        `${maxLiveStreams} pages follow runs already; close one.`,
+        `${maxLiveStreams} live pages are already open; close one.`,
       );
     }
     open++;

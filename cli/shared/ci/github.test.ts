@@ -83,7 +83,7 @@ describe('a summary', () => {
     const text = 'zwei Gärten\n'.repeat(100_000);
     const cut = truncateSummary(text, summaryLimitBytes);
     expect(Buffer.byteLength(cut)).toBeLessThanOrEqual(summaryLimitBytes);
-    expect(cut).toMatch(/Gärten\n\n…cut short here: a summary holds 1 MiB\.\n$/u);
+    expect(cut).toMatch(/Gärten\n\n…truncated: a job summary is limited to 1 MiB\.\n$/u);
     expect(cut).not.toContain('\u{FFFD}');
   });
 

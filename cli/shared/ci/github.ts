@@ -83,7 +83,7 @@ function escapeProperty(text: string): string {
   return escapeData(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 }
 
-const truncationNote = '\n\n…cut short here: a summary holds 1 MiB.\n';
+const truncationNote = '\n\n…truncated: a job summary is limited to 1 MiB.\n';
 
 /** Truncates text to the whole lines that fit in `roomBytes`. The result ends with a newline. */
 export function truncateSummary(text: string, roomBytes: number): string {
