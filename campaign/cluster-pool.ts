@@ -65,11 +65,11 @@ async function runOnCluster(
   try {
     const [parts, world] = await Promise.all([loadParts(plan), loadWorld(plan.world)]);
     const request = { plan, parts, world, store, keep: false, facts: { campaign } };
-    const { run, folder, problems } = await executeRun({ ...request, dropsValid: true }, {});
+    const { run, directory, problems } = await executeRun({ ...request, dropsValid: true }, {});
     const failure = classifyFailure(run.results.verdict)?.signature ?? null;
     return {
       digest: createDigest({ ...run, virtualNs: 0, events: 0 }, null),
-      saved: { path: folder.path, failure, problems },
+      saved: { path: directory.path, failure, problems },
     };
   } catch (error) {
     const path = error instanceof BrokenOff ? error.path : null;

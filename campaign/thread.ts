@@ -72,9 +72,9 @@ async function saveTask({
   try {
     const parts = await loadParts(plan);
     const request = { plan, parts, world: createSimulatedWorld(), store, keep: false, facts };
-    const { run, folder, problems } = await executeRun(request, {});
+    const { run, directory, problems } = await executeRun(request, {});
     const failure = classifyFailure(run.results.verdict)?.signature ?? null;
-    return { kind: 'saved', path: folder.path, failure, problems };
+    return { kind: 'saved', path: directory.path, failure, problems };
   } catch (error) {
     if (!(error instanceof BrokenOff)) return { kind: 'unsaved', message: messageOf(error) };
     return { kind: 'saved', path: error.path, failure: null, problems: [] };

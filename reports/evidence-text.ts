@@ -30,15 +30,15 @@ export function evidenceText(verdict: Verdict): string {
   const found = collectEvidence(verdict);
   const failures = found.flatMap((each) => each.failures);
   const cycles = found.flatMap((each) => each.cycles);
-  const breaches = found.flatMap((each) => each.breaches);
+  const invariantViolations = found.flatMap((each) => each.invariantViolations);
   const unreadable = found.flatMap((each) => each.unreadable);
   return [
     ...failures.slice(0, maxFailures).map(failureText),
     ...omittedNote(failures, 'more failure'),
     ...cycles.slice(0, maxFailures).map(cycleText),
     ...omittedNote(cycles, 'more cycle'),
-    ...breaches.slice(0, maxFailures).map(formatInvariantViolation),
-    ...omittedNote(breaches, 'more invariant violation'),
+    ...invariantViolations.slice(0, maxFailures).map(formatInvariantViolation),
+    ...omittedNote(invariantViolations, 'more invariant violation'),
     ...unreadable.slice(0, maxFailures).map(otherText),
   ].join('\n\n');
 }

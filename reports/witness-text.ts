@@ -35,11 +35,9 @@ export function formatWitness(
   const counterexample = findCounterexample(run);
   if (counterexample === null) return '';
   const { witness, evidence } = counterexample;
-  const total = collectEvidence(run.results.verdict).flatMap(({ failures, cycles, breaches }) => [
-    ...failures,
-    ...cycles,
-    ...breaches,
-  ]).length;
+  const total = collectEvidence(run.results.verdict).flatMap(
+    ({ failures, cycles, invariantViolations }) => [...failures, ...cycles, ...invariantViolations],
+  ).length;
   const others = evidence.kind === 'finding' || evidence.kind === 'other' ? total : total - 1;
   return [
     [describeAnomaly(witness), formatEvidence(counterexample)].join('\n').trimEnd(),
@@ -61,7 +59,7 @@ function formatEvidence({ evidence, witness }: Counterexample): string {
       return formatOperations(evidence.failure);
     case 'cycle':
       return [cycleText(evidence.cycle), ...formatExchanges(witness.operations)].join('\n');
-    case 'breach':
+    case 'invariant':
       return `  ${formatInvariantViolation(evidence.brokenInvariant)}`;
     case 'finding':
       return witness.operations.length === 0

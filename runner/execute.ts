@@ -70,7 +70,7 @@ export interface Execution extends Monitoring {
   /** Why the main phase ended early, or null if it did not. */
   readonly cutShort: string | null;
   /** The invariant violations that the world reported. */
-  readonly breaches: readonly InvariantViolation[];
+  readonly invariantViolations: readonly InvariantViolation[];
   readonly thrown?: readonly Thrown[] | undefined;
 }
 
@@ -178,7 +178,7 @@ async function runPhases(
     outside: listViolatedAssumptions(test),
     areLinksIdle: !(await areLinksUsed(cluster.network)),
     cutShort: stopConditions.why(),
-    breaches: stopConditions.breaches,
+    invariantViolations: stopConditions.invariantViolations,
     thrown: cluster.thrown,
     ...(await monitor.finish()),
   };
@@ -196,7 +196,7 @@ function startObserver({
 
 function createEmptyExecution(
   { facts, thrown }: Cluster,
-  { breaches }: StopConditions,
+  { invariantViolations }: StopConditions,
   why: string,
 ): Execution {
   const nothing = {
@@ -207,7 +207,15 @@ function createEmptyExecution(
     outside: [],
   };
   const cutShort = 'ended before clients began';
-  return { ...nothing, facts, notRecovered: why, notAtRest: null, cutShort, breaches, thrown };
+  return {
+    ...nothing,
+    facts,
+    notRecovered: why,
+    notAtRest: null,
+    cutShort,
+    invariantViolations,
+    thrown,
+  };
 }
 
 function startCluster(

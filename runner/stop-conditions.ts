@@ -15,7 +15,7 @@ export interface StopConditions {
   readonly see: (event: HistoryEvent) => void;
   readonly onInvariantViolation: (violation: ReportedViolation) => void;
   /** The invariant violations so far. */
-  readonly breaches: readonly InvariantViolation[];
+  readonly invariantViolations: readonly InvariantViolation[];
 }
 
 /**
@@ -29,7 +29,7 @@ export function createStopConditions(
   const liveCheck: LiveCheck =
     plan.failFast === true ? startLiveCheck(workload.checker(plan)) : skipLiveCheck();
   const violationSeen = new AbortController();
-  const breaches: InvariantViolation[] = [];
+  const invariantViolations: InvariantViolation[] = [];
   /** The run's time starts at its first event, long after the clock's. */
   let startNs: number | null = null;
   const given = signal === undefined ? [] : [signal];
@@ -47,9 +47,9 @@ export function createStopConditions(
     },
     onInvariantViolation(violation) {
       const timeNs = startNs === null ? 0 : clock.nowNs() - startNs;
-      breaches.push({ timeNs, ...violation });
+      invariantViolations.push({ timeNs, ...violation });
       violationSeen.abort();
     },
-    breaches,
+    invariantViolations,
   };
 }

@@ -26,7 +26,7 @@ export function planRepetition(
   const recorded = toRecordedRun(saved);
   const explicit = createExplicitPlan(recorded);
   if (explicit.operations?.length === 0) {
-    throw new UsageError(`expected operations in ${saved.folder.path}, its history has none`);
+    throw new UsageError(`expected operations in ${saved.directory.path}, its history has none`);
   }
   // If the run stopped early, the replay also stops after its last operation.
   const ops = recorded.mainEndNs < 1e6 * plan.timeMs ? (explicit.operations?.length ?? 0) : 0;

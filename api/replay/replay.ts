@@ -58,13 +58,13 @@ export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
       store: options.store,
       keep: false,
       facts: {
-        replayOf: saved.folder.path,
+        replayOf: saved.directory.path,
         ...(planned.left.length === 0 ? {} : { notCarriedOver: planned.left }),
       },
     };
     const finished = await cleanAndRun(request, { signal, onProgress, onNote });
     runs.push(finished);
-    if (planned.isExact) notes.push(compareHistories(saved.folder.path, finished.path));
+    if (planned.isExact) notes.push(compareHistories(saved.directory.path, finished.path));
   }
   return summarizeReplays(runs, notes);
 }
@@ -86,8 +86,9 @@ function formatHeading(
 ): string {
   const { saved, turn, options } = context;
   const { operations, faults, seed, world } = plan;
-  const amount = operations === undefined ? 'original workload' : plural(operations.length, 'operation');
-  return `replay ${turn} of ${options.times} · ${saved.folder.path} · ${formatWorld(world)} · ${amount} · ${plural(faults.length, 'fault')} · seed ${seed}`;
+  const amount =
+    operations === undefined ? 'original workload' : plural(operations.length, 'operation');
+  return `replay ${turn} of ${options.times} · ${saved.directory.path} · ${formatWorld(world)} · ${amount} · ${plural(faults.length, 'fault')} · seed ${seed}`;
 }
 
 function summarizeReplays(runs: readonly RunResult[], notes: readonly string[]): ReplayResult {

@@ -25,7 +25,9 @@ export function chooseUpgrade(
     throw new UsageError(`expected --upgrade-to image=NAME or name=value, got "${wrong}"`);
   const { image, ...settings } = Object.fromEntries(assignments.map(parseSetting));
   if (image !== undefined && plan.world !== 'docker') {
-    throw new UsageError(`--upgrade-to image=${image} needs --world docker, got ${formatWorld(plan.world)}`);
+    throw new UsageError(
+      `--upgrade-to image=${image} needs --world docker, got ${formatWorld(plan.world)}`,
+    );
   }
   assertValidSettings(
     system,

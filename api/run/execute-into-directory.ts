@@ -17,25 +17,25 @@ import { type TestRequest, createTest } from './create-test.ts';
 
 /** Executes a test and writes its events to the run's directory as they happen. */
 export async function executeIntoDirectory(
-  folder: RunDirectory,
+  directory: RunDirectory,
   request: TestRequest,
   listener: RunListener,
 ): Promise<Execution> {
   // Beside the history, because the temporary directory may be in memory, where fsync is free.
-  const workDir = join(folder.path, 'work');
+  const workDir = join(directory.path, 'work');
   await mkdir(workDir);
-  const runId = createRunId(folder.name, folder.timestamp);
+  const runId = createRunId(directory.name, directory.timestamp);
   const test = createTest(request, { runId, workDir });
   try {
-    await using journal = await openJournal<HistoryEvent>(join(folder.path, historyFile));
+    await using journal = await openJournal<HistoryEvent>(join(directory.path, historyFile));
     await using statusSamples = await openJournal<StatusSample>(
-      join(folder.path, statusSamplesFile),
+      join(directory.path, statusSamplesFile),
     );
     const execute = request.world.time === undefined ? executeTest : executeInVirtualTime;
     return await execute(test, journal, {
       ...listener,
       onSample: (statusSample) => recordSample(statusSamples, statusSample),
-      onLog: (node, log) => writeLog(folder, node, log),
+      onLog: (node, log) => writeLog(directory, node, log),
     });
   } finally {
     if (!request.keep) await rm(workDir, { recursive: true, force: true });
@@ -80,6 +80,6 @@ function recordSample(statusSamples: Journal<StatusSample>, statusSample: Status
   }
 }
 
-function writeLog(folder: RunDirectory, node: NodeId, log: string): Promise<void> {
-  return writeArtifacts(folder, [{ path: `nodes/${node}/node.log`, content: log }]);
+function writeLog(directory: RunDirectory, node: NodeId, log: string): Promise<void> {
+  return writeArtifacts(directory, [{ path: `nodes/${node}/node.log`, content: log }]);
 }

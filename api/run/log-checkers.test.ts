@@ -45,7 +45,7 @@ const execution: Execution = {
   outside: [],
   cutShort: null,
   unissued: 0,
-  breaches: [],
+  invariantViolations: [],
 };
 
 let path = '';
@@ -57,8 +57,8 @@ afterEach(() => {
 });
 
 function evaluate(more: Partial<Plan> = {}): Promise<Results> {
-  const folder = { path, name: 'register-raft', timestamp: 'now' };
-  return checkRun({ ...plan, ...more }, execution, { folder });
+  const directory = { path, name: 'register-raft', timestamp: 'now' };
+  return checkRun({ ...plan, ...more }, execution, { directory });
 }
 
 function log(node: string, text: string): void {

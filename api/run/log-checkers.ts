@@ -15,7 +15,7 @@ export interface LogCheckerOptions {
   readonly plan: Plan;
   readonly system: System;
   readonly execution: Execution;
-  readonly folder: RunDirectory;
+  readonly directory: RunDirectory;
 }
 
 /**
@@ -23,7 +23,7 @@ export interface LogCheckerOptions {
  * Returns none for the simulator, whose nodes are checked by invariants, or if there are no logs.
  */
 export function createLogCheckers(options: LogCheckerOptions): Checker[] {
-  const { plan, system, execution, folder } = options;
+  const { plan, system, execution, directory } = options;
   if (plan.world === 'sim') return [];
   // A node whose disk failed, or that ran out of memory, may panic.
   const nemeses = getNemeses(system);
@@ -32,7 +32,7 @@ export function createLogCheckers(options: LogCheckerOptions): Checker[] {
     (kind) => nemeses[kind]?.effects?.mayCrashNodes === true,
   );
   const logs = (): NodeLog[] =>
-    [...readNodeLogs(join(folder.path, historyFile))]
+    [...readNodeLogs(join(directory.path, historyFile))]
       .filter(({ node }) => !excused.has(node))
       .map((log) => blankKnownLines(log, options));
   if (logs().length === 0) return [];

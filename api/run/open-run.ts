@@ -23,7 +23,7 @@ import { UsageError, messageOf } from '../failure.ts';
 
 /** A saved run. It has no results if dtest was killed before the verdict. */
 export interface SavedRun {
-  readonly folder: RunDirectory;
+  readonly directory: RunDirectory;
   readonly test: SavedTest;
   readonly history: History;
   readonly results?: Results;
@@ -31,25 +31,28 @@ export interface SavedRun {
 
 /** Opens a saved run, with the paths of its plan resolved. `system` replaces the system that the plan names. */
 export async function openRun(store: string, text: string, system?: string): Promise<SavedRun> {
-  const folder = await findRunDirectory(store, text).catch(throwUsageError);
+  const directory = await findRunDirectory(store, text).catch(throwUsageError);
   const read = validateSavedTest(
-    await readJson(join(folder.path, planFile)).catch(throwUsageError),
-    folder,
+    await readJson(join(directory.path, planFile)).catch(throwUsageError),
+    directory,
   );
-  const plan = await replaceSystem(resolvePaths(read, folder.path), system);
+  const plan = await replaceSystem(resolvePaths(read, directory.path), system);
   const isLegacy = plan.world === 'sim' && read.hasRecoveryCheck !== true;
   const migrated = isLegacy ? { ...plan, legacyFinalReads: true as const } : plan;
-  const test = await withOperations({ ...read, plan: migrated }, join(folder.path, operationsFile));
-  const resultsPath = join(folder.path, resultsFile);
+  const test = await withOperations(
+    { ...read, plan: migrated },
+    join(directory.path, operationsFile),
+  );
+  const resultsPath = join(directory.path, resultsFile);
   const results = existsSync(resultsPath)
     ? ((await readJson(resultsPath).catch(throwUsageError)) as Results)
     : undefined;
-  const historyPath = join(folder.path, historyFile);
+  const historyPath = join(directory.path, historyFile);
   if (!existsSync(historyPath)) {
-    throw new UsageError(`expected the run's ${historyFile} in ${folder.path}, found none`);
+    throw new UsageError(`expected the run's ${historyFile} in ${directory.path}, found none`);
   }
   const history = openHistoryFile(historyPath);
-  return { folder, test, history, ...(results === undefined ? {} : { results }) };
+  return { directory, test, history, ...(results === undefined ? {} : { results }) };
 }
 
 async function withOperations(test: SavedTest, path: string): Promise<SavedTest> {
@@ -74,8 +77,8 @@ export function openHistoryFile(path: string): History {
 }
 
 /** Reads the node status samples of a saved run. Returns none if the file is missing. */
-export async function readStatusSamples(folder: RunDirectory): Promise<readonly StatusSample[]> {
-  const path = join(folder.path, statusSamplesFile);
+export async function readStatusSamples(directory: RunDirectory): Promise<readonly StatusSample[]> {
+  const path = join(directory.path, statusSamplesFile);
   if (!existsSync(path)) return [];
   const lines = (await readFile(path, 'utf8')).split('\n').filter((line) => line !== '');
   return lines.flatMap((line, at) => {
@@ -92,17 +95,17 @@ export async function readStatusSamples(folder: RunDirectory): Promise<readonly 
 }
 
 /** Converts a saved run and its results to the form that reporters take. */
-export function toRun({ folder, test, history }: SavedRun, results: Results): Run {
+export function toRun({ directory, test, history }: SavedRun, results: Results): Run {
   const { name, startedAt, command, plan, facts } = test;
-  return { name, path: folder.path, startedAt, command, plan, facts, history, results };
+  return { name, path: directory.path, startedAt, command, plan, facts, history, results };
 }
 
-function validateSavedTest(value: unknown, folder: RunDirectory): SavedTest {
+function validateSavedTest(value: unknown, directory: RunDirectory): SavedTest {
   const test = value as Partial<SavedTest> | null;
   const { system, workload } = test?.plan ?? {};
   const isPlanned = typeof system === 'string' && typeof workload === 'string';
   if (test?.schema === 1 && isPlanned && typeof test.command === 'string') return test as SavedTest;
   throw new UsageError(
-    `expected a ${planFile} of schema 1 in ${folder.path}, got something else; was it written by a newer dtest?`,
+    `expected a ${planFile} of schema 1 in ${directory.path}, got something else; was it written by a newer dtest?`,
   );
 }

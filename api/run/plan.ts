@@ -141,7 +141,9 @@ function planSimulation(seed: number, mode: Mode): Pick<Plan, 'mode' | 'conditio
 function parseMode({ mode }: Choices, world: WorldName): Mode {
   if (mode !== 'liveness') return 'safety';
   if (world === 'sim') return mode;
-  throw new UsageError(`--mode liveness needs the virtual time of --world sim, got ${formatWorld(world)}`);
+  throw new UsageError(
+    `--mode liveness needs the virtual time of --world sim, got ${formatWorld(world)}`,
+  );
 }
 
 /** Throws if the system lacks an operation that the workload needs. */

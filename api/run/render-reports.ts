@@ -8,10 +8,10 @@ import { type RunDirectory, tryWriteArtifacts } from '../../results/run-director
  * Writes all reports into the run's directory. Returns one line for each that could not be rendered
  * or written.
  */
-export async function renderReports(run: Run, folder: RunDirectory): Promise<readonly string[]> {
+export async function renderReports(run: Run, directory: RunDirectory): Promise<readonly string[]> {
   const { artifacts, failures } = await renderAll(run, Object.values(reporters));
   const renderErrors = failures.map(
     ({ reporter, error }) => `the report "${reporter}" could not be rendered: ${messageOf(error)}`,
   );
-  return [...renderErrors, ...(await tryWriteArtifacts(folder, artifacts))];
+  return [...renderErrors, ...(await tryWriteArtifacts(directory, artifacts))];
 }

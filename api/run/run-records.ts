@@ -15,15 +15,17 @@ import { traceViolationMessages } from './trace-messages.ts';
  * Adds to an invalid run the messages around its violations and the explanation of its
  * counterexample. Both are cached in the run's directory.
  */
-export async function withRecords(run: Run, folder: RunDirectory): Promise<Run> {
-  const messages = await loadOrCreate(folder, { file: messagesFile, lists: ['windows'] }, () =>
+export async function withRecords(run: Run, directory: RunDirectory): Promise<Run> {
+  const messages = await loadOrCreate(directory, { file: messagesFile, lists: ['windows'] }, () =>
     traceViolationMessages(run),
   );
   const lists = ['story', 'settings', 'steps', 'nodes'];
   // Earlier versions saved no summary, and sometimes explained another violation than the headline's.
   const isOutdated = (saved: Saved): boolean => saved.summary === undefined;
-  const explanation = await loadOrCreate(folder, { file: explanationFile, lists, isOutdated }, () =>
-    explainRun(run),
+  const explanation = await loadOrCreate(
+    directory,
+    { file: explanationFile, lists, isOutdated },
+    () => explainRun(run),
   );
   return { ...run, ...(messages && { messages }), ...(explanation && { explanation }) };
 }
@@ -39,11 +41,11 @@ interface RecordFile {
 
 /** Reads a record from the run's directory, or creates and saves it. The verdict does not depend on it. */
 async function loadOrCreate<Content extends object>(
-  folder: RunDirectory,
+  directory: RunDirectory,
   { file, lists, isOutdated }: RecordFile,
   make: () => Promise<Content | null>,
 ): Promise<Content | null> {
-  const path = join(folder.path, file);
+  const path = join(directory.path, file);
   if (existsSync(path)) {
     const saved = (await readJson(path).catch(() => null)) as Saved | null;
     // It may come from a newer dtest.
@@ -54,6 +56,6 @@ async function loadOrCreate<Content extends object>(
   const made = await make().catch(() => null);
   // If the disk is full, the record is created again with the next report.
   if (made !== null)
-    await tryWriteArtifacts(folder, [{ path: file, content: `${JSON.stringify(made)}\n` }]);
+    await tryWriteArtifacts(directory, [{ path: file, content: `${JSON.stringify(made)}\n` }]);
   return made;
 }

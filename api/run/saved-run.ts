@@ -53,7 +53,7 @@ export interface SavedTest extends PortablePlan {
 
 export interface ExecutedRun {
   readonly run: Run;
-  readonly folder: RunDirectory;
+  readonly directory: RunDirectory;
   /**
    * Reports and files that could not be written, with the reason. They do not affect the verdict.
    */
@@ -86,13 +86,13 @@ function toFileName(system: string): string {
 /** Executes a run, saves it and writes its reports. Rejects if the harness fails. */
 export async function executeRun(request: RunRequest, listener: RunListener): Promise<ExecutedRun> {
   const recorded = await recordRun(request, listener);
-  const { run, folder, problems } = recorded;
+  const { run, directory, problems } = recorded;
   if (request.dropsValid === true && run.results.valid === 'valid') return recorded;
-  const explained = await withRecords(run, folder);
+  const explained = await withRecords(run, directory);
   return {
     run: explained,
-    folder,
-    problems: [...problems, ...(await renderReports(explained, folder))],
+    directory,
+    problems: [...problems, ...(await renderReports(explained, directory))],
   };
 }
 
@@ -104,42 +104,42 @@ export async function recordRun(
   const { plan, parts } = request;
   const startedAt = new Date();
   const name = `${plan.workload}-${toFileName(plan.system)}`;
-  const folder = await createRunDirectory(request.store, name, startedAt);
+  const directory = await createRunDirectory(request.store, name, startedAt);
   const { operations, ...rest } = plan;
   const saved: SavedTest = {
     schema: 1,
     hasRecoveryCheck: true,
     name,
     startedAt: startedAt.toISOString(),
-    command: formatReproduceCommand(plan, parts, folder),
-    ...makePortable(rest, folder.path),
+    command: formatReproduceCommand(plan, parts, directory),
+    ...makePortable(rest, directory.path),
     facts: { ...describeMachine(), ...bugFacts(plan, parts), ...request.facts },
   };
-  await writeJson(join(folder.path, planFile), saved);
-  if (operations !== undefined) await writeArtifacts(folder, [serializeOperations(operations)]);
-  const execution = await executeIntoDirectory(folder, request, listener).catch(
+  await writeJson(join(directory.path, planFile), saved);
+  if (operations !== undefined) await writeArtifacts(directory, [serializeOperations(operations)]);
+  const execution = await executeIntoDirectory(directory, request, listener).catch(
     async (cause: unknown) => {
       const stack = cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
-      await tryWriteArtifacts(folder, [{ path: 'crash.txt', content: `${stack}\n` }]);
-      throw new BrokenOff(folder, cause);
+      await tryWriteArtifacts(directory, [{ path: 'crash.txt', content: `${stack}\n` }]);
+      throw new BrokenOff(directory, cause);
     },
   );
   const facts = { ...saved.facts, ...execution.facts };
   // From here on, a full disk must not prevent the verdict from being shown.
   const problems = [
-    ...(await tryWriteArtifacts(folder, [jsonArtifact(planFile, { ...saved, facts })])),
+    ...(await tryWriteArtifacts(directory, [jsonArtifact(planFile, { ...saved, facts })])),
   ];
   listener.onProgress?.({ ...checkingProgress, elapsedMs: plan.timeMs, totalMs: plan.timeMs });
   // Ctrl-C during the workload asks for a verdict on the partial history; only a second one cancels
   // the check.
   const signal = execution.cutShort === null ? listener.signal : undefined;
-  const results = await checkRun(plan, execution, { folder, parts, ...(signal && { signal }) });
+  const results = await checkRun(plan, execution, { directory, parts, ...(signal && { signal }) });
   problems.push(
-    ...(await tryWriteArtifacts(folder, [jsonArtifact(resultsFile, { schema: 1, ...results })])),
+    ...(await tryWriteArtifacts(directory, [jsonArtifact(resultsFile, { schema: 1, ...results })])),
   );
   const run: Run & WithStatusSamples = {
     name,
-    path: folder.path,
+    path: directory.path,
     startedAt: saved.startedAt,
     command: saved.command,
     plan,
@@ -148,7 +148,7 @@ export async function recordRun(
     results,
     statusSamples: execution.statusSamples,
   };
-  return { run, folder, problems };
+  return { run, directory, problems };
 }
 
 /**
@@ -182,17 +182,17 @@ export async function checkRun(
   plan: Plan,
   execution: Execution,
   {
-    folder,
+    directory,
     parts,
     ...context
-  }: Pick<CheckContext, 'signal'> & { readonly folder: RunDirectory; readonly parts?: Parts },
+  }: Pick<CheckContext, 'signal'> & { readonly directory: RunDirectory; readonly parts?: Parts },
 ): Promise<Results> {
   const found = parts ?? (await loadParts(plan));
   const { workload, system } = found;
   const results = await evaluateRun(plan, execution, workload.checker(plan), {
     ...context,
     threads: availableParallelism(),
-    others: createLogCheckers({ plan, system, execution, folder }),
+    others: createLogCheckers({ plan, system, execution, directory }),
     unsupported: listUnsupported(plan, found),
     reads: workload.reads,
   });

@@ -36,11 +36,11 @@ export interface ShrunkHistory {
 
 /** Shrinks the recorded history of a saved run. */
 export async function shrinkHistory(saved: FailedRun, work: ShrinkWork): Promise<ShrunkHistory> {
-  const { folder, signature, test, history } = saved;
+  const { directory, signature, test, history } = saved;
   const workload = await findPlannedWorkload(test.plan);
   const checker = workload.checker(test.plan);
-  const failing = { name: folder.path, history, checker, signature };
-  return shrinkFailingHistory(failing, join(folder.path, shrunkFile), work);
+  const failing = { name: directory.path, history, checker, signature };
+  return shrinkFailingHistory(failing, join(directory.path, shrunkFile), work);
 }
 
 /** A history that fails its checker. */

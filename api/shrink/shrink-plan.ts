@@ -34,7 +34,7 @@ export async function shrinkPlan(saved: FailedRun, work: ShrinkWork): Promise<Sh
   const { best, isMinimal, first } = await searchFrom(saved, budget, work);
   return {
     kind: 'run',
-    shrunkFrom: saved.folder.path,
+    shrunkFrom: saved.directory.path,
     signature: saved.signature,
     runs: budget.runs(),
     isMinimal,
@@ -49,10 +49,10 @@ async function searchFrom(
   budget: Budget,
   { onNote, onProgress }: ShrinkWork,
 ): Promise<{ readonly first: Plan; readonly best: Plan; readonly isMinimal: boolean }> {
-  const { signature, folder, test } = saved;
+  const { signature, directory, test } = saved;
   const recorded = toRecordedRun(saved);
   onNote?.(
-    `dtest shrink ${folder.path} · ${signature} · ${formatPlanSize(createExplicitPlan(recorded))}`,
+    `dtest shrink ${directory.path} · ${signature} · ${formatPlanSize(createExplicitPlan(recorded))}`,
   );
   const onAttempt = (pass: string, best: Plan): void =>
     onProgress?.({
@@ -75,12 +75,12 @@ async function searchFrom(
 
 async function save(
   plan: Plan,
-  { folder, signature }: FailedRun,
+  { directory, signature }: FailedRun,
   { budget, work }: { readonly budget: Budget; readonly work: ShrinkWork },
 ): Promise<RunResult> {
   const { world } = await chooseWorld('sim');
-  const facts = { shrunkFrom: folder.path, shrinkRuns: budget.runs(), signature };
-  work.onNote?.(`running and saving the smallest plan, shrunk from ${shellQuote(folder.path)}`);
+  const facts = { shrunkFrom: directory.path, shrinkRuns: budget.runs(), signature };
+  work.onNote?.(`running and saving the smallest plan, shrunk from ${shellQuote(directory.path)}`);
   const parts = await loadParts(plan);
   return cleanAndRun({ plan, parts, world, store: work.store, keep: false, facts }, work);
 }

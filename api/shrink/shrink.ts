@@ -62,16 +62,16 @@ async function openFailed(
   { store, system }: Completed<typeof shrinkOptions>,
 ): Promise<FailedRun> {
   const saved = await openRun(store, run, system);
-  const { results, folder } = saved;
+  const { results, directory } = saved;
   if (results === undefined) {
     throw new UsageError(
-      `expected a run with a verdict in ${folder.path}, got one that was aborted; dtest report checks it`,
+      `expected a run with a verdict in ${directory.path}, got one that was aborted; dtest report checks it`,
     );
   }
   const signature = getFailureSignature(results.verdict);
   if (signature === null) {
     throw new UsageError(
-      `expected a run that failed, got one that is ${results.valid}: there is nothing to shrink in ${folder.path}`,
+      `expected a run that failed, got one that is ${results.valid}: there is nothing to shrink in ${directory.path}`,
     );
   }
   return { ...saved, results, signature };

@@ -55,7 +55,9 @@ export function formatBench(bench: Bench, { path, interrupted, problem }: BenchO
     '',
     `saved      ${path}/bench.json`,
     ...(bench.rounds.length === 0 ? [] : [`report     ${problem ?? `${path}/bench-report.html`}`]),
-    ...(typeof bench.facts.world === 'string' ? [`world      ${formatWorld(bench.facts.world)}`] : []),
+    ...(typeof bench.facts.world === 'string'
+      ? [`world      ${formatWorld(bench.facts.world)}`]
+      : []),
     `reproduce  ${bench.command}`,
   ].join('\n');
 }

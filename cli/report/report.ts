@@ -37,11 +37,11 @@ async function reportRun(text: string, { store, open }: ReportRequest): Promise<
   const results = saved.results ?? (await checkAbortedRun(saved));
   const sampled = {
     ...toRun(saved, results),
-    statusSamples: await readStatusSamples(saved.folder),
+    statusSamples: await readStatusSamples(saved.directory),
   };
-  const run = await withRecords(sampled, saved.folder);
-  const problems = await renderReports(run, saved.folder);
-  if (open) await openInBrowser(join(saved.folder.path, 'report.html'));
+  const run = await withRecords(sampled, saved.directory);
+  const problems = await renderReports(run, saved.directory);
+  if (open) await openInBrowser(join(saved.directory.path, 'report.html'));
   // The exit code reflects the rendering of the report, not the verdict.
   const exitCode = problems.length === 0 ? exitCodes.valid : exitCodes.error;
   return { text: [formatSummary(run), ...problems].join('\n'), json: runJson(run), exitCode };
@@ -54,7 +54,7 @@ export async function checkAbortedRun(saved: SavedRun): Promise<Results> {
   const { plan } = saved.test;
   const execution: Execution = {
     history: saved.history,
-    statusSamples: await readStatusSamples(saved.folder),
+    statusSamples: await readStatusSamples(saved.directory),
     mainEndNs: Math.min(lastNs, plan.timeMs * 1e6),
     facts: saved.test.facts,
     notRecovered: null,
@@ -62,9 +62,9 @@ export async function checkAbortedRun(saved: SavedRun): Promise<Results> {
     outside: [],
     unissued: 0,
     cutShort: 'dtest itself was killed before the end',
-    breaches: [],
+    invariantViolations: [],
   };
-  const results = await checkRun(plan, execution, { folder: saved.folder });
-  await writeJson(join(saved.folder.path, resultsFile), { schema: 1, ...results });
+  const results = await checkRun(plan, execution, { directory: saved.directory });
+  await writeJson(join(saved.directory.path, resultsFile), { schema: 1, ...results });
   return results;
 }

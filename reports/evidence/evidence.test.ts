@@ -39,7 +39,7 @@ describe('evidence', () => {
       details: { failures: [value] },
     };
     expect(collectEvidence(verdict)).toEqual([
-      { checker: 'c', failures: [], cycles: [], breaches: [], unreadable: [value] },
+      { checker: 'c', failures: [], cycles: [], invariantViolations: [], unreadable: [value] },
     ]);
   });
 
@@ -54,7 +54,7 @@ describe('evidence', () => {
         checker: 'invariants',
         failures: [],
         cycles: [],
-        breaches: [brokenInvariant, everywhere],
+        invariantViolations: [brokenInvariant, everywhere],
         unreadable: [odd],
       },
     ]);

@@ -12,7 +12,7 @@ export interface Evidence {
   readonly checker: string;
   readonly failures: readonly LinearizabilityFailure[];
   readonly cycles: readonly TransactionCycle[];
-  readonly breaches: readonly InvariantViolation[];
+  readonly invariantViolations: readonly InvariantViolation[];
   readonly unreadable: readonly Json[];
 }
 
@@ -28,10 +28,14 @@ export function collectEvidence(verdict: Verdict): Evidence[] {
 function ownEvidence({ checker, valid, details, parts }: Verdict): Evidence | null {
   const failures = readAll(details?.failures, parseFailure);
   const cycles = readAll(details?.cycles, parseCycle);
-  const breaches = readAll(details?.breaches, parseInvariantViolation);
-  const read = { failures: failures.read, cycles: cycles.read, breaches: breaches.read };
-  if (failures.found + cycles.found + breaches.found > 0) {
-    const unreadable = [failures, cycles, breaches].flatMap((each) => each.unreadable);
+  const invariantViolations = readAll(details?.breaches, parseInvariantViolation);
+  const read = {
+    failures: failures.read,
+    cycles: cycles.read,
+    invariantViolations: invariantViolations.read,
+  };
+  if (failures.found + cycles.found + invariantViolations.found > 0) {
+    const unreadable = [failures, cycles, invariantViolations].flatMap((each) => each.unreadable);
     return { checker, ...read, unreadable };
   }
   // Keep the details of a checker with a custom evidence format, so that they can be shown as JSON.

@@ -15,7 +15,7 @@ export type SelectedEvidence = {
 } & (
   | { readonly kind: 'failure'; readonly failure: LinearizabilityFailure }
   | { readonly kind: 'cycle'; readonly cycle: TransactionCycle }
-  | { readonly kind: 'breach'; readonly brokenInvariant: InvariantViolation }
+  | { readonly kind: 'invariant'; readonly brokenInvariant: InvariantViolation }
   | { readonly kind: 'finding'; readonly example: JsonObject }
   /** The part has only its summary, and possibly `details.witness` with a node and a time. */
   | { readonly kind: 'other' }
@@ -29,14 +29,14 @@ export type SelectedEvidence = {
 export function selectEvidence(verdict: Verdict): SelectedEvidence | null {
   const part = findDecidingPart(verdict);
   if (part === null) return null;
-  const { failures = [], cycles = [], breaches = [] } = collectEvidence(part)[0] ?? {};
+  const { failures = [], cycles = [], invariantViolations = [] } = collectEvidence(part)[0] ?? {};
   const isQuoted = ({ summary }: { readonly summary: string }): boolean =>
     part.summary.includes(summary);
   const { summary } = part;
 
-  const brokenInvariant = breaches.find(isQuoted);
+  const brokenInvariant = invariantViolations.find(isQuoted);
   if (brokenInvariant !== undefined) {
-    return { kind: 'breach', part, anomaly: 'invariant violation', summary, brokenInvariant };
+    return { kind: 'invariant', part, anomaly: 'invariant violation', summary, brokenInvariant };
   }
   const failure = failures.find(isQuoted);
   if (failure !== undefined) {

@@ -85,7 +85,7 @@ function locateOrigin(evidence: SelectedEvidence): Origin {
   switch (evidence.kind) {
     case 'failure':
       return { ...unknown, key: evidence.failure.key, atNs: evidence.failure.window.toNs };
-    case 'breach':
+    case 'invariant':
       return {
         ...unknown,
         node: evidence.brokenInvariant.node ?? null,
@@ -117,7 +117,7 @@ function listReferences(evidence: SelectedEvidence): readonly Reference[] {
       }));
     case 'finding':
       return listFindingReferences(evidence.example);
-    case 'breach':
+    case 'invariant':
     case 'other':
       return [];
   }

@@ -23,7 +23,7 @@ export interface Violation {
 
 /** Converts a counterexample to the input of the explanation. */
 export function toViolation({ witness, evidence, records }: Counterexample): Violation {
-  const brokenInvariant = evidence.kind === 'breach' ? evidence.brokenInvariant : undefined;
+  const brokenInvariant = evidence.kind === 'invariant' ? evidence.brokenInvariant : undefined;
   const starts = [
     ...witness.operations.map(({ callNs }) => callNs),
     ...witness.faults.map(({ beginNs }) => beginNs),

@@ -57,7 +57,7 @@ export function findEvidenceRegions(
       ...failures.map((failure) => failureRegion(failure)),
       ...cycles.map(cycleRegion),
     ]),
-    ...evidence.flatMap((each) => each.breaches).map(invariantRegion),
+    ...evidence.flatMap((each) => each.invariantViolations).map(invariantRegion),
   ].filter((each) => !first.some((witness) => sameData(witness, each)));
   return [...first, ...others]
     .slice(0, maxRegions)
@@ -67,7 +67,7 @@ export function findEvidenceRegions(
 function witnessRegions({ evidence, witness }: Counterexample): EvidenceRegion[] {
   if (evidence.kind === 'failure') return [failureRegion(evidence.failure)];
   if (evidence.kind === 'cycle') return [cycleRegion(evidence.cycle)];
-  if (evidence.kind === 'breach') return [invariantRegion(evidence.brokenInvariant)];
+  if (evidence.kind === 'invariant') return [invariantRegion(evidence.brokenInvariant)];
   if (witness.operations.length === 0) return [];
   return [failureRegion(toDrawable(witness), witness.anomaly)];
 }

@@ -33,8 +33,8 @@ export function evidenceSection(recorded: ReportInput): Markup | null {
   const caveat = describeCaveat(counterexample.witness);
   const others = collectEvidence(recorded.results.verdict)
     .map((each) => omitWitness(each, counterexample))
-    .filter(({ failures, cycles, breaches, unreadable }) =>
-      [failures, cycles, breaches, unreadable].some(({ length }) => length > 0),
+    .filter(({ failures, cycles, invariantViolations, unreadable }) =>
+      [failures, cycles, invariantViolations, unreadable].some(({ length }) => length > 0),
     )
     .map((each, at) => checkerEvidence(each, `evidence-${String(at)}`, bands));
   return markup`<section id="evidence"><h2>Evidence: ${describeAnomaly(counterexample.witness)}</h2>
@@ -51,7 +51,7 @@ function renderWitness({ evidence, witness }: Counterexample): Markup {
   if (evidence.kind === 'cycle') {
     return markup`${cycleCard(evidence.cycle, id)}${renderExchanges(witness.operations)}${faults}`;
   }
-  if (evidence.kind === 'breach')
+  if (evidence.kind === 'invariant')
     return markup`${invariantCard([evidence.brokenInvariant])}${faults}`;
   if (witness.operations.length === 0) {
     const { details, checker, summary } = evidence.part;
@@ -70,14 +70,14 @@ ${renderExchanges(witness.operations)}</article>`;
 
 function omitWitness(all: Evidence, { evidence, witness }: Counterexample): Evidence {
   const isOther = ({ summary }: { readonly summary: string }): boolean =>
-    summary !== (evidence.kind === 'breach' ? evidence.brokenInvariant : evidence).summary;
+    summary !== (evidence.kind === 'invariant' ? evidence.brokenInvariant : evidence).summary;
   const isShownWhole =
     (evidence.kind === 'finding' || evidence.kind === 'other') && witness.operations.length === 0;
   return {
     ...all,
     failures: all.failures.filter(isOther),
     cycles: all.cycles.filter(isOther),
-    breaches: all.breaches.filter(isOther),
+    invariantViolations: all.invariantViolations.filter(isOther),
     unreadable: all.unreadable.filter((each) => !isShownWhole || each !== evidence.part.details),
   };
 }
@@ -92,7 +92,7 @@ function renderStage(picture: Markup): Markup {
 }
 
 function checkerEvidence(evidence: Evidence, id: string, bands: readonly FaultBand[]): Markup {
-  const { checker, failures, cycles, breaches, unreadable } = evidence;
+  const { checker, failures, cycles, invariantViolations, unreadable } = evidence;
   const cards = failures
     .slice(0, maxFailures)
     .map((failure, at) =>
@@ -102,8 +102,8 @@ function checkerEvidence(evidence: Evidence, id: string, bands: readonly FaultBa
 ${omittedNote(failures, 'more failure', checker)}
 ${cycles.slice(0, maxFailures).map((cycle, at) => cycleCard(cycle, `${id}-cycle-${String(at)}`))}
 ${omittedNote(cycles, 'more cycle', checker)}
-${breaches.length > 0 && invariantCard(breaches)}
-${omittedNote(breaches, 'more invariant violation', checker)}
+${invariantViolations.length > 0 && invariantCard(invariantViolations)}
+${omittedNote(invariantViolations, 'more invariant violation', checker)}
 ${unreadable.slice(0, maxFailures).map((each) => otherCard(each, checker))}`;
 }
 
@@ -131,8 +131,8 @@ function otherCard(evidence: Json, checker: string): Markup {
   return markup`<article class="failure">${lists}<details><summary>Raw evidence from ${shorten(checker, 80)}</summary>${rawJson}</details></article>`;
 }
 
-function invariantCard(breaches: readonly InvariantViolation[]): Markup {
-  const rows = breaches
+function invariantCard(invariantViolations: readonly InvariantViolation[]): Markup {
+  const rows = invariantViolations
     .slice(0, maxFailures)
     .map(
       ({ invariant, node, timeNs, summary }) =>

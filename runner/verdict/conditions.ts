@@ -116,8 +116,8 @@ function unlessSimulated({ world }: Plan, problem: string | null = null): string
   return problem === null || world === 'sim' ? [] : [problem];
 }
 
-function checkInvariants({ execution: { breaches } }: RunFacts): Verdict | null {
-  const [first] = breaches;
+function checkInvariants({ execution: { invariantViolations } }: RunFacts): Verdict | null {
+  const [first] = invariantViolations;
   if (first === undefined) return null;
   const { invariant, node, timeNs, summary } = first;
   const where = node === undefined ? '' : ` on ${node}`;
@@ -125,7 +125,7 @@ function checkInvariants({ execution: { breaches } }: RunFacts): Verdict | null 
     checker: 'invariants',
     valid: 'invalid',
     summary: `${invariant} did not hold${where} after ${(timeNs / 1e9).toFixed(3)} s: ${summary}`,
-    details: { breaches: breaches.map((brokenInvariant) => ({ ...brokenInvariant })) },
+    details: { breaches: invariantViolations.map((brokenInvariant) => ({ ...brokenInvariant })) },
   };
 }
 

@@ -48,7 +48,7 @@ function evaluate(
     outside: [],
     cutShort: null,
     unissued: 0,
-    breaches: [],
+    invariantViolations: [],
   };
   return evaluateRun({ ...plan, ...more }, execution, content, { others });
 }

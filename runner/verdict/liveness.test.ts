@@ -68,7 +68,7 @@ function evaluate(
     notAtRest: null,
     outside: [],
     cutShort: null,
-    breaches: [],
+    invariantViolations: [],
     ...more,
   };
   return checkLiveness({ ...plan, ...changed }, execution);

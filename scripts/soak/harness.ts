@@ -34,20 +34,20 @@ async function executeSoakRun(soakRun: SoakRequest): Promise<SoakOutcome> {
   const options = validateOptions(runOptions, chooseOptions(soakRun));
   const parts = resolveParts('rw', await findSystem(options.system));
   const plan = shortenPlan(createPlan(parts, soakRun.world, options));
-  const folder = await createRunDirectory(soakRun.store, soakRun.name, new Date());
+  const directory = await createRunDirectory(soakRun.store, soakRun.name, new Date());
   const request = { plan, parts, world: await loadWorld(soakRun.world), keep: false };
   const done = new AbortController();
-  const execution = await executeIntoDirectory(folder, request, {
+  const execution = await executeIntoDirectory(directory, request, {
     signal: done.signal,
     onProgress({ faults, phase }) {
       if (faults.length > 0) process.send?.('injected');
       if (faults.length > 0 || phase !== 'running' || soakRun.isKilled) return;
-      const events = readFileSync(join(folder.path, historyFile), 'utf8');
+      const events = readFileSync(join(directory.path, historyFile), 'utf8');
       if (events.match(/"phase":"(end|failed)"/g)?.length === plan.faults.length) done.abort();
     },
   });
   const { valid, reason, verdict, faults, stats } = await checkRun(plan, execution, {
-    folder,
+    directory,
     parts,
   });
   const isRight = verdict.parts?.every(

@@ -77,7 +77,9 @@ function textOf(value: unknown): string | null {
 /** Creates a node that has only addresses. Load threads cannot control processes. */
 function addressOnlyNode(target: LoadTarget): Node {
   const reject = (): Promise<never> =>
-    Promise.reject(new Error(`expected only requests to ${target.id}; a load thread cannot control its process`));
+    Promise.reject(
+      new Error(`expected only requests to ${target.id}; a load thread cannot control its process`),
+    );
   return {
     id: target.id,
     get addresses() {

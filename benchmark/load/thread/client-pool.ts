@@ -103,7 +103,8 @@ export function createClientPool(options: ClientPoolOptions): ClientPool {
 function connect(state: PoolState, index: number, nodeIndex: number): LoadClient {
   const { system, targets, clock, job } = state.options;
   const target = targets[nodeIndex % targets.length];
-  if (target === undefined) throw new Error('expected at least one node to send requests to, got none');
+  if (target === undefined)
+    throw new Error('expected at least one node to send requests to, got none');
   return loadClient(system, target, {
     settings: job.settings,
     timeoutMs: job.timeoutMs,

@@ -40,17 +40,17 @@ export async function runTrial(words: string, expected: Validity): Promise<Trial
   const { plan, parts } = planTrial(words);
   const { world } = await chooseWorld(plan.world, parts.system);
   const store = await mkdtemp(join(tmpdir(), 'dtest-finding-'));
-  const folder = await createRunDirectory(store, `${plan.system}-${plan.seed}`, new Date());
+  const directory = await createRunDirectory(store, `${plan.system}-${plan.seed}`, new Date());
   const beganMs = performance.now();
-  const found = await executeIntoDirectory(folder, { plan, parts, world, keep: false }, {}).then(
+  const found = await executeIntoDirectory(directory, { plan, parts, world, keep: false }, {}).then(
     async (execution) => {
-      const { valid, reason, verdict } = await checkRun(plan, execution, { folder, parts });
+      const { valid, reason, verdict } = await checkRun(plan, execution, { directory, parts });
       return { valid, reason, excerpt: formatExcerpt(verdict, execution.history) };
     },
     (error: unknown) => ({ valid: 'unknown', reason: messageOf(error), excerpt: [] }) as const,
   );
   const seconds = Math.round((performance.now() - beganMs) / 1000);
-  if (found.valid !== expected) return { ...found, seconds, kept: folder.path };
+  if (found.valid !== expected) return { ...found, seconds, kept: directory.path };
   await rm(store, { recursive: true });
   return { ...found, seconds };
 }
