@@ -11,7 +11,7 @@ import { collectFaultNeeds } from '../core/fault-needs.ts';
 import { hasStorage } from '../core/real-node.ts';
 import { withAdministration } from './faults/administrator.ts';
 import { type StopConditions, createStopConditions } from './stop-conditions.ts';
-import { observe } from './observer.ts';
+import { type Observer, observe } from './observer.ts';
 import { areLinksUsed } from './faults/link-use.ts';
 import { shouldVerifyHealing, verifyHealing } from './faults/healing.ts';
 import { createKeyGuard } from './clients/key-guard.ts';
@@ -24,7 +24,6 @@ import { checkRecovery } from './phases/recovery.ts';
 import { waitForReplicas } from './phases/replica-catch-up.ts';
 import { withRestarts } from './faults/restarts.ts';
 import { countInDoubt } from './in-doubt.ts';
-import { countRequestsByNode } from './request-counts.ts';
 import type { RunContext } from './run-context.ts';
 import { checkStart } from './phases/start-check.ts';
 import type { LoadBalancer } from './load-balancer.ts';
@@ -291,4 +290,21 @@ function saveLogsOnDispose(cluster: Cluster, { onLog }: RunListener): AsyncDispo
       }
     },
   };
+}
+
+/**
+ * Returns the number of requests that each node served; undefined if the nodes do not count them.
+ */
+async function countRequestsByNode(
+  observer: Pick<Observer, 'statusSamples' | 'look'>,
+): Promise<Readonly<Record<NodeId, number>> | undefined> {
+  const counted = (statuses: Observer['statusSamples'][number]['statuses']): [NodeId, number][] =>
+    Object.entries(statuses).flatMap(([id, status]) => {
+      const own = status?.counters?.carriedOut;
+      return own === undefined ? [] : [[id, own]];
+    });
+  // Other systems are not polled again.
+  if (!observer.statusSamples.some(({ statuses }) => counted(statuses).length > 0))
+    return undefined;
+  return Object.fromEntries(counted((await observer.look()).statuses));
 }

@@ -1,4 +1,5 @@
 import type { Plan } from '../../core/run.ts';
+import { plural } from '../../reports/format.ts';
 import { createExplicitPlan } from '../../runner/explicit-plan.ts';
 import { shellQuote } from '../run/command-line.ts';
 import { UsageError } from '../failure.ts';
@@ -9,7 +10,6 @@ import { chooseWorld } from '../worlds/worlds.ts';
 import { type Budget, createBudget } from './budget.ts';
 import { searchPlan } from './search-plan.ts';
 import type { FailedRun, ShrinkWork } from './failed-run.ts';
-import { formatPlanSize } from './sizes.ts';
 
 /** The result of shrinking a simulated run. */
 export interface ShrunkRun {
@@ -83,4 +83,10 @@ async function save(
   work.onNote?.(`running and saving the smallest plan, shrunk from ${shellQuote(directory.path)}`);
   const parts = await loadParts(plan);
   return cleanAndRun({ plan, parts, world, store: work.store, keep: false, facts }, work);
+}
+
+/** Formats the size of a plan: `12 operations, 2 faults, 3 nodes`. */
+function formatPlanSize({ operations = [], faults, nodes }: Plan): string {
+  const parts = [plural(operations.length, 'operation'), plural(faults.length, 'fault')];
+  return [...parts, plural(nodes, 'node')].join(', ');
 }

@@ -1,7 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { cpus, totalmem } from 'node:os';
+import { formatArguments } from '../../api/options/arguments.ts';
+import { shellQuote } from '../../api/run/command-line.ts';
 import type { Bench } from '../../core/bench.ts';
 import type { Json } from '../../core/json.ts';
+import { sameData } from '../../core/same-data.ts';
 import { type Validity, mergeValidity } from '../../core/verdict.ts';
 import { createLoadGenerator } from '../load/generator.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
@@ -13,9 +16,9 @@ import type { Given } from '../../api/options/option.ts';
 import type { ProgressOptions } from '../../api/progress-options.ts';
 import { removeLeftovers } from '../../api/worlds/clean-worlds.ts';
 import { openBaseline } from './baseline.ts';
-import { formatBenchCommand } from './command-line.ts';
 import { estimateDuration, formatHeading } from './estimate.ts';
 import { executeBench, planRounds } from './execute.ts';
+import { nonEmpty } from './number-lists.ts';
 import { type ResolvedBenchOptions, benchOptions } from './options.ts';
 import { type BenchStep, createBenchProgress } from './progress.ts';
 import { renderReport } from './render.ts';
@@ -126,4 +129,21 @@ function speedFacts(): Readonly<Record<string, Json>> {
 function validityOf({ rounds }: Bench): Validity {
   if (rounds.length === 0) return 'unknown';
   return mergeValidity(rounds.map(({ verdict }) => verdict.valid));
+}
+
+/**
+ * Options that are not copied as flags: systems become arguments, the resolved world and seed are
+ * appended, and the results directory is omitted.
+ */
+const excluded = ['systems', 'world', 'seed', 'store'];
+
+/** Formats the command that reproduces the benchmark. */
+function formatBenchCommand(options: ResolvedBenchOptions, { world, seed }: BenchRequest): string {
+  const defaults = new Map(Object.entries(validateOptions(benchOptions, {})));
+  const overridden = Object.entries(options).filter(
+    ([name, value]) => !excluded.includes(name) && !sameData(value, defaults.get(name)),
+  );
+  const flags = formatArguments(benchOptions, Object.fromEntries(overridden));
+  const args = [...nonEmpty(options.systems), ...flags, '--world', world, '--seed', String(seed)];
+  return ['dtest bench', ...args.map(shellQuote)].join(' ');
 }

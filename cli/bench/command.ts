@@ -1,10 +1,11 @@
 import { Args } from '@oclif/core';
 import { benchOptions } from '../../benchmark/run/options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
-import { givenOptions } from '../shared/given-options.ts';
+import { type ParsedLine, givenOptions } from '../shared/given-options.ts';
 import { runFlags } from '../run/flags.ts';
-import { appliesToBench } from './configured.ts';
 import { benchFlags } from './flags.ts';
+
+const inheritedOptions = ['nodes', 'quiet', 'seed', 'store', 'time', 'timeout'];
 
 export default class Bench extends BaseCommand {
   static override readonly summary =
@@ -75,4 +76,15 @@ export default class Bench extends BaseCommand {
     const isGated = options.failOn !== undefined;
     return this.finish(await outputBench(finished, { junit, markdown }, { isGated }));
   }
+}
+
+/**
+ * Returns whether a value of `dtest.config.ts` applies to a benchmark. The world and duration do.
+ * Load, faults and system settings must be passed explicitly, because they define what is measured.
+ */
+function appliesToBench(name: string, value: unknown, { argv }: ParsedLine): boolean {
+  if (name === 'system') return argv.length === 0;
+  // A project may run its tests in the simulator, but virtual time cannot be benchmarked.
+  if (name === 'world') return value !== 'sim';
+  return inheritedOptions.includes(name);
 }

@@ -1,7 +1,7 @@
 import { Flags } from '@oclif/core';
+import type { CleanResult } from '../../api/worlds/clean-worlds.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';
-import { formatCleanResult } from './format.ts';
 
 export default class Clean extends BaseCommand {
   static override readonly summary = 'Remove clusters that interrupted runs or --keep left behind.';
@@ -29,4 +29,9 @@ export default class Clean extends BaseCommand {
     process.exitCode = cleaned.failed.length === 0 ? exitCodes.valid : exitCodes.error;
     return cleaned;
   }
+}
+
+function formatCleanResult({ removed, failed }: CleanResult): string {
+  const lines = [...removed, ...failed.map((line) => `not cleaned: ${line}`)];
+  return lines.length === 0 ? 'nothing was left behind' : lines.join('\n');
 }

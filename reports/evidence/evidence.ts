@@ -2,10 +2,9 @@ import type { LinearizabilityFailure, TransactionCycle } from '../../core/eviden
 import type { InvariantViolation } from '../../core/invariant.ts';
 import type { Json } from '../../core/json.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import { parseInvariantViolation } from './invariant-violation.ts';
 import { parseCycle } from './cycle.ts';
 import { parseFailure } from './failure.ts';
-import { isList } from './json.ts';
+import { isFiniteNumber, isList, isObject } from './json.ts';
 
 /** The parsed evidence of a verdict. Items in an unknown format are kept in `unreadable`. */
 export interface Evidence {
@@ -52,4 +51,14 @@ function readAll<T>(value: Json | undefined, read: (item: Json) => T | null) {
     read: items.flatMap(({ item }) => (item === null ? [] : [item])),
     unreadable: items.flatMap(({ each, item }) => (item === null ? [each] : [])),
   };
+}
+
+/** Parses an invariant violation. Returns `null` if it is malformed. */
+function parseInvariantViolation(value: Json): InvariantViolation | null {
+  if (!isObject(value)) return null;
+  const { invariant, node, timeNs, summary } = value;
+  if (typeof invariant !== 'string' || typeof summary !== 'string') return null;
+  if (!isFiniteNumber(timeNs)) return null;
+  if (node === undefined) return { invariant, timeNs, summary };
+  return typeof node === 'string' ? { invariant, node, timeNs, summary } : null;
 }

@@ -1,17 +1,18 @@
 import { writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
+import { nemeses } from '../../nemesis/index.ts';
 import { readScriptFlags } from '../perf/script-flags.ts';
 import {
-  type SearchResult,
-  type SearchLimits,
   type BugSearch,
-  listSearches,
-  listControlSearches,
+  type SearchLimits,
+  type SearchResult,
+  createSearchPlanner,
   listBlackBoxSearches,
+  listControlSearches,
+  listSearches,
 } from './hunt.ts';
 import { runSearches } from './run-searches.ts';
 import { renderBugsPage } from './table.ts';
-import { withDefaultArguments } from './default-arguments.ts';
 import { openResultJournal } from '../perf/journal.ts';
 
 const usage = `Usage: npm run bugs -- [flags]
@@ -91,4 +92,18 @@ function printResult(result: SearchResult): void {
   process.stdout.write(
     `${isAsWanted ? '✓' : '✗'} ${hunt.system} ${what}: ${about}${why}${errors}\n`,
   );
+}
+
+/**
+ * Returns the search for the same bug with the arguments of a default campaign. It keeps only what
+ * seeds do not choose: the workload, the mode, and faults outside the system's assumptions.
+ */
+function withDefaultArguments(hunt: BugSearch): BugSearch {
+  const { workload, mode, nemesis } = createSearchPlanner(hunt)(1);
+  const outside = nemesis.filter(
+    (name) => nemeses[name]?.effects?.violatesAssumption !== undefined,
+  );
+  const pace = mode === 'liveness' ? '--mode liveness --rate 17 --time 60s' : '--time 10s';
+  const words = `${workload} --swarm wide --nemesis ${['all', ...outside].join()} ${pace}`;
+  return { ...hunt, words: words.split(' ') };
 }

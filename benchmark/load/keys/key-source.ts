@@ -1,6 +1,5 @@
 import type { KeyChoice } from '../../../core/bench.ts';
 import { type Rng, rngOf } from '../../../core/rng.ts';
-import { buildCdf, searchCdf } from './cumulative.ts';
 
 /** Chooses the key of the next operation. */
 export interface KeySource {
@@ -92,4 +91,28 @@ export function permuteKeys(count: number, seed: number): Uint32Array {
     keys[other] = moved;
   }
   return keys;
+}
+
+/** Builds a cumulative distribution that ends at 1. It is exact and takes eight bytes per entry. */
+function buildCdf(count: number, weightOf: (index: number) => number): Float64Array {
+  const sums = new Float64Array(count);
+  let sum = 0;
+  for (let index = 0; index < count; index++) {
+    sum += weightOf(index);
+    sums[index] = sum;
+  }
+  for (let index = 0; index < count; index++) sums[index] = (sums[index] ?? 0) / sum;
+  return sums;
+}
+
+/** Returns the first index whose cumulative probability exceeds `draw`, which is in [0, 1). */
+function searchCdf(sums: Float64Array, draw: number): number {
+  let low = 0;
+  let high = sums.length - 1;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((sums[middle] ?? 1) > draw) high = middle;
+    else low = middle + 1;
+  }
+  return low;
 }

@@ -6,7 +6,6 @@ import { listen } from '../listen.ts';
 import type { InboundPeer, Acceptor } from './carrier.ts';
 import { validateHello } from './hello.ts';
 import type { OnMessage, PeerLog } from './peer-transport.ts';
-import { detectTransport } from './detect-transport.ts';
 
 export interface InboundOptions {
   readonly self: NodeId;
@@ -189,4 +188,13 @@ function sweep(listener: ListenerState): void {
     const timeoutMs = connection.from === null ? handshakeTimeoutMs : idleTimeoutMs;
     if (nowMs - connection.lastReceivedMs > timeoutMs) reject(listener, connection);
   }
+}
+
+/** Detects a connection's transport from its first bytes. Returns null if they are inconclusive. */
+function detectTransport(bytes: Uint8Array): TransportName | null {
+  const start = Buffer.from(bytes.subarray(0, 16)).toString('latin1');
+  if (start.startsWith('PRI * HTTP/2')) return 'grpc';
+  if (/^[A-Z]{3,7} /.test(start)) return 'http';
+  // The length prefix of a hello frame, followed by its kind byte.
+  return /^\0\0[^]{2}\x01/.test(start) ? 'tcp' : null;
 }

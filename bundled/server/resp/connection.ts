@@ -8,7 +8,8 @@ import { type Client, newClient } from './command.ts';
 import { planCommand } from './commands.ts';
 import type { ConnectionOptions } from './connection-options.ts';
 import { type Render, error } from './reply-text.ts';
-import { type RequestKind, requestKind } from './request-kind.ts';
+
+type RequestKind = 'read' | 'write';
 
 /** A client connection. Replies are sent in request order. */
 export interface Connection {
@@ -262,4 +263,12 @@ function cleanUp(state: ConnectionState): void {
 
 function sizeOf(argv: readonly string[]): number {
   return argv.reduce((sum, argument) => sum + argument.length, 0);
+}
+
+/**
+ * Classifies a request. Concurrent reads and writes can overtake each other, so an ordered
+ * connection has only reads or only writes in flight. A node processes those in arrival order.
+ */
+function requestKind({ op }: Request): RequestKind {
+  return op === 'get' || op === 'lookup' ? 'read' : 'write';
 }

@@ -1,5 +1,5 @@
-import { lstat, readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { lstat, readdir, rm, rmdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { type Context, Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
 import { HTTPException } from 'hono/http-exception';
@@ -7,6 +7,8 @@ import { streamSSE } from 'hono/streaming';
 import { messageOf } from '../../../core/message-of.ts';
 import type { Comparison } from '../../../reports/comparison/comparison.ts';
 import { shorten } from '../../../reports/markup/visible.ts';
+import { repairLatest } from '../../../results/latest.ts';
+import { savedFiles } from '../../../results/run-directory.ts';
 import { parseFilter, filterEntries, paginate } from './filter.ts';
 import { type Token, isAllowedHost, isSameOrigin } from './guard.ts';
 import { commonHeaders, pagePolicy, reportPolicy } from './headers.ts';
@@ -21,7 +23,6 @@ import { serveStyle } from './pages/style.ts';
 import { trendsPage } from './pages/trends-page.ts';
 import { detectEntryKind } from './entry.ts';
 import { resolveEntryDirectory, formatEntryId, parseEntryId } from './paths.ts';
-import { removeEntry } from './remove.ts';
 import { requestedId, sendEntryNotFound, sendMessage } from './reply.ts';
 import { sendFile, sendZip } from './send.ts';
 import { type StoreIndex, createStoreIndex } from './store-index.ts';
@@ -264,4 +265,14 @@ async function deleteEntry(
   }
   await removeEntry(store, directory);
   return context.redirect('/', 303);
+}
+
+/**
+ * Deletes an entry's directory, and its parent if that is then empty. Points `latest` at the newest
+ * remaining result.
+ */
+async function removeEntry(store: string, directory: string): Promise<void> {
+  await rm(directory, { recursive: true, force: true });
+  await rmdir(dirname(directory)).catch(() => undefined);
+  await repairLatest(store, savedFiles);
 }
