@@ -5,7 +5,7 @@ import { classifyFailure } from '../runner/verdict/failure-kind.ts';
 import { loadParts } from '../api/registry/parts.ts';
 import { BrokenOff, executeRun } from '../api/run/saved-run.ts';
 import { loadWorld } from '../api/worlds/worlds.ts';
-import { type Digest, harnessErrorDigest, createDigest } from './digest.ts';
+import { type Digest, createHarnessErrorDigest, createDigest } from './digest.ts';
 import type { SaveResult, RunPool } from './simulator-pool.ts';
 
 /** The result of a run and its saved files. */
@@ -73,6 +73,9 @@ async function runOnCluster(
     };
   } catch (error) {
     const path = error instanceof BrokenOff ? error.path : null;
-    return { digest: harnessErrorDigest(error), saved: { path, failure: null, problems: [] } };
+    return {
+      digest: createHarnessErrorDigest(error),
+      saved: { path, failure: null, problems: [] },
+    };
   }
 }

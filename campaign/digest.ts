@@ -85,7 +85,7 @@ export function createDigest(ended: CompletedRun, threw: string | null): Digest 
 const emptyMetrics = { ok: 0, fail: 0, info: 0, faults: {}, virtualMs: 0, events: 0 } as const;
 
 /** Summarizes a run that was aborted by an exception. */
-export function crashDigest(error: unknown): Digest {
+export function createCrashDigest(error: unknown): Digest {
   const stack = error instanceof Error ? (error.stack ?? '') : '';
   const message = messageOf(error);
   return {
@@ -95,7 +95,7 @@ export function crashDigest(error: unknown): Digest {
 }
 
 /** Summarizes a run that exceeded its deadline. */
-export function timeoutDigest(deadlineMs: number): Digest {
+export function createTimeoutDigest(deadlineMs: number): Digest {
   const reason = `the run did not end within ${deadlineMs / 1000} s of real time`;
   return { outcome: 'unknown', kind: reason, reason, ...emptyMetrics };
 }
@@ -103,7 +103,7 @@ export function timeoutDigest(deadlineMs: number): Digest {
 /**
  * Summarizes a run that could not complete because of an error in the harness or the environment.
  */
-export function harnessErrorDigest(error: unknown): Digest {
+export function createHarnessErrorDigest(error: unknown): Digest {
   const reason = messageOf(error);
   return {
     outcome: 'unknown',

@@ -84,8 +84,8 @@ export async function assertReproducible(
   });
   await pool.simulateAll(jobs, {
     onResult({ line, plan }, digest) {
-      const was = fingerprint(line);
-      const is = fingerprint(digest);
+      const was = formatFingerprint(line);
+      const is = formatFingerprint(digest);
       if (was === is) return;
       throw new UsageError(
         `expected seed ${line.seed} of ${plan.workload} on ${plan.system} to have the same result as before (${was}), got ${is}; dtest or its systems have changed since, so start a new campaign`,
@@ -95,6 +95,6 @@ export async function assertReproducible(
 }
 
 /** Formats a run's outcome and counts, to compare two executions of the same seed. */
-export function fingerprint({ outcome, ok, fail, info, events }: Digest): string {
+export function formatFingerprint({ outcome, ok, fail, info, events }: Digest): string {
   return `${outcome}, ${ok} ok, ${fail} fail, ${info} info, ${events} events`;
 }

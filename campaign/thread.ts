@@ -5,7 +5,7 @@ import { classifyFailure } from '../runner/verdict/failure-kind.ts';
 import { messageOf } from '../api/failure.ts';
 import { simulate } from '../api/run/simulate.ts';
 import { loadParts } from '../api/registry/parts.ts';
-import { type Digest, crashDigest, createDigest } from './digest.ts';
+import { type Digest, createCrashDigest, createDigest } from './digest.ts';
 
 /** A task for a worker thread, which handles one at a time. */
 export type Task =
@@ -48,7 +48,7 @@ async function simulateTask(plan: Plan): Promise<TaskResponse> {
     const ended = { ...run, history: run.execution.history };
     return { kind: 'simulated', digest: createDigest(ended, thrown[0] ?? null) };
   } catch (error) {
-    return { kind: 'simulated', digest: crashDigest(thrown[0] ?? error) };
+    return { kind: 'simulated', digest: createCrashDigest(thrown[0] ?? error) };
   }
 }
 

@@ -1,6 +1,6 @@
 import type { CampaignSummary } from '../reports/campaign/campaign-summary.ts';
-import { campaignMarkdown } from '../reports/campaign/markdown.ts';
-import { campaignPage } from '../reports/campaign/page.ts';
+import { renderCampaignMarkdown } from '../reports/campaign/markdown.ts';
+import { renderCampaignPage } from '../reports/campaign/page.ts';
 import { jsonArtifact, tryWriteArtifacts } from '../results/run-directory.ts';
 
 /**
@@ -10,8 +10,8 @@ import { jsonArtifact, tryWriteArtifacts } from '../results/run-directory.ts';
 export async function writeSummary(summary: CampaignSummary): Promise<CampaignSummary> {
   const writeErrors = await tryWriteArtifacts(summary, [
     jsonArtifact('summary.json', summary),
-    { path: 'summary.md', content: campaignMarkdown(summary) },
-    { path: 'summary.html', content: await campaignPage(summary) },
+    { path: 'summary.md', content: renderCampaignMarkdown(summary) },
+    { path: 'summary.html', content: await renderCampaignPage(summary) },
   ]);
   return { ...summary, problems: [...summary.problems, ...writeErrors] };
 }

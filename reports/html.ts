@@ -1,7 +1,7 @@
 import type { Reporter } from '../core/reporter.ts';
 import type { Run } from '../core/run.ts';
 import { buildRunCharts } from './charts/all.ts';
-import { explanationSection } from './explanation/section.ts';
+import { renderExplanationSection } from './explanation/section.ts';
 import { type Markup, markup } from './markup/markup.ts';
 import { shorten } from './markup/visible.ts';
 import { messageBlocks } from './messages/block.ts';
@@ -34,7 +34,7 @@ function reportPage(run: Run): Promise<string> {
   const messages = messageBlocks(run);
   const parts: readonly (readonly [id: string, name: string, section: Markup | null])[] = [
     ['verdict', 'Verdict', verdictSection(run)],
-    ['explanation', 'What happened', explanationSection(run)],
+    ['explanation', 'What happened', renderExplanationSection(run)],
     ['evidence', 'Evidence', evidenceSection(run)],
     ['messages', 'Messages', messageSection(messages)],
     ['thresholds', 'Thresholds', thresholdSection(run)],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Plan, Run } from '../../core/run.ts';
-import { explanationSection } from '../../reports/explanation/section.ts';
+import { renderExplanationSection } from '../../reports/explanation/section.ts';
 import { explanationText } from '../../reports/explanation/text.ts';
 import { formatWitness } from '../../reports/witness-text.ts';
 import { listSearches, createSearchPlanner } from '../../scripts/bugs/hunt.ts';
@@ -75,6 +75,6 @@ describe('an explanation', () => {
     const explanation = { atNs: 0, story: [text], settings: [text], steps, nodes };
     const run = { plan: {}, explanation } as unknown as Run;
     expect(explanationText(run)).not.toContain('\u{1b}');
-    expect(explanationSection(run)?.markup).not.toContain('<script>');
+    expect(renderExplanationSection(run)?.markup).not.toContain('<script>');
   });
 });

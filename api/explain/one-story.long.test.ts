@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Run } from '../../core/run.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { findCounterexample } from '../../reports/evidence/witness.ts';
-import { callText } from '../../reports/explanation/describe-entry.ts';
+import { formatInvocation } from '../../reports/explanation/describe-entry.ts';
 import { formatSeconds } from '../../reports/explanation/explanation.ts';
 import { findEvidenceRegions } from '../../reports/operations/evidence-regions.ts';
 import { formatWitness } from '../../reports/witness-text.ts';
@@ -85,7 +85,7 @@ async function expectOneStory(run: Run): Promise<void> {
   const told = explanation.story.filter((sentence) => / client \d+ sent /u.test(sentence));
   expect(told).toEqual(
     records.map(({ invoke }): unknown =>
-      expect.stringContaining(`client ${invoke.process} sent ${callText(invoke)}`),
+      expect.stringContaining(`client ${invoke.process} sent ${formatInvocation(invoke)}`),
     ),
   );
   const steps = explanation.steps.filter(({ who }) => who.startsWith('client'));

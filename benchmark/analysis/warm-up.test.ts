@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { BenchWindow } from '../../core/bench.ts';
 import { rngOf } from '../../core/rng.ts';
-import { mser, roundMsFor, detectWarmUpMs } from './warm-up.ts';
+import { findTruncationPoint, computeRoundMs, detectWarmUpMs } from './warm-up.ts';
 
 const windowMs = 100;
 
@@ -40,12 +40,12 @@ describe('the warm-up', () => {
   });
 
   it('leaves the requested measurement time', () => {
-    expect(roundMsFor(10_000)).toBe(12_500);
+    expect(computeRoundMs(10_000)).toBe(12_500);
   });
 });
 
 it('MSER truncates an initial transient', () => {
-  expect(mser([0, 0, 0, 9, 9, 9, 9, 9, 9, 9])).toBe(3);
-  expect(mser([9, 9, 9, 9, 9, 9])).toBe(0);
-  expect(mser([])).toBe(0);
+  expect(findTruncationPoint([0, 0, 0, 9, 9, 9, 9, 9, 9, 9])).toBe(3);
+  expect(findTruncationPoint([9, 9, 9, 9, 9, 9])).toBe(0);
+  expect(findTruncationPoint([])).toBe(0);
 });

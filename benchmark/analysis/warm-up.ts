@@ -11,7 +11,7 @@ export const warmUpRule =
   `had not settled by then, up to ${maxWarmUpFraction * 100} %`;
 
 /** Returns the round length that leaves `measuredMs` after the minimum warm-up. */
-export function roundMsFor(measuredMs: number): number {
+export function computeRoundMs(measuredMs: number): number {
   return Math.ceil(measuredMs / (1 - minWarmUpFraction));
 }
 
@@ -29,7 +29,7 @@ export function detectWarmUpMs(
   const roundMs = windows.length * windowMs;
   const minMs = Math.ceil((roundMs * minWarmUpFraction) / windowMs) * windowMs;
   const maxMs = Math.floor((untilMs * maxWarmUpFraction) / windowMs) * windowMs;
-  const cut = mser(batchMeans(steady.map(({ ok }) => ok)));
+  const cut = findTruncationPoint(batchMeans(steady.map(({ ok }) => ok)));
   return Math.min(Math.max(minMs, cut * batch * windowMs), Math.max(minMs, maxMs));
 }
 
@@ -47,7 +47,7 @@ function batchMeans(values: readonly number[]): number[] {
  * remaining values, divided by the square of their count. Cuts past the middle are ignored because
  * too few values remain.
  */
-export function mser(values: readonly number[]): number {
+export function findTruncationPoint(values: readonly number[]): number {
   let best = { cut: 0, error: Infinity };
   for (let cut = 0; cut <= values.length / 2; cut++) {
     const left = values.slice(cut);

@@ -6,12 +6,12 @@ import type {
   GateOutcome,
 } from '../../reports/comparison/comparison.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
-import { type Basis, cellPairs, compareSides } from './compare-sides.ts';
+import { type Basis, pairCells, compareSides } from './compare-sides.ts';
 import { defaultMetrics } from './metrics.ts';
 import { type Gate, evaluateGate } from './gate.ts';
 import { type IntervalOptions, defaultIntervalOptions } from './intervals.ts';
 import type { Side } from './sides.ts';
-import { cellWarnings, formatCaveats } from './warnings.ts';
+import { listCellWarnings, formatCaveats } from './warnings.ts';
 
 export interface ComparisonRequest {
   readonly kind: Comparison['kind'];
@@ -32,7 +32,7 @@ export interface ComparisonRequest {
 export function buildComparison(request: ComparisonRequest): Comparison {
   const { kind, sides, basis, gates, intervals = defaultIntervalOptions } = request;
   const [baseline, ...candidates] = sides;
-  if (candidates.every((side) => cellPairs(baseline, side).length === 0)) {
+  if (candidates.every((side) => pairCells(baseline, side).length === 0)) {
     throw new Error(
       `expected at least one combination that ${baseline.label} and another have in common, found none; ` +
         'measure with the same --concurrency, --nodes, --read-ratio, --value-size and --world',
@@ -48,7 +48,7 @@ export function buildComparison(request: ComparisonRequest): Comparison {
       baseline,
       baseline.cells.map(({ key }) => key),
     ),
-    ...candidates.flatMap((side) => cellWarnings(baseline, side)),
+    ...candidates.flatMap((side) => listCellWarnings(baseline, side)),
   ];
   return {
     schema: 1,

@@ -1,12 +1,12 @@
 import type { Bench } from '../../core/bench.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { benchToSide, listSubjects } from './bench-side.ts';
-import { type Basis, cellPairs } from './compare-sides.ts';
+import { type Basis, pairCells } from './compare-sides.ts';
 import { type ComparisonRequest, buildComparison } from './build-comparison.ts';
 import { isRatio } from './metrics.ts';
 import type { Side } from './sides.ts';
 import { minSessions, estimateRatioSpread } from './spread.ts';
-import { factDifferences } from './warnings.ts';
+import { listFactDifferences } from './warnings.ts';
 
 /** A saved benchmark and its directory. */
 export interface SavedBench {
@@ -103,7 +103,7 @@ export function haveCommonCell(one: Bench, other: Bench): boolean {
   const [side, beside] = [one, other].map((bench) =>
     benchToSide({ ...bench, rounds: [] }, { label: '', path: '', named }),
   );
-  return side !== undefined && beside !== undefined && cellPairs(side, beside).length > 0;
+  return side !== undefined && beside !== undefined && pairCells(side, beside).length > 0;
 }
 
 function compareSubjects({ bench, path }: SavedBench, criteria: ComparisonCriteria): Comparison {
@@ -127,7 +127,7 @@ function compareSubjects({ bench, path }: SavedBench, criteria: ComparisonCriter
 function benchDifferences(one: SavedBench, other: SavedBench): readonly string[] {
   const differing = [
     ...subjectDifferences(one.bench, other.bench),
-    ...factDifferences(one.bench.facts, other.bench.facts),
+    ...listFactDifferences(one.bench.facts, other.bench.facts),
     ...(one.bench.warmUpRule === other.bench.warmUpRule ? [] : ['the warm-up rule']),
   ];
   if (differing.length === 0) return [];

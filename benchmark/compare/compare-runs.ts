@@ -9,7 +9,7 @@ import { minRounds } from './intervals.ts';
 import { runMetrics, runToSide, repeatedRunsToSide } from './run-side.ts';
 import type { Side } from './sides.ts';
 import { minSessions, estimateRatioSpread, estimateDifferenceSpread } from './spread.ts';
-import { factDifferences, planDifferences } from './warnings.ts';
+import { listFactDifferences, listPlanDifferences } from './warnings.ts';
 
 /** A run, or several repetitions of it. */
 export interface RunGroup {
@@ -114,7 +114,7 @@ function haveSameFaults(one: Run, other: Run): boolean {
 function repetitionWarnings(groups: readonly RunGroup[]): readonly string[] {
   return groups.flatMap(({ label, runs: [first, ...others] }) => {
     const differing = new Set(
-      others.flatMap(({ plan }) => planDifferences(dataOf(first.plan), dataOf(plan))),
+      others.flatMap(({ plan }) => listPlanDifferences(dataOf(first.plan), dataOf(plan))),
     );
     if (differing.size === 0) return [];
     return [`the runs of ${label} differ from each other in ${[...differing].join(', ')}`];
@@ -125,8 +125,8 @@ function differences(one: RunGroup, other: RunGroup): readonly string[] {
   const before = one.runs[0];
   const after = other.runs[0];
   const differing = [
-    ...planDifferences(dataOf(before.plan), dataOf(after.plan)),
-    ...factDifferences(before.facts, after.facts),
+    ...listPlanDifferences(dataOf(before.plan), dataOf(after.plan)),
+    ...listFactDifferences(before.facts, after.facts),
   ];
   if (differing.length === 0) return [];
   return [`${other.label} differs from the baseline in ${differing.join(', ')}`];

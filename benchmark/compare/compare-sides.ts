@@ -44,7 +44,7 @@ export function compareSides(
   { basis, metrics, intervals = defaultIntervalOptions }: CompareSidesOptions,
 ): readonly ComparedMetric[] {
   const found = candidates.flatMap((side) =>
-    cellPairs(baseline, side).flatMap(({ before, after }) =>
+    pairCells(baseline, side).flatMap(({ before, after }) =>
       metrics.flatMap((figure) => prepareRow({ before, after, figure, side }, basis)),
     ),
   );
@@ -59,7 +59,7 @@ export function compareSides(
 }
 
 /** Pairs the cells that both sides have, in the baseline's order. */
-export function cellPairs(
+export function pairCells(
   baseline: Side,
   candidate: Side,
 ): readonly { readonly before: Cell; readonly after: Cell }[] {

@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import type { Bench } from '../../core/bench.ts';
 import type { ChartDefinition } from '../../reports/charts/definition.ts';
 import type { SavedBench } from './compare-benches.ts';
-import { comparisonCharts } from './comparison-charts.ts';
+import { buildOverlayCharts } from './comparison-charts.ts';
 import { sampleBench } from './testing/sample-bench.ts';
 
 const saved = (bench: Bench, label: string): SavedBench => ({ bench, label, path: label });
 
 function chart(all: readonly SavedBench[], start: string): ChartDefinition {
-  const { sections } = comparisonCharts(all);
+  const { sections } = buildOverlayCharts(all);
   const found = sections.flatMap(({ charts }) => charts).find(({ name }) => name.startsWith(start));
   if (found === undefined) throw new Error(`expected a chart ${start}, found none`);
   return found;

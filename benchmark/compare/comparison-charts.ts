@@ -1,11 +1,11 @@
 import type { Bench } from '../../core/bench.ts';
-import { type BenchCharts, benchCharts } from '../../reports/benchmark/charts.ts';
+import { type BenchCharts, buildBenchCharts } from '../../reports/benchmark/charts.ts';
 import { benchToSide, listSubjects } from './bench-side.ts';
 import type { SavedBench } from './compare-benches.ts';
 
 /** Builds charts that overlay the matching cells of several benchmarks. */
-export function comparisonCharts(saved: readonly SavedBench[]): BenchCharts {
-  return benchCharts(mergeBenches(saved));
+export function buildOverlayCharts(saved: readonly SavedBench[]): BenchCharts {
+  return buildBenchCharts(mergeBenches(saved));
 }
 
 /**
@@ -17,7 +17,7 @@ function mergeBenches(saved: readonly SavedBench[]): Bench {
   if (first === undefined) throw new Error('expected a benchmark to draw, got none');
   if (saved.length === 1) return first.bench;
   const several = saved.some(({ bench }) => listSubjects(bench).length > 1);
-  const names = shortNames(saved.map(({ label }) => label));
+  const names = shortenLabels(saved.map(({ label }) => label));
   const shared = sharedKeys(saved.map(({ bench }) => keysOf(bench, several)));
   const parts = saved.map(({ bench }, at) => {
     const keys = keysOf(bench, several);
@@ -35,7 +35,7 @@ function mergeBenches(saved: readonly SavedBench[]): Bench {
  * Shortens labels for legends by removing their common prefix. Two results of the same day become
  * `12-00-00` and `12-40-00`.
  */
-export function shortNames(labels: readonly string[]): readonly string[] {
+export function shortenLabels(labels: readonly string[]): readonly string[] {
   const [first = ''] = labels;
   if (labels.length < 2) return labels;
   let same = 0;

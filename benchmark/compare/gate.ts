@@ -1,5 +1,5 @@
 import type { ComparedMetric, GateOutcome } from '../../reports/comparison/comparison.ts';
-import { changeText } from '../../reports/comparison/format.ts';
+import { formatChange } from '../../reports/comparison/format.ts';
 import { formatMetricNames, findMetric } from './metrics.ts';
 
 /** A regression limit such as `p99>+10%`. A larger regression misses the gate. */
@@ -92,8 +92,8 @@ export function evaluateGate(
     isBeyond(change?.estimate ?? 0, limit, matching),
   );
   const missed = beyond.filter(({ verdict }) => verdict === 'worse');
-  if (missed.length > 0) return { text, outcome: 'missed', reasons: missed.map(changeText) };
-  if (beyond.length > 0) return { text, outcome: 'not shown', reasons: beyond.map(changeText) };
+  if (missed.length > 0) return { text, outcome: 'missed', reasons: missed.map(formatChange) };
+  if (beyond.length > 0) return { text, outcome: 'not shown', reasons: beyond.map(formatChange) };
   return { text, outcome: 'met', reasons: [] };
 }
 

@@ -78,7 +78,7 @@ function recenter(whole: Readonly<Record<string, number | null>>, rounds: Rounds
 }
 
 /** Returns the number of blocks for a run of this duration. */
-export function blockCount(durationMs: number): number {
+export function countBlocks(durationMs: number): number {
   return Math.max(minBlocks, Math.min(maxBlocks, Math.floor(durationMs / minBlockMs)));
 }
 
@@ -119,7 +119,7 @@ interface Block {
 
 function splitIntoBlocks(run: Run): Rounds {
   const { durationMs, unissued } = run.results.stats;
-  const count = blockCount(durationMs);
+  const count = countBlocks(durationMs);
   const blockNs = (durationMs * 1e6) / count;
   const blocks = Array.from({ length: count }, (): Block => ({
     ok: 0,

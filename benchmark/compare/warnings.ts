@@ -1,6 +1,6 @@
 import type { Json, JsonObject } from '../../core/json.ts';
 import type { Side } from './sides.ts';
-import { cellPairs } from './compare-sides.ts';
+import { pairCells } from './compare-sides.ts';
 
 /** Environment facts that may explain a difference. */
 const facts = ['dtest', 'node', 'platform', 'cores'] as const;
@@ -9,7 +9,7 @@ const facts = ['dtest', 'node', 'platform', 'cores'] as const;
  * Lists the differences between two plans, such as `system (raft → paxos)`. The seed and its random
  * choices are ignored.
  */
-export function planDifferences(before: JsonObject, after: JsonObject): readonly string[] {
+export function listPlanDifferences(before: JsonObject, after: JsonObject): readonly string[] {
   const one = flat(before);
   const other = flat(after);
   const names = new Set([...Object.keys(one), ...Object.keys(other)]);
@@ -28,7 +28,7 @@ function flat({ settings, ...rest }: JsonObject): JsonObject {
 }
 
 /** Lists the environment facts that differ, as `name (before → after)`. */
-export function factDifferences(before: JsonObject, after: JsonObject): readonly string[] {
+export function listFactDifferences(before: JsonObject, after: JsonObject): readonly string[] {
   return facts
     .filter((name) => JSON.stringify(before[name]) !== JSON.stringify(after[name]))
     .map((name) => `${name} (${formatValue(before[name])} → ${formatValue(after[name])})`);
@@ -40,8 +40,8 @@ function formatValue(value: Json | undefined): string {
 }
 
 /** Warns about cells that only one side has, and about the caveats of the shared cells. */
-export function cellWarnings(baseline: Side, candidate: Side): readonly string[] {
-  const pairs = cellPairs(baseline, candidate);
+export function listCellWarnings(baseline: Side, candidate: Side): readonly string[] {
+  const pairs = pairCells(baseline, candidate);
   const alone = (side: Side, paired: readonly string[]): string[] => {
     const names = side.cells.filter(({ key }) => !paired.includes(key)).map(({ name }) => name);
     if (names.length === 0) return [];

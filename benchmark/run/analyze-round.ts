@@ -4,7 +4,7 @@ import type { Fault } from '../../core/nemesis.ts';
 import { summarizeHealth } from '../load/metrics/generator-health.ts';
 import { type Latencies } from '../load/metrics/latencies.ts';
 import { measurePeriod } from '../load/metrics/measurement.ts';
-import { successesAfter, buildWindows } from '../load/metrics/windows.ts';
+import { listSuccessTimes, buildWindows } from '../load/metrics/windows.ts';
 import type { LoadOutput } from '../load/generator.ts';
 import type { System } from '../../core/system.ts';
 import { type RoundVerdict, checkColumns } from '../load/check/check-columns.ts';
@@ -48,7 +48,7 @@ export async function analyzeRound(options: AnalyzeRoundOptions): Promise<BenchR
   const measuredFromNs = fromNs + warmUpMs * 1e6;
   const measured = measurePeriod(columns, measuredFromNs, measuredFromNs + measuredMs * 1e6);
   const faults = injected.map((each): FaultCost => {
-    const successesMs = successesAfter(columns, fromNs, each.beginMs);
+    const successesMs = listSuccessTimes(columns, fromNs, each.beginMs);
     return measureFaultCost(each, { windows, windowMs, warmUpMs, successesMs, roundMs });
   });
   return {

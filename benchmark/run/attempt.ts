@@ -1,6 +1,6 @@
 import type { BenchCell, BenchRound } from '../../core/bench.ts';
 import { type PlannedRound } from '../analysis/cells.ts';
-import { roundMsFor } from '../analysis/warm-up.ts';
+import { computeRoundMs } from '../analysis/warm-up.ts';
 import { messageOf } from '../../api/failure.ts';
 import { lookUp } from '../../api/lookup.ts';
 import { planRoundFault } from './fault-choices.ts';
@@ -70,7 +70,7 @@ async function measureOne(
   const { request, progress, signal } = context;
   if (signal.aborted) throw new BenchInterruptedError('interrupted by the user');
   const { cell, round } = planned;
-  const roundMs = roundMsFor(request.timeMs);
+  const roundMs = computeRoundMs(request.timeMs);
   const choice = request.faults.find((each) => each?.name === cell.fault) ?? null;
   const fault =
     choice === null ? null : planRoundFault(choice, { seed: request.seed, round, roundMs });

@@ -1,11 +1,11 @@
 import { basename, dirname } from 'node:path';
 import { type SavedBench, haveCommonCell } from '../compare/compare-benches.ts';
-import { comparisonCharts } from '../compare/comparison-charts.ts';
+import { buildOverlayCharts } from '../compare/comparison-charts.ts';
 import type { Gate } from '../compare/gate.ts';
 import { minRounds } from '../compare/intervals.ts';
 import type { Bench } from '../../core/bench.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
-import { comparisonPage } from '../../reports/comparison/page.ts';
+import { renderComparisonPage } from '../../reports/comparison/page.ts';
 import { writeArtifacts } from '../../results/run-directory.ts';
 import { compareSources } from '../compare/command/compare.ts';
 import { parseFailOn } from '../compare/command/criteria.ts';
@@ -110,7 +110,7 @@ async function compareNow(
 ): Promise<Comparison> {
   const benches = before === null ? ([current] as const) : ([before, current] as const);
   const comparison = compareSources({ kind: 'benches', benches }, { gates, metrics: [] });
-  const content = await comparisonPage(comparison, comparisonCharts(benches));
+  const content = await renderComparisonPage(comparison, buildOverlayCharts(benches));
   await writeArtifacts(current, [{ path: 'compare.html', content }]);
   return comparison;
 }

@@ -8,7 +8,7 @@ import { sameData } from '../../core/same-data.ts';
 import { type Validity, mergeValidity } from '../../core/verdict.ts';
 import { createLoadGenerator } from '../load/generator.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
-import { roundMsFor } from '../analysis/warm-up.ts';
+import { computeRoundMs } from '../analysis/warm-up.ts';
 import { type RunDirectory, createRunDirectory } from '../../results/run-directory.ts';
 import { describeMachine } from '../../api/machine-facts.ts';
 import { validateOptions } from '../../api/options/accept.ts';
@@ -18,7 +18,7 @@ import { removeLeftovers } from '../../api/worlds/clean-worlds.ts';
 import { openBaseline } from './baseline.ts';
 import { estimateDuration, formatHeading } from './estimate.ts';
 import { executeBench, planRounds } from './execute.ts';
-import { nonEmpty } from './number-lists.ts';
+import { omitEmpty } from './number-lists.ts';
 import { type ResolvedBenchOptions, benchOptions } from './options.ts';
 import { type BenchStep, createBenchProgress } from './progress.ts';
 import { renderReport } from './render.ts';
@@ -94,7 +94,7 @@ async function measureAll(
     startedAt,
     rounds: estimate.rounds,
     expectedMs: estimate.roundMs,
-    roundMs: roundMsFor(request.timeMs),
+    roundMs: computeRoundMs(request.timeMs),
     tally: () => generator.tally,
   });
   const measured = await executeBench({
@@ -144,6 +144,6 @@ function formatBenchCommand(options: ResolvedBenchOptions, { world, seed }: Benc
     ([name, value]) => !excluded.includes(name) && !sameData(value, defaults.get(name)),
   );
   const flags = formatArguments(benchOptions, Object.fromEntries(overridden));
-  const args = [...nonEmpty(options.systems), ...flags, '--world', world, '--seed', String(seed)];
+  const args = [...omitEmpty(options.systems), ...flags, '--world', world, '--seed', String(seed)];
   return ['dtest bench', ...args.map(shellQuote)].join(' ');
 }

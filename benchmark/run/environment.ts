@@ -10,7 +10,7 @@ import {
   loadWorld,
 } from '../../api/worlds/worlds.ts';
 import { isNullSystem } from './null-systems.ts';
-import { nonEmpty } from './number-lists.ts';
+import { omitEmpty } from './number-lists.ts';
 import type { ResolvedBenchOptions } from './options.ts';
 import { loadSubjects } from './custom-subjects.ts';
 import { type BenchRequest, parseBenchRequest } from './request.ts';
@@ -29,7 +29,7 @@ export interface BenchEnvironment {
  * slow.
  */
 export async function resolveEnvironment(options: ResolvedBenchOptions): Promise<BenchEnvironment> {
-  const { words: systems, known, custom } = await loadSubjects(nonEmpty(options.systems));
+  const { words: systems, known, custom } = await loadSubjects(omitEmpty(options.systems));
   const named = { ...options, systems };
   const guess = custom === undefined ? 'local' : guessWorld(options.world, custom);
   const first = parseBenchRequest(named, isWorldName(options.world) ? options.world : guess, known);

@@ -1,6 +1,6 @@
 import type { World } from '../../core/system.ts';
 import { plural, formatRoughDuration } from '../../reports/format.ts';
-import { roundMsFor } from '../analysis/warm-up.ts';
+import { computeRoundMs } from '../analysis/warm-up.ts';
 import { planRounds } from './execute.ts';
 import { isNullSystem } from './null-systems.ts';
 import type { BenchRequest } from './request.ts';
@@ -22,7 +22,7 @@ export function estimateDuration(request: BenchRequest, world: World): Estimate 
   const overhead = subjects.every(isNullSystem) ? 1000 : overheadMs[world.name];
   return {
     rounds: planRounds(request).length + searches * maxTries,
-    roundMs: roundMsFor(request.timeMs) + overhead,
+    roundMs: computeRoundMs(request.timeMs) + overhead,
   };
 }
 

@@ -6,7 +6,7 @@ interface Bounds {
 }
 
 /** Removes empty values, such as the one after the comma in `raft,`. */
-export function nonEmpty(values: readonly string[] = []): readonly string[] {
+export function omitEmpty(values: readonly string[] = []): readonly string[] {
   return values.filter((each) => each !== '');
 }
 
@@ -16,7 +16,7 @@ export function parseNumbers(
   flag: string,
   { min, max }: Bounds,
 ): readonly number[] {
-  const values = nonEmpty(texts).map(Number);
+  const values = omitEmpty(texts).map(Number);
   if (values.length > 0 && values.every((each) => each >= min && each <= max)) {
     return [...new Set(values)];
   }

@@ -13,7 +13,7 @@ import { assertValidSettings, assertWorldSupported } from '../../api/worlds/comp
 import { type FaultChoice, parseFaultChoices } from './fault-choices.ts';
 import { isNullSystem } from './null-systems.ts';
 import { type Objective, parseLoads, parseObjectives } from './loads.ts';
-import { parseIntegers, parseNumbers, nonEmpty } from './number-lists.ts';
+import { parseIntegers, parseNumbers, omitEmpty } from './number-lists.ts';
 import type { ResolvedBenchOptions } from './options.ts';
 import { type SystemsByName, benchmarkableSystems, parseSubjects } from './subjects.ts';
 
@@ -39,14 +39,14 @@ export function parseBenchRequest(
   known: SystemsByName = benchmarkableSystems,
 ): BenchRequest {
   assertRealTime(world);
-  const named = nonEmpty(options.systems);
+  const named = omitEmpty(options.systems);
   const subjects = parseSubjects(named.length === 0 ? ['raft'] : named, options.set ?? [], known);
   const systems = subjects.map(({ system }) => lookUp('system', known, system));
   const timeMs = parseDuration(options.time, '--time');
   if (timeMs < minTimeMs) {
     throw new UsageError(`expected --time of at least 1s, got ${options.time}`);
   }
-  const entries = [...new Set(nonEmpty(options.workload))].map(mixNamed);
+  const entries = [...new Set(omitEmpty(options.workload))].map(mixNamed);
   const nodes = parseNodeCounts(options, systems);
   const faults = parseFaultChoices(options.nemesis, { world, systems, nodes, subjects });
   assertKeyValueSystems(systems);

@@ -20,7 +20,7 @@ import { createRoleLogger } from './role-logger.ts';
 import { gauges, formatInfo, buildStatus } from './status.ts';
 import type { StorageFailure } from './wal/disk.ts';
 import { openOsDisk } from './wal/os-disk.ts';
-import { walOpener } from './wal/bugs/index.ts';
+import { selectWalOpener } from './wal/bugs/index.ts';
 import type { Wal } from './wal/wal.ts';
 
 /** A protocol whose state and messages are opaque to the host. */
@@ -140,7 +140,7 @@ async function recover(
     await openOsDisk(join(place.dataDir, 'wal')),
     log,
   );
-  const { wal, durable, notes } = await walOpener(settings)({
+  const { wal, durable, notes } = await selectWalOpener(settings)({
     disk,
     segmentBytes,
     onDurable: (number) => requireLoop(components).durable(number),

@@ -118,7 +118,7 @@ export function createLoopState<State, Message, Payload>(
 }
 
 /** Returns the counters of a node's event loop. */
-export function loopStats<State, Message>(loop: LoopState<State, Message>): LoopStats {
+export function getLoopStats<State, Message>(loop: LoopState<State, Message>): LoopStats {
   return {
     turns: loop.turns,
     inputs: loop.inputCount,

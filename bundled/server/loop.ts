@@ -15,7 +15,7 @@ import {
   type LoopState,
   type EncodedMessage,
   createLoopState,
-  loopStats,
+  getLoopStats,
 } from './loop-state.ts';
 
 export type { Codec, Crash, LoopOptions, LoopStats };
@@ -86,7 +86,7 @@ export function createLoop<State, Message, Payload>(
       for (const onReply of loop.open.values()) onReply({ kind: 'unknown', reason });
       loop.open.clear();
     },
-    stats: () => loopStats(loop),
+    stats: () => getLoopStats(loop),
   };
 }
 

@@ -4,7 +4,7 @@ import { UsageError } from '../../api/failure.ts';
 import { resultsFile } from '../campaign-directory.ts';
 import type { RunOrder } from '../run-order.ts';
 import type { ResultLine } from '../result-line.ts';
-import { fingerprint } from '../saved-progress.ts';
+import { formatFingerprint } from '../saved-progress.ts';
 import { type LineReader, openLineReader } from './line-reader.ts';
 import type { CampaignShard } from './open-shards.ts';
 
@@ -79,8 +79,8 @@ function parseResult(text: string, path: string): ResultLine {
 }
 
 function assertSameResult(one: ResultLine, other: ResultLine): void {
-  const was = fingerprint(one);
-  const is = fingerprint(other);
+  const was = formatFingerprint(one);
+  const is = formatFingerprint(other);
   if (was === is) return;
   throw new UsageError(
     `expected seed ${one.seed} to have one result, got ${was} in one shard and ${is} in another; were they made by the same dtest?`,

@@ -54,7 +54,7 @@ export function presenceName(kind: ParticipantKind, id: string): string {
 }
 
 /** Returns the dtest versions in these presence names, except the current one. */
-export function otherVersions(names: readonly string[]): readonly string[] {
+export function listOtherVersions(names: readonly string[]): readonly string[] {
   const versions = names.map((name) => name.split('/')[1] ?? '');
   return [...new Set(versions)].filter((version) => version !== readPackageJson().version).sort();
 }

@@ -5,7 +5,7 @@ import type { SimulateManyOptions, RunPool } from '../simulator-pool.ts';
 import {
   type BatchResponse,
   responseQueue,
-  otherVersions,
+  listOtherVersions,
   presenceName,
   runsQueue,
 } from './batch.ts';
@@ -119,7 +119,7 @@ function createNoWorkerWarning(broker: Broker, warn: (line: string) => void): ()
   return async () => {
     if (hasWarned) return;
     hasWarned = true;
-    const others = otherVersions(await broker.presence.list('worker'));
+    const others = listOtherVersions(await broker.presence.list('worker'));
     const there = others.length === 0 ? '' : `, only some of dtest ${others.join(', ')}`;
     warn(`no worker of this version has answered yet${there}; start some with dtest worker`);
   };

@@ -11,7 +11,7 @@ import {
   type BatchResponse,
   type Batch,
   responseQueue,
-  otherVersions,
+  listOtherVersions,
   presenceName,
   runsQueue,
 } from './batch.ts';
@@ -69,7 +69,7 @@ export async function worker(call: WorkerOptions): Promise<WorkerResult> {
   const poll = async (): Promise<void> => {
     if (performance.now() - busyAtMs > idleMs) over.resolve(undefined);
     await broker.presence.announce(name);
-    for (const version of otherVersions(await broker.presence.list('campaign'))) {
+    for (const version of listOtherVersions(await broker.presence.list('campaign'))) {
       if (!reportedVersions.has(version))
         onNote?.(`a campaign of dtest ${version} waits for workers of its version`);
       reportedVersions.add(version);

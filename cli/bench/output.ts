@@ -1,7 +1,11 @@
 import type { BenchResult } from '../../benchmark/run/bench.ts';
-import { comparisonText } from '../../reports/comparison/text.ts';
+import { formatComparison } from '../../reports/comparison/text.ts';
 import { exitCodeOf, exitCodes } from '../../core/exit-codes.ts';
-import { benchJunit, benchMarkdown, benchNotices } from '../shared/ci/bench-report.ts';
+import {
+  renderBenchJunit,
+  renderBenchMarkdown,
+  buildBenchNotices,
+} from '../shared/ci/bench-report.ts';
 import { publishToGitHub } from '../shared/ci/github.ts';
 import { type ReportFiles, writeFiles } from '../shared/ci/output-files.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
@@ -15,15 +19,15 @@ export async function outputBench(
 ): Promise<CommandOutcome> {
   const { valid: _, comparison, notCompared, notDrawn, interrupted, path, ...bench } = finished;
   const report = { bench, path, comparison };
-  const summaryMarkdown = benchMarkdown(report);
+  const summaryMarkdown = renderBenchMarkdown(report);
   const unwritten = await writeFiles([
-    [junit, () => benchJunit(report)],
+    [junit, () => renderBenchJunit(report)],
     [markdown, () => summaryMarkdown],
   ]);
-  await publishToGitHub({ notices: benchNotices(report), summary: summaryMarkdown });
+  await publishToGitHub({ notices: buildBenchNotices(report), summary: summaryMarkdown });
   const text = [
     formatBench(bench, { path, interrupted: interrupted, problem: notDrawn }),
-    ...(comparison === null ? [] : [comparisonText(comparison)]),
+    ...(comparison === null ? [] : [formatComparison(comparison)]),
     ...(notCompared === null ? [] : [`not compared: ${notCompared}`]),
   ];
   return {

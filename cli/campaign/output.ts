@@ -1,9 +1,9 @@
 import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
-import { campaignJunit } from '../../reports/campaign/junit.ts';
-import { campaignMarkdown } from '../../reports/campaign/markdown.ts';
-import { campaignText } from '../../reports/campaign/text.ts';
+import { renderCampaignJunit } from '../../reports/campaign/junit.ts';
+import { renderCampaignMarkdown } from '../../reports/campaign/markdown.ts';
+import { formatCampaign } from '../../reports/campaign/text.ts';
 import { publishToGitHub } from '../shared/ci/github.ts';
-import { campaignNotices } from '../shared/ci/notices.ts';
+import { buildCampaignNotices } from '../shared/ci/notices.ts';
 import { type ReportFiles, writeFiles } from '../shared/ci/output-files.ts';
 import { wantsColor } from '../shared/color.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
@@ -13,12 +13,12 @@ export async function outputCampaign(
   summary: CampaignSummary,
   { junit, markdown }: ReportFiles,
 ): Promise<CommandOutcome> {
-  const summaryMarkdown = campaignMarkdown(summary);
+  const summaryMarkdown = renderCampaignMarkdown(summary);
   const unwritten = await writeFiles([
-    [junit, () => campaignJunit(summary)],
+    [junit, () => renderCampaignJunit(summary)],
     [markdown, () => summaryMarkdown],
   ]);
-  await publishToGitHub({ notices: campaignNotices(summary), summary: summaryMarkdown });
-  const text = campaignText(summary, { color: wantsColor() });
+  await publishToGitHub({ notices: buildCampaignNotices(summary), summary: summaryMarkdown });
+  const text = formatCampaign(summary, { color: wantsColor() });
   return { text, json: summary, exitCode: summary.exitCode, unwritten };
 }

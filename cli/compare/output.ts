@@ -2,12 +2,12 @@ import {
   type CompareResult,
   buildComparisonCharts,
 } from '../../benchmark/compare/command/compare.ts';
-import { comparisonJunit } from '../../reports/comparison/junit.ts';
-import { comparisonMarkdown } from '../../reports/comparison/markdown.ts';
-import { comparisonPage } from '../../reports/comparison/page.ts';
-import { comparisonText } from '../../reports/comparison/text.ts';
+import { renderComparisonJunit } from '../../reports/comparison/junit.ts';
+import { renderComparisonMarkdown } from '../../reports/comparison/markdown.ts';
+import { renderComparisonPage } from '../../reports/comparison/page.ts';
+import { formatComparison } from '../../reports/comparison/text.ts';
 import { publishToGitHub } from '../shared/ci/github.ts';
-import { comparisonNotices } from '../shared/ci/notices.ts';
+import { buildComparisonNotices } from '../shared/ci/notices.ts';
 import { type ReportFiles, writeFiles } from '../shared/ci/output-files.ts';
 import { wantsColor } from '../shared/color.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
@@ -25,15 +25,15 @@ export async function outputComparison(
   { sources, ...comparison }: CompareResult,
   { markdown, junit, html, command }: ComparisonFiles,
 ): Promise<CommandOutcome> {
-  const summaryMarkdown = comparisonMarkdown(comparison);
+  const summaryMarkdown = renderComparisonMarkdown(comparison);
   const unwritten = await writeFiles([
     [markdown, () => summaryMarkdown],
-    [junit, () => comparisonJunit(comparison, command)],
-    [html, () => comparisonPage(comparison, buildComparisonCharts(sources))],
+    [junit, () => renderComparisonJunit(comparison, command)],
+    [html, () => renderComparisonPage(comparison, buildComparisonCharts(sources))],
   ]);
-  await publishToGitHub({ notices: comparisonNotices(comparison), summary: summaryMarkdown });
+  await publishToGitHub({ notices: buildComparisonNotices(comparison), summary: summaryMarkdown });
   return {
-    text: comparisonText(comparison, { color: wantsColor() }),
+    text: formatComparison(comparison, { color: wantsColor() }),
     json: comparison,
     exitCode: comparison.exitCode,
     unwritten,

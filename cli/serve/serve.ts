@@ -5,7 +5,7 @@ import type { Plan } from '../../core/run.ts';
 import { isLoopback } from './server/guard.ts';
 import { type RunningServer, startServer } from './server/server.ts';
 import { workloads } from '../../workloads/index.ts';
-import { comparisonPage } from '../../reports/comparison/page.ts';
+import { renderComparisonPage } from '../../reports/comparison/page.ts';
 import { buildComparisonCharts, compareSources } from '../../benchmark/compare/command/compare.ts';
 import { openSources } from '../../benchmark/compare/command/sources.ts';
 import { UsageError, messageOf } from '../../api/failure.ts';
@@ -69,7 +69,7 @@ async function listen({ host, port, remote }: ServeFlags, store: string): Promis
         const comparison = compareSources(sources, { gates: [], metrics: [] });
         return {
           comparison,
-          page: () => comparisonPage(comparison, buildComparisonCharts(sources)),
+          page: () => renderComparisonPage(comparison, buildComparisonCharts(sources)),
         };
       },
     });

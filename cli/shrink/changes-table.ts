@@ -3,7 +3,7 @@ import { duration } from '../../reports/format.ts';
 import { textTable } from '../../reports/text-table.ts';
 
 /** Formats a table of the plan's size before and after shrinking. */
-export function changesTable(before: Plan, after: Plan): string {
+export function formatChangesTable(before: Plan, after: Plan): string {
   const now = new Map(measurePlan(after));
   return textTable(
     [{ title: '' }, { title: 'before', right: true }, { title: 'after', right: true }],

@@ -8,7 +8,7 @@ import { textTable } from '../../reports/text-table.ts';
 const maxRows = 30;
 
 /** Formats a table of operations in invocation order. */
-export function operationsTable(operations: readonly Operation[]): readonly string[] {
+export function formatOperationsTable(operations: readonly Operation[]): readonly string[] {
   const isTimed = hasUsableTimes(operations);
   const rows = operations.slice(0, maxRows).map(({ invoke, complete }) => {
     const from = getEventTime(invoke, isTimed);

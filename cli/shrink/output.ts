@@ -7,8 +7,8 @@ import { formatSummary } from '../../reports/summary.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
 import { runJson } from '../run/run-json.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
-import { changesTable } from './changes-table.ts';
-import { operationsTable } from './operations-table.ts';
+import { formatChangesTable } from './changes-table.ts';
+import { formatOperationsTable } from './operations-table.ts';
 
 /** Formats the result of shrinking a run or a history. */
 export function outputShrink(shrunk: ShrunkRun | ShrunkHistory): CommandOutcome {
@@ -21,7 +21,7 @@ function formatShrunkRun({ kind: _, before, after, run, ...shrunk }: ShrunkRun):
     `shrunk  ${shrunkFrom} in ${runs} runs${isMinimal ? '' : '; the budget is exhausted, so a larger --budget may shrink it further'}`,
     `fails   ${signature}`,
     '',
-    changesTable(before, after),
+    formatChangesTable(before, after),
     '',
     formatSummary(run.run),
   ].join('\n');
@@ -46,7 +46,7 @@ function formatShrunkHistory({ kind: _, operations, ...shrunk }: ShrunkHistory):
     `fails   ${signature}`,
     '',
     `${reason}:`,
-    ...operationsTable(operations),
+    ...formatOperationsTable(operations),
     '',
     `reproduce  dtest check ${shellQuote(path)}`,
     `report     dtest report ${shellQuote(path)}`,

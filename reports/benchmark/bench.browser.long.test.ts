@@ -7,8 +7,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { compareBenches } from '../../benchmark/compare/compare-benches.ts';
 import { findBrowser, launchBrowser, watchedPage } from '../testing/browser.ts';
 import { sampleBench } from '../testing/sample-bench.ts';
-import { benchCharts } from './charts.ts';
-import { benchPage } from './page.ts';
+import { buildBenchCharts } from './charts.ts';
+import { renderBenchPage } from './page.ts';
 
 const path = findBrowser();
 const folder = mkdtempSync(join(tmpdir(), 'dtest-bench-report-'));
@@ -26,8 +26,8 @@ describe.skipIf(path === undefined)(
       const saved = { bench, path: 'x', label: 'x' };
       const comparison = compareBenches([saved], { gates: [], metrics: [] });
       const file = join(folder, 'bench-report.html');
-      const page = { bench, drawn: benchCharts(bench), comparison, path: 'store/bench/x' };
-      writeFileSync(file, await benchPage(page));
+      const page = { bench, drawn: buildBenchCharts(bench), comparison, path: 'store/bench/x' };
+      writeFileSync(file, await renderBenchPage(page));
       address = pathToFileURL(file).href;
     });
     afterAll(() => browser.close());

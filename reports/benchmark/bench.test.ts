@@ -6,8 +6,8 @@ import { revealHiddenCharacters } from '../markup/visible.ts';
 import { hostileValues } from '../testing/hostile.ts';
 import { sampleBench } from '../testing/sample-bench.ts';
 import { unescaped } from '../testing/tags.ts';
-import { measuredCells } from './cells.ts';
-import { benchCharts } from './charts.ts';
+import { summarizeCells } from './cells.ts';
+import { buildBenchCharts } from './charts.ts';
 import { estimateMean, estimateMeanOnLogScale } from './estimate.ts';
 import { renderBench } from './render-bench.ts';
 import { describeWinners } from './winner.ts';
@@ -15,7 +15,7 @@ import { describeWinners } from './winner.ts';
 const bench = sampleBench({ clients: [1, 16, 64], faults: [null, 'kill'], nodes: [3, 5] });
 const compared = (of: Bench): Comparison =>
   compareBenches([{ bench: of, path: 'x', label: 'x' }], { gates: [], metrics: [] });
-const charts = (of: Bench) => benchCharts(of).sections.flatMap((each) => each.charts);
+const charts = (of: Bench) => buildBenchCharts(of).sections.flatMap((each) => each.charts);
 
 async function pageFor(of: Bench, comparison: Comparison | null): Promise<string> {
   const [page] = await renderBench(of, { comparison, path: 'store/bench/x' });
@@ -45,7 +45,7 @@ describe('benchmark charts', () => {
     const raft = curve!.series.find(({ label }) => label === 'raft')!;
     expect(raft.words).toEqual(['1', '16', '64']);
     expect([...raft.x].sort((a, b) => a - b)).toEqual(raft.x);
-    const cells = measuredCells(bench).filter(
+    const cells = summarizeCells(bench).filter(
       ({ cell }) => cell.subject === 'raft' && cell.nodes === 3 && cell.fault === null,
     );
     expect(raft.x[0]).toBeCloseTo(cells[0]!.throughput!.mean, 0);
@@ -84,7 +84,7 @@ describe('benchmark charts', () => {
       rounds: 1,
       subjects: ['raft'],
     });
-    const { sections, omitted } = benchCharts(large);
+    const { sections, omitted } = buildBenchCharts(large);
     expect(sections.flatMap((each) => each.charts)).toHaveLength(40);
     expect(omitted).toBeGreaterThan(20);
   });

@@ -35,7 +35,7 @@ export interface Group {
 const cache = new WeakMap<Bench, readonly MeasuredCell[]>();
 
 /** Summarizes each cell, in the benchmark's order. Cached, because decoding histograms is slow. */
-export function measuredCells(bench: Bench): readonly MeasuredCell[] {
+export function summarizeCells(bench: Bench): readonly MeasuredCell[] {
   const cached = cache.get(bench);
   if (cached !== undefined) return cached;
   const byCell = Map.groupBy(bench.rounds, ({ cell }) => cell);
@@ -119,7 +119,7 @@ export function medianLoad({ cells }: Group): number {
 }
 
 /** Groups cells by subject, each sorted by load. */
-export function bySubject({ cells }: Group): [subject: string, cells: MeasuredCell[]][] {
+export function groupBySubject({ cells }: Group): [subject: string, cells: MeasuredCell[]][] {
   const sorted = [...cells].sort((a, b) => loadSize(a.cell.load) - loadSize(b.cell.load));
   const groups = Map.groupBy(sorted, ({ cell }) => cell.subject);
   return listSubjectNames(cells).map((subject) => [subject, groups.get(subject) ?? []]);

@@ -6,23 +6,23 @@ import {
   type Series,
   roundValue,
 } from '../charts/definition.ts';
-import { rangeAround } from '../charts/latency-range.ts';
+import { computeLogRange } from '../charts/latency-range.ts';
 import { shorten } from '../markup/visible.ts';
 import {
   type Group,
-  bySubject,
+  groupBySubject,
   medianLoad,
   type MeasuredCell,
   groupCells,
   formatLoad,
   loadSize,
   formatLoadShort,
-  measuredCells,
+  summarizeCells,
   listSubjectNames,
 } from './cells.ts';
-import { costCharts } from './cost-charts.ts';
+import { buildCostCharts } from './cost-charts.ts';
 import { type MarkOf, markBySubject } from './marks.ts';
-import { timeCharts } from './time-charts.ts';
+import { buildTimeCharts } from './time-charts.ts';
 
 /** A benchmark with many parameters would otherwise produce an unreadable number of charts. */
 const maxCharts = 40;
@@ -40,8 +40,8 @@ export interface ChartSection {
 }
 
 /** Builds all charts of a benchmark, group by group, starting with latency against throughput. */
-export function benchCharts(bench: Bench): BenchCharts {
-  const measured = measuredCells(bench);
+export function buildBenchCharts(bench: Bench): BenchCharts {
+  const measured = summarizeCells(bench);
   const marksOf = markBySubject(measured);
   const sections = [
     ...groupCells(measured).map((group, at) => ({
@@ -49,8 +49,8 @@ export function benchCharts(bench: Bench): BenchCharts {
       charts: [
         ...throughputLatency(group, at + 1, marksOf),
         ...distribution(group, at + 1, marksOf),
-        ...timeCharts(group, at + 1, marksOf),
-        ...costCharts(group, at + 1, marksOf),
+        ...buildTimeCharts(group, at + 1, marksOf),
+        ...buildCostCharts(group, at + 1, marksOf),
       ],
     })),
     { name: 'scaling with nodes', charts: scaling(measured, marksOf) },
@@ -70,18 +70,18 @@ export function benchCharts(bench: Bench): BenchCharts {
 
 /** Builds the hockey-stick charts: as the load grows, throughput saturates and latency rises. */
 function throughputLatency(group: Group, number: number, markOf: MarkOf): ChartDefinition[] {
-  const isCurve = bySubject(group).some(([, cells]) => cells.length > 1);
+  const isCurve = groupBySubject(group).some(([, cells]) => cells.length > 1);
   if (!isCurve) return [];
   return (['p99Ms', 'p50Ms'] as const).map((metric) => {
     const quantile = metric === 'p99Ms' ? 'p99' : 'median';
-    const series = bySubject(group).map(([subject, cells]) =>
+    const series = groupBySubject(group).map(([subject, cells]) =>
       buildCurve(subject, cells, { figure: metric, mark: markOf(subject) }),
     );
     const drawn = series.flatMap(({ y }) => y.filter((each) => each !== null));
     const bounds = series.flatMap(({ low = [], high = [] }) => [...low, ...high]);
     const values = [...drawn, ...bounds.filter((each) => each !== null)];
     // Clip very wide intervals, so that they do not flatten the curves.
-    const range = rangeAround(
+    const range = computeLogRange(
       Math.max(Math.min(...drawn) / 5, Math.min(...values)),
       Math.min(Math.max(...drawn) * 5, Math.max(...values)),
     );
@@ -136,7 +136,7 @@ function boundOf(value: number | null | undefined): number | null {
 }
 
 function describeCurves(group: Group, metric: LatencyMetric): string {
-  return bySubject(group)
+  return groupBySubject(group)
     .map(([subject, cells]) => {
       const points = cells.map(
         (each) =>
@@ -171,7 +171,7 @@ function distribution(group: Group, number: number, markOf: MarkOf): ChartDefini
     };
   });
   const drawn = series.flatMap(({ y }) => y.filter((each) => each !== null));
-  const range = rangeAround(Math.min(...drawn), Math.max(...drawn));
+  const range = computeLogRange(Math.min(...drawn), Math.max(...drawn));
   const at = formatLoad(first.cell.load);
   return [
     {

@@ -1,7 +1,7 @@
 import type { OperationCosts } from '../../core/bench.ts';
 import { type ChartDefinition, type Series, roundValue } from '../charts/definition.ts';
 import { shorten } from '../markup/visible.ts';
-import { type Group, type MeasuredCell, formatLoad, loadSize, bySubject } from './cells.ts';
+import { type Group, type MeasuredCell, formatLoad, loadSize, groupBySubject } from './cells.ts';
 import { estimateMean } from './estimate.ts';
 import type { MarkOf } from './marks.ts';
 
@@ -12,7 +12,7 @@ const metrics = [
 ] as const;
 
 /** Builds charts of the cluster-wide cost per operation at each load. */
-export function costCharts(group: Group, number: number, markOf: MarkOf): ChartDefinition[] {
+export function buildCostCharts(group: Group, number: number, markOf: MarkOf): ChartDefinition[] {
   if (!group.cells.some(({ rounds }) => rounds.some(({ costs }) => costs !== null))) return [];
   const loads = new Map(
     [...group.cells]
@@ -20,7 +20,7 @@ export function costCharts(group: Group, number: number, markOf: MarkOf): ChartD
       .map(({ cell }) => [loadSize(cell.load), formatLoad(cell.load)]),
   );
   return metrics.map(({ name, title, unit }) => {
-    const series = bySubject(group).flatMap(([subject, cells]): Series[] => {
+    const series = groupBySubject(group).flatMap(([subject, cells]): Series[] => {
       const means = [...loads.keys()].map((load) => {
         const found = cells.find(({ cell }) => loadSize(cell.load) === load);
         return found === undefined ? null : meanOf(found, name);

@@ -8,12 +8,16 @@ import { clip, shorten } from '../markup/visible.ts';
 import { renderPage } from '../page/frame.ts';
 import { factList } from '../page/facts.ts';
 import type { Estimate } from './estimate.ts';
-import { type MeasuredCell, measuredCells, listSubjectNames } from './cells.ts';
+import { type MeasuredCell, summarizeCells, listSubjectNames } from './cells.ts';
 import { chartSection } from './chart-section.ts';
 import type { BenchCharts } from './charts.ts';
-import { faultCostSection, generatorSection, objectiveSection } from './sections.ts';
+import {
+  renderFaultCostSection,
+  renderGeneratorSection,
+  renderObjectiveSection,
+} from './sections.ts';
 import { describeWeakConsistency } from './weak-consistency.ts';
-import { type Winner, ratioMetrics, ratioText, describeWinners } from './winner.ts';
+import { type Winner, ratioMetrics, formatRatio, describeWinners } from './winner.ts';
 
 /** The inputs of a benchmark page. */
 export interface BenchPage {
@@ -29,16 +33,16 @@ export interface BenchPage {
  * Renders `bench-report.html`: first which system is faster and by how much, then metrics and
  * charts.
  */
-export function benchPage({ bench, drawn, comparison, path }: BenchPage): Promise<string> {
-  const measured = measuredCells(bench);
+export function renderBenchPage({ bench, drawn, comparison, path }: BenchPage): Promise<string> {
+  const measured = summarizeCells(bench);
   const parts: readonly (readonly [id: string, name: string, section: Markup | null])[] = [
     ['verdict', 'Result', resultSection(bench, measured, comparison)],
     ['ratios', 'Ratios', comparison === null ? null : ratioSection(comparison)],
-    ['objectives', 'Objectives', objectiveSection(bench)],
+    ['objectives', 'Objectives', renderObjectiveSection(bench)],
     ['charts-section', 'Charts', chartSection(drawn)],
     ['cells', 'Metrics', cellSection(measured)],
-    ['fault-costs', 'Faults', faultCostSection(measured)],
-    ['generator', 'Generator', generatorSection(measured)],
+    ['fault-costs', 'Faults', renderFaultCostSection(measured)],
+    ['generator', 'Generator', renderGeneratorSection(measured)],
     ['comparison', 'Comparison', comparison === null ? null : comparisonSection(comparison)],
     ['facts', 'Facts', factSection(bench)],
   ];
@@ -128,7 +132,7 @@ function ratioSection({ things, rows }: Comparison): Markup {
   const figure = (group: readonly ComparedMetric[], name: string): Markup => {
     const row = group.find((each) => each.figure === name);
     if (row === undefined) return markup`<td>–</td>`;
-    return markup`<td><span class="nowrap">${ratioText(row)}</span><br><span class="mark small ${rowTones[row.verdict]}">${verdictSigns[row.verdict]}</span></td>`;
+    return markup`<td><span class="nowrap">${formatRatio(row)}</span><br><span class="mark small ${rowTones[row.verdict]}">${verdictSigns[row.verdict]}</span></td>`;
   };
   return markup`<section id="ratios"><h2>Ratios to ${shorten(baseline?.label ?? '', 60)}</h2>
 <p class="faint">Each cell's mean over the rounds divided by that of ${shorten(baseline?.label ?? '', 60)}, with its confidence interval. Higher throughput and lower latency are better.</p>

@@ -7,7 +7,7 @@ import type { MeasuredCell } from './cells.ts';
 type Tried = Bench['objectives'][number]['tried'][number];
 
 /** Renders the highest rate that met each objective. Returns `null` if there are no objectives. */
-export function objectiveSection({ objectives }: Bench): Markup | null {
+export function renderObjectiveSection({ objectives }: Bench): Markup | null {
   if (objectives.length === 0) return null;
   return markup`<section id="objectives"><h2>Highest rate within an objective</h2>
 <p class="faint">The highest rate of an open loop at which the objective was still met, found by search.</p>
@@ -31,7 +31,7 @@ function triedText({ rate: tried, met, measuredMs, why }: Tried): string {
 }
 
 /** Renders the cost of each fault. Returns `null` if none was injected. */
-export function faultCostSection(measured: readonly MeasuredCell[]): Markup | null {
+export function renderFaultCostSection(measured: readonly MeasuredCell[]): Markup | null {
   const rows = measured.flatMap(({ cell, rounds }) =>
     rounds.flatMap(({ round, faults }) => faults.map((fault) => ({ cell, round, fault }))),
   );
@@ -48,7 +48,7 @@ ${rows
 }
 
 /** Renders the load generator's utilization. A saturated generator distorts the results. */
-export function generatorSection(measured: readonly MeasuredCell[]): Markup {
+export function renderGeneratorSection(measured: readonly MeasuredCell[]): Markup {
   const rows = measured.slice(0, 1000).map(({ cell, rounds, limitedBy }) => {
     const worst = (pick: (health: GeneratorHealth) => number): number =>
       Math.max(Number.NEGATIVE_INFINITY, ...rounds.map(({ generator }) => pick(generator)));

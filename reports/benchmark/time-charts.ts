@@ -1,7 +1,7 @@
 import type { BenchRound, FaultCost } from '../../core/bench.ts';
 import { type ChartDefinition, type Series, roundTime, roundValue } from '../charts/definition.ts';
 import { type FaultBand, assignLanes } from '../charts/fault-bands.ts';
-import { rangeAround } from '../charts/latency-range.ts';
+import { computeLogRange } from '../charts/latency-range.ts';
 import { formatWindowWidth } from '../charts/windows.ts';
 import { shorten } from '../markup/visible.ts';
 import { type Group, type MeasuredCell, formatLoad, loadSize, medianLoad } from './cells.ts';
@@ -11,7 +11,7 @@ import type { MarkOf } from './marks.ts';
  * Builds charts of throughput and p99 over one round of each subject, with faults and the warm-up
  * shaded.
  */
-export function timeCharts(group: Group, number: number, markOf: MarkOf): ChartDefinition[] {
+export function buildTimeCharts(group: Group, number: number, markOf: MarkOf): ChartDefinition[] {
   const load = medianLoad(group);
   const plotted = group.cells.flatMap((measured) => {
     const round = loadSize(measured.cell.load) === load ? medianRound(measured) : null;
@@ -34,7 +34,7 @@ export function timeCharts(group: Group, number: number, markOf: MarkOf): ChartD
   const rates = seriesOf(plotted, markOf, ({ ok }, widthS) => roundValue(ok / widthS));
   const waits = seriesOf(plotted, markOf, ({ p99Ms }) => (p99Ms > 0 ? roundValue(p99Ms) : null));
   const latencies = waits.flatMap(({ y }) => y.filter((each) => each !== null));
-  const range = rangeAround(Math.min(...latencies), Math.max(...latencies));
+  const range = computeLogRange(Math.min(...latencies), Math.max(...latencies));
   const faults = describeRoundFaults(plotted);
   return [
     {

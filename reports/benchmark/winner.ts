@@ -13,7 +13,7 @@ export interface Winner {
 const maxFactor = 20;
 
 /** Formats the ratio of candidate to baseline: `1.32× (1.25× to 1.40×)`. */
-export function ratioText({ change }: ComparedMetric): string {
+export function formatRatio({ change }: ComparedMetric): string {
   if (change?.kind !== 'percent') return '–';
   const times = (percent: number | null): string => {
     if (percent === null) return 'open';

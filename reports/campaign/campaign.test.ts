@@ -3,10 +3,10 @@ import { hostileValues } from '../testing/hostile.ts';
 import { sampleCampaign } from '../testing/sample-campaign.ts';
 import { parseTags, unescaped } from '../testing/tags.ts';
 import type { CampaignSummary } from './campaign-summary.ts';
-import { campaignJunit } from './junit.ts';
-import { campaignMarkdown } from './markdown.ts';
-import { campaignPage } from './page.ts';
-import { campaignText } from './text.ts';
+import { renderCampaignJunit } from './junit.ts';
+import { renderCampaignMarkdown } from './markdown.ts';
+import { renderCampaignPage } from './page.ts';
+import { formatCampaign } from './text.ts';
 
 const quiet: CampaignSummary = {
   ...sampleCampaign,
@@ -21,7 +21,7 @@ const quiet: CampaignSummary = {
 
 describe('the campaign page', () => {
   it('shows the verdict, failure kinds, reproduction commands and saved runs', async () => {
-    const page = unescaped(await campaignPage(sampleCampaign));
+    const page = unescaped(await renderCampaignPage(sampleCampaign));
     for (const words of [
       '✗ Invalid',
       '13 of 100 runs failed',
@@ -44,13 +44,13 @@ describe('the campaign page', () => {
   });
 
   it('omits empty sections', async () => {
-    const page = await campaignPage(quiet);
+    const page = await renderCampaignPage(quiet);
     expect(page).not.toMatch(/id="(?:failures|unknowns|problems|landmarks)"/u);
     expect(page).toContain('No faults were injected.');
   });
 
   it('runs no script, fetches nothing, and allows only its own style', async () => {
-    const page = await campaignPage(sampleCampaign);
+    const page = await renderCampaignPage(sampleCampaign);
     expect(page).not.toMatch(/<script|src=|url\(|@import/u);
     expect(page).toMatch(/content="default-src 'none'; style-src 'sha256-[\w+/=]+'/u);
   });
@@ -73,9 +73,9 @@ describe('the campaign page', () => {
     const plain = JSON.parse(
       JSON.stringify(hostile, (_, each: unknown) => (each === value ? 'plain' : each)),
     ) as CampaignSummary;
-    expect(tags(await campaignPage(hostile))).toEqual(tags(await campaignPage(plain)));
-    expect(parseTags(campaignJunit(hostile)).map(({ name }) => name)).toEqual(
-      parseTags(campaignJunit(plain)).map(({ name }) => name),
+    expect(tags(await renderCampaignPage(hostile))).toEqual(tags(await renderCampaignPage(plain)));
+    expect(parseTags(renderCampaignJunit(hostile)).map(({ name }) => name)).toEqual(
+      parseTags(renderCampaignJunit(plain)).map(({ name }) => name),
     );
   });
 });
@@ -84,7 +84,7 @@ it('the campaign page links to saved runs', async () => {
   const [group] = sampleCampaign.failures;
   const [example] = group!.examples;
   const saved = (path: string, outcome: 'invalid' | 'crashed'): Promise<string> =>
-    campaignPage({
+    renderCampaignPage({
       ...sampleCampaign,
       failures: [{ ...group!, outcome, examples: [{ ...example!, path }] }],
     });
@@ -97,7 +97,7 @@ it('the campaign page links to saved runs', async () => {
 
 describe('the other campaign reports', () => {
   it('mark failed combinations as JUnit failures', () => {
-    const xml = campaignJunit(sampleCampaign);
+    const xml = renderCampaignJunit(sampleCampaign);
     const names = parseTags(xml).map(({ name }) => name);
     expect(names.filter((name) => name === 'testcase')).toHaveLength(2);
     expect(names.filter((name) => name === 'failure')).toHaveLength(1);
@@ -110,24 +110,24 @@ describe('the other campaign reports', () => {
   });
 
   it('start with the verdict and include commands', () => {
-    for (const text of [campaignText(sampleCampaign), campaignMarkdown(sampleCampaign)]) {
+    for (const text of [formatCampaign(sampleCampaign), renderCampaignMarkdown(sampleCampaign)]) {
       expect(text.slice(0, 40).toLowerCase()).toContain('invalid');
       expect(text).toContain('dtest run register --seed 3');
     }
-    expect(campaignText(sampleCampaign).split('\n').at(-1)).toBe(
+    expect(formatCampaign(sampleCampaign).split('\n').at(-1)).toBe(
       'reproduce  dtest campaign --reads index,local',
     );
   });
 
   it('list coverage points that were rarely reached', () => {
-    expect(campaignText(sampleCampaign)).toContain(
+    expect(formatCampaign(sampleCampaign)).toContain(
       'low coverage (raft): killed handing over never, snapshot installed 1\n',
     );
   });
 
   it('show how to resume a campaign that stopped early', () => {
     const cut = { ...sampleCampaign, endedEarly: 'ended early by the user', done: 40 };
-    expect(campaignText(cut)).toContain('dtest campaign --resume store/campaign/x');
-    expect(campaignText(sampleCampaign)).not.toContain('--resume');
+    expect(formatCampaign(cut)).toContain('dtest campaign --resume store/campaign/x');
+    expect(formatCampaign(sampleCampaign)).not.toContain('--resume');
   });
 });

@@ -4,7 +4,7 @@ import { clip } from '../markup/visible.ts';
 import type { CampaignSummary } from './campaign-summary.ts';
 
 /** Renders the coverage table. Returns `null` if coverage was not recorded. */
-export function coverageSection({ landmarks = [] }: CampaignSummary): Markup | null {
+export function renderCoverageSection({ landmarks = [] }: CampaignSummary): Markup | null {
   if (landmarks.length === 0) return null;
   return markup`<section id="landmarks"><h2>Coverage</h2>
 <p class="faint">The number of runs that reached each coverage point. A campaign says nothing about states it never reached.</p>

@@ -3,7 +3,7 @@ import { type JunitProblem, formatClassName, junitDocument } from '../junit-docu
 import type { CampaignSummary, Group } from './campaign-summary.ts';
 
 /** Renders `junit.xml` for CI, with one test case per combination. */
-export function campaignJunit(summary: CampaignSummary): string {
+export function renderCampaignJunit(summary: CampaignSummary): string {
   const { combinations, command, seeds } = summary;
   return junitDocument({
     name: 'campaign',

@@ -8,7 +8,7 @@ const signs = { valid: '✅ valid', invalid: '❌ invalid', unknown: '❔ unknow
 const maxGroups = 20;
 
 /** Renders `summary.md`, for CI job summaries and pull request comments. */
-export function campaignMarkdown(summary: CampaignSummary): string {
+export function renderCampaignMarkdown(summary: CampaignSummary): string {
   const { combinations, faults, failures, unknowns } = summary;
   const parts = [
     `## ${signs[summary.valid]}: campaign over ${cell(formatSeedRange(summary))}`,

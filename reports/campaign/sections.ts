@@ -43,7 +43,7 @@ export interface GroupSection {
 const maxGroups = 100;
 
 /** Renders groups of runs with their reproduction commands. Returns `null` if there are none. */
-export function groupSection(
+export function renderGroupSection(
   { combinations }: CampaignSummary,
   { id, title, about, groups }: GroupSection,
 ): Markup | null {
@@ -90,12 +90,12 @@ function nameOf({ workload, system, nemesis, settings }: CombinationSummary): st
 }
 
 /** Renders the "Notes" section, which lists a campaign's problems. */
-export function problemSection({ problems }: CampaignSummary): Markup {
+export function renderProblemSection({ problems }: CampaignSummary): Markup {
   return markup`<section id="problems"><h2>Notes</h2><ul>${problems.slice(0, 100).map((each) => markup`<li class="value">${clip(each, textLimit)}</li>`)}</ul></section>`;
 }
 
 /** Renders the outcome counts of each combination. */
-export function combinationSection({ combinations }: CampaignSummary): Markup {
+export function renderCombinationSection({ combinations }: CampaignSummary): Markup {
   const hasSettings = combinations.some(({ settings }) => settings !== '');
   const titles = ['runs', ...outcomes, 'runs/s'];
   return markup`<section id="combinations"><h2>Combinations</h2>
@@ -145,7 +145,7 @@ ${faults.map(
 }
 
 /** Renders the "Distributions" section of a campaign report. */
-export function distributionSection(summary: CampaignSummary): Markup {
+export function renderDistributionSection(summary: CampaignSummary): Markup {
   const { ok, fail, info, mismatch = 0 } = summary.operations;
   return markup`<section id="distributions"><h2>Distributions</h2>
 <p class="faint">Of all operations, ${count(ok)} succeeded, ${mismatch > 0 ? `${count(mismatch)} returned a mismatch, ` : ''}${count(fail - mismatch)} failed without effect, and ${count(info)} were indeterminate.</p>
@@ -162,7 +162,7 @@ ${buckets.map(
 }
 
 /** Renders the "Environment" section of a campaign report. */
-export function environmentSection(summary: CampaignSummary): Markup {
+export function renderEnvironmentSection(summary: CampaignSummary): Markup {
   const facts = [
     ['dtest', summary.dtest],
     ['node', summary.node],

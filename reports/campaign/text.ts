@@ -13,7 +13,7 @@ const maxExamples = 3;
 /**
  * Formats a campaign summary for the terminal: the verdict first, the report path and command last.
  */
-export function campaignText(
+export function formatCampaign(
   summary: CampaignSummary,
   { color = false }: { readonly color?: boolean } = {},
 ): string {

@@ -1,10 +1,10 @@
 import { type ReportInput, hasStatusSamples } from '../records.ts';
 import { rolesChart } from '../roles/roles.ts';
 import type { ChartDefinition } from './definition.ts';
-import { latencyQuantiles } from './latency-quantiles.ts';
-import { latencyRaw } from './latency-raw.ts';
+import { buildQuantileChart } from './latency-quantiles.ts';
+import { buildLatencyChart } from './latency-raw.ts';
 import { getChartData } from './chart-data.ts';
-import { throughput } from './throughput.ts';
+import { buildThroughputChart } from './throughput.ts';
 
 const cache = new WeakMap<ReportInput, readonly ChartDefinition[]>();
 
@@ -15,9 +15,9 @@ export function buildRunCharts(run: ReportInput): readonly ChartDefinition[] {
   const subject = getChartData(run);
   const roles = hasStatusSamples(run) ? rolesChart(subject, run.statusSamples) : null;
   const charts = [
-    throughput(subject),
-    latencyQuantiles(subject),
-    latencyRaw(subject),
+    buildThroughputChart(subject),
+    buildQuantileChart(subject),
+    buildLatencyChart(subject),
     ...(roles === null ? [] : [roles]),
   ];
   cache.set(run, charts);

@@ -3,7 +3,7 @@ import type { ChartDefinition } from './definition.ts';
 import type { Theme } from './theme.ts';
 
 /** Converts a base configuration to a bar chart, with a group per name and a bar per series. */
-export function barsConfig(
+export function toBarChartConfig(
   definition: ChartDefinition,
   theme: Theme,
   base: ChartConfiguration<'scatter'>,

@@ -3,7 +3,7 @@ import type { Plan } from '../../core/run.ts';
 import { count, duration, plural } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import type { ReportInput } from '../records.ts';
-import { type FaultBand, faultBands, assignLanes, maxBands } from './fault-bands.ts';
+import { type FaultBand, buildFaultBands, assignLanes, maxBands } from './fault-bands.ts';
 import { findIdlePeriods } from './find-idle-periods.ts';
 import { type IdlePeriod, toAxisPosition } from './idle-periods.ts';
 import { type Observations, observe } from './observations.ts';
@@ -54,7 +54,7 @@ function gather(run: ReportInput): ChartData {
     ...(cut > 0 ? [`first ${count(seen.length)} of ${count(seen.total)} operations`] : []),
     ...(hidden > 0 ? [`first ${count(maxBands)} faults`] : []),
   ];
-  const bands = faultBands(seen.faults, seen.lastNs);
+  const bands = buildFaultBands(seen.faults, seen.lastNs);
   const { durationMs } = run.results.stats;
   const counted = countedIn(seen, durationMs * 1e6);
   const endS = Math.max(seen.lastNs / 1e9, 0.001);

@@ -1,10 +1,10 @@
 import type { ChartConfiguration } from 'chart.js';
-import { barsConfig } from './bar-config.ts';
+import { toBarChartConfig } from './bar-config.ts';
 import { chartConfig } from './chart-config.ts';
 import type { ChartDefinition } from './definition.ts';
-import { faultPlugin } from './fault-plugin.ts';
-import { errorBarPlugin, pointLabelPlugin } from './point-plugins.ts';
-import { spansConfig } from './span-config.ts';
+import { createFaultPlugin } from './fault-plugin.ts';
+import { createErrorBarPlugin, createPointLabelPlugin } from './point-plugins.ts';
+import { toSpanChartConfig } from './span-config.ts';
 import type { Theme } from './theme.ts';
 
 /**
@@ -15,12 +15,13 @@ export function buildChartConfig(
   theme: Theme,
 ): ChartConfiguration<'scatter'> {
   const { series } = definition;
-  const plugins = [faultPlugin(definition, theme)];
-  if (series.some(({ low }) => low !== undefined)) plugins.push(errorBarPlugin(definition, theme));
+  const plugins = [createFaultPlugin(definition, theme)];
+  if (series.some(({ low }) => low !== undefined))
+    plugins.push(createErrorBarPlugin(definition, theme));
   if (series.some(({ words }) => words !== undefined))
-    plugins.push(pointLabelPlugin(definition, theme));
+    plugins.push(createPointLabelPlugin(definition, theme));
   const base = { ...chartConfig(definition, theme), plugins };
   const drawn = series[0]?.drawn;
-  if (drawn === 'spans') return spansConfig(definition, theme, base);
-  return drawn === 'bars' ? barsConfig(definition, theme, base) : base;
+  if (drawn === 'spans') return toSpanChartConfig(definition, theme, base);
+  return drawn === 'bars' ? toBarChartConfig(definition, theme, base) : base;
 }

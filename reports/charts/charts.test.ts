@@ -3,9 +3,9 @@ import type { FaultEvent, OpEvent } from '../../core/event.ts';
 import { type Operation, historyOf, operationsOf } from '../../core/history.ts';
 import { sampleRun } from '../testing/sample-run.ts';
 import { buildRunCharts } from './all.ts';
-import { faultBands, placeLabel } from './fault-bands.ts';
+import { buildFaultBands, placeLabel } from './fault-bands.ts';
 import { latencyMs, observe } from './observations.ts';
-import { windowsOver } from './windows.ts';
+import { divideIntoWindows } from './windows.ts';
 
 const run = sampleRun({ ops: 3000 });
 const operations = operationsOf(run.history);
@@ -136,7 +136,7 @@ describe('a cas that did not match', () => {
 describe('latency-quantiles', () => {
   it('agrees with a reference implementation', () => {
     const { series, xMax } = chart('latency-quantiles');
-    const windows = windowsOver(xMax);
+    const windows = divideIntoWindows(xMax);
     for (let window = 0; window < windows.count; window++) {
       const sorted = operations
         .filter(
@@ -167,7 +167,7 @@ describe('latency-quantiles', () => {
 describe('throughput', () => {
   it('adds up to the operations that completed', () => {
     const { series, xMax } = chart('throughput');
-    const windows = windowsOver(xMax);
+    const windows = divideIntoWindows(xMax);
     const totals = series.map(({ y }) =>
       Math.round(y.reduce<number>((sum, rate, at) => sum + (rate ?? 0) * windows.lengthS(at), 0)),
     );
@@ -206,26 +206,26 @@ describe('fault bands', () => {
       fault(0, 'heal', 5),
       fault(0, 'end', 6),
     ];
-    expect(faultBands(events, 9e9)).toMatchObject([
+    expect(buildFaultBands(events, 9e9)).toMatchObject([
       { kind: 'partition', beginS: 1, activeS: 2, healS: 5, endS: 6, failed: false, lane: 0 },
     ]);
   });
 
   it('last until the end of the history if a fault was never healed', () => {
-    expect(faultBands([fault(0, 'begin', 1), fault(0, 'active', 2)], 9e9)).toMatchObject([
+    expect(buildFaultBands([fault(0, 'begin', 1), fault(0, 'active', 2)], 9e9)).toMatchObject([
       { healS: 9, endS: 9 },
     ]);
   });
 
   it('mark a fault whose injection failed', () => {
-    const [band] = faultBands([fault(0, 'begin', 1), fault(0, 'failed', 2)], 9e9);
+    const [band] = buildFaultBands([fault(0, 'begin', 1), fault(0, 'failed', 2)], 9e9);
     expect(band).toMatchObject({ activeS: null, endS: 2, failed: true });
     expect(band?.labels[0]).toBe('partition: n1 cut off (failed)');
   });
 
   it('use different lanes if they overlap', () => {
     const events = [1, 2, 3].flatMap((at) => [fault(at, 'begin', at), fault(at, 'end', at + 1.5)]);
-    expect(faultBands(events, 9e9).map(({ lane }) => lane)).toEqual([0, 1, 0]);
+    expect(buildFaultBands(events, 9e9).map(({ lane }) => lane)).toEqual([0, 1, 0]);
   });
 
   it('have no label if all lanes are taken', () => {
@@ -233,7 +233,7 @@ describe('fault bands', () => {
       fault(at, 'begin', at),
       fault(at, 'end', 9),
     ]);
-    expect(faultBands(events, 9e9).map(({ lane }) => lane)).toEqual([0, 1, 2, 3, 4, null]);
+    expect(buildFaultBands(events, 9e9).map(({ lane }) => lane)).toEqual([0, 1, 2, 3, 4, null]);
   });
 
   it.each([

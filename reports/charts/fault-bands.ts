@@ -32,7 +32,7 @@ const maxLanes = 5;
  * Builds the shaded time ranges that show faults in charts, sorted by start time. A fault without
  * an end lasts until `lastNs`.
  */
-export function faultBands(events: readonly FaultEvent[], lastNs: number): FaultBand[] {
+export function buildFaultBands(events: readonly FaultEvent[], lastNs: number): FaultBand[] {
   const byId = new Map<number, FaultEvent[]>();
   for (const event of events) {
     const known = byId.get(event.faultId);

@@ -5,7 +5,7 @@ import { type FaultBand, labelLimitS, placeLabel } from './fault-bands.ts';
 import type { Theme } from './theme.ts';
 
 /** A plugin that shades faults in the plot and labels them in lanes above it. */
-export function faultPlugin(definition: ChartDefinition, theme: Theme): Plugin<'scatter'> {
+export function createFaultPlugin(definition: ChartDefinition, theme: Theme): Plugin<'scatter'> {
   const shade = (chart: Chart, band: FaultBand): void => {
     const ctx = chart.ctx;
     const { top, bottom } = chart.chartArea;

@@ -1,9 +1,9 @@
 import { findMax, findMin } from '../../core/arrays.ts';
 import { type ChartDefinition, type Series, roundTime, roundValue } from './definition.ts';
-import { floorMs, rangeAround } from './latency-range.ts';
+import { floorMs, computeLogRange } from './latency-range.ts';
 import { columnAt, latencyMs, ok } from './observations.ts';
 import { type ChartData, describeFaultBands } from './chart-data.ts';
-import { type Windows, finerWindows, formatWindowWidth, windowsOver } from './windows.ts';
+import { type Windows, getFinerWindows, formatWindowWidth, divideIntoWindows } from './windows.ts';
 
 const quantiles = [
   { mark: 'p50', fraction: 0.5 },
@@ -13,11 +13,11 @@ const quantiles = [
 ] as const;
 
 /** Builds the chart of latency quantiles over time. A window without a success is a gap. */
-export function latencyQuantiles(subject: ChartData): ChartDefinition {
-  const windows = windowsOver(subject.drawnS);
+export function buildQuantileChart(subject: ChartData): ChartDefinition {
+  const windows = divideIntoWindows(subject.drawnS);
   const series = seriesOf(subject, windows);
   const drawn = series.flatMap(({ y }) => y).filter((value) => value !== null);
-  const range = rangeAround(findMin(drawn), findMax(drawn));
+  const range = computeLogRange(findMin(drawn), findMax(drawn));
   const width = formatWindowWidth(windows.widthS);
   return {
     name: 'latency-quantiles',
@@ -33,7 +33,7 @@ export function latencyQuantiles(subject: ChartData): ChartDefinition {
     yMin: range.minMs,
     yMax: range.maxMs,
     series,
-    finer: finerWindows(subject.drawnS).map((each) => ({
+    finer: getFinerWindows(subject.drawnS).map((each) => ({
       widthS: each.widthS,
       series: seriesOf(subject, each),
     })),

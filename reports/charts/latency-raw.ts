@@ -3,7 +3,7 @@ import { count } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import { type ChartDefinition, type Series, roundTime, roundValue } from './definition.ts';
 import { type Observations, columnAt, latencyMs, outcomes } from './observations.ts';
-import { type LatencyRange, floorMs, rangeAround } from './latency-range.ts';
+import { type LatencyRange, floorMs, computeLogRange } from './latency-range.ts';
 import { downsample } from './sampling.ts';
 import { type ChartData, describeFaultBands, describeOperationCount } from './chart-data.ts';
 
@@ -18,7 +18,7 @@ const markOfOutcome = outcomes.map((outcome) =>
 );
 
 /** Builds the scatter chart of each operation's latency against its start time. */
-export function latencyRaw(subject: ChartData): ChartDefinition {
+export function buildLatencyChart(subject: ChartData): ChartDefinition {
   const { seen } = subject;
   const range = latencyRange(seen);
   const chosen = downsample(buildPointCloud(subject, range), maxPoints);
@@ -81,7 +81,7 @@ function latencyRange(seen: Observations): LatencyRange {
     lowestMs = Math.min(lowestMs, latency);
     highestMs = Math.max(highestMs, latency);
   }
-  return rangeAround(lowestMs, highestMs);
+  return computeLogRange(lowestMs, highestMs);
 }
 
 function buildPointCloud(subject: ChartData, { minMs, maxMs }: LatencyRange) {

@@ -3,7 +3,7 @@ import type { ChartDefinition } from './definition.ts';
 import type { Theme } from './theme.ts';
 
 /** A plugin that draws each point's confidence interval as an error bar. */
-export function errorBarPlugin(definition: ChartDefinition, theme: Theme): Plugin<'scatter'> {
+export function createErrorBarPlugin(definition: ChartDefinition, theme: Theme): Plugin<'scatter'> {
   const foot = theme.fontSize * 0.3;
   return {
     id: 'dtest-whiskers',
@@ -38,7 +38,10 @@ export function errorBarPlugin(definition: ChartDefinition, theme: Theme): Plugi
 }
 
 /** A plugin that labels each point, unless the label would overlap another. */
-export function pointLabelPlugin(definition: ChartDefinition, theme: Theme): Plugin<'scatter'> {
+export function createPointLabelPlugin(
+  definition: ChartDefinition,
+  theme: Theme,
+): Plugin<'scatter'> {
   return {
     id: 'dtest-words',
     afterDatasetsDraw(chart: Chart) {

@@ -6,7 +6,7 @@ import type { Theme } from './theme.ts';
 /**
  * Converts a base configuration to a span chart, with a row per name and horizontal bars over time.
  */
-export function spansConfig(
+export function toSpanChartConfig(
   definition: ChartDefinition,
   theme: Theme,
   base: ChartConfiguration<'scatter'>,

@@ -9,15 +9,15 @@ import {
 } from './definition.ts';
 import { columnAt, fail, info, mismatch, ok, open, outcomes } from './observations.ts';
 import { type ChartData, describeFaultBands } from './chart-data.ts';
-import { type Windows, finerWindows, formatWindowWidth, windowsOver } from './windows.ts';
+import { type Windows, getFinerWindows, formatWindowWidth, divideIntoWindows } from './windows.ts';
 
 const kindMarks: readonly MarkName[] = ['kind0', 'kind1', 'kind2', 'kind3', 'kind4'];
 
 /**
  * Builds the chart of completions per second: successes by operation type, and the rest by outcome.
  */
-export function throughput(subject: ChartData): ChartDefinition {
-  const windows = windowsOver(subject.drawnS);
+export function buildThroughputChart(subject: ChartData): ChartDefinition {
+  const windows = divideIntoWindows(subject.drawnS);
   const series = seriesOf(subject, windows);
   const max = Math.max(1, findMax(series.flatMap((each) => each.y.map((value) => value ?? 0))));
   const width = formatWindowWidth(windows.widthS);
@@ -35,7 +35,7 @@ export function throughput(subject: ChartData): ChartDefinition {
     yMin: 0,
     yMax: max * 1.08,
     series,
-    finer: finerWindows(subject.drawnS).map((each) => ({
+    finer: getFinerWindows(subject.drawnS).map((each) => ({
       widthS: each.widthS,
       series: seriesOf(subject, each),
     })),

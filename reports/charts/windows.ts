@@ -15,7 +15,7 @@ export interface Windows {
 }
 
 /** Divides a run into about `maxWindows` windows or fewer, with a round width. */
-export function windowsOver(endS: number, maxWindows = 80): Windows {
+export function divideIntoWindows(endS: number, maxWindows = 80): Windows {
   const widthS = niceS.find((each) => endS / each <= maxWindows) ?? endS / maxWindows;
   const whole = Math.max(1, Math.floor(endS / widthS));
   // A short remainder has too few operations for a rate, so it joins the previous window.
@@ -37,9 +37,9 @@ export function formatWindowWidth(widthS: number): string {
 }
 
 /** Returns smaller windows for zooming in, if they are smaller than the default ones. */
-export function finerWindows(endS: number): Windows[] {
-  const base = windowsOver(endS);
+export function getFinerWindows(endS: number): Windows[] {
+  const base = divideIntoWindows(endS);
   return [400, 1600]
-    .map((maxWindows) => windowsOver(endS, maxWindows))
+    .map((maxWindows) => divideIntoWindows(endS, maxWindows))
     .filter(({ widthS }, at, all) => widthS < (all[at - 1] ?? base).widthS);
 }

@@ -28,13 +28,13 @@ function signed(value: number | null, suffix: string): string {
 }
 
 /** Formats the signed point estimate of a change, or a dash if there is none. */
-export function estimateText(change: Change | null): string {
+export function formatEstimate(change: Change | null): string {
   if (change === null) return '–';
   return signed(change.estimate, change.kind === 'percent' ? ' %' : '');
 }
 
 /** Formats the confidence interval of a change: `−2.1 … +3.4 %`. */
-export function intervalText(change: Change | null): string {
+export function formatInterval(change: Change | null): string {
   if (change === null) return '–';
   const { kind, low, high } = change;
   if (kind === 'percent' && low !== null && low > maxPercent) return `over +${maxPercent} %`;
@@ -48,10 +48,10 @@ export function intervalText(change: Change | null): string {
 const maxPercent = 999;
 
 /** Formats the change of one metric: `p99 of raft n3 c64: 12 ms → 15 ms, +25 % (+18 … +33 %)`. */
-export function changeText(row: ComparedMetric): string {
+export function formatChange(row: ComparedMetric): string {
   const where = shorten(row.cell === '' ? row.thing : row.cell, 120);
   const values = `${formatMetric(row.baseline, row.unit)} → ${formatMetric(row.candidate, row.unit)}`;
-  return `${row.figure} of ${where}: ${values}, ${estimateText(row.change)} (${intervalText(row.change)})`;
+  return `${row.figure} of ${where}: ${values}, ${formatEstimate(row.change)} (${formatInterval(row.change)})`;
 }
 
 /** Verdict labels with symbols, so that no information depends on color alone. */

@@ -3,7 +3,7 @@ import type { Comparison } from './comparison.ts';
 import { gateSigns } from './format.ts';
 
 /** Builds a test case for each gate, and one for the validity of each candidate. */
-export function comparisonCases({ things, gates }: Comparison): readonly JunitCase[] {
+export function buildComparisonCases({ things, gates }: Comparison): readonly JunitCase[] {
   return [
     ...things.slice(1).map(({ label, valid }): JunitCase => ({
       name: `answers of ${label}`,
@@ -28,7 +28,7 @@ export function comparisonCases({ things, gates }: Comparison): readonly JunitCa
 }
 
 /** Renders the `junit.xml` of a comparison, including its command. */
-export function comparisonJunit(comparison: Comparison, command: string): string {
+export function renderComparisonJunit(comparison: Comparison, command: string): string {
   const { things, basis } = comparison;
   return junitDocument({
     name: `compare with ${things[0]?.label ?? ''}`,
@@ -36,7 +36,7 @@ export function comparisonJunit(comparison: Comparison, command: string): string
     startedAt: things[1]?.startedAt ?? '',
     seconds: 0,
     properties: { command },
-    cases: comparisonCases(comparison),
+    cases: buildComparisonCases(comparison),
     output: [basis, ...things.flatMap(({ paths }) => paths)].join('\n'),
   });
 }

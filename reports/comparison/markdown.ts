@@ -1,7 +1,7 @@
 import { cell, table } from '../markup/markdown-text.ts';
 import type { Comparison, ComparedMetric } from './comparison.ts';
-import { roundsText } from './text.ts';
-import { estimateText, formatMetric, gateSigns, intervalText, verdictSigns } from './format.ts';
+import { formatRounds } from './text.ts';
+import { formatEstimate, formatMetric, gateSigns, formatInterval, verdictSigns } from './format.ts';
 
 /**
  * Row limit for a pull request comment. Significant differences come first, so they are not cut
@@ -10,7 +10,7 @@ import { estimateText, formatMetric, gateSigns, intervalText, verdictSigns } fro
 const maxRows = 40;
 
 /** Renders a comparison as Markdown, for CI job summaries and pull request comments. */
-export function comparisonMarkdown(comparison: Comparison): string {
+export function renderComparisonMarkdown(comparison: Comparison): string {
   const { things, gates, warnings, basis, reason, exitCode } = comparison;
   const [baseline, ...candidates] = things;
   const sign = exitCode === 0 ? '✅' : exitCode === 2 ? '❔' : '❌';
@@ -75,9 +75,9 @@ function rowTable(rows: readonly ComparedMetric[], named: boolean): string {
       row.figure,
       formatMetric(row.baseline, row.unit),
       formatMetric(row.candidate, row.unit),
-      estimateText(row.change),
-      intervalText(row.change),
-      roundsText(row),
+      formatEstimate(row.change),
+      formatInterval(row.change),
+      formatRounds(row),
       verdictSigns[row.verdict],
     ]),
   );

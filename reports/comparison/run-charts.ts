@@ -8,10 +8,10 @@ import {
   roundValue,
 } from '../charts/definition.ts';
 import { type FaultBand, assignLanes } from '../charts/fault-bands.ts';
-import { floorMs, rangeAround } from '../charts/latency-range.ts';
+import { floorMs, computeLogRange } from '../charts/latency-range.ts';
 import { columnAt, latencyMs, ok } from '../charts/observations.ts';
 import { type ChartData, describeFaultBands, getChartData } from '../charts/chart-data.ts';
-import { type Windows, formatWindowWidth, windowsOver } from '../charts/windows.ts';
+import { type Windows, formatWindowWidth, divideIntoWindows } from '../charts/windows.ts';
 import { shorten } from '../markup/visible.ts';
 
 /** A run to plot, with its label in the comparison. */
@@ -54,7 +54,7 @@ export function runCharts(runs: readonly LabeledRun[]): BenchCharts {
 
 function overTime(plotted: readonly PlottedRun[]): ChartDefinition[] {
   const endS = Math.max(...plotted.map(({ subject }) => subject.endS));
-  const windows = windowsOver(endS);
+  const windows = divideIntoWindows(endS);
   const width = formatWindowWidth(windows.widthS);
   const metrics = plotted.map((each) => ({ each, ...windowMetrics(each.subject, windows) }));
   const line = ({ label, mark }: PlottedRun, y: readonly (number | null)[]): Series => ({
@@ -67,7 +67,7 @@ function overTime(plotted: readonly PlottedRun[]): ChartDefinition[] {
   const rates = metrics.map(({ each, rate }) => line(each, rate));
   const waits = metrics.map(({ each, p99Ms }) => line(each, p99Ms));
   const latencies = waits.flatMap(({ y }) => y.filter((value) => value !== null));
-  const range = rangeAround(Math.min(...latencies), Math.max(...latencies));
+  const range = computeLogRange(Math.min(...latencies), Math.max(...latencies));
   const faults = plotted
     .map(({ label, subject }) => `${label}: ${describeFaultBands(subject.bands)}`)
     .join(' ');
@@ -161,7 +161,7 @@ function byPercentile(plotted: readonly PlottedRun[]): ChartDefinition[] {
   });
   if (series.length === 0) return [];
   const values = series.flatMap(({ y }) => y.filter((value) => value !== null));
-  const range = rangeAround(Math.min(...values), Math.max(...values));
+  const range = computeLogRange(Math.min(...values), Math.max(...values));
   return [
     {
       name: 'runs-percentiles',

@@ -2,7 +2,7 @@ import { oneLine } from '../markup/one-line.ts';
 import { shorten } from '../markup/visible.ts';
 import { type Column, textTable } from '../text-table.ts';
 import type { Comparison, ComparedMetric } from './comparison.ts';
-import { estimateText, formatMetric, gateSigns, intervalText, verdictSigns } from './format.ts';
+import { formatEstimate, formatMetric, gateSigns, formatInterval, verdictSigns } from './format.ts';
 
 export interface ComparisonTextOptions {
   /** Whether to use terminal colors. Default: false. */
@@ -12,7 +12,7 @@ export interface ComparisonTextOptions {
 const codes = { better: 32, worse: 31, 'no difference shown': 0, untold: 33 } as const;
 
 /** Formats a comparison for the terminal: summary, table, gates, warnings and method. */
-export function comparisonText(
+export function formatComparison(
   comparison: Comparison,
   { color = false }: ComparisonTextOptions = {},
 ): string {
@@ -82,9 +82,9 @@ function table(rows: readonly ComparedMetric[], { color, named }: TableOptions):
       row.figure,
       formatMetric(row.baseline, row.unit),
       formatMetric(row.candidate, row.unit),
-      estimateText(row.change),
-      intervalText(row.change),
-      roundsText(row),
+      formatEstimate(row.change),
+      formatInterval(row.change),
+      formatRounds(row),
       verdictSigns[row.verdict],
     ]),
   ).split('\n');
@@ -93,7 +93,7 @@ function table(rows: readonly ComparedMetric[], { color, named }: TableOptions):
 }
 
 /** Formats the number of rounds, as `baseline/candidate` if the two differ. */
-export function roundsText({ rounds: { baseline, candidate } }: ComparedMetric): string {
+export function formatRounds({ rounds: { baseline, candidate } }: ComparedMetric): string {
   return baseline === candidate ? String(baseline) : `${baseline}/${candidate}`;
 }
 

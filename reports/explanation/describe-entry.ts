@@ -39,19 +39,20 @@ function faultText(event: FaultEvent): string {
 }
 
 /** Formats an invocation: `write 5 of key 2`. */
-export function callText({ op, key, value }: OpEvent): string {
+export function formatInvocation({ op, key, value }: OpEvent): string {
   return `${op}${value === null ? '' : ` ${formatBriefly(value)}`}${key === undefined ? '' : ` of key ${key}`}`;
 }
 
 /** Formats a completion: `ok, 5` or `failed (timeout)`. */
-export function outcomeText({ phase, value, error, reason }: OpEvent): string {
+export function formatCompletion({ phase, value, error, reason }: OpEvent): string {
   if (phase === 'ok') return `ok, ${value === null ? 'null' : formatBriefly(value)}`;
   return `${phase === 'fail' ? 'failed' : 'indeterminate'} (${error ?? reason ?? 'no reason'})`;
 }
 
 function eventText(event: OpEvent): string {
-  if (event.phase === 'invoke') return `sends ${callText(event)} to ${event.node ?? 'the cluster'}`;
-  return `${callText({ ...event, value: null })}: ${outcomeText(event)}`;
+  if (event.phase === 'invoke')
+    return `sends ${formatInvocation(event)} to ${event.node ?? 'the cluster'}`;
+  return `${formatInvocation({ ...event, value: null })}: ${formatCompletion(event)}`;
 }
 
 const maxMessages = 4;

@@ -11,7 +11,7 @@ const maxKeySteps = 20;
  * Renders the "What happened" section: the events and key steps that led to the violation. Returns
  * null if the run has no explanation.
  */
-export function explanationSection(run: Run): Markup | null {
+export function renderExplanationSection(run: Run): Markup | null {
   if (!isExplained(run)) return null;
   const { story, steps } = run.explanation;
   const first = steps.filter(({ rank }) => rank < maxKeySteps);

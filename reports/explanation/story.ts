@@ -3,7 +3,7 @@ import { describeInterval, describeTiming } from '../evidence/describe.ts';
 import { plural } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import type { RunTrace, Entry } from './run-trace.ts';
-import { callText, outcomeText, describeEntry } from './describe-entry.ts';
+import { formatInvocation, formatCompletion, describeEntry } from './describe-entry.ts';
 import { formatSeconds } from './explanation.ts';
 import { type Violation, getOperationEndNs, getValueWritten } from './violation.ts';
 
@@ -109,7 +109,7 @@ function describeOperation(
   // The trace ends at the violation, so it does not contain later roles and messages.
   const role = timeNs > atNs ? undefined : turns.findLast((each) => each.timeNs <= timeNs)?.role;
   const target = role === undefined || role === 'serving' ? node : `${node} (${role})`;
-  const sent = `${when(timeNs)} client ${process} sent ${callText(invoke)} to ${target}`;
+  const sent = `${when(timeNs)} client ${process} sent ${formatInvocation(invoke)} to ${target}`;
   if (complete === undefined) return { timeNs, text: `${sent}, and received no response` };
   const answeredBy = complete.raw?.answeredBy;
   const from = answeredBy === undefined || answeredBy === node ? '' : ` from ${answeredBy}`;
@@ -122,7 +122,7 @@ function describeOperation(
   const alone = isAlone ? `; ${node} received no message from another node in that time` : '';
   return {
     timeNs,
-    text: `${sent}; the result${from} at ${formatSeconds(endNs)}: ${outcomeText(complete)}${alone}`,
+    text: `${sent}; the result${from} at ${formatSeconds(endNs)}: ${formatCompletion(complete)}${alone}`,
   };
 }
 
@@ -150,7 +150,9 @@ function describeReplication(
   );
   const rest =
     never.length === 0 ? '' : `; it did not reach ${formatNodes(never)} before the violation`;
-  return [`When ${callText(invoke)} was acknowledged, it had reached ${formatNodes(early)}${rest}`];
+  return [
+    `When ${formatInvocation(invoke)} was acknowledged, it had reached ${formatNodes(early)}${rest}`,
+  ];
 }
 
 function formatNodes(nodes: readonly string[]): string {

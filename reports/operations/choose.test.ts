@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent, OpEvent } from '../../core/event.ts';
 import { historyOf } from '../../core/history.ts';
-import { faultBands } from '../charts/fault-bands.ts';
+import { buildFaultBands } from '../charts/fault-bands.ts';
 import { type Observations, observe } from '../charts/observations.ts';
 import { selectOperations } from './choose.ts';
 import type { EvidenceRegion } from './evidence-regions.ts';
@@ -39,7 +39,7 @@ function longHistory(length: number): Observations {
 }
 
 const seen = longHistory(12_000);
-const bands = faultBands(seen.faults, seen.lastNs);
+const bands = buildFaultBands(seen.faults, seen.lastNs);
 const region: EvidenceRegion = {
   name: '1: key 7',
   key: '7',

@@ -7,7 +7,7 @@ import type { LoopLog } from '../../bundled/server/loop-state.ts';
 import { createRoleLogger } from '../../bundled/server/role-logger.ts';
 import type { Schedule } from '../../bundled/server/schedule.ts';
 import type { Disk } from '../../bundled/server/wal/disk.ts';
-import { walOpener } from '../../bundled/server/wal/bugs/index.ts';
+import { selectWalOpener } from '../../bundled/server/wal/bugs/index.ts';
 import type { Wal } from '../../bundled/server/wal/wal.ts';
 import type { CopiedMessage } from './message-codec.ts';
 
@@ -49,7 +49,7 @@ export interface ProcessOptions {
 export async function startProcess(options: ProcessOptions): Promise<Process> {
   const { protocol, settings, seed, self, nodes, schedule, disk, segmentBytes } = options;
   let process: Process | null = null;
-  const { wal, durable, notes } = await walOpener(settings)({
+  const { wal, durable, notes } = await selectWalOpener(settings)({
     disk,
     segmentBytes,
     onDurable: (number) => process?.loop.durable(number),

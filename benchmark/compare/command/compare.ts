@@ -1,6 +1,6 @@
 import { compareBenches } from '../compare-benches.ts';
 import { compareRuns } from '../compare-runs.ts';
-import { comparisonCharts, shortNames } from '../comparison-charts.ts';
+import { buildOverlayCharts, shortenLabels } from '../comparison-charts.ts';
 import type { Gate } from '../gate.ts';
 import type { BenchCharts } from '../../../reports/benchmark/charts.ts';
 import type { Comparison } from '../../../reports/comparison/comparison.ts';
@@ -62,7 +62,7 @@ export function compareSources(sources: Sources, criteria: CompareCriteria): Com
 
 /** Builds charts that overlay the compared results. For repeated runs, the first is plotted. */
 export function buildComparisonCharts(sources: Sources): BenchCharts {
-  if (sources.kind === 'benches') return comparisonCharts(sources.benches);
-  const names = shortNames(sources.groups.map(({ label }) => label));
+  if (sources.kind === 'benches') return buildOverlayCharts(sources.benches);
+  const names = shortenLabels(sources.groups.map(({ label }) => label));
   return runCharts(sources.groups.map(({ runs: [run] }, at) => ({ label: names[at] ?? '', run })));
 }

@@ -3,7 +3,7 @@ import { readdir, realpath } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { SavedBench } from '../compare-benches.ts';
 import type { RunGroup } from '../compare-runs.ts';
-import { planDifferences } from '../warnings.ts';
+import { listPlanDifferences } from '../warnings.ts';
 import type { Bench } from '../../../core/bench.ts';
 import type { JsonObject } from '../../../core/json.ts';
 import type { Results, Run, RunStats } from '../../../core/run.ts';
@@ -193,7 +193,7 @@ async function readSiblingRuns(
     const other = (test as Partial<SavedTest> | null)?.plan;
     const stats = (results as Partial<Results> | null)?.stats;
     if (other === undefined || stats === undefined || found.length === maxSiblingRuns) continue;
-    const differing = planDifferences(
+    const differing = listPlanDifferences(
       plan as unknown as JsonObject,
       other as unknown as JsonObject,
     );

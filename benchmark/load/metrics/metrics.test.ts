@@ -8,7 +8,7 @@ import { createJournalEncoder } from '../../../results/op-log/encoder.ts';
 import { summarizeHealth } from './generator-health.ts';
 import { decodeLatencies, createLatencies, mergeLatencies } from './latencies.ts';
 import { measurePeriod } from './measurement.ts';
-import { successesAfter, buildWindows } from './windows.ts';
+import { listSuccessTimes, buildWindows } from './windows.ts';
 
 interface Happened {
   readonly tag?: number;
@@ -115,7 +115,7 @@ it('a window has the counts and quantiles of operations that completed in it, wi
     [260, 260],
     [0, 0],
   ]);
-  expect([...successesAfter(columns, 1000e6, 20)].map(Math.round)).toEqual([30, 160]);
+  expect([...listSuccessTimes(columns, 1000e6, 20)].map(Math.round)).toEqual([30, 160]);
 });
 
 it('histograms can be merged and decoded', () => {

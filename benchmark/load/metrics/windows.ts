@@ -71,7 +71,7 @@ function eachCounted(columns: Columns, visit: (at: number) => void): void {
 }
 
 /** Returns the sorted completion times (ms) of the successful operations from `afterMs` on. */
-export function successesAfter(columns: Columns, fromNs: number, afterMs: number): Float64Array {
+export function listSuccessTimes(columns: Columns, fromNs: number, afterMs: number): Float64Array {
   const ends: number[] = [];
   eachCounted(columns, (at) => {
     const endMs = ((columns.endNs[at] ?? Infinity) - fromNs) / 1e6;

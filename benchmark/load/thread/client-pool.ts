@@ -8,7 +8,7 @@ import { type KeySource, createKeySource } from '../keys/key-source.ts';
 import { type ValueCodec, createValueCodec } from '../values.ts';
 import { loadClient } from './adapter.ts';
 import { type MixedName, createOperationSampler } from './operation-names.ts';
-import { type Slot, idleSlot, tags } from './slot.ts';
+import { type Slot, createIdleSlot, tags } from './slot.ts';
 
 /** A thread's clients. The caller decides when each one starts its next operation. */
 export interface ClientPool {
@@ -79,7 +79,7 @@ export function createClientPool(options: ClientPoolOptions): ClientPool {
   };
   for (let index = 0; index < slots; index++) {
     const target = firstClient + index;
-    state.slots.push(idleSlot(index, target, connect(state, index, target)));
+    state.slots.push(createIdleSlot(index, target, connect(state, index, target)));
   }
   return {
     begin: (index, dueNs) => begin(state, index, dueNs),

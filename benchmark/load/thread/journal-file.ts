@@ -19,7 +19,7 @@ export function createMemoryJournal(): JournalSink {
 const maxBufferedBytes = 64 << 20;
 
 /** Creates a sink that appends to a file asynchronously, one write at a time and in order. */
-export function journalFile(path: string, onError: (error: Error) => void): JournalSink {
+export function createFileJournal(path: string, onError: (error: Error) => void): JournalSink {
   const file = openSync(path, 'wx');
   const waiting: Uint8Array[] = [];
   let waitingBytes = 0;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { rngOf } from '../../../core/rng.ts';
 import { createArrivals } from './arrivals.ts';
-import { closedLoop, openLoop } from './loops.ts';
+import { createClosedLoop, createOpenLoop } from './loops.ts';
 import type { Wake } from './wake.ts';
 
 /** Fake clients and clock. `tick` advances to a time and fires every timer on the way. */
@@ -15,7 +15,7 @@ function stage(slots: number, rate: number, untilNs: number) {
     onWake: (wanted) => (act = wanted),
     cancel: () => (wakeNs = Infinity),
   };
-  const loop = openLoop({
+  const loop = createOpenLoop({
     pool: { begin: (slot, dueNs) => begun.push({ slot, dueNs, atNs: nowNs }) },
     arrivals: createArrivals({
       kind: 'constant',
@@ -98,7 +98,7 @@ it('an open loop uses its clients round-robin', () => {
 
 it('a closed-loop client starts its next operation after each response, until stopped', () => {
   const begun: number[] = [];
-  const loop = closedLoop({ begin: (slot) => begun.push(slot) }, 2);
+  const loop = createClosedLoop({ begin: (slot) => begun.push(slot) }, 2);
   loop.start();
   loop.free(1);
   loop.stop();

@@ -15,7 +15,7 @@ export interface Loop {
  * Creates a closed loop: each client starts its next operation as soon as the previous one
  * completes.
  */
-export function closedLoop(pool: Pick<ClientPool, 'begin'>, slots: number): Loop {
+export function createClosedLoop(pool: Pick<ClientPool, 'begin'>, slots: number): Loop {
   let isOver = false;
   return {
     start: () => {
@@ -49,7 +49,7 @@ export interface OpenLoopOptions {
  * coordinated omission (Tene). The arrival sequence is independent of the responses, so the backlog
  * is just a position in it and needs no memory.
  */
-export function openLoop(options: OpenLoopOptions): Loop {
+export function createOpenLoop(options: OpenLoopOptions): Loop {
   const { pool, slots, arrivals, nowNs, untilNs, wake, onLate } = options;
   const free = createRing(slots);
   let isOver = false;

@@ -8,8 +8,8 @@ import { createJournalEncoder } from '../../../results/op-log/encoder.ts';
 import { createArrivals } from './arrivals.ts';
 import { type ClientPool, createClientPool } from './client-pool.ts';
 import { type HealthWatch, watchHealth } from './health.ts';
-import { type JournalSink, journalFile, createMemoryJournal } from './journal-file.ts';
-import { type Loop, closedLoop, openLoop } from './loops.ts';
+import { type JournalSink, createFileJournal, createMemoryJournal } from './journal-file.ts';
+import { type Loop, createClosedLoop, createOpenLoop } from './loops.ts';
 import { startPreload } from './preload.ts';
 import { createClock, createThreadClock } from '../../../worlds/shared/thread-clock.ts';
 import { type Metronome, startMetronome } from './wake.ts';
@@ -39,7 +39,7 @@ const minPreloadClients = 16;
 /** Sets up one load thread for its part of a benchmark round. */
 export function prepareRound(job: ThreadJob, system: System, listener: Listener): PreparedRound {
   const { thread, threads, load } = job;
-  const clients = clientRange(load.clients, thread, threads);
+  const clients = getClientRange(load.clients, thread, threads);
   const slots = Math.max(clients.count, Math.ceil(minPreloadClients / threads));
   const nowNs = createThreadClock(job.epochNs);
   const targets = job.nodes.map(({ id, addresses }) => ({ id, addresses }));
@@ -134,7 +134,7 @@ async function closeAndThrow(state: RoundState, error: unknown): Promise<never> 
 
 function openJournal({ journalDir, thread }: ThreadJob, listener: Listener): JournalSink {
   if (journalDir === null) return createMemoryJournal();
-  return journalFile(join(journalDir, journalFileName(thread)), listener.onError);
+  return createFileJournal(join(journalDir, journalFileName(thread)), listener.onError);
 }
 
 async function run(state: RoundState, fromNs: number, untilNs: number): Promise<ThreadSummary> {
@@ -169,11 +169,11 @@ interface LoopTimes {
 function createLoop({ pool, clock, job, clients }: RoundState, times: LoopTimes): Loop {
   const { thread, threads, load, seed } = job;
   const { wake } = times;
-  if (load.kind === 'closed' || wake === null) return closedLoop(pool, clients);
+  if (load.kind === 'closed' || wake === null) return createClosedLoop(pool, clients);
   const nowNs = (): number => clock.nowNs();
   const { fromNs, untilNs, health } = times;
   const settledNs = fromNs + warmUpFraction * (untilNs - fromNs);
-  return openLoop({
+  return createOpenLoop({
     pool,
     slots: clients,
     nowNs,
@@ -194,7 +194,7 @@ function createLoop({ pool, clock, job, clients }: RoundState, times: LoopTimes)
 }
 
 /** Divides the clients evenly and returns one thread's range. */
-export function clientRange(
+export function getClientRange(
   clients: number,
   thread: number,
   threads: number,

@@ -23,7 +23,7 @@ export interface Slot {
 }
 
 /** Creates the state of a client that has no operation in flight. */
-export function idleSlot(index: number, target: number, client: LoadClient): Slot {
+export function createIdleSlot(index: number, target: number, client: LoadClient): Slot {
   return {
     index,
     client,

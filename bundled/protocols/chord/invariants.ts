@@ -1,6 +1,6 @@
 import type { Invariant } from '../../../core/invariant.ts';
 import type { NodeId } from '../../../core/node-id.ts';
-import { storedOnOwner } from '../dht/invariants.ts';
+import { createOwnerInvariant } from '../dht/invariants.ts';
 import type { DhtState } from '../dht/state.ts';
 import { chord } from './chord.ts';
 import { sortByRingOrder, isBetween } from './ring.ts';
@@ -87,5 +87,5 @@ export const chordInvariants: readonly ChordInvariant[] = [
   orderedSuccessors,
   askedBefore,
   oneRing,
-  storedOnOwner(chord, 'Stoica et al. 2001'),
+  createOwnerInvariant(chord, 'Stoica et al. 2001'),
 ];

@@ -7,7 +7,7 @@ import type { DhtState } from './state.ts';
  * Creates the invariant that each key is stored on its owner: the closest member by the overlay's
  * distance metric.
  */
-export function storedOnOwner<Inner, Message>(
+export function createOwnerInvariant<Inner, Message>(
   { standing, distance }: Pick<Overlay<Inner, Message>, 'standing' | 'distance'>,
   source: string,
 ): Invariant<DhtState<Inner>> {

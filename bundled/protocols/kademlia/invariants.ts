@@ -1,5 +1,5 @@
 import type { Invariant } from '../../../core/invariant.ts';
-import { storedOnOwner } from '../dht/invariants.ts';
+import { createOwnerInvariant } from '../dht/invariants.ts';
 import type { DhtState } from '../dht/state.ts';
 import { xorDistance, bucketIndex } from './distance.ts';
 import { kademlia } from './kademlia.ts';
@@ -32,5 +32,5 @@ const bucketsPopulated: KademliaInvariant = {
 
 export const kademliaInvariants: readonly KademliaInvariant[] = [
   bucketsPopulated,
-  storedOnOwner(kademlia, 'Maymounkov and Mazières 2002'),
+  createOwnerInvariant(kademlia, 'Maymounkov and Mazières 2002'),
 ];

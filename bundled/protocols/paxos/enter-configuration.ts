@@ -1,7 +1,7 @@
 import { sendBatches } from './batches.ts';
 import type { Leading } from './leading.ts';
 import { activeConfiguration, isQuorumOfAll, latestConfiguration, votersOf } from './membership.ts';
-import { recoveredValue } from './recovered-value.ts';
+import { chooseRecoveredValue } from './recovered-value.ts';
 import { entryAt, compactThrough, lastSlot } from './slot-log.ts';
 import { type Turn, sendEarly } from './turn.ts';
 
@@ -47,7 +47,7 @@ export function recoverUnsent({ state }: Turn, role: Leading): void {
   const firstSlot = role.nextSlot - role.queue.length;
   for (let slot = firstSlot; slot <= lastSlot(reports); slot++) {
     if (slot < role.nextSlot && entryAt(reports, slot) === undefined) continue;
-    role.queue[slot - firstSlot] = recoveredValue(state, reports, slot);
+    role.queue[slot - firstSlot] = chooseRecoveredValue(state, reports, slot);
     role.nextSlot = Math.max(role.nextSlot, slot + 1);
     role.barrier = Math.max(role.barrier, slot);
   }

@@ -127,7 +127,10 @@ export function forgetConfigurations(state: Membership, slot: number): void {
 }
 
 /** Returns the configurations that a snapshot up to this slot must carry. */
-export function chosenMembers({ configurations }: Membership, through: number): ChosenMembers[] {
+export function listSnapshotConfigurations(
+  { configurations }: Membership,
+  through: number,
+): ChosenMembers[] {
   return configurations
     .filter(({ slot }) => slot <= through)
     .map(({ slot, members }) => ({ slot, members }));

@@ -4,7 +4,7 @@ import { resendPrepare } from './enter-configuration.ts';
 import type { Leading } from './leading.ts';
 import { activeConfiguration } from './membership.ts';
 import { beginRoundForReads } from './reads.ts';
-import { recoveredValue } from './recovered-value.ts';
+import { chooseRecoveredValue } from './recovered-value.ts';
 import { stepDown } from './roles.ts';
 import { startHeartbeatRound, hasLostQuorum } from './heartbeats.ts';
 import { lastSlot } from './slot-log.ts';
@@ -22,7 +22,7 @@ export function becomeLeader(turn: Turn, { ballot, promises, released }: Prepari
   const barrier = Math.max(state.chosen, lastSlot(state.log), lastSlot(reports));
   const queue: Command[] = [];
   for (let slot = state.chosen + 1; slot <= barrier; slot++) {
-    queue.push(recoveredValue(state, reports, slot));
+    queue.push(chooseRecoveredValue(state, reports, slot));
   }
   const role: Leading = {
     kind: 'leading',

@@ -7,7 +7,7 @@ import type { PaxosState } from './state.ts';
  * Returns the value with the highest ballot among the promises and the local log, or a no-op (P2c
  * in §2.2).
  */
-export function recoveredValue(state: PaxosState, reports: SlotLog, slot: number): Command {
+export function chooseRecoveredValue(state: PaxosState, reports: SlotLog, slot: number): Command {
   const local = entryAt(state.log, slot);
   const reported = entryAt(reports, slot);
   if (local === undefined && reported === undefined) {

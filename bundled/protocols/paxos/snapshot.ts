@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../core/node-id.ts';
 import { advanceChosenPrefix, continueCatchUp } from './learner.ts';
-import { chosenMembers, configuration, forgetConfigurations } from './membership.ts';
+import { listSnapshotConfigurations, configuration, forgetConfigurations } from './membership.ts';
 import type { MessageOf } from './messages.ts';
 import { createRecords } from './records.ts';
 import { compactThrough } from './slot-log.ts';
@@ -17,7 +17,7 @@ export function onCompact(turn: Turn, index: number, machine: string): void {
   if (index > state.applied) {
     throw new Error(`expected a snapshot of at most slot ${state.applied}, got ${index}`);
   }
-  replaceLog(turn, { index, meta: chosenMembers(state, index), machine });
+  replaceLog(turn, { index, meta: listSnapshotConfigurations(state, index), machine });
 }
 
 /** Collects a snapshot's chunks in order from one sender, and installs it when complete. */

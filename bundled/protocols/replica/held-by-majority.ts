@@ -21,7 +21,7 @@ export type StaticMembers<Inner> = (agreement: Inner) => readonly NodeId[] | nul
  * P2). It is checked whenever a node restarts from its disk. The check stops after a membership
  * change, because other nodes may then hold the entry.
  */
-export function heldByMajority<Inner>(
+export function createMajorityInvariant<Inner>(
   entryAt: EntryAt<Inner>,
   staticMembers: StaticMembers<Inner>,
 ): Invariant<ReplicaState<Inner>> {

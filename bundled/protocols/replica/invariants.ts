@@ -3,7 +3,7 @@ import type { NodeId } from '../../../core/node-id.ts';
 import { sameData } from '../../../core/same-data.ts';
 import type { Command } from '../consensus.ts';
 import type { KvMachine } from '../kv/index.ts';
-import { type EntryAt, type StaticMembers, heldByMajority } from './held-by-majority.ts';
+import { type EntryAt, type StaticMembers, createMajorityInvariant } from './held-by-majority.ts';
 import type { ReplicaState } from './state.ts';
 
 /** Returns the invariants of every replicated store, whatever its consensus protocol. */
@@ -14,7 +14,7 @@ export function replicaInvariants<Inner>(
   return [
     oneCommandPerIndex(entryAt),
     monotonicApply(),
-    heldByMajority(entryAt, onlyMembers),
+    createMajorityInvariant(entryAt, onlyMembers),
     convergence(),
   ];
 }

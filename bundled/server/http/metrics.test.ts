@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { metricName, formatMetrics } from './metrics.ts';
+import { formatMetricName, formatMetrics } from './metrics.ts';
 
 describe('metrics', () => {
   it('are escaped as the text format requires', () => {
@@ -29,9 +29,9 @@ describe('metrics', () => {
   });
 
   it('have valid Prometheus names', () => {
-    expect(metricName('dtest', 'walMaxBatchPersists', 'total')).toBe(
+    expect(formatMetricName('dtest', 'walMaxBatchPersists', 'total')).toBe(
       'dtest_wal_max_batch_persists_total',
     );
-    expect(metricName('9 lives')).toBe('_9_lives');
+    expect(formatMetricName('9 lives')).toBe('_9_lives');
   });
 });

@@ -29,7 +29,7 @@ export function formatMetrics(metrics: readonly Metric[]): string {
 /**
  * Builds a valid Prometheus name in snake case: `maxBatchPersists` becomes `max_batch_persists`.
  */
-export function metricName(...parts: readonly string[]): string {
+export function formatMetricName(...parts: readonly string[]): string {
   const snake = parts.join('_').replace(/([a-z0-9])([A-Z])/g, '$1_$2');
   return snake
     .toLowerCase()

@@ -1,6 +1,6 @@
 import type { FullStatus } from '../../../core/system.ts';
-import { type Metric, metricName, metricsContentType, formatMetrics } from './metrics.ts';
-import { type Page, type Pages, textPage } from './server.ts';
+import { type Metric, formatMetricName, metricsContentType, formatMetrics } from './metrics.ts';
+import { type Page, type Pages, createTextPage } from './server.ts';
 
 /** The data source of the HTTP endpoints. */
 export interface StatusSource {
@@ -17,7 +17,7 @@ export function createPages(source: StatusSource): Pages {
   return {
     '/healthz': () => {
       const reason = source.unhealthy();
-      return reason === null ? textPage(200, 'ok') : textPage(503, reason);
+      return reason === null ? createTextPage(200, 'ok') : createTextPage(503, reason);
     },
     '/status': () => withStatus(source, (status) => json(status)),
     '/metrics': () =>
@@ -31,7 +31,7 @@ export function createPages(source: StatusSource): Pages {
 
 function withStatus(source: StatusSource, page: (status: FullStatus) => Page): Page {
   const status = source.status();
-  return status === null ? textPage(503, source.unhealthy() ?? 'not ready') : page(status);
+  return status === null ? createTextPage(503, source.unhealthy() ?? 'not ready') : page(status);
 }
 
 function json(value: unknown): Page {
@@ -42,7 +42,7 @@ const roles = ['leader', 'follower', 'candidate', 'other'] as const;
 
 function collectMetrics(status: FullStatus, gauges: ReadonlySet<string>): readonly Metric[] {
   const gauge = (name: string, help: string, value: number): Metric => ({
-    name: metricName('dtest', name),
+    name: formatMetricName('dtest', name),
     help,
     type: 'gauge',
     samples: [{ value }],
@@ -50,7 +50,7 @@ function collectMetrics(status: FullStatus, gauges: ReadonlySet<string>): readon
   const counters = Object.entries(status.counters).map(([name, value]): Metric => {
     const isGauge = gauges.has(name);
     return {
-      name: metricName('dtest', name, ...(isGauge ? [] : ['total'])),
+      name: formatMetricName('dtest', name, ...(isGauge ? [] : ['total'])),
       help: `The node's count of ${name}.`,
       type: isGauge ? 'gauge' : 'counter',
       samples: [{ value }],

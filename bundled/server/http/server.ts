@@ -69,14 +69,14 @@ function respond(pages: Pages, request: IncomingMessage, response: ServerRespons
 }
 
 function pageFor(pages: Pages, method: string | undefined, url: string): Page {
-  if (method !== 'GET' && method !== 'HEAD') return textPage(405, 'expected GET or HEAD');
+  if (method !== 'GET' && method !== 'HEAD') return createTextPage(405, 'expected GET or HEAD');
   const path = url.split('?', 1)[0] ?? '';
   const page = Object.hasOwn(pages, path) ? pages[path] : undefined;
-  return page?.() ?? textPage(404, `expected one of ${Object.keys(pages).join(', ')}`);
+  return page?.() ?? createTextPage(404, `expected one of ${Object.keys(pages).join(', ')}`);
 }
 
 /** Creates a plain-text HTTP response of one line. */
-export function textPage(status: number, line: string): Page {
+export function createTextPage(status: number, line: string): Page {
   return { status, contentType: 'text/plain; charset=utf-8', body: `${line}\n` };
 }
 

@@ -13,7 +13,7 @@ import type { OutboundConnection } from './carrier.ts';
 import { loadCarrier } from './load-carrier.ts';
 import type { Hello } from './hello.ts';
 import type { PeerTransport } from './peer-transport.ts';
-import { frameKinds, messageFrames } from './tcp/frames.ts';
+import { frameKinds, encodeMessageFrames } from './tcp/frames.ts';
 import { type TransportLimits, createPeerTransport } from './transport.ts';
 
 const closers: (() => Promise<void> | void)[] = [];
@@ -97,7 +97,7 @@ const preface = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
 /** Invalid openings in each transport's wire format. */
 const wrongStarts: Readonly<Record<TransportName, Readonly<Record<string, Uint8Array>>>> = {
   tcp: {
-    'a message without a hello': messageFrames([encodePayload('hello')]),
+    'a message without a hello': encodeMessageFrames([encodePayload('hello')]),
     'a frame too large for a hello': Buffer.from('00010000ff', 'hex'),
     'a hello that is no payload': encodeFrame(Uint8Array.of(frameKinds.hello, 0xc1)),
   },

@@ -1,6 +1,6 @@
 import type { Disk, DiskFile } from './disk.ts';
 import { segmentName, snapshotName, temporaryName } from './files.ts';
-import { batchParts, headerParts, snapshotParts } from './payload.ts';
+import { encodeBatchPayload, encodeHeaderPayload, encodeSnapshotPayload } from './payload.ts';
 import { encodeRecord } from './record.ts';
 import type { RecoveryResult } from './recovery.ts';
 
@@ -59,7 +59,7 @@ export async function openLogWriter(
   };
   if (writer.fileBytes === 0) await initSegment(writer);
   return {
-    append: (persists) => write(writer, batchParts(persists)),
+    append: (persists) => write(writer, encodeBatchPayload(persists)),
     rotateIfFull: () => rotateIfFull(writer),
     compact: (encodedSnapshot, persist) => compact(writer, encodedSnapshot, persist),
     close: () => writer.file.close(),
@@ -69,7 +69,7 @@ export async function openLogWriter(
 
 /** Makes the segment's header and then its directory entry durable, before any record follows. */
 async function initSegment(writer: WriterState): Promise<void> {
-  await write(writer, headerParts('segment', writer.segment));
+  await write(writer, encodeHeaderPayload('segment', writer.segment));
   await writer.disk.syncDirectory();
 }
 
@@ -110,8 +110,8 @@ async function compact(
   const previous = writer.oldest;
   await writer.file.close();
   writer.file = await disk.create(temporaryName(number));
-  const parts = [headerParts('snapshot', number), snapshotParts(encodedSnapshot)];
-  for (const each of [...parts, batchParts([persist])]) {
+  const parts = [encodeHeaderPayload('snapshot', number), encodeSnapshotPayload(encodedSnapshot)];
+  for (const each of [...parts, encodeBatchPayload([persist])]) {
     const record = encodeRecord(writer.sequence++, each);
     await writer.file.append(record);
     writer.writtenBytes += record.length;

@@ -17,7 +17,10 @@ const version = 1;
 const reader = new Packr({ useRecords: false, mapsAsObjects: true });
 
 /** Encodes the payload of a log file's header record, as chunks. */
-export function headerParts(file: 'segment' | 'snapshot', number: number): readonly Uint8Array[] {
+export function encodeHeaderPayload(
+  file: 'segment' | 'snapshot',
+  number: number,
+): readonly Uint8Array[] {
   return [Uint8Array.of(tags.header), encodePayload({ format, version, file, number })];
 }
 
@@ -25,12 +28,12 @@ export function headerParts(file: 'segment' | 'snapshot', number: number): reado
  * Encodes the payload of a batch record, as chunks. Each of `persists` is the encoding of one array
  * of records.
  */
-export function batchParts(persists: readonly Uint8Array[]): readonly Uint8Array[] {
+export function encodeBatchPayload(persists: readonly Uint8Array[]): readonly Uint8Array[] {
   return [Uint8Array.of(tags.batch), ...persists];
 }
 
 /** Encodes the payload of a snapshot record, as chunks. */
-export function snapshotParts(encodedSnapshot: Uint8Array): readonly Uint8Array[] {
+export function encodeSnapshotPayload(encodedSnapshot: Uint8Array): readonly Uint8Array[] {
   return [Uint8Array.of(tags.snapshot), encodedSnapshot];
 }
 

@@ -12,18 +12,18 @@ import { savedFiles } from '../../../results/run-directory.ts';
 import { parseFilter, filterEntries, paginate } from './filter.ts';
 import { type Token, isAllowedHost, isSameOrigin } from './guard.ts';
 import { commonHeaders, pagePolicy, reportPolicy } from './headers.ts';
-import { liveBenchStates } from './live-bench.ts';
-import { liveCampaignStates } from './live-campaign.ts';
-import { type CreateCheckStream, liveStates } from './live.ts';
-import { comparePage } from './pages/compare-page.ts';
-import { entryPage } from './pages/entry-page.ts';
-import { listPage } from './pages/list-page.ts';
+import { watchBench } from './live-bench.ts';
+import { watchCampaign } from './live-campaign.ts';
+import { type CreateCheckStream, watchRun } from './live.ts';
+import { renderComparePage } from './pages/compare-page.ts';
+import { renderEntryPage } from './pages/entry-page.ts';
+import { renderListPage } from './pages/list-page.ts';
 import { pageScript } from './pages/script.ts';
 import { serveStyle } from './pages/style.ts';
-import { trendsPage } from './pages/trends-page.ts';
+import { renderTrendsPage } from './pages/trends-page.ts';
 import { detectEntryKind } from './entry.ts';
 import { resolveEntryDirectory, formatEntryId, parseEntryId } from './paths.ts';
-import { requestedId, sendEntryNotFound, sendMessage } from './reply.ts';
+import { parseRequestedId, sendEntryNotFound, sendMessage } from './reply.ts';
 import { sendFile, sendZip } from './send.ts';
 import { type StoreIndex, createStoreIndex } from './store-index.ts';
 
@@ -118,14 +118,16 @@ async function showList(
   const all = await index.entries();
   const filter = parseFilter(context.req.query());
   const page = paginate(filterEntries(all, filter), filter.page);
-  return context.html(listPage({ store, all, filter, page }));
+  return context.html(renderListPage({ store, all, filter, page }));
 }
 
 async function showTrends(context: Context, index: StoreIndex): Promise<Response> {
   const all = await index.entries();
   const filter = parseFilter(context.req.query());
   const figure = (context.req.query('figure') ?? '').slice(0, 300);
-  return context.html(trendsPage({ all, matching: filterEntries(all, filter), filter, figure }));
+  return context.html(
+    renderTrendsPage({ all, matching: filterEntries(all, filter), filter, figure }),
+  );
 }
 
 const maxCompared = 10;
@@ -155,7 +157,9 @@ async function showComparison(
     const query = ordered
       .map((entry) => `run=${encodeURIComponent(formatEntryId(entry))}`)
       .join('&');
-    return context.html(comparePage({ comparison, command, report: `/compare/report?${query}` }));
+    return context.html(
+      renderComparePage({ comparison, command, report: `/compare/report?${query}` }),
+    );
   } catch (error) {
     const why = messageOf(error);
     return sendMessage(context, 400, 'These cannot be compared', shorten(why, 1000));
@@ -167,11 +171,13 @@ async function showEntry(
   index: StoreIndex,
   { store, token }: AppOptions,
 ): Promise<Response> {
-  const id = requestedId(context);
+  const id = parseRequestedId(context);
   const directory = id === null ? null : await resolveEntryDirectory(store, id);
   const entry = id === null || directory === null ? null : await index.entry(id);
   if (entry === null || directory === null) return sendEntryNotFound(context);
-  return context.html(entryPage({ entry, files: await listFiles(directory), token: token.text }));
+  return context.html(
+    renderEntryPage({ entry, files: await listFiles(directory), token: token.text }),
+  );
 }
 
 /** Lists the files of a result, including those in `charts/` and the node directories. */
@@ -207,7 +213,7 @@ function createLiveHandler({
 }: AppOptions): (context: Context) => Promise<Response> {
   let open = 0;
   return async (context) => {
-    const id = requestedId(context);
+    const id = parseRequestedId(context);
     const directory = id === null ? null : await resolveEntryDirectory(store, id);
     if (directory === null) return sendEntryNotFound(context);
     if (open >= maxLiveStreams) {
@@ -227,9 +233,9 @@ function createLiveHandler({
         const about = { directory, signal: either, intervalMs: 1000 };
         const kind = await detectEntryKind(directory);
         const states = {
-          run: () => liveStates({ ...about, watch }),
-          bench: () => liveBenchStates(about),
-          campaign: () => liveCampaignStates(about),
+          run: () => watchRun({ ...about, watch }),
+          bench: () => watchBench(about),
+          campaign: () => watchCampaign(about),
         }[kind ?? 'run'];
         for await (const state of states()) {
           await stream.writeSSE({ event: 'state', data: JSON.stringify(state) });
@@ -255,7 +261,7 @@ async function deleteEntry(
       'The server was restarted after this page was loaded. Reload the page and try again.';
     return sendMessage(context, 403, 'Not deleted', text);
   }
-  const id = requestedId(context);
+  const id = parseRequestedId(context);
   const directory = id === null ? null : await resolveEntryDirectory(store, id);
   const entry = id === null ? null : await index.entry(id);
   if (id === null || directory === null || entry === null) return sendEntryNotFound(context);

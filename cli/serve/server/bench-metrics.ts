@@ -14,7 +14,7 @@ const durations: ReadonlySet<string> = new Set(['mean', 'max', 'recovery', 'with
 const maxCells = 500;
 
 /** Builds the table from metrics keyed by cell and name, such as `raft n3 c64 throughput`. */
-export function cellTable(metrics: Entry['metrics']): CellTable {
+export function buildCellTable(metrics: Entry['metrics']): CellTable {
   const cells = new Map<string, Map<string, number>>();
   for (const [name, value] of Object.entries(metrics)) {
     const end = name.lastIndexOf(' ');

@@ -66,7 +66,7 @@ export async function readEntry(path: string, nowMs: number): Promise<Entry | nu
   const startedAt = parseStartTime(first?.startedAt, basename(path));
   if (kind === 'bench') {
     const parsed = describeBench(first as unknown as Bench);
-    const state = await benchState(path, nowMs);
+    const state = await getBenchState(path, nowMs);
     if (parsed.valid === null) return { ...named, ...parsed, state: 'broken', startedAt };
     return {
       ...named,
@@ -90,7 +90,7 @@ export async function readEntry(path: string, nowMs: number): Promise<Entry | nu
  * Returns a benchmark's state. A finished one has no progress file; a killed one leaves a stale
  * file.
  */
-export async function benchState(path: string, nowMs: number): Promise<Entry['state']> {
+export async function getBenchState(path: string, nowMs: number): Promise<Entry['state']> {
   const found = await stat(join(path, progressFile)).catch(() => null);
   if (found === null) return 'finished';
   return nowMs - found.mtimeMs < progressStaleMs ? 'running' : 'unfinished';

@@ -4,10 +4,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Bench } from '../../../core/bench.ts';
 import type { Validity } from '../../../core/verdict.ts';
 import { benchFile, readJson } from '../../../results/run-directory.ts';
-import { type CellTable, cellTable } from './bench-metrics.ts';
+import { type CellTable, buildCellTable } from './bench-metrics.ts';
 import type { BenchProgressFile } from '../../../results/bench-progress.ts';
 import { progressFile } from '../../../results/progress-file.ts';
-import { type Entry, type EntrySummary, benchState, describeBench } from './entry.ts';
+import { type Entry, type EntrySummary, getBenchState, describeBench } from './entry.ts';
 
 /** The state of a benchmark in progress, as sent to its page. */
 export interface LiveBench extends Pick<
@@ -37,7 +37,7 @@ const noProgress = {
 } as const;
 
 /** Yields the state of a benchmark until it ends or the signal aborts. */
-export async function* liveBenchStates({
+export async function* watchBench({
   directory,
   signal,
   intervalMs,
@@ -45,7 +45,7 @@ export async function* liveBenchStates({
   const metrics = createSummaryReader(directory);
   let last: Progress = noProgress;
   while (!signal.aborted) {
-    const state = await benchState(directory, Date.now());
+    const state = await getBenchState(directory, Date.now());
     // Keep the last progress while the file is being rewritten or after it is removed.
     last = (await readProgress(directory)) ?? last;
     const parsed = await metrics();
@@ -53,7 +53,7 @@ export async function* liveBenchStates({
     yield {
       ...last,
       state,
-      metrics: cellTable(parsed.metrics),
+      metrics: buildCellTable(parsed.metrics),
       verdict: verdictOf(state, parsed),
     };
     if (state !== 'running') return;

@@ -21,7 +21,7 @@ export interface LiveCampaign extends Pick<LiveState, 'state' | 'verdict'> {
 }
 
 /** Yields the state of a campaign until it ends or the signal aborts. */
-export async function* liveCampaignStates({
+export async function* watchCampaign({
   directory,
   signal,
   intervalMs,

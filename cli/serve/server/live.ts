@@ -42,7 +42,7 @@ const maxReadBytes = 8 * 1024 * 1024;
 const maxLineLength = 32 * 1024 * 1024;
 
 /** Follows a run from its first event and yields its state until it ends or the signal aborts. */
-export async function* liveStates({
+export async function* watchRun({
   directory,
   watch,
   signal,

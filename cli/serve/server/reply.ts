@@ -1,6 +1,6 @@
 import type { Context } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
-import { messagePage } from './pages/layout.ts';
+import { renderMessagePage } from './pages/layout.ts';
 import { type EntryId, entryId } from './paths.ts';
 
 /** Responds with a short message page. */
@@ -10,11 +10,11 @@ export function sendMessage(
   title: string,
   text: string,
 ): Response {
-  return context.html(messagePage(title, text), status);
+  return context.html(renderMessagePage(title, text), status);
 }
 
 /** Parses the entry id in the request's path. Returns `null` if it is invalid. */
-export function requestedId(context: Context): EntryId | null {
+export function parseRequestedId(context: Context): EntryId | null {
   return entryId(context.req.param('name'), context.req.param('timestamp'));
 }
 

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import type { Context } from 'hono';
 import { filePolicy, reportPolicy } from './headers.ts';
 import { resolveEntryFile, resolveEntryDirectory } from './paths.ts';
-import { requestedId, sendEntryNotFound } from './reply.ts';
+import { parseRequestedId, sendEntryNotFound } from './reply.ts';
 import { createZipStream } from './zip.ts';
 
 /**
@@ -12,7 +12,7 @@ import { createZipStream } from './zip.ts';
  * a download.
  */
 export async function sendFile(context: Context, store: string): Promise<Response> {
-  const id = requestedId(context);
+  const id = parseRequestedId(context);
   const directory = id === null ? null : await resolveEntryDirectory(store, id);
   const requested = restOfPath(context);
   const path =
@@ -53,7 +53,7 @@ function typeOf(path: string): { readonly contentType: string; readonly policy: 
 
 /** Sends an entry's directory as a zip archive. */
 export async function sendZip(context: Context, store: string): Promise<Response> {
-  const id = requestedId(context);
+  const id = parseRequestedId(context);
   const directory = id === null ? null : await resolveEntryDirectory(store, id);
   if (id === null || directory === null) return sendEntryNotFound(context);
   const name = `${id.name}-${id.timestamp}`;

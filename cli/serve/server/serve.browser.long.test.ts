@@ -3,9 +3,9 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually } from '../../../core/testing/eventually.ts';
 import { compareBenches } from '../../../benchmark/compare/compare-benches.ts';
-import { comparisonCharts } from '../../../benchmark/compare/comparison-charts.ts';
+import { buildOverlayCharts } from '../../../benchmark/compare/comparison-charts.ts';
 import { sampleBench } from '../../../benchmark/compare/testing/sample-bench.ts';
-import { comparisonPage } from '../../../reports/comparison/page.ts';
+import { renderComparisonPage } from '../../../reports/comparison/page.ts';
 import {
   type WatchedPage,
   findBrowser,
@@ -43,7 +43,7 @@ describe.skipIf(path === undefined)('in a browser (skipped without Chromium)', (
           label: `bench-raft/${seed}`,
         }));
         const comparison = compareBenches([one!, other!], { gates: [], metrics: [] });
-        const page = () => comparisonPage(comparison, comparisonCharts([one!, other!]));
+        const page = () => renderComparisonPage(comparison, buildOverlayCharts([one!, other!]));
         return Promise.resolve({ comparison, page });
       },
     });

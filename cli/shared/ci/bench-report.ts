@@ -2,13 +2,13 @@ import { benchToSide } from '../../../benchmark/compare/bench-side.ts';
 import type { Cell, Side } from '../../../benchmark/compare/sides.ts';
 import type { Bench } from '../../../core/bench.ts';
 import type { Comparison } from '../../../reports/comparison/comparison.ts';
-import { comparisonCases } from '../../../reports/comparison/junit.ts';
-import { comparisonMarkdown } from '../../../reports/comparison/markdown.ts';
+import { buildComparisonCases } from '../../../reports/comparison/junit.ts';
+import { renderComparisonMarkdown } from '../../../reports/comparison/markdown.ts';
 import { digits, duration, plural } from '../../../reports/format.ts';
 import { type JunitCase, junitDocument } from '../../../reports/junit-document.ts';
 import { cell as plain, fenced, table } from '../../../reports/markup/markdown-text.ts';
 import type { Notice } from './github.ts';
-import { comparisonNotices } from './notices.ts';
+import { buildComparisonNotices } from './notices.ts';
 
 /** The input for a benchmark's CI reports. */
 export interface BenchReport {
@@ -22,14 +22,14 @@ const signs = { valid: '✅ valid', invalid: '❌ invalid', unknown: '❔ unknow
 const maxCells = 60;
 
 /** Renders a benchmark as a Markdown summary for CI. */
-export function benchMarkdown({ bench, path, comparison }: BenchReport): string {
+export function renderBenchMarkdown({ bench, path, comparison }: BenchReport): string {
   const side = sideOf(bench, path);
   const rest = side.cells.length - maxCells;
   const notes = side.cells.flatMap(({ name, caveats }) =>
     caveats.map((caveat) => `${name}: ${caveat}`),
   );
   const parts = [
-    ...(comparison === null ? [] : [comparisonMarkdown(comparison).trimEnd()]),
+    ...(comparison === null ? [] : [renderComparisonMarkdown(comparison).trimEnd()]),
     formatHeading(bench, side),
     table(
       ['measured', 'ops/s', 'p50', 'p99', 'errors'],
@@ -67,7 +67,7 @@ function formatHeading(bench: Bench, { valid }: Side): string {
  * Formats JUnit XML with a test case for each cell and gate. A cell fails if any round is not
  * valid.
  */
-export function benchJunit({ bench, path, comparison }: BenchReport): string {
+export function renderBenchJunit({ bench, path, comparison }: BenchReport): string {
   const cells = bench.cells.map(({ id }): JunitCase => {
     const bad = bench.rounds.filter(
       ({ cell, verdict }) => cell === id && verdict.valid !== 'valid',
@@ -90,13 +90,13 @@ export function benchJunit({ bench, path, comparison }: BenchReport): string {
     startedAt: bench.startedAt,
     seconds: bench.rounds.reduce((sum, each) => sum + each.warmUpMs + each.measuredMs, 0) / 1000,
     properties: { seed: bench.seed, command: bench.command },
-    cases: [...cells, ...(comparison === null ? [] : comparisonCases(comparison))],
+    cases: [...cells, ...(comparison === null ? [] : buildComparisonCases(comparison))],
     output: `${bench.command}\n${path}/bench.json`,
   });
 }
 
 /** Builds the CI annotations of a benchmark. */
-export function benchNotices({ bench, comparison }: BenchReport): readonly Notice[] {
+export function buildBenchNotices({ bench, comparison }: BenchReport): readonly Notice[] {
   const wrong = bench.rounds.filter(({ verdict }) => verdict.valid !== 'valid');
   return [
     ...wrong.map(({ cell, round, verdict }): Notice => ({
@@ -109,7 +109,7 @@ export function benchNotices({ bench, comparison }: BenchReport): readonly Notic
       title: `${cell}, round ${round}: not measured`,
       message: `${why}\n${bench.command}`,
     })),
-    ...(comparison === null ? [] : comparisonNotices(comparison)),
+    ...(comparison === null ? [] : buildComparisonNotices(comparison)),
   ];
 }
 

@@ -79,7 +79,7 @@ export function checkNotices(
 }
 
 /** Builds the CI annotations of a campaign. */
-export function campaignNotices(summary: CampaignSummary): readonly Notice[] {
+export function buildCampaignNotices(summary: CampaignSummary): readonly Notice[] {
   const { valid, reason, failures, problems } = summary;
   const whole: Notice[] =
     valid === 'unknown'
@@ -97,7 +97,7 @@ export function campaignNotices(summary: CampaignSummary): readonly Notice[] {
 }
 
 /** Builds the CI annotations of a comparison. */
-export function comparisonNotices({ gates, things, exitCode }: Comparison): readonly Notice[] {
+export function buildComparisonNotices({ gates, things, exitCode }: Comparison): readonly Notice[] {
   const [, ...candidates] = things;
   const wrong = exitCode === 1 ? candidates.filter(({ valid }) => valid === 'invalid') : [];
   return [

@@ -11,7 +11,10 @@ export type MessageFilter = 'all' | 'eventful' | number;
  * Creates the scene source for a space-time diagram (Lamport 1978), with a line per node and client
  * and an arrow per message.
  */
-export function messagesSource(block: MessageBlock, getFilter: () => MessageFilter): SceneSource {
+export function createMessagesSource(
+  block: MessageBlock,
+  getFilter: () => MessageFilter,
+): SceneSource {
   const lanes = block.lanes.map((label) => ({ label }));
   const { messages, notes, operations } = block;
   const [focusFromS, focusToS] = block.focusS;

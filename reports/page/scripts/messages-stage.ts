@@ -1,6 +1,6 @@
 import type { MessageBlock } from '../../messages/block.ts';
 import { addOptions } from './choices.ts';
-import { type MessageFilter, messagesSource } from './messages-source.ts';
+import { type MessageFilter, createMessagesSource } from './messages-source.ts';
 import { startStage } from './stage.ts';
 
 /** Starts the page's message diagram with index `at`. */
@@ -13,6 +13,6 @@ export function startMessages(block: MessageBlock, at: number): void {
     const value = select?.value ?? 'eventful';
     return value === 'all' || value === 'eventful' ? value : Number(value);
   };
-  const stage = startStage(root, messagesSource(block, getFilter));
+  const stage = startStage(root, createMessagesSource(block, getFilter));
   select?.addEventListener('input', () => stage?.refresh());
 }

@@ -1,7 +1,7 @@
 import { splitArguments } from '../../../../core/bug.ts';
 import { initialMembers } from '../../members.ts';
 import {
-  chosenMembers,
+  listSnapshotConfigurations,
   configuration,
   isQuorum,
   latestConfiguration,
@@ -78,7 +78,7 @@ export const memberBugs: readonly PaxosBug[] = [
     hunt: swappedMembers,
     plant: mutatePaxos((base, state, input, nowMs) => {
       const kept = mutateReceived(input, 'snapshot', ({ index }) => ({
-        members: chosenMembers(state, index),
+        members: listSnapshotConfigurations(state, index),
       }));
       return base.step(state, kept, nowMs);
     }),

@@ -13,10 +13,10 @@ import {
   parseHelloFrame,
   frameKinds,
   maxHandshakeBytes,
-  messageFrames,
+  encodeMessageFrames,
   pingFrame,
   pongFrame,
-  refusalFrame,
+  encodeRefusalFrame,
   welcomeFrame,
 } from './frames.ts';
 
@@ -30,7 +30,7 @@ export const tcpCarrier: Carrier = {
 function wrapSocket(socket: Socket): OutboundConnection {
   return {
     send(payloads) {
-      const bytes = messageFrames(payloads);
+      const bytes = encodeMessageFrames(payloads);
       socket.write(bytes);
       return bytes.length;
     },
@@ -61,7 +61,7 @@ function accept(socket: Socket, peer: InboundPeer): void {
     if (!peer.isAccepted()) {
       const reason = peer.handshake(parseHelloFrame(frame));
       if (reason !== null) {
-        socket.end(refusalFrame(reason));
+        socket.end(encodeRefusalFrame(reason));
         return;
       }
       reader.limit(maxMessageBytes + 1);

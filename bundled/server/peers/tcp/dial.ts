@@ -2,7 +2,7 @@ import { type Socket, connect } from 'node:net';
 import { messageOf } from '../../../../core/message-of.ts';
 import { createFrameReader } from '../../../../core/wire/frame.ts';
 import type { DialOptions } from '../carrier.ts';
-import { frameKinds, helloFrame, maxHandshakeBytes, refusalReason } from './frames.ts';
+import { frameKinds, encodeHelloFrame, maxHandshakeBytes, decodeRefusalReason } from './frames.ts';
 
 /**
  * Connects and performs the handshake. Resolves with a socket that is ready for messages and has no
@@ -36,7 +36,9 @@ export function dial({ address, hello, timeoutMs, signal }: DialOptions): Promis
           return;
         }
         fail(
-          frame[0] === frameKinds.refusal ? `got refused: ${refusalReason(frame)}` : 'got noise',
+          frame[0] === frameKinds.refusal
+            ? `got refused: ${decodeRefusalReason(frame)}`
+            : 'got noise',
         );
       } catch (error) {
         fail(`got noise: ${messageOf(error)}`);
@@ -51,6 +53,6 @@ export function dial({ address, hello, timeoutMs, signal }: DialOptions): Promis
     const deadline = setTimeout(() => fail(`got nothing for ${timeoutMs} ms`), timeoutMs);
     signal.addEventListener('abort', onAbort);
     socket.on('error', onError).on('close', onClose).on('data', onData);
-    socket.once('connect', () => socket.write(helloFrame(hello)));
+    socket.once('connect', () => socket.write(encodeHelloFrame(hello)));
   });
 }

@@ -20,7 +20,7 @@ export const pingFrame = encodeFrame(Uint8Array.of(frameKinds.ping));
 export const pongFrame = encodeFrame(Uint8Array.of(frameKinds.pong));
 
 /** Encodes the handshake frame that opens a peer connection. */
-export function helloFrame(hello: Hello): Uint8Array {
+export function encodeHelloFrame(hello: Hello): Uint8Array {
   return encodeFrame(
     Uint8Array.of(frameKinds.hello),
     encodePayload({ magic, version, cluster: hello.cluster, from: hello.from, to: hello.to }),
@@ -39,18 +39,18 @@ export function parseHelloFrame(frame: Uint8Array): UnverifiedHello | null {
 }
 
 /** Encodes the frame that rejects a handshake. */
-export function refusalFrame(reason: string): Uint8Array {
+export function encodeRefusalFrame(reason: string): Uint8Array {
   return encodeFrame(Uint8Array.of(frameKinds.refusal), encodePayload(reason));
 }
 
 /** Decodes the reason from a handshake rejection, truncated to 500 characters. */
-export function refusalReason(frame: Uint8Array): string {
+export function decodeRefusalReason(frame: Uint8Array): string {
   const reason = decodeUntrusted(frame.subarray(1));
   return typeof reason === 'string' ? reason.slice(0, 500) : 'no reason given';
 }
 
 /** Encodes several messages as consecutive frames, with a single copy. */
-export function messageFrames(payloads: readonly Uint8Array[]): Uint8Array {
+export function encodeMessageFrames(payloads: readonly Uint8Array[]): Uint8Array {
   const overhead = frameHeaderBytes + 1;
   const size = payloads.reduce((sum, payload) => sum + overhead + payload.length, 0);
   const frames = Buffer.allocUnsafe(size);

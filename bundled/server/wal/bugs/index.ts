@@ -7,6 +7,6 @@ import { recoveryBugs } from './recovery.ts';
 export const walBugs: readonly WalBug[] = [...durabilityBugs, ...recoveryBugs];
 
 /** Returns the function that opens the WAL, with the planted bug if the settings name one. */
-export function walOpener({ bug }: Readonly<Record<string, string>>): OpenWal {
+export function selectWalOpener({ bug }: Readonly<Record<string, string>>): OpenWal {
   return walBugs.find(({ name }) => name === bug)?.plant(openWal) ?? openWal;
 }

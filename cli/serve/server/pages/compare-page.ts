@@ -1,4 +1,4 @@
-import { comparisonBody } from '../../../../reports/comparison/page.ts';
+import { renderComparisonBody } from '../../../../reports/comparison/page.ts';
 import type { Comparison } from '../../../../reports/comparison/comparison.ts';
 import { markup } from '../../../../reports/markup/markup.ts';
 import { renderLayout } from './layout.ts';
@@ -12,11 +12,11 @@ export interface ComparePage {
 }
 
 /** Renders the HTML page of a comparison. */
-export function comparePage({ comparison, command, report }: ComparePage): string {
+export function renderComparePage({ comparison, command, report }: ComparePage): string {
   const link = markup`<div class="actions"><a class="button" href="${report}">Show charts</a></div>`;
   return renderLayout(
     { title: `dtest: ${comparison.reason}`, at: 'other' },
-    markup`${comparisonBody(comparison, link)}
+    markup`${renderComparisonBody(comparison, link)}
 <section><h2>Command</h2><pre><code>${command}</code></pre></section>`,
   );
 }

@@ -1,11 +1,11 @@
 import { digits } from '../../../../reports/format.ts';
 import { type Markup, markup } from '../../../../reports/markup/markup.ts';
 import { clip, shorten } from '../../../../reports/markup/visible.ts';
-import { cellTable } from '../bench-metrics.ts';
+import { buildCellTable } from '../bench-metrics.ts';
 import type { Entry } from '../entry.ts';
 import { formatEntryId } from '../paths.ts';
 import type { Related } from '../related.ts';
-import { renderLayout, verdictMark, renderTime } from './layout.ts';
+import { renderLayout, renderVerdictMark, renderTime } from './layout.ts';
 import { describeEntry } from './list-page.ts';
 
 export interface EntryPage {
@@ -19,7 +19,7 @@ export interface EntryPage {
 const reports: ReadonlySet<string> = new Set(['report.html', 'bench-report.html', 'summary.html']);
 
 /** Renders the page of a run, benchmark or campaign: its result, files and actions. */
-export function entryPage({ entry, files, token }: EntryPage): string {
+export function renderEntryPage({ entry, files, token }: EntryPage): string {
   const id = formatEntryId(entry);
   const report = files.find(({ path }) => reports.has(path));
   const pictures = files.filter(({ path }) => /^charts\/[\w.-]+\.png$/u.test(path));
@@ -28,7 +28,7 @@ export function entryPage({ entry, files, token }: EntryPage): string {
     markup`<section class="verdict ${entry.valid ?? 'open'}">
 <p class="about small"><span class="value">${id}</span>, started ${renderTime(entry.startedAt)}</p>
 <h1 class="value">${describeEntry(entry)}</h1>
-<p>${verdictMark(entry)}</p>
+<p>${renderVerdictMark(entry)}</p>
 <p class="reason value">${clip(entry.reason, 600)}</p>
 ${entry.command !== '' && markup`<div class="command"><pre><code>${clip(entry.command, 600)}</code></pre></div>`}
 </section>
@@ -129,7 +129,7 @@ function metricsSection({ kind, state, metrics }: Entry): Markup | null {
 
 /** Renders a benchmark's metrics, one row per cell. The script updates them while it runs. */
 function benchTable(metrics: Entry['metrics']): Markup {
-  const { columns, rows } = cellTable(metrics);
+  const { columns, rows } = buildCellTable(metrics);
   return markup`<p class="faint">Means over the rounds; costs are per operation.</p>
 <div class="scroll"><table data-figures="measured"><thead><tr><th scope="col">measured</th>${columns.map((column) => markup`<th scope="col" class="number">${column}</th>`)}</tr></thead><tbody>
 ${rows.map(({ cell, texts }) => markup`<tr><th scope="row" class="value">${shorten(cell, 120)}</th>${texts.map((each) => markup`<td class="number">${each}</td>`)}</tr>`)}</tbody></table></div>`;

@@ -38,7 +38,7 @@ ${content}
 }
 
 /** Renders a page with an error or other short message. */
-export function messagePage(title: string, text: string): string {
+export function renderMessagePage(title: string, text: string): string {
   return renderLayout(
     { title, at: 'other' },
     markup`<section><h1>${title}</h1><p class="value">${text}</p><p><a href="/">All runs</a></p></section>`,
@@ -49,7 +49,7 @@ const signs = { valid: '✓ valid', invalid: '✗ invalid', unknown: '? unknown'
 const tones = { valid: 'good', invalid: 'bad', unknown: 'unsure' } as const;
 
 /** Renders a verdict with a symbol, word and color, or the entry's state if it has no verdict. */
-export function verdictMark(entry: {
+export function renderVerdictMark(entry: {
   readonly valid: keyof typeof signs | null;
   readonly state: string;
 }): Markup {

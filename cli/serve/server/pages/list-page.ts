@@ -4,7 +4,7 @@ import { shorten } from '../../../../reports/markup/visible.ts';
 import type { Entry } from '../entry.ts';
 import { type Filter, type Page, listFilterValues } from '../filter.ts';
 import { formatEntryId } from '../paths.ts';
-import { renderLayout, verdictMark, renderTime } from './layout.ts';
+import { renderLayout, renderVerdictMark, renderTime } from './layout.ts';
 
 export interface ListPage {
   readonly store: string;
@@ -14,12 +14,12 @@ export interface ListPage {
 }
 
 /** Renders one page of the filtered results. */
-export function listPage({ store, all, filter, page }: ListPage): string {
+export function renderListPage({ store, all, filter, page }: ListPage): string {
   return renderLayout(
     { title: `dtest: ${shorten(store, 80)}`, at: 'list' },
     markup`<section><h1>Runs</h1>
 <p class="faint">${page.found === all.length ? `${all.length}` : `${page.found} of ${all.length}`} in <code>${shorten(store, 200)}</code>, the newest first.</p>
-${filterForm(all, filter)}
+${renderFilterForm(all, filter)}
 ${page.shown.length === 0 ? empty(all.length) : table(page.shown)}
 ${pager(filter, page)}</section>`,
   );
@@ -32,7 +32,7 @@ function empty(count: number): Markup {
 }
 
 /** Renders the filters as a GET form, so that every view has a URL. */
-export function filterForm(all: readonly Entry[], filter: Filter, more?: Markup): Markup {
+export function renderFilterForm(all: readonly Entry[], filter: Filter, more?: Markup): Markup {
   return markup`<form class="filters" method="get">
 ${renderSelect('kind', 'kind', ['run', 'bench', 'campaign'], filter.kind)}
 ${renderSelect('system', 'system', listFilterValues(all, 'system'), filter.system)}
@@ -77,7 +77,7 @@ function row(entry: Entry): Markup {
   const figure = (text: string | null, optional = ''): Markup =>
     markup`<td class="number figure ${text === null ? 'optional' : optional}">${text ?? '–'}</td>`;
   const { p99 } = metrics;
-  return markup`<tr><td>${box}</td><td class="nowrap"><a href="/run/${id}">${renderTime(entry.startedAt)}</a></td><td>${verdictMark(entry)}</td><td class="what value">${describeEntry(entry)}</td>${figure(throughputText(entry))}${figure(p99 === undefined ? null : duration(p99), 'optional')}<td class="reason value">${shorten(entry.reason, 160)}</td></tr>
+  return markup`<tr><td>${box}</td><td class="nowrap"><a href="/run/${id}">${renderTime(entry.startedAt)}</a></td><td>${renderVerdictMark(entry)}</td><td class="what value">${describeEntry(entry)}</td>${figure(throughputText(entry))}${figure(p99 === undefined ? null : duration(p99), 'optional')}<td class="reason value">${shorten(entry.reason, 160)}</td></tr>
 `;
 }
 

@@ -17,7 +17,7 @@ const edge = { left: 84, right: 20, top: 20, bottom: 40 } as const;
  * Draws a metric across runs. Points are evenly spaced in time order, so that long gaps do not
  * squeeze one day's runs together. Each point links to its run, and its shape shows the verdict.
  */
-export function trendChart(points: readonly TrendPoint[], metric: string): Markup {
+export function drawTrendChart(points: readonly TrendPoint[], metric: string): Markup {
   const top = niceTop(Math.max(...points.map(({ value }) => value)));
   const x = (at: number): number =>
     edge.left + ((width - edge.left - edge.right) * (at + 0.5)) / Math.max(1, points.length);

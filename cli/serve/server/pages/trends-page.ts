@@ -4,9 +4,9 @@ import { formatMetricValue } from '../bench-metrics.ts';
 import type { Entry } from '../entry.ts';
 import type { Filter } from '../filter.ts';
 import { formatEntryId } from '../paths.ts';
-import { renderLayout, verdictMark, renderTime } from './layout.ts';
-import { filterForm, renderSelect, describeEntry } from './list-page.ts';
-import { type TrendPoint, trendChart } from './trend-chart.ts';
+import { renderLayout, renderVerdictMark, renderTime } from './layout.ts';
+import { renderFilterForm, renderSelect, describeEntry } from './list-page.ts';
+import { type TrendPoint, drawTrendChart } from './trend-chart.ts';
 
 export interface TrendsPage {
   readonly all: readonly Entry[];
@@ -19,7 +19,7 @@ export interface TrendsPage {
 const maxPoints = 400;
 
 /** Lists the metrics of the entries, most common first. */
-export function metricChoices(entries: readonly Entry[]): readonly string[] {
+export function listMetricChoices(entries: readonly Entry[]): readonly string[] {
   const counts = new Map<string, number>();
   for (const { metrics } of entries) {
     for (const name of Object.keys(metrics)) counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -31,16 +31,16 @@ export function metricChoices(entries: readonly Entry[]): readonly string[] {
 }
 
 /** Renders one metric over time for the entries that match the filters. */
-export function trendsPage({ all, matching, filter, figure }: TrendsPage): string {
-  const names = metricChoices(matching);
+export function renderTrendsPage({ all, matching, filter, figure }: TrendsPage): string {
+  const names = listMetricChoices(matching);
   const chosen = figure !== '' ? figure : names.includes('throughput') ? 'throughput' : names[0];
   const points = pointsOf(matching, chosen ?? '');
   return renderLayout(
     { title: `dtest: ${shorten(chosen ?? 'trends', 60)} over time`, at: 'trends' },
     markup`<section><h1>Trends</h1>
 <p class="faint">A metric across runs. Only similar runs form a meaningful trend, so choose a system and a workload.</p>
-${filterForm(all, filter, renderSelect('figure', 'metric', names, chosen ?? ''))}
-${points.length === 0 ? markup`<p>No run with these filters has this metric.</p>` : markup`<h2 class="value">${shorten(chosen ?? '', 120)}</h2>${trendChart(points, chosen ?? '')}${table(points, chosen ?? '')}`}</section>`,
+${renderFilterForm(all, filter, renderSelect('figure', 'metric', names, chosen ?? ''))}
+${points.length === 0 ? markup`<p>No run with these filters has this metric.</p>` : markup`<h2 class="value">${shorten(chosen ?? '', 120)}</h2>${drawTrendChart(points, chosen ?? '')}${table(points, chosen ?? '')}`}</section>`,
   );
 }
 
@@ -57,5 +57,5 @@ function pointsOf(entries: readonly Entry[], figure: string): readonly TrendPoin
 function table(points: readonly TrendPoint[], figure: string): Markup {
   const rows = [...points].reverse().slice(0, 100);
   return markup`<div class="scroll narrow"><table><thead><tr><th scope="col">started</th><th scope="col">verdict</th><th scope="col">what</th><th scope="col" class="number">${shorten(figure, 80)}</th></tr></thead><tbody>
-${rows.map(({ entry, value }) => markup`<tr><td class="nowrap"><a href="/run/${formatEntryId(entry)}">${renderTime(entry.startedAt)}</a></td><td>${verdictMark(entry)}</td><td class="value">${describeEntry(entry)}</td><td class="number">${formatMetricValue(figure, value)}</td></tr>`)}</tbody></table></div>`;
+${rows.map(({ entry, value }) => markup`<tr><td class="nowrap"><a href="/run/${formatEntryId(entry)}">${renderTime(entry.startedAt)}</a></td><td>${renderVerdictMark(entry)}</td><td class="value">${describeEntry(entry)}</td><td class="number">${formatMetricValue(figure, value)}</td></tr>`)}</tbody></table></div>`;
 }
