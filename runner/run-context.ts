@@ -1,4 +1,5 @@
 import type { Cluster } from '../core/cluster.ts';
+import type { OpStage } from '../core/event.ts';
 import type { OpGenerator } from '../core/generator.ts';
 import { rngOf } from '../core/rng.ts';
 import type { StopConditions } from './stop-conditions.ts';
@@ -39,4 +40,20 @@ export function createPhaseSource(
     workers: plan.concurrency,
     maxOps,
   });
+}
+
+/**
+ * Runs a source until it has no more operations. Workers that have finished return for the
+ * operations that others have left.
+ */
+export async function exhaustSource(
+  source: OpSource,
+  { workers, recorder }: RunContext,
+  stage?: OpStage,
+): Promise<void> {
+  const completed = (): number => recorder.counts.ok + recorder.counts.fail + recorder.counts.info;
+  for (let before = -1; completed() > before;) {
+    before = completed();
+    await workers.work(source, recorder, stage);
+  }
 }

@@ -1,6 +1,7 @@
 import type { Clock } from '../../core/clock.ts';
-import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import { isUpdate, listReads } from '../clients/operation-kinds.ts';
 import type { Observer } from '../observer.ts';
 import type { Recorder } from '../recorder.ts';
 
@@ -99,9 +100,10 @@ function listWrites(events: readonly HistoryEvent[], context: FailoverContext): 
 }
 
 /** Returns a function that finds acknowledged writes in consecutive parts of a history. */
-function createWriteCollector({
-  reads = ['read'],
-}: FailoverContext): (events: readonly HistoryEvent[]) => readonly Write[] {
+function createWriteCollector(
+  context: FailoverContext,
+): (events: readonly HistoryEvent[]) => readonly Write[] {
+  const reads = listReads(context.reads);
   const invokedNs = new Map<number, number>();
   return (events) =>
     events.flatMap((event) => {
@@ -111,13 +113,8 @@ function createWriteCollector({
       const startNs = invokedNs.get(process);
       const node = event.raw?.answeredBy ?? event.node;
       if (phase !== 'ok' || startNs === undefined || node === undefined) return [];
-      return isWrite(event, reads) ? { node, timeNs, latencyNs: timeNs - startNs } : [];
+      return isUpdate(event, reads) ? { node, timeNs, latencyNs: timeNs - startNs } : [];
     });
-}
-
-function isWrite({ op, value }: OpEvent, reads: readonly string[]): boolean {
-  if (op !== 'txn' || !Array.isArray(value)) return !reads.includes(op);
-  return value.some((part) => Array.isArray(part) && part[0] !== 'r');
 }
 
 function median(values: readonly number[]): number {

@@ -1,6 +1,5 @@
-import type { OpSource } from '../clients/op-source.ts';
 import type { Recorder } from '../recorder.ts';
-import { type RunContext, createPhaseSource } from '../run-context.ts';
+import { type RunContext, createPhaseSource, exhaustSource } from '../run-context.ts';
 
 const deadlineMs = 30_000;
 
@@ -20,19 +19,10 @@ export async function runFinalOperations(context: RunContext, retry: boolean): P
     if (generator === undefined) return;
     const source = createPhaseSource(context, 'final', generator, 0);
     const cancel = clock.after((endNs - clock.nowNs()) / 1e6, () => source.stop());
-    await exhaust(source, context).finally(cancel);
+    await exhaustSource(source, context, 'recovery').finally(cancel);
     if (!retry || !hasOnlyFailed(recorder.counts) || stopConditions.violated()) return;
     await workers.extendTimeout();
     await workers.rotate();
     if (clock.nowNs() >= endNs) return;
-  }
-}
-
-/** Workers that have finished return for the operations that others have left. */
-async function exhaust(source: OpSource, { workers, recorder }: RunContext): Promise<void> {
-  const completed = (): number => recorder.counts.ok + recorder.counts.fail + recorder.counts.info;
-  for (let before = -1; completed() > before;) {
-    before = completed();
-    await workers.work(source, recorder, 'recovery');
   }
 }

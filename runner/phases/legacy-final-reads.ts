@@ -1,9 +1,8 @@
 import { type Key, isFaultEvent } from '../../core/event.ts';
 import type { History } from '../../core/history.ts';
 import { createLegacyFinalGenerator } from '../../workloads/legacy/final-generator.ts';
-import type { OpSource } from '../clients/op-source.ts';
 import type { Recorder } from '../recorder.ts';
-import { type RunContext, createPhaseSource } from '../run-context.ts';
+import { type RunContext, createPhaseSource, exhaustSource } from '../run-context.ts';
 
 const deadlineMs = 30_000;
 const retryIntervalMs = 1000;
@@ -57,7 +56,7 @@ async function readUntilResponse(context: RunContext, isRecovered: boolean): Pro
   const endNs = clock.nowNs() + deadlineMs * 1e6;
   const finished = new AbortController();
   void clock.sleep(deadlineMs, finished.signal).then(() => source.stop());
-  await exhaust(source, context);
+  await exhaustSource(source, context);
   while (
     isRecovered &&
     hasOnlyFailed(recorder.counts) &&
@@ -66,7 +65,7 @@ async function readUntilResponse(context: RunContext, isRecovered: boolean): Pro
   ) {
     await switchNodes(context);
     source = createSource();
-    await exhaust(source, context);
+    await exhaustSource(source, context);
   }
   finished.abort();
 }
@@ -74,14 +73,6 @@ async function readUntilResponse(context: RunContext, isRecovered: boolean): Pro
 async function switchNodes({ workers }: RunContext): Promise<void> {
   await workers.extendTimeout();
   await workers.rotate();
-}
-
-async function exhaust(source: OpSource, { workers, recorder }: RunContext): Promise<void> {
-  const completed = (): number => recorder.counts.ok + recorder.counts.fail + recorder.counts.info;
-  for (let before = -1; completed() > before;) {
-    before = completed();
-    await workers.work(source, recorder);
-  }
 }
 
 /** Lists the keys with an acknowledged write whose reads since `sinceNs` all lack a result. */

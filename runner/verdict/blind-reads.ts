@@ -3,6 +3,7 @@ import type { History } from '../../core/history.ts';
 import type { Json } from '../../core/json.ts';
 import { isError } from '../../core/reason.ts';
 import { isEmpty } from '../clients/empty-value.ts';
+import { isTransaction, isUpdate, listReads } from '../clients/operation-kinds.ts';
 
 /** Reads that never returned a written value, while other reads failed. */
 export interface BlindReads {
@@ -23,7 +24,7 @@ export function detectBlindReads(
   let [empty, failed, changes] = [0, 0, 0];
   for (const event of history.events()) {
     if (isFaultEvent(event) || event.phase === 'invoke') continue;
-    const found = ops.has(event.op) ? foundBy(event) : [];
+    const found = ops.has(event.op) ? listReadResults(event) : [];
     if (event.phase === 'ok') {
       if (found.some((value) => !isEmpty(value))) return null;
       if (found.length > 0) empty += 1;
@@ -37,24 +38,8 @@ export function detectBlindReads(
   };
 }
 
-type Part = readonly [does: string, key: Json, value: Json];
-
 /** Returns the results of the event's reads. */
-function foundBy({ op, value }: OpEvent): readonly Json[] {
+function listReadResults({ op, value }: OpEvent): readonly Json[] {
   if (!isTransaction(op, value)) return [value];
-  return value.filter(([does]) => does === 'r').map(([, , read]) => read);
-}
-
-/** Returns the operations that may read: the default ones, and those that the workload names. */
-export function listReads(reads: readonly string[] = []): ReadonlySet<string> {
-  return new Set(['read', 'txn', ...reads]);
-}
-
-/** Returns whether an operation may write. `reads` names the read-only operations. */
-export function isUpdate({ op, value }: OpEvent, reads: ReadonlySet<string>): boolean {
-  return isTransaction(op, value) ? value.some(([does]) => does !== 'r') : !reads.has(op);
-}
-
-function isTransaction(op: string, value: unknown): value is readonly Part[] {
-  return op === 'txn' && Array.isArray(value) && value.every(Array.isArray);
+  return value.filter(([kind]) => kind === 'r').map(([, , read]) => read);
 }

@@ -1,7 +1,7 @@
 import { isFaultEvent } from '../../core/event.ts';
 import type { History } from '../../core/history.ts';
 import type { Exercised, Plan } from '../../core/run.ts';
-import { listReads } from './blind-reads.ts';
+import { listReads } from '../clients/operation-kinds.ts';
 import type { Execution } from '../execute.ts';
 import { findResponder, observeFailovers } from './failovers.ts';
 import { type FaultWindow, listFaultWindows } from '../faults/fault-windows.ts';

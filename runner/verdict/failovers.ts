@@ -3,7 +3,7 @@ import type { History } from '../../core/history.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { isError } from '../../core/reason.ts';
 import type { Exercised } from '../../core/run.ts';
-import { isUpdate, listReads } from './blind-reads.ts';
+import { isUpdate, listReads } from '../clients/operation-kinds.ts';
 import { listFaultWindows } from '../faults/fault-windows.ts';
 import { findLeader } from '../observer.ts';
 import { type Observations, countChanges } from './fault-effects.ts';

@@ -3,7 +3,7 @@ import { type History, historyOf } from '../../core/history.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { IdleNode } from '../../core/run.ts';
 import { isError } from '../../core/reason.ts';
-import { isUpdate } from './blind-reads.ts';
+import { isUpdate } from '../clients/operation-kinds.ts';
 import { findMostCommonError } from './most-common-error.ts';
 
 type Kind = 'reads' | 'writes';

@@ -1,0 +1,19 @@
+import type { OpEvent } from '../../core/event.ts';
+import type { Json } from '../../core/json.ts';
+
+type MicroOperation = readonly [kind: string, key: Json, value: Json];
+
+/** Returns the operations that may read: the default ones, and those that the workload names. */
+export function listReads(reads: readonly string[] = []): ReadonlySet<string> {
+  return new Set(['read', 'txn', ...reads]);
+}
+
+/** Returns whether an operation may write. `reads` names the read-only operations. */
+export function isUpdate({ op, value }: OpEvent, reads: ReadonlySet<string>): boolean {
+  return isTransaction(op, value) ? value.some(([kind]) => kind !== 'r') : !reads.has(op);
+}
+
+/** Returns whether an operation is a transaction whose value lists its reads and writes. */
+export function isTransaction(op: string, value: unknown): value is readonly MicroOperation[] {
+  return op === 'txn' && Array.isArray(value) && value.every(Array.isArray);
+}
