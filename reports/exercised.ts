@@ -30,17 +30,6 @@ export function describeExercised({ results }: Pick<Run, 'results'>): ExercisedR
   return rows.filter(([, text]) => text !== '');
 }
 
-/** Returns advice if an anomaly may be due only to restarts of nodes that keep their data in memory. */
-export function describeMemoryOnlyNodes({ results }: Pick<Run, 'results'>): string {
-  const { valid, verdict, exercised } = results;
-  const findPart = (name: string) => verdict.parts?.find(({ checker }) => checker === name);
-  const recovery = findPart('recovery');
-  const storesNoData = recovery?.valid === 'valid' && recovery.details?.restarted === false;
-  const wasRestarted = (exercised?.restarts ?? 0) > 0;
-  if (valid !== 'invalid' || !storesNoData || !wasRestarted || findPart('crashes')) return '';
-  return 'The nodes wrote nothing to their data directories, and some were restarted. If the system is not designed to survive restarts, run with --nemesis partition.';
-}
-
 /** Groups the nodes whose errors differ only in numbers, such as keys and ports. */
 function describeIdleNodes(idleNodes: readonly IdleNode[]): string[] {
   const groups = Map.groupBy(

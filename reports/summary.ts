@@ -1,6 +1,7 @@
 import { formatWorld } from '../core/cluster.ts';
 import type { Run, RunStats } from '../core/run.ts';
-import { describeExercised, describeMemoryOnlyNodes } from './exercised.ts';
+import { listCaveats } from './caveats.ts';
+import { describeExercised } from './exercised.ts';
 import { explanationText } from './explanation/text.ts';
 import {
   count,
@@ -61,7 +62,7 @@ export function formatSummary(
       ? ['', formatWitness(run, { brief }), '', explanationText(run, { brief })]
       : []),
     '',
-    wrapIndented(describeMemoryOnlyNodes(run), 0, lineWidth),
+    ...listCaveats(run).map((caveat) => wrapIndented(caveat, 0, lineWidth)),
     '',
     ...(showsTables ? [latencyTable(run)] : []),
     ...(showsTables && results.faults.length > 0 ? ['', faultTable(run)] : []),

@@ -2,9 +2,7 @@ import type { Plan } from '../../core/run.ts';
 import type { Parts } from '../registry/parts.ts';
 import { whyFaultUnsupported } from '../worlds/compatibility.ts';
 
-/**
- * Lists the default faults and operations that a run cannot or does not include, with the reasons.
- */
+/** Lists the default faults, operations and checks that a run does not include, with the reasons. */
 export function listUnsupported(plan: Plan, { system, workload }: Parts): string[] {
   const defaultFaults = plan.nodes === 1 ? ['kill'] : ['partition', 'kill'];
   const faults = defaultFaults.flatMap((fault) => {
@@ -17,5 +15,10 @@ export function listUnsupported(plan: Plan, { system, workload }: Parts): string
   });
   // `rw` is the default workload only for a client that cannot run `register`.
   const lacksCas = workload.name === 'rw' && !system.driver.operations.includes('cas');
-  return lacksCas ? [...faults, 'cas (the client has no such operation)'] : faults;
+  const lacksBaseline = system.traits?.needsBaseline === true && workload.probe === undefined;
+  return [
+    ...faults,
+    ...(lacksCas ? ['cas (the client has no such operation)'] : []),
+    ...(lacksBaseline ? [`baseline (the ${workload.name} workload has none)`] : []),
+  ];
 }

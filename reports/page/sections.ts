@@ -2,6 +2,7 @@ import { formatWorld } from '../../core/cluster.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { Results, Run } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import { listCaveats } from '../caveats.ts';
 import { describeExercised } from '../exercised.ts';
 import {
   count,
@@ -37,7 +38,8 @@ const tones = { valid: 'good', invalid: 'bad', unknown: 'unsure' } as const;
 export function verdictSection(run: Run): Markup {
   const { plan, results, command } = run;
   const about = `: ${plan.workload} on ${plan.system}, ${formatWorld(plan.world)}, ${plan.nodes} nodes, started ${run.startedAt}`;
-  const note = markup`${bugNote(run)}${listExercised(run)}`;
+  const caveats = listCaveats(run).map((caveat) => markup`<p>${caveat}</p>`);
+  const note = markup`${bugNote(run)}${caveats}${listExercised(run)}`;
   return verdictCard({ name: run.name, about, results, command, note });
 }
 
@@ -176,7 +178,8 @@ function checker(verdict: Verdict, depth: number): Markup {
     Object.entries(verdict.details ?? {}).filter(([name]) => !drawnDetails.has(name)),
   );
   const tone = tones[verdict.valid];
-  return markup`<details open><summary>${mark(tone, `${signs[verdict.valid]} ${verdict.valid}`)} <span class="value">${clip(verdict.checker, 80)}</span>: <span class="value">${clip(verdict.summary, 1000)}</span></summary>
+  const open = verdict.valid !== 'valid' || parts.length > 0;
+  return markup`<details${open && markup` open`}><summary>${mark(tone, `${signs[verdict.valid]} ${verdict.valid}`)} <span class="value">${clip(verdict.checker, 80)}</span>: <span class="value">${clip(verdict.summary, 1000)}</span></summary>
 ${Object.keys(details).length > 0 && factList(details)}${parts.map((part) => checker(part, depth + 1))}</details>`;
 }
 

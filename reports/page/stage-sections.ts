@@ -16,14 +16,14 @@ function scene(label: string): Markup {
 <div class="details" aria-live="polite">Hover over an item, or use the arrow keys, to see its details.</div>`;
 }
 
-/** Renders the interactive timeline of operations by client, key or node. */
+/** Renders the interactive timeline of operations by worker, key or node. */
 export function operationSection(block: OperationBlock): Markup {
   const field = (name: string, label: string, options: Markup): Markup =>
     markup`<label>${label} <select data-field="${name}">${options}</select></label>`;
   return markup`<section id="timeline"><h2>Timeline of operations</h2>
 <p class="faint">A bar for each operation, from its call to its return. ${block.shown} Selecting a range in the charts shows it here.</p>
 ${needsScript}<div class="stage-view" data-stage="operations">
-<div class="controls small">${moveButtons()}${field('place', 'Go to', markup`<option value="">…</option>`)}${field('lanes', 'Lanes', markup`<option value="client">by client</option><option value="key">by key</option><option value="node">by node</option>`)}${field('kind', 'Kind', markup`<option value="">all</option>`)}${field('outcome', 'Outcome', markup`<option value="">all</option><option value="0">ok</option><option value="4">mismatch</option><option value="1">fail</option><option value="2">info</option><option value="3">never ended</option>`)}<label>Only <input data-field="text" type="search" size="14" placeholder="key, text or p12"></label></div>
+<div class="controls small">${moveButtons()}${field('place', 'Go to', markup`<option value="">…</option>`)}${field('lanes', 'Lanes', markup`<option value="client">by worker</option><option value="key">by key</option><option value="node">by node</option>`)}${field('kind', 'Kind', markup`<option value="">all</option>`)}${field('outcome', 'Outcome', markup`<option value="">all</option><option value="0">ok</option><option value="4">mismatch</option><option value="1">fail</option><option value="2">info</option><option value="3">never ended</option>`)}<label>Only <input data-field="text" type="search" size="14" placeholder="key, text or p12"></label></div>
 <ul class="key"><li><span class="swatch ok"></span>ok</li><li><span class="swatch mismatch">≠</span>mismatch ≠, condition not met</li><li><span class="swatch fail"></span>fail –, had no effect</li><li><span class="swatch info"></span>info ?, effect unknown</li><li><span class="swatch bad">✗</span>shows the violation</li></ul>
 ${scene('Timeline of operations.')}
 <details class="listing"><summary>Visible operations as a list</summary><p><button type="button">Refresh the list</button></p><ol class="small"></ol></details>

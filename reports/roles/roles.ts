@@ -59,7 +59,7 @@ const series: readonly { readonly role: Role; readonly label: string }[] = [
   { role: 'leader', label: 'leader (L, with its term)' },
   { role: 'candidate', label: 'candidate' },
   { role: 'follower', label: 'follower' },
-  { role: 'other', label: 'other' },
+  { role: 'other', label: 'up, with no or another role' },
   { role: 'silent', label: 'no response' },
 ];
 

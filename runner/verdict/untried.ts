@@ -30,7 +30,9 @@ export function listUntried(facts: UntriedFacts): string[] {
 
 function describeMissedRestart({ mayHaveRestarted, recovery }: UntriedFacts): string[] {
   if (recovery?.valid === 'valid' && recovery.details?.restarted === false) {
-    return ['restart of all nodes (they wrote nothing to their data directories)'];
+    return [
+      'restart of all nodes (they wrote nothing to their data directories; --nemesis restart:rolling restarts them one by one)',
+    ];
   }
   return mayHaveRestarted ? [] : ['restart (no node was restarted)'];
 }

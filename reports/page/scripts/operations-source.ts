@@ -230,7 +230,7 @@ function groupOf(
 function groupName(block: OperationBlock, group: number, lanesBy: Filter['lanesBy']): string {
   if (lanesBy === 'key') return group === 0 ? 'no key' : `key ${block.keys[group - 1] ?? ''}`;
   if (lanesBy === 'node') return group === 0 ? 'no node' : (block.nodes[group - 1] ?? '');
-  return `client ${String(group)}`;
+  return `worker ${String(group)}`;
 }
 
 function itemOf(

@@ -1,0 +1,68 @@
+import { describe, expect, it } from 'vitest';
+import { isFaultEvent } from '../core/event.ts';
+import type { Run } from '../core/run.ts';
+import type { Verdict } from '../core/verdict.ts';
+import { listCaveats } from './caveats.ts';
+import { verdictSection } from './page/sections.ts';
+import { formatSummary } from './summary.ts';
+import { sampleRun } from './testing/sample-run.ts';
+
+const sample = sampleRun({ ops: 200, seconds: 30 });
+const faults = [...sample.history.events().filter(isFaultEvent)];
+const firstFaultNs = Math.min(...faults.map(({ timeNs }) => timeNs));
+const firstKillNs = faults.find(({ fault }) => fault === 'kill')?.timeNs ?? NaN;
+
+const baseline: Verdict = { checker: 'baseline', valid: 'valid', summary: '' };
+const recovery = (restarted: boolean): Verdict => ({
+  checker: 'recovery',
+  valid: 'valid',
+  summary: '',
+  details: { restarted },
+});
+
+/** A run of a custom system whose violation becomes visible at `atNs`. */
+function createRun(atNs: number, parts: readonly Verdict[]): Run {
+  const summary = 'two leaders in term 3';
+  const violation: Verdict = {
+    checker: 'leaders',
+    valid: 'invalid',
+    summary,
+    details: { witness: { atNs } },
+  };
+  const verdict: Verdict = {
+    ...violation,
+    checker: 'run',
+    details: {},
+    parts: [violation, ...parts],
+  };
+  return {
+    ...sample,
+    plan: { ...sample.plan, systemFile: { path: 'kv.system.ts', sha256: '0' } },
+    results: { ...sample.results, valid: 'invalid', reason: summary, verdict },
+  };
+}
+
+describe('caveats of an invalid run', () => {
+  it('mention in-memory nodes only if a kill preceded the violation', () => {
+    const parts = [baseline, recovery(false)];
+    expect(listCaveats(createRun(firstKillNs + 1, parts))).toEqual([
+      expect.stringContaining('--nemesis partition'),
+    ]);
+    expect(listCaveats(createRun(firstKillNs - 1, parts))).toEqual([]);
+    expect(listCaveats(createRun(firstKillNs + 1, [baseline, recovery(true)]))).toEqual([]);
+  });
+
+  it('mention a missing baseline only if no fault preceded the violation', () => {
+    expect(listCaveats(createRun(firstFaultNs - 1, []))).toEqual([
+      expect.stringContaining('no baseline'),
+    ]);
+    expect(listCaveats(createRun(firstFaultNs + 1, []))).toEqual([]);
+    expect(listCaveats(createRun(firstFaultNs - 1, [baseline]))).toEqual([]);
+  });
+
+  it('appear in the terminal and in the report', () => {
+    const run = createRun(firstFaultNs - 1, []);
+    expect(formatSummary(run)).toContain('had no baseline');
+    expect(verdictSection(run).markup).toContain('had no baseline');
+  });
+});

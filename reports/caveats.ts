@@ -1,0 +1,35 @@
+import { isFaultEvent } from '../core/event.ts';
+import { collectFaultSpans } from '../core/fault-spans.ts';
+import type { Run } from '../core/run.ts';
+import type { Verdict } from '../core/verdict.ts';
+import { findCounterexample } from './evidence/witness.ts';
+
+/** Lists the ways in which a violation may come from the test's setup rather than from a bug. */
+export function listCaveats(run: Run): string[] {
+  const witness = findCounterexample(run)?.witness;
+  if (witness === undefined || findPart(run, 'crashes') !== undefined) return [];
+  const faultEvents = [...run.history.events().filter(isFaultEvent)];
+  const earlierFaults = collectFaultSpans(faultEvents)
+    .filter(({ begin }) => begin.timeNs <= (witness.atNs ?? Infinity))
+    .map(({ begin }) => begin.fault);
+
+  const recovery = findPart(run, 'recovery');
+  const storesNoData = recovery?.valid === 'valid' && recovery.details?.restarted === false;
+  if (storesNoData && earlierFaults.includes('kill')) {
+    return [
+      'The nodes wrote nothing to their data directories, and one was killed before the violation. If the system is not designed to survive restarts, run with --nemesis partition.',
+    ];
+  }
+  const lacksBaseline =
+    run.plan.systemFile !== undefined && findPart(run, 'baseline') === undefined;
+  if (lacksBaseline && earlierFaults.length === 0) {
+    return [
+      'The violation occurred before any fault, and this run had no baseline. A wrong client or a cluster that never formed would look the same: check both with dtest try.',
+    ];
+  }
+  return [];
+}
+
+function findPart({ results }: Run, name: string): Verdict | undefined {
+  return results.verdict.parts?.find(({ checker }) => checker === name);
+}
