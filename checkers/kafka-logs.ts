@@ -65,6 +65,7 @@ export function listPolledMessages({ value }: OpEvent): readonly Message[] {
   });
 }
 
+/** Whether the event's value contains a `poll` micro-operation. */
 export function hasPoll({ value }: OpEvent): boolean {
   return listArrays(value).some(([kind]) => kind === 'poll');
 }
@@ -76,7 +77,7 @@ export function lacksPollResult({ phase, value }: OpEvent): boolean {
   );
 }
 
-/** Polls report keys as the names of an object's fields, so all keys are compared as strings. */
+/** Converts a key to a string, because polls report keys as the names of an object's fields. */
 export function formatKey(key: Json): string {
   return typeof key === 'string' ? key : JSON.stringify(key);
 }

@@ -14,7 +14,10 @@ export async function cleanEngine(docker: Docker, options: CleanOptions): Promis
   );
 }
 
-/** Whether only `dtest clean` can still remove this resource. */
+/**
+ * Whether a resource may be removed: its owner has exited, and it was not kept or kept ones are
+ * included.
+ */
 export function isOrphaned(mark: Mark, options: CleanOptions): boolean {
   if (mark.keep && !options.includeKept) return false;
   return !options.isAlive(mark.owner);

@@ -38,6 +38,7 @@ const reads: ReadonlySet<string> = new Set([
   'drain',
 ]);
 
+/** Whether an operation changes the state without returning anything about it, as a write does. */
 export function isBlindUpdate(op: string): boolean {
   return blindUpdates.has(op);
 }
@@ -58,6 +59,7 @@ export function listReads(event: OpEvent): readonly Access[] {
   return reads.has(op) ? [{ key, value }] : [];
 }
 
+/** Whether an event's value is a list of accesses to keys, such as `[["r", "x", 1]]`. */
 export function hasMicroOperations({ op, value }: OpEvent): boolean {
   const mayHave = op === 'txn' || op === 'read' || op === 'write';
   return mayHave && Array.isArray(value) && value.length > 0 && value.every(isKeyAccess);

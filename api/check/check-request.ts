@@ -52,6 +52,7 @@ export interface ReadDiagnostics extends ReadListeners {
   readonly unrecognized: readonly Unrecognized[];
 }
 
+/** Creates the listeners that collect the notes and problems reported while a history is read. */
 export function collectDiagnostics(): ReadDiagnostics {
   const notes: string[] = [];
   const doubts: string[] = [];
@@ -66,10 +67,12 @@ export function collectDiagnostics(): ReadDiagnostics {
   };
 }
 
+/** Returns a history's name and format, with a lazy reader of the node logs beside it. */
 export function describeSource({ name, format }: OpenedHistory) {
   return { name, format, more: { logs: () => readNodeLogs(name) } };
 }
 
+/** Creates the options with which `visitEvents` reports reading progress and can be aborted. */
 export function createReadWatch(
   { name, bytes, bytesRead }: OpenedHistory,
   { signal, onProgress }: Pick<CheckRequest, 'signal' | 'onProgress'>,
@@ -87,6 +90,7 @@ export function createReadWatch(
   };
 }
 
+/** Creates an `unknown` verdict with this summary. */
 export function unknown(summary: string, checker = 'check'): Verdict {
   return { checker, valid: 'unknown', summary };
 }
@@ -107,7 +111,7 @@ export function describeReadStop(
   return `${why} at event ${count(events)}`;
 }
 
-/** The beginning of the summary of a check whose signal aborted. */
+/** Describes why a check was aborted: `stopped`, with the time limit if that was the cause. */
 export function describeStop(signal: AbortSignal, { timeoutMs }: CheckContext): string {
   if (timeoutMs === undefined || !isTimeout(signal)) return 'stopped';
   return `stopped because the time limit of ${timeoutMs} ms ran out`;

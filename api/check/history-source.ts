@@ -106,7 +106,7 @@ function listClientHistories(argument: string): readonly string[] {
     .filter((path) => existsSync(path));
 }
 
-/** The names of the `client-N` directories of such a report; empty for any other path. */
+/** Lists the `client-N` directories of an etcd robustness report; empty for any other path. */
 export function listClientDirectories(path: string): readonly string[] {
   if (!existsSync(path) || !statSync(path).isDirectory()) return [];
   return readdirSync(path).filter(

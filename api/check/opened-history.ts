@@ -62,6 +62,7 @@ export interface ReadingFlags {
 /** The number of characters from which the format is detected. */
 const formatSampleLength = 1 << 16;
 
+/** Detects the format of a history file and opens it for reading. */
 export async function openHistory(
   source: PlainSource,
   flags: ReadingFlags,

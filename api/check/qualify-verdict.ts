@@ -41,7 +41,8 @@ export function qualifyVerdict(
 }
 
 /**
- * An error in a checker is caused by the input or the checker, and proves nothing about the system.
+ * Creates the `unknown` verdict for a checker that threw. The error proves nothing about the
+ * system.
  */
 export function createErrorVerdict({ name }: Checker, error: unknown): Verdict {
   return unknown(`the checker ${name} itself failed: ${messageOf(error)}`, name);

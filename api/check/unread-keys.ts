@@ -12,6 +12,7 @@ export interface UnreadKeys {
 const maxTrackedKeys = 100_000;
 const maxNamedKeys = 10;
 
+/** Creates a tracker of the keys that were updated successfully but never read. */
 export function trackUnreadKeys(): UnreadKeys {
   const wasRead = new Map<Key, boolean>();
   let isIncomplete = false;

@@ -74,7 +74,7 @@ export function listVerdictNotes(noted: NotedVerdict): readonly string[] {
   ];
 }
 
-/** For a check that asked for the linearization. */
+/** Returns a note if `--linearization` was given but a valid verdict has no linearization. */
 export function explainMissingLinearization(verdict: Verdict): readonly string[] {
   if (verdict.valid !== 'valid' || listLinearizations(verdict).length > 0) return [];
   return ['--linearization has no effect: it needs the linearizable checker, without streaming'];

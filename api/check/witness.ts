@@ -16,6 +16,10 @@ export interface Witness {
   describeGaps(): readonly string[];
 }
 
+/**
+ * Creates a tracker of whether a history observed anything. One without a successful read proves
+ * nothing.
+ */
 export function createWitness(): Witness {
   const attempted = new Set<string>();
   const writes = createWriteDetector();

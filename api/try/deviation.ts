@@ -60,6 +60,7 @@ export function formatOutcome(outcome: Outcome): string {
   return `${outcome.phase === 'fail' ? 'failed' : 'indeterminate'}: ${outcome.error}`;
 }
 
+/** Formats the outcome that `dtest try` expects of an operation. */
 export function formatExpected(wanted: Expected): string {
   switch (wanted.kind) {
     case 'done':

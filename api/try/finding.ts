@@ -23,6 +23,7 @@ const validities: Readonly<Record<Finding['result'], Validity>> = {
   wrong: 'invalid',
 };
 
+/** Maps the result of one check of `dtest try` to valid, invalid or unknown. */
 export function getFindingValidity({ result }: Finding): Validity {
   return validities[result];
 }

@@ -72,7 +72,10 @@ const cases: readonly ProbeCase[] = [
   },
 ];
 
-/** The cases whose operations a system supports. If it can write, a new key must read as absent. */
+/**
+ * Lists the smoke tests of `dtest try` that use only these operations. If they include `write`, a
+ * new key must read as absent.
+ */
 export function listProbeCases(operations: readonly OpName[]): readonly ProbeCase[] {
   const unwritten = { did: 'read a key that was never written', steps: [read(null)] };
   const all = operations.includes('write') ? [unwritten, ...cases] : cases;

@@ -9,7 +9,10 @@ export interface Lane {
   readonly release: () => void;
 }
 
-/** Returns a function that finds a free lane. A client with concurrent operations has several. */
+/**
+ * Returns a function that assigns each operation of a client to a free lane: a sequential process.
+ * A client with concurrent operations has several.
+ */
 export function createLanes(): (client: Json | undefined) => Lane {
   const clients = new Map<Json | undefined, { readonly free: Lane[]; count: number }>();
   return (client) => {

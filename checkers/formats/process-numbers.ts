@@ -15,8 +15,9 @@ export interface ProcessNumbers {
 const maxListed = 8;
 
 /**
- * A numeric string counts as a number. A named process gets an unused number. If a later process
- * has that number, it is renumbered too.
+ * Creates the mapping from a file's process identifiers to numbers. A numeric string counts as a
+ * number. A named process gets an unused number. If a later process has that number, it is
+ * renumbered too.
  */
 export function createProcessNumbers(): ProcessNumbers {
   const byName = new Map<string, number>();

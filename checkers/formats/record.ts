@@ -31,8 +31,8 @@ export function peekItems<Item>(
 }
 
 /**
- * The items of `beginning`, then those of `rest`. Stopping early also stops `rest`. This is not a generator,
- * because resuming one for each of millions of items is slow.
+ * Yields the items of `beginning`, then those of `rest`. Stopping early also stops `rest`. This is
+ * not a generator, because resuming one for each of millions of items is slow.
  */
 export function prepend<Item>(beginning: readonly Item[], rest: Iterator<Item>): Iterable<Item> {
   let index = 0;

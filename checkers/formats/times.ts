@@ -84,7 +84,8 @@ const tickDigits = 6;
 const ticksPerNs = 10n ** BigInt(tickDigits);
 
 /**
- * Subtracts the first time before rounding, because Unix times in nanoseconds do not fit a double.
+ * Creates a function that converts timestamps to nanoseconds since the first one. It subtracts
+ * before rounding, because Unix times in nanoseconds do not fit a double.
  */
 export function createClock(): Clock {
   let originTicks: bigint | null = null;

@@ -74,7 +74,9 @@ export function describeEarlierCompletion(
   return `${label} ${place} had ${isRead ? 'returned' : 'been acknowledged'} ${when}`;
 }
 
-/** `on n3`, or `by process 4` if the history does not name nodes. */
+/**
+ * Formats where an operation ran: `on n3`, or `by process 4` if the history does not name nodes.
+ */
 export function describePlace(operation: Operation): string {
   const node = findRespondingNode(operation);
   return node === undefined ? `by process ${operation.invoke.process}` : `on ${node}`;

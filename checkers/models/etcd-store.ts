@@ -59,9 +59,11 @@ export function applyEtcdRequest(state: EtcdState, request: JsonObject): EtcdSte
   }
 }
 
+/** Returns the value if it is a JSON object, and otherwise an empty object. */
 export const asObject = (value: Json | undefined): JsonObject =>
   typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as JsonObject) : {};
 
+/** Reads a field as an array of objects. A missing field is an empty array. */
 export const getObjects = (fields: JsonObject, name: string): readonly JsonObject[] =>
   Array.isArray(fields[name]) ? (fields[name] as readonly Json[]).map(asObject) : [];
 
@@ -71,6 +73,7 @@ export function getNumber(fields: JsonObject, name: string): number {
   return typeof value === 'number' ? value : Number(value);
 }
 
+/** Reads a field as a string. A missing field is empty. */
 export const getString = (fields: JsonObject, name: string): string =>
   typeof fields[name] === 'string' ? fields[name] : '';
 

@@ -3,7 +3,7 @@ import type { ModelOperation } from './model.ts';
 /** The operations of locks that track their holder. */
 export const lockOperations = ['acquire', 'release'] as const;
 
-/** `acquire by process 3`, with the output if there is one. */
+/** Formats a lock operation: `acquire by process 3`, with the output if there is one. */
 export function describeLocking({ op, process }: ModelOperation, output = ''): string {
   return `${op} by process ${process}${output === '' ? '' : ` → ${output}`}`;
 }

@@ -40,7 +40,7 @@ export function decodeSequence(sequence: string): readonly Json[] {
         .map((element) => JSON.parse(element) as Json);
 }
 
-/** `[1, 2, 3]`, cut in the middle when it is long. */
+/** Formats the elements of a queue or stack, omitting the middle if there are more than 12. */
 export function describeSequence(sequence: string): string {
   const elements = decodeSequence(sequence);
   if (elements.length <= 12) return JSON.stringify(elements);
@@ -68,9 +68,9 @@ export function findUnobservedInsertions(
 }
 
 /**
- * Returns an operation's tokens, so that an element is removed from a history with all its
- * insertions and removals. An empty result has no token: it stays correct with fewer elements. An
- * indeterminate removal must stay.
+ * Returns the elements that tie an operation to others during shrinking, so that an element is
+ * removed from a history with all its insertions and removals. An empty result has none: it stays
+ * correct with fewer elements. An indeterminate removal must stay.
  */
 export function elementTokens(
   operation: ModelOperation,

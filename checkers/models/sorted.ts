@@ -26,12 +26,14 @@ export function has(sorted: SortedElements, element: string): boolean {
   return sorted[lowerBound(sorted, element)] === element;
 }
 
-/** Adds the element once more, even if it is there. */
+/** Returns a copy of a sorted multiset with one more occurrence of the element. */
 export function withElement(sorted: SortedElements, element: string): SortedElements {
   return sorted.toSpliced(lowerBound(sorted, element), 0, element);
 }
 
-/** Removes the element once; it must be there. */
+/**
+ * Returns a copy of a sorted multiset without one occurrence of the element, which must be present.
+ */
 export function withoutElement(sorted: SortedElements, element: string): SortedElements {
   return sorted.toSpliced(lowerBound(sorted, element), 1);
 }

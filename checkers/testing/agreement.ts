@@ -55,6 +55,7 @@ export function compareSeed(model: string, seed: number): Comparison {
   return { ...compare(model, historyOfSeed(model, seed), failedCas), seed };
 }
 
+/** Compares the verdict of every linearizability algorithm with that of exhaustive search. */
 export function compare(
   name: string,
   events: readonly OpEvent[],

@@ -13,8 +13,8 @@ export interface Exchange {
 const outcomes = fc.constantFrom('ok', 'ok', 'ok', 'ok', 'fail', 'info', 'open' as const);
 
 /**
- * Any history of up to three clients at a time. Answers are arbitrary. Some operations fail, crash
- * (a new process takes the place of the client) or stay open to the end.
+ * Generates arbitrary histories of up to three concurrent clients. Some operations fail, are
+ * indeterminate (a new process replaces the client) or stay open to the end.
  */
 export function anyHistory(exchange: fc.Arbitrary<Exchange>, steps = 24): fc.Arbitrary<OpEvent[]> {
   const step = fc.record({ client: fc.nat(2), exchange, outcome: outcomes });

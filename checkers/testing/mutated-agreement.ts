@@ -35,11 +35,15 @@ export function generateValidHistory(model: string, seed: number): readonly OpEv
   });
 }
 
+/** Compares the linearizability algorithms on a generated valid history. */
 export function compareValid(model: string, seed: number): LongComparison {
   return compareLong(model, generateValidHistory(model, seed), 'valid');
 }
 
-/** Null if this mutation does not apply to the history of the seed. */
+/**
+ * Compares the algorithms on a mutated valid history. Returns null if the mutation does not apply
+ * to it.
+ */
 export function compareMutated(
   model: string,
   mutation: Mutation,

@@ -13,7 +13,7 @@ export const kindBit: Readonly<Record<DependencyKind, number>> = {
 
 export const allKindsMask = 31;
 
-/** The kind of a bit. */
+/** Returns the dependency kind that a bit of an edge mask stands for. */
 export function kindOf(bit: number): DependencyKind {
   const kind = (Object.keys(kindBit) as DependencyKind[]).find((each) => kindBit[each] === bit);
   if (kind === undefined) throw new Error(`expected one of the bits of kindBit, got ${bit}`);

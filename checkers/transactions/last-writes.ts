@@ -12,6 +12,7 @@ export interface LastWrites {
   readonly find: (transaction: number, key: number) => number | null;
 }
 
+/** Indexes the last write of each key by each transaction that did not fail. */
 export function indexLastWrites(registers: Registers): LastWrites {
   const { transactions, keyOf, writer, isLast } = registers;
   const { count, keys } = transactions;

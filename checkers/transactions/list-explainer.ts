@@ -29,6 +29,7 @@ export interface Link {
 const maxElementsPerEnd = 4;
 const maxShownOperations = 12;
 
+/** Creates the explainer for dependencies between list-append transactions. */
 export function createListExplainer(history: ListHistory): ListExplainer {
   const { transactions, lists } = history;
   const element = (one: number): string => formatValue(lists.valueOf(one));

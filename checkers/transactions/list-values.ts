@@ -52,8 +52,9 @@ interface MutableTimeline {
 }
 
 /**
- * Numbers elements and lists. Each list is compared with the longest one that it may continue or
- * repeat, and then dropped. So the memory grows with what was appended, not with what was read.
+ * Creates a table that interns the elements and lists of a list-append history. Each list is
+ * compared with the longest one that it may continue or repeat, and then dropped, so memory grows
+ * with what was appended, not with what was read.
  */
 export function createListValues(): ListValues {
   const elements = createElements();

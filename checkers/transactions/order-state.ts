@@ -94,8 +94,8 @@ export function* listWaiting({ next, prepared }: OrderState): Generator<number> 
 }
 
 /**
- * The return of the first unfinished transaction: those called after it cannot come before it in
- * real time.
+ * Returns the return time of the first unfinished transaction. Those called after it cannot precede
+ * it in real time.
  */
 export function findHorizon(state: OrderState): number {
   const { prepared, returns, status } = state;
@@ -106,7 +106,10 @@ export function findHorizon(state: OrderState): number {
   return state.returned === returns.length ? never : (returnAt[returns[state.returned] ?? 0] ?? 0);
 }
 
-/** Whether the data and the process allow a transaction to come next; with snapshots, to begin. */
+/**
+ * Whether a transaction may come next in the order (with snapshots: begin), given its reads and its
+ * process.
+ */
 export function canBegin(state: OrderState, at: number): boolean {
   const { prepared, waits, status, current, locked } = state;
   const { before, readStart, readKey, readVersion, problem } = prepared;

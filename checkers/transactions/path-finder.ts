@@ -36,8 +36,9 @@ export interface PathFinder {
 }
 
 /**
- * Searches breadth first and counts transactions. A waypoint does not count, so in each round the
- * waypoints come first, and what they lead to belongs to the same round.
+ * Creates a breadth-first search for the cycles with the fewest transactions. Auxiliary nodes
+ * (waypoints) do not count, so in each round they come first, and what they lead to belongs to the
+ * same round.
  */
 export function createPathFinder(graph: DependencyGraph): PathFinder {
   const cameFrom = new Uint32Array(graph.nodes);

@@ -39,7 +39,10 @@ const inferredAt: Readonly<Record<Order, readonly VersionReason[]>> = {
   '-realtime': ['update', 'seen', 'process', 'causal', 'realtime'],
 };
 
-/** The reasons that hold with an order, at the levels that forbid G-single with it. */
+/**
+ * Returns the rules for ordering versions that hold at the levels that forbid G-single with this
+ * order.
+ */
 export function reasonsAt(order: Order, { certain }: KnownVersions): ReadonlySet<VersionReason> {
   return certain.union(new Set(inferredAt[order]));
 }

@@ -29,6 +29,10 @@ const basic: readonly Level[] = [
   'strong-read-committed',
 ];
 
+/**
+ * Whether an isolation level is read uncommitted or read committed, with or without process or
+ * real-time order.
+ */
 export const isBasic = (level: Level): boolean => basic.includes(level);
 
 /**

@@ -9,6 +9,7 @@ export interface SparseMap {
   readonly clear: () => void;
 }
 
+/** Creates a map from integers below `size` to integers that is cleared in constant time. */
 export function createSparseMap(size: number): SparseMap {
   const round = new Uint32Array(size);
   const values = new Int32Array(size);

@@ -9,11 +9,11 @@ import { noTransaction } from './version-order.ts';
 import type { Accesses } from './weak-order.ts';
 
 /**
- * Observed transaction vanishes (OTV; Bailis et al., "Highly Available Transactions: Virtues and
- * Limitations", VLDB 2013): a transaction saw one write of another transaction, and later missed
- * another write of it. What it missed before does not count. A transaction is *seen* if it wrote
- * the version that was read, as in the read dependencies of Adya; the writers of earlier elements
- * of a list do not count.
+ * Checks a list-append history for "observed transaction vanishes" (OTV; Bailis et al., "Highly
+ * Available Transactions: Virtues and Limitations", VLDB 2013): a transaction saw one write of
+ * another transaction, and later missed another write of it. What it missed before does not count.
+ * A transaction is *seen* if it wrote the version that was read, as in the read dependencies of
+ * Adya; the writers of earlier elements of a list do not count.
  */
 export function checkListOtv(
   history: ListHistory,

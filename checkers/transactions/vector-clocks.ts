@@ -14,7 +14,10 @@ export interface VectorClocks {
   readonly release: (transaction: number) => void;
 }
 
-/** `uses` has the number of uses of each clock. */
+/**
+ * Creates a pool of vector clocks, one per transaction. A clock is recycled after its number of
+ * `uses`.
+ */
 export function createVectorClocks(sessions: number, uses: Uint32Array): VectorClocks {
   const left = uses.slice();
   const living = new Map<number, Uint32Array>();

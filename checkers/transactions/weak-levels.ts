@@ -45,12 +45,13 @@ export interface WeakLevelResult {
 }
 
 /**
- * Finds the strongest of these levels. A history has a level if there is an order of its
- * transactions with two properties. Each transaction comes after the earlier ones of its session
- * and after those that it read from. And for every read, all visible writers of the key come before
- * the writer of the version that was read (Biswas & Enea, "On the Complexity of Checking
- * Transactional Consistency", 2019, section 2.2). At these levels, what is visible does not depend
- * on the order. So there is such an order exactly if these demands have no cycle.
+ * Finds the strongest of read committed, read atomic and causal consistency that a history
+ * satisfies. It satisfies a level if there is an order of its transactions with two properties.
+ * Each transaction comes after the earlier ones of its session and after those that it read from.
+ * And for every read, all visible writers of the key come before the writer of the version that was
+ * read (Biswas & Enea, "On the Complexity of Checking Transactional Consistency", 2019, section
+ * 2.2). At these levels, what is visible does not depend on the order, so there is such an order
+ * exactly if these constraints have no cycle.
  */
 export function* checkWeakLevels(registers: Registers): Work<WeakLevelResult> {
   const checkLevel = createLevelChecker(registers);

@@ -40,8 +40,9 @@ export interface SkippedWrite {
 export type SkippedWriteHandler = (skipped: SkippedWrite) => void;
 
 /**
- * Adds the implied edge: the other transaction wrote first. If the initial value was read, nothing
- * precedes it, so the reader must precede the transaction that it saw.
+ * Adds the edge implied by a read that skipped a visible write: that write came first. If the
+ * initial value was read, nothing precedes it, so the reader must precede the transaction that it
+ * saw.
  */
 export function addSkippedWriteEdge(
   builder: GraphBuilder,
@@ -55,11 +56,12 @@ export function addSkippedWriteEdge(
 }
 
 /**
- * Read committed: after reading from a transaction, a transaction must not read an older version of
- * a key that the first one wrote. After AWDIT (Møldrup & Pavlogiannis 2025, section 3.1), only the
- * first read from each writer, and the next read of a key after it, have to be checked; the others
- * follow. For each writer, the algorithm goes through its writes or through the later reads,
- * whichever are fewer. That makes O(n^1.5) in all.
+ * Reports the write orderings that an isolation level requires. Read committed: after reading from
+ * a transaction, a transaction must not read an older version of a key that the first one wrote.
+ * After AWDIT (Møldrup & Pavlogiannis 2025, section 3.1), only the first read from each writer, and
+ * the next read of a key after it, have to be checked; the others follow. For each writer, the
+ * algorithm goes through its writes or through the later reads, whichever are fewer. That makes
+ * O(n^1.5) in all.
  */
 export function inferReadCommittedOrder(accesses: Accesses, report: SkippedWriteHandler): void {
   const { registers, reads } = accesses;

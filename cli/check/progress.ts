@@ -2,7 +2,10 @@ import type { CheckStep } from '../../api/check/check-request.ts';
 import { count, digits } from '../../reports/format.ts';
 import type { ProgressLine } from '../shared/progress-line.ts';
 
-/** `reading history.edn · 12 % · 120,000 events · 300,000 events/s` */
+/**
+ * Creates the formatter of check progress: `reading history.edn · 12 % · 120,000 events · 300,000
+ * events/s`.
+ */
 export function describeChecking(): (step: CheckStep) => ProgressLine {
   let startMs = performance.now();
   let current = '';

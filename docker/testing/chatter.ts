@@ -71,6 +71,7 @@ export interface ChatterStatus {
 
 const answerTimeoutMs = 30_000;
 
+/** Fetches the status of the test program that exchanges messages with its peers. */
 export async function askChatter(node: Node): Promise<ChatterStatus> {
   const { host, port } = node.addresses.client ?? { host: '', port: 0 };
   const text = await new Promise<string>((resolve, reject) => {
@@ -100,6 +101,7 @@ export async function startChatter(options: WorldOptions): Promise<Cluster> {
   return cluster;
 }
 
+/** Returns the options of a five-node cluster of that test program. */
 export function chatterOptions(runId: string, owner = 'test'): WorldOptions {
   return {
     runId,

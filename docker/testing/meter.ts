@@ -82,6 +82,7 @@ export const meter: System = {
   },
 };
 
+/** Sends a JSON request to the test program on a node, and returns its response. */
 export async function askMeter<Answer>(node: Node, verb: string, request = {}): Promise<Answer> {
   const { host, port } = node.addresses.client ?? { host: '', port: 0 };
   const text = await new Promise<string>((resolve, reject) => {

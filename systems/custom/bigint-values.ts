@@ -5,6 +5,10 @@ import type { Json } from '../../core/json.ts';
 /** Clients that have returned a large bigint, and therefore expect one back, for example as a token. */
 const bigintClients = new WeakSet<object>();
 
+/**
+ * Converts the BigInts in a custom client's result to JSON, and remembers that the client uses
+ * them.
+ */
 export function encodeResult(client: object, result: unknown): Json | undefined {
   return mapLeaves(result, (leaf) => {
     if (typeof leaf !== 'bigint') return leaf;
@@ -14,6 +18,10 @@ export function encodeResult(client: object, result: unknown): Json | undefined 
   }) as Json | undefined;
 }
 
+/**
+ * Converts large integers in an operation's arguments back to BigInts, if the client has returned
+ * any.
+ */
 export function decodeArguments(client: object, args: Json): unknown {
   if (!bigintClients.has(client)) return args;
   return mapLeaves(args, (leaf) => (isLargeInteger(leaf) ? BigInt(leaf) : leaf));

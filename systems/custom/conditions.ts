@@ -71,7 +71,10 @@ export interface Conditions<Status = AnyStatus> {
 
 export const conditionNames = ['indeterminate', 'absent', 'fail', 'ok'] as const;
 
-/** Some services name a field of the response after the key: `{"17": "value"}`. */
+/**
+ * Replaces `{key}` in a field name. Some services name a response field after the key: `{"17":
+ * "value"}`.
+ */
 export function substituteKey(field: string, key: string): string {
   return field.replaceAll('{key}', () => key);
 }
@@ -83,7 +86,7 @@ interface Candidate {
   readonly key: string;
 }
 
-/** Throws if a predicate does. */
+/** Whether a response matches a user's condition. Throws if a predicate does. */
 export function matchesCondition(condition: Condition, candidate: Candidate): boolean {
   const { response, json, key } = candidate;
   if (isList(condition)) return condition.some((each) => matchesCondition(each, candidate));

@@ -5,6 +5,7 @@ export interface Deadline extends Disposable {
   readonly signal: AbortSignal;
 }
 
+/** Creates a signal that aborts after the timeout, unless it is disposed of first. */
 export function createDeadline(clock: Pick<Clock, 'after'>, timeoutMs: number): Deadline {
   const controller = new AbortController();
   const cancelTimer = clock.after(timeoutMs, () => {

@@ -33,7 +33,10 @@ interface LoadedClient extends GrpcClient {
   readonly mask: Mask;
 }
 
-/** The libraries and the proto file are loaded on first use. */
+/**
+ * Creates the factory of a system's gRPC clients. The libraries and the proto file are loaded on
+ * first use.
+ */
 export function createGrpcConnector(client: GrpcClient, folder: string): GrpcConnector {
   let loaded: LoadedClient | undefined;
   const load = (): LoadedClient => {

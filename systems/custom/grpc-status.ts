@@ -21,7 +21,10 @@ export const grpcStatusNames: readonly string[] = [
   'UNAUTHENTICATED',
 ];
 
-/** Only a status that blames the request is definite. Any other may follow a change that took effect. */
+/**
+ * Maps a gRPC status to its meaning for the operation. Only a status that blames the request is
+ * definite. Any other may follow a change that took effect.
+ */
 export function interpretGrpcStatus(status: string): StatusMeaning {
   switch (status) {
     case 'OK':

@@ -17,7 +17,10 @@ import { indeterminateOutcome, failOutcome, formatError } from './outcomes.ts';
 import { attachExchange, excerpt } from './raw-exchange.ts';
 import { toClientCall } from './client-call.ts';
 
-/** A client of one node. Its connection stays open as long as every response arrives in time. */
+/**
+ * Creates an HTTP client of one node. Its connection stays open as long as every response arrives
+ * in time.
+ */
 export function createHttpClient(
   client: HttpClient,
   { node, timeoutMs, clock }: ClientOptions,

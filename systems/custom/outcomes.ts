@@ -29,14 +29,17 @@ const conditional = new Set([
   'transfer',
 ]);
 
+/** Whether this kind of operation returns a value. */
 export function hasResult({ op }: Op): boolean {
   return !withoutResult.has(op);
 }
 
+/** Whether this kind of operation can be rejected because of the object's state, as a cas can. */
 export function isConditional({ op }: Op): boolean {
   return conditional.has(op);
 }
 
+/** Whether the result is the `false` with which a conditional operation is rejected. */
 export function isRejection(op: Op, result: unknown): boolean {
   return result === false && isConditional(op);
 }
@@ -46,17 +49,20 @@ export function okOutcome({ op, value }: Op, result: Json | undefined): Outcome 
   return { phase: 'ok', value: withoutResult.has(op) ? value : (result ?? null) };
 }
 
-/** The operation did not take effect, and never will. */
+/** Creates the outcome of an operation that did not take effect, and never will. */
 export function failOutcome(reason: Reason, why: string): Outcome {
   return { phase: 'fail', reason, error: why };
 }
 
-/** A definite failure without a stated cause. For a cas, the usual cause is a mismatch. */
+/** Creates a definite failure without a stated cause. For a cas, it counts as a mismatch. */
 export function rejectedOutcome({ op }: Op, why: string): Outcome {
   return failOutcome(op === 'cas' ? 'mismatch' : 'refused', why);
 }
 
-/** The outcome is unknown. A read changes nothing, so it can be recorded as failed. */
+/**
+ * Creates the outcome of an operation whose effect is unknown. A read changes nothing, so it is
+ * recorded as failed.
+ */
 export function indeterminateOutcome(
   { op }: Op,
   reason: IndeterminateReason,

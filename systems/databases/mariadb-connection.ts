@@ -36,7 +36,10 @@ export interface MariadbOptions {
   readonly isGalera?: boolean;
 }
 
-/** The connection has no error listener, so its errors reach dtest, which reconnects. */
+/**
+ * Connects to a MariaDB server. The connection has no error listener, so its errors reach dtest,
+ * which reconnects.
+ */
 export async function openMariadb(
   { host, port }: Pick<Target, 'host' | 'port'>,
   { isGalera = false }: MariadbOptions = {},

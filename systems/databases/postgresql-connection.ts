@@ -20,7 +20,10 @@ export interface QueryResult {
 
 export const user = 'dtest';
 
-/** The client has no error listener, so its errors reach dtest, which reconnects. */
+/**
+ * Connects to a PostgreSQL server. The client has no error listener, so its errors reach dtest,
+ * which reconnects.
+ */
 export async function openPostgresql({
   host,
   port,

@@ -9,7 +9,7 @@ import { ignoreIfExited } from './process-tree.ts';
  */
 export const canSetWallClocks = platform === 'linux' && arch === 'x64';
 
-/** Resolves with the number of processes whose clock was set. */
+/** Offsets the wall clocks of processes. Resolves with the number of those that had not exited. */
 export async function setWallClocks(pids: readonly number[], aheadMs: number): Promise<number> {
   const set = pids.map((pid) =>
     ignoreIfExited(

@@ -33,6 +33,7 @@ export function readToken(cursor: Cursor, skipped = 0): string {
   return text.slice(from, cursor.at);
 }
 
+/** Creates the error for invalid EDN at the cursor, or `back` characters before it. */
 export function createSyntaxError(
   { text, at, where }: Cursor,
   expected: string,

@@ -11,6 +11,7 @@ const escapes: Readonly<Record<string, string>> = {
   '/': '/',
 };
 
+/** Reads an EDN string literal at the cursor, and resolves its escapes. */
 export function readString(cursor: Cursor): string {
   const { text } = cursor;
   let value = '';

@@ -94,7 +94,10 @@ export const irrelevantNames: ReadonlySet<string> = new Set([
   ),
 ]);
 
-/** A second field with a conventional name for one of these roles matters only if the role is open. */
+/**
+ * Returns the role (process, time, duration or index) that a conventional field name suggests. A
+ * second such field matters only if the role is unassigned.
+ */
 export function findRedundantRole(name: string): Role | undefined {
   if (clientNames.includes(name) || operationIdNames.includes(name)) return 'process';
   return (['time', 'duration', 'index'] as const).find((role) =>

@@ -35,6 +35,7 @@ export class Findings {
   }
 }
 
+/** Formats a problem in a history file, with the options that would resolve it. */
 export function describeUnrecognized({ line, problem, options }: Unrecognized): string {
   return `${line === undefined ? '' : `line ${line}: `}${problem}; use ${options.join(' or ')}`;
 }
@@ -53,14 +54,17 @@ function formatOption(flag: string, argument: string): string {
   return `${flag} ${isPlain ? argument : `'${argument.replaceAll("'", `'\\''`)}'`}`;
 }
 
+/** Formats the `--map` option that assigns a field to a role. */
 export function suggestMap(role: Role | 'ROLE', field: string): string {
   return formatOption('--map', `${role}=${field}`);
 }
 
+/** Formats the `--map-value` option that gives a field's value a meaning. */
 export function suggestMapValue(field: string, value: Json | undefined, meaning: string): string {
   return formatOption('--map-value', `${field}:${formatValue(value)}=${meaning}`);
 }
 
+/** Formats the `--ignore-field` option for a field. */
 export function suggestIgnore(field: string): string {
   return formatOption('--ignore-field', field);
 }

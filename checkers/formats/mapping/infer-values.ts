@@ -33,6 +33,7 @@ export interface InferredValues extends Pick<
   readonly isEtcd: boolean;
 }
 
+/** Infers which fields of a history's records hold the operation, its input, outcome and output. */
 export function inferValues(finder: FieldFinder, kinds: RecordKinds): InferredValues {
   if (inferEtcd(finder)) {
     return { isEtcd: true, request: undefined, response: undefined, hasNumberedOperations: false };

@@ -34,6 +34,7 @@ export interface Layout {
   readonly mapping: Mapping;
 }
 
+/** Returns the value at a path of nested fields, or undefined if it is missing. */
 export function readPath(record: JsonObject, segments: readonly string[]): Json | undefined {
   let value: Json | undefined = record;
   for (const segment of segments) {
@@ -114,7 +115,7 @@ export function nameField({ fields }: Layout, role: Role): string {
   return fields[role][0]?.path ?? role;
 }
 
-/** False if one field is the input of a write and the output of a read. */
+/** Whether inputs and outputs are in different fields, rather than one field serving as both. */
 export function hasSeparateOutput(layout: Layout): boolean {
   return nameField(layout, 'output') !== nameField(layout, 'input');
 }

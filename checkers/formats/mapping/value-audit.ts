@@ -181,7 +181,9 @@ export class ValueAudit {
   }
 }
 
-/** Go writes the zero value of a field that an operation does not use. */
+/**
+ * Whether a value is 0, false or blank, which Go writes for a field that an operation does not use.
+ */
 export function isZero(value: Json | undefined): boolean {
   return value === 0 || value === false || isBlank(value);
 }

@@ -10,10 +10,10 @@ export interface ClientBlocks {
 const minOperationsPerLog = 10;
 
 /**
- * The events of concurrent clients are interleaved. If several clients each have all their
- * operations in one block, their logs were concatenated and the real order is unknown. A client
- * whose last operation is indeterminate does not count, because Jepsen gives its successor a new
- * process number.
+ * Creates a detector of files that concatenate the logs of several clients. The events of
+ * concurrent clients are interleaved. If several clients each have all their operations in one
+ * block, their logs were concatenated and the real order is unknown. A client whose last operation
+ * is indeterminate does not count, because Jepsen gives its successor a new process number.
  */
 export function createClientBlocks(): ClientBlocks {
   const known = new Set<number>();

@@ -24,10 +24,11 @@ export interface OrderWatch {
 }
 
 /**
- * A decreasing time alone means little, because a client may log an event late. But then clients
- * with overlapping operations are interleaved in the file. If they never are, or if no client has
- * events both before and after a decrease, the file concatenates the logs of several clients. This
- * only detects the problem; `arrange` determines the order.
+ * Creates a detector of histories whose events are not in chronological order. A decreasing time
+ * alone means little, because a client may log an event late. But then clients with overlapping
+ * operations are interleaved in the file. If they never are, or if no client has events both before
+ * and after a decrease, the file concatenates the logs of several clients. This only detects the
+ * problem; `arrange` determines the order.
  */
 export function createOrderWatch(): OrderWatch {
   const blocks = createClientBlocks();

@@ -37,7 +37,10 @@ export interface Describer {
   readonly end: (operation: KeyOperation) => string;
 }
 
-/** A dirty read: the only writes of the value that an operation returned have failed. */
+/**
+ * Diagnoses a dirty read: all writes of the value that an operation returned have failed. Returns
+ * null otherwise.
+ */
 export function diagnoseUnwritten(
   { operations }: KeyHistory,
   { culprit, value }: { readonly culprit: KeyOperation; readonly value: Json },

@@ -29,7 +29,10 @@ const present: Observation = { kind: 'present' };
 const absent: Observation = { kind: 'absent' };
 const inconclusive: Observation = { kind: 'inconclusive' };
 
-/** Returns null if reads do not identify the write, for example because its value is not unique. */
+/**
+ * Finds which reads saw a write that another operation missed. Returns null if reads do not
+ * identify the write, for example because its value is not unique.
+ */
 export function traceWrite(all: readonly KeyOperation[], miss: Miss): WriteTrace | null {
   const operations = all.filter((each) => !hasFailed(each));
   switch (miss.culprit.view?.object) {

@@ -20,8 +20,8 @@ export interface Sweep {
 }
 
 /**
- * Creates a sweep. The operations must be in call order, and `returns` must come from
- * `sortByReturn`.
+ * Creates a cursor that visits calls and returns in time order. The operations must be in call
+ * order, and `returns` must come from `sortByReturn`.
  */
 export function createSweep(
   operations: Operations,

@@ -51,6 +51,7 @@ interface Table {
   forgotten: number;
 }
 
+/** Creates a set of search configurations (partial linearizations) that omits dominated ones. */
 export function createConfigurationSet(
   { usedSets, work }: SearchTables,
   window: Window,

@@ -12,6 +12,7 @@ export interface ConfigurationStack {
   clear(): void;
 }
 
+/** Creates a growable stack of search configurations (partial linearizations) in a typed array. */
 export function createConfigurationStack(words: number): ConfigurationStack {
   const stride = getRowStride(words);
   let levels = new Int32Array(16);

@@ -6,8 +6,9 @@ import type { Window } from './window.ts';
 export type Dominance = (one: Int32Array, from: number, other: Int32Array, to: number) => boolean;
 
 /**
- * One configuration *dominates* another if it can be continued in every way in which the other can.
- * The other one is not needed then. At the same level and in the same state, this holds if
+ * Creates the test of whether one search configuration makes another redundant. One configuration
+ * *dominates* another if it can be continued in every way in which the other can. The other one is
+ * not needed then. At the same level and in the same state, this holds if
  * - the first has done all reads that the other has done: a read that is done only removes a duty;
  * - both have done the same updates: an update that is not done may still be needed, or may still
  *   have to happen;

@@ -27,6 +27,10 @@ export interface IndeterminateOperations {
   isLeft(indeterminateClass: number, used: number): boolean;
 }
 
+/**
+ * Creates the search's table of invoked operations whose outcome is unknown, grouped by
+ * equivalence.
+ */
 export function createIndeterminateOperations(
   classes: OperationClasses,
   transitions: Transitions,

@@ -15,8 +15,9 @@ export interface Preference {
 const lookAhead = 8;
 
 /**
- * Prefers configurations that have passed the return, then those with fewer used indeterminate
- * operations, which may be needed later, then those in the state that the next operation needs.
+ * Creates the order in which the search tries configurations: first those that have passed the
+ * return, then those with fewer used indeterminate operations, which may be needed later, then
+ * those in the state that the next operation needs.
  */
 export function createPreference(
   tables: SearchTables,

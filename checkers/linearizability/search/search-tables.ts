@@ -12,6 +12,7 @@ export interface SearchTables {
   readonly work: Work;
 }
 
+/** Creates the caches that a linearizability search keeps for a model, and its step counter. */
 export function createSearchTables(model: Model): SearchTables {
   const work: Work = { steps: 0 };
   const classes = createOperationClasses(model);

@@ -54,6 +54,9 @@ export interface StreamBudget {
 /** Steps per return that do not count against the budget. */
 const freeSteps = 100;
 
+/**
+ * Creates the incremental linearizability checker of one partition, starting from its saved state.
+ */
 export function createPartitionChecker(
   model: Model,
   budget: StreamBudget,

@@ -23,6 +23,7 @@ export interface PartitionSearch extends Omit<LiveSearch, 'open' | 'save'> {
 /** With more states than this, or with indeterminate operations, the search is faster. */
 const maxDirectStates = 100;
 
+/** Creates the incremental search of one partition. It is loaded only when operations overlap. */
 export function createPartitionSearch(model: Model, start: SearchSnapshot): PartitionSearch {
   let saved = start;
   let loaded: LiveSearch | null = null;

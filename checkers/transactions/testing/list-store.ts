@@ -35,7 +35,7 @@ interface Running {
   finished: boolean;
 }
 
-/** The events of a run, one by one. The same run gives the same events on every machine. */
+/** Generates the events of a simulated list-append store, deterministically. */
 export function* listEvents(run: ListRun): Generator<OpEvent> {
   const rng = rngOf(run.seed);
   const store = createStore(run, rng);

@@ -41,7 +41,7 @@ interface Running {
   readonly stamp: number;
 }
 
-/** The events of one history. The same shape gives the same history. */
+/** Generates a random history of transactions. The same parameters give the same history. */
 export function randomTransactions(shape: TransactionsShape): OpEvent[] {
   const rng = rngOf(shape.seed);
   const events: Omit<OpEvent, 'index' | 'timeNs'>[] = [];

@@ -50,6 +50,7 @@ export async function oddServer(): Promise<OddServer> {
   };
 }
 
+/** Creates a node whose address is this loopback port, and whose controls do nothing. */
 export function nodeAt(port: number): Node {
   const nothing = (): Promise<void> => Promise.resolve();
   return {

@@ -13,7 +13,10 @@ export interface Call {
   readonly body: Uint8Array;
 }
 
-/** Serializable reads are served locally, and may be stale. */
+/**
+ * Encodes a `KV/Range` gRPC call for one key. Serializable reads are served locally, and may be
+ * stale.
+ */
 export function rangeCall(key: string, isSerializable: boolean): Call {
   return { path: '/etcdserverpb.KV/Range', body: rangeRequest(key, isSerializable) };
 }
@@ -28,7 +31,10 @@ export function deleteCall(key: string): Call {
   return { path: '/etcdserverpb.KV/DeleteRange', body: message(bytesField(1, key)) };
 }
 
-/** Puts `to` if the key's value is `from`, or if `from` is null and the key does not exist. */
+/**
+ * Encodes a `KV/Txn` gRPC call that puts `to` if the key's value is `from`, or if `from` is null
+ * and the key does not exist.
+ */
 export function casCall(key: string, from: string | null, to: string): Call {
   const equal = numberField(1, 0);
   const compare =
@@ -72,7 +78,7 @@ export function readRange(body: Uint8Array): string | null {
   return Buffer.from(readMessage(pair).bytes(5) ?? []).toString('latin1');
 }
 
-/** Whether the comparison succeeded. */
+/** Decodes from a `KV/Txn` response whether the comparison succeeded. */
 export function readTxn(body: Uint8Array): boolean {
   return readMessage(body).number(2) === 1;
 }

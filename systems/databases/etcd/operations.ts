@@ -24,7 +24,7 @@ export interface EtcdOperation {
 
 export const operationNames = ['read', 'write', 'cas', 'delete'] as const;
 
-/** Returns undefined for an unsupported operation. */
+/** Maps an operation to its etcd call. Returns undefined if it is unsupported. */
 export function etcdOperation(
   { op, key = 'default', value }: Op,
   isSerializable: boolean,

@@ -16,7 +16,7 @@ export interface SharedSessions {
 const sessions = new Map<string, Promise<GrpcSession>>();
 let users = 0;
 
-/** Joins the pool. Call `leave` exactly once. */
+/** Joins this thread's pool of gRPC connections, one per node. Call `leave` exactly once. */
 export function shareSessions(): SharedSessions {
   users += 1;
   return {

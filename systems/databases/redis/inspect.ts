@@ -33,6 +33,7 @@ const counterFields = {
   delayedFsyncs: 'aof_delayed_fsync',
 } as const;
 
+/** Parses the reply to Redis's INFO into a node status. */
 export function parseInfo(id: NodeId, info: string): NodeStatus {
   const fields = new Map(
     info.split('\r\n').flatMap((line) => {

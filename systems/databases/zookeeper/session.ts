@@ -77,7 +77,7 @@ interface Connection {
   closed: Error | null;
 }
 
-/** Rejects if the server does not accept the session before the signal aborts. */
+/** Opens a ZooKeeper session. Rejects if the server does not accept it before the signal aborts. */
 export async function openSession(
   { host, port }: Address,
   leaseMs: number,
@@ -174,6 +174,7 @@ function createSession(connection: Connection): Session {
   };
 }
 
+/** Whether the error is the ZooKeeper error response of this name. */
 export function isRefusal(error: unknown, name: keyof typeof refusals): boolean {
   return error instanceof Refusal && error.code === refusals[name];
 }

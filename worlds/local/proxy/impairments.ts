@@ -12,6 +12,7 @@ export interface ImpairmentTable {
   mayStall(name: string): boolean;
 }
 
+/** Creates the table of the impairments that are active on each link. */
 export function createImpairmentTable(onChange: () => void): ImpairmentTable {
   const lanes = new Map<string, Lane>();
   const stalling = new Set<string>();

@@ -58,6 +58,7 @@ export interface Stage extends AsyncDisposable {
   start(options?: Partial<WorldOptions>): Promise<Cluster>;
 }
 
+/** Creates temporary directories in which a test can start local clusters. */
 export async function openStage(): Promise<Stage> {
   const root = await mkdtemp(join(tmpdir(), 'dtest-local-test-'));
   const stateDir = join(root, 'state');
@@ -104,6 +105,7 @@ export async function ask(node: NodeAddress, line: string): Promise<string> {
   }
 }
 
+/** Fetches the heartbeats that a node has received, by sender. */
 export async function heardBy(node: NodeAddress): Promise<Readonly<Record<NodeId, Heard>>> {
   return JSON.parse(await ask(node, 'heard')) as Record<NodeId, Heard>;
 }
@@ -126,6 +128,7 @@ export function linkName({ from, to }: Link): string {
   return `${from} → ${to}`;
 }
 
+/** Lists the directed links from one group of nodes to another. */
 export function linksBetween(from: readonly NodeId[], to: readonly NodeId[]): Link[] {
   return from.flatMap((a) => to.filter((b) => b !== a).map((b) => ({ from: a, to: b })));
 }

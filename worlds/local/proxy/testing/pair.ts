@@ -27,6 +27,7 @@ export function closePairs(): void {
   }
 }
 
+/** Starts a server and the proxies of one link to it. */
 export async function openPair(): Promise<Pair> {
   const arrivals: { socket: Socket; text: () => string }[] = [];
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
@@ -45,6 +46,7 @@ export async function openPair(): Promise<Pair> {
   return { mesh, server, dial, arrivals };
 }
 
+/** Collects what a socket receives, and returns a function that reads the text so far. */
 export function gather(socket: Socket): () => string {
   let text = '';
   socket.on('data', (bytes: Buffer) => {
@@ -61,7 +63,7 @@ export async function connectTo(address: Address): Promise<Socket> {
   return socket;
 }
 
-/** An open connection from a to b with both of its ends. */
+/** Opens a connection through the proxy, and returns both of its ends. */
 export async function connected(
   pair: Pair,
 ): Promise<{ near: Socket; far: Socket; heard: () => string }> {
