@@ -86,17 +86,38 @@ function findPersistentViolations(
         isFinalRead(record) && record.invoke.stage !== 'readback' ? at : [],
       );
     const byResult = new Map(finalReads.map((at) => [valueKey(operation(at).output), at]));
-    const violations = [...byResult.values()].flatMap((read) => {
-      const reduced = filterPartition(
-        part,
-        (at) => at === read || model.readOnly?.(operation(at)) !== true,
-      );
-      const decider = createDecider(model, reduced.operations, 'auto');
-      const isInvalid = decider.run(maxScreeningSteps) === 'invalid';
-      return isInvalid ? { part: reduced, stuck: decider.stuck() } : [];
-    });
+    const violations = [...byResult.values()].flatMap(
+      (last) =>
+        // The earliest such read excludes the faults that came after the damage.
+        isolateRead(model, part, findFirstEqualRead(model, part, last)) ??
+        isolateRead(model, part, last) ??
+        [],
+    );
     if (violations.length === byResult.size) found.push(...violations);
     if (found.length >= maxFailures) break;
   }
   return found;
+}
+
+/** Finds the first of the consecutive reads that end with `last` and have the same result. */
+function findFirstEqualRead(model: Model, part: Partition, last: number): number {
+  const { operation } = part.operations;
+  const result = valueKey(operation(last).output);
+  const isEqualRead = (at: number): boolean =>
+    model.readOnly?.(operation(at)) === true && valueKey(operation(at).output) === result;
+  let first = last;
+  while (first > 0 && isEqualRead(first - 1)) first -= 1;
+  return first;
+}
+
+/** Keeps only the updates and one read. Returns null unless that is known to be non-linearizable. */
+function isolateRead(model: Model, part: Partition, read: number): FailedPartition | null {
+  const { operation } = part.operations;
+  const reduced = filterPartition(
+    part,
+    (at) => at === read || model.readOnly?.(operation(at)) !== true,
+  );
+  const decider = createDecider(model, reduced.operations, 'auto');
+  const isInvalid = decider.run(maxScreeningSteps) === 'invalid';
+  return isInvalid ? { part: reduced, stuck: decider.stuck() } : null;
 }

@@ -190,6 +190,13 @@ describe('a failure', () => {
     expect((await check('register', script)).summary).toContain('13 of 13 keys; key z: lost write');
   });
 
+  it('shows a lost write at the first read that misses it for good', async () => {
+    const stale = 'n1 write 1; n2 read null; n2 read 1';
+    const script = `${stale}; n1 write 2; n2 read 1; kill; heal; n2 final 1; n1 final 1`;
+    const { summary } = await check('register', script);
+    expect(summary).toContain('lost write: read → 1 on n2 began at event 8,');
+  });
+
   it('is the headline if its anomaly is the most severe, and the earliest of those', async () => {
     const stale = 'a: n1 write 1; a: n2 read null; a: n1 read 1';
     const lose = (key: string): string => `${key}: n2 read null; ${key}: n1 read null`;
