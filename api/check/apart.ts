@@ -1,10 +1,11 @@
 // The entry point of the subprocess that checks histories for `check-process.ts`.
 import { delayJitOptimization } from '../compile-late.ts';
 import { messageOf } from '../failure.ts';
-import type { CheckJob, ChildMessage, ParentMessage } from './check-process.ts';
+import type { CheckJob, ChildMessage, ParentMessage, TaskJob } from './check-process.ts';
 import { checkSource, inputErrors } from './check-source.ts';
 import type { CheckStep } from './check-request.ts';
 import { isAllocationFailure, retryWithLessMemory } from './out-of-memory.ts';
+import { performTask } from './tasks.ts';
 
 const minProgressIntervalMs = 50;
 
@@ -24,24 +25,29 @@ process.on('message', (message: ParentMessage) => {
 });
 send({ kind: 'ready' });
 
-async function runJob(job: CheckJob, signal: AbortSignal): Promise<ChildMessage> {
-  const check = job.kind === 'check' ? checkSource : retryWithLessMemory;
-  let isFull = false as boolean;
+async function runJob(job: CheckJob | TaskJob, signal: AbortSignal): Promise<ChildMessage> {
   try {
-    const checked = await check(job.source, job.settings, {
-      signal,
-      onFull: () => {
-        isFull = true;
-      },
-      onProgress: createProgressSender(),
-    });
-    return isFull ? { kind: 'out-of-memory' } : { kind: 'checked', checked };
+    if (job.kind !== 'task') return await runCheck(job, signal);
+    return { kind: 'done', result: await performTask(job.task, job.source, job.settings) };
   } catch (error) {
     if (isAllocationFailure(error)) return { kind: 'out-of-memory' };
     const name = error instanceof Error ? error.name : 'Error';
     const classIndex = inputErrors.findIndex((errorClass) => error instanceof errorClass);
     return { kind: 'failed', classIndex, name, message: messageOf(error) };
   }
+}
+
+async function runCheck(job: CheckJob, signal: AbortSignal): Promise<ChildMessage> {
+  const check = job.kind === 'check' ? checkSource : retryWithLessMemory;
+  let isFull = false as boolean;
+  const result = await check(job.source, job.settings, {
+    signal,
+    onFull: () => {
+      isFull = true;
+    },
+    onProgress: createProgressSender(),
+  });
+  return isFull ? { kind: 'out-of-memory' } : { kind: 'done', result };
 }
 
 /** A checker reports progress for every key, and a history may have a million keys. */

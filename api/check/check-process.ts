@@ -12,6 +12,7 @@ import {
 } from './check-source.ts';
 import type { PlainSource } from './history-source.ts';
 import type { CheckStep } from './check-request.ts';
+import type { Task, TaskName, TaskResult } from './tasks.ts';
 
 export interface CheckJob {
   /** `retry` checks a history that did not fit into memory, as a stream if the checker can. */
@@ -20,12 +21,18 @@ export interface CheckJob {
   readonly settings: CheckSettings;
 }
 
-export type ParentMessage = CheckJob | { readonly kind: 'stop'; readonly isTimeout: boolean };
+export interface TaskJob<Name extends TaskName = TaskName> extends Omit<CheckJob, 'kind'> {
+  readonly kind: 'task';
+  readonly task: Task<Name>;
+}
+
+export type ParentMessage =
+  CheckJob | TaskJob | { readonly kind: 'stop'; readonly isTimeout: boolean };
 
 export type ChildMessage =
   | { readonly kind: 'ready' }
   | { readonly kind: 'step'; readonly step: CheckStep }
-  | { readonly kind: 'checked'; readonly checked: CheckedFile }
+  | { readonly kind: 'done'; readonly result: unknown }
   | { readonly kind: 'out-of-memory' }
   | Failure;
 
@@ -38,13 +45,17 @@ interface Failure {
   readonly message: string;
 }
 
-export type JobResult = CheckedFile | 'out-of-memory' | 'stopped';
+type JobResult<Result> = { readonly result: Result } | 'out-of-memory' | 'stopped';
 
 /** Runs jobs one at a time. The subprocess starts on demand and is reused until it fails. */
 export interface CheckProcess extends AsyncDisposable {
   /** Resolves when a job would begin without the delay of starting Node.js, or if `signal` aborts. */
   start(signal: AbortSignal): Promise<void>;
-  run(job: CheckJob, callbacks: CheckCallbacks): Promise<JobResult>;
+  run(job: CheckJob, callbacks: CheckCallbacks): Promise<JobResult<CheckedFile>>;
+  runTask<Name extends TaskName>(
+    job: TaskJob<Name>,
+    signal: AbortSignal,
+  ): Promise<JobResult<TaskResult<Name>>>;
 }
 
 /** How long a job may take to report what it knows after its signal aborts. Then it is killed. */
@@ -65,6 +76,14 @@ export function createCheckProcess(): CheckProcess {
     await current?.ended;
     current = null;
   };
+  const run = async <Result>(
+    job: CheckJob | TaskJob,
+    callbacks: CheckCallbacks,
+  ): Promise<JobResult<Result>> => {
+    const result = await runJob<Result>(acquire(), job, callbacks);
+    if (typeof result === 'string') await kill();
+    return result;
+  };
   return {
     async start(signal) {
       const aborted = Promise.withResolvers<null>();
@@ -72,11 +91,8 @@ export function createCheckProcess(): CheckProcess {
       const { ready, ended } = acquire();
       await Promise.race([ready, ended, aborted.promise]);
     },
-    async run(job, callbacks) {
-      const result = await runJob(acquire(), job, callbacks);
-      if (typeof result === 'string') await kill();
-      return result;
-    },
+    run,
+    runTask: (job, signal) => run(job, { signal, onProgress: () => undefined }),
     [Symbol.asyncDispose]: kill,
   };
 }
@@ -131,16 +147,16 @@ function listInheritedFlags(): readonly string[] {
 /** A terminal or a CI runner sends these to the whole process group. */
 const stopSignals: readonly string[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
-async function runJob(
+async function runJob<Result>(
   child: Child,
-  job: CheckJob,
+  job: CheckJob | TaskJob,
   { signal, onProgress }: CheckCallbacks,
-): Promise<JobResult> {
+): Promise<JobResult<Result>> {
   if (signal.aborted) return 'stopped';
-  const response = Promise.withResolvers<JobResult | Error>();
+  const response = Promise.withResolvers<JobResult<Result> | Error>();
   const receive = (message: ChildMessage): void => {
     if (message.kind === 'step') onProgress(message.step);
-    else if (message.kind === 'checked') response.resolve(message.checked);
+    else if (message.kind === 'done') response.resolve({ result: message.result as Result });
     else if (message.kind === 'out-of-memory') response.resolve(message.kind);
     else if (message.kind === 'failed') response.resolve(restoreError(message));
   };
@@ -152,7 +168,9 @@ async function runJob(
   let graceTimer: NodeJS.Timeout | undefined;
   using _listener = addAbortListener(signal, () => {
     send({ kind: 'stop', isTimeout: isTimeout(signal) });
-    graceTimer = setTimeout(() => response.resolve('stopped'), gracePeriodMs);
+    // A task has no partial result.
+    const delayMs = job.kind === 'task' ? 0 : gracePeriodMs;
+    graceTimer = setTimeout(() => response.resolve('stopped'), delayMs);
   });
   const result = await Promise.race([response.promise, child.ended]);
   clearTimeout(graceTimer);

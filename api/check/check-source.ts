@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import { BadInput } from '../../checkers/formats/bad-input.ts';
 import { NotKeyed } from '../../checkers/formats/keyed.ts';
 import type { Mapping } from '../../checkers/formats/mapping/mapping.ts';
@@ -8,7 +7,6 @@ import { isTimeout } from '../../checkers/work.ts';
 import type { CheckContext } from '../../core/checker.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { NotText } from '../../results/lines.ts';
-import { parseDuration } from '../durations.ts';
 import { UsageError } from '../failure.ts';
 import { loadModel } from '../load-model.ts';
 import type { Completed } from '../options/option.ts';
@@ -116,7 +114,7 @@ export async function resolveCheckerRequest(
 export function openSourceHistory(
   source: PlainSource,
   { options, mapping }: CheckSettings,
-  { model }: CheckerSelection,
+  { model }: Pick<CheckerSelection, 'model'>,
 ): Promise<OpenedHistory> {
   return openHistory(source, {
     format: options.format,
@@ -130,23 +128,14 @@ export function openSourceHistory(
   });
 }
 
-export function createBudget(options: CheckSettings['options']): CheckContext {
-  const { maxSteps, maxMemory, timeout, threads } = options;
-  return {
-    threads: threads ?? availableParallelism(),
-    ...(options.linearization ? { linearization: 'all' } : {}),
-    ...(maxSteps === undefined ? {} : { maxSteps }),
-    ...(maxMemory === undefined ? {} : { maxMemoryMb: parseMegabytes(maxMemory) }),
-    ...(timeout === undefined ? {} : { timeoutMs: parseDuration(timeout, '--timeout') }),
-  };
-}
-
-/** Converts a size such as `500MB`, `2GB` or `0.5 GB` to megabytes. */
-function parseMegabytes(text: string): number {
-  const match = /^(\d+(?:\.\d+)?)\s*(MB|GB)$/i.exec(text.trim());
-  const megabytes = Number(match?.[1]) * (match?.[2]?.toUpperCase() === 'GB' ? 1000 : 1);
-  if (megabytes > 0) return megabytes;
-  throw new UsageError(`expected --max-memory as 500MB or 2GB, got "${text}"`);
+/** Opens a history for a task that does not need its checker. */
+export async function openUncheckedHistory(
+  source: PlainSource,
+  settings: CheckSettings,
+): Promise<OpenedHistory> {
+  const { model } = settings;
+  const loaded = typeof model === 'string' ? await loadModel(model) : model;
+  return openSourceHistory(source, settings, { model: loaded });
 }
 
 /** The errors that are caused by a file or an option, not by dtest. */

@@ -1,49 +1,26 @@
 import { setImmediate } from 'node:timers/promises';
-import { formats } from '../../checkers/formats/index.ts';
-import type { Mapping } from '../../checkers/formats/mapping/mapping.ts';
-import { checkers } from '../../checkers/index.ts';
-import type { ModelEntry } from '../../checkers/models/model.ts';
-import { createCheckSignal } from '../../checkers/work.ts';
 import type { History } from '../../core/history.ts';
 import { type Validity, mergeValidity } from '../../core/verdict.ts';
 import { UsageError, messageOf } from '../failure.ts';
-import { loadModel } from '../load-model.ts';
-import { lookUp } from '../lookup.ts';
-import { validateOptions } from '../options/accept.ts';
-import type { Given } from '../options/option.ts';
 import type { ProgressOptions } from '../progress-options.ts';
-import { alwaysNeedsSubprocess, checkResponsively, createStoppedResult } from './choose-process.ts';
-import { type CheckProcess, createCheckProcess } from './check-process.ts';
+import { checkResponsively, createStoppedResult } from './choose-process.ts';
+import { createCheckProcess } from './check-process.ts';
 import {
-  type CheckSettings,
   type CheckedFile,
-  type CheckCallbacks,
-  createBudget,
   openSourceHistory,
   isInputError,
   resolveCheckerRequest,
 } from './check-source.ts';
-import { type CheckerOptionsInput, splitCheckerOptions } from './checker-options.ts';
-import {
-  type HistorySource,
-  inMemoryName,
-  createEventSource,
-  openSource,
-  standardInput,
-} from './history-source.ts';
+import { type FileContext, type Session, type SourceOpener, startFile } from './file-context.ts';
+import { inMemoryName, createEventSource, openSource, standardInput } from './history-source.ts';
 import { ensureOrdered } from './in-order.ts';
 import type { CheckStep } from './check-request.ts';
-import { loadMapping } from './load-mapping.ts';
 import type { OpenedHistory } from './opened-history.ts';
-import { checkOptions } from './options.ts';
+import { type HistoryOptions, createSettings } from './settings.ts';
 import { withRunOutcome } from './workload-checker.ts';
 
 /** The options of `check`: the flags of `dtest check` in camel case, and progress callbacks. */
-export interface CheckOptions
-  extends
-    Omit<Given<typeof checkOptions>, 'mapping'>,
-    CheckerOptionsInput,
-    ProgressOptions<CheckStep> {
+export interface CheckOptions extends HistoryOptions, ProgressOptions<CheckStep> {
   /** History files or run directories; `-` is standard input. */
   readonly files?: string | readonly string[];
   /**
@@ -51,14 +28,6 @@ export interface CheckOptions
    * file.
    */
   readonly events?: Iterable<object>;
-  /** Describes the fields of the records: a mapping, or the path of a JSON file with one. */
-  readonly mapping?: string | Mapping | undefined;
-  /** The checkers to run. Default: inferred from the operations. */
-  readonly checker?: string | readonly string[];
-  /** The model: a name from `dtest list models`, a file, or the result of `defineModel`. */
-  readonly model?: string | ModelEntry;
-  /** Adds the beginning of a valid history's linearization to its verdict, for drawing. Default: false. */
-  readonly previewLinearization?: boolean;
   /**
    * Called with each file's verdict and history, in order. The history is readable until the
    * returned promise settles.
@@ -89,36 +58,34 @@ export interface CheckResult {
  * Checks each history separately. If the only history is unreadable, it rejects. With several
  * histories, it reports the unreadable ones in the result and checks the others.
  */
-export async function check(call: CheckOptions): Promise<CheckResult> {
-  const { files = [], events, checker = [], model, mapping, onChecked, ...others } = call;
-  const { signal, onProgress, onNote: _, previewLinearization, ...rest } = others;
+export async function check({ onChecked, ...call }: CheckOptions): Promise<CheckResult> {
+  return await checkEach(call, async (checked, { source, settings }) => {
+    if (onChecked === undefined) return;
+    const selection = await resolveCheckerRequest(source, settings);
+    const history = await openSourceHistory(source, settings, selection);
+    let ordered: OpenedHistory | undefined;
+    await onChecked(checked, { events: () => (ordered ??= ensureOrdered(history)).events() });
+  });
+}
+
+/** Like `check`, but calls `afterCheck` while each file is open and its time limit is running. */
+export async function checkEach(
+  call: Omit<CheckOptions, 'onChecked'>,
+  afterCheck: CheckState['afterCheck'],
+): Promise<CheckResult> {
+  const { files = [], events, signal, onProgress, onNote: _, ...options } = call;
   const names = typeof files === 'string' ? [files] : files;
   if ((names.length === 0) === (events === undefined)) {
     throw new UsageError('expected files or events to check, and not both');
   }
-  const { ofCheckers, given } = splitCheckerOptions(rest);
-  const options = validateOptions(checkOptions, given);
-  const checkerNames = typeof checker === 'string' ? [checker] : checker;
-  for (const name of checkerNames) lookUp('checker', checkers, name);
-  if (options.format !== undefined) lookUp('format', formats, options.format);
-  // Load the model first, so that its errors are not attributed to a history file.
-  if (typeof model === 'string') await loadModel(model);
-  const preview = previewLinearization === true ? ({ linearization: 'preview' } as const) : {};
-  const budget = { ...preview, ...createBudget(options) };
+  const settings = await createSettings(options);
   await using subprocess = createCheckProcess();
   const work: CheckState = {
     subprocess,
-    settings: {
-      options,
-      mapping: loadMapping({ ...options, mapping }),
-      checkers: checkerNames,
-      model,
-      ofCheckers,
-      budget,
-    },
+    settings,
     signal: signal ?? new AbortController().signal,
     onProgress: onProgress ?? (() => undefined),
-    onChecked: onChecked ?? (() => undefined),
+    afterCheck,
   };
   if (events !== undefined) {
     return combineResults(1, [
@@ -146,45 +113,22 @@ function combineResults(wanted: number, files: CheckResult['files']): CheckResul
   return { valid: mergeValidity(isComplete ? verdicts : [...verdicts, 'unknown']), files };
 }
 
-interface CheckState extends CheckCallbacks {
-  readonly settings: CheckSettings;
-  readonly subprocess: CheckProcess;
-  readonly onChecked: NonNullable<CheckOptions['onChecked']>;
+interface CheckState extends Session {
+  readonly onProgress: (step: CheckStep) => void;
+  readonly afterCheck: (checked: CheckedFile, context: FileContext) => Promise<void>;
 }
 
-async function checkOne(
-  file: string,
-  open: (signal: AbortSignal) => Promise<HistorySource>,
-  work: CheckState,
-): Promise<CheckedFile> {
-  const { settings, subprocess, onProgress, onChecked } = work;
-  // The time limit is for the file, not for starting Node.js.
-  if (alwaysNeedsSubprocess(settings)) await subprocess.start(work.signal);
-  const startMs = performance.now();
-  const signal = createCheckSignal({ ...settings.budget, signal: work.signal });
-  await using source = await open(signal).catch((error: unknown) => {
-    if (!signal.aborted) throw error;
-    return null;
-  });
+async function checkOne(file: string, open: SourceOpener, work: CheckState): Promise<CheckedFile> {
+  const { settings, subprocess, onProgress, afterCheck } = work;
+  await using started = await startFile(open, work);
+  const { source, signal, startMs } = started;
   if (source === null) {
-    const stopped = createStoppedResult(
-      file === '-' ? standardInput : file,
-      settings,
-      signal,
-      null,
-    );
+    const name = file === '-' ? standardInput : file;
+    const stopped = createStoppedResult(name, settings, signal, null);
     return { ...stopped, tookMs: Math.round(performance.now() - startMs) };
   }
-  const { name, path, bytes } = source;
-  const plain = { name, path, bytes };
-  const found = await checkResponsively(plain, settings, { signal, onProgress }, subprocess);
+  const found = await checkResponsively(source, settings, { signal, onProgress }, subprocess);
   const checked = await withRunOutcome(found);
-  const history = await openSourceHistory(
-    plain,
-    settings,
-    await resolveCheckerRequest(plain, settings),
-  );
-  let ordered: OpenedHistory | undefined;
-  await onChecked(checked, { events: () => (ordered ??= ensureOrdered(history)).events() });
+  await afterCheck(checked, { source, settings, signal, subprocess });
   return checked;
 }

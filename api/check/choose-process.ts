@@ -82,20 +82,16 @@ async function checkInSubprocess(
       onProgress(step);
     },
   };
-  let result = await subprocess.run({ kind: 'check', source, settings }, callbacks);
-  if (typeof result !== 'string') return result;
-  if (result === 'out-of-memory') {
-    result = await subprocess.run({ kind: 'retry', source, settings }, callbacks);
+  let outcome = await subprocess.run({ kind: 'check', source, settings }, callbacks);
+  if (typeof outcome !== 'string') return outcome.result;
+  if (outcome === 'out-of-memory') {
+    outcome = await subprocess.run({ kind: 'retry', source, settings }, callbacks);
   }
   const tookMs = Math.round(performance.now() - startMs);
-  if (typeof result !== 'string') return { ...result, tookMs };
-  const { format } = await openSourceHistory(source, settings, {
-    checkers: [],
-    model: undefined,
-    options: {},
-  });
+  if (typeof outcome !== 'string') return { ...outcome.result, tookMs };
+  const { format } = await openSourceHistory(source, settings, { model: undefined });
   const stopped = createStoppedResult(source.name, settings, signal, lastStep);
-  if (result === 'stopped') return { ...stopped, format, tookMs };
+  if (outcome === 'stopped') return { ...stopped, format, tookMs };
   const verdict = unknown(describeOutOfMemory('this history'));
   return { ...stopped, format, tookMs, verdict, stoppedBy: 'memory' };
 }

@@ -1,21 +1,31 @@
 import { hasUsableTimes } from '../../checkers/event-times.ts';
-import { type History, historyOf, operationsOf } from '../../core/history.ts';
+import { historyOf, operationsOf } from '../../core/history.ts';
 import type { HistoryEvent } from '../../core/event.ts';
 import { historyPage } from '../../reports/history-page.ts';
 import { computeRunStats } from '../../runner/verdict/stats.ts';
-import type { CheckedFile } from './check-source.ts';
+import {
+  type CheckSettings,
+  type CheckedFile,
+  openSourceHistory,
+  resolveCheckerRequest,
+} from './check-source.ts';
 import { takeFirst } from './event-visit.ts';
 import { describeCheck } from './describe-check.ts';
+import type { PlainSource } from './history-source.ts';
+import { ensureOrdered } from './in-order.ts';
 
 /** The number of events that are sampled to decide whether a history has times. */
 const sampleSize = 20_000;
 
 /** Renders the HTML report of a checked history. */
-export function drawHistory(
-  checked: CheckedFile,
-  history: History,
-  command: string,
+export async function drawHistory(
+  source: PlainSource,
+  settings: CheckSettings,
+  { checked, command }: { readonly checked: CheckedFile; readonly command: string },
 ): Promise<string> {
+  const selection = await resolveCheckerRequest(source, settings);
+  const ordered = ensureOrdered(await openSourceHistory(source, settings, selection));
+  const history = { events: () => ordered.events() };
   const { file, verdict, notes } = checked;
   const beginning: HistoryEvent[] = [...takeFirst(history.events(), sampleSize)];
   let lastNs = 0;

@@ -7,10 +7,10 @@ import type { HistoryRecord } from '../../checkers/formats/record.ts';
 import { type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { messageOf } from '../failure.ts';
-import { isInputError } from './check-source.ts';
-import { openSource } from './history-source.ts';
+import { type CheckSettings, isInputError, openUncheckedHistory } from './check-source.ts';
+import type { PlainSource } from './history-source.ts';
 import { collectDiagnostics } from './check-request.ts';
-import { type OpenedHistory, type ReadingFlags, openHistory } from './opened-history.ts';
+import type { OpenedHistory } from './opened-history.ts';
 
 export type ExplainedEvent = Pick<OpEvent, 'process' | 'phase' | 'value'> &
   Pick<LooseEvent, 'op' | 'key' | 'timeNs' | 'error'>;
@@ -39,9 +39,11 @@ export interface ExplainedInput {
 const maxRecords = 8;
 
 /** Reads a whole history without checking it, because a field may first appear at its end. */
-export async function explainInput(file: string, flags: ReadingFlags): Promise<ExplainedInput> {
-  await using source = await openSource(file);
-  const history = await openHistory(source, flags);
+export async function explainInput(
+  source: PlainSource,
+  settings: CheckSettings,
+): Promise<ExplainedInput> {
+  const history = await openUncheckedHistory(source, settings);
   try {
     return explainHistory(history);
   } catch (error) {

@@ -1,8 +1,8 @@
 import { roles } from '../../checkers/formats/mapping/mapping.ts';
 import type { Options } from '../options/option.ts';
 
-/** The options of `dtest check` for reading histories and limiting the search. */
-export const checkOptions = {
+/** The options that say how to read a history file, for every command that takes one. */
+export const readingOptions = {
   format: {
     kind: 'text',
     char: 'f',
@@ -89,6 +89,11 @@ export const checkOptions = {
     description:
       'Meaning of a read that returns null: the key had no value, or the result is unknown, as in Knossos.',
   },
+} as const satisfies Options;
+
+/** The options of `dtest check` for reading histories and limiting the search. */
+export const checkOptions = {
+  ...readingOptions,
   linearization: {
     kind: 'switch',
     group: 'Output',

@@ -2,28 +2,24 @@ import { getFailureSignature } from '../../runner/shrink/signature.ts';
 import { UsageError } from '../failure.ts';
 import { validateOptions } from '../options/accept.ts';
 import type { Completed, Given } from '../options/option.ts';
-import { type CheckerOptionsInput, splitCheckerOptions } from '../check/checker-options.ts';
+import { type HistoryFileOptions, rejectHistoryFileOptions } from '../check/settings.ts';
 import { isHistoryFile } from '../run/history-file.ts';
 import { openRun } from '../run/open-run.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import type { FailedRun, ShrinkStep } from './failed-run.ts';
 import { shrinkOptions } from './options.ts';
-import { type FileCheckOptions, shrinkFile } from './shrink-file.ts';
+import { shrinkFile } from './shrink-file.ts';
 import { type ShrunkHistory, shrinkHistory } from './shrink-history.ts';
 import { type ShrunkRun, shrinkPlan } from './shrink-plan.ts';
 
 /** The options of `shrink`: the flags of `dtest shrink` in camel case, and progress callbacks. */
 export interface ShrinkOptions
-  extends Given<typeof shrinkOptions>, CheckerOptionsInput, ProgressOptions<ShrinkStep> {
+  extends Given<typeof shrinkOptions>, HistoryFileOptions, ProgressOptions<ShrinkStep> {
   /**
    * A failed run (its directory, its name or `latest`), or a history file in any format that
    * `check` reads. Default: `latest`.
    */
   readonly run?: string;
-  /** The checker for a history file, as in `check`. */
-  readonly checker?: FileCheckOptions['checker'];
-  /** The model for a history file, as in `check`. */
-  readonly model?: FileCheckOptions['model'];
 }
 
 /**
@@ -31,28 +27,11 @@ export interface ShrinkOptions
  * fewer operations and faults. Other runs are not deterministic, so only their history is shrunk.
  */
 export async function shrink(call: ShrinkOptions = {}): Promise<ShrunkRun | ShrunkHistory> {
-  const { run = 'latest', signal, onProgress, onNote, checker, model, ...rest } = call;
-  const { ofCheckers, given } = splitCheckerOptions(rest);
-  const options = validateOptions(shrinkOptions, given);
+  const { run = 'latest', signal, onProgress, onNote, budget, system, store, ...ofFile } = call;
+  const options = validateOptions(shrinkOptions, { budget, system, store });
   const work = { ...options, signal, onProgress, onNote };
-  if (isHistoryFile(run)) {
-    const checkOptions = {
-      ...(checker === undefined ? {} : { checker }),
-      ...(model === undefined ? {} : { model }),
-      options: ofCheckers,
-    };
-    return shrinkFile(run, checkOptions, work);
-  }
-  const [unused] = Object.keys({
-    ...(checker && { checker }),
-    ...(model && { model }),
-    ...ofCheckers,
-  });
-  if (unused !== undefined) {
-    throw new UsageError(
-      `expected ${unused} with a history file only, got it with the run ${run}, which is checked by its workload`,
-    );
-  }
+  if (isHistoryFile(run)) return shrinkFile(run, ofFile, work);
+  rejectHistoryFileOptions(ofFile, run);
   const failed = await openFailed(run, options);
   return failed.test.plan.world === 'sim' ? shrinkPlan(failed, work) : shrinkHistory(failed, work);
 }

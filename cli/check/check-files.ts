@@ -1,4 +1,5 @@
 import { type CheckResult, type UnreadableFile, check } from '../../api/check/check.ts';
+import { type DrawnCheck, checkAndDraw } from '../../api/check/check-and-draw.ts';
 import type { CheckStep } from '../../api/check/check-request.ts';
 import type { checkOptions } from '../../api/check/options.ts';
 import { UsageError } from '../../api/failure.ts';
@@ -43,53 +44,42 @@ export async function checkFiles(
   if (html !== undefined && paths.length > 1) {
     throw new UsageError(`expected one history to draw with --html, got ${paths.length}`);
   }
-  let page = null as string | null;
   const startedAt = new Date().toISOString();
   const call = {
     ...reading,
     ...parseCheckerFlags(options),
     files: paths,
     checker: checkers,
-    previewLinearization: html !== undefined,
-    ...(model === undefined ? {} : { model }),
+    model,
   };
   const progressOptions = {
     quiet: quiet || json || !process.stderr.isTTY,
     describe: describeChecking(),
     ending: 'ending with what is known so far; press Ctrl-C again to stop at once',
   };
-  const checked = await withProgress<CheckStep, CheckResult>(
+  const checked = await withProgress<CheckStep, CheckResult & Partial<DrawnCheck>>(
     progressOptions,
-    (progress, releaseSignals) =>
-      check({
-        ...call,
-        ...progress,
-        async onChecked(file, history) {
-          // Rendering rereads the whole history, so it is skipped after a limit or an interrupt.
-          if (html === undefined || file.stoppedBy !== undefined || progress.signal?.aborted)
-            return;
-          releaseSignals();
-          const { drawHistory } = await import('../../api/check/draw-history.ts');
-          page = await drawHistory(file, history, command);
-        },
-      }),
+    (progress) =>
+      html === undefined
+        ? check({ ...call, ...progress })
+        : checkAndDraw({ ...call, ...progress }, command),
   );
   const outcome = createOutcome(paths, checked, flags);
   const unwritten = [
-    ...(await writePage(html, page)),
+    ...(await writePage(html, checked.page)),
     ...(await writeCiReports({ ...outcome.json, startedAt, command }, flags)),
   ];
   return { ...outcome, unwritten };
 }
 
 /** Returns a message for each file that could not be written. */
-async function writePage(
+export async function writePage(
   path: string | undefined,
-  page: string | null,
+  page: DrawnCheck['page'] | undefined,
 ): Promise<readonly string[]> {
-  if (path === undefined) return [];
-  if (page === null) return [`${path} was not written, because the check was stopped`];
-  return writeFiles([[path, () => page]]);
+  if (path === undefined || page === undefined) return [];
+  if ('stopped' in page) return [`${path} was not written: ${page.stopped}`];
+  return writeFiles([[path, () => page.result]]);
 }
 
 /**

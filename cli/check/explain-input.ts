@@ -1,33 +1,40 @@
-import {
-  type ExplainedEvent,
-  type ExplainedInput,
-  explainInput,
-} from '../../api/check/explain-input.ts';
-import { type MappingFlags, loadMapping } from '../../api/check/load-mapping.ts';
-import type { ReadingFlags } from '../../api/check/opened-history.ts';
-import { loadModel } from '../../api/load-model.ts';
+import { setImmediate } from 'node:timers/promises';
+import { createCheckProcess } from '../../api/check/check-process.ts';
+import type { ExplainedEvent, ExplainedInput } from '../../api/check/explain-input.ts';
+import { runTaskOnFile } from '../../api/check/run-task.ts';
+import { type HistoryOptions, createSettings } from '../../api/check/settings.ts';
 import { describeUnrecognized } from '../../checkers/formats/mapping/findings.ts';
 import { exitCodeOf, exitCodes } from '../../core/exit-codes.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
 
-export interface ExplainFlags extends Omit<ReadingFlags, 'mapping' | 'model'>, MappingFlags {
-  readonly model?: string | undefined;
-}
-
 /** `dtest check --explain-input`. The exit code is 0 only if every file was understood. */
 export async function explainInputs(
   words: readonly string[],
-  flags: ExplainFlags,
+  options: HistoryOptions,
+  signal: AbortSignal = new AbortController().signal,
 ): Promise<CommandOutcome> {
-  const model = flags.model === undefined ? undefined : await loadModel(flags.model);
-  const reading = { ...flags, mapping: loadMapping(flags), model };
+  const settings = await createSettings(options);
+  await using subprocess = createCheckProcess();
+  const session = { settings, subprocess, signal };
   const files: ExplainedInput[] = [];
-  for (const word of words) files.push(await explainInput(word, reading));
-  const isUnderstood = files.every(({ unrecognized }) => unrecognized.length === 0);
+  const stopped: { readonly file: string; readonly reason: string }[] = [];
+  for (const file of words) {
+    // A small file is explained without a turn of the event loop, which delivers signals.
+    await setImmediate();
+    const outcome = await runTaskOnFile({ name: 'explain', argument: undefined }, file, session);
+    if ('result' in outcome) files.push(outcome.result);
+    else stopped.push({ file, reason: outcome.stopped });
+    if (signal.aborted && stopped.length > 0) break;
+  }
+  const isUnderstood =
+    stopped.length === 0 && files.every(({ unrecognized }) => unrecognized.length === 0);
   const isReadable = files.every(({ error }) => error === null);
   return {
-    text: files.map(formatExplanation).join('\n\n'),
-    json: { schema: 1, files },
+    text: [
+      ...files.map(formatExplanation),
+      ...stopped.map(({ file, reason }) => `${file}: ${reason}`),
+    ].join('\n\n'),
+    json: { schema: 1, files, stopped },
     exitCode: isReadable
       ? exitCodeOf(isUnderstood ? 'valid' : 'unknown', true)
       : exitCodes.badInput,

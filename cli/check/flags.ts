@@ -1,11 +1,14 @@
 import { Flags } from '@oclif/core';
 import { checkerOptions, describeCheckerFlag } from '../../api/check/checker-options.ts';
-import { checkOptions } from '../../api/check/options.ts';
+import { pickCheckerFlags, parseCheckerFlags } from '../../api/check/option-values.ts';
+import { checkOptions, readingOptions } from '../../api/check/options.ts';
+import type { HistoryFileOptions } from '../../api/check/settings.ts';
+import { validateOptions } from '../../api/options/accept.ts';
 import type { Option } from '../../api/options/option.ts';
-import { describeFlag, flagsFor, junitFlag, markdownFlag } from '../shared/flags.ts';
+import { describeFlag, flagsFor, junitFlag, markdownFlag, optionsAmong } from '../shared/flags.ts';
 
 /** The flags that select and configure checkers, for every command that checks history files. */
-export const checkerFlags = {
+const checkerFlags = {
   checker: Flags.string({
     char: 'c',
     multiple: true,
@@ -26,12 +29,35 @@ export const checkerFlags = {
   ...optionFlags(),
 };
 
-export const checkFlags = {
-  ...checkerFlags,
-  ...flagsFor(checkOptions),
+const repeatableFlags = {
   map: createRepeatableFlag(checkOptions.map),
   'map-value': createRepeatableFlag(checkOptions.mapValue),
   'ignore-field': createRepeatableFlag(checkOptions.ignoreField),
+};
+
+/** The flags with which another command reads and checks a history file as `dtest check` does. */
+export const historyFileFlags = {
+  ...checkerFlags,
+  ...flagsFor(readingOptions),
+  ...repeatableFlags,
+};
+
+/** Converts the parsed `historyFileFlags` to options. */
+export function pickHistoryFileOptions(
+  flags: Readonly<Record<string, unknown>>,
+): HistoryFileOptions {
+  return {
+    ...validateOptions(readingOptions, optionsAmong(readingOptions, flags)),
+    ...parseCheckerFlags(pickCheckerFlags(flags)),
+    checker: flags.checker as readonly string[] | undefined,
+    model: flags.model as string | undefined,
+  };
+}
+
+export const checkFlags = {
+  ...checkerFlags,
+  ...flagsFor(checkOptions),
+  ...repeatableFlags,
   'explain-input': Flags.boolean({
     exclusive: ['export', 'output'],
     helpGroup: 'Input',

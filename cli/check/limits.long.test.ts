@@ -1,6 +1,6 @@
 // The checks that these tests stop would run forever, so a test hangs if a limit has no effect.
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
@@ -78,6 +78,44 @@ it.each(['SIGINT', 'SIGTERM'] as const)('%s stops a check that never yields', as
   const { stdout, exitCode } = await running;
   expect(JSON.parse(stdout)).toMatchObject({ valid: 'unknown', files: [{ stoppedBy: 'signal' }] });
   expect(exitCode).toBe(2);
+});
+
+describe.each([
+  ['--export', ['--export', 'edn', '--output', 'out/history.edn']],
+  ['--explain-input', ['--explain-input']],
+])('%s', (_, words) => {
+  it('is stopped by the time limit and leaves no file', async () => {
+    mkdirSync(join(cwd, 'out'), { recursive: true });
+    const { stdout, exitCode } = await check(
+      ['-', ...words, '--timeout', '100ms'],
+      new PassThrough(),
+    );
+    expect([exitCode, stdout]).toEqual([2, expect.stringContaining('time limit of 100 ms')]);
+    expect(readdirSync(join(cwd, 'out'))).toEqual([]);
+  });
+});
+
+it('SIGTERM stops --explain-input while its subprocess is blocked', async () => {
+  writeFileSync(
+    join(cwd, 'blocks-subprocess.mjs'),
+    `import { writeSync } from 'node:fs';
+export { default } from './model.mjs';
+if (process.send) {
+  writeSync(2, 'blocked\\n');
+  for (;;);
+}`,
+  );
+  const running = check(['quick.jsonl', '--explain-input', '--model', './blocks-subprocess.mjs']);
+  await once(running.stderr, 'data');
+  running.kill('SIGTERM');
+  const { stdout, exitCode } = await running;
+  expect(JSON.parse(stdout)).toMatchObject({ files: [], stopped: [{ file: 'quick.jsonl' }] });
+  expect(exitCode).toBe(2);
+});
+
+it('the subprocess draws the page of --html', async () => {
+  await check(['quick.jsonl', '--html', 'quick.html', '--timeout', '10m']);
+  expect(readFileSync(join(cwd, 'quick.html'), 'utf8')).toContain('quick.jsonl');
 });
 
 it('the subprocess does not run the script of a caller that was started with --eval', async () => {

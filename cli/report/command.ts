@@ -1,4 +1,5 @@
 import { Args, Flags } from '@oclif/core';
+import { historyFileFlags, pickHistoryFileOptions } from '../check/flags.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 
 export default class Report extends BaseCommand {
@@ -7,7 +8,7 @@ export default class Report extends BaseCommand {
 
   static override readonly description = [
     'The verdict comes from the saved results. If a run was aborted before its verdict, its history is checked first.',
-    'A history file in any format that `dtest check` reads is checked, and its report is written next to it. If it needs checker options, use `dtest check --html`.',
+    'A history file in any format that `dtest check` reads is checked, and its report is written next to it. It takes the input and checker flags of `dtest check`.',
   ].join('\n\n');
 
   static override readonly examples = [
@@ -16,6 +17,7 @@ export default class Report extends BaseCommand {
     '<%= config.bin %> <%= command.id %> bench-raft-paxos',
     '<%= config.bin %> <%= command.id %> store/register-raft/2026-01-31T12-00-00.000',
     '<%= config.bin %> <%= command.id %> history.edn --open',
+    '<%= config.bin %> <%= command.id %> calls.csv --mapping calls.mapping.json',
   ];
 
   static override readonly args = {
@@ -33,14 +35,16 @@ export default class Report extends BaseCommand {
       description: 'Results directory.',
     }),
     open: Flags.boolean({ default: false, description: 'Open the report in a browser.' }),
+    ...historyFileFlags,
   };
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Report);
     const { generateReport } = await import('./report.ts');
-    const outcome = await generateReport(args.run, flags);
-    this.say(outcome.text);
-    process.exitCode = outcome.exitCode;
-    return outcome.json;
+    const { store, open } = flags;
+    const fileOptions = pickHistoryFileOptions(flags);
+    return this.finish(
+      await generateReport(args.run, { store, open, fileOptions, command: this.typed() }),
+    );
   }
 }

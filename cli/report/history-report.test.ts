@@ -62,6 +62,20 @@ describe('a history from another tool', () => {
     expect([again.exitCode, again.stdout]).toEqual([1, expect.stringMatching(/^INVALID/u)]);
   });
 
+  it.each([
+    ['report', 0, 'INVALID calls.csv'],
+    ['shrink', 1, 'from 4 operations to 3'],
+  ])('is read by dtest %s with a mapping', async (command, code, text) => {
+    const rows = ['1,put,/a,1,0,1', '1,put,/a,2,2,3', '1,put,/b,3,4,5', '2,get,/a,1,6,7'];
+    writeFileSync(join(folder, 'calls.csv'), ['client,op,path,value,t0,t9', ...rows].join('\n'));
+    writeFileSync(join(folder, 'mapping.json'), '{"fields": {"start": "t0", "end": "t9"}}');
+    const mapping = ['--mapping', 'mapping.json', '--map', 'key=path'];
+    const { stdout, exitCode } = await dtest(command, ...mapping, 'calls.csv');
+    expect([exitCode, stdout]).toEqual([code, expect.stringContaining(text)]);
+    const ofRun = await dtest(command, 'latest', '--map', 'key=path');
+    expect(ofRun.stderr).toContain('expected --map with a history file only');
+  });
+
   it('is not shrunk if it is valid', async () => {
     writeFileSync(join(folder, 'right.edn'), edn.split('\n').slice(0, 10).join('\n'));
     const { stderr, exitCode } = await dtest('shrink', 'right.edn');

@@ -1,29 +1,32 @@
-import { writeFile } from 'node:fs/promises';
 import { join, parse, resolve } from 'node:path';
-import { check } from '../../api/check/check.ts';
-import { drawHistory } from '../../api/check/draw-history.ts';
-import { shellQuote } from '../../api/run/command-line.ts';
+import { checkAndDraw } from '../../api/check/check-and-draw.ts';
+import type { HistoryFileOptions } from '../../api/check/settings.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
+import { writePage } from '../check/check-files.ts';
 import { formatFileResult } from '../check/verdict-text.ts';
+import { interruptible } from '../shared/interrupt.ts';
 import { openInBrowser } from '../shared/open-in-browser.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
+
+export interface HistoryReportRequest {
+  readonly open: boolean;
+  readonly fileOptions: HistoryFileOptions;
+  /** The command line as typed. */
+  readonly command: string;
+}
 
 /** Checks a history file in any format, and writes an HTML report next to it. */
 export async function reportHistory(
   file: string,
-  { open }: { readonly open: boolean },
+  { open, fileOptions, command }: HistoryReportRequest,
 ): Promise<CommandOutcome> {
-  const command = `dtest report ${shellQuote(file)}`;
-  let page = '';
-  const { files } = await check({
-    files: file,
-    async onChecked(checked, history) {
-      page = await drawHistory(checked, history, command);
-    },
-  });
+  using interrupt = interruptible(() => undefined);
+  const call = { ...fileOptions, files: file, signal: interrupt.signal };
+  const { files, page } = await checkAndDraw(call, command);
   const path = toReportPath(file);
-  await writeFile(path, page);
-  if (open) await openInBrowser(resolve(path));
+  const unwritten = await writePage(path, page);
+  const isWritten = unwritten.length === 0;
+  if (open && isWritten) await openInBrowser(resolve(path));
   const [checked] = files;
   const text =
     checked !== undefined && 'verdict' in checked
@@ -31,9 +34,10 @@ export async function reportHistory(
       : '';
   // The exit code reflects the rendering of the report, not the verdict.
   return {
-    text: `${text}\n\nreport  ${path}`,
+    text: isWritten ? `${text}\n\nreport  ${path}` : text,
     json: { schema: 1, path, ...checked },
     exitCode: exitCodes.valid,
+    unwritten,
   };
 }
 

@@ -4,9 +4,10 @@ import { formatSummary } from '../../reports/summary.ts';
 import type { Execution } from '../../runner/execute.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
 import { resultsFile, writeJson } from '../../results/run-directory.ts';
+import { rejectHistoryFileOptions } from '../../api/check/settings.ts';
 import { isHistoryFile } from '../../api/run/history-file.ts';
 import { reportBench } from './bench-report.ts';
-import { reportHistory } from './history-report.ts';
+import { type HistoryReportRequest, reportHistory } from './history-report.ts';
 import { locateResult } from '../../benchmark/compare/command/sources.ts';
 import { checkRun } from '../../api/run/saved-run.ts';
 import { openInBrowser } from '../shared/open-in-browser.ts';
@@ -16,9 +17,8 @@ import type { CommandOutcome } from '../shared/outcome.ts';
 import { withRecords } from '../../api/run/run-records.ts';
 import { type SavedRun, toRun, openRun, readStatusSamples } from '../../api/run/open-run.ts';
 
-export interface ReportRequest {
+export interface ReportRequest extends HistoryReportRequest {
   readonly store: string;
-  readonly open: boolean;
 }
 
 /** Generates the report of a saved run, a benchmark or a history file. */
@@ -27,6 +27,7 @@ export async function generateReport(
   request: ReportRequest,
 ): Promise<CommandOutcome> {
   if (isHistoryFile(text)) return reportHistory(text, request);
+  rejectHistoryFileOptions(request.fileOptions, text);
   const found = await locateResult(request.store, text);
   if (found?.kind === 'bench') return reportBench(found.path, request);
   return reportRun(text, request);

@@ -12,13 +12,10 @@ export interface ProgressDisplay<Step> {
 const defaultInterruptMessage =
   'ending early; press Ctrl-C again to stop at once (dtest clean removes the rest)';
 
-/**
- * Runs `work` with its progress on standard error. Ctrl-C aborts its signal, until it calls
- * `releaseSignals`; from then on Ctrl-C ends the process, even during synchronous work.
- */
+/** Runs `work` with its progress on standard error. Ctrl-C aborts its signal. */
 export async function withProgress<Step, Result>(
   { quiet, describe, ending = defaultInterruptMessage }: ProgressDisplay<Step>,
-  work: (progress: ProgressOptions<Step>, releaseSignals: () => void) => Promise<Result>,
+  work: (progress: ProgressOptions<Step>) => Promise<Result>,
 ): Promise<Result> {
   using line = await createStatusLine(quiet);
   using interrupt = interruptible(() => line.note(ending));
@@ -27,5 +24,5 @@ export async function withProgress<Step, Result>(
     onProgress: (step) => line.show(describe(step)),
     onNote: (text) => line.note(text),
   };
-  return await work(progress, () => interrupt[Symbol.dispose]());
+  return await work(progress);
 }

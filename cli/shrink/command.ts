@@ -1,8 +1,7 @@
 import { Args } from '@oclif/core';
 import { shrinkOptions } from '../../api/shrink/options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
-import { checkerFlags } from '../check/flags.ts';
-import { pickCheckerFlags, parseCheckerFlags } from '../../api/check/option-values.ts';
+import { historyFileFlags, pickHistoryFileOptions } from '../check/flags.ts';
 import { flagsFor, optionsAmong, quietFlag } from '../shared/flags.ts';
 
 export default class Shrink extends BaseCommand {
@@ -20,6 +19,7 @@ export default class Shrink extends BaseCommand {
     '<%= config.bin %> <%= command.id %> store/register-raft/2026-01-31T12-00-00.000 --budget 5000',
     '<%= config.bin %> <%= command.id %> latest --budget 30s --json',
     '<%= config.bin %> <%= command.id %> history.edn --model cas-register --init 0',
+    '<%= config.bin %> <%= command.id %> calls.csv --mapping calls.mapping.json',
   ];
 
   static override readonly args = {
@@ -31,19 +31,13 @@ export default class Shrink extends BaseCommand {
 
   static override readonly flags = {
     ...flagsFor(shrinkOptions),
-    ...checkerFlags,
+    ...historyFileFlags,
     quiet: quietFlag,
   };
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Shrink);
-    const { quiet, checker, model } = flags;
-    const options = {
-      ...optionsAmong(shrinkOptions, flags),
-      ...parseCheckerFlags(pickCheckerFlags(flags)),
-      checker,
-      model,
-    };
+    const options = { ...optionsAmong(shrinkOptions, flags), ...pickHistoryFileOptions(flags) };
     const [{ shrink }, { outputShrink }, { withProgress }, { describeShrinking }] =
       await Promise.all([
         import('../../api/shrink/shrink.ts'),
@@ -52,7 +46,7 @@ export default class Shrink extends BaseCommand {
         import('./progress.ts'),
       ]);
     const shrunk = await withProgress(
-      { quiet: quiet || this.jsonEnabled(), describe: describeShrinking },
+      { quiet: flags.quiet || this.jsonEnabled(), describe: describeShrinking },
       (progress) => shrink({ ...options, run: args.run, ...progress }),
     );
     return this.finish(outputShrink(shrunk));
