@@ -8,7 +8,7 @@ import { formatSummary } from './summary.ts';
 import { sampleRun } from './testing/sample-run.ts';
 
 const sample = sampleRun({ ops: 200, seconds: 30 });
-const faults = [...sample.history.events().filter(isFaultEvent)];
+const faults = [...sample.history.events()].filter(isFaultEvent);
 const firstFaultNs = Math.min(...faults.map(({ timeNs }) => timeNs));
 const firstKillNs = faults.find(({ fault }) => fault === 'kill')?.timeNs ?? NaN;
 

@@ -8,7 +8,7 @@ import { findCounterexample } from './evidence/witness.ts';
 export function listCaveats(run: Run): string[] {
   const witness = findCounterexample(run)?.witness;
   if (witness === undefined || findPart(run, 'crashes') !== undefined) return [];
-  const faultEvents = [...run.history.events().filter(isFaultEvent)];
+  const faultEvents = [...Iterator.from(run.history.events()).filter(isFaultEvent)];
   const earlierFaults = collectFaultSpans(faultEvents)
     .filter(({ begin }) => begin.timeNs <= (witness.atNs ?? Infinity))
     .map(({ begin }) => begin.fault);

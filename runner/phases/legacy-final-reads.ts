@@ -1,6 +1,7 @@
 import { type Key, isFaultEvent } from '../../core/event.ts';
 import type { History } from '../../core/history.ts';
 import { createLegacyFinalGenerator } from '../../workloads/legacy/final-generator.ts';
+import type { OpSource } from '../clients/op-source.ts';
 import type { Recorder } from '../recorder.ts';
 import { type RunContext, createPhaseSource, exhaustSource } from '../run-context.ts';
 
