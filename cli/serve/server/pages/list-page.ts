@@ -1,3 +1,4 @@
+import { formatWorld } from '../../../../core/cluster.ts';
 import { digits, duration } from '../../../../reports/format.ts';
 import { type Markup, markup } from '../../../../reports/markup/markup.ts';
 import { shorten } from '../../../../reports/markup/visible.ts';
@@ -94,7 +95,7 @@ function throughputText({ kind, metrics }: Entry): string | null {
 /** Describes an entry, such as `register on raft (local)`. */
 export function describeEntry({ kind, name, system, workload, world }: Entry): string {
   if (workload === '') return shorten(name, 80);
-  const where = world === '' ? '' : ` (${shorten(world, 30)})`;
+  const where = world === '' ? '' : ` (${shorten(formatWorld(world), 30)})`;
   const subject = `${shorten(workload, 60)} on ${shorten(system, 80)}${where}`;
   if (kind === 'campaign') return `campaign: ${shorten(workload, 60)}${where}`;
   return kind === 'run' ? subject : `${kind}: ${subject}`;
