@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { JsonObject } from '../../core/json.ts';
+import { rngOf } from '../../core/rng.ts';
 import { FlatJsonParser } from './flat-json.ts';
 import { readJsonRecords } from './json-records.ts';
 import { parseJson } from './json.ts';
@@ -41,6 +42,26 @@ describe('FlatJsonParser', () => {
 
   it.each(['{"__proto__":null}', '{"a.b":1}', '{"a\\"":1}'])('does not compile %s', (line) => {
     expect(parseAfterLearning(line, line)).toBeUndefined();
+  });
+
+  it('agrees with JSON.parse on randomly damaged lines, or declines them', () => {
+    const rng = rngOf(1);
+    const parser = new FlatJsonParser();
+    const sample = formatLine('1');
+    for (let count = 0; count < 1000; count++)
+      parser.learn(sample, JSON.parse(sample) as JsonObject);
+    const insertions = ['', ...Array.from('0123456789-.e"\\[]{},: nté')];
+    let accepted = 0;
+    for (let round = 0; round < 5000; round++) {
+      const intact = formatLine(rng.pick([...flatValues, ...otherValues]));
+      const at = rng.int(0, intact.length);
+      const line = intact.slice(0, at) + rng.pick(insertions) + intact.slice(at + rng.int(0, 1));
+      const parsed = parser.parse(line, 0, line.length);
+      if (parsed === undefined) continue;
+      accepted++;
+      expect(parsed, line).toEqual(JSON.parse(line));
+    }
+    expect(accepted).toBeGreaterThan(100);
   });
 
   it.each(['\n', '\r\n'])('does not change the records of a file with %j line ends', (end) => {

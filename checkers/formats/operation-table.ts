@@ -40,6 +40,7 @@ const maxSharedPerClient = 32;
 interface Block {
   readonly numbers: Float64Array;
   readonly values: (Json | undefined)[];
+  released: number;
 }
 
 /**
@@ -48,7 +49,7 @@ interface Block {
  */
 export class OperationTable implements Intervals {
   length = 0;
-  private readonly blocks: Block[] = [];
+  private readonly blocks: (Block | undefined)[] = [];
   private readonly shared: SharedEntry[] = [];
   private readonly sharedByClient = new Map<Client, number[]>();
 
@@ -58,6 +59,7 @@ export class OperationTable implements Intervals {
       this.blocks.push({
         numbers: new Float64Array(rowsPerBlock * numbersPerRow),
         values: new Array<Json | undefined>(rowsPerBlock * valuesPerRow),
+        released: 0,
       });
     }
     const { numbers, values } = this.findBlock(this.length++);
@@ -85,6 +87,12 @@ export class OperationTable implements Intervals {
       endNs: this.getEndNs(index),
       line: this.getNumber(index, offsets.line),
     };
+  }
+
+  /** Declares that an operation will not be read again. A block is freed with its last operation. */
+  release(index: number): void {
+    if (++this.findBlock(index).released < rowsPerBlock) return;
+    this.blocks[Math.trunc(index / rowsPerBlock)] = undefined;
   }
 
   getClient(index: number): Client {

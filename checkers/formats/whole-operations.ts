@@ -41,6 +41,7 @@ export function* readWholeOperations(
     const isStart = lanes[index] === undefined;
     const lane = (lanes[index] ??= acquireLane(operation.process));
     if (!isStart) lane.release();
+    if (!isStart || operation.endNs === Infinity) operations.release(index);
     const where = { file, line: operation.line };
     const process = reading.numberProcess(lane.process, isStart, { where });
     yield createEvent(operation, { process, isStart, isTimed, where });
