@@ -2,7 +2,7 @@ import type { Json } from '../../core/json.ts';
 import type { Model, ModelOperation } from './model.ts';
 import { type ReadResult, type Text, createTextTable, toReadResult, joinPieces } from './texts.ts';
 import { parseCasInput, partitionByKey, sameValue, toCanonicalJson, formatValue } from './value.ts';
-import type { AppendableView } from './view.ts';
+import type { AppendableView, RegisterView } from './view.ts';
 
 /**
  * A key-value store with `get`, `put`, `append`, `delete`, and `cas` with `[from, to]`. `read` and
@@ -46,6 +46,7 @@ function createKvModel(init: Json, name: string): Model<Content> {
     },
     unobservable,
     ...(init === null || init === '' ? { view: (operation) => view(operation, init) } : {}),
+    asRegister: { init, view: (operation) => viewAsRegister(operation, init) },
     describeOperation,
     describeState: (content) => formatValue(valueOf(content)),
   };
@@ -122,6 +123,17 @@ function view(operation: ModelOperation, init: Json): AppendableView | null {
   }
   if (op === 'delete' || op === 'cas' || !isText(input)) return null;
   return { object, kind: op === 'append' ? 'append' : 'write', shape: 'text', piece: input };
+}
+
+/** Returns null for `append` and for a failed `cas`. */
+function viewAsRegister(operation: ModelOperation, init: Json): RegisterView | null {
+  const object = 'register';
+  const { op, input, output, phase } = operation;
+  if (op === 'append' || phase === 'fail') return null;
+  if (isGet(operation)) return { object, kind: 'read', value: output };
+  if (op !== 'cas') return { object, kind: 'write', value: op === 'delete' ? init : input };
+  const [from, to] = parseCasInput(operation);
+  return { object, kind: 'cas', from, to };
 }
 
 function isText(value: Json): value is string {

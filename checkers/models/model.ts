@@ -1,6 +1,6 @@
 import type { Key, OpName } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
-import type { ObjectView } from './view.ts';
+import type { ObjectView, RegisterView } from './view.ts';
 
 /**
  * One operation as a sequential object sees it: its input, and what is known of its output.
@@ -80,6 +80,11 @@ export interface Model<State = unknown> {
    * depend on other operations.
    */
   view?(operation: ModelOperation): ObjectView | null;
+  /** For explanations only: the initial value and the view of a key that is used as a plain register. */
+  readonly asRegister?: {
+    readonly init: Json;
+    readonly view: (operation: ModelOperation) => RegisterView | null;
+  };
   describeOperation(operation: ModelOperation): string;
   describeState(state: State): string;
 }

@@ -206,3 +206,12 @@ describe('a failure', () => {
     expect(summary).toMatch(/^not linearizable in 3 of 3 keys; key c: lost write: /u);
   });
 });
+
+it.each([
+  ['n1 put 1; n1 put 2; n2 get 1; n2 get 2', /stale read on n2: get → 1 began/u],
+  ['n1 put "a"; n1 delete null; n2 get "a"', /get → "a".* began .*, but delete on n1/u],
+  ['n1 put 1; n1 put 2 fail; n2 get 2', /dirty read on n2/u],
+  ['n1 put 1; n2 get 3', /no write of 3 had begun/u],
+])('explains a key without appends as a register: %s', async (script, expected) => {
+  expect((await check('kv', script)).summary).toMatch(expected);
+});

@@ -73,6 +73,10 @@ export function explain(
   if (record === undefined) throw new Error(`expected an operation at index ${culprit.at}`);
   const view = model.view?.(part.operations.operation(culprit.at)) ?? null;
   const found = view === null ? null : contradictions[view.object]?.(model, part, culprit);
+  const register = found ? null : reinterpretAsRegister(model, history);
+  if (register !== null) {
+    return explain(register.model, part, culprit, { stateText, history: register.history });
+  }
   const contradiction: Contradiction = found ?? {
     violation: unordered,
     moment: 'ended',
@@ -116,6 +120,23 @@ export function explain(
       return { ...explained, sentence: `${title}: ${label} ${when}, but ${reason}` };
     }
   }
+}
+
+/** Returns null unless every operation on the key has a view in `model.asRegister`. */
+function reinterpretAsRegister(
+  model: Model,
+  history: KeyHistory,
+): { readonly model: Model; readonly history: KeyHistory } | null {
+  const { asRegister, ...others } = model;
+  if (asRegister === undefined) return null;
+  const operations: KeyOperation[] = [];
+  for (const each of history.operations) {
+    const intended = asRegister.view({ ...each.operation, phase: 'ok' });
+    if (intended === null) return null;
+    const lacksResult = each.isRead && each.record.complete?.phase !== 'ok';
+    operations.push({ ...each, view: lacksResult ? null : intended });
+  }
+  return { model: { ...others, ...asRegister }, history: { ...history, operations } };
 }
 
 interface DiagnoseContext {

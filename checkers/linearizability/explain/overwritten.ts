@@ -38,7 +38,8 @@ export function findOverwrite(
     findMax(writers.map((at) => operations.returns[at] ?? Infinity)),
   );
   const witness = findLastWitness(part, culprit, (at) => {
-    const other = accesses[at]?.left ?? accesses[at]?.found;
+    // A delete stores null, so `??` would not do.
+    const { found, left: other = found } = accesses[at] ?? {};
     if (at === stuck || other === undefined || sameValue(other, value)) return false;
     return (
       (operations.calls[at] ?? 0) > lastWriteEnded && completedBefore(operations, at, calledAt)
