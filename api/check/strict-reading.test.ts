@@ -406,3 +406,25 @@ describe('integers beyond 2^53', () => {
     expect(await findVerdict(odd, even)).toBe('invalid');
   });
 });
+
+it('names a misspelled field of --map-value', async () => {
+  const { notes } = await checkRecords(sequence(put(1), get(1)), { mapValue: ['val:none=null'] });
+  expect(notes).toContain('none of the first records has the mapped field "val"');
+});
+
+it('states the times of a very short history in microseconds', async () => {
+  const rows = [put(1), put(2), get(1)].map((row, at) => ({
+    ...row,
+    start: 2500 * at,
+    end: 2500 * at + 2000,
+  }));
+  const { verdict } = await checkRecords(sequence(...rows));
+  expect(verdict.summary).toMatch(/get → 1 \w+ at [57] µs/);
+});
+
+it('reads whole operations in any order from several blocks of its table', async () => {
+  const rows = sequence(...Array.from({ length: 5000 }, (_, at) => [put(at), get(at)]).flat());
+  const pending = put(-1, { client: 2, start: 70, end: null });
+  const { verdict, operations } = await checkRecords([pending, ...rows.toReversed()]);
+  expect([verdict.valid, operations]).toEqual(['valid', 10_001]);
+});

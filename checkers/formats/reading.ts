@@ -1,4 +1,4 @@
-import type { Json } from '../../core/json.ts';
+import type { Json, JsonObject } from '../../core/json.ts';
 import { BadInput, type SourceLocation } from './bad-input.ts';
 import type { ReadOptions } from './format.ts';
 import { quote } from './mapping/findings.ts';
@@ -28,9 +28,7 @@ export class Reading {
     this.layout = inferLayout(beginning, options.mapping ?? {});
     this.decoder = new RecordDecoder(this.layout, options);
     this.times = new TimeFields(this.layout, sample, this.decoder.findings);
-    for (const { source, path, segments } of Object.values(this.layout.fields).flat()) {
-      if (source !== 'given' || sample.some((each) => readPath(each, segments) !== undefined))
-        continue;
+    for (const path of findAbsentFields(this.layout, sample)) {
       this.decoder.findings.notes.add(
         `none of the first records has the mapped field ${quote(path)}`,
       );
@@ -70,4 +68,18 @@ export class Reading {
     const { file, line } = firstSkipped;
     options.onNote?.(`skipped ${records} not about an operation, the first at ${file}:${line}`);
   }
+}
+
+/** The fields that the user's mapping names but the sample lacks. They may be misspelled. */
+function findAbsentFields(
+  { fields, mapping }: Layout,
+  sample: readonly JsonObject[],
+): readonly string[] {
+  const withRole = Object.values(fields).flat();
+  const translated = Object.keys(mapping.values ?? {})
+    .filter((path) => withRole.every((field) => field.path !== path))
+    .map((path) => ({ path, segments: path.split('.') }));
+  return [...withRole.filter(({ source }) => source === 'given'), ...translated]
+    .filter(({ segments }) => sample.every((record) => readPath(record, segments) === undefined))
+    .map(({ path }) => path);
 }

@@ -1,4 +1,5 @@
 import type { OpEvent } from '../../core/event.ts';
+import { formatInstant } from '../../core/format-instant.ts';
 import type { Operation } from '../../core/history.ts';
 import { hasUsableTimes } from '../event-times.ts';
 import type { Model } from '../models/model.ts';
@@ -18,7 +19,7 @@ export interface TimeFormatter {
 export function createTimeFormatter(part: Partition): TimeFormatter {
   const isTimed = hasUsableTimes(part.records());
   const at = ({ index, timeNs }: EventTime): string =>
-    isTimed ? `at ${(timeNs / 1e9).toFixed(4)} s` : `at event ${index}`;
+    isTimed ? `at ${formatInstant(timeNs)}` : `at event ${index}`;
   return {
     at,
     before: (event, later) =>

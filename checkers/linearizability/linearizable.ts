@@ -168,9 +168,11 @@ function findUndecided(decisions: readonly (Decision | null)[]): number[] {
 function invalidSummary({ decisions }: CheckOutcome, details: LinearizabilityEvidence): string {
   const failed = decisions.filter((decision) => decision?.valid === 'invalid').length;
   const first = details.failures[0]?.summary ?? details.problems?.[0] ?? '';
+  // After the first violation, keys that need a search are skipped.
+  const bound = findUndecided(decisions).length > 0 ? 'at least ' : '';
   return failed === 1
     ? `not linearizable: ${first}`
-    : `not linearizable in ${failed} of ${details.partitions} keys; ${first}`;
+    : `not linearizable in ${bound}${failed} of ${details.partitions} keys; ${first}`;
 }
 
 /**

@@ -61,7 +61,7 @@ function suggestNextSteps(checked: CheckedFile): string[] {
   }
   if (verdict.valid === 'valid' || operations === 0) return [];
   const searched = checkers.some((name) => modelledCheckers.has(name));
-  const gaveUp = searched && !/^(?:not checked|stopped)/.test(verdict.summary);
+  const gaveUp = searched && /were not enough|so a longer check may/.test(verdict.summary);
   return [
     ...(gaveUp ? ['--max-steps, --max-memory and --timeout raise the limits of the search'] : []),
     other,

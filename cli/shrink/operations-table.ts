@@ -1,4 +1,5 @@
 import { hasUsableTimes, getEventTime } from '../../checkers/event-times.ts';
+import { formatInstant } from '../../core/format-instant.ts';
 import type { Operation } from '../../core/history.ts';
 import { duration, plural } from '../../reports/format.ts';
 import { formatOperationLabel } from '../../reports/operations/label.ts';
@@ -16,7 +17,7 @@ export function formatOperationsTable(operations: readonly Operation[]): readonl
     return [
       `  ${formatOperationLabel(invoke, complete)}`,
       [`${invoke.process}`, ...(invoke.node === undefined ? [] : [invoke.node])].join(' on '),
-      isTimed ? `${(from / 1e9).toFixed(4)} s` : `event ${from}`,
+      isTimed ? formatInstant(from) : `event ${from}`,
       to === null ? 'no return' : isTimed ? duration((to - from) / 1e6) : `to event ${to}`,
       complete?.phase ?? 'info',
     ];

@@ -1,3 +1,4 @@
+import { formatInstant } from '../../core/format-instant.ts';
 import { duration } from '../format.ts';
 
 /**
@@ -18,7 +19,7 @@ export function createEvidenceClock(
   );
   return {
     at: (timeNs, decimals) =>
-      isTimed ? `${(timeNs / 1e9).toFixed(decimals)} s` : `event ${String(timeNs)}`,
+      isTimed ? formatInstant(timeNs, decimals) : `event ${String(timeNs)}`,
     between: (fromNs, toNs) =>
       isTimed ? duration((toNs - fromNs) / 1e6) : `to event ${String(toNs)}`,
   };

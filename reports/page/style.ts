@@ -67,7 +67,7 @@ button[hidden], [hidden] { display: none; }
 .tiles { display: grid; grid-template-columns: repeat(auto-fit, minmax(8.5rem, 1fr)); gap: 0.75rem; margin: 1.25rem 0 0; padding: 0; }
 .tiles div { background: var(--raised); border: 1px solid var(--line); border-radius: 10px; padding: 0.65rem 0.9rem; }
 .tiles dt { color: var(--faint); font-size: 0.8rem; }
-.tiles dd { margin: 0; font-size: 1.25rem; font-weight: 600; font-variant-numeric: tabular-nums; }
+.tiles dd { margin: 0; font-size: 1.25rem; font-weight: 600; font-variant-numeric: tabular-nums; overflow-wrap: anywhere; }
 .scroll { overflow-x: auto; border: 1px solid var(--line); border-radius: 10px; margin: 0.6rem 0; }
 table { border-collapse: collapse; width: 100%; font-variant-numeric: tabular-nums; }
 caption { text-align: left; padding: 0.5rem 0.8rem; color: var(--faint); }
