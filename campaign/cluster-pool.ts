@@ -5,7 +5,7 @@ import { classifyFailure } from '../runner/verdict/failure-kind.ts';
 import { loadParts } from '../api/registry/parts.ts';
 import { BrokenOff, executeRun } from '../api/run/saved-run.ts';
 import { loadWorld } from '../api/worlds/worlds.ts';
-import { type Digest, harnessErrorDigest, createDigest } from './digest.ts';
+import { type Digest, createHarnessErrorDigest, createDigest } from './digest.ts';
 import type { SaveResult, RunPool } from './simulator-pool.ts';
 
 /** The result of a run and its saved files. */
@@ -65,14 +65,17 @@ async function runOnCluster(
   try {
     const [parts, world] = await Promise.all([loadParts(plan), loadWorld(plan.world)]);
     const request = { plan, parts, world, store, keep: false, facts: { campaign } };
-    const { run, folder, problems } = await executeRun({ ...request, dropsValid: true }, {});
+    const { run, directory, problems } = await executeRun({ ...request, dropsValid: true }, {});
     const failure = classifyFailure(run.results.verdict)?.signature ?? null;
     return {
       digest: createDigest({ ...run, virtualNs: 0, events: 0 }, null),
-      saved: { path: folder.path, failure, problems },
+      saved: { path: directory.path, failure, problems },
     };
   } catch (error) {
     const path = error instanceof BrokenOff ? error.path : null;
-    return { digest: harnessErrorDigest(error), saved: { path, failure: null, problems: [] } };
+    return {
+      digest: createHarnessErrorDigest(error),
+      saved: { path, failure: null, problems: [] },
+    };
   }
 }

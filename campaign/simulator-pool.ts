@@ -4,7 +4,7 @@ import { forEachConcurrent } from '../core/concurrent/for-each-concurrent.ts';
 import { entryUrl } from '../core/entry-point.ts';
 import type { Json } from '../core/json.ts';
 import type { Plan } from '../core/run.ts';
-import { type Digest, crashDigest, timeoutDigest } from './digest.ts';
+import { type Digest, createCrashDigest, createTimeoutDigest } from './digest.ts';
 import type { TaskResponse, Task } from './thread.ts';
 
 /** Wall-clock limit per run. A simulated minute normally takes less than a second. */
@@ -59,6 +59,7 @@ export interface SaveResult {
   readonly problems: readonly string[];
 }
 
+/** Creates a pool of worker threads that simulate and check runs. */
 export function createSimulatorPool(workers: number): RunPool {
   const threads = Array.from({ length: workers }, () => createThread());
   const idle = channel<Thread>(workers);
@@ -108,18 +109,18 @@ interface Thread {
 
 function toDigest(answer: TaskOutcome): Digest {
   if (answer.kind === 'simulated') return answer.digest;
-  if (answer.kind === 'overdue') return timeoutDigest(deadlineMs);
-  return crashDigest(
+  if (answer.kind === 'overdue') return createTimeoutDigest(deadlineMs);
+  return createCrashDigest(
     answer.kind === 'died' ? answer.error : new Error(describeTaskFailure(answer)),
   );
 }
 
 function describeTaskFailure(answer: TaskOutcome): string {
   if (answer.kind === 'unsaved') return answer.message;
-  if (answer.kind === 'overdue') return `no end within ${deadlineMs / 1000} s`;
+  if (answer.kind === 'overdue') return `did not finish within ${deadlineMs / 1000} s`;
   return answer.kind === 'died'
     ? answer.error.message
-    : `expected another answer, got ${answer.kind}`;
+    : `expected another kind of response, got ${answer.kind}`;
 }
 
 /** Creates a handle for one worker thread, which is replaced if it dies or times out. */
@@ -155,7 +156,7 @@ function runTask(worker: Worker, task: Task): Promise<TaskOutcome> {
     const onExit = (code: number): void =>
       settle({
         kind: 'died',
-        error: new Error(`the thread ended (code ${code}) before it answered`),
+        error: new Error(`the thread exited (code ${code}) before it responded`),
       });
     const deadline = setTimeout(() => settle({ kind: 'overdue' }), deadlineMs);
     worker.on('message', settle).on('error', onError).on('exit', onExit);

@@ -78,6 +78,7 @@ export function listLinkedNodes({ nodes, otherNodes = [] }: FaultContext): reado
   return [...nodes, ...otherNodes];
 }
 
+/** Returns the target nodes. Throws if one of them does not support power loss. */
 export function requirePowerControl(
   cluster: Cluster,
   targets: readonly NodeId[],

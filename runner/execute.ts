@@ -14,7 +14,7 @@ import { hasStorage } from '../core/real-node.ts';
 import { listFaultableNodes } from './faults/fault-scopes.ts';
 import { withAdministration } from './faults/administrator.ts';
 import { type StopConditions, createStopConditions } from './stop-conditions.ts';
-import { observe } from './observer.ts';
+import { type Observer, observe } from './observer.ts';
 import { areLinksUsed } from './faults/link-use.ts';
 import { shouldVerifyHealing, verifyHealing } from './faults/healing.ts';
 import { createKeyGuard } from './clients/key-guard.ts';
@@ -27,7 +27,6 @@ import { checkRecovery } from './phases/recovery.ts';
 import { waitForReplicas } from './phases/replica-catch-up.ts';
 import { withRestarts } from './faults/restarts.ts';
 import { countInDoubt } from './in-doubt.ts';
-import { countRequestsByNode } from './request-counts.ts';
 import type { RunContext } from './run-context.ts';
 import { checkStart } from './phases/start-check.ts';
 import type { LoadBalancer } from './load-balancer.ts';
@@ -73,7 +72,7 @@ export interface Execution extends Monitoring {
   /** Why the main phase ended early, or null if it did not. */
   readonly cutShort: string | null;
   /** The invariant violations that the world reported. */
-  readonly breaches: readonly InvariantViolation[];
+  readonly invariantViolations: readonly InvariantViolation[];
   readonly thrown?: readonly Thrown[] | undefined;
 }
 
@@ -183,7 +182,7 @@ async function runPhases(
     outside: listViolatedAssumptions(test),
     areLinksIdle: !(await areLinksUsed(cluster.network)),
     cutShort: stopConditions.why(),
-    breaches: stopConditions.breaches,
+    invariantViolations: stopConditions.invariantViolations,
     thrown: cluster.thrown,
     ...(await monitor.finish()),
   };
@@ -201,7 +200,7 @@ function startObserver({
 
 function createEmptyExecution(
   { facts, thrown }: Cluster,
-  { breaches }: StopConditions,
+  { invariantViolations }: StopConditions,
   why: string,
 ): Execution {
   const nothing = {
@@ -212,7 +211,15 @@ function createEmptyExecution(
     outside: [],
   };
   const cutShort = 'ended before clients began';
-  return { ...nothing, facts, notRecovered: why, notAtRest: null, cutShort, breaches, thrown };
+  return {
+    ...nothing,
+    facts,
+    notRecovered: why,
+    notAtRest: null,
+    cutShort,
+    invariantViolations,
+    thrown,
+  };
 }
 
 function startCluster(
@@ -297,4 +304,21 @@ function saveLogsOnDispose(cluster: Cluster, { onLog }: RunListener): AsyncDispo
       }
     },
   };
+}
+
+/**
+ * Returns the number of requests that each node served; undefined if the nodes do not count them.
+ */
+async function countRequestsByNode(
+  observer: Pick<Observer, 'statusSamples' | 'look'>,
+): Promise<Readonly<Record<NodeId, number>> | undefined> {
+  const counted = (statuses: Observer['statusSamples'][number]['statuses']): [NodeId, number][] =>
+    Object.entries(statuses).flatMap(([id, status]) => {
+      const own = status?.counters?.carriedOut;
+      return own === undefined ? [] : [[id, own]];
+    });
+  // Other systems are not polled again.
+  if (!observer.statusSamples.some(({ statuses }) => counted(statuses).length > 0))
+    return undefined;
+  return Object.fromEntries(counted((await observer.look()).statuses));
 }

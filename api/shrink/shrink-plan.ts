@@ -1,4 +1,5 @@
 import type { Plan } from '../../core/run.ts';
+import { plural } from '../../reports/format.ts';
 import { createExplicitPlan } from '../../runner/explicit-plan.ts';
 import { shellQuote } from '../run/command-line.ts';
 import { UsageError } from '../failure.ts';
@@ -9,7 +10,6 @@ import { chooseWorld } from '../worlds/worlds.ts';
 import { type Budget, createBudget } from './budget.ts';
 import { searchPlan } from './search-plan.ts';
 import type { FailedRun, ShrinkWork } from './failed-run.ts';
-import { formatPlanSize } from './sizes.ts';
 
 /** The result of shrinking a simulated run. */
 export interface ShrunkRun {
@@ -34,7 +34,7 @@ export async function shrinkPlan(saved: FailedRun, work: ShrinkWork): Promise<Sh
   const { best, isMinimal, first } = await searchFrom(saved, budget, work);
   return {
     kind: 'run',
-    shrunkFrom: saved.folder.path,
+    shrunkFrom: saved.directory.path,
     signature: saved.signature,
     runs: budget.runs(),
     isMinimal,
@@ -49,10 +49,10 @@ async function searchFrom(
   budget: Budget,
   { onNote, onProgress }: ShrinkWork,
 ): Promise<{ readonly first: Plan; readonly best: Plan; readonly isMinimal: boolean }> {
-  const { signature, folder, test } = saved;
+  const { signature, directory, test } = saved;
   const recorded = toRecordedRun(saved);
   onNote?.(
-    `dtest shrink ${folder.path} · ${signature} · ${formatPlanSize(createExplicitPlan(recorded))}`,
+    `dtest shrink ${directory.path} · ${signature} · ${formatPlanSize(createExplicitPlan(recorded))}`,
   );
   const onAttempt = (pass: string, best: Plan): void =>
     onProgress?.({
@@ -75,12 +75,18 @@ async function searchFrom(
 
 async function save(
   plan: Plan,
-  { folder, signature }: FailedRun,
+  { directory, signature }: FailedRun,
   { budget, work }: { readonly budget: Budget; readonly work: ShrinkWork },
 ): Promise<RunResult> {
   const { world } = await chooseWorld('sim');
-  const facts = { shrunkFrom: folder.path, shrinkRuns: budget.runs(), signature };
-  work.onNote?.(`the smallest run again, from ${shellQuote(folder.path)}`);
+  const facts = { shrunkFrom: directory.path, shrinkRuns: budget.runs(), signature };
+  work.onNote?.(`running and saving the smallest plan, shrunk from ${shellQuote(directory.path)}`);
   const parts = await loadParts(plan);
   return cleanAndRun({ plan, parts, world, store: work.store, keep: false, facts }, work);
+}
+
+/** Formats the size of a plan: `12 operations, 2 faults, 3 nodes`. */
+function formatPlanSize({ operations = [], faults, nodes }: Plan): string {
+  const parts = [plural(operations.length, 'operation'), plural(faults.length, 'fault')];
+  return [...parts, plural(nodes, 'node')].join(', ');
 }

@@ -1,3 +1,4 @@
+import { formatWorld } from '../../core/cluster.ts';
 import type { System, World } from '../../core/system.ts';
 import { defaultThreadCount } from '../load/generator.ts';
 import { UsageError } from '../../api/failure.ts';
@@ -9,7 +10,7 @@ import {
   loadWorld,
 } from '../../api/worlds/worlds.ts';
 import { isNullSystem } from './null-systems.ts';
-import { nonEmpty } from './number-lists.ts';
+import { omitEmpty } from './number-lists.ts';
 import type { ResolvedBenchOptions } from './options.ts';
 import { loadSubjects } from './custom-subjects.ts';
 import { type BenchRequest, parseBenchRequest } from './request.ts';
@@ -28,14 +29,14 @@ export interface BenchEnvironment {
  * slow.
  */
 export async function resolveEnvironment(options: ResolvedBenchOptions): Promise<BenchEnvironment> {
-  const { words: systems, known, custom } = await loadSubjects(nonEmpty(options.systems));
+  const { words: systems, known, custom } = await loadSubjects(omitEmpty(options.systems));
   const named = { ...options, systems };
   const guess = custom === undefined ? 'local' : guessWorld(options.world, custom);
   const first = parseBenchRequest(named, isWorldName(options.world) ? options.world : guess, known);
   const threads = threadsFor(first, options.threads);
   const { world, why } = await worldFor(first, options.world, custom);
   const request = parseBenchRequest({ ...named, seed: first.seed }, world.name, known);
-  return { request, world, where: `${world.name} (${why})`, threads };
+  return { request, world, where: `${formatWorld(world.name)} (${why})`, threads };
 }
 
 /** No-op systems do not need Docker. */

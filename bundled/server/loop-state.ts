@@ -117,7 +117,8 @@ export function createLoopState<State, Message, Payload>(
   };
 }
 
-export function loopStats<State, Message>(loop: LoopState<State, Message>): LoopStats {
+/** Returns the counters of a node's event loop. */
+export function getLoopStats<State, Message>(loop: LoopState<State, Message>): LoopStats {
   return {
     turns: loop.turns,
     inputs: loop.inputCount,

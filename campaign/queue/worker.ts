@@ -11,7 +11,7 @@ import {
   type BatchResponse,
   type Batch,
   responseQueue,
-  otherVersions,
+  listOtherVersions,
   presenceName,
   runsQueue,
 } from './batch.ts';
@@ -43,7 +43,7 @@ export async function worker(call: WorkerOptions): Promise<WorkerResult> {
   const { signal, onProgress, onNote, ...given } = call;
   const { queue, workers: threads, idle } = validateOptions(workerOptions, given);
   if (queue === undefined)
-    throw new UsageError('expected --queue with the URL of a Redis, got none');
+    throw new UsageError('expected --queue with the URL of a Redis server, got none');
   const url = parseQueueUrl(queue);
   const idleMs = idle === undefined ? Infinity : parseDuration(idle, '--idle');
   await using broker = await connectBroker(url, onNote);
@@ -69,7 +69,7 @@ export async function worker(call: WorkerOptions): Promise<WorkerResult> {
   const poll = async (): Promise<void> => {
     if (performance.now() - busyAtMs > idleMs) over.resolve(undefined);
     await broker.presence.announce(name);
-    for (const version of otherVersions(await broker.presence.list('campaign'))) {
+    for (const version of listOtherVersions(await broker.presence.list('campaign'))) {
       if (!reportedVersions.has(version))
         onNote?.(`a campaign of dtest ${version} waits for workers of its version`);
       reportedVersions.add(version);

@@ -1,4 +1,5 @@
 import type { OpEvent } from '../../core/event.ts';
+import { formatInstant } from '../../core/format-instant.ts';
 import type { Operation } from '../../core/history.ts';
 import { hasUsableTimes } from '../event-times.ts';
 import type { Model } from '../models/model.ts';
@@ -18,7 +19,7 @@ export interface TimeFormatter {
 export function createTimeFormatter(part: Partition): TimeFormatter {
   const isTimed = hasUsableTimes(part.records());
   const at = ({ index, timeNs }: EventTime): string =>
-    isTimed ? `at ${(timeNs / 1e9).toFixed(4)} s` : `at event ${index}`;
+    isTimed ? `at ${formatInstant(timeNs)}` : `at event ${index}`;
   return {
     at,
     before: (event, later) =>
@@ -74,7 +75,9 @@ export function describeEarlierCompletion(
   return `${label} ${place} had ${isRead ? 'returned' : 'been acknowledged'} ${when}`;
 }
 
-/** `on n3`, or `by process 4` if the history does not name nodes. */
+/**
+ * Formats where an operation ran: `on n3`, or `by process 4` if the history does not name nodes.
+ */
 export function describePlace(operation: Operation): string {
   const node = findRespondingNode(operation);
   return node === undefined ? `by process ${operation.invoke.process}` : `on ${node}`;

@@ -4,9 +4,10 @@ import { formatSummary } from '../../reports/summary.ts';
 import type { Execution } from '../../runner/execute.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
 import { resultsFile, writeJson } from '../../results/run-directory.ts';
+import { rejectHistoryFileOptions } from '../../api/check/settings.ts';
 import { isHistoryFile } from '../../api/run/history-file.ts';
 import { reportBench } from './bench-report.ts';
-import { reportHistory } from './history-report.ts';
+import { type HistoryReportRequest, reportHistory } from './history-report.ts';
 import { locateResult } from '../../benchmark/compare/command/sources.ts';
 import { checkRun } from '../../api/run/saved-run.ts';
 import { openInBrowser } from '../shared/open-in-browser.ts';
@@ -16,9 +17,8 @@ import type { CommandOutcome } from '../shared/outcome.ts';
 import { withRecords } from '../../api/run/run-records.ts';
 import { type SavedRun, toRun, openRun, readStatusSamples } from '../../api/run/open-run.ts';
 
-export interface ReportRequest {
+export interface ReportRequest extends HistoryReportRequest {
   readonly store: string;
-  readonly open: boolean;
 }
 
 /** Generates the report of a saved run, a benchmark or a history file. */
@@ -27,6 +27,7 @@ export async function generateReport(
   request: ReportRequest,
 ): Promise<CommandOutcome> {
   if (isHistoryFile(text)) return reportHistory(text, request);
+  rejectHistoryFileOptions(request.fileOptions, text);
   const found = await locateResult(request.store, text);
   if (found?.kind === 'bench') return reportBench(found.path, request);
   return reportRun(text, request);
@@ -37,11 +38,11 @@ async function reportRun(text: string, { store, open }: ReportRequest): Promise<
   const results = saved.results ?? (await checkAbortedRun(saved));
   const sampled = {
     ...toRun(saved, results),
-    statusSamples: await readStatusSamples(saved.folder),
+    statusSamples: await readStatusSamples(saved.directory),
   };
-  const run = await withRecords(sampled, saved.folder);
-  const problems = await renderReports(run, saved.folder);
-  if (open) await openInBrowser(join(saved.folder.path, 'report.html'));
+  const run = await withRecords(sampled, saved.directory);
+  const problems = await renderReports(run, saved.directory);
+  if (open) await openInBrowser(join(saved.directory.path, 'report.html'));
   // The exit code reflects the rendering of the report, not the verdict.
   const exitCode = problems.length === 0 ? exitCodes.valid : exitCodes.error;
   return { text: [formatSummary(run), ...problems].join('\n'), json: runJson(run), exitCode };
@@ -54,7 +55,7 @@ export async function checkAbortedRun(saved: SavedRun): Promise<Results> {
   const { plan } = saved.test;
   const execution: Execution = {
     history: saved.history,
-    statusSamples: await readStatusSamples(saved.folder),
+    statusSamples: await readStatusSamples(saved.directory),
     mainEndNs: Math.min(lastNs, plan.timeMs * 1e6),
     facts: saved.test.facts,
     notRecovered: null,
@@ -62,9 +63,9 @@ export async function checkAbortedRun(saved: SavedRun): Promise<Results> {
     outside: [],
     unissued: 0,
     cutShort: 'dtest itself was killed before the end',
-    breaches: [],
+    invariantViolations: [],
   };
-  const results = await checkRun(plan, execution, { folder: saved.folder });
-  await writeJson(join(saved.folder.path, resultsFile), { schema: 1, ...results });
+  const results = await checkRun(plan, execution, { directory: saved.directory });
+  await writeJson(join(saved.directory.path, resultsFile), { schema: 1, ...results });
   return results;
 }

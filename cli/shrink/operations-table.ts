@@ -1,4 +1,5 @@
 import { hasUsableTimes, getEventTime } from '../../checkers/event-times.ts';
+import { formatInstant } from '../../core/format-instant.ts';
 import type { Operation } from '../../core/history.ts';
 import { duration, plural } from '../../reports/format.ts';
 import { formatOperationLabel } from '../../reports/operations/label.ts';
@@ -8,7 +9,7 @@ import { textTable } from '../../reports/text-table.ts';
 const maxRows = 30;
 
 /** Formats a table of operations in invocation order. */
-export function operationsTable(operations: readonly Operation[]): readonly string[] {
+export function formatOperationsTable(operations: readonly Operation[]): readonly string[] {
   const isTimed = hasUsableTimes(operations);
   const rows = operations.slice(0, maxRows).map(({ invoke, complete }) => {
     const from = getEventTime(invoke, isTimed);
@@ -16,7 +17,7 @@ export function operationsTable(operations: readonly Operation[]): readonly stri
     return [
       `  ${formatOperationLabel(invoke, complete)}`,
       [`${invoke.process}`, ...(invoke.node === undefined ? [] : [invoke.node])].join(' on '),
-      isTimed ? `${(from / 1e9).toFixed(4)} s` : `event ${from}`,
+      isTimed ? formatInstant(from) : `event ${from}`,
       to === null ? 'no return' : isTimed ? duration((to - from) / 1e6) : `to event ${to}`,
       complete?.phase ?? 'info',
     ];

@@ -1,3 +1,4 @@
+import { formatWorld } from '../../core/cluster.ts';
 import { countErrors } from '../../core/errors.ts';
 import type { Bench, BenchCell, BenchRound, Load } from '../../core/bench.ts';
 import { count, plural, rate } from '../format.ts';
@@ -34,7 +35,7 @@ export interface Group {
 const cache = new WeakMap<Bench, readonly MeasuredCell[]>();
 
 /** Summarizes each cell, in the benchmark's order. Cached, because decoding histograms is slow. */
-export function measuredCells(bench: Bench): readonly MeasuredCell[] {
+export function summarizeCells(bench: Bench): readonly MeasuredCell[] {
   const cached = cache.get(bench);
   if (cached !== undefined) return cached;
   const byCell = Map.groupBy(bench.rounds, ({ cell }) => cell);
@@ -80,7 +81,7 @@ export function groupCells(measured: readonly MeasuredCell[]): Group[] {
 function describeConditions(cell: BenchCell): string {
   const { world, nodes, load, mix, keys, valueBytes, fault } = cell;
   return [
-    `${world}, ${plural(nodes, 'node')}`,
+    `${formatWorld(world)}, ${plural(nodes, 'node')}`,
     `mix ${shorten(mix.name, 24)}`,
     `values of ${count(valueBytes)} B`,
     `${keys.distribution} over ${count(keys.count)} keys`,
@@ -104,6 +105,7 @@ export function loadSize(load: Load): number {
   return load.kind === 'closed' ? load.clients : load.rate;
 }
 
+/** Lists the distinct names of the benchmarked systems. */
 export function listSubjectNames(cells: readonly MeasuredCell[]): string[] {
   return [...new Set(cells.map(({ cell }) => cell.subject))];
 }
@@ -117,7 +119,7 @@ export function medianLoad({ cells }: Group): number {
 }
 
 /** Groups cells by subject, each sorted by load. */
-export function bySubject({ cells }: Group): [subject: string, cells: MeasuredCell[]][] {
+export function groupBySubject({ cells }: Group): [subject: string, cells: MeasuredCell[]][] {
   const sorted = [...cells].sort((a, b) => loadSize(a.cell.load) - loadSize(b.cell.load));
   const groups = Map.groupBy(sorted, ({ cell }) => cell.subject);
   return listSubjectNames(cells).map((subject) => [subject, groups.get(subject) ?? []]);

@@ -15,28 +15,28 @@ export type SelectedEvidence = {
 } & (
   | { readonly kind: 'failure'; readonly failure: LinearizabilityFailure }
   | { readonly kind: 'cycle'; readonly cycle: TransactionCycle }
-  | { readonly kind: 'breach'; readonly brokenInvariant: InvariantViolation }
+  | { readonly kind: 'invariant'; readonly brokenInvariant: InvariantViolation }
   | { readonly kind: 'finding'; readonly example: JsonObject }
   /** The part has only its summary, and possibly `details.witness` with a node and a time. */
   | { readonly kind: 'other' }
 );
 
 /**
- * The only place that decides which violation the reports describe. It selects what the headline
- * quotes, so the two agree for every checker and for runs saved by earlier versions. Returns null if
- * the verdict is not invalid.
+ * Selects the violation that all reports describe. It is the one that the verdict's summary quotes,
+ * so the two agree for every checker and for runs saved by earlier versions. Returns null if the
+ * verdict is not invalid.
  */
 export function selectEvidence(verdict: Verdict): SelectedEvidence | null {
   const part = findDecidingPart(verdict);
   if (part === null) return null;
-  const { failures = [], cycles = [], breaches = [] } = collectEvidence(part)[0] ?? {};
+  const { failures = [], cycles = [], invariantViolations = [] } = collectEvidence(part)[0] ?? {};
   const isQuoted = ({ summary }: { readonly summary: string }): boolean =>
     part.summary.includes(summary);
   const { summary } = part;
 
-  const brokenInvariant = breaches.find(isQuoted);
+  const brokenInvariant = invariantViolations.find(isQuoted);
   if (brokenInvariant !== undefined) {
-    return { kind: 'breach', part, anomaly: 'invariant violation', summary, brokenInvariant };
+    return { kind: 'invariant', part, anomaly: 'invariant violation', summary, brokenInvariant };
   }
   const failure = failures.find(isQuoted);
   if (failure !== undefined) {

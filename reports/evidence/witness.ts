@@ -25,7 +25,10 @@ interface CheckedHistory {
 /** Several reporters need the same counterexample, and the history may be on disk. */
 const cache = new WeakMap<Verdict, { history: History; found: Counterexample }>();
 
-/** Resolves the evidence that the headline quotes against the history. Null unless the verdict is invalid. */
+/**
+ * Looks up the operations and faults of the violation that the verdict's summary quotes. Returns
+ * null unless the verdict is invalid.
+ */
 export function findCounterexample({ history, results }: CheckedHistory): Counterexample | null {
   const cached = cache.get(results.verdict);
   if (cached?.history === history) return cached.found;
@@ -82,7 +85,7 @@ function locateOrigin(evidence: SelectedEvidence): Origin {
   switch (evidence.kind) {
     case 'failure':
       return { ...unknown, key: evidence.failure.key, atNs: evidence.failure.window.toNs };
-    case 'breach':
+    case 'invariant':
       return {
         ...unknown,
         node: evidence.brokenInvariant.node ?? null,
@@ -114,7 +117,7 @@ function listReferences(evidence: SelectedEvidence): readonly Reference[] {
       }));
     case 'finding':
       return listFindingReferences(evidence.example);
-    case 'breach':
+    case 'invariant':
     case 'other':
       return [];
   }

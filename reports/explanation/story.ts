@@ -3,7 +3,7 @@ import { describeInterval, describeTiming } from '../evidence/describe.ts';
 import { plural } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import type { RunTrace, Entry } from './run-trace.ts';
-import { callText, outcomeText, describeEntry } from './describe-entry.ts';
+import { formatInvocation, formatCompletion, describeEntry } from './describe-entry.ts';
 import { formatSeconds } from './explanation.ts';
 import { type Violation, getOperationEndNs, getValueWritten } from './violation.ts';
 
@@ -17,9 +17,9 @@ const maxOfOneKind = 3;
 const maxFaults = 6;
 
 /**
- * Tells the witness's faults and operations, with the leader changes and crashes among them, in
- * chronological order, and then the violation. It reports what was recorded and does not guess a
- * cause. `rule` describes the invariant that was violated, if any.
+ * Describes a counterexample's faults and operations, with the leader changes and crashes among
+ * them, in chronological order, and then the violation. It reports what was recorded and does not
+ * guess a cause. `rule` describes the invariant that was violated, if any.
  */
 export function buildStory(
   trace: RunTrace,
@@ -59,7 +59,7 @@ function describeFaults({ witness }: Violation): Sentence[] {
     });
 }
 
-/** The first events after the witness began; for a witness without operations, the last events. */
+/** The first events after the counterexample began; for a counterexample without operations, the last events. */
 function selectNearest(all: readonly Sentence[], { fromNs }: Violation): readonly Sentence[] {
   if (fromNs === -Infinity) return all.slice(-maxOfOneKind);
   return all.filter(({ timeNs }) => timeNs >= fromNs).slice(0, maxOfOneKind);
@@ -109,7 +109,7 @@ function describeOperation(
   // The trace ends at the violation, so it does not contain later roles and messages.
   const role = timeNs > atNs ? undefined : turns.findLast((each) => each.timeNs <= timeNs)?.role;
   const target = role === undefined || role === 'serving' ? node : `${node} (${role})`;
-  const sent = `${when(timeNs)} client ${process} sent ${callText(invoke)} to ${target}`;
+  const sent = `${when(timeNs)} client ${process} sent ${formatInvocation(invoke)} to ${target}`;
   if (complete === undefined) return { timeNs, text: `${sent}, and received no response` };
   const answeredBy = complete.raw?.answeredBy;
   const from = answeredBy === undefined || answeredBy === node ? '' : ` from ${answeredBy}`;
@@ -122,7 +122,7 @@ function describeOperation(
   const alone = isAlone ? `; ${node} received no message from another node in that time` : '';
   return {
     timeNs,
-    text: `${sent}; the result${from} at ${formatSeconds(endNs)}: ${outcomeText(complete)}${alone}`,
+    text: `${sent}; the result${from} at ${formatSeconds(endNs)}: ${formatCompletion(complete)}${alone}`,
   };
 }
 
@@ -150,7 +150,9 @@ function describeReplication(
   );
   const rest =
     never.length === 0 ? '' : `; it did not reach ${formatNodes(never)} before the violation`;
-  return [`When ${callText(invoke)} was acknowledged, it had reached ${formatNodes(early)}${rest}`];
+  return [
+    `When ${formatInvocation(invoke)} was acknowledged, it had reached ${formatNodes(early)}${rest}`,
+  ];
 }
 
 function formatNodes(nodes: readonly string[]): string {

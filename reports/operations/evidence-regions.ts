@@ -45,7 +45,7 @@ const maxRegions = 24;
 const invariantLeadNs = 250e6;
 const invariantFocusNs = 20e6;
 
-/** The intervals that the evidence of a verdict covers, the witness first. */
+/** The intervals that the evidence of a verdict covers, the counterexample first. */
 export function findEvidenceRegions(
   run: Pick<ReportInput, 'history' | 'results'>,
 ): EvidenceRegion[] {
@@ -57,7 +57,7 @@ export function findEvidenceRegions(
       ...failures.map((failure) => failureRegion(failure)),
       ...cycles.map(cycleRegion),
     ]),
-    ...evidence.flatMap((each) => each.breaches).map(invariantRegion),
+    ...evidence.flatMap((each) => each.invariantViolations).map(invariantRegion),
   ].filter((each) => !first.some((witness) => sameData(witness, each)));
   return [...first, ...others]
     .slice(0, maxRegions)
@@ -67,7 +67,7 @@ export function findEvidenceRegions(
 function witnessRegions({ evidence, witness }: Counterexample): EvidenceRegion[] {
   if (evidence.kind === 'failure') return [failureRegion(evidence.failure)];
   if (evidence.kind === 'cycle') return [cycleRegion(evidence.cycle)];
-  if (evidence.kind === 'breach') return [invariantRegion(evidence.brokenInvariant)];
+  if (evidence.kind === 'invariant') return [invariantRegion(evidence.brokenInvariant)];
   if (witness.operations.length === 0) return [];
   return [failureRegion(toDrawable(witness), witness.anomaly)];
 }

@@ -1,8 +1,9 @@
 import type { Clock } from '../../core/clock.ts';
-import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { SystemTraits } from '../../core/system.ts';
+import { isUpdate, listReads } from '../clients/operation-kinds.ts';
 import { type Observer, findLeader } from '../observer.ts';
 import type { Recorder } from '../recorder.ts';
 import { splitByShard } from '../shards.ts';
@@ -133,9 +134,10 @@ function listWrites(events: readonly HistoryEvent[], context: FailoverContext): 
 }
 
 /** Returns a function that finds acknowledged writes in consecutive parts of a history. */
-function createWriteCollector({
-  reads = ['read'],
-}: FailoverContext): (events: readonly HistoryEvent[]) => readonly Write[] {
+function createWriteCollector(
+  context: FailoverContext,
+): (events: readonly HistoryEvent[]) => readonly Write[] {
+  const reads = listReads(context.reads);
   const invokedNs = new Map<number, number>();
   return (events) =>
     events.flatMap((event) => {
@@ -145,13 +147,8 @@ function createWriteCollector({
       const startNs = invokedNs.get(process);
       const node = event.raw?.answeredBy ?? event.node;
       if (phase !== 'ok' || startNs === undefined) return [];
-      return isWrite(event, reads) ? { node, timeNs, latencyNs: timeNs - startNs } : [];
+      return isUpdate(event, reads) ? { node, timeNs, latencyNs: timeNs - startNs } : [];
     });
-}
-
-function isWrite({ op, value }: OpEvent, reads: readonly string[]): boolean {
-  if (op !== 'txn' || !Array.isArray(value)) return !reads.includes(op);
-  return value.some((part) => Array.isArray(part) && part[0] !== 'r');
 }
 
 function median(values: readonly number[]): number {

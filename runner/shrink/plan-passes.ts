@@ -21,15 +21,18 @@ export interface PassesOptions {
   readonly clue?: Clue;
 }
 
-/** Lists the passes that shrink an explicit plan, large cuts first. */
+/**
+ * Lists the passes that shrink a plan with explicit operations and faults, those that remove the
+ * most first.
+ */
 export function listPlanPasses({ settings, calm, clue }: PassesOptions): readonly Pass<Plan>[] {
   return [
     ...(clue === undefined ? [] : [createTruncationPass(clue)]),
     beginningPass,
-    { name: 'the end', run: endEarlier },
+    { name: 'end time', run: endEarlier },
     listPass('faults', ({ faults }) => faults, withFaults),
     ...(clue === undefined ? [] : [createEvidenceOnlyPass(clue)]),
-    { name: 'all but the last', run: onlyTheLast },
+    { name: 'earlier operations', run: keepLastOperations },
     thinningPass,
     listPass('clients', workersIn, withWorkers),
     listPass('keys', keysIn, withKeys),
@@ -78,7 +81,7 @@ async function endEarlier(search: Search<Plan>): Promise<void> {
  * Most failures need little more than the operations just before them. If they also need a rare
  * timing, bisection loses it, whereas a cut this large is worth many seeds.
  */
-async function onlyTheLast(search: Search<Plan>): Promise<void> {
+async function keepLastOperations(search: Search<Plan>): Promise<void> {
   const operations = getPlannedOperations(search.best()).toSorted((a, b) => a.atNs - b.atNs);
   const last = operations.at(-1);
   const onKey = operations.filter(({ key }) => key === last?.key);

@@ -4,7 +4,7 @@ import type { StatusSample } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { isError } from '../../core/reason.ts';
 import type { Exercised } from '../../core/run.ts';
-import { isUpdate, listReads } from './blind-reads.ts';
+import { isUpdate, listReads } from '../clients/operation-kinds.ts';
 import { listFaultWindows } from '../faults/fault-windows.ts';
 import { findLeader } from '../observer.ts';
 import { listShardSeries } from '../shards.ts';
@@ -21,7 +21,10 @@ interface Tenure {
   readonly node: NodeId;
 }
 
-/** Uses the nodes' leader reports if there are any, and else which node acknowledged writes. */
+/**
+ * Finds a run's leader changes, from the nodes' reports if there are any, and otherwise from which
+ * node acknowledged writes.
+ */
 export function observeFailovers(
   { history, statusSamples }: Observations,
   reads: readonly string[] | undefined,

@@ -16,7 +16,10 @@ import { attachExchange, excerpt } from './raw-exchange.ts';
 import { explainConnectionError } from './tls.ts';
 import { toClientCall } from './client-call.ts';
 
-/** A client of one node. Its connection stays open as long as every response arrives in time. */
+/**
+ * Creates an HTTP client of one node. Its connection stays open as long as every response arrives
+ * in time.
+ */
 export function createHttpClient(
   client: HttpClient,
   { node, timeoutMs, clock, transport = {} }: ClientOptions,

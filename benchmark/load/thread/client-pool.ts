@@ -8,7 +8,7 @@ import { type KeySource, createKeySource } from '../keys/key-source.ts';
 import { type ValueCodec, createValueCodec } from '../values.ts';
 import { loadClient } from './adapter.ts';
 import { type MixedName, createOperationSampler } from './operation-names.ts';
-import { type Slot, idleSlot, tags } from './slot.ts';
+import { type Slot, createIdleSlot, tags } from './slot.ts';
 
 /** A thread's clients. The caller decides when each one starts its next operation. */
 export interface ClientPool {
@@ -55,6 +55,7 @@ interface PoolState {
 /** Maximum scan length, as in YCSB. */
 const maxScanLength = 100;
 
+/** Creates the clients of one load generator thread, which choose, send and record operations. */
 export function createClientPool(options: ClientPoolOptions): ClientPool {
   const { job, slots, firstClient, clock } = options;
   const rng = rngOf(job.seed, `operations of thread ${job.thread}`);
@@ -78,7 +79,7 @@ export function createClientPool(options: ClientPoolOptions): ClientPool {
   };
   for (let index = 0; index < slots; index++) {
     const target = firstClient + index;
-    state.slots.push(idleSlot(index, target, connect(state, index, target)));
+    state.slots.push(createIdleSlot(index, target, connect(state, index, target)));
   }
   return {
     begin: (index, dueNs) => begin(state, index, dueNs),
@@ -102,7 +103,8 @@ export function createClientPool(options: ClientPoolOptions): ClientPool {
 function connect(state: PoolState, index: number, nodeIndex: number): LoadClient {
   const { system, targets, clock, job } = state.options;
   const target = targets[nodeIndex % targets.length];
-  if (target === undefined) throw new Error('expected at least one node to talk to, got none');
+  if (target === undefined)
+    throw new Error('expected at least one node to send requests to, got none');
   return loadClient(system, target, {
     settings: job.settings,
     timeoutMs: job.timeoutMs,

@@ -16,12 +16,12 @@ export type EntryAt<Inner> = (
 export type StaticMembers<Inner> = (agreement: Inner) => readonly NodeId[] | null;
 
 /**
- * A committed entry is on the disks of a majority, so it survives any crash and a later leader
- * learns it from one of them (Raft §5.4.1; Paxos Made Simple §2.1, P2). This is checked whenever a
- * node restarts from its disk. The check stops after a membership change, because other nodes may
- * then hold the entry.
+ * Creates the invariant that a committed entry is on the disks of a majority, so that it survives
+ * any crash and a later leader learns it from one of them (Raft §5.4.1; Paxos Made Simple §2.1,
+ * P2). It is checked whenever a node restarts from its disk. The check stops after a membership
+ * change, because other nodes may then hold the entry.
  */
-export function heldByMajority<Inner>(
+export function createMajorityInvariant<Inner>(
   entryAt: EntryAt<Inner>,
   staticMembers: StaticMembers<Inner>,
 ): Invariant<ReplicaState<Inner>> {
@@ -95,7 +95,7 @@ function findLostCommand<Inner>(
     const holders = [...states].filter(([, { state }]) => holds(state, index, applied));
     if (holders.length >= majority) continue;
     const names = holders.map(([id]) => id).join(', ');
-    return `what was applied at index ${index} is kept by ${names === '' ? 'nobody' : names} only`;
+    return `the entry applied at index ${index} is stored on ${names === '' ? 'no node' : `only ${names}`}`;
   }
   return null;
 }

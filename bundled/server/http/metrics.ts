@@ -13,6 +13,7 @@ export interface Sample {
 
 export const metricsContentType = 'text/plain; version=0.0.4; charset=utf-8';
 
+/** Formats metrics in the Prometheus text format. */
 export function formatMetrics(metrics: readonly Metric[]): string {
   return metrics
     .flatMap(({ name, help, type, samples }) => [
@@ -28,7 +29,7 @@ export function formatMetrics(metrics: readonly Metric[]): string {
 /**
  * Builds a valid Prometheus name in snake case: `maxBatchPersists` becomes `max_batch_persists`.
  */
-export function metricName(...parts: readonly string[]): string {
+export function formatMetricName(...parts: readonly string[]): string {
   const snake = parts.join('_').replace(/([a-z0-9])([A-Z])/g, '$1_$2');
   return snake
     .toLowerCase()

@@ -190,6 +190,13 @@ describe('a failure', () => {
     expect((await check('register', script)).summary).toContain('13 of 13 keys; key z: lost write');
   });
 
+  it('shows a lost write at the first read that misses it for good', async () => {
+    const stale = 'n1 write 1; n2 read null; n2 read 1';
+    const script = `${stale}; n1 write 2; n2 read 1; kill; heal; n2 final 1; n1 final 1`;
+    const { summary } = await check('register', script);
+    expect(summary).toContain('lost write: read → 1 on n2 began at event 8,');
+  });
+
   it('is the headline if its anomaly is the most severe, and the earliest of those', async () => {
     const stale = 'a: n1 write 1; a: n2 read null; a: n1 read 1';
     const lose = (key: string): string => `${key}: n2 read null; ${key}: n1 read null`;
@@ -198,4 +205,13 @@ describe('a failure', () => {
     expect(failures.map(({ key }) => key)).toEqual(['c', 'b', 'a']);
     expect(summary).toMatch(/^not linearizable in 3 of 3 keys; key c: lost write: /u);
   });
+});
+
+it.each([
+  ['n1 put 1; n1 put 2; n2 get 1; n2 get 2', /stale read on n2: get → 1 began/u],
+  ['n1 put "a"; n1 delete null; n2 get "a"', /get → "a".* began .*, but delete on n1/u],
+  ['n1 put 1; n1 put 2 fail; n2 get 2', /dirty read on n2/u],
+  ['n1 put 1; n2 get 3', /no write of 3 had begun/u],
+])('explains a key without appends as a register: %s', async (script, expected) => {
+  expect((await check('kv', script)).summary).toMatch(expected);
 });
