@@ -5,7 +5,7 @@ export default {
     ...findEntryPoints(import.meta.dirname),
     'scripts/**/{main,thread}.ts',
     'scripts/perf/command/parse-lines.ts',
-    'scripts/perf/compare/same-thing.ts',
+    'scripts/perf/compare/*.ts',
     'docker/images/build.ts',
     'examples/**',
     '**/*.{test,bench}.ts',

@@ -16,6 +16,8 @@ export interface Bench {
   readonly seed: number;
   /** A description of the rule that ended the warm-up. */
   readonly warmUpRule: string;
+  /** Present if the number of rounds depended on the results, which needs wider intervals. */
+  readonly isStaged?: true;
   readonly cells: readonly BenchCell[];
   /**
    * In execution order: round 1 of every cell, then round 2, and so on. Systems are interleaved.

@@ -1,6 +1,7 @@
 import { errorPercent } from '../../core/errors.ts';
 import type { Bench, BenchCell, BenchRound, FailedRound } from '../../core/bench.ts';
 import { mergeValidity } from '../../core/verdict.ts';
+import { describeCell, describeSubjectCell } from '../../reports/benchmark/cell-labels.ts';
 import { quantiles } from './metrics.ts';
 import { mergeHistograms } from './histogram.ts';
 import type { Rounds, Side } from './sides.ts';
@@ -28,18 +29,20 @@ export function benchToSide(bench: Bench, { label, path, subject, named }: Bench
     // Without rounds nothing was checked, so the result is unknown rather than valid.
     valid:
       rounds.length === 0 ? 'unknown' : mergeValidity(rounds.map(({ verdict }) => verdict.valid)),
-    cells: cells.map((cell) => ({
-      name: subject === undefined ? cell.id : conditionsOf(cell),
-      key: keyOf(cell, named),
-      rounds: metricsByRound(
-        rounds.filter((round) => round.cell === cell.id),
-        lastRound,
-      ),
-      caveats: collectCaveats(
-        rounds.filter((round) => round.cell === cell.id),
-        (bench.failures ?? []).filter((each) => each.cell === cell.id),
-      ),
-    })),
+    cells: cells.map((cell) => {
+      const own = rounds.filter((round) => round.cell === cell.id);
+      return {
+        name: subject === undefined ? cell.id : conditionsOf(cell),
+        label: (named ? describeSubjectCell : describeCell)(cell, bench.cells),
+        key: keyOf(cell, named),
+        rounds: metricsByRound(own, lastRound),
+        caveats: collectCaveats(
+          own,
+          (bench.failures ?? []).filter((each) => each.cell === cell.id),
+        ),
+        isGeneratorLimited: own.some(({ generator }) => generator.limitedBy !== null),
+      };
+    }),
   };
 }
 

@@ -1,36 +1,44 @@
 import { mergeValidity } from '../../core/verdict.ts';
+import type { Comparison, GateOutcome } from '../../reports/comparison/comparison.ts';
+import { listFindings } from '../../reports/comparison/findings.ts';
+import { formatRoundsNeeded } from '../../reports/comparison/format.ts';
 import { plural } from '../../reports/format.ts';
-import type {
-  Comparison,
-  ComparedMetric,
-  GateOutcome,
-} from '../../reports/comparison/comparison.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
 import { type Basis, pairCells, compareSides } from './compare-sides.ts';
 import { defaultMetrics } from './metrics.ts';
 import { type Gate, evaluateGate } from './gate.ts';
-import { type IntervalOptions, defaultIntervalOptions } from './intervals.ts';
+import { defaultMarginPercent } from './outcome.ts';
 import type { Side } from './sides.ts';
+import { falseAlarmRate } from './stages.ts';
 import { listCellWarnings, formatCaveats } from './warnings.ts';
 
-export interface ComparisonRequest {
+/** What the user asks of a comparison. */
+export interface ComparisonCriteria {
+  readonly gates: readonly Gate[];
+  /** Metrics to compare, in addition to those of the gates. If empty, the default metrics are used. */
+  readonly metrics: readonly string[];
+  readonly marginPercent?: number | undefined;
+  /** Whether an inconclusive gate changes the exit code. */
+  readonly failInconclusive?: boolean | undefined;
+}
+
+export interface ComparisonRequest extends ComparisonCriteria {
   readonly kind: Comparison['kind'];
   /** The first side is the baseline. */
   readonly sides: readonly [Side, ...Side[]];
   readonly basis: Basis;
-  readonly gates: readonly Gate[];
-  /**
-   * Metrics to compare, in addition to those of the gates. If empty, the default metrics are used.
-   */
-  readonly metrics: readonly string[];
   /** Known differences between the sides. */
   readonly warnings: readonly string[];
-  readonly intervals?: IntervalOptions;
+  /** The metric of the headline if the user names none. Default: throughput. */
+  readonly headline?: string;
+  /** The share of the false alarm rate that this comparison may use. Default: all of it. */
+  readonly alpha?: number;
 }
 
 /** Compares the sides, evaluates the gates and summarizes the result in one sentence. */
 export function buildComparison(request: ComparisonRequest): Comparison {
-  const { kind, sides, basis, gates, intervals = defaultIntervalOptions } = request;
+  const { kind, sides, basis, gates, headline = 'throughput', alpha = falseAlarmRate } = request;
+  const marginPercent = request.marginPercent ?? defaultMarginPercent;
   const [baseline, ...candidates] = sides;
   if (candidates.every((side) => pairCells(baseline, side).length === 0)) {
     throw new Error(
@@ -39,9 +47,11 @@ export function buildComparison(request: ComparisonRequest): Comparison {
     );
   }
   const wanted = request.metrics.length > 0 ? request.metrics : defaultMetrics;
-  const metrics = [...new Set([...wanted, ...gates.map(({ figure }) => figure)])];
-  const rows = compareSides(sides, { basis, metrics, intervals });
-  const outcomes = gates.map((gate) => evaluateGate(gate, rows));
+  const gated = gates.map(({ figure }) => figure);
+  const metrics = [...new Set([...wanted, ...gated])];
+  const primary = [gated, request.metrics].find((names) => names.length > 0) ?? [headline];
+  const analyzed = compareSides(sides, { basis, metrics, primary, alpha, marginPercent });
+  const outcomes = gates.map((gate) => evaluateGate(gate, analyzed));
   const warnings = [
     ...request.warnings,
     ...formatCaveats(
@@ -50,42 +60,52 @@ export function buildComparison(request: ComparisonRequest): Comparison {
     ),
     ...candidates.flatMap((side) => listCellWarnings(baseline, side)),
   ];
-  return {
+  const comparison = {
     schema: 1,
     kind,
     things: sides.map(({ cells: _, ...thing }) => thing),
     basis: basis.words,
-    confidence: intervals.confidence,
-    rows,
+    confidence: 1 - falseAlarmRate,
+    marginPercent,
+    rows: analyzed.map(({ row }) => row),
     gates: outcomes,
     warnings,
-    reason: summarize(rows, outcomes),
-    exitCode: chooseExitCode(candidates, outcomes),
+  } as const;
+  const [finding] = listFindings(comparison);
+  return {
+    ...comparison,
+    reason: summarizeGates(outcomes, kind) ?? finding?.sentence ?? 'no metric was measured in both',
+    exitCode: chooseExitCode(candidates, outcomes, request),
   };
 }
 
-function summarize(rows: readonly ComparedMetric[], gates: readonly GateOutcome[]): string {
+function summarizeGates(gates: readonly GateOutcome[], kind: Comparison['kind']): string | null {
+  if (gates.length === 0) return null;
+  const describe = (some: readonly GateOutcome[], what: string): string =>
+    `${plural(some.length, 'gate')} ${what}: ${some.map(({ text }) => text).join(', ')}`;
   const missed = gates.filter(({ outcome }) => outcome === 'missed');
-  const idle = gates.filter(({ outcome }) => outcome === 'nothing to judge');
-  const counts = (['worse', 'better'] as const)
-    .map((verdict) => ({ verdict, number: rows.filter((row) => row.verdict === verdict).length }))
-    .filter(({ number }) => number > 0)
-    .map(({ verdict, number }) => `${number} ${verdict}`);
-  const shown = counts.length === 0 ? 'no difference shown' : counts.join(', ');
-  const compared = `${shown} among ${plural(rows.length, 'metric')}`;
-  if (missed.length > 0) return `${plural(missed.length, 'gate')} missed; ${compared}`;
-  if (idle.length > 0) return `${plural(idle.length, 'gate')} without data; ${compared}`;
-  return compared;
+  if (missed.length > 0) return describe(missed, 'missed');
+  const empty = gates.filter(({ outcome }) => outcome === 'nothing to judge');
+  if (empty.length > 0) return describe(empty, 'without data');
+  const open = gates.filter(({ isInconclusive }) => isInconclusive);
+  if (open.length === 0) return describe(gates, 'met');
+  const needed = open.map(({ roundsNeeded }) => roundsNeeded);
+  return `${describe(open, 'inconclusive')}; ${formatRoundsNeeded(needed, kind)}`;
 }
 
 /**
  * Without gates the exit code is 0. With gates, an invalid candidate fails however fast it is, and
  * a gate without data must not look like a pass.
  */
-function chooseExitCode(candidates: readonly Side[], gates: readonly GateOutcome[]): number {
+function chooseExitCode(
+  candidates: readonly Side[],
+  gates: readonly GateOutcome[],
+  { failInconclusive = false }: ComparisonCriteria,
+): number {
   if (gates.length === 0) return exitCodes.valid;
   if (mergeValidity(candidates.map(({ valid }) => valid)) === 'invalid') return exitCodes.invalid;
   if (gates.some(({ outcome }) => outcome === 'missed')) return exitCodes.thresholdMissed;
-  if (gates.some(({ outcome }) => outcome === 'nothing to judge')) return exitCodes.unknown;
-  return exitCodes.valid;
+  const isUndecided = ({ outcome, isInconclusive }: GateOutcome): boolean =>
+    outcome === 'nothing to judge' || (failInconclusive && isInconclusive);
+  return gates.some(isUndecided) ? exitCodes.unknown : exitCodes.valid;
 }

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Bench, BenchRound } from '../../core/bench.ts';
+import { chooseTone } from '../../reports/comparison/findings.ts';
 import { type SavedBench, compareBenches } from './compare-benches.ts';
 import { parseGates } from './gate.ts';
-import { sampleBench } from './testing/sample-bench.ts';
+import { type SampleOptions, sampleBench } from './testing/sample-bench.ts';
 
 const none = { gates: [], metrics: [] } as const;
 
@@ -18,7 +19,7 @@ describe('a comparison of benchmarks', () => {
     const throughput = rows.filter(({ figure }) => figure === 'throughput');
     expect(throughput.map(({ verdict }) => verdict)).toEqual(['worse', 'worse']);
     expect(throughput[0]!.change!.estimate).toBeCloseTo(-25, -1);
-    expect(reason).toMatch(/^\d worse/u);
+    expect(reason).toMatch(/^old: 1\.\d\d to 1\.\d\d times new's throughput in 2 of 2 cells$/u);
     expect(exitCode).toBe(0);
   });
 
@@ -68,7 +69,7 @@ describe('a comparison of benchmarks', () => {
     expect(throughput).toMatchObject({ rounds: { baseline: 6, candidate: 6 }, verdict: 'better' });
     expect(throughput?.change?.estimate).toBeCloseTo(15, 0);
     expect(warnings).toContain(
-      'paxos, n3 c16 r0.5 v16: 1 of 8 rounds could not be measured (n1 did not start)',
+      'paxos, 16 clients: 1 of 8 rounds could not be measured (n1 did not start)',
     );
   });
 
@@ -113,11 +114,59 @@ describe('a comparison of benchmarks', () => {
       metrics: [],
     });
     expect(warnings).toEqual([
-      'new, raft n3 c16 r0.5 v16: 1 of 5 rounds limited by the load generator (its threads took 0.97 of a core)',
-      'new, raft n3 c16 r0.5 v16: 1 of 5 rounds failed the check (a stale read)',
-      'new, raft n3 c16 r0.5 v16: 1 of 5 rounds never recovered to 90 % of the pre-fault throughput',
+      'new, 16 clients: 1 of 5 rounds limited by the load generator (its threads took 0.97 of a core)',
+      'new, 16 clients: 1 of 5 rounds failed the check (a stale read)',
+      'new, 16 clients: 1 of 5 rounds never recovered to 90 % of the pre-fault throughput',
     ]);
     expect(exitCode).toBe(1);
+  });
+
+  const pair = (options: Partial<SampleOptions>): [SavedBench] => [
+    saved(sampleBench({ seed: 8, subjects: ['raft', 'paxos'], ...options })),
+  ];
+
+  it('calls systems equivalent only if the intervals lie within the margin', () => {
+    const quiet = compareBenches(pair({ noise: 0.005 }), none);
+    expect(quiet.reason).toBe('equivalent: throughput of paxos and raft, within 5 %');
+    expect(chooseTone(quiet)).toBe('valid');
+    const noisy = compareBenches(pair({ noise: 0.08 }), none);
+    expect(noisy.reason).toMatch(/^inconclusive: .*about \d+ rounds would settle it$/u);
+    expect(chooseTone(noisy)).toBe('unknown');
+    expect(compareBenches(pair({ noise: 0.08 }), { ...none, marginPercent: 50 }).reason).toContain(
+      'equivalent',
+    );
+  });
+
+  it('exits with 2 on an inconclusive gate only on request', () => {
+    const criteria = { gates: parseGates('throughput<-5%'), metrics: [] };
+    const lenient = compareBenches(pair({ noise: 0.15 }), criteria);
+    expect(lenient.reason).toContain('1 gate inconclusive');
+    expect([lenient.exitCode, chooseTone(lenient)]).toEqual([0, 'unknown']);
+    const strict = { ...criteria, failInconclusive: true };
+    expect(compareBenches(pair({ noise: 0.15 }), strict).exitCode).toBe(2);
+    expect(compareBenches(pair({ noise: 0.005 }), strict).exitCode).toBe(0);
+  });
+
+  it('keeps cells that the load generator limited out of the headline', () => {
+    const [{ bench }] = pair({ speeds: { paxos: 0.5 } });
+    const limit = (clients: string): [SavedBench] => {
+      const rounds = bench.rounds.map((round) =>
+        round.cell.includes(clients)
+          ? { ...round, generator: { ...round.generator, limitedBy: 'busy' } }
+          : round,
+      );
+      return [saved({ ...bench, rounds })];
+    };
+    expect(compareBenches(limit(' c64'), none).reason).toMatch(
+      /^raft: [\d.]+ times paxos's throughput; 1 generator-limited cell left out$/u,
+    );
+    expect(compareBenches(limit(' c'), none).reason).toMatch(/^inconclusive: the load generator/u);
+  });
+
+  it('has wider intervals if the number of rounds depended on the results', () => {
+    const [{ bench }] = pair({});
+    const high = (of: Bench) => compareBenches([saved(of)], none).rows[0]!.change!.high!;
+    expect(high({ ...bench, isStaged: true })).toBeGreaterThan(high(bench));
   });
 
   it('compares fault costs if faults were injected', () => {

@@ -2,10 +2,16 @@ import type { Bench } from '../../core/bench.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { benchToSide, listSubjects } from './bench-side.ts';
 import { type Basis, pairCells } from './compare-sides.ts';
-import { type ComparisonRequest, buildComparison } from './build-comparison.ts';
+import {
+  type ComparisonCriteria,
+  type ComparisonRequest,
+  buildComparison,
+} from './build-comparison.ts';
+import { computeMean, computeVariance } from './intervals.ts';
 import { isRatio } from './metrics.ts';
 import type { Side } from './sides.ts';
 import { minSessions, estimateRatioSpread } from './spread.ts';
+import { falseAlarmRate, findStageAlpha } from './stages.ts';
 import { listFactDifferences } from './warnings.ts';
 
 /** A saved benchmark and its directory. */
@@ -18,14 +24,12 @@ export interface SavedBench {
   readonly siblings?: readonly Bench[];
 }
 
-export type ComparisonCriteria = Pick<ComparisonRequest, 'gates' | 'metrics' | 'intervals'>;
-
 /** Basis for systems whose rounds were interleaved in one benchmark. */
 const interleavedBasis: Basis = {
   paired: true,
   betweenSessions: () => 0,
   words:
-    'The systems were interleaved in one benchmark, so rounds are compared in pairs and machine drift affects both equally. Confidence intervals are bootstrapped over these pairs.',
+    'The systems were interleaved in one benchmark, so rounds are compared in pairs and machine drift affects both equally. Each change is a geometric mean of their ratios, with a t interval.',
 };
 
 /**
@@ -53,25 +57,30 @@ function separateSessionsBasis(first: SavedBench, named: boolean): Basis {
       const samples = cells
         .filter((cell) => cell.key === key)
         .map(({ rounds }) => (rounds[figure] ?? []).filter((value) => value !== null));
-      const usable = samples.filter((values) => values.length > 1 && meanOf(values) > 0);
-      const within = usable.map((values) => varianceOfMean(values) / meanOf(values) ** 2);
+      const usable = samples.filter((values) => values.length > 1 && computeMean(values) > 0);
+      const within = usable.map(
+        (values) => computeVariance(values) / values.length / computeMean(values) ** 2,
+      );
       return Math.max(
         minSessionSpread,
-        estimateRatioSpread(usable.map(meanOf), within) ?? defaultSessionSpread,
+        estimateRatioSpread(usable.map(computeMean), within) ?? defaultSessionSpread,
       );
     },
-    words: `These benchmarks ran at different times, so changes on the machine may appear as a difference; ${allowed}. Measure both systems in one benchmark for a more reliable result. Confidence intervals are bootstrapped over the rounds of each.`,
+    words: `These benchmarks ran at different times, so changes on the machine may appear as a difference; ${allowed}. Measure both systems in one benchmark for a more reliable result. Each change is a ratio of geometric means, with a t interval.`,
   };
 }
 
-function meanOf(values: readonly number[]): number {
-  return values.reduce((sum, each) => sum + each, 0) / values.length;
-}
-
-function varianceOfMean(values: readonly number[]): number {
-  const mean = meanOf(values);
-  const squares = values.reduce((sum, each) => sum + (each - mean) ** 2, 0);
-  return squares / (values.length * (values.length - 1));
+/** An open loop fixes the throughput, so its headline is about latency. */
+function chooseMethod({
+  cells,
+  rounds,
+  isStaged,
+}: Bench): Pick<ComparisonRequest, 'headline' | 'alpha'> {
+  const lastRound = Math.max(0, ...rounds.map(({ round }) => round));
+  return {
+    headline: cells.every(({ load }) => load.kind === 'open') ? 'p99' : 'throughput',
+    alpha: isStaged === true ? findStageAlpha(lastRound) : falseAlarmRate,
+  };
 }
 
 /**
@@ -90,6 +99,7 @@ export function compareBenches(
     benchToSide(bench, { label, path, named: several });
   return buildComparison({
     ...criteria,
+    ...chooseMethod((others.at(-1) ?? first).bench),
     kind: 'benches',
     basis: separateSessionsBasis(first, several),
     sides: [side(first), ...others.map(side)],
@@ -117,6 +127,7 @@ function compareSubjects({ bench, path }: SavedBench, criteria: ComparisonCriter
     benchToSide(bench, { label: subject, path, subject, named: false });
   return buildComparison({
     ...criteria,
+    ...chooseMethod(bench),
     kind: 'benches',
     basis: interleavedBasis,
     sides: [side(first), ...others.map(side)],

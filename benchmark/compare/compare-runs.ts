@@ -1,9 +1,8 @@
 import type { JsonObject } from '../../core/json.ts';
 import type { PlannedFault, Run, RunStats } from '../../core/run.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
-import type { ComparisonCriteria } from './compare-benches.ts';
 import type { Basis } from './compare-sides.ts';
-import { buildComparison } from './build-comparison.ts';
+import { type ComparisonCriteria, buildComparison } from './build-comparison.ts';
 import { isRatio } from './metrics.ts';
 import { minRounds } from './intervals.ts';
 import { runMetrics, runToSide, repeatedRunsToSide } from './run-side.ts';
@@ -45,9 +44,10 @@ function blockBasis(paired: boolean, { runs: [baseline], siblings }: RunGroup): 
       : `the intervals allow for a standard deviation of ${percent}.`;
   return {
     paired,
+    hasBlocks: true,
     betweenSessions,
     words:
-      `One run each. Both are split into time blocks, which are compared with ${beside}. Confidence intervals are bootstrapped over these blocks. ` +
+      `One run each. Both are split into time blocks, which are compared with ${beside}. ` +
       `One run cannot show how much runs differ, so this is less certain; ${allowance} ` +
       'To detect smaller changes, use several runs of each (joined by commas) or dtest bench.',
   };
@@ -57,7 +57,7 @@ const repetitionBasis: Basis = {
   paired: false,
   betweenSessions: (figure) => (isRatio(figure) ? 0.02 : 0),
   words:
-    'Several runs of each. Confidence intervals are bootstrapped over the runs and allow for a standard deviation of 2 % between sessions.',
+    'Several runs of each. Each change is a ratio of geometric means, with a t interval that allows for a standard deviation of 2 % between sessions.',
 };
 
 /** Compares groups of runs with the first group. */

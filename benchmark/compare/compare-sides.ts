@@ -1,18 +1,21 @@
-import type { Change, ComparedMetric, MetricVerdict } from '../../reports/comparison/comparison.ts';
-import { type MetricSpec, findMetric } from './metrics.ts';
+import type { ComparedMetric } from '../../reports/comparison/comparison.ts';
 import {
   type Interval,
-  type IntervalOptions,
   type MetricSamples,
   computeIntervals,
-  defaultIntervalOptions,
+  computeMean,
+  usesLogarithms,
 } from './intervals.ts';
+import { type MetricSpec, findMetric } from './metrics.ts';
+import { concludeMetric } from './outcome.ts';
 import type { Cell, Side } from './sides.ts';
 
 /** The statistical assumptions of a comparison. */
 export interface Basis {
   /** Whether round i of both sides ran back to back. */
   readonly paired: boolean;
+  /** Whether the rounds are time blocks of one run, whose total is what matters. */
+  readonly hasBlocks?: boolean;
   /**
    * Standard deviation of a metric between two identical sessions: a fraction for metrics compared
    * by ratio, and in the metric's unit for those compared by difference.
@@ -26,35 +29,53 @@ export interface CompareSidesOptions {
   readonly basis: Basis;
   /** Metric names; see `metrics.ts`. */
   readonly metrics: readonly string[];
-  readonly intervals?: IntervalOptions;
+  /** The metrics that a gate or the headline uses. */
+  readonly primary: readonly string[];
+  /** The probability of a false alarm in any primary row. */
+  readonly alpha: number;
+  readonly marginPercent: number;
+}
+
+/** A row of the comparison, with the interval that it was derived from. */
+export interface AnalyzedMetric {
+  readonly row: ComparedMetric;
+  readonly interval: Interval | null;
 }
 
 interface PendingRow {
-  readonly row: Omit<ComparedMetric, 'change' | 'verdict'>;
+  readonly row: Omit<ComparedMetric, 'change' | 'verdict' | 'outcome' | 'isPrimary'>;
   readonly spec: MetricSpec;
   readonly measured: MetricSamples;
 }
 
 /**
  * Compares each metric of each candidate with the baseline, in cells with the same key. The
- * confidence intervals are simultaneous.
+ * intervals of all primary metrics are simultaneous, and so are those of each other metric.
  */
 export function compareSides(
   [baseline, ...candidates]: readonly [Side, ...Side[]],
-  { basis, metrics, intervals = defaultIntervalOptions }: CompareSidesOptions,
-): readonly ComparedMetric[] {
-  const found = candidates.flatMap((side) =>
+  { basis, metrics, primary, alpha, marginPercent }: CompareSidesOptions,
+): readonly AnalyzedMetric[] {
+  const pending = candidates.flatMap((side) =>
     pairCells(baseline, side).flatMap(({ before, after }) =>
       metrics.flatMap((figure) => prepareRow({ before, after, figure, side }, basis)),
     ),
   );
-  const computed = computeIntervals(
-    found.map(({ measured }) => measured),
-    intervals,
+  const isPrimary = ({ row }: PendingRow): boolean => primary.includes(row.figure);
+  const families = Map.groupBy(pending, (each) => (isPrimary(each) ? null : each.row.figure));
+  const intervals = new Map(
+    [...families.values()].flatMap((family) => {
+      const computed = computeIntervals(
+        family.map(({ measured }) => measured),
+        alpha,
+      );
+      return family.map((each, at) => [each, computed[at] ?? null] as const);
+    }),
   );
-  return found.map(({ row, spec }, at) => {
-    const interval = computed[at] ?? null;
-    return { ...row, change: changeOf(spec, interval), verdict: verdictOf(spec, interval) };
+  return pending.map((each) => {
+    const interval = intervals.get(each) ?? null;
+    const conclusion = concludeMetric(each.spec, interval, marginPercent);
+    return { row: { ...each.row, ...conclusion, isPrimary: isPrimary(each) }, interval };
   });
 }
 
@@ -91,24 +112,35 @@ function prepareRow({ before, after, figure, side }: RowRequest, basis: Basis): 
   const baseline = kept(earlier, later);
   const candidate = kept(later, earlier);
   const sessions = basis.betweenSessions(figure, before);
+  const effect =
+    spec.effect === 'ratio' && basis.hasBlocks === true ? 'ratio of means' : spec.effect;
+  const isGeometric = usesLogarithms({ baseline, candidate, effect });
+  const average = (values: readonly number[]): number | null => {
+    if (values.length === 0) return null;
+    return isGeometric ? Math.exp(computeMean(values.map(Math.log))) : computeMean(values);
+  };
+  const isLimited = before.isGeneratorLimited === true || after.isGeneratorLimited === true;
   return [
     {
       row: {
         thing: side.label,
         cell: after.name,
+        cellLabel: after.label,
         figure,
         unit: spec.unit,
         better: spec.better,
-        baseline: meanOf(baseline),
-        candidate: meanOf(candidate),
+        baseline: average(baseline),
+        candidate: average(candidate),
         rounds: { baseline: baseline.length, candidate: candidate.length },
+        ...(isLimited && { isGeneratorLimited: true }),
       },
       spec,
       measured: {
         baseline,
         candidate,
         paired,
-        effect: spec.effect,
+        effect,
+        pool: JSON.stringify([side.label, figure]),
         beyondRounds: Math.hypot(spec.resolution, sessions),
       },
     },
@@ -117,35 +149,4 @@ function prepareRow({ before, after, figure, side }: RowRequest, basis: Basis): 
 
 function isMeasured(value: number | null | undefined): value is number {
   return value !== null && value !== undefined && Number.isFinite(value);
-}
-
-function meanOf(values: readonly number[]): number | null {
-  if (values.length === 0) return null;
-  return values.reduce((sum, each) => sum + each, 0) / values.length;
-}
-
-function changeOf({ effect }: MetricSpec, interval: Interval | null): Change | null {
-  if (interval === null) return null;
-  const { estimate, low, high } = interval;
-  if (effect === 'difference') {
-    return { kind: 'points', estimate, low: finite(low), high: finite(high) };
-  }
-  const percent = (logarithm: number): number => 100 * Math.expm1(logarithm);
-  return {
-    kind: 'percent',
-    estimate: percent(estimate),
-    low: low === -Infinity ? null : percent(low),
-    high: finite(percent(high)),
-  };
-}
-
-function finite(value: number): number | null {
-  return Number.isFinite(value) ? value : null;
-}
-
-function verdictOf({ better }: MetricSpec, interval: Interval | null): MetricVerdict {
-  if (interval === null) return 'untold';
-  const { low, high } = interval;
-  if (low <= 0 && high >= 0) return 'no difference shown';
-  return low > 0 === (better === 'higher') ? 'better' : 'worse';
 }

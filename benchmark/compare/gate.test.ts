@@ -1,21 +1,35 @@
 import { describe, expect, it } from 'vitest';
-import type { ComparedMetric } from '../../reports/comparison/comparison.ts';
+import { compareSides } from './compare-sides.ts';
 import { evaluateGate, parseGates } from './gate.ts';
+import type { Side } from './sides.ts';
 
-function row(part: Partial<ComparedMetric>): ComparedMetric {
-  return {
-    thing: 'new',
-    cell: 'c64',
-    figure: 'p99',
-    unit: 'ms',
-    better: 'lower',
-    baseline: 10,
-    candidate: 12,
-    rounds: { baseline: 5, candidate: 5 },
-    change: { kind: 'percent', estimate: 20, low: 12, high: 29 },
-    verdict: 'worse',
-    ...part,
-  };
+/** Evaluates `p99>+10%` for cells in which the baseline always takes 10 ms. */
+function evaluate(cells: Record<string, number[]>, metric = 'p99') {
+  const side = (label: string, pick: (values: number[]) => number[]): Side => ({
+    label,
+    paths: [],
+    startedAt: '',
+    command: '',
+    valid: 'valid',
+    cells: Object.entries(cells).map(([name, values]) => ({
+      name,
+      label: name,
+      key: name,
+      rounds: { [metric]: pick(values) },
+      caveats: [],
+    })),
+  });
+  const analyzed = compareSides(
+    [side('old', (values) => values.map(() => 10)), side('new', (values) => values)],
+    {
+      basis: { paired: true, betweenSessions: () => 0, words: '' },
+      metrics: [metric],
+      primary: [metric],
+      alpha: 0.05,
+      marginPercent: 5,
+    },
+  );
+  return evaluateGate(parseGates('p99>+10%')[0]!, analyzed);
 }
 
 describe('a gate', () => {
@@ -48,33 +62,32 @@ describe('a gate', () => {
     expect(() => parseGates(text)).toThrow(why);
   });
 
-  const [gate] = parseGates('p99>+10%');
-
   it.each([
-    ['missed', 'beyond the limit, and shown', row({})],
-    [
-      'not shown',
-      'beyond the limit, but not significant',
-      row({
-        change: { kind: 'percent', estimate: 20, low: -5, high: 52 },
-        verdict: 'no difference shown',
-      }),
-    ],
-    [
-      'met',
-      'worse, but within the limit',
-      row({ change: { kind: 'percent', estimate: 6, low: 2, high: 9 } }),
-    ],
-    ['nothing to judge', 'untold', row({ change: null, verdict: 'untold' })],
-    ['nothing to judge', 'another metric', row({ figure: 'p50' })],
-  ] as const)('is %s if the change is %s', (outcome, _, found) => {
-    expect(evaluateGate(gate!, [found]).outcome).toBe(outcome);
+    ['missed', false, 'beyond the limit and significant', [11.9, 12, 12.1]],
+    ['not shown', true, 'beyond the limit, but not significant', [9, 12, 16]],
+    ['met', true, 'small, but the interval reaches beyond the limit', [9, 10, 11]],
+    ['met', false, 'worse, but within the limit', [10.55, 10.6, 10.65]],
+    ['nothing to judge', true, 'based on two rounds', [20, 20]],
+  ] as const)(
+    'is %s (inconclusive: %s) if the change is %s',
+    (outcome, isInconclusive, _, values) => {
+      expect(evaluate({ c64: [...values] })).toMatchObject({ outcome, isInconclusive });
+    },
+  );
+
+  it('has no data if its metric was not measured', () => {
+    expect(evaluate({ c64: [12, 12, 12] }, 'p50').outcome).toBe('nothing to judge');
+  });
+
+  it('proposes a number of rounds that settles it', () => {
+    const { roundsNeeded } = evaluate({ c64: [9, 10, 11] });
+    expect(roundsNeeded).toBe(7);
+    expect(evaluate({ c64: [9, 10, 11, 9, 10, 11, 9, 10, 11] }).isInconclusive).toBe(false);
   });
 
   it('fails on its worst cell and names it', () => {
-    const calm = row({ cell: 'c1', change: { kind: 'percent', estimate: 0, low: -2, high: 2 } });
-    const { outcome, reasons } = evaluateGate(gate!, [calm, row({})]);
+    const { outcome, reasons } = evaluate({ c1: [10, 10, 10], c64: [12, 12, 12] });
     expect(outcome).toBe('missed');
-    expect(reasons).toEqual(['p99 of c64: 10 ms → 12 ms, +20 % (+12 … +29 %)']);
+    expect(reasons).toEqual(['p99, c64: 10 ms → 12 ms, +20 % (+19 … +21 %)']);
   });
 });

@@ -1,6 +1,8 @@
-import type { ComparedMetric, GateOutcome } from '../../reports/comparison/comparison.ts';
+import type { GateOutcome } from '../../reports/comparison/comparison.ts';
 import { formatChange } from '../../reports/comparison/format.ts';
+import type { AnalyzedMetric } from './compare-sides.ts';
 import { formatMetricNames, findMetric } from './metrics.ts';
+import { countRoundsNeeded, getGateTolerance, isWithin, measureSlack } from './outcome.ts';
 
 /** A regression limit such as `p99>+10%`. A larger regression misses the gate. */
 export interface Gate {
@@ -73,30 +75,46 @@ function assertReachable({ text, figure, limit }: Gate): void {
 
 /**
  * Evaluates a gate. It is missed only if the change exceeds the limit and is statistically
- * significant. A change that exceeds the limit but is not significant is reported as `not shown`.
+ * significant. Otherwise it is inconclusive, unless every interval rules out such a change.
  */
 export function evaluateGate(
   { text, figure, limit }: Gate,
-  rows: readonly ComparedMetric[],
+  metrics: readonly AnalyzedMetric[],
 ): GateOutcome {
-  const matching = rows.filter((row) => row.figure === figure);
-  const conclusive = matching.filter(({ verdict }) => verdict !== 'untold');
-  if (conclusive.length === 0) {
+  const spec = findMetric(figure);
+  const matching = metrics.filter(({ row }) => row.figure === figure);
+  const measured = matching.flatMap(({ row, interval }) =>
+    interval === null ? [] : { row, interval },
+  );
+  if (spec === undefined || measured.length === 0) {
     const why =
       matching.length === 0
         ? `no round measured ${figure}`
         : `fewer than three rounds of each measured ${figure}`;
-    return { text, outcome: 'nothing to judge', reasons: [why] };
+    return { text, outcome: 'nothing to judge', isInconclusive: true, reasons: [why] };
   }
-  const beyond = conclusive.filter(({ change }) =>
-    isBeyond(change?.estimate ?? 0, limit, matching),
+  const tolerance = getGateTolerance(spec, limit);
+  const beyond = measured.filter(({ interval }) => measureSlack(interval, tolerance) < 0);
+  const missed = beyond.filter(({ row }) => row.verdict === 'worse');
+  if (missed.length > 0) {
+    const reasons = missed.map(({ row }) => formatChange(row));
+    return { text, outcome: 'missed', isInconclusive: false, reasons };
+  }
+  const outcome = beyond.length > 0 ? 'not shown' : 'met';
+  const open = matching.filter(
+    ({ interval }) => interval === null || !isWithin(interval, tolerance),
   );
-  const missed = beyond.filter(({ verdict }) => verdict === 'worse');
-  if (missed.length > 0) return { text, outcome: 'missed', reasons: missed.map(formatChange) };
-  if (beyond.length > 0) return { text, outcome: 'not shown', reasons: beyond.map(formatChange) };
-  return { text, outcome: 'met', reasons: [] };
-}
-
-function isBeyond(estimate: number, limit: number, [row]: readonly ComparedMetric[]): boolean {
-  return row?.better === 'higher' ? estimate < limit : estimate > limit;
+  if (open.length === 0) return { text, outcome, isInconclusive: false, reasons: [] };
+  const needed = open.map(({ interval }) => {
+    if (interval === null) return null;
+    const slack = measureSlack(interval, tolerance);
+    return countRoundsNeeded(interval, slack < 0 ? Math.abs(interval.estimate) : slack);
+  });
+  return {
+    text,
+    outcome,
+    isInconclusive: true,
+    roundsNeeded: needed.includes(null) ? null : Math.max(...needed.map((each) => each ?? 0)),
+    reasons: open.map(({ row }) => formatChange(row)),
+  };
 }

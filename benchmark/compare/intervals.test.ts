@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { rngOf } from '../../core/rng.ts';
-import { sampleNormal } from './resample.ts';
+import { sampleNormal } from './testing/normal.ts';
 import { type MetricSamples, minRounds, computeIntervals } from './intervals.ts';
 
-const few = { confidence: 0.95, resamples: 400 } as const;
+const alpha = 0.05;
 
 function measured(part: Partial<MetricSamples>): MetricSamples {
   const values = { baseline: [98, 100, 102], candidate: [98, 100, 102] };
@@ -18,24 +18,50 @@ describe('confidence intervals over rounds', () => {
       maxLength: 12,
     });
     fc.assert(
-      fc.property(samples, samples, fc.integer(), (baseline, candidate, seed) => {
-        const [there] = computeIntervals([measured({ baseline, candidate })], { ...few, seed });
-        const [back] = computeIntervals([measured({ baseline: candidate, candidate: baseline })], {
-          ...few,
-          seed,
-        });
+      fc.property(samples, samples, (baseline, candidate) => {
+        const [there] = computeIntervals([measured({ baseline, candidate })], alpha);
+        const [back] = computeIntervals(
+          [measured({ baseline: candidate, candidate: baseline })],
+          alpha,
+        );
         expect(there!.low).toBeLessThanOrEqual(there!.estimate);
         expect(there!.high).toBeGreaterThanOrEqual(there!.estimate);
         expect(back!.estimate).toBeCloseTo(-there!.estimate, 9);
       }),
-      { numRuns: 30 },
+      { numRuns: 30, seed: 1 },
     );
   });
 
-  it('are the same for the same seed', () => {
-    const metrics = [measured({}), measured({ candidate: [90, 80, 85, 88] })];
-    const options = { ...few, seed: 7 };
-    expect(computeIntervals(metrics, options)).toEqual(computeIntervals(metrics, options));
+  it('are the paired t interval of the log ratios for a single cell', () => {
+    const candidate = [1, 2, 3].map((exponent) => 100 * Math.exp(exponent));
+    const [interval] = computeIntervals(
+      [measured({ baseline: [100, 100, 100], candidate, paired: true })],
+      alpha,
+    );
+    expect(interval!.estimate).toBeCloseTo(2, 9);
+    expect(interval!.high - 2).toBeCloseTo(4.303 / Math.sqrt(3), 3);
+  });
+
+  it('are narrower in a pool, but a noisy cell keeps its own variance', () => {
+    const widths = (pool?: string): number[] =>
+      computeIntervals(
+        [1.01, 1.01, 1.01, 1.5].map((spread) =>
+          measured({
+            candidate: [100 / spread, 100, 100 * spread],
+            baseline: [100, 100, 100],
+            paired: true,
+            ...(pool && { pool }),
+          }),
+        ),
+        alpha,
+      ).map((each) => each!.high - each!.estimate);
+    expect(widths('throughput')[3]).toBeLessThan(widths()[3]! / 2);
+    expect(widths('throughput')[3]).toBeCloseTo((3.206 * Math.log(1.5)) / Math.sqrt(3), 3);
+  });
+
+  it('compare arithmetic means if a round is zero', () => {
+    const [interval] = computeIntervals([measured({ candidate: [0, 50, 100] })], alpha);
+    expect(Math.exp(interval!.estimate)).toBeCloseTo(0.5, 9);
   });
 
   it('do not change with the unit of a ratio', () => {
@@ -44,8 +70,8 @@ describe('confidence intervals over rounds', () => {
         baseline: [1, 1.1, 1.2, 1.05].map((each) => each * by),
         candidate: [1.2, 1.3, 1.1, 1.4].map((each) => each * by),
       });
-    const [one] = computeIntervals([scaled(1)], { ...few, seed: 1 });
-    const [thousand] = computeIntervals([scaled(1000)], { ...few, seed: 1 });
+    const [one] = computeIntervals([scaled(1)], alpha);
+    const [thousand] = computeIntervals([scaled(1000)], alpha);
     expect(thousand!.low).toBeCloseTo(one!.low, 9);
     expect(thousand!.high).toBeCloseTo(one!.high, 9);
   });
@@ -56,14 +82,12 @@ describe('confidence intervals over rounds', () => {
       measured({ candidate: [0, 0, 0] }),
       measured({ candidate: [] }),
     ];
-    expect(computeIntervals(none, { ...few, seed: 1 })).toEqual([null, null, null]);
+    expect(computeIntervals(none, alpha)).toEqual([null, null, null]);
   });
 
   it('have zero width without variance, and still show a constant difference', () => {
     const constant = measured({ baseline: [4, 4, 4], candidate: [5, 5, 5], effect: 'difference' });
-    expect(computeIntervals([constant], { ...few, seed: 1 })).toEqual([
-      { estimate: 1, low: 1, high: 1 },
-    ]);
+    expect(computeIntervals([constant], alpha)).toMatchObject([{ estimate: 1, low: 1, high: 1 }]);
   });
 
   it('cancel out shared drift if rounds are paired', () => {
@@ -72,15 +96,15 @@ describe('confidence intervals over rounds', () => {
       baseline: drifting,
       candidate: drifting.map((each, at) => each * (1.05 + 0.002 * (at % 3))),
     };
-    const [apart] = computeIntervals([measured(pair)], { ...few, seed: 1 });
-    const [beside] = computeIntervals([measured({ ...pair, paired: true })], { ...few, seed: 1 });
+    const [apart] = computeIntervals([measured(pair)], alpha);
+    const [beside] = computeIntervals([measured({ ...pair, paired: true })], alpha);
     expect(apart!.low).toBeLessThan(0);
     expect(beside!.low).toBeGreaterThan(0);
   });
 
   it('reject paired samples of different sizes', () => {
     const odd = measured({ paired: true, candidate: [1, 2, 3, 4] });
-    expect(() => computeIntervals([odd], { ...few, seed: 1 })).toThrow('as many rounds of both');
+    expect(() => computeIntervals([odd], alpha)).toThrow('as many rounds of both');
   });
 });
 
@@ -119,7 +143,7 @@ function missedShare({ rounds, metrics, paired, draw }: World, trueEffect: numbe
     const all = baseline.map((own, at) =>
       measured({ baseline: own, candidate: candidate[at]!, paired }),
     );
-    const intervals = computeIntervals(all, { seed: trial, confidence: 0.95, resamples: 250 });
+    const intervals = computeIntervals(all, alpha);
     const truth = Math.log(trueEffect);
     if (intervals.some((each) => each !== null && (each.low > truth || each.high < truth)))
       missed++;

@@ -1,19 +1,23 @@
-import { type Rng, rngOf } from '../../core/rng.ts';
-import { type Resample, createResample, sampleNormal } from './resample.ts';
+import { findCriticalValue } from '../../core/student-t.ts';
 
-/** One metric, measured in several rounds of a baseline and a candidate. */
+/** One metric of one cell, measured in several rounds of a baseline and a candidate. */
 export interface MetricSamples {
   readonly baseline: readonly number[];
   readonly candidate: readonly number[];
   /** Whether round i of both sides ran back to back, so that drift affects both. */
   readonly paired: boolean;
-  /** Whether the effect is a ratio, or a difference in the metric's unit. */
-  readonly effect: 'ratio' | 'difference';
+  /**
+   * `ratio` compares geometric means. `ratio of means` compares arithmetic means, for rounds that
+   * are parts of one measurement. `difference` is in the metric's unit.
+   */
+  readonly effect: 'ratio' | 'ratio of means' | 'difference';
   /**
    * Standard deviation of the effect that is not visible in the rounds: measurement resolution and
    * session-to-session variation. For a ratio it is a fraction.
    */
   readonly beyondRounds: number;
+  /** Ratios with the same pool are expected to be about equally noisy. */
+  readonly pool?: string;
 }
 
 /** A confidence interval: natural logarithms for a ratio, the metric's unit for a difference. */
@@ -21,165 +25,137 @@ export interface Interval {
   readonly estimate: number;
   readonly low: number;
   readonly high: number;
+  /** Predicts the half-width of the interval for another number of rounds. */
+  readonly predictHalfWidth: (rounds: number) => number;
 }
-
-export interface IntervalOptions {
-  readonly seed: number;
-  /** Probability that all intervals simultaneously contain their true values. */
-  readonly confidence: number;
-  readonly resamples: number;
-}
-
-export const defaultIntervalOptions: IntervalOptions = {
-  seed: 1,
-  confidence: 0.95,
-  resamples: 4000,
-};
 
 /** Fewer rounds give no usable variance estimate. */
 export const minRounds = 3;
 
 /**
- * Computes simultaneous confidence intervals with a studentized bootstrap over rounds (Hall 1988).
- * The critical value is the `confidence` quantile of the largest studentized deviation over all
- * metrics (Westfall and Young 1993; Romano and Wolf 2005). At 95 %, two identical systems therefore
- * show a difference in at most 1 of 20 comparisons. Unlike with the Bonferroni correction,
- * correlated metrics barely widen the intervals. An entry is `null` if it has too few rounds, or a
- * ratio with a mean that is not positive.
+ * The most degrees of freedom that a cell takes from the others in its pool. Cells are not equally
+ * noisy, so more would make the intervals of the noisiest one too narrow.
+ */
+const maxBorrowedDegrees = 6;
+
+/**
+ * Computes t intervals that all contain their true values with probability `1 - alpha`
+ * (Bonferroni). A few rounds say little about a cell's variance, so it is combined with that of the
+ * other cells in its pool, as in the moderated t-test (Smyth 2004), but never lowered. An entry is
+ * `null` if it has too few rounds, or a ratio with a mean that is not positive.
  */
 export function computeIntervals(
   measured: readonly MetricSamples[],
-  { seed, confidence, resamples }: IntervalOptions = defaultIntervalOptions,
+  alpha: number,
 ): readonly (Interval | null)[] {
-  const estimates = measured.map(estimateMetric);
-  const usable = estimates.filter((each) => each !== null);
-  if (usable.length === 0) return estimates.map(() => null);
-  const furthest = new Float64Array(resamples);
-  const rng = rngOf(seed, 'rounds');
-  const rounds = Math.max(...usable.map(({ maxRounds }) => maxRounds));
-  for (let at = 0; at < resamples; at++) {
-    const draws = { baseline: createResample(rng, rounds), candidate: createResample(rng, rounds) };
-    let worst = 0;
-    for (const figure of usable) worst = Math.max(worst, studentizedDistance(figure, draws, rng));
-    furthest[at] = worst;
-  }
-  furthest.sort();
-  const limit = furthest[Math.min(resamples - 1, Math.ceil(confidence * (resamples + 1)) - 1)] ?? 0;
-  return estimates.map((each) => (each === null ? null : intervalAround(each, limit)));
+  const effects = measured.map(estimateEffect);
+  const usable = effects.filter((each) => each !== null);
+  const pools = Map.groupBy(usable, ({ pool }) => pool);
+  return effects.map((effect) => {
+    if (effect === null) return null;
+    const pool = effect.pool === undefined ? [] : (pools.get(effect.pool) ?? []);
+    const others = pool.filter((each) => each !== effect);
+    return buildInterval(effect, others, alpha / usable.length);
+  });
 }
 
-interface Sample {
-  readonly values: Float64Array;
-  readonly mean: number;
-  /** Buffer for resampled values. */
-  readonly drawn: Float64Array;
-}
-
-interface MetricEstimate {
-  readonly baseline: Sample;
-  readonly candidate: Sample;
-  readonly measured: MetricSamples;
-  readonly maxRounds: number;
+interface Effect {
   readonly estimate: number;
-  readonly error: number;
+  /** The variance of the estimate is `variance / rounds`. */
+  readonly variance: number;
+  /** The harmonic mean of the rounds of both sides. */
+  readonly rounds: number;
+  readonly degrees: number;
+  readonly beyondRounds: number;
+  readonly pool: string | undefined;
 }
 
-function estimateMetric(measured: MetricSamples): MetricEstimate | null {
-  const { paired, effect } = measured;
-  const baseline = sampleOf(measured.baseline);
-  const candidate = sampleOf(measured.candidate);
-  const count = baseline.values.length;
-  const others = candidate.values.length;
-  if (paired && count !== others) {
-    throw new Error(`expected as many rounds of both in pairs, got ${count} and ${others}`);
+function estimateEffect(samples: MetricSamples): Effect | null {
+  const { paired, effect, beyondRounds } = samples;
+  const counts = [samples.baseline.length, samples.candidate.length] as const;
+  if (paired && counts[0] !== counts[1]) {
+    throw new Error(`expected as many rounds of both in pairs, got ${counts.join(' and ')}`);
   }
-  if (Math.min(count, others) < minRounds) return null;
-  if (effect === 'ratio' && !(baseline.mean > 0 && candidate.mean > 0)) return null;
-  const estimate = effectOf(effect, baseline.mean, candidate.mean);
-  const means = { baseline: baseline.mean, candidate: candidate.mean };
-  const error = standardError(
-    measured,
-    { baseline: baseline.values, candidate: candidate.values },
-    means,
-  );
-  return { baseline, candidate, measured, maxRounds: Math.max(count, others), estimate, error };
-}
-
-function sampleOf(rounds: readonly number[]): Sample {
-  const values = Float64Array.from(rounds);
-  return { values, mean: meanOf(values), drawn: new Float64Array(values.length) };
-}
-
-/**
- * Returns the distance of a resample's effect from the estimate, in the resample's standard errors.
- */
-function studentizedDistance(
-  { baseline, candidate, measured, estimate }: MetricEstimate,
-  draws: { readonly baseline: Resample; readonly candidate: Resample },
-  rng: Rng,
-): number {
-  const { paired, effect, beyondRounds } = measured;
-  const means = {
-    baseline: draws.baseline.apply(baseline.values, baseline.mean, baseline.drawn),
-    candidate: (paired ? draws.baseline : draws.candidate).apply(
-      candidate.values,
-      candidate.mean,
-      candidate.drawn,
-    ),
+  if (Math.min(...counts) < minRounds) return null;
+  const scaled = toScale(samples);
+  if (scaled === null) return null;
+  const [baseline, candidate] = scaled;
+  const common = {
+    estimate: computeMean(candidate) - computeMean(baseline),
+    rounds: 2 / (1 / counts[0] + 1 / counts[1]),
+    beyondRounds,
+    pool: effect === 'difference' ? undefined : samples.pool,
   };
-  if (effect === 'ratio' && !(means.baseline > 0 && means.candidate > 0)) return Infinity;
-  const beyond = beyondRounds === 0 ? 0 : beyondRounds * sampleNormal(rng);
-  const moved = effectOf(effect, means.baseline, means.candidate) + beyond - estimate;
-  const rounds = { baseline: baseline.drawn, candidate: candidate.drawn };
-  const error = standardError(measured, rounds, means);
-  return moved === 0 ? 0 : Math.abs(moved) / error;
+  if (paired) {
+    const differences = candidate.map((value, at) => value - (baseline[at] ?? 0));
+    return { ...common, variance: computeVariance(differences), degrees: counts[0] - 1 };
+  }
+  const before = computeVariance(baseline) / counts[0];
+  const after = computeVariance(candidate) / counts[1];
+  const total = before + after;
+  // Welch–Satterthwaite.
+  const degrees = total ** 2 / (before ** 2 / (counts[0] - 1) + after ** 2 / (counts[1] - 1));
+  return { ...common, variance: total * common.rounds, degrees: total > 0 ? degrees : 1 };
 }
 
-type Both<Value> = Readonly<Record<'baseline' | 'candidate', Value>>;
+type BothSides = readonly [baseline: readonly number[], candidate: readonly number[]];
 
-function effectOf(effect: MetricSamples['effect'], baseline: number, candidate: number): number {
-  return effect === 'ratio' ? Math.log(candidate / baseline) : candidate - baseline;
+/** Returns whether the effect is a ratio of geometric means, which needs positive values. */
+export function usesLogarithms({
+  baseline,
+  candidate,
+  effect,
+}: Pick<MetricSamples, 'baseline' | 'candidate' | 'effect'>): boolean {
+  return effect === 'ratio' && [...baseline, ...candidate].every((value) => value > 0);
 }
 
-/**
- * Returns the standard error of the effect. For the logarithm of a ratio it uses the delta method.
- */
-function standardError(
-  { paired, effect, beyondRounds }: MetricSamples,
-  { baseline, candidate }: Both<Float64Array>,
-  means: Both<number>,
-): number {
-  const units = effect === 'ratio' ? means : { baseline: 1, candidate: 1 };
-  const variance = paired
-    ? varianceOfMean(baseline.length, (at) => {
-        const own = ((candidate[at] ?? 0) - means.candidate) / units.candidate;
-        return own - ((baseline[at] ?? 0) - means.baseline) / units.baseline;
-      })
-    : varianceOfMean(
-        baseline.length,
-        (at) => ((baseline[at] ?? 0) - means.baseline) / units.baseline,
-      ) +
-      varianceOfMean(
-        candidate.length,
-        (at) => ((candidate[at] ?? 0) - means.candidate) / units.candidate,
-      );
-  return Math.sqrt(variance + beyondRounds * beyondRounds);
+/** Transforms the values so that the effect is the difference of their means. */
+function toScale({ baseline, candidate, effect }: MetricSamples): BothSides | null {
+  if (effect === 'difference') return [baseline, candidate];
+  if (usesLogarithms({ baseline, candidate, effect })) {
+    return [baseline.map(Math.log), candidate.map(Math.log)];
+  }
+  if (!(computeMean(baseline) > 0 && computeMean(candidate) > 0)) return null;
+  return [linearizeLog(baseline), linearizeLog(candidate)];
 }
 
-/** Returns the variance of the mean, given each value's deviation from the mean. */
-function varianceOfMean(count: number, distance: (at: number) => number): number {
-  let squares = 0;
-  for (let at = 0; at < count; at++) squares += distance(at) ** 2;
-  return squares / (count * (count - 1));
+/** Replaces the logarithm by its tangent at the mean (the delta method), which allows zeros. */
+function linearizeLog(values: readonly number[]): number[] {
+  const mean = computeMean(values);
+  return values.map((value) => Math.log(mean) + value / mean - 1);
 }
 
-function meanOf(values: Float64Array): number {
-  let sum = 0;
-  for (const value of values) sum += value;
-  return sum / values.length;
+function buildInterval(effect: Effect, others: readonly Effect[], alpha: number): Interval {
+  const { estimate, rounds, degrees, beyondRounds } = effect;
+  const otherDegrees = sum(others.map((each) => each.degrees));
+  const borrowed = Math.min(maxBorrowedDegrees, otherDegrees);
+  const otherVariance =
+    borrowed === 0 ? 0 : sum(others.map((each) => each.variance * each.degrees)) / otherDegrees;
+  const moderated = (degrees * effect.variance + borrowed * otherVariance) / (degrees + borrowed);
+  const variance = Math.max(effect.variance, moderated);
+  const predictHalfWidth = (count: number): number => {
+    const expectedDegrees = (degrees * (count - 1)) / (rounds - 1) + borrowed;
+    // Each source of error has its own critical value (Banerjee 1961).
+    return Math.hypot(
+      findCriticalValue(expectedDegrees, alpha) * Math.sqrt(variance / count),
+      findCriticalValue(Infinity, alpha) * beyondRounds,
+    );
+  };
+  const halfWidth = predictHalfWidth(rounds);
+  return { estimate, low: estimate - halfWidth, high: estimate + halfWidth, predictHalfWidth };
 }
 
-function intervalAround({ estimate, error }: MetricEstimate, limit: number): Interval {
-  const reach = error === 0 ? 0 : limit * error;
-  return { estimate, low: estimate - reach, high: estimate + reach };
+function sum(values: readonly number[]): number {
+  return values.reduce((total, each) => total + each, 0);
+}
+
+/** Returns the arithmetic mean, or NaN for no values. */
+export function computeMean(values: readonly number[]): number {
+  return sum(values) / values.length;
+}
+
+/** Returns the sample variance. */
+export function computeVariance(values: readonly number[]): number {
+  const mean = computeMean(values);
+  return sum(values.map((value) => (value - mean) ** 2)) / (values.length - 1);
 }

@@ -70,9 +70,7 @@ export const metricSpecs: Readonly<Record<string, MetricSpec>> = {
   },
 };
 
-/**
- * Metrics compared by default. With fewer metrics, smaller changes are statistically significant.
- */
+/** Metrics compared by default. */
 export const defaultMetrics: readonly string[] = [
   'throughput',
   'p50',

@@ -28,6 +28,7 @@ export function runToSide(run: Run, label: string): Side {
     cells: [
       {
         name: '',
+        label: '',
         key: '',
         rounds: recenter(runMetrics(results.stats), splitIntoBlocks(run)),
         caveats: collectCaveats(run),
@@ -51,6 +52,7 @@ export function repeatedRunsToSide(runs: readonly Run[], label: string): Side {
     cells: [
       {
         name: '',
+        label: '',
         key: '',
         rounds: Object.fromEntries(
           [...names].map((name) => [name, perRun.map((each) => each[name] ?? null)]),

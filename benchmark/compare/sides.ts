@@ -5,13 +5,17 @@ export type Rounds = Readonly<Record<string, readonly (number | null)[]>>;
 
 /** One combination of parameters, measured in several rounds. */
 export interface Cell {
-  /** Name shown in tables. */
+  /** The cell's id, without the system if both sides have different ones. */
   readonly name: string;
+  /** The cell in words. */
+  readonly label: string;
   /** Cells with equal keys are comparable. */
   readonly key: string;
   readonly rounds: Rounds;
   /** Reasons to distrust the cell's metrics, each as a clause. */
   readonly caveats: readonly string[];
+  /** Whether the load generator was the bottleneck in some round. */
+  readonly isGeneratorLimited?: boolean;
 }
 
 /** The baseline or a candidate of a comparison. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { rngOf } from '../../core/rng.ts';
 import { type SavedBench, compareBenches } from './compare-benches.ts';
-import { sampleNormal } from './resample.ts';
+import { sampleNormal } from './testing/normal.ts';
 import { estimateRatioSpread } from './spread.ts';
 import { sampleBench } from './testing/sample-bench.ts';
 

@@ -1,3 +1,5 @@
+import { computeMean, computeVariance } from './intervals.ts';
+
 /** Fewer sessions give no usable variance estimate. */
 export const minSessions = 4;
 
@@ -21,15 +23,9 @@ export function estimateDifferenceSpread(
   within: readonly number[] = [],
 ): number | null {
   if (samples.length < minSessions) return null;
-  const mean = meanOf(samples);
-  const squares = samples.reduce((sum, each) => sum + (each - mean) ** 2, 0);
-  const variance = squares / (samples.length - 1);
-  const withinVariance = within.length === 0 ? 0 : meanOf(within);
+  const variance = computeVariance(samples);
+  const withinVariance = within.length === 0 ? 0 : computeMean(within);
   // Small-sample correction: roughly the ratio of Student's t quantile to the normal quantile.
   const caution = 1 + 1.6 / (samples.length - 1);
   return caution * Math.sqrt(2 * Math.max(0, variance - withinVariance));
-}
-
-function meanOf(values: readonly number[]): number {
-  return values.reduce((sum, each) => sum + each, 0) / values.length;
 }

@@ -57,7 +57,7 @@ export function listCellWarnings(baseline: Side, candidate: Side): readonly stri
 export function formatCaveats({ label, cells }: Side, keys: readonly string[]): readonly string[] {
   return cells
     .filter(({ key }) => keys.includes(key))
-    .flatMap(({ name, caveats }) =>
+    .flatMap(({ label: name, caveats }) =>
       caveats.map((caveat) => `${name === '' ? label : `${label}, ${name}`}: ${caveat}`),
     );
 }

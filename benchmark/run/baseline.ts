@@ -1,26 +1,28 @@
 import { basename, dirname } from 'node:path';
 import { type SavedBench, haveCommonCell } from '../compare/compare-benches.ts';
 import { buildOverlayCharts } from '../compare/comparison-charts.ts';
-import type { Gate } from '../compare/gate.ts';
+import { listSubjects } from '../compare/bench-side.ts';
 import { minRounds } from '../compare/intervals.ts';
 import type { Bench } from '../../core/bench.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { renderComparisonPage } from '../../reports/comparison/page.ts';
 import { writeArtifacts } from '../../results/run-directory.ts';
 import { compareSources } from '../compare/command/compare.ts';
-import { parseFailOn } from '../compare/command/criteria.ts';
+import { type CriteriaOptions, parseCriteria } from '../compare/command/criteria.ts';
 import { openSources } from '../compare/command/sources.ts';
 import { UsageError, messageOf } from '../../api/failure.ts';
 import type { ResolvedBenchOptions } from './options.ts';
 
 /** A validated baseline, ready to be compared with a finished benchmark. */
 export interface Baseline {
-  /** Compares the benchmark and writes `compare.html` to its directory. */
+  /** Compares the rounds so far. Returns null if there is nothing to compare. */
+  preview(bench: Bench): Comparison | null;
+  /** Compares the finished benchmark, and writes `compare.html` if there is a baseline or a gate. */
   compare(bench: Bench, path: string): Promise<BaselineComparison>;
 }
 
 export interface BaselineComparison {
-  /** `null` if no comparison was requested or it failed. */
+  /** `null` if there is nothing to compare, or the comparison failed. */
   readonly comparison: Comparison | null;
   /** The reason why a requested comparison failed. */
   readonly notCompared: string | null;
@@ -39,10 +41,12 @@ export interface PlannedBench {
  * `--baseline`, the benchmark's systems are compared with the first one.
  */
 export async function openBaseline(
-  { baseline, failOn, store }: Pick<ResolvedBenchOptions, 'baseline' | 'failOn' | 'store'>,
+  options: Pick<ResolvedBenchOptions, 'baseline' | 'store'> & CriteriaOptions,
   planned: PlannedBench,
 ): Promise<Baseline> {
-  const gates = parseFailOn(failOn);
+  const { baseline, store } = options;
+  const criteria = parseCriteria(options);
+  const { gates } = criteria;
   const before = baseline === undefined ? null : await loadBaseline(store, baseline);
   if (gates.length > 0 && before === null && planned.subjects < 2) {
     throw new UsageError(
@@ -51,17 +55,39 @@ export async function openBaseline(
   }
   if (gates.length > 0) assertEnoughRounds(planned);
   if (before !== null) assertComparable(before, planned);
+  const isRequested = before !== null || gates.length > 0;
+  const listBenches = (bench: Bench, path: string): readonly [SavedBench, ...SavedBench[]] => {
+    const current = { bench, path, label: `${basename(dirname(path))}/${basename(path)}` };
+    return before === null ? [current] : [before, current];
+  };
+  const compareRounds = (bench: Bench, path: string): Comparison | null =>
+    isRequested || hasComparableSubjects(bench)
+      ? compareSources({ kind: 'benches', benches: listBenches(bench, path) }, criteria)
+      : null;
   return {
+    preview: (bench) => compareRounds(bench, ''),
     async compare(bench, path) {
-      if (before === null && gates.length === 0) return { comparison: null, notCompared: null };
-      const current = { bench, path, label: `${basename(dirname(path))}/${basename(path)}` };
       try {
-        return { comparison: await compareNow(before, current, gates), notCompared: null };
+        const comparison = compareRounds(bench, path);
+        if (comparison !== null && isRequested) {
+          const charts = buildOverlayCharts(listBenches(bench, path));
+          const content = await renderComparisonPage(comparison, charts);
+          await writeArtifacts({ path }, [{ path: 'compare.html', content }]);
+        }
+        return { comparison, notCompared: null };
       } catch (error) {
         return { comparison: null, notCompared: messageOf(error) };
       }
     },
   };
+}
+
+/** Failed and invalid rounds are the news of a benchmark, so a ranking must not come before them. */
+function hasComparableSubjects(bench: Bench): boolean {
+  const { rounds, failures = [], objectives } = bench;
+  const isSound =
+    failures.length === 0 && rounds.every(({ verdict }) => verdict.valid !== 'invalid');
+  return isSound && rounds.length > 0 && objectives.length === 0 && listSubjects(bench).length > 1;
 }
 
 /** Rejects gates early if there are too few rounds for a confidence interval. */
@@ -101,16 +127,4 @@ async function loadBaseline(store: string, name: string): Promise<SavedBench> {
   throw new UsageError(
     `expected --baseline to name a benchmark, got the run ${name}; dtest compare compares runs`,
   );
-}
-
-async function compareNow(
-  before: SavedBench | null,
-  current: SavedBench,
-  gates: readonly Gate[],
-): Promise<Comparison> {
-  const benches = before === null ? ([current] as const) : ([before, current] as const);
-  const comparison = compareSources({ kind: 'benches', benches }, { gates, metrics: [] });
-  const content = await renderComparisonPage(comparison, buildOverlayCharts(benches));
-  await writeArtifacts(current, [{ path: 'compare.html', content }]);
-  return comparison;
 }

@@ -9,6 +9,7 @@ import type {
 import type { Json } from '../../core/json.ts';
 import type { World } from '../../core/system.ts';
 import { warmUpRule } from '../analysis/warm-up.ts';
+import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { benchFile, writeJson } from '../../results/run-directory.ts';
 import type { BenchProgress } from './progress.ts';
 import type { RenewableGenerator } from './renewable-generator.ts';
@@ -28,6 +29,8 @@ export interface BenchContext {
   readonly journal: boolean;
   readonly signal: AbortSignal;
   readonly progress: BenchProgress;
+  /** Compares the rounds so far, to decide whether more are needed. */
+  readonly compare: (bench: Bench) => Comparison | null;
 }
 
 /** The results collected so far. */
@@ -63,6 +66,7 @@ export function buildBench(context: BenchContext, state: BenchState): Bench {
     command,
     seed: request.seed,
     warmUpRule,
+    ...(request.budgetMs !== null && { isStaged: true }),
     cells,
     rounds,
     objectives,

@@ -15,11 +15,11 @@ import { validateOptions } from '../../api/options/accept.ts';
 import type { Given } from '../../api/options/option.ts';
 import type { ProgressOptions } from '../../api/progress-options.ts';
 import { removeLeftovers } from '../../api/worlds/clean-worlds.ts';
-import { openBaseline } from './baseline.ts';
+import { type Baseline, openBaseline } from './baseline.ts';
 import { estimateDuration, formatHeading } from './estimate.ts';
 import { executeBench, planRounds } from './execute.ts';
 import { omitEmpty } from './number-lists.ts';
-import { type ResolvedBenchOptions, benchOptions } from './options.ts';
+import { type ResolvedBenchOptions, benchOptions, quickPreset } from './options.ts';
 import { type BenchStep, createBenchProgress } from './progress.ts';
 import { renderReport } from './render.ts';
 import { createRenewableGenerator } from './renewable-generator.ts';
@@ -38,7 +38,7 @@ export interface BenchResult extends Bench {
   readonly path: string;
   /** The worst verdict of all rounds. */
   readonly valid: Validity;
-  /** The comparison with the baseline or between the systems, or `null` if none was requested. */
+  /** The comparison with the baseline or between the systems, or `null` if there is none. */
   readonly comparison: Comparison | null;
   /** The reason why a requested comparison failed, otherwise `null`. */
   readonly notCompared: string | null;
@@ -55,28 +55,50 @@ export interface BenchResult extends Bench {
  */
 export async function bench(call: BenchOptions = {}): Promise<BenchResult> {
   const { signal = new AbortController().signal, onProgress, onNote, ...given } = call;
-  const options = validateOptions(benchOptions, given);
+  const options = applyPreset(given);
   const environment = await resolveEnvironment(options);
   const { subjects, rounds } = environment.request;
   const cells = [...new Set(planRounds(environment.request).map(({ cell }) => cell))];
   const baseline = await openBaseline(options, { subjects: subjects.length, rounds, cells });
-  const progressOptions = { signal, onProgress, onNote };
-  const { measured, directory } = await measureAll(options, environment, progressOptions);
+  const { measured, directory } = await measureAll(options, environment, {
+    signal,
+    onProgress,
+    onNote,
+    baseline,
+  });
   const interrupted = signal.aborted;
   return {
     ...measured,
     path: directory.path,
     valid: validityOf(measured),
     ...(await baseline.compare(measured, directory.path)),
-    notDrawn: await renderReport(measured, directory),
+    notDrawn: await renderReport(measured, directory, options.margin),
     interrupted,
   };
+}
+
+function applyPreset(given: Given<typeof benchOptions>): ResolvedBenchOptions {
+  const options = validateOptions(benchOptions, given);
+  if (options.quick !== true) return options;
+  const { concurrency, time, rounds } = quickPreset;
+  return validateOptions(benchOptions, {
+    ...given,
+    quick: false,
+    concurrency: given.concurrency ?? concurrency,
+    time: given.time ?? time,
+    rounds: given.rounds ?? rounds,
+  });
+}
+
+interface MeasureOptions extends ProgressOptions<BenchStep> {
+  readonly signal: AbortSignal;
+  readonly baseline: Baseline;
 }
 
 async function measureAll(
   options: ResolvedBenchOptions,
   { request, world, where, threads }: BenchEnvironment,
-  { signal, onProgress, onNote }: ProgressOptions<BenchStep> & { readonly signal: AbortSignal },
+  { signal, onProgress, onNote, baseline }: MeasureOptions,
 ): Promise<{ readonly measured: Bench; readonly directory: RunDirectory }> {
   const started = new Date();
   const startedAt = started.toISOString();
@@ -105,6 +127,7 @@ async function measureAll(
     name,
     command: formatBenchCommand(options, request),
     progress,
+    compare: (partial) => baseline.preview(partial),
     startedAt,
     runId: `bench-${randomUUID().slice(0, 8)}`,
     facts: { ...describeMachine(), ...speedFacts(), world: where },

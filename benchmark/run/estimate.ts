@@ -1,6 +1,7 @@
 import type { World } from '../../core/system.ts';
 import { plural, formatRoughDuration } from '../../reports/format.ts';
 import { computeRoundMs } from '../analysis/warm-up.ts';
+import { stages } from '../compare/stages.ts';
 import { planRounds } from './execute.ts';
 import { isNullSystem } from './null-systems.ts';
 import type { BenchRequest } from './request.ts';
@@ -31,17 +32,24 @@ export function formatHeading(
   request: BenchRequest,
   about: { readonly where: string; readonly estimate: Estimate; readonly directory: string },
 ): string {
-  const { subjects, rounds, seed, objectives } = request;
+  const { subjects, rounds, seed, objectives, budgetMs } = request;
   const { where, estimate, directory } = about;
   const searched = objectives.map(({ threshold }) => `the highest rate with ${threshold.text}`);
   const cells = planRounds(request).length / rounds;
   const what =
     cells === 0 ? searched : [`${plural(cells, 'cell')} × ${plural(rounds, 'round')}`, ...searched];
+  const expectedMs = estimate.rounds * estimate.roundMs;
+  const longest = stages.findLast(
+    (stage) => (expectedMs * stage.rounds) / rounds <= (budgetMs ?? 0),
+  );
+  const longestMs = (expectedMs * (longest?.rounds ?? rounds)) / rounds;
+  const extension =
+    longestMs > expectedMs ? `, up to ${formatRoughDuration(longestMs)} if inconclusive` : '';
   return [
     `dtest bench ${subjects.map(({ name }) => name).join(', ')}`,
     where,
     ...what,
-    `about ${formatRoughDuration(estimate.rounds * estimate.roundMs)}`,
+    `about ${formatRoughDuration(expectedMs)}${extension}`,
     `seed ${seed}`,
     directory,
   ].join(' · ');

@@ -4,7 +4,14 @@ import { attemptRound } from './attempt.ts';
 import { BenchInterruptedError } from './measure.ts';
 import type { BenchRequest } from './request.ts';
 import { searchAll } from './search.ts';
-import { type BenchContext, buildBench, emptyState, saveBenchState } from './bench-state.ts';
+import { chooseNextStage } from './staging.ts';
+import {
+  type BenchContext,
+  type BenchState,
+  buildBench,
+  emptyState,
+  saveBenchState,
+} from './bench-state.ts';
 
 /**
  * Runs all rounds and rate searches, and rewrites `bench.json` after every round. On Ctrl-C it
@@ -13,11 +20,10 @@ import { type BenchContext, buildBench, emptyState, saveBenchState } from './ben
 export async function executeBench(context: BenchContext): Promise<Bench> {
   const state = emptyState();
   const { request } = context;
-  const planned = planRounds(request);
-  state.cells.push(...new Set(planned.map(({ cell }) => cell)));
+  state.cells.push(...new Set(planRounds(request).map(({ cell }) => cell)));
   await saveBenchState(context, state);
   try {
-    for (const each of planned) await attemptRound(each, context, state);
+    await measureStages(context, state);
     for (const objective of request.objectives) {
       await searchAll(objective, context, state);
       await saveBenchState(context, state);
@@ -26,6 +32,33 @@ export async function executeBench(context: BenchContext): Promise<Bench> {
     if (!(error instanceof BenchInterruptedError)) throw error;
   }
   return buildBench(context, state);
+}
+
+/** Measures the planned rounds, and adds more while the comparison is inconclusive. */
+async function measureStages(context: BenchContext, state: BenchState): Promise<void> {
+  const { request, progress } = context;
+  const { budgetMs } = request;
+  const startMs = performance.now();
+  let done = 0;
+  let rounds: number | null = request.rounds;
+  while (rounds !== null) {
+    const planned = planRounds({ ...request, rounds }).filter(({ round }) => round > done);
+    if (done > 0)
+      progress.extend(planned.length, `inconclusive after ${done} rounds; continuing to ${rounds}`);
+    for (const each of planned) await attemptRound(each, context, state);
+    const isSound =
+      state.failures.length === 0 &&
+      state.rounds.every(({ verdict }) => verdict.valid !== 'invalid');
+    if (budgetMs === null || !isSound) return;
+    done = rounds;
+    const comparison = context.compare(buildBench(context, state));
+    rounds = chooseNextStage({
+      rounds,
+      elapsedMs: performance.now() - startMs,
+      budgetMs,
+      comparison,
+    });
+  }
 }
 
 /** Lists the rounds of all cells of a benchmark, in execution order. */

@@ -1,4 +1,8 @@
 import type { Completed, Options } from '../../api/options/option.ts';
+import { conclusionOptions } from '../compare/command/options.ts';
+
+/** The options that `--quick` stands for. */
+export const quickPreset = { concurrency: '64', time: '2s', rounds: 4 } as const;
 
 /** The options of `dtest bench`. */
 export const benchOptions = {
@@ -102,11 +106,26 @@ export const benchOptions = {
   rounds: {
     kind: 'number',
     char: 'r',
-    default: 5,
     min: 1,
     max: 1000,
     group: 'Measurement',
-    description: 'Rounds per combination. More rounds detect smaller differences.',
+    description:
+      'Rounds per combination. Default: 5, and then 10 or 20 while a comparison is inconclusive and --budget allows.',
+  },
+  budget: {
+    kind: 'text',
+    default: '20m',
+    group: 'Measurement',
+    valueName: 'DURATION',
+    description: 'Total time within which rounds may be added to the first five.',
+    excludes: ['rounds'],
+  },
+  quick: {
+    kind: 'switch',
+    group: 'Measurement',
+    description:
+      'Compare two systems in about a minute: --concurrency 64 --time 2s --rounds 4, unless given.',
+    excludes: ['budget'],
   },
   nemesis: {
     kind: 'several',
@@ -165,6 +184,7 @@ export const benchOptions = {
     description:
       "Exit with code 3 on a regression, such as 'throughput<-5%,p99>+10%', relative to --baseline or else to the first system.",
   },
+  ...conclusionOptions,
   store: {
     kind: 'text',
     default: 'store',

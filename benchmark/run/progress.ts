@@ -18,6 +18,8 @@ export interface BenchProgress extends AsyncDisposable {
   begin(planned: PlannedRound): void;
   stage(name: string): void;
   end(): void;
+  /** Adds rounds to the expected number, and reports why. */
+  extend(rounds: number, why: string): void;
   /** Reports that the current round could not be measured. */
   failed(why: string): void;
 }
@@ -49,6 +51,7 @@ export function createBenchProgress(options: BenchProgressOptions): BenchProgres
   const now: ProgressState = {
     startMs,
     done: 0,
+    rounds: options.rounds,
     planned: null,
     stage: '',
     stageMs: startMs,
@@ -74,6 +77,10 @@ export function createBenchProgress(options: BenchProgressOptions): BenchProgres
       report();
     },
     end: finishRound,
+    extend(rounds, why) {
+      now.rounds += rounds;
+      onNote?.(why);
+    },
     failed(why) {
       const { planned } = now;
       if (planned !== null) {
@@ -92,22 +99,23 @@ export function createBenchProgress(options: BenchProgressOptions): BenchProgres
 interface ProgressState {
   readonly startMs: number;
   done: number;
+  rounds: number;
   planned: PlannedRound | null;
   stage: string;
   stageMs: number;
   roundMs: number;
 }
 
-function leftMs(now: ProgressState, { rounds, expectedMs }: BenchProgressOptions): number {
+function leftMs(now: ProgressState, { expectedMs }: BenchProgressOptions): number {
   const perRoundMs = now.done === 0 ? expectedMs : (now.roundMs - now.startMs) / now.done;
-  return Math.max(0, (rounds - now.done) * perRoundMs - (performance.now() - now.roundMs));
+  return Math.max(0, (now.rounds - now.done) * perRoundMs - (performance.now() - now.roundMs));
 }
 
 function currentStep(now: ProgressState, options: BenchProgressOptions): BenchStep {
   const { ok, errors } = now.stage === 'measuring' ? options.tally() : { ok: 0, errors: 0 };
   return {
     done: now.done,
-    rounds: options.rounds,
+    rounds: now.rounds,
     cell: now.planned?.cell.id ?? '',
     stage: now.planned === null ? '' : now.stage,
     ok,

@@ -13,11 +13,12 @@ import { messageOf } from '../../api/failure.ts';
 export async function renderReport(
   bench: Bench,
   directory: Pick<RunDirectory, 'path'>,
+  marginPercent?: number,
 ): Promise<string | null> {
   if (bench.rounds.length === 0) return null;
   try {
     const { path } = directory;
-    const comparison = comparisonOfSubjects(bench, path);
+    const comparison = compareSubjects(bench, path, marginPercent);
     await writeArtifacts(directory, await renderBench(bench, { comparison, path }));
     return null;
   } catch (error) {
@@ -26,11 +27,14 @@ export async function renderReport(
 }
 
 /** Compares the systems with the first one. Returns `null` for a single system. */
-function comparisonOfSubjects(bench: Bench, path: string): Comparison | null {
+function compareSubjects(bench: Bench, path: string, marginPercent?: number): Comparison | null {
   const measured = new Set(bench.rounds.map(({ cell }) => cell));
   const cells = bench.cells.filter(({ id }) => measured.has(id));
   if (new Set(cells.map(({ subject }) => subject)).size < 2) return null;
   const label = `${basename(dirname(path))}/${basename(path)}`;
   const saved = { bench: { ...bench, cells }, path, label };
-  return compareSources({ kind: 'benches', benches: [saved] }, { gates: [], metrics: [] });
+  return compareSources(
+    { kind: 'benches', benches: [saved] },
+    { gates: [], metrics: [], marginPercent },
+  );
 }

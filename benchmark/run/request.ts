@@ -6,6 +6,7 @@ import { keyOperationsOf } from '../load/key-operations.ts';
 import { type MixEntry, createReadWriteMix, mixes } from '../load/mixes.ts';
 import { minValueBytes } from '../load/values.ts';
 import type { Axes } from '../analysis/cells.ts';
+import { stages } from '../compare/stages.ts';
 import { parseDuration } from '../../api/durations.ts';
 import { UsageError } from '../../api/failure.ts';
 import { lookUp } from '../../api/lookup.ts';
@@ -26,6 +27,8 @@ export interface BenchRequest extends Omit<Axes, 'faults'> {
   readonly objectives: readonly Objective[];
   readonly timeMs: number;
   readonly rounds: number;
+  /** The time within which rounds may be added, or null if their number is fixed. */
+  readonly budgetMs: number | null;
   readonly timeoutMs: number;
   readonly seed: number;
 }
@@ -55,6 +58,9 @@ export function parseBenchRequest(
     assertWorldSupported(system, world);
     assertValidSettings(system, subjects[at]?.settings ?? {}, Math.max(...nodes));
   }
+  const budgetMs = parseDuration(options.budget, '--budget');
+  const isCompared =
+    options.slo === undefined && (subjects.length > 1 || options.baseline !== undefined);
   return {
     known,
     subjects,
@@ -70,7 +76,8 @@ export function parseBenchRequest(
       max: 1 << 20,
     }),
     objectives: parseObjectives(options),
-    rounds: options.rounds,
+    rounds: options.rounds ?? stages[0].rounds,
+    budgetMs: options.rounds === undefined && isCompared ? budgetMs : null,
     timeoutMs: parseDuration(options.timeout, '--timeout'),
     seed: options.seed ?? randomInt(2 ** 32),
   };

@@ -14,11 +14,12 @@ export default class Bench extends BaseCommand {
   static override readonly description = [
     'dtest measures every combination of the given values; a combination is called a cell. Each round runs on a new cluster. The rounds of different systems are interleaved, so a slowdown of the machine affects all of them.',
     'All operations are recorded, and every round is checked for linearizability (a distributed hash table may return stale values). The system "null" measures the load generator itself. A system may be named several times, with the same or different settings: raft raft:reads=lease.',
-    'Exit codes: 0 all rounds valid, 1 a round was invalid, 2 a round was inconclusive, 3 a --fail-on regression, 254 invalid arguments, 255 harness error.',
+    'Exit codes: 0 all rounds valid, 1 a round was invalid, 2 a round was inconclusive (or a gate, with --fail-inconclusive), 3 a --fail-on regression, 254 invalid arguments, 255 harness error.',
     'Ctrl-C removes the cluster, stops the benchmark and keeps the results so far.',
   ].join('\n\n');
 
   static override readonly examples = [
+    '<%= config.bin %> <%= command.id %> raft paxos --quick   # about a minute',
     '<%= config.bin %> <%= command.id %> raft paxos',
     '<%= config.bin %> <%= command.id %> raft paxos --concurrency 1,4,16,64,256 --read-ratio 0,0.5,0.9 --world docker',
     '<%= config.bin %> <%= command.id %> raft --rate 500,1000 --arrivals constant --value-size 1024',

@@ -8,6 +8,7 @@ import {
 } from '../shared/ci/bench-report.ts';
 import { publishToGitHub } from '../shared/ci/github.ts';
 import { type ReportFiles, writeFiles } from '../shared/ci/output-files.ts';
+import { wantsColor } from '../shared/color.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
 import { formatBench } from './result-text.ts';
 
@@ -26,8 +27,8 @@ export async function outputBench(
   ]);
   await publishToGitHub({ notices: buildBenchNotices(report), summary: summaryMarkdown });
   const text = [
+    ...(comparison === null ? [] : [formatComparison(comparison, { color: wantsColor() })]),
     formatBench(bench, { path, interrupted: interrupted, problem: notDrawn }),
-    ...(comparison === null ? [] : [formatComparison(comparison)]),
     ...(notCompared === null ? [] : [`not compared: ${notCompared}`]),
   ];
   return {

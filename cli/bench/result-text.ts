@@ -1,6 +1,10 @@
 import { formatWorld } from '../../core/cluster.ts';
 import { countErrors, sumReasons } from '../../core/errors.ts';
 import type { Bench, BenchCell, BenchRound, ObjectiveFound } from '../../core/bench.ts';
+import {
+  describeSharedConditions,
+  describeSubjectCell,
+} from '../../reports/benchmark/cell-labels.ts';
 import { estimateMean } from '../../reports/benchmark/estimate.ts';
 import { describeWeakConsistency } from '../../reports/benchmark/weak-consistency.ts';
 import { count, digits, duration, plural } from '../../reports/format.ts';
@@ -41,10 +45,14 @@ export function formatBench(bench: Bench, { path, interrupted, problem }: BenchO
     .map((cell) => ({ cell, rounds: bench.rounds.filter((round) => round.cell === cell.id) }))
     .filter(({ rounds }) => rounds.length > 0);
   const weaker = describeWeakConsistency(bench.rounds);
-  const rows = measured.map(({ cell, rounds }) => formatRow(cell, rounds));
+  const rows = measured.map(({ cell, rounds }) =>
+    formatRow(describeSubjectCell(cell, bench.cells), rounds),
+  );
   return [
     ...(interrupted ? [`ended early, after ${plural(bench.rounds.length, 'round')}`] : []),
-    ...(rows.length === 0 ? ['nothing was measured'] : [textTable(columns, rows)]),
+    ...(rows.length === 0
+      ? ['nothing was measured']
+      : [describeSharedConditions(bench.cells), textTable(columns, rows)]),
     ...errorLines(measured),
     ...faultLines(measured),
     ...bench.objectives.map(objectiveLine),
@@ -62,14 +70,14 @@ export function formatBench(bench: Bench, { path, interrupted, problem }: BenchO
   ].join('\n');
 }
 
-function formatRow(cell: BenchCell, rounds: readonly BenchRound[]): readonly string[] {
+function formatRow(label: string, rounds: readonly BenchRound[]): readonly string[] {
   const stats = rounds.map(toRunStats);
   const over = (of: (each: (typeof stats)[number]) => number): number => meanOf(stats.map(of));
   const throughputs = stats.map(({ throughput }) => throughput);
   const costs = rounds.flatMap((round) => (round.costs === null ? [] : [round.costs]));
   const errors = rounds.reduce((sum, round) => sum + countErrors(round), 0);
   return [
-    cell.id,
+    label,
     digits(meanOf(throughputs)),
     formatMargin(throughputs),
     duration(over(({ latencyMs }) => latencyMs.p50)),

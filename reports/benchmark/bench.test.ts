@@ -10,7 +10,6 @@ import { summarizeCells } from './cells.ts';
 import { buildBenchCharts } from './charts.ts';
 import { estimateMean, estimateMeanOnLogScale } from './estimate.ts';
 import { renderBench } from './render-bench.ts';
-import { describeWinners } from './winner.ts';
 
 const bench = sampleBench({ clients: [1, 16, 64], faults: [null, 'kill'], nodes: [3, 5] });
 const compared = (of: Bench): Comparison =>
@@ -115,14 +114,13 @@ describe('bench-report.html', () => {
 
   it('starts with which system is faster, by how much and with what confidence', async () => {
     const page = unescaped(await pageFor(few, compared(few)));
-    const [winner] = describeWinners(compared(few));
-    expect(winner!.headline).toMatch(/^raft is faster than paxos/u);
-    expect(winner!.detail).toMatch(
-      /^Throughput of paxos is 0\.7\d× to 0\.7\d× that of raft over 2 cells/u,
+    const { reason } = compared(few);
+    expect(reason).toMatch(
+      /^raft: 1\.\d\d( to 1\.\d\d)? times paxos's throughput in 2 of 2 cells/u,
     );
     const places = [
-      winner!.headline,
-      winner!.detail,
+      reason,
+      'class="ranking"',
       few.command,
       'Ratios to raft',
       'Charts</h2>',
@@ -138,7 +136,7 @@ describe('bench-report.html', () => {
     const alone = sampleBench({ subjects: ['raft'], clients: [4, 64], rounds: 2 });
     const page = unescaped(await pageFor(alone, null));
     expect(page).toMatch(/raft: [\d,]+\/s at best/u);
-    expect(page).toContain('In raft n3 c64 r0.5 v16');
+    expect(page).toContain('at best (64 clients; p99');
   });
 
   it('marks generator-limited results, invalid rounds and unmet objectives', async () => {

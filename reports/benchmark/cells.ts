@@ -3,6 +3,7 @@ import { countErrors } from '../../core/errors.ts';
 import type { Bench, BenchCell, BenchRound, Load } from '../../core/bench.ts';
 import { count, plural, rate } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
+import { describeMix } from './cell-labels.ts';
 import { type Estimate, estimateMean, estimateMeanOnLogScale } from './estimate.ts';
 import { type Latencies, mergeRoundLatencies } from './latencies.ts';
 
@@ -82,7 +83,7 @@ function describeConditions(cell: BenchCell): string {
   const { world, nodes, load, mix, keys, valueBytes, fault } = cell;
   return [
     `${formatWorld(world)}, ${plural(nodes, 'node')}`,
-    `mix ${shorten(mix.name, 24)}`,
+    shorten(describeMix(mix), 24),
     `values of ${count(valueBytes)} B`,
     `${keys.distribution} over ${count(keys.count)} keys`,
     load.kind === 'open' ? `open loop, ${load.arrivals} arrivals` : 'closed loop',

@@ -1,7 +1,10 @@
 import type { Bench } from '../../core/bench.ts';
 import { mergeValidity } from '../../core/verdict.ts';
 import type { ComparedMetric, Comparison } from '../comparison/comparison.ts';
-import { verdictSigns } from '../comparison/format.ts';
+import { listFindings } from '../comparison/findings.ts';
+import { describeConfidence, formatRatio, markMetric } from '../comparison/format.ts';
+import { renderMark } from '../comparison/page.ts';
+import { renderRankingChart } from '../comparison/ranking-chart.ts';
 import { count, digits, duration, plural, rate } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip, shorten } from '../markup/visible.ts';
@@ -9,6 +12,7 @@ import { renderPage } from '../page/frame.ts';
 import { factList } from '../page/facts.ts';
 import type { Estimate } from './estimate.ts';
 import { type MeasuredCell, summarizeCells, listSubjectNames } from './cells.ts';
+import { describeCell, describeSharedConditions, describeSubjectCell } from './cell-labels.ts';
 import { chartSection } from './chart-section.ts';
 import type { BenchCharts } from './charts.ts';
 import {
@@ -17,7 +21,6 @@ import {
   renderObjectiveSection,
 } from './sections.ts';
 import { describeWeakConsistency } from './weak-consistency.ts';
-import { type Winner, ratioMetrics, formatRatio, describeWinners } from './winner.ts';
 
 /** The inputs of a benchmark page. */
 export interface BenchPage {
@@ -68,15 +71,16 @@ function resultSection(
   const validity = mergeValidity(bench.rounds.map(({ verdict }) => verdict.valid));
   const valid = validity === 'valid' && (bench.failures ?? []).length > 0 ? 'unknown' : validity;
   const limited = measured.filter(({ limitedBy }) => limitedBy !== null);
-  const [first, ...others] =
-    comparison === null ? describePeaks(measured) : describeWinners(comparison);
+  const findings = comparison === null ? describePeaks(measured) : listFindings(comparison);
+  const [first, ...others] = findings;
+  const tone = valid === 'valid' && first?.outcome === 'inconclusive' ? 'unknown' : valid;
   const wrong = bench.rounds.find(({ verdict }) => verdict.valid !== 'valid');
   const linearizable = `the histories of ${bench.rounds.length === 1 ? 'the round' : `all ${count(bench.rounds.length)} rounds`} were linearizable`;
-  return markup`<section id="verdict" class="verdict ${valid}">
-<p class="about small"><span class="value">${clip(bench.name, 200)}</span>: ${plural(bench.cells.length, 'cell')}, ${plural(bench.rounds.length, 'round')}, started ${bench.startedAt}</p>
-<h1><span class="word value">${first?.headline ?? 'Nothing was measured'}</span></h1>
-<p class="reason value">${first?.detail}</p>
-${others.slice(0, 20).map((each) => markup`<p class="reason value"><strong>${each.headline}.</strong> ${each.detail}</p>`)}
+  return markup`<section id="verdict" class="verdict ${tone}">
+<p class="about small"><span class="value">${clip(bench.name, 200)}</span>: ${shorten(describeSharedConditions(bench.cells), 200)}; ${plural(bench.cells.length, 'cell')}, ${plural(bench.rounds.length, 'round')}, started ${bench.startedAt}</p>
+<h1><span class="word value">${first?.sentence ?? 'Nothing was measured'}</span></h1>
+${others.slice(0, 20).map((each) => markup`<p class="reason value">${each.sentence}</p>`)}
+${comparison !== null && renderRankingChart(comparison)}
 ${wrong === undefined && bench.rounds.length > 0 && markup`<p class="reason"><span class="mark good">✓ valid</span>: <span class="value">${clip(describeWeakConsistency(bench.rounds) ?? linearizable, 600)}.</span></p>`}
 ${wrong !== undefined && markup`<p class="reason"><span class="mark bad">✗ ${wrong.verdict.valid}</span> <span class="value">not every round passed the check, so the metrics may be misleading: ${shorten(wrong.cell, 120)}, round ${wrong.round}: ${clip(wrong.verdict.reason, 400)}</span></p>`}
 ${failureNotes(bench)}
@@ -96,29 +100,35 @@ function failureNotes(bench: Bench): Markup[] {
     );
 }
 
-/** Describes each system's peak throughput, for a benchmark without a comparison. */
-function describePeaks(measured: readonly MeasuredCell[]): Winner[] {
+/**
+ * Describes each system's peak throughput, for a benchmark without a comparison. Cells that the load
+ * generator limited do not count.
+ */
+function describePeaks(
+  measured: readonly MeasuredCell[],
+): { readonly sentence: string; readonly outcome?: 'inconclusive' }[] {
+  const cells = measured.map(({ cell }) => cell);
   return listSubjectNames(measured).map((subject) => {
-    const subjectCells = measured.filter(({ cell }) => cell.subject === subject);
-    const best = subjectCells.reduce<MeasuredCell | null>(
-      (top, each) => ((each.throughput?.mean ?? -1) > (top?.throughput?.mean ?? -1) ? each : top),
-      null,
+    const own = measured.filter(
+      ({ cell, throughput }) => cell.subject === subject && throughput !== null,
     );
+    const [best] = own
+      .filter(({ limitedBy }) => limitedBy === null)
+      .sort((one, other) => (other.throughput?.mean ?? 0) - (one.throughput?.mean ?? 0));
     const name = shorten(subject, 60);
-    if (best?.throughput == null) return { headline: `${name}: nothing was measured`, detail: '' };
-    return {
-      headline: `${name}: ${rate(best.throughput.mean)} at best`,
-      detail: `In ${shorten(best.cell.id, 80)}, at a p99 of ${duration(best.p99Ms?.mean ?? Number.NaN)}.`,
-    };
+    if (best?.throughput == null) {
+      const why =
+        own.length === 0 ? 'nothing was measured' : 'the load generator limited every cell';
+      return { sentence: `${name}: ${why}`, outcome: 'inconclusive' };
+    }
+    const where = shorten(describeCell(best.cell, cells), 80);
+    const p99 = duration(best.p99Ms?.mean ?? Number.NaN);
+    return { sentence: `${name}: ${rate(best.throughput.mean)} at best (${where}; p99 ${p99})` };
   });
 }
 
-const rowTones = {
-  better: 'good',
-  worse: 'bad',
-  'no difference shown': '',
-  untold: 'unsure',
-} as const;
+/** The metrics shown as ratios. The others appear only in tables. */
+const ratioMetrics = ['throughput', 'p50', 'p99'] as const;
 
 /** Renders each cell's ratios to the baseline, with confidence intervals. */
 function ratioSection({ things, rows }: Comparison): Markup {
@@ -132,16 +142,16 @@ function ratioSection({ things, rows }: Comparison): Markup {
   const figure = (group: readonly ComparedMetric[], name: string): Markup => {
     const row = group.find((each) => each.figure === name);
     if (row === undefined) return markup`<td>–</td>`;
-    return markup`<td><span class="nowrap">${formatRatio(row)}</span><br><span class="mark small ${rowTones[row.verdict]}">${verdictSigns[row.verdict]}</span></td>`;
+    return markup`<td><span class="nowrap">${formatRatio(row)}</span><br><span class="small">${renderMark(markMetric(row))}</span></td>`;
   };
   return markup`<section id="ratios"><h2>Ratios to ${shorten(baseline?.label ?? '', 60)}</h2>
-<p class="faint">Each cell's mean over the rounds divided by that of ${shorten(baseline?.label ?? '', 60)}, with its confidence interval. Higher throughput and lower latency are better.</p>
+<p class="faint">The geometric mean of the ratios over the rounds, with its confidence interval. Higher throughput and lower latency are better.</p>
 <div class="scroll tall" tabindex="0"><table><thead><tr>${several && markup`<th scope="col">system</th>`}<th scope="col">measured</th>${ratioMetrics.map((each) => markup`<th scope="col">${each}</th>`)}</tr></thead><tbody>
 ${[...cells.values()]
   .slice(0, 300)
   .map(
     (group) =>
-      markup`<tr>${several && markup`<td class="value">${shorten(group[0]?.thing ?? '', 60)}</td>`}<th scope="row" class="value">${shorten(group[0]?.cell ?? '', 120)}</th>${ratioMetrics.map((each) => figure(group, each))}</tr>`,
+      markup`<tr>${several && markup`<td class="value">${shorten(group[0]?.thing ?? '', 60)}</td>`}<th scope="row" class="value">${shorten(group[0]?.cellLabel ?? '', 120)}</th>${ratioMetrics.map((each) => figure(group, each))}</tr>`,
   )}</tbody></table></div></section>`;
 }
 
@@ -149,9 +159,10 @@ const maxCells = 1000;
 
 /** Renders the metrics table, one row per cell. */
 function cellSection(measured: readonly MeasuredCell[]): Markup {
+  const cells = measured.map(({ cell }) => cell);
   const rows = measured.slice(0, maxCells).map((each) => {
     const { cell, rounds, throughput, p50Ms, p99Ms, latencies, errorShare, limitedBy } = each;
-    return markup`<tr><th scope="row" class="value">${shorten(cell.id, 120)}${limitedBy !== null && markup` <span class="mark unsure" title="${shorten(limitedBy, 200)}">△</span>`}</th><td class="number">${interval(throughput, rate)}</td><td class="number">${interval(p50Ms, duration)}</td><td class="number">${interval(p99Ms, duration)}</td><td class="number">${duration(latencies?.at(99.9) ?? Number.NaN)}</td><td class="number">${duration(latencies?.maxMs ?? Number.NaN)}</td><td class="number">${digits(100 * errorShare)} %</td><td class="number">${count(rounds.length)}</td></tr>
+    return markup`<tr><th scope="row" class="value">${shorten(describeSubjectCell(cell, cells), 120)}${limitedBy !== null && markup` <span class="mark unsure" title="${shorten(limitedBy, 200)}">△</span>`}</th><td class="number">${interval(throughput, rate)}</td><td class="number">${interval(p50Ms, duration)}</td><td class="number">${interval(p99Ms, duration)}</td><td class="number">${duration(latencies?.at(99.9) ?? Number.NaN)}</td><td class="number">${duration(latencies?.maxMs ?? Number.NaN)}</td><td class="number">${digits(100 * errorShare)} %</td><td class="number">${count(rounds.length)}</td></tr>
 `;
   });
   const head = ['throughput', 'p50', 'p99', 'p99.9', 'max', 'errors', 'rounds'];
@@ -170,9 +181,9 @@ function interval(estimate: Estimate | null, text: (value: number) => string): M
 
 /** Renders the method and the warnings of the comparison. */
 function comparisonSection(comparison: Comparison): Markup {
-  const { basis, confidence, warnings } = comparison;
+  const { basis, warnings } = comparison;
   return markup`<section id="comparison"><h2>Comparison</h2>
-<p class="faint">${basis} The intervals hold simultaneously with ${Math.round(100 * confidence)} % confidence.</p>
+<p class="faint">${basis} ${describeConfidence(comparison)}</p>
 ${warnings.length > 0 && markup`<ul>${warnings.slice(0, 100).map((each) => markup`<li class="value">${clip(each, 1000)}</li>`)}</ul>`}</section>`;
 }
 

@@ -2,6 +2,7 @@ import type { Bench, GeneratorHealth } from '../../core/bench.ts';
 import { count, digits, duration, rate } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip, shorten } from '../markup/visible.ts';
+import { describeSubjectCell } from './cell-labels.ts';
 import type { MeasuredCell } from './cells.ts';
 
 type Tried = Bench['objectives'][number]['tried'][number];
@@ -32,6 +33,7 @@ function triedText({ rate: tried, met, measuredMs, why }: Tried): string {
 
 /** Renders the cost of each fault. Returns `null` if none was injected. */
 export function renderFaultCostSection(measured: readonly MeasuredCell[]): Markup | null {
+  const cells = measured.map(({ cell }) => cell);
   const rows = measured.flatMap(({ cell, rounds }) =>
     rounds.flatMap(({ round, faults }) => faults.map((fault) => ({ cell, round, fault }))),
   );
@@ -43,12 +45,13 @@ ${rows
   .slice(0, 400)
   .map(
     ({ cell, round, fault }) =>
-      markup`<tr><th scope="row" class="value">${shorten(cell.id, 120)}</th><td class="number">${round}</td><td class="value">${shorten(fault.summary, 120)}</td><td class="number">${duration(fault.endMs - fault.beginMs)}</td><td class="number">${duration(fault.withoutServiceMs)}</td><td class="number">${fault.recoveredAfterMs === null ? markup`<span class="mark bad">✗ never</span>` : duration(fault.recoveredAfterMs)}</td><td class="number">${count(fault.errors)}</td></tr>`,
+      markup`<tr><th scope="row" class="value">${shorten(describeSubjectCell(cell, cells), 120)}</th><td class="number">${round}</td><td class="value">${shorten(fault.summary, 120)}</td><td class="number">${duration(fault.endMs - fault.beginMs)}</td><td class="number">${duration(fault.withoutServiceMs)}</td><td class="number">${fault.recoveredAfterMs === null ? markup`<span class="mark bad">✗ never</span>` : duration(fault.recoveredAfterMs)}</td><td class="number">${count(fault.errors)}</td></tr>`,
   )}</tbody></table></div></section>`;
 }
 
 /** Renders the load generator's utilization. A saturated generator distorts the results. */
 export function renderGeneratorSection(measured: readonly MeasuredCell[]): Markup {
+  const cells = measured.map(({ cell }) => cell);
   const rows = measured.slice(0, 1000).map(({ cell, rounds, limitedBy }) => {
     const worst = (pick: (health: GeneratorHealth) => number): number =>
       Math.max(Number.NEGATIVE_INFINITY, ...rounds.map(({ generator }) => pick(generator)));
@@ -56,7 +59,7 @@ export function renderGeneratorSection(measured: readonly MeasuredCell[]): Marku
       limitedBy === null
         ? markup`<span class="mark good">✓ no</span>`
         : markup`<span class="mark unsure">△ ${shorten(limitedBy, 300)}</span>`;
-    return markup`<tr><th scope="row" class="value">${shorten(cell.id, 120)}</th><td class="number">${count(worst(({ threads }) => threads))}</td><td class="number">${digits(100 * worst(({ cpuShare }) => cpuShare))} %</td><td class="number">${digits(worst(({ cpuPerOperationUs }) => cpuPerOperationUs))} µs</td><td class="number">${digits(100 * worst(({ busyShare }) => busyShare))} %</td><td class="number">${duration(worst(({ eventLoopDelayP99Ms }) => eventLoopDelayP99Ms))}</td><td class="number">${duration(worst(({ lateP99Ms }) => lateP99Ms))}</td><td class="value">${verdict}</td></tr>
+    return markup`<tr><th scope="row" class="value">${shorten(describeSubjectCell(cell, cells), 120)}</th><td class="number">${count(worst(({ threads }) => threads))}</td><td class="number">${digits(100 * worst(({ cpuShare }) => cpuShare))} %</td><td class="number">${digits(worst(({ cpuPerOperationUs }) => cpuPerOperationUs))} µs</td><td class="number">${digits(100 * worst(({ busyShare }) => busyShare))} %</td><td class="number">${duration(worst(({ eventLoopDelayP99Ms }) => eventLoopDelayP99Ms))}</td><td class="number">${duration(worst(({ lateP99Ms }) => lateP99Ms))}</td><td class="value">${verdict}</td></tr>
 `;
   });
   const head = [

@@ -8,8 +8,10 @@ export interface Comparison {
   readonly things: readonly ComparedResult[];
   /** Description of the statistical method and its limits. */
   readonly basis: string;
-  /** Probability that all intervals simultaneously contain their true values. */
+  /** Probability that the intervals of all primary rows contain their true values. */
   readonly confidence: number;
+  /** Ratios within this many percent of each other are equivalent. */
+  readonly marginPercent: number;
   readonly rows: readonly ComparedMetric[];
   readonly gates: readonly GateOutcome[];
   /** Other differences between the results, and reasons to distrust the metrics. */
@@ -33,16 +35,34 @@ export interface ComparedMetric {
   readonly thing: string;
   /** The cell's name, or empty when comparing runs. */
   readonly cell: string;
+  /** The cell in words, such as `64 clients, writes only`. */
+  readonly cellLabel: string;
   readonly figure: string;
   readonly unit: MetricUnit;
   readonly better: 'higher' | 'lower';
-  /** Means over the rounds, or `null` if no round measured the metric. */
+  /** Means over the rounds, geometric if the change is their ratio, or `null` if no round measured the metric. */
   readonly baseline: number | null;
   readonly candidate: number | null;
   readonly rounds: { readonly baseline: number; readonly candidate: number };
   readonly change: Change | null;
   readonly verdict: MetricVerdict;
+  readonly outcome: MetricOutcome;
+  /**
+   * For an inconclusive row with an interval: the number of rounds that would probably settle it, or
+   * `null` if no practical number would.
+   */
+  readonly roundsNeeded?: number | null;
+  /** Whether a gate or the headline uses this row. */
+  readonly isPrimary: boolean;
+  /** Present if the load generator was the bottleneck in a round of either side. */
+  readonly isGeneratorLimited?: true;
 }
+
+/**
+ * `different`: the interval excludes "no change". `equivalent`: it lies within the margin.
+ * `inconclusive`: neither.
+ */
+export type MetricOutcome = 'different' | 'equivalent' | 'inconclusive';
 
 export type MetricUnit = 'ms' | '/s' | '%' | '' | 'B';
 
@@ -70,6 +90,10 @@ export interface GateOutcome {
    * enough rounds.
    */
   readonly outcome: 'met' | 'missed' | 'not shown' | 'nothing to judge';
+  /** The gate is not missed, but the intervals do not rule out a regression beyond its limit. */
+  readonly isInconclusive: boolean;
+  /** For an inconclusive gate with data, as in `ComparedMetric`. */
+  readonly roundsNeeded?: number | null;
   /** Descriptions of the metrics that decided the outcome. */
   readonly reasons: readonly string[];
 }

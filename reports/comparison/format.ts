@@ -1,6 +1,7 @@
+import { exitCodes } from '../../core/exit-codes.ts';
 import { digits, duration } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
-import type { Change, ComparedMetric, MetricUnit } from './comparison.ts';
+import type { Change, ComparedMetric, Comparison, GateOutcome, MetricUnit } from './comparison.ts';
 
 /** Formats a metric's value with its unit. */
 export function formatMetric(value: number | null, unit: MetricUnit): string {
@@ -47,24 +48,72 @@ export function formatInterval(change: Change | null): string {
 /** Larger bounds are shown as "over +999 %", because they are uninformative. */
 const maxPercent = 999;
 
-/** Formats the change of one metric: `p99 of raft n3 c64: 12 ms → 15 ms, +25 % (+18 … +33 %)`. */
+/** Formats the change of one metric: `p99, 64 clients: 12 ms → 15 ms, +25 % (+18 … +33 %)`. */
 export function formatChange(row: ComparedMetric): string {
-  const where = shorten(row.cell === '' ? row.thing : row.cell, 120);
+  const where = shorten(row.cell === '' ? row.thing : row.cellLabel, 120);
   const values = `${formatMetric(row.baseline, row.unit)} → ${formatMetric(row.candidate, row.unit)}`;
-  return `${row.figure} of ${where}: ${values}, ${formatEstimate(row.change)} (${formatInterval(row.change)})`;
+  return `${row.figure}, ${where}: ${values}, ${formatEstimate(row.change)} (${formatInterval(row.change)})`;
 }
 
-/** Verdict labels with symbols, so that no information depends on color alone. */
-export const verdictSigns = {
-  better: '▲ better',
-  worse: '▼ worse',
-  'no difference shown': '· no difference shown',
-  untold: '? too few rounds',
-} as const;
+/** Formats a ratio with the precision that a benchmark supports: `0.23`, `1.05`, `3.0`, `12`. */
+export function formatFactor(factor: number): string {
+  return factor.toFixed(factor < 2 ? 2 : factor < 10 ? 1 : 0);
+}
 
-export const gateSigns = {
-  met: '✓ met',
-  missed: '✗ missed',
-  'not shown': '✓ beyond the limit, but not significant',
-  'nothing to judge': '? no data',
-} as const;
+/** Formats the ratio of candidate to baseline: `1.32× (1.25× to 1.40×)`. */
+export function formatRatio({ change }: ComparedMetric): string {
+  if (change?.kind !== 'percent') return '–';
+  const times = (percent: number | null): string =>
+    percent === null ? 'open' : `${formatFactor(1 + percent / 100)}×`;
+  return `${times(change.estimate)} (${times(change.low)} to ${times(change.high)})`;
+}
+
+/** Says what would settle inconclusive rows or gates, given the `roundsNeeded` of each. */
+export function formatRoundsNeeded(
+  needed: readonly (number | null | undefined)[],
+  kind: Comparison['kind'],
+): string {
+  if (needed.includes(undefined)) return 'at least 3 rounds of each are needed';
+  if (kind === 'runs') return 'dtest bench, or more runs joined by commas, can settle it';
+  if (needed.includes(null)) {
+    return 'more rounds are unlikely to settle it: measure both in one benchmark on a quieter machine, or accept a wider margin';
+  }
+  return `about ${Math.max(...needed.map((each) => each ?? 0))} rounds would settle it`;
+}
+
+/** A label with a symbol, so that no information depends on its color alone. */
+export interface Mark {
+  readonly text: string;
+  readonly tone: 'good' | 'bad' | 'unsure' | 'none';
+}
+
+/** Labels the outcome of a row. */
+export function markMetric({ verdict, outcome }: ComparedMetric): Mark {
+  if (verdict === 'better') return { text: '▲ better', tone: 'good' };
+  if (verdict === 'worse') return { text: '▼ worse', tone: 'bad' };
+  if (outcome === 'equivalent') return { text: '= equivalent', tone: 'none' };
+  return { text: verdict === 'untold' ? '? too few rounds' : '? inconclusive', tone: 'unsure' };
+}
+
+/** Labels the outcome of a gate. */
+export function markGate({ outcome, isInconclusive }: GateOutcome): Mark {
+  if (outcome === 'missed') return { text: '✗ missed', tone: 'bad' };
+  if (outcome === 'nothing to judge') return { text: '? no data', tone: 'unsure' };
+  return isInconclusive
+    ? { text: '? inconclusive', tone: 'unsure' }
+    : { text: '✓ met', tone: 'good' };
+}
+
+/** Returns whether a gate is a reason for the comparison's exit code. */
+export function isFailedGate({ outcome, isInconclusive }: GateOutcome, exitCode: number): boolean {
+  if (outcome === 'missed' || outcome === 'nothing to judge') return true;
+  return isInconclusive && exitCode === exitCodes.unknown;
+}
+
+/** States the confidence of the intervals. */
+export function describeConfidence({ confidence, rows }: Comparison): string {
+  const primary = new Set(rows.filter(({ isPrimary }) => isPrimary).map(({ figure }) => figure));
+  const level = `${Math.round(100 * confidence)} % confidence`;
+  if (primary.size === 0) return `The intervals of each metric hold together with ${level}.`;
+  return `The intervals of ${[...primary].join(' and ')} hold together with ${level}; those of each other metric do so separately.`;
+}

@@ -1,9 +1,13 @@
 import { type JunitCase, junitDocument } from '../junit-document.ts';
 import type { Comparison } from './comparison.ts';
-import { gateSigns } from './format.ts';
+import { isFailedGate, markGate } from './format.ts';
 
 /** Builds a test case for each gate, and one for the validity of each candidate. */
-export function buildComparisonCases({ things, gates }: Comparison): readonly JunitCase[] {
+export function buildComparisonCases({
+  things,
+  gates,
+  exitCode,
+}: Comparison): readonly JunitCase[] {
   return [
     ...things.slice(1).map(({ label, valid }): JunitCase => ({
       name: `answers of ${label}`,
@@ -12,17 +16,16 @@ export function buildComparisonCases({ things, gates }: Comparison): readonly Ju
           ? { kind: 'failure', type: 'invalid', message: 'failed the check', text: '' }
           : null,
     })),
-    ...gates.map(({ text, outcome, reasons }): JunitCase => ({
-      name: text,
-      problem:
-        outcome === 'missed' || outcome === 'nothing to judge'
-          ? {
-              kind: 'failure',
-              type: outcome,
-              message: gateSigns[outcome],
-              text: reasons.join('\n'),
-            }
-          : null,
+    ...gates.map((gate): JunitCase => ({
+      name: gate.text,
+      problem: isFailedGate(gate, exitCode)
+        ? {
+            kind: 'failure',
+            type: gate.outcome === 'met' ? 'inconclusive' : gate.outcome,
+            message: markGate(gate).text,
+            text: gate.reasons.join('\n'),
+          }
+        : null,
     })),
   ];
 }

@@ -1,7 +1,15 @@
 import { cell, table } from '../markup/markdown-text.ts';
 import type { Comparison, ComparedMetric } from './comparison.ts';
 import { formatRounds } from './text.ts';
-import { formatEstimate, formatMetric, gateSigns, formatInterval, verdictSigns } from './format.ts';
+import { chooseTone, listOtherFindings } from './findings.ts';
+import {
+  describeConfidence,
+  formatEstimate,
+  formatInterval,
+  formatMetric,
+  markGate,
+  markMetric,
+} from './format.ts';
 
 /**
  * Row limit for a pull request comment. Significant differences come first, so they are not cut
@@ -11,19 +19,16 @@ const maxRows = 40;
 
 /** Renders a comparison as Markdown, for CI job summaries and pull request comments. */
 export function renderComparisonMarkdown(comparison: Comparison): string {
-  const { things, gates, warnings, basis, reason, exitCode } = comparison;
+  const { things, gates, warnings, basis, reason } = comparison;
   const [baseline, ...candidates] = things;
-  const sign = exitCode === 0 ? '✅' : exitCode === 2 ? '❔' : '❌';
+  const sign = { valid: '✅', unknown: '❔', invalid: '❌' }[chooseTone(comparison)];
   const parts = [
     `## ${sign} ${cell(reason, 500)}`,
+    ...listOtherFindings(comparison).map((each) => cell(each, 500)),
     `Baseline ${cell(baseline?.label ?? '')} against ${candidates.map(({ label }) => cell(label)).join(', ')}.`,
     table(
       ['gate', 'outcome', 'reason'],
-      gates.map((gate) => [
-        gate.text,
-        gateSigns[gate.outcome],
-        gate.reasons.slice(0, 3).join('; '),
-      ]),
+      gates.map((gate) => [gate.text, markGate(gate).text, gate.reasons.slice(0, 3).join('; ')]),
     ),
     ...rowTables(comparison),
     ...(warnings.length === 0
@@ -34,7 +39,7 @@ export function renderComparisonMarkdown(comparison: Comparison): string {
             .map((each) => `- ${cell(each, 500)}`)
             .join('\n'),
         ]),
-    `${cell(basis, 1000)} The intervals hold simultaneously with ${Math.round(100 * comparison.confidence)} % confidence.`,
+    `${cell(basis, 1000)} ${describeConfidence(comparison)}`,
   ];
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
 }
@@ -45,14 +50,14 @@ function rowTables({ rows, things }: Comparison): readonly string[] {
   const named = things.length > 2;
   const all = rowTable(others.slice(0, maxRows), named);
   const rest = others.length - maxRows;
-  const left = rest > 0 ? `\n\n…and ${rest} more without a difference.` : '';
+  const left = rest > 0 ? `\n\n…and ${rest} more without a significant difference.` : '';
   return [
     rowTable(shown.slice(0, 2 * maxRows), named),
     all === ''
       ? ''
       : shown.length === 0
         ? `${all}${left}`
-        : `<details><summary>${others.length} without a difference</summary>\n\n${all}${left}\n\n</details>`,
+        : `<details><summary>${others.length} without a significant difference</summary>\n\n${all}${left}\n\n</details>`,
   ];
 }
 
@@ -71,14 +76,14 @@ function rowTable(rows: readonly ComparedMetric[], named: boolean): string {
     ],
     rows.map((row) => [
       ...(named ? [row.thing] : []),
-      row.cell === '' ? 'the run' : row.cell,
+      row.cell === '' ? 'the run' : row.cellLabel,
       row.figure,
       formatMetric(row.baseline, row.unit),
       formatMetric(row.candidate, row.unit),
       formatEstimate(row.change),
       formatInterval(row.change),
       formatRounds(row),
-      verdictSigns[row.verdict],
+      markMetric(row).text,
     ]),
   );
 }

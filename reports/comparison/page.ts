@@ -1,20 +1,22 @@
 import { chartSection } from '../benchmark/chart-section.ts';
 import type { BenchCharts } from '../benchmark/charts.ts';
-import { plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip, shorten } from '../markup/visible.ts';
 import { renderPage } from '../page/frame.ts';
 import type { Comparison, ComparedMetric } from './comparison.ts';
 import { comparisonStyle } from './style.ts';
 import { formatRounds } from './text.ts';
+import { chooseTone, listOtherFindings } from './findings.ts';
 import {
-  formatChange,
+  type Mark,
+  describeConfidence,
   formatEstimate,
-  formatMetric,
-  gateSigns,
   formatInterval,
-  verdictSigns,
+  formatMetric,
+  markGate,
+  markMetric,
 } from './format.ts';
+import { renderRankingChart } from './ranking-chart.ts';
 
 /** Renders a comparison as a self-contained HTML page, with charts if any are given. */
 export function renderComparisonPage(
@@ -44,29 +46,18 @@ export function renderComparisonPage(
   });
 }
 
-/**
- * Chooses the page color from the gates, or else from the significant changes. No significant
- * change is neutral, because it does not prove equality.
- */
-function toneOf({ exitCode, gates, rows }: Comparison): 'valid' | 'invalid' | 'unknown' | 'open' {
-  if (exitCode === 2) return 'unknown';
-  if (exitCode !== 0) return 'invalid';
-  if (gates.length > 0) return 'valid';
-  const has = (wanted: ComparedMetric['verdict']): boolean =>
-    rows.some(({ verdict }) => verdict === wanted);
-  if (has('worse')) return 'invalid';
-  return has('better') ? 'valid' : 'open';
-}
-
 /** Renders the body of the comparison, which other pages embed too. */
 export function renderComparisonBody(comparison: Comparison, charts: Markup | null = null): Markup {
-  const { things, reason, basis, confidence, warnings } = comparison;
+  const { things, reason, basis, warnings } = comparison;
   const [baseline, ...candidates] = things;
-  return markup`<section id="verdict" class="verdict ${toneOf(comparison)}">
+  return markup`<section id="verdict" class="verdict ${chooseTone(comparison)}">
 <p class="about small">Compared with <span class="value">${shorten(baseline?.label ?? '', 200)}</span>: ${candidates.map(({ label }, at) => markup`${at > 0 ? ', ' : ''}<span class="value">${shorten(label, 200)}</span>`)}</p>
-<h1><span class="word">${capitalised(shorten(reason, 300))}</span></h1>
-${changeList(comparison)}
-<p class="small">${basis} The intervals hold simultaneously with ${Math.round(100 * confidence)} % confidence.</p>
+<h1><span class="word value">${shorten(reason, 300)}</span></h1>
+${listOtherFindings(comparison)
+  .slice(0, 20)
+  .map((each) => markup`<p class="reason value">${each}</p>`)}
+${renderRankingChart(comparison)}
+<p class="small">${basis} ${describeConfidence(comparison)}</p>
 </section>
 ${gateSection(comparison)}
 ${charts}
@@ -75,59 +66,27 @@ ${warnings.length > 0 && markup`<section id="notes"><h2>Notes</h2><ul>${warnings
 ${resultsSection(comparison)}`;
 }
 
-function capitalised(sentence: string): string {
-  return sentence.charAt(0).toUpperCase() + sentence.slice(1);
-}
-
-const maxChanges = 10;
-
-/** Lists the significant changes, regressions first. */
-function changeList({ rows, things }: Comparison): Markup | null {
-  const of = (verdict: ComparedMetric['verdict']): readonly ComparedMetric[] =>
-    rows.filter((row) => row.verdict === verdict);
-  const shown = [...of('worse'), ...of('better')];
-  if (shown.length === 0) return null;
-  const rest = shown.length - maxChanges;
-  const who = ({ thing }: ComparedMetric): string =>
-    things.length > 2 ? `${shorten(thing, 80)}: ` : '';
-  return markup`<ul class="changes">${shown
-    .slice(0, maxChanges)
-    .map(
-      (row) =>
-        markup`<li><span class="mark ${rowTones[row.verdict]}">${verdictSigns[row.verdict]}</span> <span class="value">${who(row)}${formatChange(row)}</span></li>`,
-    )}${rest > 0 && markup`<li class="faint">and ${plural(rest, 'other change')} below</li>`}</ul>`;
-}
-
 function gateSection({ gates }: Comparison): Markup | null {
   if (gates.length === 0) return null;
   return markup`<section id="gates"><h2>Gates</h2>
-<p class="faint">A gate is missed if the regression exceeds its limit and is statistically significant.</p>
+<p class="faint">A gate is missed if the regression exceeds its limit and is statistically significant. It is met if the intervals rule out such a regression, and inconclusive otherwise.</p>
 <div class="scroll narrow"><table><thead><tr><th scope="col">gate</th><th scope="col">outcome</th><th scope="col">reason</th></tr></thead><tbody>
 ${gates.map(
-  ({ text, outcome, reasons }) =>
-    markup`<tr><th scope="row"><code>${clip(text, 200)}</code></th><td><span class="mark ${gateTones[outcome]}">${gateSigns[outcome]}</span></td><td class="value">${reasons.slice(0, 20).join('; ')}</td></tr>`,
+  (gate) =>
+    markup`<tr><th scope="row"><code>${clip(gate.text, 200)}</code></th><td>${renderMark(markGate(gate))}</td><td class="value">${gate.reasons.slice(0, 20).join('; ')}</td></tr>`,
 )}</tbody></table></div></section>`;
 }
 
-const gateTones = {
-  met: 'good',
-  missed: 'bad',
-  'not shown': 'unsure',
-  'nothing to judge': 'unsure',
-} as const;
-
-const rowTones = {
-  better: 'good',
-  worse: 'bad',
-  'no difference shown': 'none',
-  untold: 'unsure',
-} as const;
+/** Renders the label of an outcome in its color. */
+export function renderMark({ text, tone }: Mark): Markup {
+  return markup`<span class="mark ${tone}">${text}</span>`;
+}
 
 function rowSection({ kind, rows, things }: Comparison): Markup {
   const means =
     kind === 'runs'
       ? 'Values of the whole run, or means over repeated runs'
-      : 'Means over the rounds';
+      : 'Geometric means over the rounds (arithmetic for errors and elections)';
   const reach = chooseAxisRange(rows);
   const head = [
     'metric',
@@ -139,8 +98,8 @@ function rowSection({ kind, rows, things }: Comparison): Markup {
     `plot, ±${reach.toFixed(0)} %`,
     'rounds',
   ];
-  const groups = Map.groupBy(rows, ({ thing, cell }) =>
-    [...(things.length > 2 ? [thing] : []), ...(cell === '' ? [] : [cell])].join(', '),
+  const groups = Map.groupBy(rows, ({ thing, cellLabel }) =>
+    [...(things.length > 2 ? [thing] : []), ...(cellLabel === '' ? [] : [cellLabel])].join(', '),
   );
   return markup`<section id="figures"><h2>Metrics</h2>
 <p class="faint">${means}. If an interval does not touch the dashed line (no change), the difference is statistically significant.</p>
@@ -158,8 +117,8 @@ ${rows.map((row) => rowMarkup(row, reach))}</tbody>
 }
 
 function rowMarkup(row: ComparedMetric, reach: number): Markup {
-  const { unit, change, verdict } = row;
-  return markup`<tr><th scope="row">${row.figure}</th><td class="nowrap"><span class="mark ${rowTones[verdict]}">${verdictSigns[verdict]}</span></td><td class="number">${formatMetric(row.baseline, unit)}</td><td class="number">${formatMetric(row.candidate, unit)}</td><td class="number">${formatEstimate(change)}</td><td class="number">${formatInterval(change)}</td><td>${intervalPlot(row, reach)}</td><td class="number">${formatRounds(row)}</td></tr>
+  const { unit, change } = row;
+  return markup`<tr><th scope="row">${row.figure}</th><td class="nowrap">${renderMark(markMetric(row))}</td><td class="number">${formatMetric(row.baseline, unit)}</td><td class="number">${formatMetric(row.candidate, unit)}</td><td class="number">${formatEstimate(change)}</td><td class="number">${formatInterval(change)}</td><td>${intervalPlot(row, reach)}</td><td class="number">${formatRounds(row)}</td></tr>
 `;
 }
 

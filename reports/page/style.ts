@@ -52,6 +52,11 @@ pre { background: var(--raised); border: 1px solid var(--line); border-radius: 8
 .verdict.valid { background: var(--good-wash); border-color: var(--good); }
 .verdict.invalid { background: var(--bad-wash); border-color: var(--bad); }
 .verdict.open { background: var(--raised); border-color: var(--loose); }
+.ranking { width: 100%; max-width: 48rem; margin-top: 1rem; background: none; }
+.ranking caption { text-align: left; padding-bottom: 0.3rem; }
+.ranking th, .ranking td { border: 0; background: none; padding: 0.2rem 0.6rem 0.2rem 0; vertical-align: middle; }
+.ranking .bar { width: 65%; }
+.ranking svg { display: block; width: 100%; height: 1.3rem; fill: var(--faint); }
 .verdict.unknown { background: var(--unsure-wash); border-color: var(--unsure); }
 .verdict .reason { font-size: 1.15rem; max-width: 80ch; margin: 0.6rem 0 0; overflow-wrap: anywhere; }
 .verdict .about { margin: 0 0 0.4rem; color: var(--faint); }

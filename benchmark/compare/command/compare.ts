@@ -1,7 +1,7 @@
 import { compareBenches } from '../compare-benches.ts';
 import { compareRuns } from '../compare-runs.ts';
 import { buildOverlayCharts, shortenLabels } from '../comparison-charts.ts';
-import type { Gate } from '../gate.ts';
+import type { ComparisonCriteria } from '../build-comparison.ts';
 import type { BenchCharts } from '../../../reports/benchmark/charts.ts';
 import type { Comparison } from '../../../reports/comparison/comparison.ts';
 import { runCharts } from '../../../reports/comparison/run-charts.ts';
@@ -9,7 +9,7 @@ import { UsageError, messageOf } from '../../../api/failure.ts';
 import { validateOptions } from '../../../api/options/accept.ts';
 import type { Given } from '../../../api/options/option.ts';
 import type { ProgressOptions } from '../../../api/progress-options.ts';
-import { parseMetrics, parseFailOn } from './criteria.ts';
+import { parseCriteria, parseMetrics } from './criteria.ts';
 import { compareOptions } from './options.ts';
 import { type Sources, openSources } from './sources.ts';
 
@@ -34,7 +34,7 @@ export async function compare(call: CompareOptions): Promise<CompareResult> {
   const { sources: named, signal, ...given } = call;
   const options = validateOptions(compareOptions, given);
   const criteria = {
-    gates: parseFailOn(options.failOn),
+    ...parseCriteria(options),
     metrics: parseMetrics(options.metrics ?? options.figures),
   };
   signal?.throwIfAborted();
@@ -43,14 +43,8 @@ export async function compare(call: CompareOptions): Promise<CompareResult> {
   return { ...compareSources(sources, criteria), sources };
 }
 
-export interface CompareCriteria {
-  readonly gates: readonly Gate[];
-  /** Metrics to compare. If empty, the default metrics are used. */
-  readonly metrics: readonly string[];
-}
-
 /** Compares loaded results. Any failure is reported as a usage error. */
-export function compareSources(sources: Sources, criteria: CompareCriteria): Comparison {
+export function compareSources(sources: Sources, criteria: ComparisonCriteria): Comparison {
   try {
     return sources.kind === 'benches'
       ? compareBenches(sources.benches, criteria)

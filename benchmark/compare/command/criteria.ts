@@ -1,9 +1,32 @@
+import type { ComparisonCriteria } from '../build-comparison.ts';
 import { formatMetricNames, findMetric, metricSpecs } from '../metrics.ts';
 import { type Gate, parseGates } from '../gate.ts';
 import { UsageError, messageOf } from '../../../api/failure.ts';
 
+/** The options that `bench` and `compare` share. */
+export interface CriteriaOptions {
+  readonly failOn?: readonly string[] | undefined;
+  readonly failInconclusive?: boolean | undefined;
+  readonly margin?: number | undefined;
+}
+
+/** Validates the gates and the margin of a comparison of the default metrics. */
+export function parseCriteria({
+  failOn,
+  failInconclusive,
+  margin,
+}: CriteriaOptions): ComparisonCriteria {
+  const gates = parseFailOn(failOn);
+  if (failInconclusive === true && gates.length === 0) {
+    throw new UsageError(
+      "expected --fail-on with --fail-inconclusive, got no gate; add one such as --fail-on 'throughput<-10%'",
+    );
+  }
+  return { gates, metrics: [], marginPercent: margin, failInconclusive };
+}
+
 /** Parses the values of `--fail-on`, such as `throughput<-5%,p99>+10%`. */
-export function parseFailOn(texts: readonly string[] | undefined): readonly Gate[] {
+function parseFailOn(texts: readonly string[] | undefined): readonly Gate[] {
   try {
     return (texts ?? []).flatMap(parseGates);
   } catch (error) {

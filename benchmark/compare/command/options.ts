@@ -1,5 +1,23 @@
 import type { Options } from '../../../api/options/option.ts';
 
+/** Options that `bench` and `compare` share. */
+export const conclusionOptions = {
+  failInconclusive: {
+    kind: 'switch',
+    group: 'Measurement',
+    description: 'Exit with code 2 unless the intervals rule out the regressions of --fail-on.',
+  },
+  margin: {
+    kind: 'number',
+    min: 1,
+    max: 100,
+    group: 'Measurement',
+    valueName: 'PERCENT',
+    description: 'Largest difference at which two systems count as equivalent. Default: 5.',
+  },
+} as const satisfies Options;
+
+/** The options of `dtest compare`. */
 export const compareOptions = {
   failOn: {
     kind: 'list',
@@ -7,6 +25,7 @@ export const compareOptions = {
     valueName: 'LIMITS',
     description: "Exit with code 3 on a regression, such as 'throughput<-5%,p99>+10%'.",
   },
+  ...conclusionOptions,
   figures: {
     kind: 'several',
     hidden: true,
@@ -18,7 +37,7 @@ export const compareOptions = {
     group: 'Measurement',
     valueName: 'NAMES',
     description:
-      'Metrics to compare, comma-separated, or all. With fewer metrics, smaller changes are statistically significant. Default: throughput, p50, p99, errors and the costs of faults.',
+      'Metrics to compare, comma-separated, or all. Without --fail-on, the headline covers these. Default: throughput, p50, p99, errors and the costs of faults.',
   },
   store: {
     kind: 'text',

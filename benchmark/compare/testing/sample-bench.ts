@@ -1,7 +1,7 @@
 import { build, encodeIntoCompressedBase64 } from 'hdr-histogram-js';
 import type { Bench, BenchCell, BenchRound } from '../../../core/bench.ts';
 import { type Rng, rngOf } from '../../../core/rng.ts';
-import { sampleNormal } from '../resample.ts';
+import { sampleNormal } from './normal.ts';
 
 /** The performance and noise of a synthetic benchmark. */
 export interface SampleOptions {

@@ -25,8 +25,8 @@ const maxCells = 60;
 export function renderBenchMarkdown({ bench, path, comparison }: BenchReport): string {
   const side = sideOf(bench, path);
   const rest = side.cells.length - maxCells;
-  const notes = side.cells.flatMap(({ name, caveats }) =>
-    caveats.map((caveat) => `${name}: ${caveat}`),
+  const notes = side.cells.flatMap(({ label, caveats }) =>
+    caveats.map((caveat) => `${label}: ${caveat}`),
   );
   const parts = [
     ...(comparison === null ? [] : [renderComparisonMarkdown(comparison).trimEnd()]),
@@ -36,7 +36,7 @@ export function renderBenchMarkdown({ bench, path, comparison }: BenchReport): s
       side.cells
         .slice(0, maxCells)
         .map((each) => [
-          each.name,
+          each.label,
           digits(meanOf(each, 'throughput')),
           duration(meanOf(each, 'p50')),
           duration(meanOf(each, 'p99')),

@@ -3,7 +3,7 @@ import type { Run } from '../../../core/run.ts';
 import type { Validity, Verdict } from '../../../core/verdict.ts';
 import type { CampaignSummary } from '../../../reports/campaign/campaign-summary.ts';
 import type { Comparison } from '../../../reports/comparison/comparison.ts';
-import { gateSigns } from '../../../reports/comparison/format.ts';
+import { isFailedGate, markGate } from '../../../reports/comparison/format.ts';
 import { formatMeasured } from '../../../reports/format.ts';
 import { historyFile } from '../../../results/run-directory.ts';
 import type { Notice } from './github.ts';
@@ -107,11 +107,11 @@ export function buildComparisonNotices({ gates, things, exitCode }: Comparison):
       message: 'its history is invalid, so its metrics do not count',
     })),
     ...gates
-      .filter(({ outcome }) => outcome === 'missed' || outcome === 'nothing to judge')
-      .map(({ text, outcome, reasons }): Notice => ({
-        level: 'error',
-        title: `${text}: ${gateSigns[outcome]}`,
-        message: reasons.join('\n'),
+      .filter((gate) => gate.isInconclusive || isFailedGate(gate, exitCode))
+      .map((gate): Notice => ({
+        level: isFailedGate(gate, exitCode) ? 'error' : 'warning',
+        title: `${gate.text}: ${markGate(gate).text}`,
+        message: gate.reasons.join('\n'),
       })),
   ];
 }

@@ -86,7 +86,7 @@ async function measure(wanted: Measurement): Promise<SavedBench> {
 
 function printFalsePositiveRate(basis: string, comparisons: readonly Comparison[]): void {
   const falsePositives = comparisons.filter(({ rows }) =>
-    rows.some(({ verdict }) => verdict === 'better' || verdict === 'worse'),
+    rows.some(({ isPrimary, outcome }) => isPrimary && outcome === 'different'),
   ).length;
   const { low, high } = wilsonInterval(falsePositives, comparisons.length);
   const widths = comparisons.flatMap(({ rows }) =>

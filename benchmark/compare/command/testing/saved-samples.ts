@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { sampleNormal } from '../../resample.ts';
+import { sampleNormal } from '../../testing/normal.ts';
 import { type SampleOptions, sampleBench } from '../../testing/sample-bench.ts';
 import type { OpEvent } from '../../../../core/event.ts';
 import { historyOf } from '../../../../core/history.ts';

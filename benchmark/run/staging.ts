@@ -1,0 +1,38 @@
+import type { Comparison } from '../../reports/comparison/comparison.ts';
+import { stages } from '../compare/stages.ts';
+
+/** The state of a benchmark that has completed a stage. */
+export interface CompletedStage {
+  readonly rounds: number;
+  readonly elapsedMs: number;
+  readonly budgetMs: number;
+  /** Null if there is nothing to compare. */
+  readonly comparison: Comparison | null;
+}
+
+/**
+ * Returns the number of rounds of the next stage, or null if the benchmark should stop: because it
+ * has an answer, because the stage would exceed the budget, or because more rounds cannot help.
+ */
+export function chooseNextStage({
+  rounds,
+  elapsedMs,
+  budgetMs,
+  comparison,
+}: CompletedStage): number | null {
+  const next = stages.find((stage) => stage.rounds > rounds)?.rounds;
+  if (next === undefined || comparison === null || (elapsedMs * next) / rounds > budgetMs)
+    return null;
+  return canMoreRoundsHelp(comparison) ? next : null;
+}
+
+function canMoreRoundsHelp({ gates, rows }: Comparison): boolean {
+  if (gates.some(({ outcome }) => outcome === 'missed')) return false;
+  const questions =
+    gates.length > 0
+      ? gates
+      : rows.filter(
+          ({ isPrimary, isGeneratorLimited }) => isPrimary && isGeneratorLimited !== true,
+        );
+  return questions.some(({ roundsNeeded }) => typeof roundsNeeded === 'number');
+}
