@@ -151,7 +151,9 @@ async function ensureThirdParty(
   const substitute = hasPackages ? `Debian's ${packages.join(', ')}` : "this machine's program";
   const fallback = `using ${substitute} instead of ${reference}, because ${reason}; to use that image, run docker pull ${reference}`;
   report(fallback);
-  const image = hasPackages ? ensurePackaged(docker, packages, report) : ensureHelper(docker, report);
+  const image = hasPackages
+    ? ensurePackaged(docker, packages, report)
+    : ensureHelper(docker, report);
   return { ...(await image), fallback };
 }
 

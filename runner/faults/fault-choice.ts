@@ -37,6 +37,10 @@ export function chooseFault(
     // The impairments of all links are one state, which each such fault replaces.
     (nemesis.requires?.impairsLinks === true && other.nemesis.requires?.impairsLinks === true);
   if (busy.some(isInTheWay)) return 'must wait';
+  // A node that is still rejoining is no part of the majority, and such a cluster may never
+  // recover from losing that.
+  const mustKeepMajority = traits?.fullRestart === false && planned.nodes === undefined;
+  if (mustKeepMajority && hasRejoiningNode(observer, busy)) return 'must wait';
   const scopes = listFaultScopes(planned, nemesis, {
     nodes: cluster.nodes.map((node) => node.id),
     roles: traits?.roles,
@@ -70,6 +74,13 @@ function reuseRecordedFault({ fault }: PlannedFault, scopes: readonly FaultScope
     return afflicted.size === 0 || new Set([...afflicted, ...targets]).size <= maxAfflicted;
   };
   return scopes.every(canSpareTargets) ? fault : null;
+}
+
+/** Whether a node is not ready although no active fault targets it. */
+function hasRejoiningNode({ statusSamples }: Observer, busy: readonly ActiveFault[]): boolean {
+  const affected = listAffectedNodes(busy);
+  const statuses = Object.entries(statusSamples.at(-1)?.statuses ?? {});
+  return statuses.some(([node, status]) => status === null && !affected.has(node));
 }
 
 function listAffectedNodes(faults: readonly ActiveFault[]): ReadonlySet<NodeId> {

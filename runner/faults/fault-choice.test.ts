@@ -1,0 +1,29 @@
+import { expect, it } from 'vitest';
+import type { Cluster } from '../../core/cluster.ts';
+import type { Nemesis } from '../../core/nemesis.ts';
+import type { Observer } from '../observer.ts';
+import { chooseFault } from './fault-choice.ts';
+
+const fault = { kind: 'crash', variant: 'one', targets: ['n1'], summary: '', data: {} };
+const nemesis = { name: 'crash', choose: () => fault } as unknown as Nemesis;
+const planned = { kind: 'crash', variant: 'one', atMs: 0, durationMs: 1, draw: 1 };
+const cluster = { world: 'local', nodes: [{ id: 'n1' }, { id: 'n2' }] } as unknown as Cluster;
+
+it.each([
+  { fullRestart: false, isReady: false, expected: 'must wait' },
+  { fullRestart: false, isReady: true, expected: fault },
+  { fullRestart: true, isReady: false, expected: fault },
+])(
+  'a fault waits for a rejoining node only if the cluster cannot restart (fullRestart: $fullRestart, ready: $isReady)',
+  ({ fullRestart, isReady, expected }) => {
+    const ready = { role: 'equal', term: 0 };
+    const observer = {
+      statusSamples: [{ timeNs: 0, statuses: { n1: ready, n2: isReady ? ready : null } }],
+      leaders: () => [],
+      countShards: () => 0,
+      members: () => undefined,
+    } as unknown as Observer;
+    const context = { cluster, observer, traits: { fullRestart } };
+    expect(chooseFault(planned, nemesis, [], context)).toEqual(expected);
+  },
+);
