@@ -15,6 +15,8 @@ const schedule = [{ fault: 'partition', nodes: ['n1'], at: '0s', for: '1s' }];
 const commands = {
   try: ['try', system],
   run: ['run', 'rw', '-s', system, '--rate', '20', '-t', '1s', '--nemesis-file', 'faults.json'],
+  'run of a custom fault':
+    `run rw -s ${system} --rate 20 -t 2s --nemesis drain --nemesis-interval 1s`.split(' '),
   replay: ['replay', 'latest'],
   bench: `bench -s ${system} --nemesis partition -t 2s --rounds 1 --rate 20 --keys 5`.split(' '),
 };
@@ -59,7 +61,7 @@ async function runCommand(
   child.stdout.on('data', (chunk) => (output += String(chunk)));
   child.stderr.on('data', (chunk) => (output += String(chunk)));
   staging.onHook = async (hook) => {
-    if (hook !== 'cut' || didCut) return;
+    if (!['cut', 'drain'].includes(hook) || didCut) return;
     didCut = true;
     await events[event](child);
   };
@@ -69,6 +71,7 @@ async function runCommand(
 
 // No other command opens an existing cluster: `shrink` works on the saved history, and `campaign` has no such world.
 it.concurrent.for([
+  ['run of a custom fault', 'SIGINT'],
   ['try', 'nothing unusual'],
   ['try', 'a hook that throws'],
   ['try', 'SIGINT'],

@@ -110,7 +110,9 @@ export interface SystemTraits {
   readonly expectedExits?: readonly ExpectedExit[];
   /** Returns the guarantee that it states for a workload, if that is not the workload's default. */
   readonly checkerOptions?: (run: {
+    /** The name of the run's workload. */
     readonly workload: string;
+    /** The values of the system's settings. */
     readonly settings: Settings;
   }) => DeclaredCheckerOptions | undefined;
 }

@@ -2,7 +2,9 @@ import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
 import { collectFaultSpans, readFaultField } from '../../core/fault-spans.ts';
 import type { StateSummary } from '../../core/state-summary.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
+import type { NodeStatus } from '../../core/node-status.ts';
 import type { RoleInfo } from '../../core/protocol.ts';
+import { shorten } from '../markup/visible.ts';
 
 /** The known events up to a violation, in order. */
 export interface RunTrace {
@@ -48,7 +50,16 @@ export interface Message {
   arrivals: number;
 }
 
-export function describeRole({ role, term, leader }: RoleInfo): string {
+export function describeRole({
+  role,
+  term,
+  leader,
+  shards,
+}: RoleInfo & Pick<NodeStatus, 'shards'>): string {
+  if (shards !== undefined && (role === 'leader' || role === 'follower')) {
+    const led = Object.keys(shards).filter((name) => shards[name]?.role === 'leader');
+    return led.length === 0 ? role : `leader of shard ${shorten(led.join(', '), 40)}`;
+  }
   if (role === 'equal') return 'serving';
   if (role === 'other' && term === 0) return 'not serving';
   const ofTerm = term === 0 ? '' : ` in term ${term}`;

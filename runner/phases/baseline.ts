@@ -12,7 +12,8 @@ import {
   readDeadlineMs,
   writeDeadlineMs,
 } from './baseline-probes.ts';
-import type { Test, RunListener } from '../test.ts';
+import type { ReadinessListener } from './readiness.ts';
+import type { Test } from '../test.ts';
 import { createWorkers } from '../clients/workers.ts';
 
 /** Above the keys of any run and below 2^31, for services that store keys as 32-bit integers. */
@@ -30,7 +31,7 @@ const maxQuoted = 3;
 export async function runBaseline(
   test: Test,
   cluster: Cluster,
-  { signal }: RunListener,
+  { signal, onUnready }: ReadinessListener,
 ): Promise<Verdict | undefined> {
   const { system, workload, plan, clock } = test;
   if (workload.probe === undefined) return undefined;
@@ -61,6 +62,8 @@ export async function runBaseline(
     if (!hadWrite && baseline.written.length > 0) endNs = clock.nowNs() + readDeadlineMs * 1e6;
     const problem = baseline.findProblem();
     if (problem === undefined) break;
+    const [exchange] = problem.exchanges.slice(-1).map(formatExchange);
+    onUnready?.(`waiting for the baseline to write and read back; ${exchange ?? ''}`, []);
     if (signal?.aborted === true)
       throw new Error('interrupted during the baseline; nothing was checked');
     if (clock.nowNs() > endNs) return toVerdict(problem);

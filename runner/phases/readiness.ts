@@ -19,7 +19,8 @@ export class NotReady extends Error {}
 /** The cluster did not become ready because more than one node kept leading. */
 export class SeveralLeaders extends NotReady {}
 
-interface ReadinessListener extends RunListener {
+/** A listener that also learns why the start is not over yet. */
+export interface ReadinessListener extends RunListener {
   /** Called after each poll with what is missing, and with the nodes that do not serve yet. */
   readonly onUnready?: (obstacle: string, nodes: readonly NodeId[]) => void;
 }

@@ -37,6 +37,7 @@ export async function checkStart(
     test.world.time === undefined ? listener.onNote : undefined,
   );
   const { signal } = listener;
+  const startListener = { ...listener, onUnready: monitor.update };
   const say = (message: string): void => {
     meter.say(message);
     monitor.update(message);
@@ -47,7 +48,7 @@ export async function checkStart(
   );
   say('waiting until all nodes are ready');
   try {
-    await waitForReadiness(test, cluster, { ...listener, onUnready: monitor.update });
+    await waitForReadiness(test, cluster, startListener);
   } catch (error) {
     if (error instanceof NotReady && system.traits?.needsBaseline === true) {
       return { notReady: error.message, baseline: createNotReadyVerdict(error.message) };
@@ -59,6 +60,6 @@ export async function checkStart(
   }
   if (system.traits?.needsBaseline !== true) return { notReady: null };
   say('baseline: writing through each node and reading back');
-  const baseline = await runBaseline(test, cluster, listener);
+  const baseline = await runBaseline(test, cluster, startListener);
   return { notReady: baseline?.valid === 'unknown' ? baseline.summary : null, baseline };
 }
