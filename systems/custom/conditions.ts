@@ -6,6 +6,7 @@ type AnyStatus = number | string;
 
 /** A response, as a predicate receives it. */
 export interface ServiceResponse<Status = AnyStatus> {
+  /** The HTTP status, or the name of the gRPC status. */
   readonly status: Status;
   /** The fields of the JSON body or gRPC message. Empty if the body is not a JSON object. */
   readonly body: JsonObject;
