@@ -24,7 +24,7 @@ const escapes: Readonly<Record<string, string>> = {
 export function readText(path: string): string {
   return readFileSync(path, 'utf8')
     .replace(/^\uFEFF/, '')
-    .replaceAll('\r\n', '\n');
+    .replaceAll(/\r\n?/g, '\n');
 }
 
 /**
