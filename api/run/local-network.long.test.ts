@@ -29,7 +29,7 @@ async function runPartition(prefix: readonly string[], network: string) {
     const faults = [{ fault: 'partition', nodes: ['n1'], at: '1s', for: '6s' }];
     await writeFile(join(cwd, 'faults.json'), JSON.stringify(faults));
     const flags = '--world local --nemesis-file faults.json --time 7s --rate 60 --seed 3 --json';
-    const [file, ...args] = [
+    const [file = '', ...args] = [
       ...prefix,
       process.execPath,
       dtest,

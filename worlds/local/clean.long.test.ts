@@ -3,10 +3,11 @@ import { once } from 'node:events';
 import { mkdir, readFile, readdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { eventually } from '../../core/testing/eventually.ts';
 import type { Address } from '../../core/cluster.ts';
 import { type Stage, ask, linksBetween, findLiveLinks, openStage } from './testing/heartbeats.ts';
+import { detectNamespaces } from './namespaces/support.ts';
 import { processTable } from './process-table.ts';
 import type { RunRecord } from './run-record.ts';
 import { findMarkedProcesses } from './run-mark.ts';
@@ -17,6 +18,7 @@ const allAlive = { isAlive: () => true, includeKept: false };
 
 const children: ChildProcess[] = [];
 afterEach(() => {
+  vi.unstubAllEnvs();
   for (const child of children.splice(0)) child.kill('SIGKILL');
 });
 
@@ -61,6 +63,30 @@ describe('clean', () => {
     expect(await readdir(join(stage.stateDir, 'runs'))).toEqual([]);
     expect(await localWorld(stage.stateDir).clean(allDead)).toEqual([]);
   });
+
+  it.skipIf(detectNamespaces().tools === undefined)(
+    'has only the nodes to end if the killed dtest used network namespaces',
+    async () => {
+      vi.stubEnv('DTEST_LOCAL_NETWORK', 'namespaces');
+      await using stage = await openStage();
+      const { owner } = await doomedOwner(stage);
+      const { mark, processes } = await recordOf(stage);
+      const nodeGroups = ['n1', 'n2', 'n3'].map((id) => processes[id]?.pid);
+      const listHelpers = async () =>
+        (await findMarkedProcesses(mark)).filter(({ group }) => !nodeGroups.includes(group));
+      try {
+        expect(processes).toHaveProperty('inbound relay');
+        await killed(owner);
+        await eventually(
+          'the shells and relays to exit',
+          async () => (await listHelpers()).length === 0,
+        );
+      } finally {
+        await localWorld(stage.stateDir).clean(allDead);
+      }
+      expect(await findMarkedProcesses(mark)).toEqual([]);
+    },
+  );
 
   it('lets the proxies of a killed dtest exit by themselves', async () => {
     await using stage = await openStage();
