@@ -19,6 +19,20 @@ describe('fault selection', () => {
     expect(() => chosen('reset', 'sim')).toThrow('needs --world');
   });
 
+  it('have the variants of packets in local network namespaces, and drip only on request', () => {
+    const scope = {
+      world: 'local',
+      mode: 'safety',
+      outside: () => null,
+      impossible: () => null,
+    } as const;
+    const listVariants = (text: string) =>
+      parseNemesis(text, { ...scope, hasPacketLinks: () => true })[0]?.variants;
+    expect(listVariants('flaky:loss')).toEqual(['loss']);
+    expect(listVariants('congestion')).toEqual(['delay', 'bandwidth']);
+    expect(listVariants('congestion:drip')).toEqual(['drip']);
+  });
+
   it('are unchanged in the simulator, so that `all` gives a seed the same faults', () => {
     const all = ['partition', 'kill', 'pause', 'power', 'clock', 'disk', 'flaky'];
     expect(chosen('all', 'sim')).toEqual([...all, 'membership', 'transfer']);
