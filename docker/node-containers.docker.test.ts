@@ -7,6 +7,7 @@ import {
   hasCpuLimit,
   hasWallClockControl,
 } from '../core/cluster.ts';
+import { itAsRoot } from '../core/testing/root.ts';
 import type { ContainerNode } from './container-node.ts';
 import { connectEngine } from './engine.ts';
 import { askChatter, chatterOptions, startChatter } from './testing/chatter.ts';
@@ -151,8 +152,8 @@ describe('a node', () => {
     expect(await throttled()).toBe(0);
   });
 
-  it('sees a skewed wall clock until it is corrected', async () => {
-    // This requires root and a local Docker daemon.
+  itAsRoot('sees a skewed wall clock until it is corrected', async () => {
+    // This also requires x86-64 and a local Docker daemon.
     if (!hasWallClockControl(node)) return;
     const aheadMs = async () => (await answer()).wallMs - Date.now();
     await node.setWallClock(3_600_000);
