@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isPausable } from '../../../core/cluster.ts';
 import { defineSystem } from '../../custom/definition.ts';
+import type { Target } from '../../custom/peer.ts';
 import { defineProcedure, waitFor } from '../procedure.ts';
-import { type Rabbitmq, openRabbitmq, queues } from './queues.ts';
+import { type Rabbitmq, declareQuorumQueues, openRabbitmq, queues } from './queues.ts';
 import { rabbitmqEnvironment, rabbitmqFiles, rabbitmqStartCommand } from './start.ts';
 
 /** Longer than the peers' failure detection timeout. */
@@ -68,6 +69,7 @@ export const rabbitmq = defineSystem<Rabbitmq>({
         return true;
       });
     }
+    await declareQuorumQueues(nodes[0] as Target);
   },
   client: queues,
 });

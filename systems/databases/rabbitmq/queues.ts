@@ -83,9 +83,27 @@ export const queues: Operations<Rabbitmq> = {
   },
 };
 
+/** The default of `--keys`. */
+const defaultQueueCount = 5;
+
+/**
+ * Declares the quorum queues of a default run before any fault. If a partition interrupts the
+ * declaration, RabbitMQ 3.10 can create the queue a second time and lose the first one's messages.
+ */
+export async function declareQuorumQueues(node: Address): Promise<void> {
+  const connection = await openRabbitmq(node);
+  try {
+    for (let key = 0; key < defaultQueueCount; key++) {
+      await declareQueue(String(key), { connection, settings: { queues: 'quorum' } });
+    }
+  } finally {
+    connection.close();
+  }
+}
+
 async function declareQueue(
   key: string,
-  { connection, settings }: ClientTarget<Rabbitmq>,
+  { connection, settings }: Pick<ClientTarget<Rabbitmq>, 'connection' | 'settings'>,
 ): Promise<string> {
   const name = `${settings.queues}-${key}`;
   if (connection.declared.has(name)) return name;
