@@ -180,10 +180,8 @@ it.runIf(process.platform === 'linux')(
     expect((await chooseWorld('auto', system)).world.name).toBe('local');
 
     await using cluster = await start(system);
-    const output = await eventually(
-      'output',
-      async () => (await cluster.nodes[0]?.logs()) || false,
-    );
-    expect(output).toContain(`EROFS ${process.version}`);
+    const readLogs = async (): Promise<string> => (await cluster.nodes[0]?.logs()) ?? '';
+    await eventually('output', async () => (await readLogs()) !== '');
+    expect(await readLogs()).toContain(`EROFS ${process.version}`);
   },
 );
