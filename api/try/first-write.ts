@@ -149,9 +149,20 @@ function describeRefusals({ op, value }: ProbeStep, attempts: readonly Attempt[]
     came: [...new Set(outcomes.map(formatOutcome))].join('; '),
     expected: 'ok from at least one node',
     result: 'wrong',
-    next: attempts.every(isUnknownRoute)
-      ? `no node serves this method and path: correct the request of ${op}, and check that clients use the first port in \`port\``
-      : `no node accepted it within ${maxWaitMs / 1000} s. If the responses mention a leader or a quorum, the nodes have not formed a cluster: see their logs, and the peers that \`command\` and \`env\` give them. Otherwise compare the request with one that works`,
+    next: adviseOnRefusals(op, attempts),
     exchanges: attempts.flatMap(({ node, outcome }) => toExchanges(node, outcome)),
   };
+}
+
+function adviseOnRefusals(op: string, attempts: readonly Attempt[]): string {
+  if (attempts.every(isUnknownRoute)) {
+    return `no node serves this method and path: correct the request of ${op}, and check that clients use the first port in \`port\``;
+  }
+  const slow = attempts.find(
+    ({ outcome }) => outcome.phase !== 'ok' && outcome.reason === 'timeout',
+  );
+  if (slow !== undefined) {
+    return `${slow.node.id} did not complete it in time: see its log for what it waits for. If it is only slow, raise --timeout`;
+  }
+  return `no node accepted it within ${maxWaitMs / 1000} s. If every response says that there is no leader or quorum, the nodes have not formed a cluster: see their logs, and the peers that \`command\` and \`env\` give them. Otherwise compare the request with one that works`;
 }

@@ -60,17 +60,32 @@ async function tryReads(
   ];
 }
 
+/** A node that acknowledges a write must not drop it. */
 async function tryWrites(trial: Trial, others: readonly Node[]): Promise<Finding> {
-  const responses: Response[] = [];
-  for (const node of others) {
-    const outcome = await invokeOnce(trial, node, { op: 'write', key: trial.freshKey(), value: 4 });
-    responses.push({ node, outcome });
-  }
+  const isWritten = (read: Outcome): boolean => read.phase === 'ok' && read.value === 4;
+  const results = await Promise.all(
+    others.map(async (node) => {
+      const key = trial.freshKey();
+      const outcome = await invokeOnce(trial, node, { op: 'write', key, value: 4 });
+      const isLost =
+        outcome.phase === 'ok' &&
+        !isWritten(await readUntil(trial, trial.clientNodes, key, isWritten));
+      return { node, outcome, isLost };
+    }),
+  );
+  const common = {
+    did: `write 4 through ${formatNodes(others)}, then read`,
+    came: formatResponses(results),
+    expected: '4, or that a node does not accept writes',
+  };
+  const lost = results.filter(({ isLost }) => isLost);
+  if (lost.length === 0) return { ...common, ...judgeRefusals('write', results) };
   return {
-    did: `write 4 through ${formatNodes(others)}`,
-    came: formatResponses(responses),
-    expected: 'ok, or that a node does not accept writes',
-    ...judgeRefusals('write', responses),
+    ...common,
+    came: `${formatNodes(lost.map(({ node }) => node))} acknowledged it, but no node returned it within 5 s`,
+    result: 'wrong',
+    next: 'if this response is a refusal, describe it with a `fail` condition. Otherwise the service drops an acknowledged write, which a run reports as a violation',
+    exchanges: lost.flatMap(({ node, outcome }) => toExchanges(node, outcome)),
   };
 }
 

@@ -2,7 +2,7 @@
 import { findDeviation } from './deviation.ts';
 import { type Finding, toExchanges } from './finding.ts';
 import type { ProbeStep } from './probe-cases.ts';
-import { type Trial, invokeOnce } from './trial.ts';
+import { type Trial, invokeOnce, readUntil } from './trial.ts';
 
 /** The advice if no node responds. */
 export const startAdvice =
@@ -14,6 +14,7 @@ const readMissingKey: ProbeStep = {
   wanted: { kind: 'answer', value: null },
 };
 const missingKey = 'dtest-missing';
+const maxSampledKeys = 10;
 
 /** Returns advice on nodes that did not become ready. */
 export async function explainUnreadiness(
@@ -41,13 +42,24 @@ export async function explainUnreadiness(
 }
 
 /** Explains why every key seems to have a value. dtest writes nothing until it finds unused keys. */
-export async function explainUsedKeys(trial: Trial, error: string): Promise<Finding> {
+export async function explainUsedKeys(trial: Trial): Promise<Finding> {
   const common = { did: 'read a key that was never written', result: 'wrong' } as const;
-  for (const node of trial.clientNodes) {
-    const outcome = await invokeOnce(trial, node, { op: 'read', key: missingKey, value: null });
-    const deviation = outcome.phase === 'ok' ? findDeviation(readMissingKey, outcome) : null;
+  for (let key = 0; key < maxSampledKeys; key++) {
+    const outcome = await readUntil(
+      trial,
+      trial.clientNodes,
+      `${missingKey}-${key}`,
+      ({ phase }) => phase === 'ok',
+      0,
+    );
+    const deviation = findDeviation(readMissingKey, outcome);
     if (deviation !== null)
-      return { ...common, ...deviation, exchanges: toExchanges(node, outcome) };
+      return { ...common, ...deviation, exchanges: toExchanges(null, outcome) };
   }
-  return { ...common, came: error, expected: 'null' };
+  return {
+    ...common,
+    came: 'each range of keys that dtest sampled had a value, or a read that no node answered',
+    expected: 'null',
+    next: 'if the service keeps the data of earlier runs, empty it in `setup`; if reads are slow, raise --timeout',
+  };
 }

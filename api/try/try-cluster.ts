@@ -76,9 +76,12 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
 
   const came = `ready after ${afterMs} ms${await describeLeader(fresh)}`;
   const findings: Finding[] = [{ did, expected, came, result: 'good' }];
-  const keys = await findUnusedKeys(fresh).catch(messageOf);
-  if (typeof keys === 'string') {
-    return { findings: [...findings, await explainUsedKeys(fresh, keys)], logs: {} };
+  const keys = await findUnusedKeys(fresh).catch((): null => null);
+  if (keys === null) {
+    return {
+      findings: [...findings, await explainUsedKeys(fresh)],
+      logs: await readLogTails(cluster),
+    };
   }
   const trial = createTrial(request, cluster, keys.firstKey);
   onProgress?.('waiting for the first successful write');

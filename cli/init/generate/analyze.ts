@@ -56,8 +56,8 @@ export async function analyzeProject(project: Project, input: UserInput): Promis
     .flatMap(listShellCommands)
     .flatMap((command) => parseCurl(command) ?? []);
   const given = (input.curl ?? []).map((text) => parseGivenCurl(text, '--curl'));
-  const clientPorts = [...given, ...documented].flatMap(({ port }) => port ?? []);
-  const launch = await chooseLaunch(project, input, clientPorts, notes);
+
+  const launch = await chooseLaunch(project, input, [...given, ...documented], notes);
   const client =
     given.length > 0
       ? createGivenClient(given)
@@ -68,12 +68,12 @@ export async function analyzeProject(project: Project, input: UserInput): Promis
 async function chooseLaunch(
   project: Project,
   input: UserInput,
-  clientPorts: readonly number[],
+  examples: readonly HttpExample[],
   notes: string[],
 ): Promise<Launch> {
   const { start = [], nodes, ask } = input;
   const generate = (group: StartGroup): Launch =>
-    generateLaunch({ project, group, clientPorts, nodes });
+    generateLaunch({ project, group, examples, nodes });
   if (start.length > 0) return generate(parseGivenCommands(start, '--start'));
   const groups = findStartGroups(project);
   const best = groups.find(isStated);

@@ -28,6 +28,8 @@ export interface GeneralValue {
     readonly array: 'peers' | 'nodes';
     readonly separator: string;
     readonly size: number;
+    /** `{}` or `[]` around a JSON list, or empty. */
+    readonly brackets: string;
   };
   /** Set if only some nodes have the setting. */
   readonly condition?: string | undefined;
@@ -60,8 +62,8 @@ export function generalize(column: Column, layout: Layout): GeneralValue {
   );
 }
 
-/** `owner` is empty for the starting node, or else a prefix such as `peer.`. */
-function formatEndpoint(
+/** Formats an endpoint of a node. `owner` is empty for the starting node, or else a prefix such as `peer.`. */
+export function formatEndpoint(
   { scheme, host }: Endpoint,
   role: PortRole,
   { roles }: Layout,
@@ -76,7 +78,7 @@ function formatEndpoint(
 }
 
 /** Continues a sequence such as `node1`, `node2`. Other names are kept, or else replaced by dtest's. */
-function formatId(ids: readonly string[], owner: string): Template {
+export function formatId(ids: readonly string[], owner: string): Template {
   const [, prefix = '', digits] = /^(.*?)(\d+)$/.exec(ids[0] ?? '') ?? [];
   const first = ids.length === 1 ? Math.min(Number(digits), 1) : Number(digits);
   if (digits !== undefined && ids.slice(1).every((id, at) => id === `${prefix}${first + at + 1}`)) {
@@ -107,25 +109,25 @@ function generalizePeers(column: Column, cell: Setting, layout: Layout): General
       template,
       condition: isStatedByFirst ? undefined : 'index > 0',
       meaning: 'the first node',
-      isGuess,
+      isGuess: isGuess || findOwner(role, endpoint) < 0,
     };
   }
   const position = column.cells.lastIndexOf(cell);
+  const text = cell.values.join(' ');
   const includesSelf = items.some((each) =>
     listEndpoints(each).some((one) => findOwner(role, one) === position),
   );
+  const isComplete = includesSelf && column.cells.length > 1;
+  const ids = isComplete ? items.map((each) => splitItem(each).id ?? '') : listIds(layout.ids);
+  const templates = items.map((each) => formatItem(each, ids, layout, 'peer.'));
+  // If the items differ in anything but names and addresses, the list is not understood.
+  if (new Set(templates.map(formatString)).size > 1) return null;
   return {
-    template: formatItem(
-      item,
-      includesSelf && column.cells.length > 1
-        ? items.map((each) => splitItem(each).id ?? '')
-        : listIds(layout.ids),
-      layout,
-      'peer.',
-    ),
+    template: templates[0] ?? [],
     list: {
       array: includesSelf ? 'nodes' : 'peers',
       separator,
+      brackets: /^[[{]/.test(text) ? `${text.slice(0, 1)}${text.slice(-1)}` : '',
       size: items.length + (includesSelf ? 0 : 1),
     },
     condition,
@@ -134,21 +136,28 @@ function generalizePeers(column: Column, cell: Setting, layout: Layout): General
   };
 }
 
-function listIds(column: Column | undefined): readonly string[] {
+/** Lists the name of each node, or none if no setting gives it. */
+export function listIds(column: Column | undefined): readonly string[] {
   return column?.cells.map((cell) => cell?.values.join() ?? '') ?? [];
 }
 
 /** Separates the name in `node2=localhost:7002` or `2:localhost:7002` from the rest. */
 function splitItem(item: string): { readonly id?: string; readonly text: string } {
-  const [, id, text = ''] =
-    /^([\w-]+)((?:[=@,|/]|:(?=[\w.-]*[a-z][\w.-]*:\d|[\d.]{7,}:\d|\w+:\/\/)).*)$/.exec(item) ?? [];
+  const quoted = /^"([\w-]+)("\s*:.*)$/.exec(item);
+  const plain = /^([\w-]+)((?:[=@,|/]|:(?=[\w.-]*[a-z][\w.-]*:\d|[\d.]{7,}:\d|\w+:\/\/)).*)$/.exec(
+    item,
+  );
+  const [, id, text = ''] = quoted ?? plain ?? [];
   return id === undefined || parseEndpoint(id) !== null ? { text: item } : { id, text };
 }
 
 /** Generalizes an item of a list. `ids` are the names of the nodes, if they are known. */
 function formatItem(item: string, ids: readonly string[], layout: Layout, owner: string): Template {
   const { id, text } = splitItem(item);
-  const template = id === undefined ? [] : [...formatId(ids.length > 0 ? ids : [id], owner)];
+  const template =
+    id === undefined
+      ? []
+      : [item.slice(0, item.indexOf(id)), ...formatId(ids.length > 0 ? ids : [id], owner)];
   let end = 0;
   for (const { 0: match, index } of text.matchAll(endpointPattern)) {
     const endpoint = parseEndpoint(match);
@@ -251,7 +260,10 @@ function describeProblem(values: readonly string[]): string | null {
 export function joinList({ template, list }: GeneralValue): Template {
   if (list === undefined) return template ?? [];
   const item = formatValue(template ?? []);
-  return [{ expression: `${list.array}.map((peer) => ${item}).join(${quote(list.separator)})` }];
+  const expression = `${list.array}.map((peer) => ${item}).join(${quote(list.separator)})`;
+  return list.brackets === ''
+    ? [{ expression }]
+    : [list.brackets.slice(0, 1), { expression }, list.brackets.slice(1)];
 }
 
 /** Formats a setting as the elements of a command array. */

@@ -99,6 +99,15 @@ describe('dtest init generalizes start commands', () => {
       'go run . -id=1 -raft=h2:22 -http=h2:21 -join=h1:11',
     ],
     [
+      'a first node with default ports',
+      [
+        './a --id 1',
+        './a --id 2 --raft-addr :7003 --http-addr :7004 --join :7002',
+        './a --id 3 --raft-addr :7005 --http-addr :7006 --join :7002',
+      ],
+      './a --id 2 --raft-addr h2:22 --http-addr h2:21 --join h1:11',
+    ],
+    [
       'positional ports',
       [
         'node shelf.js 7001 7002 7003',
@@ -118,6 +127,26 @@ describe('dtest init generalizes start commands', () => {
       'java -jar shelf.jar --port 21 --peer h1:11 --peer h3:31',
     ],
     [
+      'a JSON object of all nodes',
+      [1, 2, 3].map(
+        (n) =>
+          `node a.js --id s${n} --port 700${n} --members '{"s1":"x:7001","s2":"x:7002","s3":"x:7003"}'`,
+      ),
+      'node a.js --id s2 --port 21 --members {"s1":"h1:11","s2":"h2:21","s3":"h3:31"}',
+    ],
+    [
+      'placeholders for hosts, after a program without peers',
+      [
+        'node web.js 8001',
+        'node web.js 8002',
+        'node web.js 8003',
+        'node a.js 7001 <b>:7002 <c>:7003',
+        'node a.js 7002 <a>:7001 <c>:7003',
+        'node a.js 7003 <a>:7001 <b>:7002',
+      ],
+      'node a.js 21 h1:11 h3:31',
+    ],
+    [
       'a port that only the list states',
       [0, 1, 2].map(
         (n) => `go run . --node ${n} --http :800${n} --cluster "0,:9000;1,:9001;2,:9002"`,
@@ -125,7 +154,7 @@ describe('dtest init generalizes start commands', () => {
       'go run . --node 1 --http h2:21 --cluster 0,h1:12;1,h2:22;2,h3:32',
     ],
   ])('%s', async (_, lines, second) => {
-    const result = await initProject({ 'README.md': fence(...lines) });
+    const result = await initProject({ 'README.md': fence(...lines), a: '' });
     const commands = await listCommandLines(result);
     expect([commands.length, commands[1]]).toEqual([3, second]);
     expect(result.guessed).toEqual([]);
@@ -162,6 +191,17 @@ describe('dtest init generalizes start commands', () => {
     expect(await listCommandLines(result)).toEqual([command]);
     expect(result.open.join()).toContain('one node, which does not test replication');
     expect(result.text).toContain('nodes: 1, // Open:');
+  });
+
+  it('and a request that adds a node', async () => {
+    const starts = [1, 2, 3].map((n) => `shelf --id s${n} --raft-port 900${n} --http-port 800${n}`);
+    const result = await initProject({
+      'README.md': fence(...starts, "curl 'x:8001/join?at=x:9002&id=s2'"),
+    });
+    expect(result.text).toContain(
+      '`GET /join?at=${peer.internal.host}:${peer.internal.ports.raft}&id=s${peer.index + 1}`',
+    );
+    expect(await listCommandLines(result)).toHaveLength(3);
   });
 
   it('but never chooses a test, or a command that says nothing about a node', async () => {

@@ -2,17 +2,18 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { ComposeCluster } from '../sources/compose.ts';
+import type { HttpExample } from '../sources/curl.ts';
 import type { Project } from '../sources/project.ts';
 import type { StartGroup } from '../sources/start-commands.ts';
 import { type Line, type Section, formatProperty, formatValue, indent, quote } from './code.ts';
 import { type GeneralValue, formatArguments, generalize, joinList } from './generalize.ts';
+import { generateJoin } from './join.ts';
 import { type Column, type Layout, findLayout } from './layout.ts';
 
 export interface LaunchSources {
   readonly project: Project;
   readonly group: StartGroup;
-  /** The ports to which the examples send requests. */
-  readonly clientPorts: readonly number[];
+  readonly examples: readonly HttpExample[];
   /** The number of nodes, if the user gave it. */
   readonly nodes: number | undefined;
 }
@@ -32,12 +33,19 @@ interface GeneralSetting extends GeneralValue {
 const nodeFields = ['id', 'index', 'host', 'port', 'ports', 'dataDir', 'peers', 'nodes'];
 
 /** Generates `command`, `env`, `port` and `nodes` from the start commands of one cluster. */
-export function generateLaunch({ project, group, clientPorts, nodes }: LaunchSources): Launch {
+export function generateLaunch({ project, group, examples, nodes }: LaunchSources): Launch {
   const from = formatLocations(group);
   const program = group[0]?.program ?? [];
-  const layout = findLayout(group, clientPorts);
+  const layout = findLayout(
+    group,
+    examples.flatMap(({ port }) => port ?? []),
+  );
   const settings = layout.columns.map((column) => ({ column, ...generalize(column, layout) }));
-  const size = generateSize(settings, group, nodes);
+  const listsPeers = settings.some(
+    ({ list, meaning }) => list !== undefined || meaning === 'the first node',
+  );
+  const join = listsPeers ? null : generateJoin(examples, layout);
+  const size = generateSize(settings, group, nodes, listsPeers || join !== null);
   const hasPort =
     layout.roles.length > 0 || settings.some(({ meaning }) => meaning?.endsWith('port'));
   const variables = settings
@@ -64,11 +72,13 @@ export function generateLaunch({ project, group, clientPorts, nodes }: LaunchSou
             ...indent(variables),
             { code: '}),' },
           ]),
+      ...(join?.lines ?? []),
     ],
     found: [`start command: ${program.join(' ')}, from ${from}`, ...size.found],
     guessed: [
       ...guesses.map(({ column, meaning = '' }) => `${describeColumn(column)} is ${meaning}`),
       ...size.guessed,
+      ...(join?.guessed ?? []),
     ],
     open: [
       ...checkProgram(program, project),
@@ -158,9 +168,10 @@ function generateSize(
   settings: readonly GeneralSetting[],
   group: StartGroup,
   given: number | undefined,
+  hasPeers: boolean,
 ): Launch {
   const listed = Math.max(0, ...settings.map(({ list }) => list?.size ?? 0));
-  const hasPeers = listed > 0 || settings.some(({ meaning }) => meaning === 'the first node');
+
   const stated = Math.max(listed, group.length);
   const empty = { found: [], guessed: [], open: [], isSizeOpen: false, hasPeers };
   const peers =

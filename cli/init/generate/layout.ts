@@ -59,7 +59,7 @@ export function findLayout(group: StartGroup, clientPorts: readonly number[]): L
     const same = roles.find((role) =>
       endpoints.some((each, at) => each?.port === (role.endpoints[at]?.port ?? NaN)),
     );
-    const role = same ?? { name: nameRole(column.name, roles), endpoints };
+    const role = same ?? { name: nameRole(column.name, roles), endpoints: inferDefault(endpoints) };
     if (same === undefined) roles.push(role);
     ownPorts.set(column, role);
   }
@@ -80,6 +80,13 @@ export function findLayout(group: StartGroup, clientPorts: readonly number[]): L
     ownPorts,
     ids: findIds(columns.filter((column) => !ownPorts.has(column))),
   };
+}
+
+/** If the first node uses its default port, that one usually precedes those of the others. */
+function inferDefault(endpoints: PortRole['endpoints']): PortRole['endpoints'] {
+  const [first, second, third] = endpoints;
+  if (first !== null || !second || !third) return endpoints;
+  return [{ ...second, port: 2 * second.port - third.port }, ...endpoints.slice(1)];
 }
 
 function listColumns(group: StartGroup): readonly Column[] {
@@ -142,7 +149,7 @@ export const endpointPattern = /(?:\w+:\/\/)?(?:(?<![\w.-])[\w.-]*:)?(?<![\w.-])
 
 /** Splits the values of a setting into the items of a list, each of which has an endpoint. */
 export function splitList({ values }: Setting): { items: readonly string[]; separator: string } {
-  const text = values.join(' ');
+  const text = values.join(' ').replace(/^[[{](.*)[\]}]$/, '$1');
   const separator = [';', ',', ' '].find((each) => text.includes(each)) ?? ',';
   const items = text.split(separator).map((item) => item.trim());
   return { items: items.every((item) => listEndpoints(item).length > 0) ? items : [], separator };

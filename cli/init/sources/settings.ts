@@ -30,7 +30,10 @@ export interface Endpoint {
 const wrapper = /^(?:env|nohup|exec|sudo|cross-env)$/;
 
 export function parseStartCommand({ words, from }: ShellCommand): StartCommand {
-  const rest = words.filter((word) => !wrapper.test(word));
+  // In `<host-a>:7001`, the placeholder is as good as a host name.
+  const rest = words
+    .filter((word) => !wrapper.test(word))
+    .map((word) => word.replaceAll(/<([\w-]+)>(?=:\d)/g, '$1'));
   const settings: Setting[] = [];
   while (/^\w+=/.test(rest[0] ?? '')) {
     const [name = '', ...value] = (rest.shift() ?? '').split('=');

@@ -16,7 +16,7 @@ const maxOutputLines = 12;
 
 /** Parses a command line. Of `cd dir && program`, only the last command is kept. */
 export function parseShellCommand(text: string, from: string, output = ''): ShellCommand {
-  const line = text.replace(/^\s*(?:[$>%➜❯]\s+)?/, '').replaceAll(/\\\r?\n/g, ' ');
+  const line = text.replace(/^\s*(?:[$>%➜❯]\s+|#\s+(?=curl\s))?/, '').replaceAll(/\\\r?\n/g, ' ');
   let words: string[] = [];
   for (const { 0: word, index } of line.matchAll(token)) {
     if (word === '&&') {

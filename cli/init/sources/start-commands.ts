@@ -19,12 +19,12 @@ const otherTool =
   /^(?:curl|wget|http|git|cd|docker\S*|podman|kubectl|helm|pip\d*|echo|export|p?kill|ssh|nc|telnet|grpcurl|redis-cli|ab|wrk|hey|lsof|rm|mkdir|cat|tail|sleep|for|if|while|[A-Z]\S*)$/;
 /** Names of programs, scripts and subcommands that do not start a node. */
 const otherPurpose =
-  /(?:^|[^a-z])(?:(?:py|unit)?tests?|spec|acceptance|e2e|smoke|bench\w*|demo|lint|build|install|pip|venv|setup|proxy|dashboard|jest|vitest|mocha)(?:[^a-z]|$)|(?:client|cli|ctl)(?:[^a-z]|$)/i;
+  /(?:^|[^a-z])(?:(?:py|unit)?tests?|spec|acceptance|e2e|smoke|demo|lint|build|install|pip|venv|setup|proxy|dashboard|jest|vitest|mocha)(?:[^a-z]|$)|(?:client|cli|ctl)(?:[^a-z]|$)|bench/i;
 const clientVerb = /^(?:get|put|set|del|delete|status)$/i;
 
 /**
  * Lists the ways to start the service that its files state. Those that say most about a cluster come
- * first: several commands, then one with a port or peers, then any other.
+ * first: commands that list peers, then several commands, then one with a port, then any other.
  */
 export function findStartGroups(project: Project): readonly StartGroup[] {
   const groups = [
@@ -43,8 +43,9 @@ export function isStated(group: StartGroup): boolean {
 
 function rankGroup(group: StartGroup): number {
   const settings = group.flatMap((command) => command.settings).filter(isAboutNode);
+  const listsPeers = settings.some(({ name }) => isPeerName(name) || name === '#1');
   if (group.length > 1 || settings.some(({ name }) => isPeerName(name))) {
-    return 2 + Math.min(group.length, 3);
+    return 2 + Math.min(group.length, 3) + (listsPeers ? 3 : 0);
   }
   if (settings.some(({ name, values }) => isIdName(name) || /\d{4}|PORT/.test(values.join())))
     return 2;
