@@ -62,7 +62,9 @@ function describeMissedFailover({ assessment, failovers, windows }: UntriedFacts
   const isolations = windows.flatMap(({ failover }) => failover ?? []);
   if (isolations.length > 0 && isolations.every(({ to }) => to === null)) {
     const seconds = Math.round(Math.max(...isolations.map(({ afterMs }) => afterMs)) / 1000);
-    return [`forced failover (no other node took over within ${seconds} s)`];
+    const missing =
+      failovers.failovers > 0 ? 'no new leader acknowledged a write' : 'no other node took over';
+    return [`forced failover (${missing} within ${seconds} s)`];
   }
   if (failovers.failoverEvidence === undefined) {
     return [

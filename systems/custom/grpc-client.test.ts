@@ -16,6 +16,7 @@ const load = createRequire(import.meta.url);
 
 interface Call {
   readonly request: Readonly<Record<string, unknown>>;
+  getPeer(): string;
 }
 type Reply = (error: object | null, answer?: object) => void;
 type Handler = (call: Call, reply: Reply) => void;
@@ -42,10 +43,13 @@ const library = load('@grpc/grpc-js') as {
 const loader = load('@grpc/proto-loader') as { loadSync(path: string): unknown };
 
 const values = new Map<unknown, string>();
+const peers = new Set<string>();
 const handlers: Readonly<Record<string, Handler>> = {
   Get: ({ request: { key } }, reply) =>
     reply(null, values.has(key) ? { value: values.get(key) } : {}),
-  Put({ request: { key, value } }, reply) {
+  Put(call, reply) {
+    const { key, value } = call.request;
+    if (key === 'peer') peers.add(call.getPeer());
     if (key === 'hold') return;
     if (key === 'busy') {
       reply({ code: 14, details: 'try later' });
@@ -126,6 +130,22 @@ it('a gRPC service is called with one declared request per operation', async () 
   expect(await outcomeOf(op('cas', 'k', [1, 2]))).toMatchObject({ reason: 'mismatch' });
   expect(await outcomeOf(op('cas', 'k', [7, 8]))).toMatchObject({ phase: 'ok' });
   expect(await outcomeOf(op('read', 'k'))).toMatchObject({ phase: 'ok', value: 8 });
+});
+
+it('every client has its own connection', async () => {
+  const connector = createGrpcConnector(
+    grpc(calls, { proto: 'testing/kv.proto', service: 'kv.v1.Store' }),
+    folder,
+  );
+  const options = {
+    node: toPeer('n1', nodeAt(port).addresses),
+    timeoutMs: 20_000,
+    clock: systemClock,
+  };
+  await using first = connector.connect(options);
+  await using second = connector.connect(options);
+  for (const client of [first, second, first]) await client.invoke(op('write', 'peer', 1));
+  expect(peers.size).toBe(2);
 });
 
 it('bytes fields carry strings, and flags report presence and success', async () => {
