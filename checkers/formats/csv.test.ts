@@ -37,6 +37,10 @@ describe('a table', () => {
       `${header}\n3, put, "a,b", "1,200.5", 2.5E-01, 0.5\n4, get, "a,b", , 1.25, 2\n`,
     ],
     [
+      'semicolons and decimal points',
+      'client;op;key;value;start_s;end_s\n3;put;a,b;1200.5;0.250;0.500\n4;get;a,b;;1.250;2\n',
+    ],
+    [
       'dates',
       `client,op,key,value,start,end\n3,put,"a,b",1200.5,2026-05-04T10:00:00.25Z,2026-05-04 12:00:00.5+02:00\n4,get,"a,b",,"04.05.2026 10:00:01,25",2026/05/04 10:00:02\n`,
     ],
@@ -61,6 +65,10 @@ describe('a table', () => {
     [`${header}\n3,put,k,1,2,3,4\n`, 'h.csv:2: expected at most 6 cells'],
     [`${header}\n3,put,k,"1,2,3\n`, 'h.csv:2: expected a closing quote'],
     [`${header}\n3,put,k,1,1.77E+18,1.77E+18\n`, 'h.csv:2: expected a number with all its digits'],
+    [
+      'client;op;value;start;end\n3;put;1;900;950\n3;put;2;1.100;1.200\n',
+      'h.csv:3: expected a number whose point',
+    ],
     ['3,put,k,1,2,3\n', 'h.csv:1: expected a header row'],
   ])('is rejected with the cause: %j', (text, message) => {
     expect(() => read(text)).toThrow(message);

@@ -1,5 +1,6 @@
 import type { parse as Parse } from 'csv-parse/sync';
 import type { Json } from '../../core/json.ts';
+import { AmbiguousPoints } from './ambiguous-points.ts';
 import { BadInput, type SourceLocation } from './bad-input.ts';
 import type { HistoryFormat, ReadOptions } from './format.ts';
 import { convertRecords } from './history-events.ts';
@@ -47,6 +48,7 @@ function* readTable(chunks: Iterable<string>, options: ReadOptions): Generator<H
   const { delimiter, names, row: header } = findHeader(beginning, file);
   const titles = beginning.filter((row) => row.number < header.number && !isSeparatorHint(row));
   if (titles.length > 0) options.onNote?.(`guessed that the header is in line ${header.number}`);
+  const points = delimiter === ';' ? new AmbiguousPoints() : undefined;
   for (const rows of batch(all)) {
     const data = rows.filter(({ number, text }) => number > header.number && text !== header.text);
     for (const [at, cells] of splitRows(data, delimiter, file).entries()) {
@@ -59,12 +61,14 @@ function* readTable(chunks: Iterable<string>, options: ReadOptions): Generator<H
           text,
         );
       }
+      points?.add(cells, where);
       const entries = names.map(
         (name, column) => [name, parseCell(cells[column] ?? '', delimiter, where)] as const,
       );
       yield { fields: Object.fromEntries(entries), where, text };
     }
   }
+  points?.finish();
 }
 
 /** Joins the lines of a row that has a line break in quotes, and drops empty rows. */
