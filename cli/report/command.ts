@@ -34,7 +34,11 @@ export default class Report extends BaseCommand {
       helpValue: 'DIR',
       description: 'Results directory.',
     }),
-    open: Flags.boolean({ default: false, description: 'Open the report in a browser.' }),
+    open: Flags.boolean({
+      default: false,
+      helpGroup: 'Output',
+      description: 'Open the report in a browser.',
+    }),
     ...historyFileFlags,
   };
 
