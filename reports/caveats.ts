@@ -1,4 +1,4 @@
-import { isFaultEvent } from '../core/event.ts';
+import { type FaultEvent, isFaultEvent } from '../core/event.ts';
 import { collectFaultSpans } from '../core/fault-spans.ts';
 import type { Run } from '../core/run.ts';
 import type { Verdict } from '../core/verdict.ts';
@@ -8,26 +8,30 @@ import { findCounterexample } from './evidence/witness.ts';
 export function listCaveats(run: Run): string[] {
   const witness = findCounterexample(run)?.witness;
   if (witness === undefined || findPart(run, 'crashes') !== undefined) return [];
-  const faultEvents = [...Iterator.from(run.history.events()).filter(isFaultEvent)];
-  const earlierFaults = collectFaultSpans(faultEvents)
-    .filter(({ begin }) => begin.timeNs <= (witness.atNs ?? Infinity))
-    .map(({ begin }) => begin.fault);
-
+  const untilNs = witness.atNs ?? Infinity;
   const recovery = findPart(run, 'recovery');
   const storesNoData = recovery?.valid === 'valid' && recovery.details?.restarted === false;
-  if (storesNoData && earlierFaults.includes('kill')) {
+  if (storesNoData && listFaultsUntil(run, untilNs).includes('kill')) {
     return [
       'The nodes wrote nothing to their data directories, and one was killed before the violation. If the system is not designed to survive restarts, run with --nemesis partition.',
     ];
   }
   const lacksBaseline =
     run.plan.systemFile !== undefined && findPart(run, 'baseline') === undefined;
-  if (lacksBaseline && earlierFaults.length === 0) {
+  if (lacksBaseline && listFaultsUntil(run, untilNs).length === 0) {
     return [
       'The violation occurred before any fault, and this run had no baseline. A wrong client or a cluster that never formed would look the same: check both with dtest try.',
     ];
   }
   return [];
+}
+
+function listFaultsUntil({ history }: Run, timeNs: number): string[] {
+  const events: FaultEvent[] = [];
+  for (const event of history.events()) if (isFaultEvent(event)) events.push(event);
+  return collectFaultSpans(events)
+    .filter(({ begin }) => begin.timeNs <= timeNs)
+    .map(({ begin }) => begin.fault);
 }
 
 function findPart({ results }: Run, name: string): Verdict | undefined {
