@@ -1,4 +1,4 @@
-# Three nodes of a service, each with a port of its own on the cluster's machines, so that dtest can ask any of them:
+# Three nodes of a service, each with its own node port, so that dtest can reach any of them:
 # kubectl apply -f pairkv.yaml
 apiVersion: v1
 kind: Service
@@ -26,7 +26,7 @@ spec:
       containers:
         - name: node
           image: pairkv:1.4
-          # Starts the node again when it has died, but not as long as dtest wants it dead.
+          # Restarts the node after a crash, except while a kill fault is active.
           command:
             - sh
             - -c
@@ -45,7 +45,7 @@ spec:
             - { name: ACK, value: majority }
           ports: [{ name: http, containerPort: 8080 }]
           volumeMounts: [{ name: data, mountPath: /data }]
-        # Shares the node's network, and may cut it: any image with iptables will do.
+        # A sidecar that injects partitions. Any image with iptables works.
         - name: network
           image: nicolaka/netshoot:v0.13
           command: [sleep, infinity]

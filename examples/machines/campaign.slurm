@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# sbatch campaign.slurm: one campaign over eight tasks, wherever there is room. SEEDS and SYSTEMS may be given.
+# sbatch campaign.slurm: runs one campaign as an array of eight tasks. SEEDS and SYSTEMS are optional.
 #SBATCH --job-name=dtest
 #SBATCH --array=1-8
 #SBATCH --cpus-per-task=1
@@ -7,7 +7,7 @@
 #SBATCH --requeue
 set -uo pipefail
 
-# A task that was begun before, on a machine that was lost, goes on where it stopped.
+# A requeued task resumes where it stopped.
 store=parts/$SLURM_ARRAY_TASK_ID
 if [ -e "$store/campaign" ]; then
   work=(--resume latest)

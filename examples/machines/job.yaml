@@ -1,4 +1,4 @@
-# kubectl apply -f job.yaml: one campaign over sixteen pods, four at a time. The image is yours: Node.js 24 and dtest.
+# kubectl apply -f job.yaml: one campaign over sixteen pods, four at a time. Supply an image with Node.js 24 and dtest.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -14,7 +14,7 @@ spec:
       containers:
         - name: dtest
           image: registry.example/dtest:latest
-          # Pods count from 0, shards from 1. A campaign that finds failures ends with 1, which is no reason to run it again.
+          # Pods count from 0, shards from 1. Exit code 1 means that failures were found, so the pod must not be retried.
           command: [sh, -c]
           args:
             - >-
@@ -28,5 +28,5 @@ spec:
             - { name: parts, mountPath: /parts }
       volumes:
         - name: parts
-          # Of a kind that several machines can write to. `dtest merge /parts` makes one campaign of it.
+          # A ReadWriteMany volume. `dtest merge /parts` combines the shards.
           persistentVolumeClaim: { claimName: dtest-parts }

@@ -1,5 +1,5 @@
-# Copy to .github/workflows/. Every pull request: clients against a cluster while faults strike, and a
-# verdict. A violation is annotated, and the job's page has the summary.
+# Copy to .github/workflows/. Runs a test with fault injection on every pull request.
+# Violations appear as annotations, and the verdict in the job summary.
 name: correctness
 on:
   pull_request:

@@ -1,5 +1,5 @@
-# Copy to .github/workflows/. Every night: thousands of simulated seeds, shared out over four machines. Failures
-# are grouped by kind, and the smallest of each is saved with the command that repeats it, byte for byte.
+# Copy to .github/workflows/. Simulates thousands of seeds every night, sharded over four machines. Failures
+# are grouped by kind, and the smallest of each is saved with the command that reproduces it.
 name: nightly
 on:
   schedule:

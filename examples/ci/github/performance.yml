@@ -1,5 +1,5 @@
-# Copy to .github/workflows/. Measures what a pull request starts from and what it makes of it, one after the
-# other on the same machine, and fails where it is slower, if the intervals show it.
+# Copy to .github/workflows/. Benchmarks the base commit and the pull request on the same machine,
+# and fails on a statistically significant regression.
 name: performance
 on: pull_request
 
@@ -33,7 +33,7 @@ jobs:
           git worktree add --force base HEAD^
           cd base
           npm ci
-          # The pull request that brings dtest has nothing to be compared with.
+          # The pull request that adds dtest has no baseline.
           if [ -e node_modules/.bin/dtest ]; then
             GITHUB_ACTIONS=false node_modules/.bin/dtest bench $SYSTEMS --world local \
               --concurrency "$CLIENTS" --time "$TIME" --rounds "$ROUNDS" --quiet

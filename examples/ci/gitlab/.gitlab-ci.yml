@@ -53,8 +53,8 @@ campaign result:
   script:
     - node_modules/.bin/dtest merge parts --junit junit.xml --markdown summary.md
 
-# Measures the commit that a merge request starts from and the merge request, one after the other on the same
-# runner. So it needs no cache, which protected branches do not share.
+# Benchmarks the base commit and the merge request on the same
+# runner. This avoids a cache, which protected branches do not share.
 performance:
   extends: .dtest
   rules:
@@ -64,7 +64,7 @@ performance:
   script:
     - bench=(node_modules/.bin/dtest bench "$SYSTEM" --world local --concurrency "$CLIENTS" --time "$BENCH_TIME" --rounds "$ROUNDS" --quiet)
     - git worktree add --force base "$CI_MERGE_REQUEST_DIFF_BASE_SHA"
-    # The merge request that brings dtest has nothing to be compared with.
+    # The merge request that adds dtest has no baseline.
     - (cd base && npm ci && if [ -e node_modules/.bin/dtest ]; then "${bench[@]}"; fi)
     - gate=(); if [ -e base/store ]; then gate=(--baseline base/store/latest --fail-on "$FAIL_ON"); fi
     - '"${bench[@]}" --junit junit.xml --markdown summary.md "${gate[@]}"'
