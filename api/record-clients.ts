@@ -24,8 +24,8 @@ export interface ClientTurn {
 }
 
 /**
- * Runs concurrent clients against an in-process object and returns their history, for `check`. It
- * does not resolve if a call never returns.
+ * Runs concurrent clients, each calling `turn` for a number of rounds, and returns the history of
+ * their operations for `check`. Never resolves if an operation never returns.
  */
 export async function recordClients(
   { clients = 8, rounds = 100, seed = 1 }: Clients,

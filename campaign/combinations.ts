@@ -40,9 +40,10 @@ export interface Planner {
 const maxCombinations = 1000;
 
 /**
- * Expands the axes into their Cartesian product. Unsupported combinations, such as a workload on a
- * system without its operations, are skipped and counted. If a value occurs in no supported
- * combination, throws the first error for that value.
+ * Creates a planner, which turns a seed into a run plan, for each combination of the options'
+ * values, and counts the unsupported combinations that it skips, such as a workload on a system
+ * without its operations. If a value occurs in no supported combination, throws the first error for
+ * that value.
  */
 export async function expandCombinations(axes: readonly Axis[]): Promise<{
   readonly planners: readonly Planner[];
@@ -71,7 +72,10 @@ export async function expandCombinations(axes: readonly Axis[]): Promise<{
   return { planners, skipped: size - planners.length };
 }
 
-/** Parses a combination. Throws the same errors as `dtest run`. */
+/**
+ * Parses one combination of a campaign's options, and returns a planner that creates its run plan
+ * for any seed. Throws the same errors as `dtest run`.
+ */
 export async function createPlanner(combination: Combination): Promise<Planner> {
   const { workload, words, parents = [] } = combination;
   const options = parseArguments(runOptions, words);
@@ -141,7 +145,10 @@ function expandAll(flag: string, value: string): readonly string[] {
   );
 }
 
-/** Creates the axis for a setting, such as `--set reads=index,lease`. */
+/**
+ * Parses an option such as `--set reads=index,lease` into the list of values that a campaign tries
+ * for that setting.
+ */
 export function createSettingAxis(text: string): Axis {
   const at = text.indexOf('=');
   if (at <= 0) throw new UsageError(`expected --set name=value, got "${text}"`);

@@ -14,9 +14,10 @@ export interface ExplorationOptions extends Pick<ProgressOptions, 'signal' | 'on
 const generationSize = 25;
 
 /**
- * Runs the initial seeds of a coverage-guided search, and adds the selected parents to each
- * combination. The plan then contains everything that the search learned, so shards, queue workers
- * and resumed campaigns derive the same run from a seed without sharing results.
+ * Runs the initial seeds of a coverage-guided search, and records in each combination of options
+ * the seeds from which later ones are derived. The plan then contains everything that the search
+ * learned, so shards, queue workers and resumed campaigns derive the same run from a seed without
+ * sharing results.
  */
 export async function exploreSeeds(
   planners: readonly Planner[],

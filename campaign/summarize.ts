@@ -33,6 +33,10 @@ export interface SummaryInput {
   readonly problems: readonly string[];
 }
 
+/**
+ * Builds a campaign's summary from its accumulated results: statistics overall and for each
+ * combination of options, and the groups of failures with commands that reproduce them.
+ */
 export function summarizeCampaign(input: SummaryInput): CampaignSummary {
   const { plan, planners, tally, groups, elapsedMs } = input;
   const commandOf = ({ combination, seed }: ResultLine): string => {

@@ -136,7 +136,10 @@ export function createEventTimeFormatter(
   return ({ index, timeNs }) => (timed ? `${(timeNs / 1e9).toFixed(3)} s` : `event ${index}`);
 }
 
-/** Returns a value for use as evidence, truncated if it is long. */
+/**
+ * Returns a value unchanged if it is short, and otherwise its truncated text, for use in a
+ * verdict's evidence.
+ */
 export function truncateValue(value: Json): Json {
   const words = formatValue(value);
   return words === JSON.stringify(value) ? value : words;

@@ -36,11 +36,11 @@ interface OpenHold {
 }
 
 /**
- * Computes the holds of one lock, in the order in which they began. A successful `release` or
- * renewal proves that its process still held the lock at the call. An indeterminate one may have
- * taken effect late or never, and a failed one may have failed because the lease had expired. After
- * these, and after a release by a process that held nothing, the hold definitely continues only if
- * there are no leases.
+ * Computes the periods during which each process held one lock, in the order in which they began; a
+ * successful `release` or renewal proves that its process still held the lock at the call. After an
+ * indeterminate one (which may have taken effect late or never), a failed one (the lease may have
+ * expired) or a release by a process that held nothing, the hold definitely continues only if there
+ * are no leases.
  */
 export function computeHolds(operations: readonly Operation[], lease: Lease): readonly Hold[] {
   const open = new Map<number, OpenHold[]>();

@@ -68,9 +68,9 @@ interface EmptyResult {
 const knownOps = ['enqueue', 'dequeue', 'drain'];
 
 /**
- * Compares enqueued with dequeued elements. `enqueue` takes an element, `dequeue` returns one (null
- * if the queue was empty), and `drain` returns an array of all. Each key is a separate queue. Time
- * is linear in the number of elements, plus O(n log n).
+ * Checks a queue history for lost, duplicated and unexpected elements, treating each key as a
+ * separate queue: `enqueue` takes an element, `dequeue` returns one (null if the queue was empty),
+ * and `drain` returns an array of all. Time is linear in the number of elements, plus O(n log n).
  */
 export function checkQueueDelivery(history: History, options: QueueAccountOptions): Verdict {
   const { checker, delivery, drained } = options;

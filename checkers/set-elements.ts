@@ -35,7 +35,7 @@ export interface Read {
   readonly values: readonly Json[];
 }
 
-/** Collects a set's elements from its adds. */
+/** Builds a tracking record for each element that has an `add` that did not fail. */
 export function collectElements(
   operations: readonly Operation[],
 ): ReadonlyMap<string | number, Element> {
@@ -80,7 +80,11 @@ const earlier = (one: OpEvent | null, other: OpEvent): OpEvent =>
 const later = (one: OpEvent | null, other: OpEvent): OpEvent =>
   one !== null && one.index >= other.index ? one : other;
 
-/** Counts the reads before this one that lacked the element. Reads must be given in their order. */
+/**
+ * Records that the read at index `place` contained the element, and adds to `element.missed` the
+ * reads skipped since it was known to be in the set or last seen. Call it in the order of the
+ * reads.
+ */
 export function countMissesBefore(element: Element, reads: readonly Read[], place: number): void {
   if (element.known === null) return;
   if (element.next < 0) element.next = firstAfter(reads, element.known);

@@ -8,7 +8,10 @@ export const fieldAliases = {
   nemesis: { targets: 'strikes' },
 } as const;
 
-/** Returns a copy of `fields` that uses the current names. Throws if both names of a field are set. */
+/**
+ * Returns a copy of `fields` with former field names replaced by current ones; `aliases` maps each
+ * current name to its former name. Throws if both names of a field are set.
+ */
 export function resolveAliases<Fields extends object>(
   fields: Fields,
   aliases: Readonly<Record<string, string>>,

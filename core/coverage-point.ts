@@ -18,14 +18,20 @@ export function formatCoveragePoint({ name, of }: CoveragePoint): string {
   return of === 'killed' ? `killed ${name}` : name;
 }
 
-/** Defines coverage points, by name, that any incarnation can reach. */
+/**
+ * Defines coverage points: named predicates on a node's state that show whether a run reached that
+ * state. They are evaluated whenever a node's process ends, whatever the cause.
+ */
 export function defineCoveragePoints<State>(
   reached: Readonly<Record<string, (state: State) => boolean>>,
 ): readonly CoveragePoint<State>[] {
   return createPoints('every life', reached);
 }
 
-/** Defines coverage points, by name, for the state in which a node was killed or lost power. */
+/**
+ * Defines coverage points: named predicates that are evaluated on the state in which a node was
+ * killed or lost power.
+ */
 export function defineKillPoints<State>(
   reached: Readonly<Record<string, (state: State) => boolean>>,
 ): readonly CoveragePoint<State>[] {

@@ -3,7 +3,10 @@ import { type Reason, reasons } from './reason.ts';
 /** The number of operations that ended for each reason. A missing reason means zero. */
 export type Reasons = Readonly<Partial<Record<Reason, number>>>;
 
-/** Converts counts to an object with a fixed key order, so that equal runs have equal results. */
+/**
+ * Converts a map of operation counts by failure reason to an object, omitting zeros. The key order
+ * is fixed, so that equal runs have equal results.
+ */
 export function reasonCounts(counts: ReadonlyMap<Reason, number>): Reasons {
   const pairs = reasons.map((reason) => [reason, counts.get(reason) ?? 0] as const);
   return Object.fromEntries(pairs.filter(([, count]) => count > 0));
@@ -24,14 +27,17 @@ export interface OutcomeCounts {
 }
 
 /**
- * Counts the operations that the object rejected because of its state. Without recorded reasons,
- * every failed cas counts.
+ * Counts mismatches: operations that the system rejected because of the current value, such as a
+ * cas whose comparison failed. Without recorded reasons, every failed cas counts.
  */
 export function countMismatches({ reasons, byOp }: Omit<OutcomeCounts, 'counts'>): number {
   return reasons === undefined ? (byOp?.cas?.fail ?? 0) : (reasons.mismatch ?? 0);
 }
 
-/** Counts the mismatches of one kind of operation. */
+/**
+ * Counts the operations of one type that the system rejected because of the current value, such as
+ * a cas whose comparison failed.
+ */
 export function countOpMismatches(
   op: string,
   each: { readonly fail: number; readonly reasons?: Reasons },
@@ -39,7 +45,10 @@ export function countOpMismatches(
   return countMismatches({ reasons: each.reasons, byOp: { [op]: each } });
 }
 
-/** Counts the operations that failed or were indeterminate, excluding mismatches. */
+/**
+ * Counts the operations that failed or were indeterminate, excluding ordinary rejections such as a
+ * cas whose comparison failed.
+ */
 export function countErrors(ends: OutcomeCounts): number {
   return ends.counts.fail - countMismatches(ends) + ends.counts.info;
 }

@@ -29,12 +29,18 @@ export const noHostFaults: HostFaults = {
   clockRate: 1,
 };
 
-/** Returns the line that the server logs once a fault state is active. */
+/**
+ * Returns the line that the bundled server logs once it has applied the given version of its fault
+ * configuration.
+ */
 export function formatFaultActiveLine(version: number): string {
   return `faults of version ${version} are in force`;
 }
 
-/** Returns the line that the server logs for each sync that a fault state affects. */
+/**
+ * Returns the line that the bundled server logs for each disk sync that the given version of its
+ * fault configuration affects.
+ */
 export function formatFaultHitLine(version: number): string {
   return `a fault of version ${version} hit a sync`;
 }

@@ -49,6 +49,10 @@ export interface Damage {
   readonly seed: number;
 }
 
+/**
+ * Returns whether the node exposes its storage for disk faults such as power loss and file
+ * corruption.
+ */
 export function hasStorage(node: Node): node is Node & { readonly storage: Storage } {
   return 'storage' in node;
 }
@@ -61,6 +65,7 @@ export interface Stoppable {
 
 export const stopGraceMs = 10_000;
 
+/** Returns whether the node has a `stop` method for a graceful shutdown, as opposed to a kill. */
 export function isStoppable(node: Node): node is Node & Stoppable {
   return 'stop' in node;
 }
@@ -85,6 +90,7 @@ export interface Upgradable {
   isUpgraded(): boolean;
 }
 
+/** Returns whether the node can switch between two versions of the system, for upgrade tests. */
 export function isUpgradable(node: Node): node is Node & Upgradable {
   return 'setUpgraded' in node;
 }
@@ -95,6 +101,7 @@ export interface DataDirectory {
   storesData(): Promise<boolean>;
 }
 
+/** Returns whether the node can report if it has stored data in its data directory. */
 export function hasDataDirectory(node: Node): node is Node & DataDirectory {
   return 'storesData' in node;
 }

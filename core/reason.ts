@@ -21,7 +21,8 @@ export const reasons = [
 export type Reason = (typeof reasons)[number];
 
 /**
- * Parses a reason. Returns undefined for any other value, which third-party histories may contain.
+ * Parses the reason why an operation failed or was indeterminate, such as `timeout`. Returns
+ * undefined for an unknown value, which third-party histories may contain.
  */
 export function parseReason(name: unknown): Reason | undefined {
   return reasons.find((reason) => reason === name);
@@ -36,13 +37,17 @@ interface Completion {
   readonly reason?: Reason;
 }
 
-/** Returns an event's reason. A failed cas without one counts as a mismatch. */
+/**
+ * Returns why an operation failed or was indeterminate, if known. A failed cas without a recorded
+ * reason counts as `mismatch`, meaning that its comparison failed.
+ */
 export function reasonOf({ phase, op, reason }: Completion): Reason | undefined {
   return reason ?? (phase === 'fail' && op === 'cas' ? 'mismatch' : undefined);
 }
 
 /**
- * Whether an operation failed or is indeterminate. A mismatch is a regular response, not an error.
+ * Returns whether an operation failed or is indeterminate. A mismatch, such as a cas whose
+ * comparison failed, is a regular response and not an error.
  */
 export function isError(event: Completion): boolean {
   return event.phase === 'info' || (event.phase === 'fail' && reasonOf(event) !== 'mismatch');

@@ -37,8 +37,9 @@ export function listenToDraws(onDraw: DrawListener): Disposable {
 }
 
 /**
- * Creates a generator: sfc32 by Chris Doty-Humphrey (PractRand), seeded with an FNV-1a hash of seed
- * and label.
+ * Creates a deterministic random number generator; each label gives a separate stream for the same
+ * seed. It uses sfc32 by Chris Doty-Humphrey (PractRand), seeded with an FNV-1a hash of seed and
+ * label.
  */
 export function rngOf(seed: number, label = ''): Rng {
   const next = withListener(sfc32(fnv1a(`${String(seed)}/${label}`)), `${seed}/${label}`);

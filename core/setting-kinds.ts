@@ -4,6 +4,10 @@ interface Described {
   readonly summary: string;
 }
 
+/**
+ * Defines an integer setting from `least` (default 1) to `most` (default 999,999,999). `swarm` and
+ * `wideSwarm` list the values to choose from when settings are randomized.
+ */
 export function integerSetting<const Name extends string>(
   name: Name,
   options: Described & {

@@ -49,7 +49,10 @@ export function formatFields(fields: object, depth = 0): string {
   return [...words, ...(all.length > maxFields ? ['…'] : [])].join(', ');
 }
 
-/** The default summary for a protocol that defines none: the fields of its state. */
+/**
+ * Summarizes a node's state by formatting its top-level fields briefly, omitting uninteresting
+ * ones. It is the default for protocols that define no summary.
+ */
 export function summarizeFields(state: unknown): StateSummary {
   const fields = Object.entries(state ?? {}).filter(([name]) => !uninteresting.test(name));
   return Object.fromEntries(fields.map(([name, each]) => [name, formatBriefly(each, 3)]));

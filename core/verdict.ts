@@ -16,7 +16,10 @@ export interface Verdict {
   readonly parts?: readonly Verdict[];
 }
 
-/** The first invalid part, at any depth: the one whose summary is the headline. Null unless invalid. */
+/**
+ * Finds the verdict that explains an invalid result, by descending into the first invalid
+ * sub-verdict at each level. Returns null unless the verdict is invalid.
+ */
 export function findDecidingPart(verdict: Verdict): Verdict | null {
   if (verdict.valid !== 'invalid') return null;
   for (const part of verdict.parts ?? []) {

@@ -3,7 +3,10 @@ import type { CleanOptions } from '../core/system.ts';
 import type { Mark } from './labels.ts';
 import { type DockerResource, listResources, removeAll } from './remove.ts';
 
-/** Removes the resources whose owner is no longer alive. Returns one line per run. */
+/**
+ * Removes the Docker containers, volumes and networks of runs whose owning process has exited,
+ * except kept ones unless `includeKept` is set. Returns one summary line per run.
+ */
 export async function cleanEngine(docker: Docker, options: CleanOptions): Promise<string[]> {
   const removed = await removeAll(async () => {
     const all = await listResources(docker);

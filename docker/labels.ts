@@ -34,7 +34,10 @@ export function toLabels(mark: Mark, node?: string): Record<string, string> {
   };
 }
 
-/** Parses the labels of a resource. Returns undefined if dtest did not create it. */
+/**
+ * Parses a Docker resource's labels into its run, owner, cluster and keep flag. Returns undefined
+ * if dtest did not create the resource.
+ */
 export function parseMark(labels: Labels | null | undefined): Mark | undefined {
   const runId = labels?.[label.run];
   if (labels == null || runId === undefined) return undefined;

@@ -11,6 +11,10 @@ export interface TrafficCounter {
   update(mechanism: Mechanism, cut: readonly Link[]): Promise<readonly LinkTraffic[]>;
 }
 
+/**
+ * Creates a counter of the packets delivered and blocked on each directed link between nodes. Each
+ * `update` reads the nodes' packet counters and returns the running totals.
+ */
 export function createTrafficCounter(ends: readonly LinkEnd[]): TrafficCounter {
   const receivers = ends.map((end) => ({
     end,

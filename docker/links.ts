@@ -46,8 +46,8 @@ export interface Candidates {
 }
 
 /**
- * Creates the network between pods. Its links can be changed whatever the state of the nodes'
- * processes.
+ * Creates the controller that cuts and impairs the links between Docker nodes. It works whether or
+ * not the nodes' processes are running.
  */
 export function createPodNetwork(
   ends: readonly LinkEnd[],
@@ -144,7 +144,10 @@ async function chooseMechanism(
   );
 }
 
-/** Installs empty rules. Rejects if the node's kernel or tools lack the mechanism. */
+/**
+ * Initializes a link-cutting mechanism on one node, with rules that block nothing and with traffic
+ * counters. Rejects if the node's kernel or tools lack the mechanism.
+ */
 export async function prepare(
   end: LinkEnd,
   ends: readonly LinkEnd[],

@@ -23,7 +23,10 @@ const packetImpairments = [
   ...(['delayMs', 'slowMs', 'correlation', 'backlog', 'afterMs'] as const),
 ];
 
-/** Creates the controller of the network impairments between pods. */
+/**
+ * Creates the controller that applies network impairments, such as delay and loss, to the links
+ * between Docker nodes, using the candidate mechanisms that work there.
+ */
 export function createPodImpairments(
   ends: readonly LinkEnd[],
   candidates: readonly ImpairmentMechanism[],

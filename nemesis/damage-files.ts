@@ -28,7 +28,10 @@ export async function damageFiles(
   return { files, hasData, ...tallyEvidence(cluster, { damagedBytes }) };
 }
 
-/** Starts the nodes on their corrupted files. Refusing to start is correct behavior. */
+/**
+ * Starts the target nodes on their corrupted files, and counts those that do not become ready.
+ * Refusing to start is correct behavior.
+ */
 export async function startOnDamage(
   { targets }: Fault,
   cluster: Cluster,
@@ -42,8 +45,8 @@ export async function startOnDamage(
 }
 
 /**
- * Restores the file of each node that refused to start, so that later faults find a complete
- * cluster.
+ * Restores the corrupted file of each target node that is not running and starts the node, so that
+ * later faults find a complete cluster. Returns the repaired nodes.
  */
 export async function repairFiles({ targets }: Fault, cluster: Cluster): Promise<JsonObject> {
   const repaired: string[] = [];

@@ -48,8 +48,8 @@ export const nemeses: Readonly<Record<string, Nemesis>> = {
 };
 
 /**
- * Groups the worlds by the mechanism that injects the fault in them, for `dtest list` and the
- * manual.
+ * Groups the test environments (worlds) by the mechanism that injects the fault in them, for `dtest
+ * list` and the manual.
  */
 export function groupMechanisms({
   requires: { mechanisms: means = {} } = {},

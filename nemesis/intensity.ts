@@ -13,8 +13,8 @@ export function chooseAmount({ intensity, rng }: FaultContext, amounts: readonly
 }
 
 /**
- * Like `chooseAmount`, for resources that a fault leaves available: the first and smallest is the
- * most severe.
+ * Picks how much of a resource a fault leaves available, from amounts ordered smallest (most
+ * severe) first: by `--intensity` if set, and at random otherwise.
  */
 export function chooseAllowance(context: FaultContext, allowances: readonly number[]): number {
   const opposite = { low: 'high', medium: 'medium', high: 'low' } as const;

@@ -124,7 +124,10 @@ export function explainNotAdministrable(cluster: Cluster): string | null {
   return isAdministrable(cluster) ? null : 'the system does not support membership changes';
 }
 
-/** Chooses the next leader among the other members, or returns null if there are none. */
+/**
+ * Picks a random member other than the leader as the next leader, preferring those that satisfy
+ * `isWanted`. Returns null if there is no other member.
+ */
 export function chooseSuccessor(
   { nodes, leader, members = nodes, rng }: FaultContext,
   isWanted: (node: NodeId) => boolean,

@@ -11,8 +11,8 @@ export function isReal({ world }: Cluster): boolean {
 }
 
 /**
- * Sums counters of a fault's effects, which decide whether it was effective. Empty unless the nodes
- * are real processes.
+ * Sums the counters of a fault's effects into `{ tally }`, from which dtest decides whether the
+ * fault was effective. Returns an empty object unless the nodes are real processes.
  */
 export function tallyEvidence(cluster: Cluster, ...all: readonly Tally[]): JsonObject {
   return isReal(cluster) ? { tally: sumTallies(all) } : {};

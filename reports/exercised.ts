@@ -9,7 +9,10 @@ export type ExercisedRow = readonly [label: string, text: string];
 const maxListed = 9;
 const maxIdleGroups = 2;
 
-/** Describes what a run exercised, for every report. Empty for a run saved without that record. */
+/**
+ * Builds the report rows that say what a run tested and what it did not try. Returns an empty list
+ * if no client ran or the run was saved without that record.
+ */
 export function describeExercised({ results }: Pick<Run, 'results'>): ExercisedRow[] {
   const { exercised, verdict } = results;
   if (exercised === undefined) return [];

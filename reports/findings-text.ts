@@ -5,7 +5,9 @@ import { shorten } from './markup/visible.ts';
 /** Examples printed per kind of finding. `results.json` contains the others. */
 const maxExamples = 3;
 
-/** Formats the count of one kind of finding, and its worst examples. */
+/**
+ * Formats the count of one kind of anomaly that a checker found, followed by its worst examples.
+ */
 export function formatFindings({ kind, total, words }: Findings): string[] {
   const shown = words.slice(0, maxExamples);
   const hidden = total - shown.length;

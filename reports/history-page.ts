@@ -24,7 +24,10 @@ export interface CheckedHistoryReport extends ReportInput {
   readonly command: string;
 }
 
-/** Renders the sections of `report.html` that need only a history. */
+/**
+ * Renders the complete HTML report for a checked history file, with only the sections that need no
+ * data beyond the history and its verdict.
+ */
 export function historyPage(checked: CheckedHistoryReport): Promise<string> {
   const { name, results, isTimed, notes, command } = checked;
   const operations = isTimed ? operationBlock(checked) : null;

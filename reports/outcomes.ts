@@ -10,7 +10,10 @@ import { count, duration, formatFields, plural } from './format.ts';
 /** The outcome columns of tables. A mismatch is a definite negative response, not an error. */
 export const outcomeTitles = ['ok', 'mismatch', 'fail', 'info'] as const;
 
-/** Returns the count for each of `outcomeTitles`. */
+/**
+ * Returns a run's numbers of ok, mismatch, failed and indeterminate operations, in the order of
+ * `outcomeTitles`.
+ */
 export function outcomeCounts(stats: RunStats): readonly number[] {
   return splitMismatches(stats.counts, countMismatches(stats));
 }

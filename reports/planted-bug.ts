@@ -1,6 +1,9 @@
 import type { Run } from '../core/run.ts';
 
-/** Describes the planted bug of a run. Returns `null` if there is none. */
+/**
+ * Describes the bug that was deliberately enabled in the system for this run. Returns `null` if
+ * there is none.
+ */
 export function plantedBugNote({ plan, facts }: Run): string | null {
   const { bug } = plan.settings;
   if (bug === undefined || bug === 'none') return null;

@@ -11,7 +11,10 @@ export interface Journal<Line> extends AsyncDisposable {
   flush(): Promise<void>;
 }
 
-/** Creates the file, which must not exist. With `append`, continues an existing file instead. */
+/**
+ * Opens a buffered writer that appends one JSON value per line, flushes periodically, and syncs
+ * when disposed. The file must not exist unless `append` is set.
+ */
 export async function openJournal<Line>(
   path: string,
   { append = false }: { readonly append?: boolean } = {},

@@ -13,7 +13,10 @@ export const progressStaleMs = 30_000;
 
 const intervalMs = 1000;
 
-/** Periodically writes the result of `read` to the directory's progress file, until disposed. */
+/**
+ * Periodically writes the result of `read` as JSON to the directory's progress file. Disposing it
+ * stops the writes and deletes the file.
+ */
 export function startProgressFile(directory: string, read: () => object): AsyncDisposable {
   const path = join(directory, progressFile);
   let writing: Promise<void> | null = null;

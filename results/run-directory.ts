@@ -63,7 +63,7 @@ export async function writeJson(path: string, value: unknown): Promise<void> {
   await writeAtomically(path, jsonArtifact(path, value).content);
 }
 
-/** Creates an output file's path and content from a JSON value. */
+/** Serializes a value as indented JSON and pairs it with an output path, without writing a file. */
 export function jsonArtifact(
   path: string,
   value: unknown,

@@ -15,7 +15,10 @@ export interface LiveCheck {
  */
 const maxSteps = 2_000_000;
 
-/** Starts a live check. Throws if the checker needs the whole history. */
+/**
+ * Starts checking events as they are recorded, and aborts the `violated` signal with the verdict at
+ * the first violation. Throws if the checker needs the whole history.
+ */
 export function startLiveCheck(checker: Checker): LiveCheck {
   let stream: CheckStream | null = openStream(checker);
   const violation = new AbortController();

@@ -30,7 +30,10 @@ export interface Monitor extends Disposable {
 
 type MonitorContext = Pick<RunContext, 'test' | 'cluster' | 'recorder'>;
 
-/** Watches the processes and links of a cluster that has become ready. */
+/**
+ * Starts monitoring the processes and links of a ready cluster. `finish` returns the link samples,
+ * process lifetimes and crashes.
+ */
 export function monitorCluster(context: MonitorContext): Monitor {
   const { test, cluster, recorder } = context;
   const nodes = cluster.nodes.filter(isMonitored);
@@ -74,13 +77,16 @@ async function listLifetimes(
   return (await Promise.all(nodes.map(list))).flat();
 }
 
-/** Finds the exits of a run that ended before its workload began. */
+/** Lists the node process exits in a run that ended before its workload began. */
 export async function findEarlyExits(test: Test, { nodes }: Cluster): Promise<Crash[]> {
   const lifetimes = await listLifetimes(nodes.filter(isMonitored), () => 0);
   return listExits(lifetimes, { ...test, windows: [] });
 }
 
-/** Awaits a step before the workload. If it fails and a node has crashed, returns the crashes as the cause. */
+/**
+ * Awaits a step that precedes the workload. If it fails and a node exited unexpectedly, resolves
+ * with `{ crashes }`; any other failure is rethrown.
+ */
 export async function unlessCrashed<Result>(
   step: Promise<Result>,
   test: Test,

@@ -24,7 +24,10 @@ export interface RunContext {
   readonly readsAbsentKeys: boolean;
 }
 
-/** Creates the operation source of one phase. `label` selects its random stream. */
+/**
+ * Creates the scheduler that hands a generator's operations to the workers during one phase of a
+ * run. `label` selects its random stream.
+ */
 export function createPhaseSource(
   { test, recorder }: RunContext,
   label: string,
@@ -43,8 +46,8 @@ export function createPhaseSource(
 }
 
 /**
- * Runs a source until it has no more operations. Workers that have finished return for the
- * operations that others have left.
+ * Runs the workers on the scheduled operations, repeating until a pass completes none. Repeating
+ * lets workers that have finished pick up operations that others left.
  */
 export async function exhaustSource(
   source: OpSource,

@@ -25,7 +25,10 @@ export function listWrittenKeys(
   return [...keys].map(([key, written]) => ({ key, written })).reverse();
 }
 
-/** Lists each of the `reads` for every key of another operation. */
+/**
+ * Lists the final reads of a run: each operation in `reads`, for every key that any other operation
+ * targeted, most recently written first.
+ */
 export function listKeyReads(
   history: History,
   reads: readonly string[] = ['read'],

@@ -44,8 +44,8 @@ function releasesOthers({ concurrency }: WorkloadOptions, history: History): boo
 }
 
 /**
- * Returns the options of the critical sections. A lease lasts one second unless `lockLeaseMs` is
- * set.
+ * Returns the lock keys, worker count and lease time for the lock workload. A lease lasts one
+ * second unless `lockLeaseMs` is set.
  */
 export function getSectionOptions(options: WorkloadOptions): SectionOptions {
   const leaseMs = Number(options.settings?.lockLeaseMs ?? defaultLeaseMs);

@@ -25,7 +25,10 @@ export function probeCounter(key: number): Probe {
   return { write, read: read(key), before: [null, 0], after: 1 };
 }
 
-/** Probes a set or a list to which the operation `op` adds an element. */
+/**
+ * Returns a factory of smoke tests for a set or list: `op` adds one element, and reads must show
+ * the collection empty before and with that element after.
+ */
 export function probeCollection(op: 'add' | 'append'): CreateProbe {
   return (key, value) => ({
     write: { op, key, value },
@@ -35,7 +38,10 @@ export function probeCollection(op: 'add' | 'append'): CreateProbe {
   });
 }
 
-/** Probes a register (`w`) or a list (`append`) through transactions. */
+/**
+ * Returns a factory of smoke tests that write a register (`w`) or append to a list (`append`) in a
+ * transaction, with the expected reads before and after it.
+ */
 export function probeTransaction(action: 'w' | 'append'): CreateProbe {
   return (key, value) => {
     const found = (result: Json): Json => [['r', key, result]];

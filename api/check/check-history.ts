@@ -12,7 +12,10 @@ import type { OpenedHistory } from './opened-history.ts';
  */
 const sampleSize = 100_000;
 
-/** Reads and checks a history. Throws only for unreadable input and invalid options. */
+/**
+ * Reads and checks a history, starting over with sorted events if they turn out to be out of order.
+ * Throws only for unreadable input and invalid options.
+ */
 export async function checkHistory(
   history: OpenedHistory,
   request: CheckRequest,

@@ -67,6 +67,10 @@ const gracePeriodMs = 400;
  */
 const heapFlags = ['--max-semi-space-size=8', '--no-parallel-scavenge'];
 
+/**
+ * Creates a handle that runs checks and tasks in a child process, so that they can be killed. The
+ * child is spawned on demand and killed on disposal.
+ */
 export function createCheckProcess(): CheckProcess {
   let current: Child | null = null;
   const acquire = (): Child => (current?.process.connected ? current : (current = spawnChild()));

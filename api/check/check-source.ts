@@ -55,6 +55,10 @@ export type CheckCallbacks = Pick<CheckRequest, 'signal' | 'onProgress' | 'onFul
 /** A larger file is checked as a stream if the checker supports that. */
 const maxUnstreamedBytes = 256 * 1024 * 1024;
 
+/**
+ * Opens a history file, checks it in this process with the checker that the settings select, and
+ * returns the verdict with its notes.
+ */
 export async function checkSource(
   source: PlainSource,
   settings: CheckSettings,
@@ -94,10 +98,18 @@ function findStopCause(signal: AbortSignal): NonNullable<CheckedFile['stoppedBy'
   return isTimeout(signal) ? 'timeout' : 'signal';
 }
 
+/**
+ * Returns whether a history should be checked as a stream: the user asked for it, or the file is
+ * too large to load.
+ */
 export function isStreamed({ bytes }: PlainSource, { options }: CheckSettings): boolean {
   return options.stream || bytes > maxUnstreamedBytes;
 }
 
+/**
+ * Resolves the checkers, model and checker options for a history file. Loads the model, and
+ * defaults to the saved run's checker if the file belongs to a run.
+ */
 export async function resolveCheckerRequest(
   source: PlainSource,
   settings: CheckSettings,
@@ -111,6 +123,10 @@ export async function resolveCheckerRequest(
   );
 }
 
+/**
+ * Opens a history file with the reading options of the settings, such as its format, sort order and
+ * field mapping.
+ */
 export function openSourceHistory(
   source: PlainSource,
   { options, mapping }: CheckSettings,
@@ -141,6 +157,7 @@ export async function openUncheckedHistory(
 /** The errors that are caused by a file or an option, not by dtest. */
 export const inputErrors = [UsageError, BadInput, NotKeyed, NotText] as const;
 
+/** Returns whether an error was caused by the user's input rather than by a failure of dtest. */
 export function isInputError(error: unknown): boolean {
   return inputErrors.some((kind) => error instanceof kind);
 }

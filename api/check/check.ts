@@ -68,7 +68,10 @@ export async function check({ onChecked, ...call }: CheckOptions): Promise<Check
   });
 }
 
-/** Like `check`, but calls `afterCheck` while each file is open and its time limit is running. */
+/**
+ * Checks each history separately, and calls `afterCheck` with its result while the file is still
+ * open and its time limit is running.
+ */
 export async function checkEach(
   call: Omit<CheckOptions, 'onChecked'>,
   afterCheck: CheckState['afterCheck'],

@@ -34,7 +34,10 @@ export type CheckerOptionsInput = {
   >;
 };
 
-/** Converts `forbid` to the value that checkers use, and returns any other value unchanged. */
+/**
+ * Converts the value `forbid` of a forbid-or-allow option to the value that checkers expect.
+ * Returns any other value unchanged.
+ */
 export function toStoredValue<Value>(option: string, value: Value): Value | typeof storedForbid {
   const isRule = Object.values(checkerOptions).some(
     (each) => each.option === option && each.values === forbidOrAllow.values,

@@ -25,7 +25,10 @@ const minSlowEvidenceBytes = 16_000;
 /** The search of even a small history may need this much memory. */
 const minInProcessHeapBytes = 1.5e9;
 
-/** Whether every file is checked in the subprocess. A model that is an object cannot be sent there. */
+/**
+ * Returns whether even small files must be checked in the subprocess, because of a time limit, a
+ * model file or a small heap. Returns false for a model object, which cannot be sent there.
+ */
 export function alwaysNeedsSubprocess({ model, budget }: CheckSettings): boolean {
   if (typeof model === 'object') return false;
   return (
@@ -35,7 +38,10 @@ export function alwaysNeedsSubprocess({ model, budget }: CheckSettings): boolean
   );
 }
 
-/** Checks one history, in this process if that keeps it responsive, and otherwise in `subprocess`. */
+/**
+ * Checks one history: in this process if it is small and quick to check, and otherwise in
+ * `subprocess`, so that this process stays responsive.
+ */
 export async function checkResponsively(
   source: PlainSource,
   settings: CheckSettings,

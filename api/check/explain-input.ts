@@ -38,7 +38,10 @@ export interface ExplainedInput {
 
 const maxRecords = 8;
 
-/** Reads a whole history without checking it, because a field may first appear at its end. */
+/**
+ * Describes how the contents of a history file are interpreted, without checking it. Reads the
+ * whole file, because a field may first appear at its end.
+ */
 export async function explainInput(
   source: PlainSource,
   settings: CheckSettings,

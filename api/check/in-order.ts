@@ -2,8 +2,8 @@ import { OutOfOrder } from '../../checkers/formats/order/order-watch.ts';
 import type { OpenedHistory } from './opened-history.ts';
 
 /**
- * Returns the history with its events in chronological order. It reads the whole file, because a
- * wrong order may only show at the end.
+ * Returns the history in chronological order, scanning it and sorting it if necessary. A history in
+ * dtest's own format is assumed to be in order.
  */
 export function ensureOrdered(history: OpenedHistory): OpenedHistory {
   try {

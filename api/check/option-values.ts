@@ -23,7 +23,7 @@ export function parseCheckerFlags(given: Readonly<Record<string, string>>): Chec
   );
 }
 
-/** The inverse of `parseCheckerFlags`, as pairs of flag and text. */
+/** Formats checker options as pairs of flag name and text, the inverse of `parseCheckerFlags`. */
 export function formatCheckerFlags(options: JsonObject): readonly (readonly [string, string])[] {
   return Object.entries(checkerOptions).flatMap(([flag, { option, means, valueAliases }]) => {
     const value = options[option];

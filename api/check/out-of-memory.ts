@@ -55,6 +55,10 @@ export async function retryWithLessMemory(
   };
 }
 
+/**
+ * Formats the message for a check that ran out of memory on `what`, with the heap limit and how to
+ * raise it.
+ */
 export function describeOutOfMemory(what: string): string {
   const megabytes = count(Math.round(getHeapStatistics().heap_size_limit / 1e6));
   return (

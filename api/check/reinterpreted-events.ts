@@ -17,7 +17,10 @@ export function parseRenames(pairs: readonly string[] = []): Readonly<Record<str
 
 const readOps: ReadonlySet<string> = new Set(['read', 'get']);
 
-/** Applies `--rename` and `--nil-reads` to the events. */
+/**
+ * Renames operations (`--rename`) and, with `--nil-reads unknown`, turns successful reads of null
+ * into indeterminate (`info`) ones.
+ */
 export function* reinterpretEvents(
   events: Iterable<HistoryEvent>,
   rename: Readonly<Record<string, string>>,

@@ -12,7 +12,11 @@ export type TaskOutcome<Name extends TaskName> =
 /** Every task takes a fraction of a second for a file of this size. */
 const maxInProcessBytes = 100_000;
 
-/** Runs a task so that a signal or the time limit stops it within a second. */
+/**
+ * Runs a task on a history file, such as rendering or exporting it, and returns its result or why
+ * it stopped. Slow tasks run in the subprocess, so that a signal or the time limit stops them
+ * within a second.
+ */
 export async function runTask<Name extends TaskName>(
   task: Task<Name>,
   { source, settings, signal, subprocess }: FileContext,

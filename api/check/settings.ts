@@ -54,7 +54,10 @@ export async function createSettings(call: HistoryOptions): Promise<CheckSetting
   };
 }
 
-/** A saved run is read and checked as its plan says, so these options would silently have no effect. */
+/**
+ * Throws `UsageError` if an option for history files was given with a saved run. A run is read and
+ * checked as its plan says, so the option would silently have no effect.
+ */
 export function rejectHistoryFileOptions(options: HistoryFileOptions, run: string): void {
   // A misspelled option has a better message.
   const { checker: _checker, model: _model, mapping: _mapping, ...others } = options;

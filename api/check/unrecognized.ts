@@ -2,8 +2,8 @@ import { describeUnrecognized } from '../../checkers/formats/mapping/findings.ts
 import type { ReadDiagnostics, CheckOutcome } from './check-request.ts';
 
 /**
- * The result for a history that dtest may have misread, or null if it understood everything. No
- * verdict on such a history can be trusted, whether valid or invalid.
+ * Returns an `unknown` result if parts of the history were not recognized, and otherwise null. No
+ * verdict on a history that may have been misread can be trusted, whether valid or invalid.
  */
 export function rejectUnrecognized(
   { unrecognized, notes }: ReadDiagnostics,

@@ -17,8 +17,9 @@ export interface Witness {
 }
 
 /**
- * Creates a tracker of whether a history observed anything. One without a successful read proves
- * nothing.
+ * Creates a tracker that is fed a history's events and reports whether they can prove anything:
+ * whether a read and a write succeeded, and which keys were never read. A history without a
+ * successful read proves nothing.
  */
 export function createWitness(): Witness {
   const attempted = new Set<string>();

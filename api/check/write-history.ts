@@ -11,7 +11,10 @@ import { type CheckSettings, openUncheckedHistory } from './check-source.ts';
 import type { PlainSource } from './history-source.ts';
 import { ensureOrdered } from './in-order.ts';
 
-/** Converts a history in bounded memory. Without `path`, it writes to standard output. */
+/**
+ * Writes a history in the format `form` to `path`, or to standard output without one, in bounded
+ * memory. Throws `UsageError` if part of the input is not recognized.
+ */
 export async function writeHistory(
   source: PlainSource,
   settings: CheckSettings,

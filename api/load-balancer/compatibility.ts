@@ -2,7 +2,10 @@ import type { WorldName } from '../../core/cluster.ts';
 import type { System } from '../../core/system.ts';
 import { UsageError } from '../failure.ts';
 
-/** Why a load balancer cannot be used with this system and world, as a clause; null if it can. */
+/**
+ * Returns the reason, as a clause, why a load balancer cannot be used with this system and world
+ * (the environment that runs the nodes), or null if it can.
+ */
 export function whyNoLoadBalancer(system: System, world: WorldName): string | null {
   if (world === 'sim') return 'the simulator has no sockets; use --world local or docker';
   if (world === 'there')

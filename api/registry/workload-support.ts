@@ -25,8 +25,8 @@ export function hasSameDialect(system: System, { dialect }: Workload): boolean {
 const derivedLockOperations: readonly string[] = lockOperations;
 
 /**
- * Adds the derived operations that a workload needs. Locks are added only if needed, so that
- * nothing else wraps a custom client.
+ * Wraps a system so that it supports the workload's operations that can be built from its own.
+ * Locks are added only if needed, so that nothing else wraps a custom client.
  */
 export function adaptToWorkload({ operations }: Workload, system: System): System {
   const isLacking = operations.some(

@@ -18,8 +18,9 @@ export interface ConvertedPlan {
 }
 
 /**
- * Converts a plan for another world, keeping the times of its operations and faults. All other
- * behavior is that of the new world.
+ * Converts a plan to run in another environment (such as the simulator or Docker), keeping the
+ * times of its operations and faults. Faults that the new environment does not support are dropped
+ * and listed in `left`.
  */
 export function convertPlan(plan: Plan, world: WorldName, system: System): ConvertedPlan {
   if (plan.world === world) return { plan, left: [] };

@@ -12,8 +12,8 @@ export interface Repetition extends ConvertedPlan {
 }
 
 /**
- * Plans one repetition. In the simulator, the first repeats the saved run exactly. The others keep
- * its operations and faults but use another seed for the network, disks and clocks, which shows how
+ * Plans one replay of a saved run. In the simulator, the first replay is exact; the others keep the
+ * operations and faults but use another seed for the network, disks and clocks, which shows how
  * much the failure depends on timing.
  */
 export function planRepetition(

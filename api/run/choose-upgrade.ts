@@ -5,7 +5,10 @@ import { UsageError } from '../failure.ts';
 import { assertValidSettings } from '../worlds/compatibility.ts';
 import { parseSetting, resolveSettings } from './settings.ts';
 
-/** Parses `--upgrade-to`. The flag and the `upgrade` fault require each other. */
+/**
+ * Parses `--upgrade-to` into the settings and image that nodes are upgraded to. Throws `UsageError`
+ * if only one of the flag and the `upgrade` fault is given.
+ */
 export function chooseUpgrade(
   assignments: readonly string[],
   system: System,

@@ -12,8 +12,9 @@ import { explainRun } from '../explain/explain-run.ts';
 import { traceViolationMessages } from './trace-messages.ts';
 
 /**
- * Adds to an invalid run the messages around its violations and the explanation of its
- * counterexample. Both are cached in the run's directory.
+ * Returns an invalid run extended with the network messages around its violations and the
+ * explanation of its counterexample. Computing them may repeat the simulation, so both are cached
+ * in the run's directory.
  */
 export async function withRecords(run: Run, directory: RunDirectory): Promise<Run> {
   const messages = await loadOrCreate(directory, { file: messagesFile, lists: ['windows'] }, () =>

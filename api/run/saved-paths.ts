@@ -13,7 +13,10 @@ export interface PortablePlan {
 /** The project of a run in the default store, `store/NAME/TIMESTAMP`. */
 const defaultProjectDirectory = '../../..';
 
-/** Makes the paths of a plan relative to the project of the working directory. */
+/**
+ * Makes the file paths of a plan relative to the current project's root, and records where that
+ * root is relative to the run's directory.
+ */
 export function makePortable(plan: Plan, runDirectory: string): PortablePlan {
   if (plan.systemFile === undefined && plan.nemesisFile === undefined) return { plan };
   const project = listProjectDirectories(process.cwd()).at(-1) ?? process.cwd();

@@ -13,8 +13,9 @@ export function parseSetting(text: string): GivenSetting {
 }
 
 /**
- * Resolves a system's settings: defaults, then the swarm's choices, then the user's. They are
- * validated here, because a node with an invalid setting would exit and report it only in its log.
+ * Merges a system's default settings, the randomly `drawn` ones and the user's, with later ones
+ * taking precedence. Throws `UsageError` for an invalid user setting, because a node would exit and
+ * report it only in its log.
  */
 export function resolveSettings(
   system: System,

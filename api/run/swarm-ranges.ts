@@ -96,9 +96,9 @@ const turnover: SwarmRange = {
 };
 
 /**
- * Lists the ranges of cluster size and load from which `--swarm wide` picks one. Systems that
- * default to more than five nodes, such as DHTs, show some bugs only with dozens. For the others,
- * `split` needs fast links and `backlog` slow ones.
+ * Lists the ranges of cluster size and load from which `--swarm wide` (randomized test options)
+ * picks one. Systems that default to more than five nodes, such as DHTs, show some bugs only with
+ * dozens; for the others, the `split` range needs fast links and `backlog` slow ones.
  */
 export function listWideRanges(seed: number, defaultNodes: number): readonly SwarmRange[] {
   if (defaultNodes > 5) {

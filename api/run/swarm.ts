@@ -30,7 +30,10 @@ interface SwarmOptions {
   readonly ancestors: readonly number[];
 }
 
-/** Creates the seeded chooser of the options that the user did not set (swarm testing). */
+/**
+ * Creates the seeded random choices of cluster size, load, faults and other options that the user
+ * did not set. Varying these between runs is known as swarm testing.
+ */
 export function createSwarm(
   seed: number,
   { isWide, defaultNodes, ancestors }: SwarmOptions,

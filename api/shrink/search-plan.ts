@@ -26,8 +26,9 @@ export interface PlanSearch {
 }
 
 /**
- * Shrinks a simulated run, starting from its explicit operations and faults. Returns null if these
- * do not reproduce the failure.
+ * Searches for the smallest plan of operations and faults that still fails in the same way as a
+ * simulated run. Returns null if the run's recorded operations and faults do not reproduce the
+ * failure.
  */
 export async function searchPlan(
   recorded: RecordedRun,

@@ -34,7 +34,10 @@ export interface ShrunkHistory {
   readonly operations: readonly Operation[];
 }
 
-/** Shrinks the recorded history of a saved run. */
+/**
+ * Reduces the recorded history of a failed run to a minimal subset that fails in the same way, and
+ * writes it to the run's directory.
+ */
 export async function shrinkHistory(saved: FailedRun, work: ShrinkWork): Promise<ShrunkHistory> {
   const { directory, signature, test, history } = saved;
   const workload = await findPlannedWorkload(test.plan);

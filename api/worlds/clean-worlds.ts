@@ -10,7 +10,10 @@ export interface CleanResult {
   readonly failed: readonly string[];
 }
 
-/** Cleans every available world. A failure in one does not stop the others. */
+/**
+ * Removes the leftovers of dead runs from every available environment (such as local processes or
+ * Docker), and returns what was removed and what failed. A failure in one does not stop the others.
+ */
 export async function cleanWorlds({
   includeKept,
 }: {

@@ -23,8 +23,9 @@ export interface Axes {
 }
 
 /**
- * Builds every combination of the axes. Subjects vary fastest, so that compared systems run back to
- * back and machine drift affects them equally.
+ * Builds a benchmark cell for every combination of fault, cluster size, value size, operation mix,
+ * load and subject (a system with its settings). Subjects vary fastest, so that compared systems
+ * run back to back and machine drift affects them equally.
  */
 export function buildCells(axes: Axes): readonly BenchCell[] {
   const cells: BenchCell[] = [];
@@ -77,8 +78,9 @@ export interface PlannedRound {
 }
 
 /**
- * Schedules round 1 of every cell, then round 2, and so on. The subjects of a group are rotated
- * between rounds, so that none always runs first after a pause.
+ * Orders the measurements of a benchmark: round 1 of every cell (parameter combination), then round
+ * 2, and so on. The compared systems are rotated between rounds, so that none always runs first
+ * after a pause.
  */
 export function scheduleRounds(
   cells: readonly BenchCell[],

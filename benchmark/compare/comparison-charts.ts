@@ -3,7 +3,9 @@ import { type BenchCharts, buildBenchCharts } from '../../reports/benchmark/char
 import { benchToSide, listSubjects } from './bench-side.ts';
 import type { SavedBench } from './compare-benches.ts';
 
-/** Builds charts that overlay the matching cells of several benchmarks. */
+/**
+ * Builds charts that overlay the results of several benchmarks for the same parameter combinations.
+ */
 export function buildOverlayCharts(saved: readonly SavedBench[]): BenchCharts {
   return buildBenchCharts(mergeBenches(saved));
 }

@@ -38,7 +38,10 @@ export interface LoadOutput {
   readonly columns: Columns;
 }
 
-/** Uses a quarter of the cores, because the system under test often runs on the same machine. */
+/**
+ * Returns the default number of load generator threads: a quarter of the cores, from 1 to 8,
+ * because the system under test often runs on the same machine.
+ */
 export function defaultThreadCount(): number {
   return Math.max(1, Math.min(8, Math.floor(availableParallelism() / 4)));
 }

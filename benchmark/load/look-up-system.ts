@@ -3,7 +3,10 @@ import { systems } from '../../systems/index.ts';
 import type { LoadJob } from './job.ts';
 import { nullSystems } from './null/index.ts';
 
-/** Looks up a registered system or a null system by name. */
+/**
+ * Looks up a bundled system by name, including the no-op systems that measure the load generator
+ * itself. Throws if the name is unknown.
+ */
 export function lookUpSystem(name: string): System {
   const known: Readonly<Record<string, System>> = { ...nullSystems, ...systems };
   const system = Object.hasOwn(known, name) ? known[name] : undefined;

@@ -54,7 +54,10 @@ export async function attemptRound(
   }
 }
 
-/** Returns whether a cell is skipped because its latest rounds all failed. */
+/**
+ * Returns whether a benchmark cell (parameter combination) should be skipped, because too many of
+ * its rounds have failed since its last successful one.
+ */
 export function isSkipped({ id }: BenchCell, { rounds, failures }: BenchState): boolean {
   const measured = rounds.filter(({ cell }) => cell === id).map(({ startedAt }) => startedAt);
   const last = measured.at(-1) ?? '';

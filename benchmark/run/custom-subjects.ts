@@ -14,7 +14,10 @@ export interface LoadedSubjects {
   readonly custom: System | undefined;
 }
 
-/** Loads the custom systems among the arguments. */
+/**
+ * Loads the custom systems that benchmark arguments name by file path. Returns the arguments with
+ * those paths replaced by system names, and all known systems by name.
+ */
 export async function loadSubjects(given: readonly string[]): Promise<LoadedSubjects> {
   const custom = new Map<string, System>();
   const words: string[] = [];

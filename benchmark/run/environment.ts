@@ -25,8 +25,8 @@ export interface BenchEnvironment {
 }
 
 /**
- * Validates the options and chooses the world. Validation comes first, because probing Docker is
- * slow.
+ * Validates the benchmark options, and chooses where the nodes run and how many threads generate
+ * load. Validation comes first, because probing Docker is slow.
  */
 export async function resolveEnvironment(options: ResolvedBenchOptions): Promise<BenchEnvironment> {
   const { words: systems, known, custom } = await loadSubjects(omitEmpty(options.systems));

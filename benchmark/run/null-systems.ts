@@ -9,8 +9,8 @@ export function isNullSystem({ system }: { readonly system: string }): boolean {
 }
 
 /**
- * Returns the world for a system: none for `null`, `local` for `loopback`, and the chosen world for
- * all others.
+ * Returns the environment in which a benchmarked system runs: a stub for the no-op system `null`,
+ * local processes for `loopback`, and `chosen` for all others.
  */
 export function worldForSystem(system: string, chosen: World): Promise<World> {
   if (!isNullSystem({ system })) return Promise.resolve(chosen);

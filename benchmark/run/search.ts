@@ -10,7 +10,10 @@ import type { BenchContext, BenchState } from './bench-state.ts';
 export const maxTries = 16;
 const precision = 0.05;
 
-/** Runs the rate search for all subjects, interleaved rate by rate. */
+/**
+ * Searches for the highest request rate at which each compared system meets the objective, and
+ * appends the results to `state.objectives`. The systems take turns, one rate at a time.
+ */
 export async function searchAll(
   objective: Objective,
   context: BenchContext,

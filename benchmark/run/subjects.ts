@@ -13,9 +13,9 @@ export type SystemsByName = Readonly<Record<string, System>>;
 export const benchmarkableSystems: SystemsByName = { ...systems, ...nullSystems };
 
 /**
- * Parses subjects such as `raft` or `raft:reads=lease,maxBatch=64` and applies `--set`:
- * `raft.maxBatch=64` to that system, `maxBatch=64` to all that have the setting. Repeated names are
- * numbered: `raft raft` yields `raft` and `raft#2`.
+ * Parses the systems to benchmark, such as `raft` or `raft:reads=lease,maxBatch=64`, and applies
+ * `--set`: `raft.maxBatch=64` to that system, `maxBatch=64` to all that have the setting. Repeated
+ * names are numbered: `raft raft` yields `raft` and `raft#2`.
  */
 export function parseSubjects(
   args: readonly string[],

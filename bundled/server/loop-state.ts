@@ -87,6 +87,7 @@ export interface LoopState<State, Message> {
   messagesDropped: number;
 }
 
+/** Creates the initial state of a node's event loop, with empty queues and zeroed counters. */
 export function createLoopState<State, Message, Payload>(
   options: LoopOptions<State, Message, Payload>,
 ): LoopState<State, Message> {

@@ -15,8 +15,9 @@ export interface OrderedResults extends Disposable {
 }
 
 /**
- * Indexes the file offset of each result, which takes a few bytes per run. A run that occurs in
- * several shards is used once, and its results must match.
+ * Indexes the result files of a campaign's shards so that the results can be read in run order,
+ * using a few bytes per run. A run that occurs in several shards is used once, and its results must
+ * match.
  */
 export function indexResults(
   parts: readonly CampaignShard[],

@@ -33,7 +33,10 @@ export interface QueueOptions {
 
 const pollIntervalMs = 5000;
 
-/** Announces a campaign to the workers of a queue. Rejects if Redis is unreachable. */
+/**
+ * Connects to a Redis queue, announces a campaign there, and returns a pool that executes its runs
+ * on the queue's workers. Rejects if Redis is unreachable.
+ */
 export async function openQueuedRuns({ url, plan, onNote }: QueueOptions): Promise<QueuedRuns> {
   const broker = await connectBroker(url, onNote);
   const campaign = randomUUID();

@@ -22,8 +22,9 @@ export interface Assembler {
 }
 
 /**
- * Numbers the events, and makes their times monotonic and relative to the first one. In a history
- * without times, `timeNs` equals `index`. Equal keys share one string.
+ * Creates a builder of history events that numbers them and makes their times monotonic and
+ * relative to the first one; in a history without times, `timeNs` equals `index`. Equal keys share
+ * one string.
  */
 export function createAssembler(names: OpNames): Assembler {
   const strings = new Map<string, string>();

@@ -29,8 +29,8 @@ function findOperationsWithoutInput(beginning: readonly HistoryEvent[]): Readonl
 }
 
 /**
- * Interprets completions. If only a completion has the input, it is copied to the invocation. An
- * `ok` completion with the result `false` becomes `fail` or `info`.
+ * Yields the events with two corrections: an input that only the completion has is copied to its
+ * invocation, and an `ok` completion with the result `false` becomes `fail` or `info`.
  */
 export function* interpretCompletions(
   events: Iterable<HistoryEvent>,

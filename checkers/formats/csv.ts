@@ -27,7 +27,10 @@ const delimiters = [',', ';', '\t', '|'];
 const maxLeadingRows = 50;
 const minColumns = 3;
 
-/** Whether one of the first lines is a header with conventional names. */
+/**
+ * Returns whether text looks like a CSV history: it starts with `sep=`, or one of its first lines
+ * is a header with conventional column names.
+ */
 export function looksLikeTable(beginning: string): boolean {
   const names = new Set(Object.values(conventionalNames).flat());
   const isHeader = (line: string): boolean =>

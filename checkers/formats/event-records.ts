@@ -17,8 +17,9 @@ import type { HistoryRecord } from './record.ts';
 export type EventReader = (record: HistoryRecord) => LooseItem | null;
 
 /**
- * Reads records that are invocations and completions. A completion belongs to the invocation with the
- * same id, or else of the same process. In a file without either, it follows its invocation directly.
+ * Creates a function that converts each record of a file to an invocation or a completion. A
+ * completion belongs to the invocation with the same id, or else of the same process; in a file
+ * without either, it follows its invocation directly.
  */
 export function createEventReader(reading: Reading): EventReader {
   const { decoder, times, layout } = reading;

@@ -29,7 +29,10 @@ export function guessChecker(events: Iterable<HistoryEvent>): CheckerGuess {
   );
 }
 
-/** Infers only the model, for a selected checker that needs one. */
+/**
+ * Infers which model (sequential specification) fits the operations of a history, for a checker
+ * that was already selected and needs one.
+ */
 export function guessModel(events: Iterable<HistoryEvent>): CheckerGuess {
   const traits = collectTraits(events);
   if (traits.microOperations.has('append')) {

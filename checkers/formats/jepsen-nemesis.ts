@@ -14,9 +14,9 @@ interface NemesisAction {
 export type FaultReader = (line: NemesisLine) => LooseFault | null;
 
 /**
- * Converts Jepsen's nemesis operations to faults. Invocations and completions both have the type
- * `info`, so two consecutive lines with the same `:f` are an invocation and its completion. A heal
- * without an active fault, as at the end of many tests, is ignored.
+ * Creates a function that converts Jepsen's nemesis operations to fault events, ignoring a heal
+ * without an active fault, as at the end of many tests. Invocations and completions both have the
+ * type `info`, so two consecutive lines with the same `:f` are an invocation and its completion.
  */
 export function createFaultReader(): FaultReader {
   const open = new Map<string, number>();

@@ -42,6 +42,10 @@ export interface NemesisLine {
 
 export type LooseItem = LooseEvent | NemesisLine;
 
+/**
+ * Returns whether a parsed record belongs to the nemesis (the fault injector) rather than to a
+ * client.
+ */
 export function isNemesisLine(item: LooseItem): item is NemesisLine {
   return item.process === 'nemesis';
 }

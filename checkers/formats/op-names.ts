@@ -51,8 +51,8 @@ export interface OpNaming {
 }
 
 /**
- * Translates aliases to standard names: `Put` becomes `put`, and `lock` becomes `acquire`. Equal
- * names share one string.
+ * Creates a translator from operation aliases to standard names, which records its guesses: `Put`
+ * becomes `put`, and `lock` becomes `acquire`. Equal names share one string.
  */
 export function createOpNames({ rename = {}, own = [] }: OpNaming): OpNames {
   const names = new Map<string, string>();

@@ -24,7 +24,11 @@ export interface Source<Item> {
   readonly isWatched: boolean;
 }
 
-/** Yields the events of a history in which every completion has an invocation. */
+/**
+ * Converts parsed records to numbered history events, matching each completion to its invocation
+ * and turning nemesis records into fault events. Throws `BadInput` if a completion cannot be
+ * matched.
+ */
 export function* pairEvents<Item>(
   source: Source<Item>,
   options: ReadOptions,

@@ -21,7 +21,10 @@ export interface Pairing {
   unanswered(): number;
 }
 
-/** Creates a pairing in which each process has at most one open invocation. */
+/**
+ * Creates a tracker that matches each completion to its process's open invocation, and counts the
+ * invocations that never completed. Each process has at most one open invocation.
+ */
 export function createPairing(): Pairing {
   const open = new ProcessMap<LooseEvent>();
   /** The last invocation of each process that had no completion. */

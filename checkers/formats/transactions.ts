@@ -5,6 +5,9 @@ import type { EventTransform } from './keyed.ts';
 /** A part of a transaction, such as `["r", "x", null]`. */
 export type MicroOperation = readonly [kind: string, key: Json, value: Json];
 
+/**
+ * Returns whether a value has the shape of one step of a transaction, such as `["r", key, value]`.
+ */
 export function isMicroOperation(value: unknown): value is MicroOperation {
   return Array.isArray(value) && value.length === 3 && typeof value[0] === 'string';
 }

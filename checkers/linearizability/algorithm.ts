@@ -12,8 +12,9 @@ import { createSearch } from './search/search.ts';
 export type Algorithm = 'auto' | 'search' | 'porcupine';
 
 /**
- * Creates the decider for an algorithm. The memory limit applies only to the general search; the
- * others use about as much memory as the history.
+ * Creates the resumable linearizability check (`Decider`) of these operations with the chosen
+ * algorithm; `auto` prefers a fast model-specific algorithm to the general search. The memory limit
+ * applies only to the general search; the others use about as much memory as the history.
  */
 export function createDecider(
   model: Model,

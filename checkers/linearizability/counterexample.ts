@@ -23,7 +23,10 @@ export interface FailureContext {
   readonly onProblem: (problem: string) => void;
 }
 
-/** Builds the counterexample of a non-linearizable partition. */
+/**
+ * Builds a minimized counterexample, with an explanation, for a non-linearizable sub-history
+ * (usually the operations on one key).
+ */
 export function buildCounterexample(
   model: Model,
   failed: Partition,

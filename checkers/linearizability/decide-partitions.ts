@@ -37,15 +37,11 @@ function nextRoundSteps(tried: number): number {
 }
 
 /**
- * Decides all partitions, in rounds:
- *
- * 1. Partitions that have a monitor use it, since it needs no search.
- * 2. Every other partition gets a short search on this thread.
- * 3. The rest split the remaining steps equally and restart, on worker threads if available. This
- *    repeats while each gets at least twice its previous budget, so that restarts cost at most half
- *    of all steps.
- *
- * The rounds, and therefore the decisions, do not depend on the number of threads.
+ * Decides whether each independent sub-history (usually one per key) is linearizable, in rounds
+ * whose results do not depend on the number of threads. Model-specific algorithms that need no
+ * search run first, then a short search on this thread; the rest split the remaining steps equally
+ * and restart, on worker threads if available, for as long as each gets at least twice its previous
+ * budget, so that restarts cost at most half of all steps.
  */
 export async function decidePartitions(
   model: Model,

@@ -37,8 +37,9 @@ const stepsPerSlice = 50_000;
 const maxInFlight = 16;
 
 /**
- * Creates a pool that runs jobs on this thread and yields regularly to timers and signals. A job
- * that is resubmitted with more steps resumes, but its steps are counted as if it had restarted.
+ * Creates a pool that runs linearizability checks on this thread and yields regularly to timers and
+ * signals. A job that is resubmitted with more steps resumes, but its steps are counted as if it
+ * had restarted.
  */
 export function createLocalDecider(model: Model): DeciderPool {
   const inFlight = new Map<number, Decider>();
@@ -80,7 +81,8 @@ export function createLocalDecider(model: Model): DeciderPool {
 }
 
 /**
- * Creates the linearizability algorithm that a job requests. Returns null if no monitor applies.
+ * Creates the resumable linearizability check that a job requests. Returns null if the job asks for
+ * a `monitor` (a fast model-specific algorithm) and none applies.
  */
 export function createJobDecider(
   model: Model,
@@ -91,7 +93,10 @@ export function createJobDecider(
     : createDecider(model, operations, algorithm, maxMemoryMb);
 }
 
-/** Runs the decider synchronously until it finishes or uses up its steps. */
+/**
+ * Runs a linearizability check synchronously until it finishes or has used `maxSteps`, and returns
+ * its result.
+ */
 export function decideSync(decider: Decider, maxSteps: number): Decision {
   return toDecision(decider, decider.run(maxSteps));
 }

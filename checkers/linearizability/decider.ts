@@ -31,7 +31,11 @@ export interface Decision {
   readonly isFull: boolean;
 }
 
-/** Builds a partition's result from its decider. A null `result` means that a limit was reached. */
+/**
+ * Builds the result of one linearizability check: its validity, algorithm, step count and the
+ * operation at which it got stuck. A null `result` means that a limit was reached, and gives
+ * `unknown`.
+ */
 export function toDecision(decider: Decider, result: 'valid' | 'invalid' | null): Decision {
   return {
     valid: result ?? 'unknown',

@@ -33,7 +33,10 @@ export function compareFailures(
   return rank(one) - rank(other) || one.window.toNs - other.window.toNs;
 }
 
-/** Describes a non-linearizable partition whose counterexample could not be computed. */
+/**
+ * Formats the message for a key whose operations are not linearizable but whose counterexample
+ * could not be computed.
+ */
 export function describeUnexplained(key: string | null, reason: string): string {
   return prefixWithKey(
     key,
@@ -46,7 +49,10 @@ export function prefixWithKey(key: string | null, sentence: string): string {
   return key === null ? sentence : `key ${key}: ${sentence}`;
 }
 
-/** Returns the plural noun that summaries use for the model's partitions. */
+/**
+ * Returns the noun that summaries use for the model's independently checked sub-histories: `keys`
+ * if it splits by key, and otherwise `partitions`.
+ */
 export function namePartitions(model: Model): 'keys' | 'partitions' {
   return model.partition === partitionByKey ? 'keys' : 'partitions';
 }

@@ -98,14 +98,20 @@ export function createExchangeRecorder(model: Model, places: number): ExchangeRe
   };
 }
 
-/** Encodes an operation's exchange as one number. Returns null if it is not cached. */
+/**
+ * Packs the value that an operation observed and the value that it stored, both interned, into one
+ * number. Returns null if they are not cached.
+ */
 export function encodeExchange(exchanges: CachedExchanges | undefined, at: number): number | null {
   const found = exchanges === undefined ? notCached : exchanges.found(at);
   if (exchanges === undefined || found === notCached) return null;
   return (found + 1) * maxNumbers + exchanges.left(at) + 1;
 }
 
-/** Selects the exchanges at the given indexes, in that order. */
+/**
+ * Returns a view of the cached observed and stored values that covers only the operations at the
+ * given indexes, in that order.
+ */
 export function selectExchanges(
   noted: CachedExchanges,
   places: ArrayLike<number>,

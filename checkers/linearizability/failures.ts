@@ -22,7 +22,11 @@ export interface Failures {
   readonly problems: readonly string[];
 }
 
-/** Builds counterexamples for the first failed partitions and for those that lost a write. */
+/**
+ * Builds counterexamples for the first non-linearizable sub-histories (usually one per key) and for
+ * those that lost a write. Returns the most severe ones, with any problems met while computing
+ * them.
+ */
 export function explainFailedPartitions(
   model: Model,
   history: History,

@@ -16,6 +16,10 @@ export interface TimeFormatter {
   before(event: EventTime, later: EventTime): string;
 }
 
+/**
+ * Creates formatters for when an event happened, absolutely or relative to a later event. They use
+ * event indexes if the operations have no usable timestamps.
+ */
 export function createTimeFormatter(part: Partition): TimeFormatter {
   const isTimed = hasUsableTimes(part.records());
   const at = ({ index, timeNs }: EventTime): string =>

@@ -22,8 +22,9 @@ const previewLimits = { keys: 12, operations: 100, steps: 2_000_000 };
 const stepsPerSlice = 100_000;
 
 /**
- * Finds a linearization of each partition of a valid history. The deciders keep no order, so this
- * is a second search, which can reach its limit although the verdict is known.
+ * Finds a linearization of each independent sub-history (usually one per key) of a valid history.
+ * The check itself keeps no order, so this is a second search, which can reach its limit although
+ * the verdict is known.
  */
 export async function findLinearizations(
   model: Model,

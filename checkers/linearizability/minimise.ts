@@ -13,9 +13,10 @@ const minStepsPerAttempt = 5_000;
 const attemptBudgetFactor = 2;
 
 /**
- * Removes operations while the rest stays non-linearizable. It makes only removals that preserve
+ * Shrinks a non-linearizable sub-history by removing operations while it stays non-linearizable, or
+ * only truncates it if one check is very expensive. It makes only removals that preserve
  * linearizability (see `cutAt`, `Model.tokens` and `Model.readOnly`), so the result proves the
- * whole partition invalid. If one check is very expensive, the partition is only truncated.
+ * original invalid.
  */
 export function minimise(model: Model, failed: Partition, stuck: number | null): Partition {
   let stepsLeft = totalSteps;
@@ -133,8 +134,9 @@ export interface LongestPrefix {
 const stepsPerSlice = 1_000;
 
 /**
- * Runs Porcupine's algorithm on a partition truncated by `cutAt`, until all operations but the last
- * to return are linearized. If that exceeds `maxSteps`, the result has no order.
+ * Finds the longest linearizable order of a sub-history truncated by `cutAt`, and the completed
+ * operations left out of it, by running Porcupine's algorithm until all but the last to return are
+ * linearized. If that exceeds `maxSteps`, the result has no order.
  */
 export function findLongestPrefix(model: Model, part: Partition, maxSteps: number): LongestPrefix {
   const returned = listCompleted(part);

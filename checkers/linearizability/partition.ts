@@ -24,8 +24,9 @@ export interface Partition {
 export type FailedCas = 'drop' | 'assert';
 
 /**
- * Splits a history with `Model.partition`, in order of first appearance. Omits failed operations,
- * which did not happen, and indeterminate reads. Throws if the model does not support an operation.
+ * Splits a history into sub-histories that can be checked independently (by `Model.partition`,
+ * usually one per key), in order of first appearance. Omits failed operations, which did not
+ * happen, and indeterminate reads; throws if the model does not support an operation.
  */
 export function partitionHistory(
   history: History,
@@ -180,7 +181,7 @@ function pairEvents(history: History, model: Model, failedCas: FailedCas): Pairs
   return { events, links, crashes, keys, sizes, exchanges };
 }
 
-/** Keeps the operations for which `keep` is true. */
+/** Returns a copy of a sub-history with only the operations whose index satisfies `keep`. */
 export function filterPartition(part: Partition, keep: (at: number) => boolean): Partition {
   const kept = findIndexes(part.operations, keep);
   const records = (): Operation[] => kept.map((at) => part.records()[at] as Operation);

@@ -1,7 +1,11 @@
 import type { ModelOperation } from './model.ts';
 import type { CollectionName, CollectionView } from './view.ts';
 
-/** Creates the `view` hook of a model whose collection starts empty. */
+/**
+ * Creates a model's `view` hook, which classifies each operation on an initially empty collection
+ * as an insertion, a removal of a value, a removal that found nothing, or one with an unknown
+ * result. `insertion` is the name of the inserting operation.
+ */
 export function collectionView<Name extends CollectionName>(
   object: Name,
   insertion: string,

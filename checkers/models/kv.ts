@@ -13,7 +13,10 @@ export function kvModel(init: Json | undefined, name: string): Model<Content> {
   return createKvModel(init ?? null, name);
 }
 
-/** Like `kvModel`, but every key starts as the empty string, as in Porcupine's logs. */
+/**
+ * Creates the key-value model of `kvModel`, except that keys start as the empty string by default,
+ * as in Porcupine's logs.
+ */
 export function kvStringModel(init: Json | undefined, name: string): Model<Content> {
   return createKvModel(init ?? '', name);
 }

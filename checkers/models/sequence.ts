@@ -3,9 +3,9 @@ import type { ModelOperation } from './model.ts';
 import { toCanonicalJson } from './value.ts';
 
 /**
- * Encodes an element. Queues and stacks store their elements as one string: a newline and the JSON
- * of each element, which contains no newline. Strings are cheaper to share, compare and look up
- * than arrays.
+ * Encodes an element of a queue or stack as a newline followed by its canonical JSON, which
+ * contains no newline. The model state is the concatenation of these strings, because strings are
+ * cheaper to share, compare and look up than arrays.
  */
 export function encodeElement(value: Json): string {
   return `\n${toCanonicalJson(value)}`;
@@ -22,7 +22,10 @@ export function validateElement(value: Json): Json {
   );
 }
 
-/** Encodes the initial contents. Default: empty. */
+/**
+ * Encodes the initial elements of a queue or stack as one string, which is empty if `init` is null
+ * or undefined. Throws if `init` is any other non-array value.
+ */
 export function encodeSequence(init: Json | undefined): string {
   if (init === undefined || init === null) return '';
   if (Array.isArray(init)) return (init as readonly Json[]).map(encodeElement).join('');
@@ -31,6 +34,7 @@ export function encodeSequence(init: Json | undefined): string {
   );
 }
 
+/** Parses the string that encodes a queue or stack back into its elements. */
 export function decodeSequence(sequence: string): readonly Json[] {
   return sequence === ''
     ? []
@@ -68,9 +72,9 @@ export function findUnobservedInsertions(
 }
 
 /**
- * Returns the elements that tie an operation to others during shrinking, so that an element is
- * removed from a history with all its insertions and removals. An empty result has none: it stays
- * correct with fewer elements. An indeterminate removal must stay.
+ * Returns the element that an operation inserts or removes, as canonical JSON, so that shrinking
+ * drops all operations on an element together. Returns null for an indeterminate removal, which
+ * must stay, and for an empty result, which stays correct with fewer elements.
  */
 export function elementTokens(
   operation: ModelOperation,

@@ -4,8 +4,9 @@ import { keyName, toCanonicalJson, formatValue } from './value.ts';
 import type { SetView } from './view.ts';
 
 /**
- * A set per key, initially empty. `add` and `remove` always succeed, and `contains` returns
- * `[element, true or false]`. Elements are independent, so each is a separate partition.
+ * Creates the model of a set per key, initially empty: `add` and `remove` always succeed, and
+ * `contains` returns `[element, true or false]`. Elements are independent, so the operations on
+ * each are checked separately.
  */
 export function setModel(init: Json | undefined, name: string): Model<boolean> {
   if (init !== undefined && init !== null) {

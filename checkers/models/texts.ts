@@ -85,7 +85,7 @@ export function createTextTable(): TextTable {
   };
 }
 
-/** Joins the pieces of an interned string. */
+/** Returns the full text of an interned string, which is stored as a chain of appended pieces. */
 export function joinPieces(text: Text): string {
   const pieces: string[] = [];
   for (let at: Text | null = text; at !== null; at = at.before) pieces.push(at.piece);

@@ -32,7 +32,10 @@ export function sameValue(one: Json, other: Json): boolean {
   return one === other || sameData(one, other);
 }
 
-/** The default partition function: each key is an independent object. */
+/**
+ * Returns the name of an operation's key, or null if it has none. Models use it to split a history
+ * into one independently checked sub-history per key.
+ */
 export function partitionByKey({ key }: ModelOperation): string | null {
   return key === null ? null : keyName(key);
 }

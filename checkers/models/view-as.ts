@@ -1,7 +1,10 @@
 import type { Model, ModelOperation } from './model.ts';
 import type { ObjectName, ObjectView } from './view.ts';
 
-/** Returns an operation's view as the given object, or null if it is not one. */
+/**
+ * Translates an operation, through `model.view`, into an operation on the named standard data type,
+ * such as a register. Returns null if the model does not map it to that type.
+ */
 export function viewAs<Name extends ObjectName>(
   model: Model,
   object: Name,
@@ -12,7 +15,10 @@ export function viewAs<Name extends ObjectName>(
   return view as Extract<ObjectView, { readonly object: Name }>;
 }
 
-/** Returns the views of all operations as the given object, or null if any is not one. */
+/**
+ * Translates all operations, through `model.view`, into operations on the named standard data type,
+ * such as a register. Returns null if the model does not map every one to that type.
+ */
 export function viewsAs<Name extends ObjectName>(
   model: Model,
   object: Name,

@@ -15,7 +15,11 @@ export interface ConfigurationLayout {
   advance(configuration: Configuration, operation: number): void;
 }
 
-/** Computes the layout of the fields in an encoded search configuration. */
+/**
+ * Computes the offsets and accessors for the integer array that encodes a search state: the
+ * progress of each process, the indeterminate operations used so far, and the model state of each
+ * key.
+ */
 export function createLayout({
   sessions,
   crashed,

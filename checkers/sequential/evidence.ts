@@ -17,9 +17,9 @@ const stepsForEvidence = 200_000;
 const maxNamedProcesses = 4;
 
 /**
- * Builds the counterexample for partitions that have no sequential order. It has the form of a
- * linearizability failure so that reports can render it: without a sequential order there is no
- * linearization either. `all` has the operations of the unshrunk partitions.
+ * Builds the counterexample for sub-histories (`parts`) that have no sequentially consistent order;
+ * `all` holds their operations before shrinking. It has the form of a linearizability failure so
+ * that reports can render it: without a sequential order there is no linearization either.
  */
 export function buildSequentialCounterexample(
   model: Model,

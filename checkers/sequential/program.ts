@@ -36,7 +36,10 @@ export interface IndeterminateOperation {
   readonly after: number;
 }
 
-/** Arranges the operations of all partitions by process, in program order. */
+/**
+ * Merges the per-key sub-histories and groups their operations by process, in program order, as
+ * input for the sequential consistency search.
+ */
 export function buildProgram(model: Model, parts: readonly Partition[]): Program {
   const operations = parts
     .flatMap((part, at) =>

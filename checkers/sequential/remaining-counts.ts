@@ -7,7 +7,10 @@ export interface RemainingCounts {
   isUncontended(operation: number): boolean;
 }
 
-/** Creates counters of each session's remaining operations per partition. */
+/**
+ * Creates counters of the operations that the search has not yet ordered, per process and key. They
+ * show when only one process has operations left on a key.
+ */
 export function createRemainingCounts({
   operations,
   sessions,

@@ -9,9 +9,10 @@ const stepsPerAttempt = 20_000;
 const totalSteps = 1_000_000;
 
 /**
- * Removes operations while the rest still has no order. It makes only removals that preserve
- * validity: a whole partition, all operations linked by the model's tokens, or a read-only
- * operation. So if the rest has no order, the whole history has none.
+ * Shrinks per-key sub-histories that are not sequentially consistent to a smaller counterexample,
+ * within a step budget. It removes only whole sub-histories, groups of operations that the model's
+ * `tokens` link, and read-only operations; these removals preserve validity, so a violation in the
+ * result is also one in the original.
  */
 export function shrink(model: Model, parts: readonly Partition[]): readonly Partition[] {
   let stepsLeft = totalSteps;

@@ -28,7 +28,10 @@ export type Edge = {
 
 type Graph = ReadonlyMap<NodeId, readonly Edge[]>;
 
-/** Finds a cycle in the order that some process must see; `unknown` if the steps ran out. */
+/**
+ * Finds a cycle among the ordering edges that apply to all processes, alone or combined with those
+ * of one process. Returns null if there is none, and `unknown` if the step budget runs out.
+ */
 export function findViolation(
   edges: readonly Edge[],
   budget: { steps: number },
@@ -85,7 +88,10 @@ export interface CycleStep {
   readonly event: OpEvent | null;
 }
 
-/** Describes a cycle's steps, omitting its gathering points. */
+/**
+ * Converts a cycle of ordering edges into readable steps, omitting the auxiliary nodes that only
+ * join several edges.
+ */
 export function describeCycle(cycle: readonly Edge[]): readonly CycleStep[] {
   // Begin outside of a gathering, so that its words are known when a step needs them.
   const start = cycle.findIndex(({ kind }) => kind !== 'gathering' && kind !== 'afterAll');

@@ -28,8 +28,8 @@ export interface Comparison {
 }
 
 /**
- * The history of a seed: up to ten operations of up to four clients. The seed decides whether it is
- * mutated, whether operations crash, and whether values repeat.
+ * Generates a deterministic random history of up to ten operations by up to four clients. The seed
+ * also decides whether results are mutated, whether operations crash, and whether values repeat.
  */
 export function historyOfSeed(model: string, seed: number): readonly OpEvent[] {
   const generator = generatorsByModel[model];
@@ -133,14 +133,17 @@ function* withoutEach(events: readonly OpEvent[]): Generator<readonly OpEvent[]>
   }
 }
 
-/** A line for each event, as `brief` reads them. */
+/** Formats events one per line, such as `0 invoke write 1`, in the syntax that `brief` parses. */
 export function describeEvents(events: readonly OpEvent[]): string {
   return events
     .map(({ process, phase, op, value }) => `  ${process} ${phase} ${op} ${JSON.stringify(value)}`)
     .join('\n');
 }
 
-/** Describes a disagreement in words, with its history. */
+/**
+ * Shrinks a history on which a linearizability algorithm disagrees with exhaustive search, and
+ * formats the verdicts and the shrunk history as a failure message.
+ */
 export function describeDisagreement(found: Comparison): string {
   const { model, seed, failedCas, events, linearizable, wrong } = smallestDisagreement(found);
   const truth = linearizable ? 'linearizable' : 'not linearizable';

@@ -29,7 +29,10 @@ export interface MonitorCase {
 
 export type MonitorResult = 'valid' | 'invalid' | 'declined';
 
-/** Generates random partitioned histories of a model. */
+/**
+ * Creates a fast-check generator of random histories for a model, each returned with its
+ * independently checkable sub-histories.
+ */
 export function randomParts(
   monitorCase: MonitorCase,
   operations: number,
@@ -58,7 +61,11 @@ export interface GeneratedHistory {
   readonly parts: readonly Partition[];
 }
 
-/** Compares a monitor with exhaustive search on whole histories. */
+/**
+ * Asserts that a monitor (a linearizability algorithm specialized for one data type) agrees with
+ * exhaustive search on random histories. Returns how many it found valid, found invalid or
+ * declined.
+ */
 export function compareWithExhaustive(
   monitorCase: MonitorCase,
   numRuns: number,
@@ -84,8 +91,9 @@ export function compareWithExhaustive(
 export type Change = (part: Partition, pick: number) => Operations;
 
 /**
- * Compares a monitor with the general search on each partition, including the first return that
- * cannot be linearized.
+ * Asserts that a monitor (a linearizability algorithm specialized for one data type) agrees with
+ * the general search on random sub-histories, including on the first return that cannot be
+ * linearized. Returns how many it found valid, found invalid or declined.
  */
 export function compareWithSearch(
   monitorCase: MonitorCase,
@@ -103,7 +111,10 @@ export function compareWithSearch(
   return seen;
 }
 
-/** Asserts that a monitor agrees with the search, and returns its result. */
+/**
+ * Asserts that a specialized linearizability algorithm agrees with the general search on these
+ * operations. Returns its verdict, or `declined` if it does not support them.
+ */
 export function assertAgreement(
   { monitor }: Pick<MonitorCase, 'monitor'>,
   model: Model,

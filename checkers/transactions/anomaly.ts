@@ -66,6 +66,7 @@ const suffixMeanings: Readonly<Record<Order, string>> = {
   '-realtime': ', if real time counts',
 };
 
+/** Returns a plain-language explanation of a transaction anomaly such as `G1c-realtime`. */
 export function describeAnomaly(anomaly: Anomaly): string {
   const [base, order] = splitAnomalyName(anomaly);
   return `${meanings[base]}${suffixMeanings[order]}`;

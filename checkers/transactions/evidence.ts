@@ -81,7 +81,10 @@ function describeConclusion(cycle: Cycle): string {
   return `so each comes before the next, and ${last} before T1`;
 }
 
-/** The process, the times and the outcome of a transaction. */
+/**
+ * Returns the process, node, outcome and call and return times of the transaction at index `at`,
+ * for display in a counterexample.
+ */
 export function transactionEvidence(
   transactions: Transactions,
   at: number,

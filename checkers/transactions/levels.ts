@@ -123,7 +123,7 @@ export type Level = keyof typeof entries;
 /** All levels, each after the weaker ones. */
 export const levels = Object.keys(entries) as readonly Level[];
 
-/** Finds a level by its name; throws if there is none. */
+/** Parses the name of a consistency level. Throws if it is unknown. */
 export function parseLevel(name: string): Level {
   const level = levels.find((each) => each === name);
   if (level !== undefined) return level;
@@ -157,12 +157,18 @@ export function listImpliedLevels(level: Level): readonly Level[] {
   return [...all];
 }
 
-/** The weakest of these levels. */
+/**
+ * Returns the consistency levels in the set that have no directly weaker level in it. There can be
+ * several, because levels are only partially ordered.
+ */
 export function findWeakestLevels(all: ReadonlySet<Level>): readonly Level[] {
   return [...all].filter((level) => !entries[level].above.some((each) => all.has(each)));
 }
 
-/** The strongest of these levels. */
+/**
+ * Returns the consistency levels in the set that have no directly stronger level in it. There can
+ * be several, because levels are only partially ordered.
+ */
 export function findStrongestLevels(all: ReadonlySet<Level>): readonly Level[] {
   const below = new Set([...all].flatMap((level): readonly string[] => entries[level].above));
   return [...all].filter((level) => !below.has(level));

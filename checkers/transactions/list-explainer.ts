@@ -29,7 +29,10 @@ export interface Link {
 const maxElementsPerEnd = 4;
 const maxShownOperations = 12;
 
-/** Creates the explainer for dependencies between list-append transactions. */
+/**
+ * Creates formatters that describe list-append transactions, their values, and why one transaction
+ * depends on another.
+ */
 export function createListExplainer(history: ListHistory): ListExplainer {
   const { transactions, lists } = history;
   const element = (one: number): string => formatValue(lists.valueOf(one));
@@ -80,11 +83,18 @@ export function keyName({ keys, microKey }: Transactions, each: number): string 
   return formatKey(keys[microKey[each] ?? 0] ?? null);
 }
 
+/**
+ * Formats a key for a message: unquoted if it is a string of only letters, digits, `_` and `-`, and
+ * as JSON otherwise.
+ */
 export function formatKey(key: Json): string {
   return typeof key === 'string' && /^[\w-]+$/.test(key) ? key : formatValue(key);
 }
 
-/** The numbers of the micro-operations of a transaction. */
+/**
+ * Returns the indexes of a transaction's micro-operations (its individual reads and writes) in the
+ * history's arrays.
+ */
 export function listMicroOperations(
   { microStart, microEnd }: Transactions,
   transaction: number,

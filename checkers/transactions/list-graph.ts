@@ -152,10 +152,9 @@ function addAntiDependencies(
 const maxDirectPairs = 64;
 
 /**
- * Adds an rw edge from every reader to every other writer. If there are many of both, it uses two
- * chains of waypoints: in one, each waypoint reaches all writers up to a position, and in the
- * other, all writers from a position on. A reader that is also a writer links to the waypoints on
- * both sides of its position; other readers link to the last waypoint of the first chain.
+ * Adds an anti-dependency (rw) edge from every reader to every writer other than itself. If there
+ * are many of both, it avoids a quadratic number of edges by linking readers to two chains of
+ * auxiliary nodes, which reach all writers up to a position and all writers from a position on.
  */
 export function addAllPairs(
   builder: GraphBuilder,

@@ -18,10 +18,9 @@ export function addProcessOrder(builder: GraphBuilder, transactions: Transaction
 }
 
 /**
- * Puts each transaction after all that had returned before it was called. The times between returns
- * and the following calls are a chain of waypoints: a transaction leads to the first waypoint after
- * its return, and the last waypoint before its call leads to it. This takes at most four edges for
- * each transaction, however many run at a time.
+ * Adds real-time edges, so that each transaction follows all that returned before it was called.
+ * The edges pass through a chain of auxiliary nodes that represent points in time, which takes at
+ * most four edges per transaction at any concurrency.
  */
 export function addRealTimeOrder(builder: GraphBuilder, transactions: Transactions): void {
   const returned: number[] = [];

@@ -3,7 +3,10 @@ import type { PreparedProblem } from './order-problem.ts';
 import { type OrderState, keysWritten, phase, readersLeft } from './order-state.ts';
 import { initial } from './registers.ts';
 
-/** Appends a transaction to the order. Under snapshot isolation, this performs only its reads. */
+/**
+ * Appends a transaction to the order under construction and, in a search for a serial order,
+ * commits it at once. Under snapshot isolation, this performs only its reads.
+ */
 export function beginTransaction(state: OrderState, at: number): void {
   const { next, previous, status, prepared } = state;
   next[previous[at] ?? 0] = next[at] ?? 0;

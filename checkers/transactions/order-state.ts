@@ -94,8 +94,9 @@ export function* listWaiting({ next, prepared }: OrderState): Generator<number> 
 }
 
 /**
- * Returns the return time of the first unfinished transaction. Those called after it cannot precede
- * it in real time.
+ * Returns the history position at which the first transaction not yet committed by the search
+ * returned, or `never` if there is none. Transactions called after it cannot precede that
+ * transaction in real time.
  */
 export function findHorizon(state: OrderState): number {
   const { prepared, returns, status } = state;

@@ -11,7 +11,11 @@ export type AccessReader = (
   visit: (key: number, first: number, last: number) => void,
 ) => void;
 
-/** Creates a visitor of the keys and versions that a transaction read or wrote. */
+/**
+ * Creates a function that calls `visit` once for each key that a transaction accessed, with the
+ * version that it first read and the version that it last wrote. If it only read or only wrote the
+ * key, both are the same version.
+ */
 export function createAccessReader({ registers, reads, writes }: Accesses): AccessReader {
   const met = createSparseMap(registers.transactions.keys.length);
   return (transaction, visit) => {

@@ -21,7 +21,7 @@ export function registerLabel(registers: Registers, transaction: number): string
   return more > 0 ? `${words.join(', ')} and ${more} more` : words.join(', ');
 }
 
-/** The name of a key, by its number. */
+/** Formats the key with the given index for a message. */
 export function formatRegisterKey({ transactions }: Registers, key: number): string {
   return formatKey(transactions.keys[key] ?? null);
 }

@@ -34,7 +34,11 @@ export interface Registers {
   readonly problem: string | null;
 }
 
-/** Reads the `txn` operations of a history: `["r", key, value]` and `["w", key, value]`. */
+/**
+ * Parses the `txn` operations of a history, made of `["r", key, value]` and `["w", key, value]`,
+ * into a table of transactions and the writer of each version. Sets `problem` if the written values
+ * do not identify their writes uniquely.
+ */
 export function* readRegisters(history: History, init: Json = null): Work<Registers> {
   const versions = createVersions(init);
   const rewritten: Json[] = [];

@@ -40,8 +40,9 @@ const inferredAt: Readonly<Record<Order, readonly VersionReason[]>> = {
 };
 
 /**
- * Returns the rules for ordering versions that hold at the levels that forbid G-single with this
- * order.
+ * Returns the rules that may be used to infer version order: the certain ones, plus those that hold
+ * at every level that forbids G-single. `order` selects the variant of G-single: plain, with
+ * process order or with real time.
  */
 export function reasonsAt(order: Order, { certain }: KnownVersions): ReadonlySet<VersionReason> {
   return certain.union(new Set(inferredAt[order]));

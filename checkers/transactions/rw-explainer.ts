@@ -11,7 +11,7 @@ import { initial } from './registers.ts';
 import type { VersionEdges } from './version-edges.ts';
 import type { Accesses } from './weak-order.ts';
 
-/** Creates the explainer for dependencies between register transactions. */
+/** Creates formatters that describe register transactions and why one depends on another. */
 export function createRegisterExplainer(accesses: Accesses, edges: VersionEdges): Explainer {
   const { registers } = accesses;
   let known: Grouping | null = null;

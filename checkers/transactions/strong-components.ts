@@ -11,8 +11,9 @@ export interface StrongComponents {
 }
 
 /**
- * The mask for the edges out of a node: the given kinds for a transaction, and all kinds for a
- * waypoint, whose edges continue another one.
+ * Returns the bit mask of the edge kinds that a traversal may follow from a node: `mask` for a
+ * transaction, and all kinds for an auxiliary node, whose edges only continue an edge that was
+ * already followed.
  */
 export function maskAt(graph: DependencyGraph, node: number, mask: number): number {
   return node < graph.transactions ? mask : 0xff;

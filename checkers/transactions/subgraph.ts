@@ -17,8 +17,8 @@ export function createNodeMap(graph: DependencyGraph): NodeMap {
 }
 
 /**
- * Extracts the subgraph of `members`, which must be in ascending order so that transactions stay
- * before waypoints.
+ * Extracts and renumbers the subgraph induced by `members`, using `places` as scratch space.
+ * `members` must be in ascending order, so that transactions stay before auxiliary nodes.
  */
 export function extractSubgraph(
   graph: DependencyGraph,

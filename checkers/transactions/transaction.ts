@@ -81,7 +81,10 @@ interface OpenTransaction {
 const eventsPerSlice = 1000;
 const bytesEach = { transaction: 64, part: 64 } as const;
 
-/** Reads the `txn` operations of a history in one pass, and keeps none of its events. */
+/**
+ * Parses the `txn` operations of a history into a columnar table of transactions, in one pass and
+ * without retaining any events.
+ */
 export function* readTransactions(history: History, values: MicroValues): Work<Transactions> {
   const table = createTable(values);
   const open = new Map<number, OpenTransaction>();

@@ -59,7 +59,9 @@ function* listWrittenVersions(
 }
 
 /**
- * Checks OTV for registers, where only the initial value is known to be older than another version.
+ * Reports "observed transaction vanishes" (OTV) anomalies on registers: a transaction reads
+ * another's write, and later reads the initial value of a key that the other also wrote. Only the
+ * initial value is known to be older than another version.
  */
 export function checkRegisterOtv(accesses: Accesses, anomalies: Anomalies): void {
   const { registers, reads, writes } = accesses;

@@ -11,7 +11,10 @@ import { initial } from './registers.ts';
 import type { WeakLevel } from './weak-levels.ts';
 import type { Accesses } from './weak-order.ts';
 
-/** Creates the explainer for the dependencies that a weak level requires. */
+/**
+ * Creates formatters that describe register transactions and why read committed, read atomic or
+ * causal consistency orders one before another.
+ */
 export function createWeakExplainer(
   accesses: Accesses,
   { level, graph }: { readonly level: WeakLevel; readonly graph: DependencyGraph },

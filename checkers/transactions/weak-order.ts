@@ -17,7 +17,7 @@ export function getWriter({ writer }: Registers, version: number): number {
   return version === initial ? noTransaction : (writer[version] ?? noTransaction);
 }
 
-/** Puts each transaction after those whose writes it read. */
+/** Adds a write-read (wr) edge to each transaction from every transaction whose write it read. */
 export function addReadsFrom(builder: GraphBuilder, { registers, reads }: Accesses): void {
   forEachRead(registers, reads, (reader, each) => {
     const source = getWriter(registers, reads.version[each] ?? initial);
@@ -97,8 +97,9 @@ export function inferReadCommittedOrder(accesses: Accesses, report: SkippedWrite
 }
 
 /**
- * Read atomic, for reads: a transaction that reads from another one must not read an older version
- * of any key that it wrote (Bailis et al. 2014).
+ * Reports the write orderings that read atomic isolation derives from reads: a transaction that
+ * reads from another must not read an older version of any key that the other wrote (Bailis et al.
+ * 2014).
  */
 export function inferReadAtomicOrder(accesses: Accesses, report: SkippedWriteHandler): void {
   const { registers, reads } = accesses;
@@ -126,9 +127,9 @@ export function inferReadAtomicOrder(accesses: Accesses, report: SkippedWriteHan
 }
 
 /**
- * Read atomic, for sessions: a transaction must not read an older version of a key than an earlier
- * one of its session wrote. Only the last writer of a key has to be checked, because those before
- * it come before it anyway.
+ * Reports the write orderings that read atomic isolation derives from sessions: a transaction must
+ * not read an older version of a key than an earlier transaction of its session wrote. Only the
+ * last such writer is checked, because the others precede it anyway.
  */
 export function inferSessionOrder(
   { registers, reads, writes }: Accesses,

@@ -33,7 +33,10 @@ export interface CheckFlags extends Given<typeof checkOptions> {
   readonly json: boolean;
 }
 
-/** `dtest check`: checks files and reports the results to the terminal and to CI. */
+/**
+ * Runs `dtest check`: checks history files, writes the requested HTML and CI reports, and returns
+ * the terminal output and exit code.
+ */
 export async function checkFiles(
   paths: readonly string[],
   flags: CheckFlags,
@@ -72,7 +75,10 @@ export async function checkFiles(
   return { ...outcome, unwritten };
 }
 
-/** Returns a message for each file that could not be written. */
+/**
+ * Writes the HTML report of a check, if both a path and a page are given. Returns an error message
+ * if rendering was stopped or the write failed, and an empty list otherwise.
+ */
 export async function writePage(
   path: string | undefined,
   page: DrawnCheck['page'] | undefined,

@@ -7,7 +7,10 @@ import { describeUnrecognized } from '../../checkers/formats/mapping/findings.ts
 import { exitCodeOf, exitCodes } from '../../core/exit-codes.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
 
-/** `dtest check --explain-input`. The exit code is 0 only if every file was understood. */
+/**
+ * Runs `dtest check --explain-input`, which reports how each history file is interpreted. The exit
+ * code is 0 only if every file was understood.
+ */
 export async function explainInputs(
   words: readonly string[],
   options: HistoryOptions,

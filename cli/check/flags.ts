@@ -42,7 +42,10 @@ export const historyFileFlags = {
   ...repeatableFlags,
 };
 
-/** Converts the parsed `historyFileFlags` to options. */
+/**
+ * Extracts and validates the options for reading and checking a history file from parsed
+ * command-line flags.
+ */
 export function pickHistoryFileOptions(
   flags: Readonly<Record<string, unknown>>,
 ): HistoryFileOptions {

@@ -2,13 +2,20 @@ import type { Finding } from '../../api/worlds/diagnose.ts';
 import { terminalWidth } from '../../reports/text-table.ts';
 import { wrapIndented } from '../../reports/wrap.ts';
 
-/** Lists the worlds that are available on this machine. */
+/**
+ * Lists the worlds (environments in which a test cluster can run) that `dtest doctor` found usable
+ * on this machine.
+ */
 export function listAvailableWorlds(findings: readonly Finding[]): readonly string[] {
   return findings
     .filter(({ what, state }) => what.startsWith('world ') && state === 'good')
     .map(({ what }) => what.slice('world '.length));
 }
 
+/**
+ * Formats the results of `dtest doctor`, followed by a line that names the environments in which
+ * tests can run.
+ */
 export function formatFindings(findings: readonly Finding[]): string {
   const worlds = listAvailableWorlds(findings);
   const advice =

@@ -21,7 +21,10 @@ export interface ReportRequest extends HistoryReportRequest {
   readonly store: string;
 }
 
-/** Generates the report of a saved run, a benchmark or a history file. */
+/**
+ * Generates the HTML report of the saved run, benchmark or history file that `text` identifies, and
+ * opens it in a browser if requested.
+ */
 export async function generateReport(
   text: string,
   request: ReportRequest,

@@ -19,8 +19,8 @@ const longMs = 300_000;
 const longCalm = ['-t', `${longMs}ms`, '--nemesis', 'none'];
 
 /**
- * Defines the end-to-end tests that every real world must pass. `leftBehind` lists the resources
- * that a run leaked.
+ * Defines the end-to-end tests that every non-simulated cluster environment (`world`) must pass.
+ * `leftBehind` lists the resources that a run leaked.
  */
 export function acceptance(
   world: string,

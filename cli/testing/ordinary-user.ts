@@ -23,8 +23,9 @@ export interface Ended {
 }
 
 /**
- * Creates a user if the test runs as root, and otherwise uses the current one. Its files are kept
- * in `folder`.
+ * Provides an unprivileged user to run commands as: a new OS account if the test runs as root, and
+ * otherwise the current user. Creates its home, program and cache directories in the given
+ * directory.
  */
 export async function ordinaryUser(folder: string): Promise<OrdinaryUser> {
   const [home = '', programs = '', cache = ''] = ['home', 'bin', 'cache'].map((name) => {

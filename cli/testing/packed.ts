@@ -5,14 +5,20 @@ import { execa } from 'execa';
 
 const root = join(import.meta.dirname, '../..');
 
-/** Packs the working tree into `folder` and returns the tarball's path. */
+/**
+ * Runs `npm pack` on the working tree and returns the path of the tarball, which is written to the
+ * given directory.
+ */
 export async function tarballIn(folder: string): Promise<string> {
   const pack = ['pack', '--silent', '--pack-destination', folder];
   const { stdout } = await execa('npm', pack, { cwd: root });
   return join(folder, stdout);
 }
 
-/** Commits the working tree, including uncommitted changes, to a new repository. */
+/**
+ * Copies the working tree, including uncommitted changes, into a new Git repository under the given
+ * directory and commits it. Returns the repository's path and `git+file:` URL.
+ */
 export async function repositoryIn(folder: string): Promise<{ path: string; url: string }> {
   const path = join(folder, 'dtest.git');
   const list = ['ls-files', '-z', '--cached', '--others', '--exclude-standard'];

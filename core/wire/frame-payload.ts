@@ -12,7 +12,10 @@ export function encodePayload(value: unknown): Uint8Array {
   return packr.pack(value);
 }
 
-/** Decodes bytes that this program wrote. Use `decodeUntrusted` for all others. */
+/**
+ * Decodes MessagePack without validating it, so use it only for bytes that this program wrote. Use
+ * `decodeUntrusted` for all others.
+ */
 export function decodePayload(bytes: Uint8Array): unknown {
   return packr.unpack(bytes) as unknown;
 }

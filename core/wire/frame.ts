@@ -3,7 +3,10 @@ import { createByteBuffer } from './byte-buffer.ts';
 /** A frame is a 4-byte big-endian payload length followed by the payload. */
 export const frameHeaderBytes = 4;
 
-/** Encodes one frame whose payload is the concatenation of the parts. */
+/**
+ * Concatenates the parts into one frame, prefixed with their total length as a 32-bit big-endian
+ * integer.
+ */
 export function encodeFrame(...parts: readonly Uint8Array[]): Uint8Array {
   const length = parts.reduce((sum, part) => sum + part.length, 0);
   const frame = new Uint8Array(frameHeaderBytes + length);
@@ -30,7 +33,8 @@ export interface FrameReader {
 }
 
 /**
- * Creates a frame parser. Memory use grows with the bytes received, never with a declared length.
+ * Creates an incremental parser of length-prefixed frames. Memory use grows with the bytes
+ * received, never with a declared length.
  */
 export function createFrameReader(maxPayloadBytes: number): FrameReader {
   let limitBytes = maxPayloadBytes;

@@ -58,7 +58,10 @@ interface ParserState {
   searched: number;
 }
 
-/** Creates a reply parser. `decode` converts bytes to byte strings. */
+/**
+ * Creates an incremental parser of RESP (Redis protocol) replies. `decode` converts bytes to byte
+ * strings.
+ */
 export function createReplyParser(
   decode: DecodeBytes,
   limits: ReplyLimits = defaultReplyLimits,

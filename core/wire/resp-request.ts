@@ -62,8 +62,8 @@ interface ParserState {
 }
 
 /**
- * Creates a request parser. `decode` converts bytes to byte strings; servers pass a native
- * implementation.
+ * Creates an incremental parser of RESP (Redis protocol) requests. `decode` converts bytes to byte
+ * strings; servers pass a native implementation.
  */
 export function createRequestParser(
   limits: RequestLimits = defaultRequestLimits,

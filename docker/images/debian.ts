@@ -37,8 +37,8 @@ export function cacheDirectory(): string {
 }
 
 /**
- * Ensures that Docker has the Debian base image. Rejects with what is missing if it cannot be
- * built.
+ * Ensures that Docker has the Debian base image, building it with debootstrap and importing it if
+ * necessary, and returns its reference. Rejects with what is missing if it cannot be built.
  */
 export async function ensureDebian(docker: Docker, report: Report): Promise<string> {
   if ((await imageId(docker, debianReference)) !== undefined) return debianReference;

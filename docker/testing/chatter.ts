@@ -101,7 +101,10 @@ export async function startChatter(options: WorldOptions): Promise<Cluster> {
   return cluster;
 }
 
-/** Returns the options of a five-node cluster of that test program. */
+/**
+ * Returns the options for a five-node cluster of the chatter test program, whose nodes exchange
+ * messages with their peers.
+ */
 export function chatterOptions(runId: string, owner = 'test'): WorldOptions {
   return {
     runId,

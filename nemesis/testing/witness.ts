@@ -75,7 +75,10 @@ export const witness: System = {
   },
 };
 
-/** Sends a command to the witness. Resolves with its response, its error code, or `no answer`. */
+/**
+ * Sends a command to the test program on a node, which uses its disk, clock or memory on request.
+ * Resolves with its response, its error code, or `no answer`.
+ */
 export async function ask({ addresses }: Node, ...words: readonly unknown[]): Promise<unknown> {
   const socket = connect(addresses.client!);
   socket.write(JSON.stringify(words));

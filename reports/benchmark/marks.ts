@@ -16,7 +16,10 @@ const marks: readonly MarkName[] = [
 /** Returns a subject's line style, which is the same in all charts. */
 export type MarkOf = (subject: string) => MarkName;
 
-/** Assigns each benchmark subject a line style that is the same in all charts. */
+/**
+ * Returns a function that gives each benchmarked system a line style, which is the same in all
+ * charts.
+ */
 export function markBySubject(measured: readonly MeasuredCell[]): MarkOf {
   const numbers = new Map(listSubjectNames(measured).map((subject, at) => [subject, at]));
   return (subject) => marks[(numbers.get(subject) ?? 0) % marks.length] ?? 'kind0';

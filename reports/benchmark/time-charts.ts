@@ -8,8 +8,8 @@ import { type Group, type MeasuredCell, formatLoad, loadSize, medianLoad } from 
 import type { MarkOf } from './marks.ts';
 
 /**
- * Builds charts of throughput and p99 over one round of each subject, with faults and the warm-up
- * shaded.
+ * Builds charts of throughput and p99 latency over one round of each benchmarked system, with
+ * faults and the warm-up shaded.
  */
 export function buildTimeCharts(group: Group, number: number, markOf: MarkOf): ChartDefinition[] {
   const load = medianLoad(group);

@@ -2,7 +2,10 @@ import { plural } from '../format.ts';
 import { type JunitProblem, formatClassName, junitDocument } from '../junit-document.ts';
 import type { CampaignSummary, Group } from './campaign-summary.ts';
 
-/** Renders `junit.xml` for CI, with one test case per combination. */
+/**
+ * Renders a campaign's `junit.xml` for CI, with one test case per combination of workload, system,
+ * faults and settings.
+ */
 export function renderCampaignJunit(summary: CampaignSummary): string {
   const { combinations, command, seeds } = summary;
   return junitDocument({

@@ -42,7 +42,10 @@ export interface GroupSection {
 
 const maxGroups = 100;
 
-/** Renders groups of runs with their reproduction commands. Returns `null` if there are none. */
+/**
+ * Renders a report section that lists groups of similar campaign runs, such as failures of one
+ * kind, with the commands that reproduce them. Returns `null` if there are no groups.
+ */
 export function renderGroupSection(
   { combinations }: CampaignSummary,
   { id, title, about, groups }: GroupSection,
@@ -94,7 +97,10 @@ export function renderProblemSection({ problems }: CampaignSummary): Markup {
   return markup`<section id="problems"><h2>Notes</h2><ul>${problems.slice(0, 100).map((each) => markup`<li class="value">${clip(each, textLimit)}</li>`)}</ul></section>`;
 }
 
-/** Renders the outcome counts of each combination. */
+/**
+ * Renders a table of run outcomes for each combination of workload, system, faults and settings in
+ * a campaign.
+ */
 export function renderCombinationSection({ combinations }: CampaignSummary): Markup {
   const hasSettings = combinations.some(({ settings }) => settings !== '');
   const titles = ['runs', ...outcomes, 'runs/s'];
@@ -144,7 +150,10 @@ ${faults.map(
 )}</tbody></table></div></section>`;
 }
 
-/** Renders the "Distributions" section of a campaign report. */
+/**
+ * Renders a campaign's operation totals by outcome, and histograms of operations and effective
+ * faults per run.
+ */
 export function renderDistributionSection(summary: CampaignSummary): Markup {
   const { ok, fail, info, mismatch = 0 } = summary.operations;
   return markup`<section id="distributions"><h2>Distributions</h2>
@@ -161,7 +170,10 @@ ${buckets.map(
 )}</tbody></table></div>`;
 }
 
-/** Renders the "Environment" section of a campaign report. */
+/**
+ * Renders a campaign's dtest and Node.js versions, worker count and seeds, and why it ended early,
+ * if it did.
+ */
 export function renderEnvironmentSection(summary: CampaignSummary): Markup {
   const facts = [
     ['dtest', summary.dtest],

@@ -95,10 +95,7 @@ export type MarkName =
   | 'other'
   | 'silent';
 
-/**
- * Rounds to 0.1 ms. Like `roundValue` (four digits), this keeps the JSON small without a visible
- * loss.
- */
+/** Rounds a time in seconds to 0.1 ms, which keeps the chart JSON small without a visible loss. */
 export function roundTime(seconds: number): number {
   return Math.round(seconds * 1e4) / 1e4;
 }

@@ -42,7 +42,10 @@ export function buildFaultBands(events: readonly FaultEvent[], lastNs: number): 
   return assignLanes([...byId.values()].map((all) => buildBand(all, lastNs)));
 }
 
-/** Sorts bands by start time and assigns each the first free lane. */
+/**
+ * Sorts the time ranges of faults by start time and assigns each the first free label row (lane),
+ * or null if all rows are taken.
+ */
 export function assignLanes(bands: readonly Omit<FaultBand, 'lane'>[]): FaultBand[] {
   const freeFromS = Array<number>(maxLanes).fill(-Infinity);
   return [...bands]

@@ -9,7 +9,10 @@ export interface IdlePeriod {
   readonly drawnS: number;
 }
 
-/** Converts a time to its position on the compressed axis. */
+/**
+ * Converts a time in seconds to its position on a chart's time axis, on which long idle periods are
+ * compressed.
+ */
 export function toAxisPosition(timeS: number, idlePeriods: readonly IdlePeriod[] = []): number {
   let position = timeS;
   for (const { fromS, toS, drawnS } of idlePeriods) {
@@ -20,7 +23,10 @@ export function toAxisPosition(timeS: number, idlePeriods: readonly IdlePeriod[]
   return position;
 }
 
-/** Converts a position on the compressed axis back to a time. */
+/**
+ * Converts a position on a chart's time axis, on which long idle periods are compressed, back to a
+ * time in seconds.
+ */
 export function timeAt(position: number, idlePeriods: readonly IdlePeriod[] = []): number {
   let timeS = position;
   for (const { fromS, toS, drawnS } of idlePeriods) {

@@ -36,7 +36,10 @@ export function formatWindowWidth(widthS: number): string {
   return widthS < 1 ? `${String(Math.round(widthS * 1000))} ms` : `${String(widthS)} s`;
 }
 
-/** Returns smaller windows for zooming in, if they are smaller than the default ones. */
+/**
+ * Returns up to two finer divisions of a run into time windows, for zoomed charts. Omits any that
+ * is not finer than the previous or default one.
+ */
 export function getFinerWindows(endS: number): Windows[] {
   const base = divideIntoWindows(endS);
   return [400, 1600]

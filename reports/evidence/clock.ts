@@ -10,7 +10,10 @@ export interface EvidenceClock {
   between(fromNs: number, toNs: number): string;
 }
 
-/** Creates the formatter of the times in a counterexample. */
+/**
+ * Creates a formatter for the times in a counterexample. If no operation lasted at least 1 µs, it
+ * treats the times as event indexes.
+ */
 export function createEvidenceClock(
   spans: readonly { readonly callNs: number; readonly returnNs: number | null }[],
 ): EvidenceClock {

@@ -34,6 +34,10 @@ export function describeCaveat({ anomaly, operations }: Witness): string | null 
 /** An injection that takes longer than this is shown as two events, because operations can succeed meanwhile. */
 const slowInjectionNs = 5e6;
 
+/**
+ * Returns whether the delay between starting a fault's injection and its taking effect exceeded
+ * `slowInjectionNs`.
+ */
 export function wasInjectedSlowly({ beginNs, activeNs }: WitnessFault): boolean {
   return activeNs !== null && activeNs - beginNs > slowInjectionNs;
 }
@@ -47,7 +51,10 @@ export function describeInterval(fault: WitnessFault): string {
   return `${formatSeconds(beginNs)}${active} to ${endNs === null ? 'the end' : formatSeconds(endNs)}`;
 }
 
-/** Lists the summaries of a verdict's invalid parts, except the one that is `shown`. */
+/**
+ * Lists the checker name and summary of every invalid leaf verdict under `verdict`, except `shown`
+ * and those under it.
+ */
 export function listOtherViolations(verdict: Verdict, shown: Verdict): string[] {
   if (verdict.valid !== 'invalid' || verdict === shown) return [];
   const { parts = [], checker, summary } = verdict;

@@ -17,7 +17,10 @@ export function formatFailureHeading({ key, summary }: LinearizabilityFailure): 
   return key === null || summary.startsWith(`key ${key}`) ? summary : `key ${key}: ${summary}`;
 }
 
-/** Parses a failure; null if it is malformed. Related operations are appended to `operations`. */
+/**
+ * Parses a linearizability failure from a verdict's details, appending its related operations to
+ * `operations`. Returns null if it is malformed.
+ */
 export function parseFailure(value: Json): LinearizabilityFailure | null {
   if (!isObject(value)) return null;
   const { key, model, summary, window, omitted } = value;

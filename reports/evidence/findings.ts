@@ -9,7 +9,8 @@ export interface Findings {
 }
 
 /**
- * Parses the findings in a verdict's details, in order. Returns none for details in another format.
+ * Parses the anomaly counts and example descriptions in a verdict's details, one entry per kind
+ * that occurred, in order. Returns an empty list for details in another format.
  */
 export function parseFindings(details: Json): Findings[] {
   if (!isObject(details)) return [];

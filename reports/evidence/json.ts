@@ -34,7 +34,10 @@ export function parseSpan(
   return isFiniteNumber(returnNs) && returnNs >= callNs ? { callNs, returnNs } : null;
 }
 
-/** The raw exchange of an event or an operation; undefined if it is absent or malformed. */
+/**
+ * Parses the raw request and response recorded for an event or operation. Returns undefined if they
+ * are absent or malformed.
+ */
 export function readRaw(value: unknown): RawExchange | undefined {
   const { request, response, answeredBy } = (value ?? {}) as Record<string, unknown>;
   if (typeof request !== 'string') return undefined;

@@ -10,10 +10,10 @@ interface Damage extends Pick<Witness, 'operations' | 'atNs'> {
 const maxEarlierFaults = 3;
 
 /**
- * The faults that were active at any time from the first essential operation to the violation. For a
- * lost write, these are the fault during which it was acknowledged and those before the read that
- * missed it. If a single operation or a node's state shows the violation, the damage may be older, so
- * the most recent earlier faults are included too.
+ * Selects the faults to show with a counterexample: those active at any time from its first
+ * essential operation (such as the write that was lost) to the violation. If a single operation or
+ * a node's state shows the violation, the damage may be older, so the most recent earlier faults
+ * are included too.
  */
 export function selectFaults(
   events: readonly FaultEvent[],

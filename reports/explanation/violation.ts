@@ -21,7 +21,10 @@ export interface Violation {
   readonly keys: readonly string[];
 }
 
-/** Converts a counterexample to the input of the explanation. */
+/**
+ * Extracts the time range, operations, keys and violated invariant of a counterexample, from which
+ * the report builds its account of what happened.
+ */
 export function toViolation({ witness, evidence, records }: Counterexample): Violation {
   const brokenInvariant = evidence.kind === 'invariant' ? evidence.brokenInvariant : undefined;
   const starts = [

@@ -18,7 +18,10 @@ export function table(
   return [line(head), line(head.map(() => '---')), ...body].join('\n');
 }
 
-/** Escapes a value so that it cannot contain markup, links, cell borders or line breaks. */
+/**
+ * Truncates text and escapes it for a Markdown table cell, so that it cannot contain markup, links,
+ * cell borders or line breaks.
+ */
 export function cell(text: string, limit = 300): string {
   return revealHiddenCharacters(clip(text, limit))
     .replace(/\s+/gu, ' ')

@@ -28,7 +28,10 @@ export function escapeLine(text: string): string {
   return revealHiddenCharacters(text).replaceAll('\n', '␊');
 }
 
-/** Writes the same characters and commands in a JSON text as `\u` escapes. Its value is unchanged. */
+/**
+ * Replaces control characters, line separators, bidirectional marks and inline CI runner commands
+ * in JSON text with `\u` escapes, so that it is safe to print. The parsed value is unchanged.
+ */
 export function escapeJson(json: string): string {
   return json
     .replace(/[\u007f-\u009f\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, toUnicodeEscape)

@@ -58,8 +58,9 @@ const maxLabelText = 1_000_000;
 const cache = new WeakMap<ReportInput, OperationBlock>();
 
 /**
- * Selects and encodes the operations of a run. It reads the history again for the labels, which the
- * chart columns lack.
+ * Selects up to `limit` operations of a run and encodes them for the report's interactive timeline;
+ * the result is cached per run. It reads the history again for the labels, which the chart data
+ * lacks.
  */
 export function operationBlock(run: ReportInput, limit = maxOperations): OperationBlock {
   const cached = cache.get(run);

@@ -93,8 +93,8 @@ function cycleRegion({ anomaly, transactions }: TransactionCycle): EvidenceRegio
 const unnamedFailure = 'not linearizable';
 
 /**
- * Finds the region of a saved message window. Earlier versions named and ordered regions
- * differently.
+ * Finds the violation time range that a saved set of messages belongs to, by its name. It also
+ * matches the different names and numbering that earlier versions used.
  */
 export function findSavedRegion(
   all: readonly EvidenceRegion[],

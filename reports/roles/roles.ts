@@ -26,7 +26,10 @@ type Role = Extract<MarkName, 'leader' | 'candidate' | 'follower' | 'other' | 's
 const maxSpans = 4000;
 const maxNodes = 200;
 
-/** Converts status samples to role spans, sorted by start time. */
+/**
+ * Converts periodic samples of node status to the intervals in which each node had one role and
+ * term, sorted by start time.
+ */
 export function roleSpans(statusSamples: readonly StatusSample[], endS: number): RoleSpan[] {
   const spans: RoleSpan[] = [];
   const current = new Map<string, RoleSpan>();

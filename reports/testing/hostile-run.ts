@@ -4,7 +4,10 @@ import type { Json, JsonObject } from '../../core/json.ts';
 import type { Run } from '../../core/run.ts';
 import { invalidRun, staleRead } from './invalid-run.ts';
 
-/** Builds a run in which every externally controlled string is `value`. */
+/**
+ * Builds a sample run in which every externally controlled string is `value`, to test that reports
+ * escape their input.
+ */
 export function hostileRun(value: string): Run {
   const run = invalidRun({ ops: 60, seconds: 3 });
   const events = [...run.history.events()].map((event): HistoryEvent => {

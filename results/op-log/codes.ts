@@ -49,7 +49,10 @@ function indexByName<Name extends string>(names: readonly Name[]): Readonly<Reco
   return Object.fromEntries(names.map((name, code) => [name, code])) as Record<Name, number>;
 }
 
-/** Returns the first byte of a record, without the phase. */
+/**
+ * Encodes an operation's name and flags as the first byte of a binary log record. The caller adds
+ * the phase bits.
+ */
 export function encodeTag(name: OperationName, flags = 0): number {
   return (operationCodes[name] << operationShift) | flags;
 }

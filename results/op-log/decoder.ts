@@ -14,8 +14,8 @@ import { type Columns, type GrowingColumns, emptyColumns } from './columns.ts';
 const minOperationBytes = 6;
 
 /**
- * Decodes the journals of a round's threads. A record that was cut off by a killed process is
- * ignored. Throws on any other malformed input.
+ * Decodes the binary operation logs of a benchmark round's threads into one columnar table. Ignores
+ * a record that was cut off by a killed process, and throws on any other malformed input.
  */
 export function decodeJournals(journals: readonly Uint8Array[]): Columns {
   const bytes = journals.reduce((sum, journal) => sum + journal.length, 0);

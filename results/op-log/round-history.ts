@@ -8,7 +8,7 @@ import { decodeJournals, parseJournalHeader } from './decoder.ts';
 
 export const faultsFile = 'faults.json';
 
-/** Whether a directory contains the journals of a benchmark round. */
+/** Returns whether a directory contains the binary operation logs of a benchmark round. */
 export function isRoundDirectory(directory: string): boolean {
   return existsSync(join(directory, journalFileName(0)));
 }

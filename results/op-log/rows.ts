@@ -58,8 +58,9 @@ function operationCode(tag: number): number {
 }
 
 /**
- * Decodes the result of a read: null for an absent key, or a string, which equals no written
- * number, if no client wrote the value.
+ * Decodes the number logged as a read's result: -1 (absent key) becomes null, and -2 (a value that
+ * no client wrote) becomes a string that equals no written number. Other numbers are returned
+ * unchanged.
  */
 export function decodeReadResult(result: number): Json {
   if (result === -1) return null;

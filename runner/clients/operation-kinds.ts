@@ -3,7 +3,7 @@ import type { Json } from '../../core/json.ts';
 
 type MicroOperation = readonly [kind: string, key: Json, value: Json];
 
-/** Returns the operations that may read: the default ones, and those that the workload names. */
+/** Returns the names of the operations that may read: `read`, `txn` and those given. */
 export function listReads(reads: readonly string[] = []): ReadonlySet<string> {
   return new Set(['read', 'txn', ...reads]);
 }

@@ -6,8 +6,9 @@ import type { Test } from '../test.ts';
 import { worldTraits } from '../world-traits.ts';
 
 /**
- * Whether to verify healing. Only clusters that dtest started have probes, and a fault known to be
- * unhealed needs none.
+ * Returns whether to probe the cluster for leftover faults after a run. That requires an
+ * environment that can probe links, at least one planned fault, and no fault already known to be
+ * unhealed.
  */
 export function shouldVerifyHealing({ plan }: Test, unhealed: string | null): boolean {
   return worldTraits[plan.world].canProbeLinks && plan.faults.length > 0 && unhealed === null;

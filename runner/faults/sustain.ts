@@ -14,7 +14,10 @@ interface SustainContext {
 const readyTimeoutMs = 30_000;
 const pollIntervalMs = 100;
 
-/** Runs a fault's continuous action for its duration, or longer if it needs to. */
+/**
+ * Waits for a fault's duration while running its `sustain` action, if it has one, and resolves with
+ * that action's effect counters. It waits longer if the action does.
+ */
 export async function sustainFault(
   { fault, nemesis }: { readonly fault: Fault; readonly nemesis: Nemesis },
   durationMs: number,

@@ -3,8 +3,8 @@ import type { Plan } from '../../core/run.ts';
 import type { Pass, Search } from './search.ts';
 
 /**
- * Resets each condition of the simulated environment to its calm value, or else halves it
- * repeatedly.
+ * Creates the shrink pass that resets the simulated network, disk and clock conditions to their
+ * fault-free (`calm`) values. A condition that cannot be reset is halved repeatedly instead.
  */
 export function conditionsPass(calm: Conditions): Pass<Plan> {
   return {

@@ -45,7 +45,10 @@ export interface Shrunk<Candidate> {
   readonly isMinimal: boolean;
 }
 
-/** Repeats the passes until none of them shrinks the candidate. */
+/**
+ * Minimizes a failing candidate by repeating the passes until none shrinks it or the budget is
+ * spent. Returns the smallest failing candidate and whether the search finished.
+ */
 export async function shrink<Candidate>(
   first: Candidate,
   {

@@ -2,10 +2,10 @@ import type { Verdict } from '../../core/verdict.ts';
 import { classifyFailure } from '../verdict/failure-kind.ts';
 
 /**
- * Returns what must stay the same for a smaller run to count as the same failure: the violated
- * invariant, or the checker with its anomaly or kind of finding. For linearizability it is only the
- * model, because the offending operation changes as others are removed. Parenthesized details are
- * omitted. Null if the verdict is not invalid.
+ * Returns a string that identifies the kind of failure, so that shrinking can tell whether a
+ * smaller run fails the same way: the violated invariant, or the checker and its anomaly, without
+ * parenthesized details. For linearizability it is only the model, because the offending operation
+ * changes as others are removed; it is null if the verdict is not invalid.
  */
 export function getFailureSignature(verdict: Verdict): string | null {
   const kind = classifyFailure(verdict);

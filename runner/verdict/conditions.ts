@@ -77,8 +77,9 @@ export const evidenceConditions: readonly EvidenceCondition[] = [
 ];
 
 /**
- * Checks every condition of a valid run, and returns their verdicts. The last one, `vacuity`, says
- * whether the run tested enough.
+ * Checks every condition that a run must meet to be valid, and returns their verdicts, ending with
+ * `vacuity`, which says whether the run tested enough. If the fault-free baseline was inconclusive,
+ * returns only the crash and baseline verdicts.
  */
 export function checkConditions(facts: RunFacts): Verdict[] {
   const baseline = baselineCondition.check(facts);

@@ -43,7 +43,10 @@ export function listExpectedExits({
   return all.map(String);
 }
 
-/** Whether a declaration is text to look for in the log, and not `any`, an exit code or a signal. */
+/**
+ * Returns whether an expected-exit pattern is text to look for in the log, as opposed to `any`, an
+ * exit code or a signal name.
+ */
 export function isLogText(expected: string): boolean {
   return !/^(?:any|\d+|SIG[A-Z\d]+|)$/.test(expected);
 }

@@ -18,7 +18,10 @@ export interface EvaluationContext extends CheckContext {
   readonly unsupported?: readonly string[];
 }
 
-/** Computes the results of a finished run. `conditions.ts` defines when it is valid. */
+/**
+ * Runs the checker on a finished run's history, assesses its faults and thresholds, and returns the
+ * verdict, statistics and exit code. `conditions.ts` defines when a run is valid.
+ */
 export async function evaluateRun(
   plan: Plan,
   execution: Execution,

@@ -21,8 +21,8 @@ export interface FailureKind {
 }
 
 /**
- * Returns the kind of the failure in a verdict, or null if the verdict is not `invalid`. It describes
- * the failure that the headline quotes. The signature omits the anomaly's name, because the same bug
+ * Classifies the failure that an invalid verdict reports, or returns null for other verdicts. The
+ * `signature`, a key for grouping equal failures, omits the anomaly's name, because the same bug
  * shows as a stale read or as a lost write depending on the operations that happen to follow.
  */
 export function classifyFailure(verdict: Verdict): FailureKind | null {
@@ -33,7 +33,10 @@ export function classifyFailure(verdict: Verdict): FailureKind | null {
   return { checker, signature: `${checker}${what}`, summary, atNs };
 }
 
-/** Returns the reason for an `unknown` without the details that differ between seeds. */
+/**
+ * Strips the details that differ between seeds from the reason for an `unknown` verdict, so that
+ * runs with the same cause can be grouped.
+ */
 export function classifyReason(reason: string): string {
   return withoutDetails(reason);
 }

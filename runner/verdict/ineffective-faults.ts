@@ -2,7 +2,11 @@ import type { FaultEffect, Plan } from '../../core/run.ts';
 import type { Execution } from '../execute.ts';
 import { idleLinks } from '../faults/link-use.ts';
 
-/** Returns one sentence for each kind of fault that keeps the run from being valid. */
+/**
+ * Returns one explanatory sentence for each kind of fault that had no observable effect and so
+ * keeps the run from being valid. Adds a hint if a partition had no effect while the links were
+ * idle.
+ */
 export function explainIneffectiveFaults(
   plan: Plan,
   faults: readonly FaultEffect[],
@@ -14,6 +18,10 @@ export function explainIneffectiveFaults(
   return hasIdlePartition ? [...reasons, idleLinks] : reasons;
 }
 
+/**
+ * Formats how many injections of each kind of fault had an effect, such as `kill 2 of 3`, and lists
+ * the kinds that were never scheduled.
+ */
 export function summarizeEffectiveFaults(plan: Plan, faults: readonly FaultEffect[]): string {
   if (plan.nemesis.length === 0) return 'no faults were requested';
   const scheduled = faults.filter((effect) => wasScheduled(plan, effect));

@@ -34,7 +34,10 @@ const otherUnits: Readonly<Record<string, Units>> = {
   throughput: { '/s': 1, '': 1 },
 };
 
-/** Parses a threshold. Throws with the accepted forms if it is malformed or decides nothing. */
+/**
+ * Parses a performance threshold such as `p99<50ms` or `throughput>1000`. Throws if it is
+ * malformed, compares in the wrong direction, or would be met by every run or by none.
+ */
 export function parseThreshold(text: string): Threshold {
   const match = /^\s*([\w.]+)\s*(<=|>=|<|>)\s*(\d+(?:\.\d+)?)\s*(us|ms|s|\/s|%|)\s*$/.exec(text);
   const name = match?.[1] ?? '';
@@ -85,6 +88,11 @@ function assertMeaningful({ text, name, operator, limit }: Demand): void {
   }
 }
 
+/**
+ * Compares a run's measured metric with a performance threshold. The threshold is missed regardless
+ * of the value if no operation succeeded or, for a latency, if unsent operations make the value
+ * unreliable.
+ */
 export function checkThreshold(
   { text, measure, isLatency, operator, limit }: Threshold,
   stats: RunStats,

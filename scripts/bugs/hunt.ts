@@ -54,8 +54,8 @@ export interface Detection {
 }
 
 /**
- * Lists a search for every matching bug of every bundled system. A bug shared by several systems is
- * searched in each.
+ * Lists one seed search for each planted bug of each bundled system whose `SYSTEM BUG` name matches
+ * the pattern. A bug shared by several systems is searched for in each.
  */
 export function listSearches(pattern: RegExp): readonly BugSearch[] {
   return Object.values(bundledSystems).flatMap(({ name: system, bugs = [] }) =>
@@ -77,8 +77,8 @@ export function listBlackBoxSearches(searchResults: readonly SearchResult[]): re
 }
 
 /**
- * Lists control searches: each distinct set of arguments on the correct system. Bugs that add
- * operations are skipped.
+ * Lists control searches, which run each distinct set of bug-finding arguments with no bug enabled,
+ * to detect false positives. Bugs that add operations are skipped.
  */
 export function listControlSearches(hunts: readonly BugSearch[]): readonly BugSearch[] {
   const possible = hunts.filter((hunt) => findBug(hunt)?.operations === undefined);
@@ -99,7 +99,8 @@ export function findBug({ system, bug }: BugSearch): Bug | null {
 }
 
 /**
- * Runs successive seeds, continuing from an earlier result. It is deterministic except for the
+ * Simulates successive seeds to detect a planted bug, continuing from an earlier result if given,
+ * and returns the verdict counts and the first detection. It is deterministic except for the
  * timings and the time limit.
  */
 export async function runSearch(

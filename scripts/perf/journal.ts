@@ -7,7 +7,10 @@ export interface ResultJournal<Result> {
   note(task: unknown, result: Result): void;
 }
 
-/** Opens a journal. With an empty path, results are kept only in memory. */
+/**
+ * Opens a cache of results by task, which loads the file's JSON lines and appends each new result,
+ * so that an interrupted script can resume. With an empty path, results are kept only in memory.
+ */
 export function openResultJournal<Result>(path: string): ResultJournal<Result> {
   const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
   const known = new Map(lines.map((line) => JSON.parse(line) as [string, Result]));

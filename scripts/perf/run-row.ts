@@ -52,7 +52,10 @@ export interface VerdictCounts {
 /** A row that takes longer than this is measured once. */
 const onceAboveMs = 8_000;
 
-/** Measures a row, alternating between dtest and the other checker, in a new process each time. */
+/**
+ * Measures one checker benchmark case, alternating between dtest and the external checker if there
+ * is one, in a new process each time.
+ */
 export async function runRow(row: Row, setup: Setup): Promise<RowResult> {
   const { work } = row;
   switch (work.kind) {

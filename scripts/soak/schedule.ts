@@ -21,7 +21,8 @@ const dataLossFaults = /^wipe:|^corrupt:truncate$/;
 const faultsPerRun = 3;
 
 /**
- * Injects each fault once, long enough to overlap with the next. The run ends when all are healed.
+ * Returns the plan with only its first `faultsPerRun` faults, each lengthened by one second so that
+ * it overlaps with the next.
  */
 export function shortenPlan(plan: Plan): Plan {
   const faults = plan.faults.slice(0, faultsPerRun);
@@ -32,8 +33,8 @@ export function shortenPlan(plan: Plan): Plan {
 }
 
 /**
- * Chooses a few faults with one variant each. Only five nodes can tolerate two faults that disable
- * nodes.
+ * Chooses the options of a soak run from its seed, including a few random faults with one variant
+ * each. Only five nodes can tolerate two faults that disable nodes.
  */
 export function chooseOptions({
   world,

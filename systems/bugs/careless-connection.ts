@@ -5,8 +5,8 @@ import type { RespResult, RespConnection } from '../../core/wire/resp-connection
 const foreverMs = 24 * 3600 * 1000;
 
 /**
- * Wraps a connection so that it stays open after a timeout. The late reply is then taken as the
- * reply to the next request, and every later reply is off by one.
+ * Returns a wrapper that plants a client bug: the connection stays open after a timeout. The late
+ * reply is then taken as the reply to the next request, and every later reply is off by one.
  */
 export function carelessConnection(clock: Clock): (connection: RespConnection) => RespConnection {
   return (connection) => {

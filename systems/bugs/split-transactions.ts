@@ -2,8 +2,8 @@ import type { RespResult, RespConnection, RespCommand } from '../../core/wire/re
 import type { RespReply } from '../../core/wire/resp-reply.ts';
 
 /**
- * Wraps a connection to send the steps of a transaction as separate commands, so that other clients
- * can interleave.
+ * Returns a connection wrapper that plants a client bug: it sends the steps of a transaction as
+ * separate commands, so that other clients can interleave.
  */
 export function splitTransactions(): (connection: RespConnection) => RespConnection {
   return (connection) => ({

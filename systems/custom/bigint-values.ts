@@ -6,8 +6,9 @@ import type { Json } from '../../core/json.ts';
 const bigintClients = new WeakSet<object>();
 
 /**
- * Converts the BigInts in a custom client's result to JSON, and remembers that the client uses
- * them.
+ * Converts the BigInts in a custom client's result to numbers, or to decimal strings if they are
+ * too large. In that case it remembers the client, so that `decodeArguments` passes such values
+ * back as BigInts.
  */
 export function encodeResult(client: object, result: unknown): Json | undefined {
   return mapLeaves(result, (leaf) => {

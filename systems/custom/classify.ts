@@ -54,8 +54,8 @@ const lookups: ReadonlySet<string> = new Set(['read', 'dequeue']);
 const queries: ReadonlySet<string> = new Set([...lookups, 'add-and-get', 'acquire', 'watch']);
 
 /**
- * Converts a response to an outcome by the user's conditions, then the defaults. If that throws,
- * the outcome is indeterminate.
+ * Classifies a response as ok, failed or indeterminate, first by the rules in the user's system
+ * file and then by the defaults. If a rule throws, the effect counts as unknown.
  */
 export function classifyResponse(exchange: Classification): Outcome {
   try {
@@ -69,7 +69,10 @@ export function classifyResponse(exchange: Classification): Outcome {
   }
 }
 
-/** Whether the node served the request, and only a condition is missing from the system file. */
+/**
+ * Returns whether the node served the request, but the user's system file lacks a rule for
+ * classifying the response.
+ */
 export function needsCondition(outcome: Outcome): boolean {
   return 'needsCondition' in outcome;
 }

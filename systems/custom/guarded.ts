@@ -11,8 +11,8 @@ export interface GuardedCall<Result> {
 }
 
 /**
- * Runs user code that may throw asynchronously or never finish. The result rejects when the signal
- * aborts, at the latest.
+ * Runs user code that may throw asynchronously or never finish, and returns its `result` promise
+ * and an `end` function that rejects it. The promise also rejects just after the signal aborts.
  */
 export function runGuarded<Result>(
   signal: AbortSignal,

@@ -12,7 +12,11 @@ export interface JsonCodec {
   stringify(value: Json): string;
 }
 
-/** Creates a JSON codec that preserves large integers. */
+/**
+ * Creates a JSON codec that parses integers too large for a double as decimal strings and, once it
+ * has seen one, serializes such strings as numbers again. `parse` returns undefined for invalid
+ * JSON.
+ */
 export function createJsonCodec(): JsonCodec {
   let usesLargeNumbers = false;
   return {

@@ -54,7 +54,10 @@ export function failOutcome(reason: Reason, why: string): Outcome {
   return { phase: 'fail', reason, error: why };
 }
 
-/** Creates a definite failure without a stated cause. For a cas, it counts as a mismatch. */
+/**
+ * Creates the outcome of an operation that was definitely rejected. The reason is `mismatch` (a
+ * failed comparison) for a cas, and `refused` otherwise.
+ */
 export function rejectedOutcome({ op }: Op, why: string): Outcome {
   return failOutcome(op === 'cas' ? 'mismatch' : 'refused', why);
 }

@@ -89,7 +89,10 @@ export function excerpt(text: string, mask: Mask, maxLength = maxExchangeLength)
   return `${masked.slice(0, maxLength).toWellFormed()}…`;
 }
 
-/** Adds the exchange to the outcome, and masks the secrets in both. */
+/**
+ * Attaches the raw request and response to an outcome. Redacts secrets in them and in the error
+ * message, and truncates each.
+ */
 export function attachExchange(
   outcome: Outcome,
   { request, response, answeredBy }: RawExchange,

@@ -21,7 +21,8 @@ interface Procedure extends Pick<Nemesis, 'name' | 'summary'> {
 }
 
 /**
- * Defines an operator's procedure as a fault. It is injected only while no other fault is active.
+ * Wraps an administrative procedure on one node as a fault that tests can inject. It needs several
+ * nodes, and is injected only while no other fault is active.
  */
 export function defineProcedure({ name, summary, needsLeader, inject, heal }: Procedure): Nemesis {
   return {

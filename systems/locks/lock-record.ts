@@ -5,7 +5,10 @@
  */
 export type LockRecord = number;
 
-/** Returns whether the lock is held, which an odd record means. */
+/**
+ * Returns whether a lock is held. Its state is stored as one integer, which is odd while it is
+ * held.
+ */
 export function isHeld(record: LockRecord): boolean {
   return record % 2 === 1;
 }
@@ -15,12 +18,18 @@ export function tokenOf(record: LockRecord): number {
   return Math.ceil(record / 2);
 }
 
-/** Returns the record of a lock that is held with this fencing token. */
+/**
+ * Encodes the state of a lock that is held with this fencing token as the odd integer `2 * token -
+ * 1`.
+ */
 export function createHeldRecord(token: number): LockRecord {
   return 2 * token - 1;
 }
 
-/** Returns the record of a lock after the holder of this token released it. */
+/**
+ * Encodes the state of a lock that the holder of this fencing token has released as the even
+ * integer `2 * token`.
+ */
 export function createReleasedRecord(token: number): LockRecord {
   return 2 * token;
 }

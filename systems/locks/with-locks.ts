@@ -19,7 +19,8 @@ export function withLocks(system: System): System {
 }
 
 /**
- * Like `withLocks`, without planted bugs. For custom systems, whose settings dtest must not extend.
+ * Adds lock operations to a system that has registers but no native locks, without the planted bugs
+ * that `withLocks` adds. It is for custom systems, whose settings dtest must not extend.
  */
 export function withPlainLocks(system: System): System {
   return canLock(system) ? withRules(system, () => lockRules) : system;

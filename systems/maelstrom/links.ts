@@ -8,7 +8,10 @@ export interface Links {
   pass(link: Link): boolean;
 }
 
-/** Creates the state of the links between nodes, against which the router checks every message. */
+/**
+ * Creates the network of a Maelstrom cluster, which tracks the links that are cut and counts the
+ * messages that pass or are blocked. The router calls `pass` for every message.
+ */
 export function createLinks(nodes: readonly NodeId[]): Links {
   let cut = new Set<string>();
   const counts = { held: 0, passed: 0 };

@@ -15,11 +15,15 @@ export interface WireMessage extends Message {
 
 const maxShownLength = 200;
 
+/** Returns a copy of a Maelstrom message with its JSON serialization added as `line`. */
 export function encodeMessage(message: Message): WireMessage {
   return { ...message, line: JSON.stringify(message) };
 }
 
-/** Returns the message, or a clause that says what is wrong with the line. */
+/**
+ * Parses a line of a node's output as a Maelstrom message. If the line is invalid, returns a string
+ * that says what is wrong with it.
+ */
 export function readMessage(line: string): WireMessage | string {
   const shown = line.length > maxShownLength ? `${line.slice(0, maxShownLength)}…` : line;
   const wanted = 'expected {"src": …, "dest": …, "body": {…}}; logs belong on standard error';

@@ -18,8 +18,8 @@ export interface Wire {
 }
 
 /**
- * Makes one attempt at an operation. `before` are commands that precede it and must get a status
- * reply.
+ * Sends an operation's RESP commands once and classifies the result, disconnecting after an
+ * unexpected reply. `before` lists commands to send first, each of which must get a status reply.
  */
 export async function attempt(
   wire: Wire,

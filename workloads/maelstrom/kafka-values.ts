@@ -23,7 +23,10 @@ function isPair(value: Json): value is Pair {
   return Array.isArray(value) && value.length === 2 && Number.isInteger(value[0]);
 }
 
-/** Returns the offsets that follow the messages of a poll. */
+/**
+ * Returns the offset to poll next for each key that had messages in a poll result: its highest
+ * offset plus one.
+ */
 export function getNextOffsets(value: Json): Offsets {
   const ends = listPolledMessages(value)
     .filter(([, pairs]) => pairs.length > 0)

@@ -4,8 +4,8 @@ import { createHookNetwork } from './network.ts';
 import { createExistingNode } from './node.ts';
 
 /**
- * Creates the cluster at the addresses that a system declares. It does not heal itself: see
- * `withHealing`.
+ * Creates a `Cluster` handle for nodes that already run at the addresses that the system declares.
+ * Disposing of it does not heal faults; `withHealing` adds that.
  */
 export function attachToCluster({
   system,

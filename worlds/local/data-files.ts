@@ -5,8 +5,8 @@ import type { NodeConfig, WorldOptions } from '../../core/system.ts';
 const bookkeeping = /(?:^|[/.])(?:pid|lock)$/i;
 
 /**
- * Whether any of these paths, relative to a node's data directory, may hold the node's data. Declared
- * logs, the files that dtest writes, process ids and lock files do not.
+ * Returns whether any of these paths, relative to a node's data directory, may hold the node's
+ * data. Declared logs, files that dtest generates, PID files and lock files do not count.
  */
 export function includesData(
   paths: readonly string[],

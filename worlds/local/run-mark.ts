@@ -11,9 +11,9 @@ export function markedEnvironment(mark: string): Readonly<Record<string, string>
 }
 
 /**
- * Finds the processes that carry the mark, including grandchildren and those that started before
- * they could be recorded. Only Linux exposes the environment of other processes, so this finds none
- * elsewhere.
+ * Finds the processes whose environment has this run's marker variable, including grandchildren and
+ * those that started before they could be recorded. Only Linux exposes the environment of other
+ * processes, so this finds none elsewhere.
  */
 export async function findMarkedProcesses(mark: string): Promise<readonly ProcessEntry[]> {
   if (process.platform !== 'linux') return [];
@@ -33,7 +33,10 @@ export async function createMarkedDirectory(path: string, mark: string): Promise
   await writeFile(join(path, markFile), mark);
 }
 
-/** Removes the directory if it has the run's mark, and returns whether it did. */
+/**
+ * Removes the directory recursively if its marker file identifies this run, and returns whether it
+ * did. It does not follow a symbolic link.
+ */
 export async function removeMarkedDirectory(path: string, mark: string): Promise<boolean> {
   // A symlink in its place could point anywhere.
   const found = await lstat(path).catch(() => null);

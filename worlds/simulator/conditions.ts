@@ -16,9 +16,9 @@ export const defaultConditions: Conditions = {
 };
 
 /**
- * Chooses random conditions for a seed. Each kind of fault is disabled in half of the seeds (swarm
- * testing, Groce et al. 2012), because a fault that is always active can hide the bugs that others
- * expose.
+ * Chooses the simulated network, disk and clock behavior for a seed, such as delays, message loss
+ * and drift. Each kind of fault is disabled in about half of the seeds (swarm testing, Groce et al.
+ * 2012), because a fault that is always active can hide the bugs that others expose.
  */
 export function randomConditions(seed: number): Conditions {
   const rng = rngOf(seed, 'conditions');

@@ -15,7 +15,10 @@ export interface QueuedEvent {
   readonly isQuiet: boolean;
 }
 
-/** Creates a queue backed by a binary heap. `order` breaks ties, so that runs are deterministic. */
+/**
+ * Creates a queue of simulation events ordered by time, backed by a binary heap. Ties are broken by
+ * insertion order, so that runs are deterministic.
+ */
 export function createEventQueue(): EventQueue {
   const heap: QueuedEvent[] = [];
   let added = 0;

@@ -99,7 +99,10 @@ export function whileUp(
   return guarded;
 }
 
-/** Like `whileUp`, but also drops the callback if the disk is stalled. */
+/**
+ * Wraps a callback so that it is dropped if the process has exited or its disk is stalled, and
+ * deferred while the process is paused.
+ */
 export function unlessHung(
   state: MachineState,
   act: () => void,

@@ -12,8 +12,9 @@ export interface CopiedMessage {
 const messagesPerEncoding = 61;
 
 /**
- * Creates a codec that copies messages, because encoding and decoding each would take longer than
- * the protocol's processing. The result is the same.
+ * Creates a codec that deep-copies simulated messages instead of serializing them, which would take
+ * longer than the protocol's processing. One in every `messagesPerEncoding` messages still goes
+ * through real encoding, with the same result.
  */
 export function createCopyingCodec(): Codec<CopiedMessage> {
   let sent = 0;

@@ -43,8 +43,8 @@ export interface ProcessOptions {
 }
 
 /**
- * Recovers the WAL and starts the loop. Rejects if the WAL is corrupt, where the real server would
- * exit.
+ * Starts a simulated node's process: recovers its write-ahead log, initializes the protocol and
+ * starts its event loop. Rejects if the log is corrupt, where the real server would exit.
  */
 export async function startProcess(options: ProcessOptions): Promise<Process> {
   const { protocol, settings, seed, self, nodes, schedule, disk, segmentBytes } = options;

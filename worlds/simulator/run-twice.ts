@@ -35,7 +35,9 @@ async function recordRun(run: (trace: Trace) => Promise<unknown>): Promise<Trans
   return recorded;
 }
 
-/** Formats a difference for display. */
+/**
+ * Formats the first point at which two runs of the same seed diverged, with what happened in each.
+ */
 export function formatDifference({ event, timeNs, first, second }: Difference): string {
   const at = `${(timeNs / 1e9).toFixed(9)} s`;
   const done = (line: string | null): string => line ?? 'nothing more happens';

@@ -12,7 +12,11 @@ export interface Transcript extends Trace {
 /** About 200 MB of text. */
 const maxLines = 2_000_000;
 
-/** Creates an empty transcript. Recording throws if the run is too long to keep in memory. */
+/**
+ * Creates a recorder of a simulated run's events, random numbers, messages and writes, for
+ * comparing two runs in the determinism check. Recording throws if the run is too long to keep in
+ * memory.
+ */
 export function createTranscript(): Transcript {
   const lines: string[] = [];
   const counts = { events: 0, draws: 0 };

@@ -24,7 +24,7 @@ export function createLatencies(): Latencies {
   return wrapHistogram(emptyHistogram());
 }
 
-/** Decodes the output of `encoded`. */
+/** Decodes a latency histogram from the compressed base64 text that `Latencies.encoded` returns. */
 export function decodeLatencies(encoded: string): Latencies {
   return wrapHistogram(decodeFromCompressedBase64(encoded, 64));
 }

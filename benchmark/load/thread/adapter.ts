@@ -5,8 +5,8 @@ import type { Client, System, LoadClientOptions } from '../../../core/system.ts'
 import { keyOperationsOf } from '../key-operations.ts';
 
 /**
- * Returns the system's low-overhead load client if it has one, otherwise an adapter around
- * `connect`.
+ * Creates a client for the load generator: the system's low-overhead one if it has one, and
+ * otherwise an adapter around its ordinary client.
  */
 export function loadClient(
   system: System,

@@ -29,7 +29,10 @@ export interface Metronome extends Wake {
   end(): Promise<void>;
 }
 
-/** Starts a timer thread and resolves when it is running. */
+/**
+ * Starts a worker thread that acts as a precise alarm timer for the load generator, and resolves
+ * with its controls once it is running.
+ */
 export async function startMetronome(epochNs: bigint, nowNs: () => number): Promise<Metronome> {
   const settings = new SharedArrayBuffer(4);
   const alarms = new SharedArrayBuffer(8);

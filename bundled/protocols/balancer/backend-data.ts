@@ -23,8 +23,8 @@ export type BackendRecord =
   readonly [life: string, id: number, key: string, value: string] | readonly [drain: Drain];
 
 /**
- * Executes an append at most once. Returns `late`, without executing it, if the balancer no longer
- * waits for it.
+ * Applies an append to the backend's data at most once. Returns `new` if it was applied, `done` for
+ * a duplicate, and `late`, without applying it, if the balancer no longer waits for it.
  */
 export function executeOnce(
   work: BackendData,

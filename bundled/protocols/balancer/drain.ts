@@ -3,7 +3,10 @@ import { isValidMembership } from '../members.ts';
 import type { Drain } from './messages.ts';
 import type { BalancerState } from './state.ts';
 
-/** Adopts the given drain configuration if it is newer than the current one. */
+/**
+ * Adopts the given list of draining backends, which receive no new requests, if it is newer than
+ * the current one.
+ */
 export function adoptDrain(state: BalancerState, drain: Drain): void {
   const { number, by } = state.drain;
   if (drain.number < number || (drain.number === number && drain.by <= by)) return;

@@ -121,7 +121,10 @@ function finishOperation(context: StepContext, operation: Operation, response: R
   reply(context, operation.id, response);
 }
 
-/** Stops tracking an operation. A backend may still execute it. */
+/**
+ * Stops tracking an operation and decrements its backend's in-flight count. The backend may still
+ * execute it.
+ */
 export function dropOperation({ operations, pool }: BalancerState, id: number): void {
   const backend = operations.get(id)?.backend;
   if (backend !== undefined) getBackend(pool, backend).inFlight -= 1;

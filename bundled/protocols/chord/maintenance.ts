@@ -71,7 +71,10 @@ function findOwner(circle: readonly NodeId[], point: number): NodeId | null {
   return circle[low % circle.length] ?? null;
 }
 
-/** Handles the result of a maintenance lookup: finger, join or ring merge. */
+/**
+ * Applies the result of a maintenance lookup: updates a finger, joins the ring, or merges two
+ * rings.
+ */
 export function handleMaintenanceLookup(context: StepContext, found: LookupResult): void {
   const { state } = context;
   const { purpose, point } = found.seek;

@@ -61,6 +61,7 @@ const fields: Fields<ChordMessage['kind']> = {
   notify: {},
 };
 
+/** Checks that an untrusted value is a Chord message of a known kind with valid fields. */
 export function isChordMessage(value: unknown): value is ChordMessage {
   return hasFields(value, fields);
 }

@@ -23,6 +23,10 @@ function isSame(one: readonly NodeId[], other: readonly NodeId[], length: number
   return true;
 }
 
+/**
+ * Sets the node's predecessor and, if it changed, restarts the wait for a stable ring position and
+ * emits `moved`, so that keys are replicated again.
+ */
 export function setPredecessor(context: StepContext, node: NodeId | null): void {
   const { state } = context;
   if (state.predecessor === node) return;
@@ -32,7 +36,9 @@ export function setPredecessor(context: StepContext, node: NodeId | null): void 
 }
 
 /**
- * Records a change of neighbours. `isNear` is true if it affects the replicas of this node's keys.
+ * Restarts the wait for a stable ring position after a change of neighbours. If `isNear` (the
+ * change affects the replicas of this node's keys), also emits `moved`, so that they are replicated
+ * again.
  */
 export function recordChange({ state, nowMs, effects }: StepContext, isNear: boolean): void {
   state.changedAtMs = nowMs;
@@ -51,7 +57,10 @@ const stableRounds = 3;
  */
 const requiredQueries = 2;
 
-/** Records a distinct stabilization query from the predecessor, up to the required number. */
+/**
+ * Counts a stabilization query from the predecessor as evidence that it knows this node. Ignores
+ * duplicates, other senders, and queries beyond the number required for a stable ring position.
+ */
 export function recordPredecessorQuery({ state }: StepContext, from: NodeId, id: number): void {
   const { predecessor, looks } = state;
   if (from !== predecessor || looks.length === requiredQueries || looks.includes(id)) return;
@@ -59,8 +68,9 @@ export function recordPredecessorQuery({ state }: StepContext, from: NodeId, id:
 }
 
 /**
- * Returns when the node becomes settled. A quiet period is not enough, because messages may be
- * delayed: both neighbours must also know this node.
+ * Returns the time at which the node's ring position will count as stable, or Infinity if it
+ * already does or cannot yet. A quiet period is not enough, because messages may be delayed: both
+ * neighbours must also know this node.
  */
 export function settlesAtMs(state: StepContext['state']): number {
   const { changedAtMs, settings, missing, isSettled, isNamed, looks } = state;

@@ -28,8 +28,8 @@ export function routeTo(state: ChordState, point: Point): Pick<FindResponse, 'is
 }
 
 /**
- * Adds this node and its predecessor to a lookup result if they belong there. The responder may not
- * know of them yet.
+ * Merges this node and its predecessor into a lookup result, keeping its length and the nodes
+ * closest after `point`. The responder may not know of them yet.
  */
 export function mergeLocalNodes(
   { place, self, predecessor }: ChordState,

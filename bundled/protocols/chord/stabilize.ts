@@ -15,8 +15,8 @@ const missingMs = 60_000;
 const fastIntervalMs = 20;
 
 /**
- * Starts a stabilization round, which checks that the successor is alive and whether a node has
- * joined before it.
+ * Starts a stabilization round if one is due. The round checks that the successor is alive and
+ * whether a node has joined before it.
  */
 export function stabilize(context: StepContext): void {
   const { state, nowMs } = context;

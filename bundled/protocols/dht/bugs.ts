@@ -1,6 +1,9 @@
 import type { Dht } from './distribute.ts';
 
-/** Planted bug: keys are never transferred when nodes join or leave. */
+/**
+ * Wraps a distributed hash table with a planted bug: keys are never transferred when nodes join or
+ * leave.
+ */
 export function withoutHandover<Inner, Message>(base: Dht<Inner, Message>): Dht<Inner, Message> {
   return {
     ...base,

@@ -20,7 +20,10 @@ const fields: Fields<StoreMessage['kind']> = {
   attending: { id: isNatural, isDone: isBoolean },
 };
 
-/** Checks that an untrusted value has the structure, types and ranges of a message. */
+/**
+ * Checks that an untrusted value is a valid hash table message. Messages of the routing overlay are
+ * validated by `isInner`.
+ */
 export function isStoreMessage<Inner>(
   value: unknown,
   isInner: (inner: unknown) => inner is Inner,

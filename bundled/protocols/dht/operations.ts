@@ -162,8 +162,8 @@ function advance<Inner, Message>(context: StepContext<Inner, Message>, operation
 }
 
 /**
- * Ends the read phase: a get replies, a put starts to write. "Not found" requires a response from
- * every replica.
+ * Ends an operation's read phase: a get replies with the value found, and a put starts writing the
+ * next version. "Not found" requires a response from every replica.
  */
 export function finishReadPhase<Inner, Message>(
   context: StepContext<Inner, Message>,

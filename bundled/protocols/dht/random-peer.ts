@@ -2,7 +2,10 @@ import type { NodeId } from '../../../core/node-id.ts';
 import { hashOf } from '../placement/hash.ts';
 import type { OverlayOptions } from './overlay.ts';
 
-/** Picks a pseudo-random other node as a bootstrap contact. The choice depends on `draw`. */
+/**
+ * Picks a pseudo-random other node as a bootstrap contact. The same seed and `draw` always give the
+ * same node.
+ */
 export function pickRandomPeer(
   { nodes, self, seed }: Pick<OverlayOptions, 'nodes' | 'self' | 'seed'>,
   draw: number,

@@ -26,8 +26,8 @@ export function isDurable({ durable }: DhtState<unknown>, persist: number): bool
 }
 
 /**
- * Stores a version unless a newer one exists. Returns the number of the persist that makes it
- * durable.
+ * Stores a versioned value unless the same or a newer one exists, and schedules its replication.
+ * Returns the sequence number of the disk write that makes the stored version durable.
  */
 export function storeIfNewer<Inner, Message>(
   context: StepContext<Inner, Message>,
@@ -89,7 +89,7 @@ export function dropKey<Inner, Message>(context: StepContext<Inner, Message>, ke
   persistRecords(context, [[key]]);
 }
 
-/** Answers a peer's read with the locally stored cell. */
+/** Answers a peer's read with the key's locally stored value and version. */
 export function handleRead<Inner, Message>(
   context: StepContext<Inner, Message>,
   to: NodeId,

@@ -29,6 +29,7 @@ const fields: Fields<KademliaMessage['kind']> = {
   near: { id: isNatural, isIn: isBoolean, nodes: isStringArray },
 };
 
+/** Checks that an untrusted value is a Kademlia message of a known kind with valid fields. */
 export function isKademliaMessage(value: unknown): value is KademliaMessage {
   return hasFields(value, fields);
 }

@@ -43,7 +43,10 @@ export function startRefresh(context: StepContext): LookupResult | null {
   return refreshBucket(context, -1);
 }
 
-/** Refreshes the next bucket. After a round without changes, the node is settled. */
+/**
+ * Continues a refresh round by looking up the bucket after `level`. Marks the routing table as
+ * stable once a whole round ends without changes.
+ */
 export function continueRefresh(context: StepContext, level: number): LookupResult | null {
   const { state, nowMs, effects } = context;
   if (state.place === 'joining') {

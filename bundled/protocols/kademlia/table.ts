@@ -74,7 +74,10 @@ function bucketOf({ point, buckets }: KademliaState, node: NodeId): Contact[] {
   return buckets[bucketIndex(xorDistance(point, pointOf(node)))] ?? [];
 }
 
-/** Records a change of contacts, which may affect the replicas of this node's keys. */
+/**
+ * Marks the routing table as changed and no longer stable. Unless the node is still joining, also
+ * emits `moved`, because the replicas of its keys may have changed.
+ */
 export function recordChange({ state, effects }: StepContext): void {
   state.isChanged = true;
   state.isSettled = false;

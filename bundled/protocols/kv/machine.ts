@@ -49,7 +49,10 @@ export function readKey(machine: KvMachine, key: string): Reply {
   return { kind: 'ok', value: machine.values.get(key) ?? null };
 }
 
-/** Applies the command at log index `index`. */
+/**
+ * Applies the command at log index `index` to the key-value store and returns its reply. A write in
+ * a client session takes effect at most once.
+ */
 export function applyCommand(machine: KvMachine, index: number, command: KvCommand): Reply {
   if (command.op === 'open-session') {
     openSession(machine.sessions, index);

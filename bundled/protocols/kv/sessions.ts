@@ -31,9 +31,9 @@ export function emptySessions(): Sessions {
 }
 
 /**
- * Opens a session whose id is the log index. Recency is measured in log order, never by a clock:
- * replicas with different clocks would evict different sessions and then disagree on which writes
- * are duplicates.
+ * Opens a client session whose id is the log index, and evicts the least recently used one if there
+ * are too many. Recency is measured in log order, never by a clock: replicas with different clocks
+ * would evict different sessions and then disagree on which writes are duplicates.
  */
 export function openSession(sessions: Sessions, id: number): void {
   sessions.byId.set(id, newSession);

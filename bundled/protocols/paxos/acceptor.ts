@@ -129,8 +129,8 @@ function isReleased({ grantedTo }: PaxosState, { released }: MessageOf<'prepare'
 }
 
 /**
- * Durably raises the promised ballot. Returns the persist's number, or 0 if it was already that
- * high.
+ * Raises the promised ballot and persists it. Returns the sequence number of that disk write, or 0
+ * if the promise was already that high.
  */
 export function promise(turn: Turn, ballot: Ballot): number {
   updateHighestRound(turn.state, ballot);
@@ -139,8 +139,8 @@ export function promise(turn: Turn, ballot: Ballot): number {
 }
 
 /**
- * Accepts a batch, which also promises its ballot. Returns the persist's number, or 0 if nothing
- * had to be stored.
+ * Accepts and persists a batch of commands, which also promises its ballot. Returns the sequence
+ * number of the disk write, or 0 if nothing had to be stored.
  */
 export function accept(turn: Turn, message: MessageOf<'accept'>): number {
   const { state } = turn;

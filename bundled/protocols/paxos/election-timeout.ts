@@ -14,8 +14,9 @@ export function randomizeElectionTimeout(state: PaxosState, nowMs: number): void
 }
 
 /**
- * Postpones the next election, also whenever phase 1 makes progress. Otherwise a promise that takes
- * longer than a timeout to transfer would never complete, and no leader would be elected.
+ * Postpones the next election by a full timeout. This also happens whenever phase 1 makes progress;
+ * otherwise a promise that takes longer than a timeout to transfer would never complete, and no
+ * leader would be elected.
  */
 export function resetElectionTimer(state: PaxosState, nowMs: number): void {
   state.deadlineMs = nowMs + state.timeoutMs;

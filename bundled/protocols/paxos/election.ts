@@ -32,7 +32,10 @@ export function startElection(turn: Turn): void {
   prepareWhenGranted(turn, role);
 }
 
-/** Handles the response to a probe, the pre-vote that precedes phase 1. */
+/**
+ * Counts a granted probe (the pre-vote that precedes phase 1), and starts phase 1 once a quorum has
+ * granted it.
+ */
 export function onProbed(turn: Turn, from: NodeId, message: MessageOf<'probed'>): void {
   const { state } = turn;
   const { role } = state;
@@ -107,7 +110,10 @@ export function onBehind(turn: Turn, from: NodeId, message: MessageOf<'behind'>)
   } else role.promises.pages[from] = state.chosen + 1;
 }
 
-/** Resends to the nodes that have not responded, in case a message was lost. */
+/**
+ * Resends a candidate's probe or prepare to the nodes that have not responded, once the resend
+ * timer is due. Then advances the election if it has a quorum.
+ */
 export function resendWhenDue(turn: Turn, role: Probing | Preparing): void {
   if (turn.nowMs < role.resendAtMs) return;
   role.resendAtMs = turn.nowMs + turn.state.settings.resendMs;

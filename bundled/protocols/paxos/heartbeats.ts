@@ -34,8 +34,8 @@ export function onHeard(turn: Turn, from: NodeId, message: MessageOf<'heard'>): 
 }
 
 /**
- * Returns whether the leader has lost its quorum. It then steps down, so that clients try other
- * nodes.
+ * Returns whether no quorum has acknowledged the leader's heartbeats for two election timeouts. The
+ * leader should then step down, so that clients try other nodes.
  */
 export function hasLostQuorum(turn: Turn, role: Leading): boolean {
   const confirmedMs = role.sentMs[0] ?? turn.nowMs;

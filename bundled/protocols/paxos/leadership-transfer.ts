@@ -71,8 +71,9 @@ export function isKnownActive(state: PaxosState, { known }: Leading): boolean {
 }
 
 /**
- * Sends this non-member's chosen prefix length to the members when there is no leader. They may not
- * know that they are members if their leader failed before telling them.
+ * Steps down and tells the members how many log slots this non-member knows to be chosen; used when
+ * there is no leader. They may not know that they are members if their leader failed before telling
+ * them.
  */
 export function notifyMembers(turn: Turn): void {
   const { state } = turn;

@@ -86,7 +86,10 @@ export function activeConfiguration(state: Membership): Configuration {
   return configurationAt(state, state.chosen + 1);
 }
 
-/** Returns the known configurations that still have open slots. */
+/**
+ * Returns the configurations that govern log slots not yet chosen: the active one and any later
+ * ones.
+ */
 export function openConfigurations(state: Membership): readonly Configuration[] {
   const { configurations } = state;
   if (configurations.length === 1) return configurations;
@@ -106,12 +109,15 @@ export function isQuorum({ members, quorum }: Configuration, nodes: readonly Nod
   return count >= quorum;
 }
 
-/** Returns whether the nodes are a quorum of every open configuration, as phase 1 requires. */
+/**
+ * Returns whether the nodes are a quorum of the active configuration and of every later one, as
+ * phase 1 requires.
+ */
 export function isQuorumOfAll(state: Membership, nodes: readonly NodeId[]): boolean {
   return openConfigurations(state).every((each) => isQuorum(each, nodes));
 }
 
-/** Returns the members of all open configurations. */
+/** Returns the members of the active configuration and of all later ones, without duplicates. */
 export function votersOf(state: Membership): readonly NodeId[] {
   const open = openConfigurations(state);
   const [only] = open;

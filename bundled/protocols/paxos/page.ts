@@ -20,8 +20,9 @@ export interface Page {
 }
 
 /**
- * Splits a response into consecutive pages. With one request per page, a long tail would take one
- * round trip per message, and an election could take half a minute.
+ * Splits a range of log slots into at most `maxPages` consecutive pages, one per message. With one
+ * request per page, a long tail would take one round trip per message, and an election could take
+ * half a minute.
  */
 export function paginate(
   options: PageOptions & { readonly maxPages: number },

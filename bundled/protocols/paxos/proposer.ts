@@ -57,7 +57,8 @@ export function becomeLeader(turn: Turn, { ballot, promises, released }: Prepari
 }
 
 /**
- * Assigns a command the next slot. It never gets another: if it is not chosen there, it is lost.
+ * Queues a client's command in the next log slot, or rejects it if this node is not leading or is
+ * overloaded. The command never gets another slot: if it is not chosen there, it is lost.
  */
 export function onPropose(turn: Turn, id: number, command: Command): void {
   const { state, effects } = turn;

@@ -48,7 +48,10 @@ export function applyRecord(state: DurableState, record: PaxosRecord): void {
   }
 }
 
-/** Returns the records that must follow a snapshot at the log's base. */
+/**
+ * Returns the log records that recreate the promised ballot and all chosen and accepted values
+ * after the snapshot, for use in compaction.
+ */
 export function createRecords({ promised, log, chosen }: DurableState): PaxosRecord[] {
   const records: PaxosRecord[] = [{ kind: 'promise', ballot: promised }];
   if (chosen > log.base) {

@@ -19,7 +19,10 @@ export function stepDown(turn: Turn): void {
   randomizeElectionTimeout(state, nowMs);
 }
 
-/** Returns whether this node may become leader: it is a member of an open configuration. */
+/**
+ * Returns whether this node may become leader: it is a member of the active configuration or of a
+ * later one.
+ */
 export function mayBeElected(state: PaxosState): boolean {
   return votersOf(state).includes(state.self);
 }
@@ -36,7 +39,10 @@ function abandonChange(turn: Turn, { change }: Leading): void {
   }
 }
 
-/** Records contact with a leader whose ballot is at least the promised one. */
+/**
+ * Follows a leader whose ballot is at least the promised one: steps down if necessary, records the
+ * contact and resets the election timer.
+ */
 export function followLeader(turn: Turn, leader: NodeId, ballot: Ballot): void {
   const { state, nowMs } = turn;
   updateHighestRound(state, ballot);

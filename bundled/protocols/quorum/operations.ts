@@ -68,7 +68,10 @@ export function sendToPending(
   }
 }
 
-/** Handles a query response, and ends the query phase once a read quorum has responded. */
+/**
+ * Records a replica's response in the query phase. Once a read quorum has responded, a write starts
+ * its store phase and a read writes its value back if needed.
+ */
 export function handleQueryResponse(
   context: StepContext,
   operation: Operation,

@@ -25,7 +25,10 @@ export function needsFlush({ outbox, unwritten }: QuorumState): boolean {
   return unwritten.length > 0 || outbox.atOnce.size > 0 || outbox.afterDisk.size > 0;
 }
 
-/** Emits one batch per node and one disk write. */
+/**
+ * Emits the buffered records as one disk write and the buffered messages as batches per node.
+ * Messages that depend on the write are sent only once it is durable.
+ */
 export function flush(context: StepContext): void {
   const { atOnce, afterDisk } = context.state.outbox;
   send(context, atOnce, true);

@@ -117,7 +117,10 @@ export function onVote(turn: Turn, from: NodeId, request: Vote): void {
   send(turn, from, { kind: 'vote-reply', term: state.term, granted });
 }
 
-/** Counts votes per voter, because messages may be duplicated. */
+/**
+ * Counts a granted vote, and becomes leader once a quorum has voted. Votes are recorded per voter,
+ * because messages may be duplicated.
+ */
 export function onVoteReply(turn: Turn, from: NodeId, reply: VoteReply): void {
   const { state } = turn;
   if (state.role !== 'candidate' || !reply.granted) return;

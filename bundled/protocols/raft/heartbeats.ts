@@ -33,8 +33,8 @@ export function startHeartbeatRound(turn: Turn, leading: Leadership): void {
 }
 
 /**
- * Handles a heartbeat. The response says nothing about the log, so it waits only for the term to be
- * durable.
+ * Handles a leader's heartbeat: advances the commit index and acknowledges the round. The response
+ * says nothing about the log, so it waits only for the term to be durable.
  */
 export function onHeartbeat(turn: Turn, from: NodeId, heartbeat: Heartbeat): void {
   const { state } = turn;

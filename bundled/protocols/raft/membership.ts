@@ -30,8 +30,8 @@ export function indexConfiguration(
 }
 
 /**
- * Returns a majority of the members and, in the joint phase, a separate majority of the old members
- * (§6).
+ * Returns the quorums that a decision needs, each as its voters and the required count: a majority
+ * of the members and, in the joint phase, a separate majority of the old members (§6).
  */
 export function quorumsOf({ members, former }: Configuration): Quorum[] {
   const halves = former === undefined ? [members] : [former, members];

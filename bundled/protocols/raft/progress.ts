@@ -41,7 +41,10 @@ export interface SnapshotTransfer {
   isSent: boolean;
 }
 
-/** Creates the progress for a new term: the logs probably match, but that is not confirmed. */
+/**
+ * Creates a new leader's replication state for one follower. It starts in probe mode, because the
+ * logs probably match but that is not confirmed.
+ */
 export function createProgress(nextIndex: number, nowMs: number): Progress {
   return {
     mode: 'probe',
@@ -67,8 +70,8 @@ export function probeFrom(progress: Progress, nextIndex: number): void {
 }
 
 /**
- * Handles a heartbeat response. If the follower has made no progress since `sinceMs`, in-flight
- * messages are presumed lost and are resent.
+ * Resets a follower's replication state if it has made no progress since `sinceMs`, so that
+ * in-flight entries or snapshot chunks are presumed lost and sent again.
  */
 export function retryIfStalled(progress: Progress, sinceMs: number): void {
   if (progress.lastProgressMs > sinceMs) return;

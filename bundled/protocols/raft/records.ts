@@ -75,6 +75,7 @@ export interface SnapshotMeta {
   readonly configuration: Configuration;
 }
 
+/** Returns the term and configuration stored in a Raft snapshot. Throws if they are missing. */
 export function parseSnapshotMeta({ meta }: ConsensusSnapshot): SnapshotMeta {
   const { term, configuration } = (meta ?? {}) as Partial<Record<keyof SnapshotMeta, unknown>>;
   if (typeof term === 'number' && typeof configuration === 'object') return meta as SnapshotMeta;

@@ -41,7 +41,10 @@ export function appendAsLeader(
   return index;
 }
 
-/** Sends the follower as much as flow control allows. */
+/**
+ * Sends a follower the entries or the snapshot chunk that it needs next, as far as flow control
+ * allows.
+ */
 export function replicate(turn: Turn, to: NodeId, progress: Progress): void {
   const { log, settings } = turn.state;
   if (progress.mode === 'probe' && !progress.probing) {

@@ -38,7 +38,8 @@ export function sendChunk(turn: Turn, to: NodeId, progress: Progress): void {
 }
 
 /**
- * Records the follower's offset. It can decrease, because the follower keeps chunks only in memory.
+ * Records how much of a snapshot the follower has received, so that the next chunk can be sent. The
+ * offset can decrease, because the follower keeps chunks only in memory.
  */
 export function onSnapshotReply(turn: Turn, from: NodeId, reply: SnapshotReply): void {
   const progress = turn.state.leading?.progress[from];

@@ -88,8 +88,8 @@ export function markUnwritten(turn: Turn, index: number): void {
 }
 
 /**
- * Ends the step with its responses only. Writing and replication are deferred to the next leader
- * step, which batches them with other requests.
+ * Ends a step and returns the effects collected so far, without writing to disk. Writing and
+ * replication are deferred to the next leader step, which batches them with other requests.
  */
 export function deferFlush({ early, late }: Turn): RaftEffect[] {
   return late.length === 0 ? early : [...early, ...late];

@@ -35,7 +35,10 @@ function isProposalOf({ stage }: PendingRequest, command: NamedCommand | undefin
   );
 }
 
-/** Serves a read from the current state, which must include the read's index. */
+/**
+ * Completes a pending read with the key's value in the state machine, which must already have
+ * applied the read's log index.
+ */
 export function readNow<Inner, Message>(turn: Turn<Inner, Message>, pending: PendingRequest): void {
   if (pending.request.op !== 'get') return;
   completeRequest(turn, pending, turn.machine.read(turn.state.machine, pending.request.key));

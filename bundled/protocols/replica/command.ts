@@ -27,8 +27,8 @@ export function isSameCommandName(one: CommandName, other: CommandName): boolean
 }
 
 /**
- * Validates a log entry, which may come from another node. Every replica treats an invalid one as a
- * no-op.
+ * Returns whether a log entry, which may come from another node, is a valid state machine command
+ * tagged with its origin and number. Every replica treats an invalid one as a no-op.
  */
 export function isNamedCommand(value: unknown): value is NamedCommand {
   if (typeof value !== 'object' || value === null) return false;

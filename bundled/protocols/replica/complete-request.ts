@@ -59,7 +59,10 @@ export function enqueue<Inner>(state: ReplicaState<Inner>, pending: PendingReque
   state.queue.add(pending);
 }
 
-/** Removes a pending request from the queue or wait list of its current stage. */
+/**
+ * Removes a pending request from the queue or wait list that it is currently in, such as those for
+ * a leader, a log index or a forwarded reply.
+ */
 export function leaveStage<Inner>(state: ReplicaState<Inner>, pending: PendingRequest): void {
   const { stage } = pending;
   switch (stage.kind) {

@@ -26,8 +26,9 @@ export function emptyWindow(): ForwardWindow {
 }
 
 /**
- * Records a message and returns whether it is the first copy. `oldest` is the lowest number that
- * the sender was still waiting for, so lower ones need no reply and no memory.
+ * Records a forwarded request and returns whether it is new rather than a duplicate. `oldest` is
+ * the lowest number that the sender was still waiting for, so lower ones need no reply and no
+ * memory.
  */
 export function isFirstCopy(
   window: ForwardWindow,

@@ -35,6 +35,10 @@ export interface ForwardReply {
   readonly reply: Reply;
 }
 
+/**
+ * Checks that an untrusted value is a valid message between replicas: a forwarded request or reply,
+ * a bundle of those, or a consensus message that `isMessage` accepts.
+ */
 export function isReplicaMessage<Message>(
   value: unknown,
   isMessage: (inner: unknown) => inner is Message,

@@ -6,9 +6,9 @@ import { enqueue, leaveStage, notLeader, overloaded, completeRequest } from './c
 import { type PendingRequest, type Turn, maxForwards, retryMs } from './state.ts';
 
 /**
- * Reroutes a request that definitely did not enter the local log. A forwarded request is returned
- * to its sender, so that none travels more than one hop. `to` need not be the leader in every
- * protocol.
+ * Forwards a request that definitely did not enter the local log to `to`, or queues it until a
+ * leader is known; `to` need not be the leader in every protocol. Replies `not-leader` instead if
+ * forwarding is off or the request was already forwarded, so that none travels more than one hop.
  */
 export function redirect<Inner, Message>(
   turn: Turn<Inner, Message>,
@@ -57,7 +57,10 @@ export function waitForLeader<Inner, Message>(
   state.retryAtMs = Math.min(state.retryAtMs, nowMs + retryMs);
 }
 
-/** Handles a proposal that another command displaced, and that will therefore never be applied. */
+/**
+ * Requeues a request whose proposal was displaced by another command and will therefore never be
+ * applied. Replies `not-leader` instead if forwarding is off or another node forwarded the request.
+ */
 export function onProposalLost<Inner, Message>(
   turn: Turn<Inner, Message>,
   pending: PendingRequest,

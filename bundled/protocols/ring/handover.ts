@@ -7,8 +7,8 @@ import { applyAndLog } from './records.ts';
 import { type StepContext, isSuspected } from './state.ts';
 
 /**
- * Adopts a membership if it is newer, and schedules an immediate heartbeat to gossip it and move
- * slots.
+ * Adopts a membership if it is newer and valid, recomputes the owners of the hash slots, and
+ * schedules an immediate heartbeat to gossip it and move the slots.
  */
 export function adoptMembership({ state, nowMs, place }: StepContext, roster: Membership): void {
   const { version, by } = state.roster;
@@ -20,9 +20,9 @@ export function adoptMembership({ state, nowMs, place }: StepContext, roster: Me
 }
 
 /**
- * Hands over slots that belong to other nodes, and resends unconfirmed handovers. A node stops
- * serving a slot before sending it and never reverses that, so no slot has two owners even if
- * memberships differ.
+ * Sends the hash slots (groups of keys) that now belong to other nodes to their owners, and resends
+ * unconfirmed handovers. A node stops serving a slot before sending it and never reverses that, so
+ * no slot has two owners even if memberships differ.
  */
 export function handOverSlots(context: StepContext): void {
   const { state } = context;
@@ -50,7 +50,10 @@ export function acceptHandover(
   enqueue(state, from, { kind: 'taken', slot, epoch });
 }
 
-/** Deletes the previous owner's copy once the slot is durable on the new owner. */
+/**
+ * Deletes this node's copy of a hash slot (a group of keys) once the new owner has acknowledged
+ * that the handover is durable.
+ */
 export function dropCopy({ state }: StepContext, from: NodeId, { slot, epoch }: HandoverAck): void {
   const held = state.slots[slot];
   if (held?.heir !== from || held.epoch !== epoch) return;

@@ -7,7 +7,10 @@ import type { RingMessage, BatchItem } from './messages.ts';
 import { createSnapshot } from './records.ts';
 import type { RingRecord, RingState } from './state.ts';
 
-/** Queues items for the next flush. Without items, it queues a heartbeat. */
+/**
+ * Queues items to send to a node at the next flush. Without items, it queues an empty message that
+ * serves as a heartbeat.
+ */
 export function enqueue({ outbox }: RingState, to: NodeId, ...said: BatchItem[]): void {
   const waiting = outbox.get(to);
   if (waiting === undefined) outbox.set(to, said);
@@ -20,8 +23,8 @@ export function needsFlush({ unwritten, outbox, replies }: RingState): boolean {
 }
 
 /**
- * Emits the pending write, messages and replies. All wait for the disk, because each key has only
- * one copy.
+ * Empties the buffers and returns the effects for the pending disk write, messages and replies. All
+ * wait for the disk, because each key has only one copy.
  */
 export function flush(state: RingState): Effect<RingMessage>[] {
   const { life, roster, calls, outbox } = state;

@@ -11,8 +11,8 @@ const retryMs = 20;
 const ownerUnavailable: Reply = { kind: 'refused', reason: 'no-backend' };
 
 /**
- * Serves a request locally or forwards it to its slot's owner. The request must not have taken
- * effect yet.
+ * Serves a request locally or forwards it to the node that owns its key, and rejects it if that
+ * node is suspected to be down. The request must not have taken effect yet.
  */
 export function route(context: StepContext, call: PendingRequest): void {
   const { state, nowMs } = context;
@@ -51,7 +51,10 @@ export function handleForwardResponse(
   else state.replies.push({ id: call.id, reply });
 }
 
-/** Routes again the requests whose slot was not found. */
+/**
+ * Routes again all pending requests that are waiting for a retry because no node could serve their
+ * key.
+ */
 export function retryRequests(context: StepContext): void {
   const { state } = context;
   state.retryAtMs = Infinity;

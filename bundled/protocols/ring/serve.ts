@@ -6,7 +6,10 @@ import { enqueue } from './outbox.ts';
 import { maxSlotBytes, servableKeys, slotOf } from './slots.ts';
 import type { RingState } from './state.ts';
 
-/** Executes a request. Returns null if this node does not own the key's slot. */
+/**
+ * Executes a single-key request locally and returns its reply, or null if this node does not
+ * currently serve the key.
+ */
 export function serve(state: RingState, request: Step): Reply | null {
   const keys = servableKeys(state.slots[slotOf(request.key)]);
   if (keys === null) return null;

@@ -25,7 +25,10 @@ export function slotOf(key: string): number {
   return hashOf(key) % slotNames.length;
 }
 
-/** Returns a slot's keys if this node may serve them, otherwise null. */
+/**
+ * Returns the key-value data of a hash slot, or null if this node does not hold the slot or is
+ * handing it over.
+ */
 export function servableKeys(slot: Slot | undefined): KvMachine | null {
   return slot?.heir === null ? slot.keys : null;
 }

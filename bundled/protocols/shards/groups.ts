@@ -137,8 +137,8 @@ function toNodeEffect(
 }
 
 /**
- * Translates a node-level persist number into the group's own. Returns null if none of its persists
- * has newly completed.
+ * Advances a Raft group's count of durable writes, given that the node's disk writes up to `number`
+ * are synced. Returns the new count, or null if it did not change.
  */
 export function advancePersisted(group: Group, number: number): number | null {
   const before = group.persisted;

@@ -72,7 +72,10 @@ function requestSteps(request: Request): readonly Step[] | null {
   }
 }
 
-/** Starts or retries an operation. */
+/**
+ * Starts one attempt at a client operation: sends a single read to its shard, begins a lock-free
+ * snapshot read, or executes the steps on the shards that own their keys.
+ */
 export function startAttempt(context: StepContext, operation: Operation): void {
   const { state } = context;
   const { id, request, steps } = operation;

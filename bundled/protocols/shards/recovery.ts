@@ -43,8 +43,8 @@ function countBlocked({ state: { counters } }: StepContext, blockedMs: number): 
 }
 
 /**
- * On shards that this node leads, resolves transactions that have been open too long, since their
- * coordinator may be dead. If it is alive, at worst an undecided transaction is aborted.
+ * Resolves overdue transactions on the shards that this node leads, since their coordinator may be
+ * dead. If it is alive, at worst an undecided transaction is aborted.
  */
 export function recoverParts(context: StepContext): void {
   const { state, nowMs } = context;

@@ -46,7 +46,10 @@ export function addPrepared(machine: ShardMachine, prepared: PreparedPart): void
   lock(machine.locks, prepared.id, prepared.steps);
 }
 
-/** Removes a prepared part, and releases its locks and reserved space. */
+/**
+ * Removes a prepared transaction from a shard, and releases its locks and reserved space. Returns
+ * it, or undefined if it was not prepared there.
+ */
 export function releasePrepared(machine: ShardMachine, id: string): PreparedPart | undefined {
   const prepared = machine.prepared.get(id);
   if (prepared === undefined) return undefined;

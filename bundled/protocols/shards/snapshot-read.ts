@@ -28,8 +28,9 @@ function readAllKeys(
 }
 
 /**
- * Records the result for one key. Returns `done` when the snapshot is complete, or `changed` if the
- * rounds differ.
+ * Records one key's value and version during a snapshot read, which reads all keys twice. Returns
+ * `done` when the snapshot is complete, `changed` if the two rounds differ, and otherwise
+ * `pending`.
  */
 export function recordRead(
   context: StepContext,

@@ -4,8 +4,9 @@ import { type PrepareAction, createPart } from './part.ts';
 import type { Attempt, Operation, ShardPart, StepContext } from './state.ts';
 
 /**
- * Starts phase one of two-phase commit. The home shard prepares first, so a transaction that is
- * prepared elsewhere but unknown to its home can be presumed aborted.
+ * Starts phase one of two-phase commit. The home shard (the first one, whose log holds the
+ * decision) prepares first, so a transaction that is prepared elsewhere but unknown to its home can
+ * be presumed aborted.
  */
 export function startPrepare(
   context: StepContext,
@@ -57,8 +58,8 @@ function sendPrepare(
 }
 
 /**
- * Returns the versions from the snapshot read, if any. The shard rejects the part if its keys have
- * changed since.
+ * Returns the key versions that the operation's snapshot read saw, if any, for the steps sent to
+ * one shard. The shard rejects these steps if their keys have changed since.
  */
 export function expectedVersions(
   { versions }: Operation,
@@ -69,7 +70,10 @@ export function expectedVersions(
     : { versions: stepIndexes.map((place) => versions[place] ?? 0) };
 }
 
-/** Starts phase two. The transaction commits when this entry is in the home shard's log. */
+/**
+ * Starts phase two of two-phase commit by sending the commit to the home shard, whose log holds the
+ * decision. The transaction commits when that entry is in the log.
+ */
 export function requestCommit(context: StepContext, operation: Operation, attempt: Attempt): void {
   const { id, home } = attempt;
   attempt.isDeciding = true;
@@ -88,8 +92,9 @@ export function propagateCommit(context: StepContext, { id, home, parts }: Attem
 }
 
 /**
- * Abandons a transaction. If the commit was already requested, only the home shard knows the
- * outcome.
+ * Abandons an operation's current transaction and starts aborting it on its shards. If the commit
+ * was already requested, the outcome is fetched from the home shard instead, because only its log
+ * holds the decision.
  */
 export function abandonAttempt(context: StepContext, operation: Operation): void {
   const { attempt } = operation;

@@ -5,6 +5,10 @@ import type { ViewState } from '../views/state.ts';
 
 type Keys = readonly string[];
 
+/**
+ * Summarizes a Raft node's vote, members, log tail and commit index as labeled text, for the
+ * explanation of a failure.
+ */
 export function summarizeRaftState(
   { vote, log, commitIndex, role, votes }: RaftState,
   keys: Keys,
@@ -24,6 +28,10 @@ export function summarizeRaftState(
   };
 }
 
+/**
+ * Summarizes a Paxos node's promised ballot, members, log tail and chosen prefix as labeled text,
+ * for the explanation of a failure.
+ */
 export function summarizePaxosState(
   { promised, log, chosen, configurations }: PaxosState,
   keys: Keys,
@@ -43,6 +51,10 @@ export function summarizePaxosState(
   };
 }
 
+/**
+ * Summarizes the view, log tail and commit index of a node in a view-based log as labeled text, for
+ * the explanation of a failure.
+ */
 export function summarizeViewState(
   { view, log, commitIndex }: ViewState,
   keys: Keys,

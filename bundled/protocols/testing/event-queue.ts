@@ -14,7 +14,10 @@ export interface TimedEvent {
   readonly action: () => void;
 }
 
-/** Creates a queue backed by a binary heap. `order` breaks ties, so that runs are deterministic. */
+/**
+ * Creates a priority queue of actions ordered by virtual time. Ties are broken by insertion order,
+ * so that runs are deterministic.
+ */
 export function createEventQueue(): EventQueue {
   const heap: TimedEvent[] = [];
   let added = 0;

@@ -59,8 +59,9 @@ interface HostState<State, Message> extends HostOptions<State, Message> {
 }
 
 /**
- * Creates a host with the effect rules of `core/protocol.ts`: effects run in order, and those after
- * a persist, even in later steps, wait until it is durable. Only `early` sends may overtake.
+ * Creates a test host that feeds inputs to one node's protocol and executes its effects by the
+ * rules of `core/protocol.ts`. Effects run in order, and those after a persist, even in later
+ * steps, wait until it is durable; only `early` sends may overtake.
  */
 export function createHost<State, Message>(
   options: HostOptions<State, Message>,

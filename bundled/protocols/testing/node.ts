@@ -30,6 +30,10 @@ interface NodeState<State, Message> {
   shownMs: number;
 }
 
+/**
+ * Creates a node of the in-memory test cluster, with its own disk, skewed clock and state machine.
+ * It does not run until `start` is called.
+ */
 export function createTestNode<State, Message>(
   id: NodeId,
   world: ClusterContext<State, Message>,

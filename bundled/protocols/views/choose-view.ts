@@ -25,8 +25,9 @@ export interface ClusterHealth {
 }
 
 /**
- * Returns the next command for the view register, if any. Failed nodes leave the view, and a failed
- * primary is replaced by the next up-to-date member. Recovered nodes are appended one at a time.
+ * Returns the next view change for the view manager to propose, if any. Failed nodes leave the
+ * view, a failed primary is replaced by the next up-to-date member, and recovered nodes are
+ * appended one at a time.
  */
 export function nextCommand(
   current: RegisteredView,

@@ -20,8 +20,8 @@ export function isViewDurable({ disk }: ViewState): boolean {
 }
 
 /**
- * If this node is the decider, commits the entries that all members have and notifies the other
- * nodes.
+ * Commits the entries that all members have and notifies the other nodes, if this node is the one
+ * that decides commits in the current view.
  */
 export function advanceCommit(context: StepContext): void {
   const { state, topology } = context;

@@ -22,7 +22,10 @@ export interface Transfer {
   offset: number;
 }
 
-/** Creates the progress at the start of a view, optimistically assuming that the logs match. */
+/**
+ * Creates the replication state for one downstream node at the start of a view, optimistically
+ * assuming that the logs match.
+ */
 export function initialProgress(nextIndex: number, nowMs: number): Progress {
   return {
     heldIndex: -1,

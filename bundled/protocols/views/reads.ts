@@ -109,9 +109,10 @@ function lastConfirmedByAll({ view, self, reading }: ViewState): number {
 }
 
 /**
- * Confirms the view. The decider includes the decided index, and does not respond until it has
- * caught up. With apportioned queries the response also grants a lease, during which this node
- * enters no other view, so it is withheld while a new view is pending.
+ * Responds to a reader's request to confirm the view; the node that decides commits includes its
+ * decided index, and does not respond until it has caught up. If all members serve reads
+ * (apportioned queries), the response also grants a lease during which this node enters no other
+ * view, so it is withheld while a new view is pending.
  */
 export function onConfirmRequest(
   context: StepContext,

@@ -10,8 +10,8 @@ import { type RegisteredView, isViewCommand, initialView, applyViewCommand } fro
 const maxRecords = 500;
 
 /**
- * Initializes the view register. All nodes replicate it with Raft, so a majority can change the
- * view regardless of its members.
+ * Initializes the view register, the replicated record of the current view. All nodes replicate it
+ * with Raft, so a majority can change the view regardless of its members.
  */
 export function openRegister(options: ConsensusOptions, kept: RegisterStorage): RegisterState {
   const { heartbeatMs, electionMs } = options.settings;
@@ -40,7 +40,10 @@ export function stepRegister(context: StepContext, input: ConsensusInput<RaftMes
     handleRaftEffect(context, effect);
 }
 
-/** Ticks Raft up to twice: a tick that flushes deferred work does not also run the timers. */
+/**
+ * Ticks the Raft instance that replicates the current view, if it is due. It ticks up to twice,
+ * because a tick that flushes deferred work does not also run the timers.
+ */
 export function tickRegister(context: StepContext): void {
   for (let ticks = 0; ticks < 2; ticks++) {
     if (context.nowMs >= raft.wakeAt(context.state.register.raft))
@@ -48,7 +51,10 @@ export function tickRegister(context: StepContext): void {
   }
 }
 
-/** Translates a completed persist from the node's numbering to Raft's. */
+/**
+ * Tells the view register's Raft instance which of its writes are durable, given that the node's
+ * disk writes up to `number` are synced.
+ */
 export function onRegisterPersisted(context: StepContext, number: number): void {
   const { writes } = context.state.register;
   const done = writes.filter((write) => write.number <= number);

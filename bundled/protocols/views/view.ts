@@ -26,8 +26,9 @@ export function initialView(nodes: readonly NodeId[]): RegisteredView {
 }
 
 /**
- * Applies a command to the register. It advances one view at a time, and only to a view whose
- * primary is a holder. Stale or unsafe commands are ignored.
+ * Returns the registered view after a command: either the next view, or a note that all current
+ * members hold the committed log (`settled`). Ignores commands that are stale, skip a view, or name
+ * a primary that is not known to hold that log.
  */
 export function applyViewCommand(current: RegisteredView, command: ViewCommand): RegisteredView {
   const { number, holders } = current;
@@ -46,6 +47,9 @@ function among(nodes: readonly NodeId[]): (node: NodeId) => boolean {
   return (node) => nodes.includes(node);
 }
 
+/**
+ * Checks that an untrusted value is a valid command for the register that stores the current view.
+ */
 export function isViewCommand(value: unknown): value is ViewCommand {
   if (typeof value !== 'object' || value === null) return false;
   const { kind, number, members } = value as Readonly<Record<string, unknown>>;

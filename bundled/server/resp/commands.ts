@@ -15,7 +15,10 @@ import {
 import { serverCommands } from './server-commands.ts';
 import { enqueue, transactionCommands } from './transaction.ts';
 
-/** Decides how to handle a command. `argv` is the command name followed by its arguments. */
+/**
+ * Returns the action to take for a RESP (Redis protocol) command, or queues the command if a
+ * transaction is open. `argv` is the command name followed by its arguments.
+ */
 export function planCommand(
   client: Client,
   argv: readonly string[],

@@ -48,7 +48,10 @@ export const renderSetIfAbsent: Render = (reply) => {
   return isTaken ? integer(0) : renderOk(reply);
 };
 
-/** Renders a transaction's result as an array with each step's reply. */
+/**
+ * Creates a function that encodes a transaction's result as a RESP array, using one renderer for
+ * each step's reply.
+ */
 export function renderEach(renders: readonly Render[]): Render {
   return (reply) => {
     if (reply.kind !== 'ok') return renderOk(reply);

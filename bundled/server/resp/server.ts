@@ -45,6 +45,10 @@ export interface RespStats {
 const sweepMs = 1000;
 const closeTimeoutMs = 1000;
 
+/**
+ * Creates the TCP server that serves clients over RESP (the Redis protocol), within the given
+ * limits on connections and memory.
+ */
 export function createRespServer(
   address: Address,
   service: Service,

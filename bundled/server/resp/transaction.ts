@@ -38,7 +38,11 @@ export const transactionCommands: Readonly<Record<string, CommandSpec>> = {
   }),
 };
 
-/** Queues a command as a transaction step. `plan` is its action outside a transaction. */
+/**
+ * Adds a command to an open RESP transaction, or marks the transaction as aborted if the command is
+ * invalid, is not on a key, or makes it too long. `plan` is the command's action outside a
+ * transaction.
+ */
 export function enqueue(
   queue: TransactionQueue,
   argv: readonly string[],

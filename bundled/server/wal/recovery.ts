@@ -21,9 +21,10 @@ export interface RecoveryResult {
 }
 
 /**
- * Reads the log and repairs the directory: removes leftovers of a compaction, truncates a torn tail
- * of the last segment, and syncs what was read. Throws `StorageCorruption` with file and offset on
- * anything that a crash alone cannot explain.
+ * Reads the write-ahead log, returns its contents and the position to continue from, and repairs
+ * the directory: removes leftovers of a compaction, truncates a torn tail of the last segment, and
+ * syncs what was read. Throws `StorageCorruption` with file and offset on anything that a crash
+ * alone cannot explain.
  */
 export async function recover(disk: Disk): Promise<RecoveryResult> {
   const files = (await disk.list()).flatMap((name) => parseLogFileName(name) ?? []);

@@ -13,6 +13,10 @@ export interface TestRedis extends AsyncDisposable {
   restart(): Promise<void>;
 }
 
+/**
+ * Starts a password-protected `redis-server` for a test, on a free local port with a temporary data
+ * directory. Disposing kills it and deletes the directory.
+ */
 export async function startTestRedis(): Promise<TestRedis> {
   const directory = mkdtempSync(join(tmpdir(), 'dtest-redis-'));
   const port = await freePort();

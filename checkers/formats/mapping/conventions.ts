@@ -95,8 +95,9 @@ export const irrelevantNames: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Returns the role (process, time, duration or index) that a conventional field name suggests. A
- * second such field matters only if the role is unassigned.
+ * Returns what a conventional field name suggests that the field holds (process, time, duration or
+ * index), or undefined. Such a field is redundant if another field already provides that
+ * information.
  */
 export function findRedundantRole(name: string): Role | undefined {
   if (clientNames.includes(name) || operationIdNames.includes(name)) return 'process';
@@ -223,6 +224,10 @@ export function lookUpValue<Meaning>(
   return typeof value === 'object' && value !== null ? undefined : table.get(formatValue(value));
 }
 
+/**
+ * Returns the event type, such as an invocation or a completion, that a field's value names,
+ * ignoring letter case and punctuation. Returns undefined for an unknown value.
+ */
 export function parseEventType(value: Json | undefined): EventType | undefined {
   return lookUpValue(typeValues, value);
 }

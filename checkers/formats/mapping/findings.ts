@@ -44,7 +44,7 @@ function shorten(text: string): string {
   return text.length <= 40 ? text : `${text.slice(0, 39)}…`;
 }
 
-/** A value or a field name for a message. */
+/** Formats a value or field name as JSON for a message, shortened if it is long. */
 export function quote(value: Json | undefined): string {
   return shorten(JSON.stringify(value ?? null));
 }

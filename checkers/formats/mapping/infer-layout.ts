@@ -9,8 +9,8 @@ import { type Field, type Layout, compileGetter } from './layout.ts';
 import { type Mapping, formatValue } from './mapping.ts';
 
 /**
- * Completes the user's mapping from the first records of a file. Throws `BadInput` if the records
- * are neither events nor whole operations.
+ * Infers a file's layout from its first records and the user's mapping: whether records are events
+ * or whole operations, and what each field means. Throws `BadInput` if the records are neither.
  */
 export function inferLayout(beginning: readonly HistoryRecord[], mapping: Mapping): Layout {
   const all = beginning.map(({ fields }) => fields);

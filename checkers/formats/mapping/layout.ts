@@ -46,7 +46,10 @@ export function readPath(record: JsonObject, segments: readonly string[]): Json 
   return value;
 }
 
-/** The translation of a value, or undefined if there is none. */
+/**
+ * Returns what the field's value mapping translates a value to, or undefined if it has no entry for
+ * the value.
+ */
 export function translateValue({ values }: Field, value: Json | undefined): Json | undefined {
   if (values === undefined) return undefined;
   const text = formatValue(value);
@@ -68,7 +71,10 @@ const standardGetters: ReadonlyMap<string, Getter> = new Map<string, Getter>([
   ['error', (record) => record.error],
 ]);
 
-/** Reads one field without translating it. */
+/**
+ * Creates a function that reads one field from a record, without applying the field's value
+ * mapping.
+ */
 export function compileRawGetter({ segments, path }: Field): Getter {
   const [name = ''] = segments;
   if (segments.length > 1 || name in Object.prototype) {
@@ -88,7 +94,10 @@ function compileFieldGetter(field: Field): Getter {
   };
 }
 
-/** Reads the first of the fields that is not null, and translates its value. */
+/**
+ * Creates a function that reads the first of these fields that is not null in a record, and applies
+ * that field's value mapping.
+ */
 export function compileGetter(fields: readonly Field[]): Getter {
   const getters = fields.map(compileFieldGetter);
   if (getters.length <= 1) return getters[0] ?? (() => undefined);
@@ -110,7 +119,10 @@ export function isBlank(value: Json | undefined): boolean {
   return Array.isArray(value) ? value.length === 0 : Object.keys(value).length === 0;
 }
 
-/** The name of a role's field, for messages. */
+/**
+ * Returns the path of the field that has this role (such as input or time), or the role's name if
+ * no field has it, for use in messages.
+ */
 export function nameField({ fields }: Layout, role: Role): string {
   return fields[role][0]?.path ?? role;
 }

@@ -29,7 +29,10 @@ export interface NativeAudit {
   finish(): void;
 }
 
-/** Accounts for the fields of a history in dtest's own format, which needs no mapping. */
+/**
+ * Creates an audit that is fed the records of a history in dtest's own format, which needs no
+ * mapping, and reports the fields and values that it does not recognize.
+ */
 export function createNativeAudit(options: ReadOptions): NativeAudit {
   const totals = new FileTotals();
   const audit = new FieldAudit({

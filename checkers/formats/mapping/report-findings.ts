@@ -3,7 +3,10 @@ import type { Findings } from './findings.ts';
 import type { Field, Layout } from './layout.ts';
 import { type Role, roles } from './mapping.ts';
 
-/** Passes the findings of one pass through a file to the listeners. */
+/**
+ * Reports the guesses, notes, doubts and unrecognized input found while reading a file to the
+ * callbacks in `options`.
+ */
 export function reportFindings(findings: Findings, options: ReadOptions): void {
   if (findings.guessedValues.size > 0) {
     const guesses = [...findings.guessedValues].join(', ');

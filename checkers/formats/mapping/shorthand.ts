@@ -5,7 +5,10 @@ import { isObject } from '../json.ts';
 import { findStandardOpName } from '../op-names.ts';
 import { queries } from './conventions.ts';
 
-/** Expands `"read"`, `["write", "a", 1]` and `{"Put": {"key": "a", "value": 1}}`. */
+/**
+ * Expands a shorthand request, such as `"read"`, `["write", "a", 1]` or `{"Put": {"key": "a",
+ * "value": 1}}`, into an object with an `op` field. Returns any other value unchanged.
+ */
 export function expandRequest(request: Json): Json {
   if (typeof request === 'string')
     return findStandardOpName(request) === null ? request : { op: request };

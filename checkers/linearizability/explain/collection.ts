@@ -14,7 +14,10 @@ import {
 } from './contradiction.ts';
 import { completedBefore, wasInvokedBy } from './timing.ts';
 
-/** Detects a removal whose value was not in the collection, or that skipped another value. */
+/**
+ * Creates a function that explains a non-linearizable removal from a queue or stack: its value was
+ * not in the collection, or it skipped another value.
+ */
 export function contradictCollection(object: CollectionName): Contradict {
   return (model, part, culprit) => {
     const { at: stuck } = culprit;

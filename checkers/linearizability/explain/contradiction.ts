@@ -39,8 +39,8 @@ export interface Culprit {
 export type Contradict = (model: Model, part: Partition, culprit: Culprit) => Contradiction | null;
 
 /**
- * Returns the last operation that contradicts the one that cannot be linearized, preferring one in
- * the counterexample; -1 if there is none.
+ * Returns the index of the last operation for which `contradicts` is true, preferring one that the
+ * counterexample shows, or -1 if there is none.
  */
 export function findLastWitness(
   { operations }: Partition,

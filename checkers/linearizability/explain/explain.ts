@@ -60,8 +60,8 @@ export interface ExplainContext {
 }
 
 /**
- * Explains why an operation cannot be linearized. The partition must end with that operation's
- * return.
+ * Explains in one sentence why an operation cannot be linearized. `part` is the sub-history being
+ * checked (usually one key's operations), and must end with that operation's return.
  */
 export function explain(
   model: Model,

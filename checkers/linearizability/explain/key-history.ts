@@ -29,7 +29,10 @@ export interface KeyOperation {
   readonly returnedAt: number;
 }
 
-/** Reads the history once and returns a lookup from partition to key history. */
+/**
+ * Reads the history once, and returns a function that gives the context for diagnosing each of the
+ * sub-histories `parts`: all operations on its key, the faults and the nodes.
+ */
 export function readKeyHistories(
   history: History,
   model: Model,

@@ -12,9 +12,10 @@ export interface Access {
 }
 
 /**
- * Detects that the culprit observed a value that was never written or already overwritten. In the
- * second case, returns the index of an operation that observed or stored a different value, began
- * after every write of the older value had ended, and ended before the culprit began.
+ * Checks whether the non-linearizable operation observed a value that was never written (`nothing
+ * wrote it`) or already overwritten, and returns null if neither is evident. For an overwritten
+ * value, returns the index of an operation that observed or stored a different value, began after
+ * every write of the older value had ended, and ended before the non-linearizable one began.
  */
 export function findOverwrite(
   accesses: readonly Access[],

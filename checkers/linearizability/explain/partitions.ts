@@ -4,8 +4,8 @@ import { findRespondingNode } from '../format.ts';
 import type { KeyHistory, KeyOperation } from './key-history.ts';
 
 /**
- * Finds a verified partition that lasted throughout all of the operations, and that left no path
- * between the node of `one` and the nodes of the `others`, in either direction.
+ * Finds a verified network partition that lasted throughout all of the operations, and that left no
+ * path between the node of `one` and the nodes of the `others`, in either direction.
  */
 export function findSeparatingFault(
   { faults, nodes }: KeyHistory,

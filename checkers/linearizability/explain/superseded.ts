@@ -16,9 +16,10 @@ export interface StalenessProof {
 }
 
 /**
- * Infers the order of overlapping writes from reads. A value that is written once occupies the
- * register for one interval, which every operation that observes it must overlap. So it cannot be
- * observed both before and after another such value.
+ * Finds proof that the operation at `stuck` observed a superseded value, by inferring the order of
+ * overlapping writes from reads; returns null if there is none. A value that is written once
+ * occupies the register for one interval, so it cannot be observed both before and after another
+ * such value.
  */
 export function findSuperseding(
   accesses: readonly Access[],

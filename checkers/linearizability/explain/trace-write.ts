@@ -69,6 +69,7 @@ function getFoundValue(view: ObjectView | null): Json | undefined {
   return view.kind === 'cas' ? view.from : view.value;
 }
 
+/** Returns the operations that write or insert this value, whatever their outcome. */
 export function findWriters(operations: readonly KeyOperation[], value: Json): KeyOperation[] {
   return operations.filter(({ view }) => {
     const written = getWrittenValue(view);

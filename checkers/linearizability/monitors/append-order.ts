@@ -41,10 +41,10 @@ function indexPieces(views: readonly AppendableView[]): Pieces | null {
 }
 
 /**
- * Infers the order of the pieces. `ambiguous` means that a piece may come from several operations;
- * `contradictory` means that a read is definitely wrong. Reads that begin with the same piece,
- * which comes from one operation, observe one growing value. Each must be a prefix of the longest,
- * so only the longest is analysed.
+ * Infers the order of appends from the values that reads returned; returns `ambiguous` if an
+ * appended piece may come from several operations, and `contradictory` if a read is definitely
+ * wrong. Reads that begin with the same unique piece observe one growing value and must be prefixes
+ * of the longest, so only the longest is analysed.
  */
 export function inferAppendOrder(
   views: readonly AppendableView[],

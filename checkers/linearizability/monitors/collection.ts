@@ -45,7 +45,8 @@ export interface Lifetimes {
 }
 
 /**
- * Builds the table of a collection's values. Returns null if an operation is not on such a
+ * Matches each value inserted into a queue or stack with its removal, and lists the removals that
+ * were empty, indeterminate or impossible. Returns null if an operation is not on such a
  * collection, or if a value is inserted twice.
  */
 export function buildCollection(

@@ -11,7 +11,10 @@ export interface CoverTree {
   firstFree(from: number): number;
 }
 
-/** Creates the tree from initial counts. */
+/**
+ * Creates a segment tree over the given counts that supports changing a range of them and finding
+ * positions whose count is zero.
+ */
 export function createCoverTree(counts: Int32Array): CoverTree {
   let leaves = 1;
   while (leaves < counts.length) leaves *= 2;

@@ -44,7 +44,10 @@ export interface ElementUses {
   readonly isChange: Uint8Array;
 }
 
-/** Creates a tracker of the operations that are open on an element. */
+/**
+ * Creates a tracker of the adds and removes of one set element that are in progress, from which the
+ * check picks the operation that changes the element next.
+ */
 export function createOpenChanges(operations: Operations, uses: ElementUses): OpenChanges {
   const { calls, returns } = operations;
   const { wants, isChange } = uses;

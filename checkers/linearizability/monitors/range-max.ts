@@ -6,7 +6,10 @@ export interface RangeMax {
   within(first: number, end: number): number;
 }
 
-/** Creates an empty tournament tree of the given size. */
+/**
+ * Creates an empty tournament tree with `size` positions, which finds the position of the greatest
+ * number in a range.
+ */
 export function createRangeMax(size: number): RangeMax {
   const winners = new Int32Array(2 * size).fill(-1);
   const numbers = new Float64Array(size);

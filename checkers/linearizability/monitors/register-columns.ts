@@ -23,7 +23,8 @@ export interface RegisterColumns {
 }
 
 /**
- * Builds the columns. Returns null if an operation is not on a register, or if an observed value
+ * Builds arrays of the value that each register operation observed and wrote, and of the operation
+ * that wrote each value. Returns null if an operation is not on a register, or if an observed value
  * was written twice.
  */
 export function buildRegisterColumns(model: Model, operations: Operations): RegisterColumns | null {

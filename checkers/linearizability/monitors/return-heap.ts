@@ -6,7 +6,10 @@ export interface ReturnHeap {
   take(): number;
 }
 
-/** Creates the heap. The return time of an indeterminate operation is Infinity. */
+/**
+ * Creates a min-heap of operations ordered by return time. The return time of an indeterminate
+ * operation is Infinity.
+ */
 export function createReturnHeap(returnOf: (operation: number) => number): ReturnHeap {
   const heap: number[] = [];
   const keyAt = (place: number): number => returnOf(heap[place] ?? -1);

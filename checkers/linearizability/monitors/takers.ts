@@ -15,10 +15,10 @@ export type Rule = (collection: Collection, lifetimes: Lifetimes) => number | nu
 const maxWork = 10_000_000;
 
 /**
- * Creates a monitor for a collection of unique values from a rule that ignores indeterminate
- * removals, called *takers*. Returns null if the operations are of another kind, or if the result
- * depends on the takers in a way that this algorithm cannot decide. The rule must be monotonic: it
- * must still hold if a value without a known removal leaves earlier.
+ * Creates a linearizability check for a collection of unique values from a `rule` that ignores
+ * indeterminate removals (*takers*); returns null if the operations are of another kind, or if the
+ * result depends on the takers in a way that this algorithm cannot decide. The rule must be
+ * monotonic: it must still hold if a value without a known removal leaves earlier.
  */
 export function createCollectionMonitor(
   model: Model,

@@ -22,7 +22,8 @@ export interface Zones {
 }
 
 /**
- * Creates the builder of a register's zones, the time intervals that `unique-register.ts` compares.
+ * Creates a builder of a register's zones: for each write and the operations that depend on its
+ * value, the interval between their first return and last call (see `unique-register.ts`).
  */
 export function createZones({ length, calls, returns }: Operations): Zones {
   // Every zone except the initial value's has at least one operation.
@@ -61,8 +62,9 @@ export function createZones({ length, calls, returns }: Operations): Zones {
 }
 
 /**
- * Returns null if forward zones do not overlap and no backward zone lies within one. Otherwise
- * returns the approximate end of the first conflict.
+ * Checks that no two writes need the register at the same time: forward zones must not overlap, and
+ * no backward zone may lie within one (see `unique-register.ts`). Returns the approximate end of
+ * the first conflict, or null if there is none.
  */
 export function findZoneConflict(zones: Zones): number | null {
   const { firstReturns, lastCalls, ends } = zones;

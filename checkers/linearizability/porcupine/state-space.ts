@@ -16,9 +16,8 @@ const stepsPerState = 10;
 const charactersPerStep = 16;
 
 /**
- * Numbers the states in the order of their appearance. If a model may go to several states, a
- * number stands for the set of all possible states (the power-set construction, as in
- * `NondeterministicModel.ToModel` of Porcupine 1.3.0).
+ * Wraps a model as a deterministic state machine over integer IDs, which are assigned on demand. An
+ * ID stands for a set of possible states, and -1 for an illegal step.
  */
 export function createStateSpace<State>(model: Model<State>): StateSpace {
   const members: (readonly State[])[] = [];

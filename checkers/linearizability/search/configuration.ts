@@ -25,14 +25,17 @@ export function countBitSetWords(slots: number): number {
   return Math.max(1, (slots + 31) >> 5);
 }
 
+/** Returns whether bit number `slot` is set in the bit set that starts at `rows[from]`. */
 export function hasBit(rows: Int32Array, from: number, slot: number): boolean {
   return (((rows[from + (slot >> 5)] as number) >>> (slot & 31)) & 1) === 1;
 }
 
+/** Sets bit number `slot` in the bit set that starts at `rows[from]`. */
 export function setBit(rows: Int32Array, from: number, slot: number): void {
   rows[from + (slot >> 5)] = (rows[from + (slot >> 5)] as number) | (1 << (slot & 31));
 }
 
+/** Clears bit number `slot` in the bit set that starts at `rows[from]`. */
 export function clearBit(rows: Int32Array, from: number, slot: number): void {
   rows[from + (slot >> 5)] = (rows[from + (slot >> 5)] as number) & ~(1 << (slot & 31));
 }

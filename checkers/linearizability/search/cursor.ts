@@ -12,7 +12,10 @@ export interface TimelineCursor {
   moveTo(level: number): void;
 }
 
-/** Creates a cursor that moves the window of open operations along a timeline. */
+/**
+ * Creates a cursor that moves forward or backward through a history's returns, and keeps `window`
+ * (the open operations) and `crashed` (the indeterminate ones) up to date.
+ */
 export function createCursor(
   timeline: Timeline,
   window: Window,

@@ -54,7 +54,10 @@ interface SavedConfiguration {
 const minEntriesToCompact = 512;
 const compactionFactor = 8;
 
-/** Creates a snapshot with the given states and no pending operations. */
+/**
+ * Creates a saved search state from which an incremental linearizability search can start: the
+ * given possible model states, with no pending operations.
+ */
 export function createSnapshot(states: readonly unknown[]): SearchSnapshot {
   const configurations = states.map((state) => {
     return { state, used: nothing, done: nothing, droppable: nothing };

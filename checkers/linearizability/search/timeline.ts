@@ -24,8 +24,9 @@ export interface Timeline {
 }
 
 /**
- * Builds the timeline. Intervals are closed: at equal times, calls come before returns, so the
- * operations overlap.
+ * Builds the arrays that the linearizability search walks: the operations in call and return order,
+ * each with its equivalence class and bit position. Intervals are closed: at equal times, calls
+ * come before returns, so the operations overlap.
  */
 export function buildTimeline(operations: Operations, classes: OperationClasses): Timeline {
   const count = operations.length;

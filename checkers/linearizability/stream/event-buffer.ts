@@ -31,6 +31,7 @@ export interface EventBuffer {
   shift(): void;
 }
 
+/** Creates a FIFO queue for the events that a streaming check cannot process yet. */
 export function createEventBuffer(): EventBuffer {
   let events: BufferedEvent[] = [];
   let start = 0;

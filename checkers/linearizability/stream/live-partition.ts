@@ -32,7 +32,10 @@ export interface LivePartitionOptions {
   readonly from: IdlePartition;
 }
 
-/** Creates the state of one partition of a history that is still being written. */
+/**
+ * Creates the streaming check of one sub-history (usually one key's), which buffers events until
+ * the results of their operations are known and then checks them in order.
+ */
 export function createLivePartition(options: LivePartitionOptions): LivePartition {
   const { model, key, failedCas, budget, from } = options;
   const events = createEventBuffer();

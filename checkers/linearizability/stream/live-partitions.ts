@@ -26,8 +26,9 @@ export interface LivePartitions {
 const maxLoaded = 256;
 
 /**
- * Creates the partition table. At any time, most keys of a long history are idle. Only their
- * possible states are kept, so a million keys need a few hundred megabytes.
+ * Creates the table of a streaming check's sub-histories (usually one per key). Most keys of a long
+ * history are idle at any time and keep only their possible states, so a million keys need a few
+ * hundred megabytes.
  */
 export function createLivePartitions(
   options: Omit<LivePartitionOptions, 'key' | 'from'>,

@@ -55,7 +55,8 @@ export interface StreamBudget {
 const freeSteps = 100;
 
 /**
- * Creates the incremental linearizability checker of one partition, starting from its saved state.
+ * Creates the incremental linearizability checker of one sub-history (usually one key's), starting
+ * from its saved state.
  */
 export function createPartitionChecker(
   model: Model,

@@ -23,7 +23,10 @@ export interface PartitionSearch extends Omit<LiveSearch, 'open' | 'save'> {
 /** With more states than this, or with indeterminate operations, the search is faster. */
 const maxDirectStates = 100;
 
-/** Creates the incremental search of one partition. It is loaded only when operations overlap. */
+/**
+ * Creates the incremental linearizability search of one sub-history (usually one key's). The full
+ * search is built only when operations overlap, and can be unloaded to save memory.
+ */
 export function createPartitionSearch(model: Model, start: SearchSnapshot): PartitionSearch {
   let saved = start;
   let loaded: LiveSearch | null = null;

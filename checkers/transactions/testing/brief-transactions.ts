@@ -3,10 +3,10 @@ import { type History, historyOf } from '../../../core/history.ts';
 import type { Json } from '../../../core/json.ts';
 
 /**
- * Makes a history from a short text: one line for each session, with transactions separated by `|`
- * and steps by blanks. `wx1` writes 1 to x, `rx1` reads 1, `rx_` reads nothing, `ax1` appends,
- * `rx[1,2]` reads a list. The first transactions of all sessions overlap, then the second ones, and
- * so on. A transaction with `!` at the end indeterminate, one with `~` failed, and `-` leaves a step out.
+ * Parses a test history with one line per session, transactions separated by `|` and steps by
+ * spaces: `wx1` writes 1 to x, `rx1` reads 1, `rx_` reads nothing, `ax1` appends, and `rx[1,2]`
+ * reads a list. The nth transactions of all sessions overlap; a trailing `!` makes one
+ * indeterminate, a trailing `~` makes it fail, and `-` skips a turn.
  */
 export function briefTransactions(text: string): History {
   const sessions = text

@@ -13,7 +13,10 @@ export interface CellTable {
 const durations: ReadonlySet<string> = new Set(['mean', 'max', 'recovery', 'withoutService']);
 const maxCells = 500;
 
-/** Builds the table from metrics keyed by cell and name, such as `raft n3 c64 throughput`. */
+/**
+ * Builds a table with one row per benchmark configuration and one column per metric, from metrics
+ * with names such as `raft n3 c64 throughput`.
+ */
 export function buildCellTable(metrics: Entry['metrics']): CellTable {
   const cells = new Map<string, Map<string, number>>();
   for (const [name, value] of Object.entries(metrics)) {

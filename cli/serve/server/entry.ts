@@ -87,8 +87,8 @@ export async function readEntry(path: string, nowMs: number): Promise<Entry | nu
 }
 
 /**
- * Returns a benchmark's state. A finished one has no progress file; a killed one leaves a stale
- * file.
+ * Returns a benchmark's state from its progress file: `finished` if there is none, `running` if it
+ * was updated recently, and `unfinished` if it is stale, as after a kill.
  */
 export async function getBenchState(path: string, nowMs: number): Promise<Entry['state']> {
   const found = await stat(join(path, progressFile)).catch(() => null);
@@ -96,7 +96,10 @@ export async function getBenchState(path: string, nowMs: number): Promise<Entry[
   return nowMs - found.mtimeMs < progressStaleMs ? 'running' : 'unfinished';
 }
 
-/** Returns whether a directory holds a run, a benchmark or a campaign; null if none of them. */
+/**
+ * Detects which kind of result a directory holds: `run`, `bench` or `campaign`. Returns null if it
+ * holds none.
+ */
 export async function detectEntryKind(path: string): Promise<EntryKind | null> {
   for (const kind of ['run', 'bench', 'campaign'] as const) {
     const found = await stat(join(path, markers[kind].start)).catch(() => null);

@@ -20,7 +20,10 @@ export function listSavedRuns(summary: UnknownRecord): readonly Related[] {
   });
 }
 
-/** Returns the campaign that saved a run, if any. */
+/**
+ * Returns a one-element list with a link to the campaign that saved a run, or an empty list if the
+ * run's `facts` name none.
+ */
 export function findCampaign(facts: unknown): readonly Related[] {
   const id = idAt((facts as UnknownRecord | null | undefined)?.campaign);
   return id === null ? [] : [{ id: formatEntryId(id), text: 'The campaign that found it' }];

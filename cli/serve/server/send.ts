@@ -8,8 +8,8 @@ import { parseRequestedId, sendEntryNotFound } from './reply.ts';
 import { createZipStream } from './zip.ts';
 
 /**
- * Sends a file of an entry: images as they are, reports in a sandbox, and anything else as text or
- * a download.
+ * Responds with the requested file of a saved result: images as they are, reports in a sandbox, and
+ * anything else as text or a download. Responds with 404 if there is no such file.
  */
 export async function sendFile(context: Context, store: string): Promise<Response> {
   const id = parseRequestedId(context);

@@ -6,7 +6,10 @@ export interface ZoomTarget {
   readonly show: (fromS: number, toS: number) => void;
 }
 
-/** Applies a move from a button or key: `in`, `out`, `earlier`, `later` or `whole`. */
+/**
+ * Zooms or pans the time charts for a button or key command: `in`, `out`, `earlier`, `later` or
+ * `whole`.
+ */
 export function moveCharts(
   move: string,
   { fromS, toS }: { readonly fromS: number; readonly toS: number },

@@ -8,8 +8,8 @@ const maxInitialMessages = 40;
 export type MessageFilter = 'all' | 'eventful' | number;
 
 /**
- * Creates the scene source for a space-time diagram (Lamport 1978), with a line per node and client
- * and an arrow per message.
+ * Creates the data provider for a space-time diagram (Lamport 1978), which returns the lines (one
+ * per node and client) and message arrows to draw for a time range.
  */
 export function createMessagesSource(
   block: MessageBlock,

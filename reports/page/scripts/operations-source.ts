@@ -24,7 +24,10 @@ interface Columns {
   readonly error: Int32Array;
 }
 
-/** Creates the scene source for the operation timeline. `getFilter` is called for every scene. */
+/**
+ * Creates the data provider for the operation timeline, which returns the rows and bars to draw for
+ * a time range. It calls `getFilter` each time, so filter changes apply on the next refresh.
+ */
 export function operationsSource(block: OperationBlock, getFilter: () => Filter): SceneSource {
   const columns = decodeColumns(block);
   const blamed = new Set(block.regions.flatMap((each) => each.blamed));

@@ -4,7 +4,10 @@ import type { Scene } from './scene.ts';
 import { drawArrow, drawBar, drawNote, drawSelection, labelArrows } from './stage-marks.ts';
 import { fitText, getLaneCenterY, xAt } from './stage-geometry.ts';
 
-/** Redraws a scene: the background with faults, ticks and lanes, then the items. */
+/**
+ * Redraws the canvas of a timeline or message diagram: first the faults, ticks and rows, then the
+ * bars, arrows and log entries.
+ */
 export function drawScene(
   context: DrawingContext,
   scene: Scene,

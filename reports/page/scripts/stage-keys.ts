@@ -2,7 +2,10 @@ import type { Item } from './scene.ts';
 import { getLaneCenterY } from './stage-geometry.ts';
 import type { StageActions, StageState } from './stage-state.ts';
 
-/** Binds the keys: arrows select items within and across lanes, and the others pan or zoom. */
+/**
+ * Binds the keyboard controls of a timeline or message diagram: arrow keys select items, `+`, `-`
+ * and `0` zoom, and Page Up and Page Down pan.
+ */
 export function enableStageKeys(state: StageState, actions: StageActions): void {
   const moves: Readonly<Record<string, string>> = {
     '+': 'in',

@@ -2,7 +2,10 @@ import type { Item, View } from './scene.ts';
 import { getBarBox, getArrowEnds } from './stage-geometry.ts';
 import type { StageActions, StageState } from './stage-state.ts';
 
-/** Binds the pointer: dragging pans, and the wheel zooms if the stage has focus or Ctrl is held. */
+/**
+ * Binds the pointer controls of a timeline or message diagram: dragging pans, and the wheel zooms
+ * if the diagram has focus or Ctrl is held.
+ */
 export function enableStagePointer(state: StageState, actions: StageActions): void {
   const { canvas, scroller } = state;
   let dragged: { readonly x: number; readonly fromS: number; readonly toS: number } | null = null;

@@ -26,7 +26,10 @@ export function readMeasured(file: string): Measurements {
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Measurements) : {};
 }
 
-/** Replaces the file atomically: it holds hours of results, and the script may be interrupted. */
+/**
+ * Saves the verdict counts per command as sorted JSON. It replaces the file atomically, because the
+ * file holds hours of results and the script may be interrupted.
+ */
 export function writeMeasured(file: string, measured: Measurements): void {
   const sorted = Object.entries(measured).sort(([one], [other]) => (one < other ? -1 : 1));
   const draft = `${file}.${process.pid}`;

@@ -176,7 +176,10 @@ const baselineMs: Readonly<Record<string, number>> = {
   '17.0': 26,
 };
 
-/** Returns the rows for goals 5 to 17 and 20. */
+/**
+ * Returns the checker benchmark cases that use generated histories, for performance goals 5 to 17
+ * and 20.
+ */
 export function generatedRows(): readonly Row[] {
   return families.map(([goal, history, options, must, aim], at) => {
     const place = families.slice(0, at).filter(([other]) => other === goal).length;
@@ -196,8 +199,8 @@ export function generatedRows(): readonly Row[] {
 }
 
 /**
- * Returns the row for goal 18: the history of goal 6, checked as a stream. Memory should not grow
- * after the first 10⁵ operations.
+ * Returns the benchmark case for performance goal 18: a history of 10⁶ operations, checked as a
+ * stream. Memory should not grow after the first 10⁵ operations.
  */
 export function streamRow(): Row {
   const history: HistoryOptions = { ...long, operations: 1e6 };

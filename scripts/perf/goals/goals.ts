@@ -5,7 +5,7 @@ import type { Row } from './row.ts';
 
 export const lastGoal = 20;
 
-/** Returns the rows of all goals in order. */
+/** Returns the benchmark cases of all checker performance goals, sorted by goal number. */
 export function goalRows(
   logs: readonly PublishedHistory[],
   corpus: readonly PublishedHistory[],

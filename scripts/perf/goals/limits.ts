@@ -4,7 +4,11 @@ import type { Limit } from './row.ts';
 /** `open` means that there is no measurement or no reference to compare with. */
 export type LimitStatus = 'met' | 'missed' | 'open';
 
-/** Compares a row's result with a limit. A wrong or missing verdict always misses it. */
+/**
+ * Compares a benchmark result with its CPU time and memory limits, and returns `met`, `missed`, or
+ * `open` if the input or the time limit is unavailable. A wrong or missing verdict counts as
+ * `missed`.
+ */
 export function checkLimit(limit: Limit, result: RowResult): LimitStatus {
   const { ours } = result;
   if (ours === null) return result.row.work.kind === 'absent' ? 'open' : 'missed';

@@ -18,7 +18,10 @@ const hardLogsMs: Readonly<Record<string, number>> = {
 /** The mean for the other logs, so that any subset has a baseline. */
 const easyLogMs = 0.45;
 
-/** Returns the rows for goals 1 to 4: the logs commonly used to benchmark checkers. */
+/**
+ * Returns the benchmark cases for performance goals 1 to 4, which use the etcd and key-value logs
+ * on which checkers are commonly compared.
+ */
 export function logRows(published: readonly PublishedHistory[]): readonly Row[] {
   const etcd = sourcesOf(published, 'etcd');
   const kv = sourcesOf(published, 'kv');
@@ -35,7 +38,10 @@ export function logRows(published: readonly PublishedHistory[]): readonly Row[] 
   ];
 }
 
-/** Returns the row for goal 19: every history of the open corpus, each in a separate process. */
+/**
+ * Returns the benchmark case for performance goal 19, which checks every history of the open corpus
+ * in a separate process.
+ */
 export function corpusRow(published: readonly PublishedHistory[]): Row {
   const sources = published.map(({ subject }): Source => ({ kind: 'file', subject }));
   return {
@@ -51,7 +57,7 @@ export function corpusRow(published: readonly PublishedHistory[]): Row {
   };
 }
 
-/** Returns one row per file, without a goal. */
+/** Returns one benchmark case per history file, with the given limit and no goal number. */
 export function fileRows(
   published: readonly PublishedHistory[],
   limit: Limit | null,

@@ -13,7 +13,10 @@ export function* generateLines(options: HistoryOptions): Generator<string> {
     yield formatLine(moment, options.times !== false);
 }
 
-/** Yields the same history as events, for streaming checkers. */
+/**
+ * Yields a deterministic generated history as event objects, for streaming checkers. It is the
+ * history that `generateLines` yields as text for the same options.
+ */
 export function* generateEvents(options: HistoryOptions): Generator<HistoryEvent> {
   let index = 0;
   for (const { atNs, operation, isCall } of simulateAndMutate(options)) {

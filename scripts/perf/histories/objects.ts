@@ -18,8 +18,9 @@ export function createValueGenerator(
 }
 
 /**
- * Creates the simulated object. Only `propose` consumes random numbers, and always in the same
- * order.
+ * Creates the in-memory data structure, such as a register, queue or transactional store, from
+ * which a benchmark history is generated. Only `propose` consumes random numbers, and always in the
+ * same order.
  */
 export function createObject(options: HistoryOptions, draw: () => number): SimulatedObject {
   const value = createValueGenerator(draw, options);

@@ -21,7 +21,10 @@ export interface Pair extends AsyncDisposable {
   dtest(clients: number, seconds: number): Promise<{ throughput: number; cpuUs: number }>;
 }
 
-/** Starts the server. Requires redis-server and redis-benchmark on the PATH. */
+/**
+ * Starts a local redis-server and dtest's load generator, so that the generator can be compared
+ * with redis-benchmark. Requires redis-server and redis-benchmark on the PATH.
+ */
 export async function startPair(directory: string): Promise<Pair> {
   const port = await freePort();
   const args = ['--port', `${port}`, '--bind', '127.0.0.1', '--save', '', '--appendonly', 'no'];

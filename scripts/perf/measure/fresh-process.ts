@@ -10,7 +10,10 @@ export type Attempt =
   | { readonly kind: 'measured'; readonly pass: Measurement }
   | { readonly kind: 'failed'; readonly reason: string };
 
-/** Runs an assignment in a new process, so that neither memory nor compiled code is shared. */
+/**
+ * Runs one checker benchmark in a new Node.js process, so that neither memory nor compiled code is
+ * shared. Returns the measurement, or the reason why the process failed or timed out.
+ */
 export async function measureInNewProcess(
   assignment: Assignment,
   timeoutMs: number,

@@ -16,8 +16,9 @@ export interface PeakMemory {
 }
 
 /**
- * Starts tracking the peak. Linux can reset it (proc(5), `clear_refs`), which excludes loading. On
- * other systems, a check that needs less memory than loading reports 0.
+ * Starts tracking how far this process's peak memory rises from now on. Linux can reset the peak
+ * (proc(5), `clear_refs`), which excludes earlier loading; on other systems, a check that needs
+ * less memory than loading reports 0.
  */
 export function watchPeakMemory(): PeakMemory {
   const peakMb = tryResetPeak() ? highWaterMb : maxResidentMb;

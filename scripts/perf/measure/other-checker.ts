@@ -23,9 +23,10 @@ export interface OtherOptions {
 }
 
 /**
- * Runs another checker's command on the files of one row. It prints one JSON object a line for each pass,
- * `{"verdict": "valid", "cpuMs": 1.5, "peakMb": 3}`, and for several files an array of verdicts. `docs/appendix/checker-speed.md`
- * has the contract.
+ * Runs an external checker on history files, and returns its verdicts, CPU time and peak memory, or
+ * why it failed. The command must print one JSON line per pass, such as `{"verdict": "valid",
+ * "cpuMs": 1.5, "peakMb": 3}`, with an array of verdicts for several files (see
+ * `docs/appendix/checker-speed.md`).
  */
 export async function runOtherChecker(
   subjects: readonly HistoryFile[],
@@ -59,7 +60,10 @@ export function expandCommand(
   return parseCommandString(command).flatMap((word) => filled[word] ?? [word]);
 }
 
-/** Parses the last line of output, which describes the last pass. */
+/**
+ * Parses the verdicts, CPU time and peak memory of an external checker's last pass from its last
+ * line of output. Returns a failure if that line is malformed.
+ */
 export function parseOutput(output: string, files: number): OtherAttempt {
   const line = output.trim().split('\n').at(-1) ?? '';
   const expected = `{"verdict", "cpuMs", "peakMb"} with ${files} verdicts on the last line`;

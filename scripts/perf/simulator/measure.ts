@@ -12,7 +12,10 @@ export interface RunCost {
   readonly virtualMs: number;
 }
 
-/** Runs the plans in sequence, and discards the first `warmUp` of them. */
+/**
+ * Simulates the plans in sequence, and returns the median CPU time, event count, operation count
+ * and virtual time per run. The first `warmUp` runs are not counted.
+ */
 export async function measure(plans: readonly Plan[], warmUp: number): Promise<RunCost> {
   const samples = [];
   for (const plan of plans) samples.push(await measureRun(plan));

@@ -8,7 +8,10 @@ export interface HeapAfter {
   readonly heapMb: number;
 }
 
-/** Samples the live heap ten times over the given number of runs. */
+/**
+ * Runs `runs` simulations of duration `time`, and records the live heap size at up to ten evenly
+ * spaced points.
+ */
 export async function sampleHeap(runs: number, time = '5s'): Promise<readonly HeapAfter[]> {
   const seen: HeapAfter[] = [];
   const every = Math.ceil(runs / 10);

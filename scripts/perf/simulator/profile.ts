@@ -75,7 +75,10 @@ const parts: readonly (readonly [RegExp, string])[] = [
   [/\/simulator\//, 'virtual time and network'],
 ];
 
-/** Returns a frame's component, or undefined if it belongs to its caller. */
+/**
+ * Returns the component to which a CPU profile's stack frame is attributed, or undefined if its
+ * time counts toward its caller.
+ */
 export function findComponent({ functionName, url }: Frame): string | undefined {
   if (functionName === '(garbage collector)') return 'garbage collector';
   if (functionName === '(idle)') return 'idle';

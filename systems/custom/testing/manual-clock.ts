@@ -6,6 +6,9 @@ export interface ManualClock extends Pick<Clock, 'after'> {
   fireTimers(): void;
 }
 
+/**
+ * Creates a test clock whose timers ignore their delay and run only when `fireTimers` is called.
+ */
 export function createManualClock(): ManualClock {
   const waiting = new Set<() => void>();
   return {

@@ -11,10 +11,10 @@ export interface OddServer extends AsyncDisposable {
 }
 
 /**
- * - `/say/503?text` responds with that status and body.
- * - `/echo/500` responds with that status and the request's headers.
- * - `/move/PATH` redirects to `/PATH`, and `/goto/KEY?URL` to `URL`, with 307.
- * - `/hold` never responds, `/drop` closes the connection, and `/late` responds after the next request.
+ * Starts an HTTP test server whose behavior depends on the path: `/say/503?text` responds with that
+ * status and body, `/echo/500` with that status and the request's headers, and `/move/PATH` and
+ * `/goto/KEY?URL` redirect with 307 to `/PATH` and `URL`. `/hold` never responds, `/drop` closes
+ * the connection, and `/late` responds after the next request.
  */
 export async function oddServer(): Promise<OddServer> {
   const asked: string[] = [];

@@ -67,6 +67,10 @@ export function putRequest(key: string, value: unknown): object {
   return { key: toBase64(key), value: toBase64(JSON.stringify(value)) };
 }
 
+/**
+ * Decodes the base64-encoded JSON value of an etcd key-value pair. Returns null if the pair or its
+ * value is missing.
+ */
 export function decodeValue(pair: KeyValue | undefined): unknown {
   return pair?.value === undefined
     ? null

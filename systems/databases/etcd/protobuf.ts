@@ -9,12 +9,12 @@ export type Field = Uint8Array;
 
 const wireTypes = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as const;
 
-/** Encodes a message by concatenating its fields. */
+/** Encodes a protobuf message by concatenating its encoded fields. */
 export function message(...fields: readonly Field[]): Uint8Array {
   return fields.length === 1 && fields[0] !== undefined ? fields[0] : Buffer.concat(fields);
 }
 
-/** Encodes an integer from 0 to 2^53. Booleans are 0 and 1. */
+/** Encodes a protobuf varint field with a value from 0 to 2^53. Booleans are 0 and 1. */
 export function numberField(field: number, value: number): Field {
   const bytes: number[] = [];
   pushVarint(bytes, field * 8 + wireTypes.varint);
@@ -22,7 +22,10 @@ export function numberField(field: number, value: number): Field {
   return Uint8Array.from(bytes);
 }
 
-/** Encodes bytes or a nested message. Strings are byte strings, with one character per byte. */
+/**
+ * Encodes a length-delimited protobuf field: bytes, a nested message, or a string with one
+ * character per byte.
+ */
 export function bytesField(field: number, value: string | Uint8Array): Field {
   const header: number[] = [];
   pushVarint(header, field * 8 + wireTypes.bytes);
@@ -52,7 +55,10 @@ export interface DecodedMessage {
   all(field: number): readonly Uint8Array[];
 }
 
-/** Decodes a message. Throws with the byte offset if it is malformed. */
+/**
+ * Decodes a protobuf message without a schema, and returns accessors by field number. Throws with
+ * the byte offset if it is malformed.
+ */
 export function readMessage(from: Uint8Array): DecodedMessage {
   const numbers = new Map<number, bigint>();
   const byteFields = new Map<number, Uint8Array[]>();

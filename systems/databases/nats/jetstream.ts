@@ -47,6 +47,10 @@ export interface JetStream {
  */
 const requestTimeoutMs = 1500;
 
+/**
+ * Connects to one NATS server and returns a JetStream client. If the connection closes, the next
+ * request reconnects to the same server.
+ */
 export async function openJetStream({ host, port }: Address): Promise<JetStream> {
   const library = loadLibrary(natsLibrary) as Library;
   const open = (): Promise<Connection> =>

@@ -23,6 +23,10 @@ export interface HeldLock {
 const openMs = 2000;
 const mainSessionTimeoutMs = 6000;
 
+/**
+ * Creates a ZooKeeper client for one node, which opens its main session on demand and keeps it
+ * alive with pings. Closing it also closes the sessions of the locks that it holds.
+ */
 export function openZooKeeper(node: OpenTarget): ZooKeeper {
   let mainSession: Promise<Session> | null = null;
   const held = new Map<string, HeldLock>();

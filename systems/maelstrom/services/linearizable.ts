@@ -2,7 +2,7 @@ import type { Json } from '../../../core/json.ts';
 import { evaluateRequest } from './key-value.ts';
 import { type Service, failure, canonicalJson } from './service.ts';
 
-/** `lin-kv`: a linearizable key-value store. */
+/** Creates Maelstrom's `lin-kv` service, a linearizable key-value store. */
 export function linearizableStore(): Service {
   const values = new Map<string, Json>();
   return (_, request) => {
@@ -13,7 +13,7 @@ export function linearizableStore(): Service {
   };
 }
 
-/** `lin-tso`: returns strictly increasing timestamps. */
+/** Creates Maelstrom's `lin-tso` service, which returns strictly increasing timestamps. */
 export function timestampOracle(): Service {
   let next = 0;
   return (_, { type }) =>

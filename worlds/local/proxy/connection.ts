@@ -35,9 +35,9 @@ export interface ConnectionOptions {
 }
 
 /**
- * Forwards the accepted socket `near` to the target. A TCP handshake needs both directions, so
- * while either is cut the connection waits like an unanswered SYN. The initiator already sees it as
- * established, which a user-space proxy cannot prevent.
+ * Forwards the accepted socket `near` to the target. While either direction is cut, the connection
+ * waits like an unanswered SYN, although the initiator already sees it as established, which a
+ * user-space proxy cannot prevent.
  */
 export function forwardConnection(
   near: Socket,

@@ -13,9 +13,9 @@ export interface Flow {
 }
 
 /**
- * Forwards the data, FIN and RST of `from` to `to` through the link's stages. What a stage or the
- * receiver cannot accept stays in the kernel, so the sender gets the same back pressure as without
- * a proxy.
+ * Forwards the data, FIN and RST of `from` to `to`, applying the link's impairments and cuts. Data
+ * that cannot be accepted yet stays in the kernel, so the sender gets the same back pressure as
+ * without a proxy.
  */
 export function createFlow(from: Socket, to: Socket, way: ProxyLink): Flow {
   const gate = createGate(way);

@@ -16,7 +16,10 @@ export interface Lane {
   isReset(): boolean;
 }
 
-/** Creates the state that all connections of an impaired directed link share. */
+/**
+ * Creates the delay, bandwidth and reset model that all connections of an impaired directed link
+ * share.
+ */
 export function createLane(impairments: LinkImpairments, sinceMs: number): Lane {
   const {
     delayMs = 0,

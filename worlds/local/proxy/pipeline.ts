@@ -23,7 +23,10 @@ export interface Stage extends Sink {
 
 export type StageFactory = (next: Sink) => Stage;
 
-/** Chains the stages, in order, in front of a sink. */
+/**
+ * Chains a proxy's stream processing steps, such as delaying and blocking, so that data passes
+ * through them in order and then into the sink.
+ */
 export function createPipeline(factories: readonly StageFactory[], sink: Sink): Stage {
   const lastToFirst: Stage[] = [];
   let next = sink;

@@ -25,13 +25,10 @@ export interface Probe {
 }
 
 /**
- * Opens a probe while its links are healthy. It takes the same path as the nodes' connections,
- * through a forwarder and the same two links. Only the far end differs: it is a local socket,
- * because a node may be dead or paused.
- *
- * No outcome is inferred from a timeout. Every byte sent has arrived, is held in the gate, is
- * delayed by an impairment, or is in a socket. Once the first three add up to the bytes sent, the
- * outcome of the last stamp is certain, because order is preserved.
+ * Opens a test connection that verifies a link's cuts and impairments; call it while the link is
+ * healthy. It takes the same proxy path as node traffic but ends at a local socket, because a node
+ * may be dead or paused, and it decides each outcome by accounting for every byte sent (arrived,
+ * held or delayed), never by a timeout.
  */
 export async function openProbe(link: Link, ways: LinkPair): Promise<Probe> {
   const listeners = new Set<() => void>();

@@ -24,7 +24,10 @@ export function explainNoVolumes({ changed = [] }: Pick<WorldOptions, 'changed'>
   return process.env.DTEST_VOLUMES === 'off' ? 'DTEST_VOLUMES is off' : null;
 }
 
-/** Describes the disks for the run's facts. */
+/**
+ * Describes the nodes' disks for the run's metadata: ext4 on loop devices, or plain directories and
+ * why. Returns an empty object if there are none.
+ */
 export function storageFacts(all: readonly DataAccess[]): Readonly<Record<string, string>> {
   if (all.length === 0) return {};
   const why = all.find(({ noVolume }) => noVolume !== null)?.noVolume ?? null;

@@ -27,7 +27,10 @@ export interface AmbushOptions {
 /** Long enough for several rounds of messages. */
 const hangMs = 200;
 
-/** Creates the scheduler of a cluster's ambushes: faults that a node's state triggers. */
+/**
+ * Creates the scheduler of state-triggered faults (ambushes), which are injected when a simulated
+ * node reaches a chosen internal state.
+ */
 export function createAmbushes(options: AmbushOptions): Ambushes {
   const { time, machines, rng } = options;
   const isolated = createIsolation(time, (node) => machines.get(node)?.note('no longer cut off'));

@@ -3,8 +3,8 @@ import { type Paxos, type PaxosEffect, type PaxosInput, receivedMessage } from '
 import type { PaxosState } from '../state.ts';
 
 /**
- * A safe variant of Paxos without leader stability: every probe is granted, and a rejected leader
- * continues. Leader stability hides bugs, so tests also use this variant.
+ * Wraps Paxos in a safe variant without leader stability: every probe (pre-vote) is granted, and a
+ * rejected leader continues. Leader stability hides bugs, so tests also use this variant.
  */
 export function withoutLeaderStability(base: Paxos): Paxos {
   return {

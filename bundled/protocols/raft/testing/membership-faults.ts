@@ -31,8 +31,9 @@ function injectOnAppend(untilMs: number, act: (context: AppendContext) => void):
 }
 
 /**
- * Partitions the network when a configuration is sent or while learners catch up, leaving the
- * leader with the new members or with random nodes. New leaders immediately get a change request.
+ * Creates a test fault that partitions the network when a configuration is sent or while learners
+ * catch up, leaving the leader with the new members or with random nodes. New leaders immediately
+ * get a change request.
  */
 export function splitAtChanges(untilMs: number): ActiveFault {
   return injectOnAppend(untilMs, (context) => {
@@ -55,8 +56,9 @@ export function splitAtChanges(untilMs: number): ActiveFault {
 }
 
 /**
- * Makes two successive leaders start different single-server changes: the first replicates only to
- * the added node, and the second removes a node and replicates to only one other (Ongaro 2015).
+ * Creates a test fault that makes two successive leaders start different single-server changes: the
+ * first replicates only to the added node, and the second removes a node and replicates to only one
+ * other (Ongaro 2015).
  */
 export function conflictingChanges(untilMs: number): ActiveFault {
   return injectOnAppend(untilMs, (context) => {

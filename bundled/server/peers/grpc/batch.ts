@@ -10,7 +10,7 @@ const tag = 0x0a;
 /** Lengths are below 2^28. */
 const maxLengthBytes = 4;
 
-/** Encodes a batch, including gRPC's message prefix. */
+/** Encodes peer messages as one length-prefixed gRPC message. */
 export function encodeBatchFrame(messages: readonly Uint8Array[]): Buffer {
   const maxBytes = messages.reduce(
     (sum, { length }) => sum + 1 + maxLengthBytes + length,
@@ -31,7 +31,10 @@ export function encodeBatchFrame(messages: readonly Uint8Array[]): Buffer {
   return bytes.subarray(0, at);
 }
 
-/** Decodes a batch. Throws with the offset if it is malformed. */
+/**
+ * Splits the body of a gRPC message into the peer messages that it contains. Throws with the offset
+ * if it is malformed.
+ */
 export function decodeBatch(bytes: Uint8Array): readonly Uint8Array[] {
   const messages: Uint8Array[] = [];
   let at = 0;

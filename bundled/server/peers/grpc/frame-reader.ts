@@ -15,6 +15,10 @@ export interface FrameReader {
   next(): Uint8Array | null;
 }
 
+/**
+ * Creates a reader that splits a byte stream into length-prefixed gRPC messages. Its `next` throws
+ * on a message that is compressed or larger than `maxMessageBytes`.
+ */
 export function createGrpcFrameReader(maxMessageBytes: number): FrameReader {
   const buffer = createByteBuffer();
   return {

@@ -11,6 +11,10 @@ export interface LineReader {
 
 const lineEnd = 0x0a;
 
+/**
+ * Creates a reader that splits a byte stream into lines. Its `next` throws on a line longer than
+ * `maxLineBytes`.
+ */
 export function createLineReader(maxLineBytes: number): LineReader {
   const buffer = createByteBuffer();
   /** Number of buffered bytes already searched for a newline. */

@@ -9,7 +9,10 @@ export interface WalBug extends Bug {
   readonly plant: (open: OpenWal) => OpenWal;
 }
 
-/** Plants a bug by wrapping the WAL's disk. */
+/**
+ * Returns a function that plants a bug in the write-ahead log by opening it on a disk that `wrap`
+ * has modified.
+ */
 export function wrapDisk(wrap: (disk: Disk) => Disk): WalBug['plant'] {
   return (open) => (options) => open({ ...options, disk: wrap(options.disk) });
 }

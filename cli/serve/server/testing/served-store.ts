@@ -33,7 +33,10 @@ export function servedStore(): ServedStore {
   };
 }
 
-/** Starts a server without live checks or comparisons. */
+/**
+ * Starts a `dtest serve` server for a sample results directory on a free loopback port, without
+ * live checks or comparisons.
+ */
 export function serverOf({ path }: SampleStore): Promise<RunningServer> {
   return startServer({
     store: path,
