@@ -39,8 +39,8 @@ export interface DependencyGraph {
 
 /** Estimates the cost of building a graph: its arrays, plus about as much temporary memory. */
 export function estimateGraphCost({ offsets, targets, kinds }: DependencyGraph): WorkCost {
-  const createUint8Column = offsets.byteLength + targets.byteLength + kinds.byteLength;
-  return { steps: 10 * targets.length, bytes: 2 * createUint8Column };
+  const bytes = offsets.byteLength + targets.byteLength + kinds.byteLength;
+  return { steps: 10 * targets.length, bytes: 2 * bytes };
 }
 
 export interface GraphBuilder {

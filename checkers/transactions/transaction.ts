@@ -93,10 +93,10 @@ export function* readTransactions(history: History, values: MicroValues): Work<T
   for (const event of history.events()) {
     if (++seen % eventsPerSlice === 0) {
       const { transactions, parts } = table.size();
-      const createUint8Column = transactions * bytesEach.transaction + parts * bytesEach.part;
+      const bytes = transactions * bytesEach.transaction + parts * bytesEach.part;
       // Looking up names and values takes longer than most steps.
-      yield { steps: 20 * eventsPerSlice, bytes: createUint8Column - bytesHeld };
-      bytesHeld = createUint8Column;
+      yield { steps: 20 * eventsPerSlice, bytes: bytes - bytesHeld };
+      bytesHeld = bytes;
     }
     if (isFaultEvent(event)) continue;
     if (event.op !== 'txn') table.reject('only the operation txn', event.op);
