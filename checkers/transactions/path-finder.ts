@@ -36,9 +36,8 @@ export interface PathFinder {
 }
 
 /**
- * Creates a breadth-first search for the cycles with the fewest transactions. Auxiliary nodes
- * (waypoints) do not count, so in each round they come first, and what they lead to belongs to the
- * same round.
+ * Creates a reusable breadth-first search for the shortest dependency cycle through a given edge.
+ * Only transactions count toward its length, not the graph's auxiliary nodes (waypoints).
  */
 export function createPathFinder(graph: DependencyGraph): PathFinder {
   const cameFrom = new Uint32Array(graph.nodes);

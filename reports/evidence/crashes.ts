@@ -9,7 +9,10 @@ export interface CrashEvidence {
 /** A node in a crash loop repeats the same report; `results.json` has more. */
 const maxCrashes = 3;
 
-/** Reads the crashes in the details of a verdict. Returns none if the details have another shape. */
+/**
+ * Returns the summary and log of the first crash of each cause in a verdict's details, for at most
+ * three causes. The list is empty if the details have another shape.
+ */
 export function readCrashes(details: Json): CrashEvidence[] {
   if (!isObject(details) || !isList(details.crashes)) return [];
   const byCause = Map.groupBy(details.crashes.filter(isObject), ({ cause }) => cause);

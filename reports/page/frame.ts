@@ -72,7 +72,10 @@ function pageTheme(theme: typeof lightTheme): typeof lightTheme {
 
 const stillSize: PictureSize = { width: 960, height: 470, scale: 1 };
 
-/** Renders a chart as a static image, which the script replaces with an interactive chart. */
+/**
+ * Renders a captioned figure with a canvas for the interactive chart, and a static fallback image
+ * if `still` is set and drawing is available.
+ */
 export function chartFigure(
   chart: ChartDefinition,
   { still, within = '' }: { readonly still: boolean; readonly within?: string } = { still: true },

@@ -34,8 +34,8 @@ const turnMs = 2000;
 const persistentAfterNs = 10e9;
 
 /**
- * Continues the workload until every kind of operation that succeeded earlier has succeeded again.
- * A mismatch, such as a failed comparison, counts: the system processed the operation.
+ * Continues the workload until every kind of operation that succeeded earlier succeeds again (a
+ * mismatch counts), the deadline passes or the run is aborted. A replay does not stop on success.
  */
 export async function resumeWorkload(
   context: RunContext,

@@ -10,7 +10,10 @@ import { readRecentKeys } from './recent-keys.ts';
 /** The approximate number of final reads of a hash table's recent keys, by all clients together. */
 const maxDhtReads = 4000;
 
-/** Creates the final operations of a plan with `legacyFinalReads`. Their order must never change. */
+/**
+ * Creates the generator of the reads that end a run, in the fixed order that plans saved by older
+ * versions (`legacyFinalReads`) need to reproduce their histories. It must never change.
+ */
 export function createLegacyFinalGenerator(
   workload: Workload,
   options: WorkloadOptions,
