@@ -26,7 +26,10 @@ const packetImpairments = [
   ...(['delayMs', 'slowMs', 'correlation', 'backlog', 'afterMs'] as const),
 ];
 
-/** Creates the controller of the network impairments between network namespaces. */
+/**
+ * Creates the controller that applies network impairments, such as delay and loss, to the links
+ * between network namespaces, using the candidate mechanisms that work there.
+ */
 export function createPacketImpairments(
   ends: readonly LinkEnd[],
   candidates: readonly ImpairmentMechanism[],
