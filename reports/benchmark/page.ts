@@ -73,7 +73,9 @@ function resultSection(
   const limited = measured.filter(({ limitedBy }) => limitedBy !== null);
   const findings = comparison === null ? describePeaks(measured) : listFindings(comparison);
   const [first, ...others] = findings;
-  const tone = valid === 'valid' && first?.outcome === 'inconclusive' ? 'unknown' : valid;
+  const isOpen = findings.some(({ outcome }) => outcome === 'inconclusive');
+  const openTone = first?.outcome === 'inconclusive' ? 'unknown' : 'open';
+  const tone = valid === 'valid' && isOpen ? openTone : valid;
   const wrong = bench.rounds.find(({ verdict }) => verdict.valid !== 'valid');
   const linearizable = `the histories of ${bench.rounds.length === 1 ? 'the round' : `all ${count(bench.rounds.length)} rounds`} were linearizable`;
   return markup`<section id="verdict" class="verdict ${tone}">
