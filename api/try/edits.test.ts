@@ -17,6 +17,7 @@ it.each([
     "read: { request: 'GET /{key}', absent: 400, ok: 200 },",
   ],
   ["read: { request: 'GET /{key}', absent: 404 },", condition, null],
+  ["read: 'GET /{key} -> value',", { op: 'read', answer: '' }, "read: 'GET /{key}',"],
   ['read: (key) => get(key),', answer, null],
 ])('changes only a request that it understands: %s', (line, change, expected) => {
   expect(applyChange(line, change)).toBe(expected ?? line);

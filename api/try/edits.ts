@@ -36,7 +36,7 @@ export function applyChange(line: string, change: Change): string {
       if ('answer' in change) {
         const template = request.slice(0, -1).replace(/\s*->.*/, '');
         const answer = change.answer.replaceAll(/['"\\]/g, '\\$&');
-        return `${name}${object ?? ''}${template} -> ${answer}${request.slice(-1)}`;
+        return `${name}${object ?? ''}${template}${answer === '' ? '' : ` -> ${answer}`}${request.slice(-1)}`;
       }
       if (object === undefined) return `${name}{ request: ${request}, ${change.condition} }`;
       // A second condition of the same name would replace the first.

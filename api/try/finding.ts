@@ -35,7 +35,7 @@ export interface Exchange extends RawExchange {
   readonly node?: string;
 }
 
-/** A new path after `->`, or a new condition such as `absent: 404`, for the request of an operation. */
+/** A new path after `->` (empty to remove it), or a new condition such as `absent: 404`, for the request of an operation. */
 export type Change =
   | { readonly op: string; readonly answer: string }
   | { readonly op: string; readonly condition: string };

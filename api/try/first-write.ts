@@ -98,6 +98,13 @@ function describeMisread(attempt: Acknowledged): Finding {
     read,
   );
   const facts = { ...common, came: `read → ${formatOutcome(read)}`, expected: String(marker) };
+  if (read.phase !== 'ok' && new RegExp(`\\b200 "?${marker}"?$`).test(read.raw?.response ?? '')) {
+    return {
+      ...facts,
+      next: 'the whole response is the value: remove `->` and its path',
+      change: { op: 'read', answer: '' },
+    };
+  }
   if (path === null || (read.phase === 'ok' && read.value === String(marker)))
     return { ...facts, ...deviation };
   return {
@@ -127,7 +134,7 @@ function describeUnreadable(trial: Trial, attempt: Acknowledged): Finding {
     ...(trial.cluster.nodes.length > 1
       ? ['the nodes have not formed a cluster: see their logs']
       : []),
-    'the two requests below do not name the same key in the way that the service expects',
+    'these two requests do not name the same key in the way that the service expects',
   ];
   const isAnswered = read.phase === 'ok' || 'needsCondition' in read;
   return {

@@ -19,10 +19,19 @@ export function generateHttpClient({
   showsResponse,
   health,
 }: InferredRequests): ClientSection {
-  const lines = requests.map((each) => formatRequest(each, 'From'));
+  const lines = requests.map((each) =>
+    formatRequest(
+      each,
+      each.operation === 'read' && !showsResponse ? 'Response guessed. From' : 'From',
+    ),
+  );
   const fields = Object.entries(headers).map(
     ([name, value]) => `${formatProperty(name)}: ${quote(value)}`,
   );
+  const shape =
+    requests[0]?.request.includes(' -> ') === true
+      ? 'JSON with the field "value"'
+      : 'the bare value';
   const ready =
     health === undefined
       ? []
@@ -39,13 +48,16 @@ export function generateHttpClient({
   return {
     kind: 'http',
     lines: [...ready, ...formatClient('http', lines, fields.length === 0 ? null : options)],
-    found: requests.map(({ operation, request, from }) => `${operation}: ${request}, from ${from}`),
+    found: requests.map(
+      ({ operation, request, from }) =>
+        `${operation}: ${showsResponse ? request : request.replace(/ -> .*/, '')}, from ${from}`,
+    ),
     guessed: [
       ...(health === undefined ? [] : [`a node is ready when it serves GET ${health.target}`]),
       ...(showsResponse
         ? []
         : [
-            'the response to a read is the bare value; if it is not, dtest try proposes the line to change',
+            `the response to a read is ${shape}; if it is not, dtest try proposes the line to change`,
           ]),
     ],
     open: [],

@@ -225,7 +225,7 @@ describe('dtest init derives requests from curl commands', () => {
     ],
     [
       `curl x:1/status\ncurl x:1/set -d '{"key":"a",\n"value":"b"}'\ncurl x:1/get/a | jq`,
-      'GET /get/{key}',
+      'GET /get/{key} -> value',
       'POST /set {"key": "{key}", "value": "{value}"}',
     ],
     [
@@ -246,7 +246,7 @@ describe('dtest init derives requests from curl commands', () => {
     ],
   ])('%s', async (examples, read, write) => {
     const { text, folder, system } = await initProject({ 'README.md': fence(examples) });
-    expect(text).toContain(`read: '${read}', // From README.md:`);
+    expect(text).toContain(`read: '${read}', // `);
     expect(text).toContain(`write: '${write}', // From README.md:`);
     await loadSystem(join(folder, system));
   });

@@ -42,7 +42,9 @@ export function inferRequests(examples: readonly HttpExample[]): InferredRequest
   const pair = pairs.find(({ isSameKey }) => isSameKey) ?? pairs[0];
   if (pair === undefined) return null;
   const { read, write, readRequest, writeRequest, key, value } = pair;
-  const answer = findAnswer(read.response, key, value.value);
+  const shown = findAnswer(read.response, key, value.value);
+  // A service that takes the value in a JSON field usually returns it in the same field.
+  const answer = shown ?? (value.place === 'json' && getName(value) === 'value' ? 'value' : null);
   const others = (['cas', 'delete'] as const).flatMap((operation) =>
     (byOperation.get(operation) ?? [])
       .flatMap((example) => inferOther(operation, example, key))
@@ -63,7 +65,7 @@ export function inferRequests(examples: readonly HttpExample[]): InferredRequest
       ...others,
     ],
     headers: contentType === undefined ? headers : { ...headers, 'content-type': contentType },
-    showsResponse: answer !== null,
+    showsResponse: shown !== null,
     health: examples.find(
       ({ method, target }) =>
         method === 'GET' && /^(?:\/\w+)?\/(?:healthz?|status|ping)$/.test(target),
