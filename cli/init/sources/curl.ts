@@ -1,3 +1,4 @@
+// cspell:ignore uowm XPUT Lvik
 import type { Json } from '../../../core/json.ts';
 import type { ShellCommand } from './shell.ts';
 

@@ -1,4 +1,5 @@
 /* Splits a start command into its program and its settings, so that commands can be compared. */
+// cspell:ignore nohup neighbors
 import type { ShellCommand } from './shell.ts';
 
 export interface StartCommand {
@@ -97,7 +98,7 @@ export function toPhrase(name: string): string {
 
 /** Whether the name of a setting says that it refers to other nodes. */
 export function isPeerName(name: string): boolean {
-  return /peers|\bpeer$|join|seed|members|nodes|servers|replicas|followers|others|neighbou?rs|partners|cluster$|leader|primary|master|bootstrap/.test(
+  return /peers|\bpeer$|join|seed|members|nodes|servers|replicas|followers|others|neighbors|neighbours|partners|cluster$|leader|primary|master|bootstrap/.test(
     toPhrase(name),
   );
 }

@@ -1,3 +1,4 @@
+// cspell:ignore gunicorn grpcurl
 import type { Project, SourceFile } from './project.ts';
 import {
   type Setting,
