@@ -75,7 +75,10 @@ async function chooseLaunch(
   const generate = (group: StartGroup): Launch =>
     generateLaunch({ project, group, examples, nodes });
   if (start.length > 0) return generate(parseGivenCommands(start, '--start'));
-  const groups = findStartGroups(project);
+  const groups = findStartGroups(
+    project,
+    examples.flatMap(({ port }) => port ?? []),
+  );
   const best = groups.find(isStated);
   const local = best === undefined ? unknownLaunch : generate(best);
   const { cluster, problems } = findComposeCluster(project);

@@ -193,6 +193,14 @@ describe('dtest init generalizes start commands', () => {
     expect(result.text).toContain('nodes: 1, // Open:');
   });
 
+  it('of the program to which the examples send requests', async () => {
+    const starts = ['web.js 8001', 'web.js 8002', 'shelf.js 7001', 'shelf.js 7002'].map(
+      (each) => `node ${each}`,
+    );
+    const result = await initProject({ 'README.md': fence(...starts, 'curl x:7002/kv/a') });
+    expect(await listCommandLines(result)).toEqual(['node shelf.js 11', 'node shelf.js 21']);
+  });
+
   it('and a request that adds a node', async () => {
     const starts = [1, 2, 3].map((n) => `shelf --id s${n} --raft-port 900${n} --http-port 800${n}`);
     const result = await initProject({

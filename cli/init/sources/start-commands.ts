@@ -4,6 +4,7 @@ import {
   type Setting,
   type StartCommand,
   isAboutNode,
+  isEndpointSetting,
   isIdName,
   isPeerName,
   parseEndpoint,
@@ -26,15 +27,29 @@ const clientVerb = /^(?:get|put|set|del|delete|status)$/i;
 /**
  * Lists the ways to start the service that its files state. Those that say most about a cluster come
  * first: commands that list peers, then several commands, then one with a port, then any other.
+ * Among equals, those come first whose port is one of `clientPorts`, to which the examples send requests.
  */
-export function findStartGroups(project: Project): readonly StartGroup[] {
+export function findStartGroups(
+  project: Project,
+  clientPorts: readonly number[],
+): readonly StartGroup[] {
   const groups = [
     ...groupCommands(readProcfile(project.procfile)),
     ...groupCommands(readPackageScripts(project)),
     ...project.documents.flatMap((file) => groupCommands(readDocument(file))),
     ...groupCommands(readDockerfile(project.dockerfile)),
   ];
-  return groups.toSorted((one, other) => rankGroup(other) - rankGroup(one));
+  const servesExamples = (group: StartGroup): boolean =>
+    group.some(({ settings }) =>
+      clientPorts.includes(
+        parseEndpoint(settings.find(isEndpointSetting)?.values.join() ?? '')?.port ?? NaN,
+      ),
+    );
+  return groups.toSorted(
+    (one, other) =>
+      rankGroup(other) - rankGroup(one) ||
+      Number(servesExamples(other)) - Number(servesExamples(one)),
+  );
 }
 
 /** Whether a source states that these commands start the service. A README shows many others too. */
