@@ -5,6 +5,9 @@ import { type Exchange, type Finding, toExchanges } from './finding.ts';
 import { type ProbeCase, listProbeCases } from './probe-cases.ts';
 import { type Trial, invokeOnce, readUntil } from './trial.ts';
 
+const maxAttempts = 5;
+const retryIntervalMs = 1000;
+
 /** Sends each kind of operation through a node that accepts writes, and checks the responses. */
 export async function tryOperations(trial: Trial, serving: Node): Promise<readonly Finding[]> {
   const { operations } = trial.system.driver;
@@ -12,7 +15,7 @@ export async function tryOperations(trial: Trial, serving: Node): Promise<readon
   const findings: Finding[] = [];
   for (const each of cases) {
     trial.signal?.throwIfAborted();
-    findings.push(await tryCase(trial, serving, each));
+    findings.push(await tryCase(trial, serving, each, maxAttempts));
   }
   const covered = new Set([
     ...cases.flatMap(({ steps }) => steps.map(({ op }) => op)),
@@ -24,7 +27,13 @@ export async function tryOperations(trial: Trial, serving: Node): Promise<readon
   return [...findings, ...left.map(describeUnknownOperation)];
 }
 
-async function tryCase(trial: Trial, node: Node, { did, steps }: ProbeCase): Promise<Finding> {
+async function tryCase(
+  trial: Trial,
+  node: Node,
+  probe: ProbeCase,
+  attempts: number,
+): Promise<Finding> {
+  const { did, steps } = probe;
   const key = trial.freshKey();
   const exchanges: Exchange[] = [];
   let came = '';
@@ -37,6 +46,13 @@ async function tryCase(trial: Trial, node: Node, { did, steps }: ProbeCase): Pro
     came = formatOutcome(outcome);
     const deviation = findDeviation(each, outcome);
     if (deviation === null) continue;
+    if (each.op === 'write' && !('needsCondition' in outcome)) {
+      // An earlier write succeeded, but the shard of this key may have no leader yet.
+      if (attempts === 1)
+        return { did, ...deviation, result: 'wrong', next: refusedWriteAdvice, exchanges };
+      await trial.clock.sleep(retryIntervalMs, trial.signal);
+      return tryCase(trial, node, probe, attempts - 1);
+    }
     const mayBeStale = each.op === 'read' && steps.length > 1;
     if (!mayBeStale || !isExpected(await readUntil(trial, [node], key, isExpected))) {
       return { did, ...deviation, result: 'wrong', exchanges };
@@ -53,6 +69,9 @@ async function tryCase(trial: Trial, node: Node, { did, steps }: ProbeCase): Pro
   }
   return { did, came, expected, result: 'good' };
 }
+
+const refusedWriteAdvice =
+  'the same request succeeded for another key: see the logs for why this node stopped accepting writes, or does not accept this one';
 
 const staleReadAdvice =
   "the requests are right, but the service acknowledges an update before a read returns it, which a run reports as a violation. If that is by design, set `checkerOptions: { staleReads: 'allow' }`";

@@ -33,12 +33,14 @@ export function generateJoin(examples: readonly HttpExample[], layout: Layout): 
       { code: '  for (const peer of others) {' },
       { code: `    const join = ${formatString(template)};` },
       {
-        code: '    while (await first?.request(join).then(() => false, () => !first.signal.aborted)) {',
-      },
-      {
-        code: '      await new Promise((resolve) => setTimeout(resolve, 200));',
+        code: '    while (first !== undefined && !first.signal.aborted) {',
         origin: 'It may not lead yet.',
       },
+      {
+        code: "      const reply = await first.request(join).catch(() => ({ error: 'refused' }));",
+      },
+      { code: '      if (!/"error":"[^"]/i.test(JSON.stringify(reply))) break;' },
+      { code: '      await new Promise((resolve) => setTimeout(resolve, 200));' },
       { code: '    }' },
       { code: '  }' },
       { code: '},' },
