@@ -147,6 +147,9 @@ function adviceOnFailure(
   outcome: Outcome & { readonly phase: 'fail' | 'info' },
 ): string {
   if (/: 404\b/.test(outcome.error)) return adviceOn404(op);
+  if (/: 5\d\d\b/.test(outcome.error)) {
+    return 'the service responded with a server error: see its log. If this is how it reports a missing key or a refusal, add an `absent` or a `fail` condition';
+  }
   switch (outcome.reason) {
     case 'unreachable':
       return 'does the node listen on the port that `env` or `command` gives it?';

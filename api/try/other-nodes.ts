@@ -54,7 +54,7 @@ async function tryReads(
     {
       ...common,
       result: 'wrong',
-      next: `the value did not reach ${formatNodes(missed.map(({ node }) => node))} within 5 s. Do the nodes know each other? \`env\` and \`command\` are given the \`peers\` of each${proxies}`,
+      next: `the value did not reach ${formatNodes(missed.map(({ node }) => node))} within 5 s. Do the nodes know each other? \`env\` and \`command\` are given the \`peers\` of each, and \`setup\` can join them${proxies}`,
       exchanges: missed.flatMap(({ node, outcome }) => toExchanges(node, outcome)),
     },
   ];
