@@ -36,7 +36,7 @@ async function tryReads(
         trial,
         [node],
         key,
-        (read) => read.phase === 'fail' || isWritten(read),
+        (read) => (read.phase === 'fail' && !('needsCondition' in read)) || isWritten(read),
       ),
     })),
   );

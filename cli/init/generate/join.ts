@@ -37,9 +37,9 @@ export function generateJoin(examples: readonly HttpExample[], layout: Layout): 
         origin: 'It may not lead yet.',
       },
       {
-        code: "      const reply = await first.request(join).catch(() => ({ error: 'refused' }));",
+        code: "      const reply = await first.request(join).catch(() => 'no leader');",
       },
-      { code: '      if (!/"error":"[^"]/i.test(JSON.stringify(reply))) break;' },
+      { code: '      if (!/not (?:the )?leader|no leader/i.test(JSON.stringify(reply))) break;' },
       { code: '      await new Promise((resolve) => setTimeout(resolve, 200));' },
       { code: '    }' },
       { code: '  }' },
