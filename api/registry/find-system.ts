@@ -53,6 +53,12 @@ export function isPath(text: string): boolean {
 }
 
 /**
+ * Bundled systems that were added after the first release. Existing custom systems may have these
+ * names, and a plan tells them apart by its `systemFile`.
+ */
+const sharedNames = new Set(['consul', 'mongodb', 'valkey-cluster']);
+
+/**
  * Loads a system and rejects names that are already taken, because plans refer to systems by name.
  */
 async function loadAndValidate(
@@ -61,7 +67,7 @@ async function loadAndValidate(
 ): Promise<System> {
   try {
     const system = await load();
-    assertNamesAvailable(systems, [system]);
+    if (!sharedNames.has(system.name)) assertNamesAvailable(systems, [system]);
     assertNamesAvailable(workloads, system.extensions?.workloads);
     assertNamesAvailable(nemeses, system.extensions?.nemeses);
     return system;
