@@ -31,7 +31,7 @@ export async function tryMechanism(cluster: Cluster, mechanism: NodeMechanism): 
 
 /**
  * Rejects if one of the planned faults cannot work on this cluster, so that no run is spent on it.
- * The nodes must be ready.
+ * Call it after waiting for the nodes to be ready.
  */
 export async function assertFaultsWork(
   faults: readonly { readonly kind: string; readonly variant: string }[],

@@ -5,12 +5,11 @@ import type { Settings } from '../core/settings.ts';
 import type { NodeConfig, WorldOptions } from '../core/system.ts';
 import { includesData } from '../worlds/local/data-files.ts';
 import { addFaultControls, faultEnvironment } from '../worlds/local/fault-controls.ts';
-import { faketimeSurvey } from '../worlds/local/faketime.ts';
 import { createProcessLimiter } from '../worlds/local/limits.ts';
 import type { DataAccess } from '../worlds/local/storage/disk-tool.ts';
 import { canSetWallClocks } from '../worlds/local/wall-clock.ts';
 import { type ContainerNode, createContainerNode } from './container-node.ts';
-import { execute } from './execute.ts';
+import { surveyContainer } from './faketime-survey.ts';
 import { limitMemory } from './limits.ts';
 import type { PreparedMounts } from './mounts.ts';
 import {
@@ -77,16 +76,7 @@ export async function createNode(docker: Docker, spec: NodeSpec): Promise<Contai
     canPatch,
     isLinux: true,
     pids,
-    // Neither this shell nor Docker's init may count as a process that has loaded the library.
-    survey: () =>
-      execute(node.container(), [
-        'env',
-        '-u',
-        'LD_PRELOAD',
-        'sh',
-        '-c',
-        `set -- /proc/[0-9]*; shift; ${faketimeSurvey}`,
-      ]),
+    survey: () => surveyContainer(node.container()),
     data,
     place: spec.place,
     throttle: (device, perSecond) => throttleContainer(node.container(), device, perSecond),

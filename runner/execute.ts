@@ -102,16 +102,17 @@ export async function executeTest(
   assertFaultsSupported(test, cluster);
   await using _system = closeOnDispose(system);
 
-  const { notReady, baseline } = await checkStart(test, cluster, {
-    listener,
-    stopConditions,
-    meter,
-  });
+  const starting = checkStart(test, cluster, { listener, stopConditions, meter });
+  if (cluster.world !== 'sim') {
+    // Also after a failed start, which the preparation for a fault may have caused.
+    await Promise.allSettled([starting]);
+    if (listener.signal?.aborted !== true) await runPreflight(test, cluster);
+  }
+  const { notReady, baseline } = await starting;
   if (notReady !== null) {
     const crashes = await findEarlyExits(test, cluster);
     return { ...createEmptyExecution(cluster, stopConditions, notReady), baseline, crashes };
   }
-  if (cluster.world !== 'sim') await runPreflight(test, cluster);
   // A power failure should hit what clients wrote, not the installation.
   for (const { storage } of cluster.nodes.filter(hasStorage)) await storage.sync();
 

@@ -64,6 +64,14 @@ export function createFaketimeClock(
 const patchRemedy =
   'run dtest on Linux on x86-64, where it needs no library (for containers, as root on the Docker host)';
 
+/** Rejects if a node's log shows that libfaketime has deadlocked with another library. */
+export function assertNoFaketimeClash(id: string, log: string): void {
+  if (!/^libfaketime: .*clash with libfaketime/m.test(log)) return;
+  throw new Error(
+    `${id} cannot run with libfaketime, which clashes with one of its libraries, usually jemalloc. Omit this fault, or ${patchRemedy}`,
+  );
+}
+
 /** Rejects, with the reason and the remedy, unless a running node reads the time through libfaketime. */
 export async function tryFaketime(
   id: string,

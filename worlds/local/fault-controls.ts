@@ -6,6 +6,7 @@ import type { NodeConfig, WorldOptions } from '../../core/system.ts';
 import { includesData } from './data-files.ts';
 import {
   type FaketimeAccess,
+  assertNoFaketimeClash,
   createFaketimeClock,
   faketimeEnvironment,
   tryFaketime,
@@ -66,8 +67,11 @@ export function addFaultControls<BaseNode extends Node>(
     ...createWallClockControl(node, options, access),
     trials: {
       ...getTrials(node),
-      'wall-clock': () =>
-        usesFaketime(access.canPatch) ? tryFaketime(node.id, access) : tryPatching(node.id, access),
+      async 'wall-clock'() {
+        if (!usesFaketime(access.canPatch)) return tryPatching(node.id, access);
+        assertNoFaketimeClash(node.id, await node.logs());
+        return tryFaketime(node.id, access);
+      },
       // The bundled server slows down its own disk.
       ...(data === undefined || host !== undefined
         ? {}
