@@ -12,6 +12,9 @@ export type NodeMechanism =
  */
 export type MechanismTrials = Readonly<Partial<Record<NodeMechanism, () => Promise<void>>>>;
 
+/** The preparation for a fault has kept a node from running. */
+export class PreparationError extends Error {}
+
 /** Returns the trials that a node offers. */
 export function getTrials(node: Node & { readonly trials?: MechanismTrials }): MechanismTrials {
   return node.trials ?? {};
@@ -23,8 +26,8 @@ export async function tryMechanism(cluster: Cluster, mechanism: NodeMechanism): 
     try {
       await getTrials(node)[mechanism]?.();
     } catch (error) {
-      // A node that has crashed says nothing about the mechanism, and the verdict reports it.
-      if (await node.isRunning()) throw error;
+      // Any other crash says nothing about the mechanism, and the verdict reports it.
+      if (error instanceof PreparationError || (await node.isRunning())) throw error;
     }
   }
 }

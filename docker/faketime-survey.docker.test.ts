@@ -7,15 +7,23 @@ import { surveyContainer } from './faketime-survey.ts';
 import { ensureImages } from './images/index.ts';
 
 it.each([
-  ['finds libfaketime in a process that has dropped root', faketimeLibrary, true],
+  ['finds libfaketime in a process of another user', faketimeLibrary, true],
   ['finds no libfaketime if the library is missing', '/missing/library.so', false],
 ])('the survey %s', async (_title, library, isLoaded) => {
   const docker = new Docker();
   const { helper } = await ensureImages(docker, { kind: 'bundled' }, () => undefined);
   const container = await docker.createContainer({
     Image: helper.reference,
-    Cmd: ['setpriv', '--reuid=4321', '--regid=4321', '--clear-groups', 'sleep', '600'],
-    Env: [`LD_PRELOAD=${library}`],
+    Cmd: [
+      'setpriv',
+      '--reuid=4321',
+      '--regid=4321',
+      '--clear-groups',
+      'env',
+      `LD_PRELOAD=${library}`,
+      'sleep',
+      '600',
+    ],
     HostConfig: { Init: true, NetworkMode: 'none' },
   });
   onTestFinished(async () => {

@@ -1,5 +1,6 @@
 import type { WallClockControl } from '../../core/cluster.ts';
 import { messageOf } from '../../core/message-of.ts';
+import { PreparationError } from '../../core/preflight.ts';
 
 export const faketimeFile = 'dtest-faketime';
 
@@ -64,11 +65,24 @@ export function createFaketimeClock(
 const patchRemedy =
   'run dtest on Linux on x86-64, where it needs no library (for containers, as root on the Docker host)';
 
-/** Rejects if a node's log shows that libfaketime has deadlocked with another library. */
+/** What libfaketime prints before a program hangs or exits, and why. */
+const clashes = [
+  {
+    line: /^libfaketime: .*clash with libfaketime/m,
+    reason: 'clashes with one of its libraries, usually jemalloc',
+  },
+  {
+    line: /^libfaketime: .*sem_open failed.*Permission denied/m,
+    reason: 'fails in a process that switches to another user',
+  },
+];
+
+/** Throws if a node's log shows that libfaketime keeps it from running. */
 export function assertNoFaketimeClash(id: string, log: string): void {
-  if (!/^libfaketime: .*clash with libfaketime/m.test(log)) return;
-  throw new Error(
-    `${id} cannot run with libfaketime, which clashes with one of its libraries, usually jemalloc. Omit this fault, or ${patchRemedy}`,
+  const clash = clashes.find(({ line }) => line.test(log));
+  if (clash === undefined) return;
+  throw new PreparationError(
+    `${id} cannot run with libfaketime, which ${clash.reason}. Omit this fault, or ${patchRemedy}`,
   );
 }
 
