@@ -67,7 +67,7 @@ export async function waitForFirstWrite(trial: Trial): Promise<FirstWrite> {
 
 async function readBack(trial: Trial, writer: Node, key: Key): Promise<Outcome> {
   const others = trial.clientNodes.filter((node) => node !== writer);
-  return readUntil(trial, [writer, ...others], key, showsMarker, maxVisibleMs);
+  return readUntil({ ...trial, settleMs: maxVisibleMs }, [writer, ...others], key, showsMarker);
 }
 
 function showsMarker(read: Outcome): boolean {

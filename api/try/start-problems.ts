@@ -46,11 +46,10 @@ export async function explainUsedKeys(trial: Trial): Promise<Finding> {
   const common = { did: 'read a key that was never written', result: 'wrong' } as const;
   for (let key = 0; key < maxSampledKeys; key++) {
     const outcome = await readUntil(
-      trial,
+      { ...trial, settleMs: 0 },
       trial.clientNodes,
       `${missingKey}-${key}`,
       ({ phase }) => phase === 'ok',
-      0,
     );
     const deviation = findDeviation(readMissingKey, outcome);
     if (deviation !== null)

@@ -17,6 +17,8 @@ export interface Trial {
   readonly clock: Clock;
   readonly settings: Settings;
   readonly timeoutMs: number;
+  /** How long a read is repeated while replicas may lag. Default: 5 s. */
+  readonly settleMs?: number;
   /** Whether the system states that a read may miss a recent write. */
   readonly allowsStaleReads: boolean;
   /** Why a fault cannot be injected here, as a clause, or null. */
@@ -66,11 +68,11 @@ export async function whyNotReady(trial: Trial): Promise<string | null> {
   }
 }
 
-const settleMs = 5000;
+const defaultSettleMs = 5000;
 const pollIntervalMs = 100;
 
 /**
- * Repeats a read for up to 5 s by default, since replicas may lag, until its outcome is accepted. Resolves
+ * Repeats a read for up to `settleMs`, since replicas may lag, until its outcome is accepted. Resolves
  * with the last outcome.
  */
 export async function readUntil(
@@ -78,9 +80,8 @@ export async function readUntil(
   nodes: readonly Node[],
   key: Key,
   isWanted: (outcome: Outcome) => boolean,
-  maxWaitMs = settleMs,
 ): Promise<Outcome> {
-  const endNs = trial.clock.nowNs() + maxWaitMs * 1e6;
+  const endNs = trial.clock.nowNs() + (trial.settleMs ?? defaultSettleMs) * 1e6;
   for (;;) {
     let last: Outcome | undefined;
     for (const node of nodes) {

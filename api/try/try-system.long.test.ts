@@ -64,7 +64,7 @@ it('stops at a read that misses the value, and shows the exchange', async () => 
     {
       result: 'wrong',
       change: { op: 'read', answer: 'value' },
-      exchanges: [{ node: 'n1', response: '200 {"value":null}' }],
+      exchanges: [{ response: '200 {"value":null}' }],
     },
   ]);
 });
