@@ -62,7 +62,7 @@ async function readRemotePorts(pids: readonly number[]): Promise<ReadonlySet<num
   const rows = tables.join('').matchAll(/^ *\d+: \S+ \w*0100007F:(\w{4})(?: +\S+){6} +(\d+)/gm);
   return new Set(
     [...rows]
-      .filter(([, , inode]) => files.has(`socket:[${inode}]`))
+      .filter(([, , inode = '']) => files.has(`socket:[${inode}]`))
       .map(([, port = '']) => Number.parseInt(port, 16)),
   );
 }

@@ -4,7 +4,7 @@
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const { ID: id, PORT: port, SEED_URL: seedUrl, EXPECTED_UID: uid } = process.env;
+const { ID: id, PORT: port = '', SEED_URL: seedUrl = '', EXPECTED_UID: uid = '' } = process.env;
 if (String(process.getuid?.()) !== uid) throw new Error(`expected to run as user ${uid}`);
 
 const intervalMs = 100;

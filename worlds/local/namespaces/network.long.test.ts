@@ -34,7 +34,7 @@ function createDialers(launch: Partial<Launch> = {}): System {
         program,
         id,
         '127.0.0.1',
-        `${listen.client?.port}`,
+        `${listen.client!.port}`,
       ],
       ...launch,
     },

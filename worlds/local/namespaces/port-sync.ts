@@ -51,8 +51,8 @@ export function startPortSync(options: PortSyncOptions): PortSync {
       await refresh();
     }
   };
-  repeat().catch((error: Error) => {
-    if (!stopped.signal.aborted) failure = error;
+  repeat().catch((error: unknown) => {
+    if (!stopped.signal.aborted) failure = error as Error;
   });
   return {
     refresh,

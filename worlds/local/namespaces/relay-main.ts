@@ -43,7 +43,7 @@ async function handle(
   }
   if (socket === undefined) throw new Error(`expected a socket for ${request.key}`);
   servers.set(request.key, socket);
-  socket.on('error', (error: Error) => console.error(`${request.key}: ${error.message}`));
+  socket.on('error', (error: Error) => process.stderr.write(`${request.key}: ${error.message}\n`));
   if (socket instanceof Server) serveConnections(socket, request.target);
   else if ('port' in request.target) serveDatagrams(socket, request.target);
   return undefined;
@@ -80,7 +80,7 @@ async function resolveTarget(client: Socket, target: RelayTarget): Promise<TcpNe
   if ('port' in target) return target;
   const perl = spawn('perl', ['-e', originalDestinationProgram], {
     stdio: ['ignore', 'pipe', 'inherit', client],
-  }).on('error', (error) => console.error(error.message));
+  }).on('error', (error) => process.stderr.write(`${error.message}\n`));
   const [port, ...bytes] = perl.stdout === null ? [] : (await text(perl.stdout)).split(' ');
   if (bytes.length !== 4) throw new Error('expected the original destination of a connection');
   const host = bytes.join('.');

@@ -68,7 +68,10 @@ export function createUnshareCommand(tools: Omit<NamespaceTools, 'iptables'>): s
 /** Returns the command prefix that turns the root of a user namespace back into this user. */
 export function createUserCommand(tools: Omit<NamespaceTools, 'iptables'>): string[] {
   if (!tools.needsUserNamespace) return [];
-  const ids = [`--map-user=${process.getuid?.()}`, `--map-group=${process.getgid?.()}`];
+  const ids = [
+    `--map-user=${String(process.getuid?.())}`,
+    `--map-group=${String(process.getgid?.())}`,
+  ];
   return [tools.unshare, ...ids, '--'];
 }
 
@@ -100,7 +103,7 @@ function probeNamespaces(): NamespaceSupport {
     },
   );
   if (result.status === 0) return { tools: { ...tools, iptables: result.stdout.trim() } };
-  const detail = result.error?.message ?? result.stderr.trim().split('\n')[0];
+  const detail = result.error?.message ?? result.stderr.trim().split('\n')[0] ?? '';
   return { reason: `this user cannot set up network namespaces (${detail})` };
 }
 

@@ -44,7 +44,7 @@ createServer({ allowHalfOpen: true }, (socket) => {
     .on('error', () => undefined)
     .once('line', (line) => {
       void respond(line)
-        .catch((error: NodeJS.ErrnoException) => error.code)
+        .catch((error: unknown) => String((error as NodeJS.ErrnoException).code))
         .then((answer) => socket.end(`${answer}\n`));
     });
 }).listen(Number(port), host);
