@@ -2,10 +2,8 @@ import { Args } from '@oclif/core';
 import { checkOptions } from '../../api/check/options.ts';
 import { delayJitOptimization, smallCheckFlags } from '../../api/compile-late.ts';
 import { validateOptions } from '../../api/options/accept.ts';
-import { exitCodeOf } from '../../core/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { optionsAmong } from '../shared/flags.ts';
-import { interruptible } from '../shared/interrupt.ts';
 import { checkFlags } from './flags.ts';
 import { pickCheckerFlags } from '../../api/check/option-values.ts';
 
@@ -45,28 +43,16 @@ export default class Check extends BaseCommand {
     const files = argv as string[];
     const reading = validateOptions(checkOptions, optionsAmong(checkOptions, flags));
     if (flags.export !== undefined || flags.output !== undefined) {
-      const { exportHistory } = await import('../../api/check/export-history.ts');
-      const { export: form, output } = flags;
-      using interrupt = interruptible(() => undefined);
-      const outcome = await exportHistory(files, {
-        ...reading,
-        form,
-        output,
-        signal: interrupt.signal,
-      });
-      const json = { schema: 1, exported: files[0], output: output ?? null };
-      if ('result' in outcome) return json;
-      const consequence =
-        output === undefined ? 'the export is incomplete' : `${output} was not written`;
-      this.logToStderr(`${consequence}: ${outcome.stopped}`);
-      process.exitCode = exitCodeOf('unknown', true);
-      return { ...json, exported: null, stopped: outcome.stopped };
+      const { exportFile } = await import('./export.ts');
+      const options = { ...reading, form: flags.export, output: flags.output };
+      const { json, exitCode, unwritten = [] } = await exportFile(files, options);
+      for (const line of unwritten) this.logToStderr(line);
+      process.exitCode = exitCode;
+      return json;
     }
     if (flags['explain-input']) {
       const { explainInputs } = await import('./explain-input.ts');
-      using interrupt = interruptible(() => undefined);
-      const options = { ...reading, model: flags.model };
-      return this.finish(await explainInputs(files, options, interrupt.signal));
+      return this.finish(await explainInputs(files, { ...reading, model: flags.model }));
     }
     const { checkFiles } = await import('./check-files.ts');
     delayJitOptimization(smallCheckFlags);

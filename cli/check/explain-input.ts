@@ -5,6 +5,7 @@ import { runTaskOnFile } from '../../api/check/run-task.ts';
 import { type HistoryOptions, createSettings } from '../../api/check/settings.ts';
 import { describeUnrecognized } from '../../checkers/formats/mapping/findings.ts';
 import { exitCodeOf, exitCodes } from '../../core/exit-codes.ts';
+import { interruptible } from '../shared/interrupt.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
 
 /**
@@ -14,8 +15,9 @@ import type { CommandOutcome } from '../shared/outcome.ts';
 export async function explainInputs(
   words: readonly string[],
   options: HistoryOptions,
-  signal: AbortSignal = new AbortController().signal,
 ): Promise<CommandOutcome> {
+  using interrupt = interruptible(() => undefined);
+  const { signal } = interrupt;
   const settings = await createSettings(options);
   await using subprocess = createCheckProcess();
   const session = { settings, subprocess, signal };
