@@ -127,6 +127,9 @@ describe.each(Object.entries(ways))('installed from %s', (way, words) => {
     // Checks in worker threads, which must find their own file.
     const check = await npx(folder, 'check', json.path, '--threads', '2');
     expect(check.stdout).toMatch(/^VALID/);
+    const bin = join(folder, 'node_modules/dtest/bin/dtest.js');
+    const hardened = ['--disallow-code-generation-from-strings', bin, 'check', json.path];
+    expect((await execa(process.execPath, hardened, { cwd: folder })).stdout).toMatch(/^VALID/);
   });
 
   it('a program gets the types, and wrong types are compile errors', async () => {

@@ -31,6 +31,18 @@ const postBanner = [
 ].join('\n');
 
 /**
+ * oclif's template engine finds the global object by compiling a string while it loads, which fails under
+ * `node --disallow-code-generation-from-strings`.
+ */
+const useGlobalThis = {
+  name: 'use-global-this',
+  transform: (code, id) =>
+    /[\\/]ejs[\\/]/.test(id)
+      ? code.replace("(new Function('return this;'))()", 'globalThis')
+      : null,
+};
+
+/**
  * Bundles each package that `dist` imports, except the `installed` dependencies. Lists the bundled
  * packages in `bundled-dependencies.json`, because `npm ls` and `npm audit` cannot see them.
  */
@@ -73,7 +85,11 @@ async function bundle(name, { specifiers, from, to, installed }) {
     input: Object.fromEntries([...entries.keys()].map((entry) => [entry, entry])),
     platform: 'node',
     external: [...triedInVain, ...installed, `${chartJs.name}/auto`],
-    plugins: [modules(entries), modules(new Map(neverCalled.map((each) => [each, ''])))],
+    plugins: [
+      modules(entries),
+      modules(new Map(neverCalled.map((each) => [each, '']))),
+      useGlobalThis,
+    ],
     // A package that hides `require` from bundlers gets the one from the banner.
     checks: { eval: false },
     output: { dir: join(to, name), format: 'esm', postBanner, minify: true },

@@ -17,8 +17,8 @@ const chunkDirectory = 'chunks';
 /** Entry points that stay separate modules: dtest copies them into Docker images and web pages. */
 const copiedAsSource = /^bundled\/|\/scripts\//;
 
-/** This module and its imports make one chunk, so that `dtest check` starts quickly. */
-const checkModule = 'api/check/check.js';
+/** What `dtest check` loads. These modules and their imports make two chunks, so that it starts quickly. */
+const checkRoots = ['cli/main.js', 'cli/check/command.js', 'cli/check/check-files.js'];
 
 /** Replaces the compiled modules in `dist` with chunks. Each entry point keeps its path. */
 export async function bundleProgram(dist, entryPoints) {
@@ -31,7 +31,17 @@ export async function bundleProgram(dist, entryPoints) {
   const modules = readdirSync(dist, { recursive: true })
     .filter((path) => path.endsWith('.js'))
     .map((path) => join(dist, path));
-  const checkModules = collectModules([join(dist, checkModule)], listStaticImports);
+  for (const path of modules) assertImportsRewritten(path);
+  const checkModules = collectModules(
+    checkRoots.map((path) => join(dist, path)),
+    listStaticImports,
+  );
+  // The library must not load the command line's modules, which import oclif.
+  const isCommandLine = (id) => id.startsWith(join(dist, 'cli/'));
+  const groups = [
+    { name: 'check', test: (id) => checkModules.has(id) && !isCommandLine(id), priority: 1 },
+    { name: 'check-command', test: (id) => checkModules.has(id) },
+  ];
   await build({
     input: Object.fromEntries(bundled.map((path) => [nameChunk(path), join(dist, path)])),
     platform: 'node',
@@ -43,7 +53,7 @@ export async function bundleProgram(dist, entryPoints) {
       dir: join(dist, chunkDirectory),
       format: 'esm',
       comments: false,
-      codeSplitting: { groups: [{ name: 'check', test: (id) => checkModules.has(id) }] },
+      codeSplitting: { groups },
     },
   });
   for (const path of modules) if (!kept.has(path)) rmSync(path);
@@ -51,6 +61,15 @@ export async function bundleProgram(dist, entryPoints) {
     const chunk = posix.relative(dirname(path), `${chunkDirectory}/${nameChunk(path)}.js`);
     writeFileSync(join(dist, path), `export * from './${chunk}';\n`);
   }
+}
+
+/** TypeScript leaves `.ts` in an `import(…)` that shares a block with a `using` declaration. */
+function assertImportsRewritten(path) {
+  const missed = listDynamicImports(parseModule(path)).find((each) => each.endsWith('.ts'));
+  if (missed === undefined) return;
+  throw new Error(
+    `expected ${path} to import compiled modules, got ${missed}; move the import out of the block with "using"`,
+  );
 }
 
 function nameChunk(path) {
