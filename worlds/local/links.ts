@@ -42,7 +42,10 @@ export async function startProxiedNetwork(
     },
     listens: reserved,
     dial,
-    abandon: () => Promise.resolve(proxies.abandon()),
+    abandon() {
+      proxies.abandon();
+      return Promise.resolve();
+    },
     [Symbol.asyncDispose]: () => proxies[Symbol.asyncDispose](),
   };
 }

@@ -77,7 +77,7 @@ async function listOpenFiles(pid: number): Promise<readonly string[]> {
 /** The same for systems without /proc. */
 export async function askLsofForRemotePorts(pids: readonly number[]): Promise<ReadonlySet<number>> {
   const args = ['-nP', '-a', '-p', pids.join(','), '-iTCP', '-Fn'];
-  const { stdout = '' } = await execa('lsof', args, { reject: false });
+  const { stdout } = await execa('lsof', args, { reject: false });
   const remotes = stdout.matchAll(/->\S*127\.0\.0\.1\]?:(\d+)$/gm);
   return new Set([...remotes].map(([, port]) => Number(port)));
 }

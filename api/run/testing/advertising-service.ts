@@ -22,11 +22,15 @@ async function get(url: string): Promise<string | undefined> {
 }
 
 async function discoverPrimary(): Promise<void> {
-  for (; ; await sleep(intervalMs)) primaryUrl = (await get(`${seedUrl}/address`)) ?? primaryUrl;
+  for (;;) {
+    primaryUrl = (await get(`${seedUrl}/address`)) ?? primaryUrl;
+    await sleep(intervalMs);
+  }
 }
 
 async function watchPrimary(): Promise<void> {
-  for (; ; await sleep(intervalMs)) {
+  for (;;) {
+    await sleep(intervalMs);
     if (primaryUrl === undefined) continue;
     const isUp = (await get(`${primaryUrl}/address`)) !== undefined;
     isServing = id === 'n2' && !isUp;
