@@ -27,6 +27,12 @@ interface Slot {
   readonly value: Json;
 }
 
+/** Bodies are JSON unless a header says otherwise. */
+const contentTypes: Partial<Record<Slot['place'], string>> = {
+  text: 'text/plain',
+  form: 'application/x-www-form-urlencoded',
+};
+
 const keyName = /^(?:key|k|name|id|key_?name)$/i;
 const valueName = /^(?:value|val|v|data|new_?value|new|to)$/i;
 const oldValueName = /from|old|expect|prev|current/i;
@@ -51,9 +57,7 @@ export function inferRequests(examples: readonly HttpExample[]): InferredRequest
       .slice(0, 1),
   );
   const { 'content-type': _type, ...headers } = { ...read.headers, ...write.headers };
-  const contentType = { text: 'text/plain', form: 'application/x-www-form-urlencoded' }[
-    String(value.place)
-  ];
+  const contentType = contentTypes[value.place];
   return {
     requests: [
       {
