@@ -79,7 +79,7 @@ export async function bench(call: BenchOptions = {}): Promise<BenchResult> {
 
 function applyPreset(given: Given<typeof benchOptions>): ResolvedBenchOptions {
   const options = validateOptions(benchOptions, given);
-  if (options.quick !== true) return options;
+  if (!options.quick) return options;
   const { concurrency, time, rounds } = quickPreset;
   return validateOptions(benchOptions, {
     ...given,

@@ -31,6 +31,7 @@ export default class Init extends BaseCommand {
       description: 'A curl command. Give one that writes a value and one that reads the same key.',
     }),
     nodes: Flags.integer({
+      helpValue: 'N',
       char: 'n',
       min: 1,
       max: 49,
