@@ -27,7 +27,6 @@ export function formatOverview(catalog: Catalog): string {
     names('reports'),
     row('bugs', `${catalog.bugs?.length ?? 0} planted bugs for the bundled systems (--bug)`),
     row('findings', `${catalog.findings?.length ?? 0} reproducible anomalies of real databases`),
-    '',
     'Table of one kind: dtest list systems. Details of one entry: dtest list raft.',
   ].join('\n');
 }
