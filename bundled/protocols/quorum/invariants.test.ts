@@ -50,9 +50,9 @@ describe("the quorum register's invariants detect", () => {
     storeIfNewer(other, 'k', first);
     markSettled(one, 'k', first);
     expect([look(other), look(one)]).toEqual([null, null]);
-    expect(look(nodeNamed('n2'))).toContain('only n1 holds it');
+    expect(look(nodeNamed('n2'))).toContain('stored on only n1');
     const alone = nodeNamed('n3');
     markSettled(alone, 'k', second);
-    expect(watchFor('held by a quorum')(alone)).toContain('only n3 holds it');
+    expect(watchFor('held by a quorum')(alone)).toContain('stored on only n3');
   });
 });
