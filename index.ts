@@ -62,7 +62,7 @@ export type {
   Target,
 } from './systems/custom/peer.ts';
 export { program } from './systems/custom/program.ts';
-export type { TlsOptions } from './systems/custom/tls.ts';
+export type { TlsOptions } from './systems/custom/tls-options.ts';
 export type {
   Effect,
   Input,

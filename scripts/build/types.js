@@ -8,7 +8,9 @@ export function dropUnusedTypes(dist, entry) {
   for (let path = waiting.pop(); path !== undefined; path = waiting.pop()) {
     if (used.has(path)) continue;
     used.add(path);
-    const imports = readFileSync(path, 'utf8').matchAll(/(?:from|import)\s*\(?\s*'(\.[^']+)'/g);
+    const imports = readFileSync(path, 'utf8').matchAll(
+      /(?:from|import)\s*\(?\s*['"](\.[^'"]+)['"]/g,
+    );
     for (const [, target] of imports) {
       waiting.push(resolve(dirname(path), target.replace(/\.[jt]s$/, '.d.ts')));
     }

@@ -8,7 +8,7 @@ import type { HttpClient, HttpRequest } from './http-requests.ts';
 import type { Operations } from './operations.ts';
 import type { ExistingNode, QueryTarget, SetupTarget, StartingNode } from './peer.ts';
 import type { ProgramClient } from './program.ts';
-import type { TlsOptions } from './tls.ts';
+import type { TlsOptions } from './tls-options.ts';
 
 /** A user-defined system: how to start its nodes and how clients talk to them. */
 export interface SystemDefinition<Connection = undefined> {

@@ -8,7 +8,7 @@ import type { NodeAction, SystemDefinition } from './definition.ts';
 import type { Directory } from './directory.ts';
 import { parseAddress, toPeer, listPorts } from './nodes.ts';
 import type { ExistingNode } from './peer.ts';
-import type { TlsOptions } from './tls.ts';
+import type { TlsOptions } from './tls-options.ts';
 
 /**
  * Builds an existing cluster from the definition's addresses and fault hooks. Returns undefined if
