@@ -174,9 +174,13 @@ describe('every command and entry point of the tarball', () => {
   const bin = 'node_modules/dtest/bin/dtest.js';
 
   /** Runs a command line, expects its exit code, and returns its standard output. */
-  async function dtest(line: string, exitCodes: readonly number[] = [0]): Promise<string> {
+  async function dtest(
+    line: string,
+    exitCodes: readonly number[] = [0],
+    variables = {},
+  ): Promise<string> {
     const words = line.split(' ');
-    const env = { NODE_OPTIONS: `--require "${join(cwd, 'log-loads.cjs')}"` };
+    const env = { NODE_OPTIONS: `--require "${join(cwd, 'log-loads.cjs')}"`, ...variables };
     const { exitCode, stdout, stderr } = await user.run('node', [bin, ...words], { cwd, env });
     expect(exitCodes, `${line}\n${stdout}\n${stderr}`).toContain(exitCode);
     commandsRun.add(words[0] ?? '');
@@ -243,6 +247,13 @@ describe('every command and entry point of the tarball', () => {
     for (const system of ['raft', 'protocol/register.protocol.ts']) {
       expect(await dtest(`run --system ${system} ${flags}`, [0, 2])).toMatch(/[1-9][\d,]* ok/);
     }
+  });
+
+  it('run partitions nodes in network namespaces', async () => {
+    const line = 'run -w local -n 3 -t 2s --nemesis partition --nemesis-interval 500ms --json';
+    const stdout = await dtest(line, [0, 2], { DTEST_LOCAL_NETWORK: 'namespaces' });
+    const network = process.platform === 'linux' ? 'namespaces' : 'proxies';
+    expect(JSON.parse(stdout)).toMatchObject({ facts: { network } });
   });
 
   it('bench generates load in threads at a fixed rate', async () => {

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -66,9 +66,12 @@ export function acceptance(
 
     it('detects local reads in run, check and replay', async () => {
       const { folder, dtest, run } = createWorkspace(home, world);
-      // An operation limit stops the run, so that a slow machine also produces a stale read.
-      const words = ['--reads', 'local', '-n', '3', '--ops', '2000', ...longCalm];
-      const json = await run('register', ...words);
+      // A healthy follower may keep up, but an isolated one cannot. An operation limit stops the
+      // run, so that a slow machine sends as many reads.
+      const isolation = { fault: 'partition', nodes: ['n3'], at: '0s', for: '4s' };
+      writeFileSync(join(folder, 'faults.json'), JSON.stringify([isolation]));
+      const words = ['--reads', 'local', '-n', '3', '--ops', '2000', '-t', `${longMs}ms`];
+      const json = await run('register', ...words, '--nemesis-file', 'faults.json');
       expect(json.valid).toBe('invalid');
       expect(json.exitCode).toBe(1);
       expect(readFileSync(join(folder, json.path, 'report.html'), 'utf8')).toContain(

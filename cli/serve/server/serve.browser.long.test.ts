@@ -122,7 +122,7 @@ describe.skipIf(path === undefined)('in a browser (skipped without Chromium)', (
     await page.locator('button', { hasText: 'Compare' }).focus();
     await page.keyboard.press('Enter');
     await page.waitForURL(/\/compare\?run=.*&run=/u);
-    expect(await page.locator('h1').textContent()).toContain('worse');
+    expect(await page.locator('h1').textContent()).toMatch(/times .*'s throughput/u);
   });
 
   it('follows a run in progress and reports when it has finished', async () => {
