@@ -66,11 +66,10 @@ export function acceptance(
 
     it('detects local reads in run, check and replay', async () => {
       const { folder, dtest, run } = createWorkspace(home, world);
-      // A healthy follower may keep up, but an isolated one cannot. An operation limit stops the
-      // run, so that a slow machine sends as many reads.
-      const isolation = { fault: 'partition', nodes: ['n3'], at: '0s', for: '4s' };
+      // A healthy follower may keep up, but an isolated one cannot.
+      const isolation = { fault: 'partition', nodes: ['n3'], at: '0s', for: '6s' };
       writeFileSync(join(folder, 'faults.json'), JSON.stringify([isolation]));
-      const words = ['--reads', 'local', '-n', '3', '--ops', '2000', '-t', `${longMs}ms`];
+      const words = ['--reads', 'local', '-n', '3', '--rate', '200', '-t', '7s'];
       const json = await run('register', ...words, '--nemesis-file', 'faults.json');
       expect(json.valid).toBe('invalid');
       expect(json.exitCode).toBe(1);
