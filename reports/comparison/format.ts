@@ -76,7 +76,7 @@ export function formatRoundsNeeded(
   if (needed.includes(undefined)) return 'at least 3 rounds of each are needed';
   if (kind === 'runs') return 'dtest bench, or more runs joined by commas, can settle it';
   if (needed.includes(null)) {
-    return 'more rounds are unlikely to settle it: measure both in one benchmark on a quieter machine, or accept a wider margin';
+    return 'more rounds are unlikely to settle it: use a quieter machine or a wider margin, and keep both systems in one benchmark';
   }
   return `about ${Math.max(...needed.map((each) => each ?? 0))} rounds would settle it`;
 }
