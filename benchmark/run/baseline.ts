@@ -12,6 +12,7 @@ import { type CriteriaOptions, parseCriteria } from '../compare/command/criteria
 import { openSources } from '../compare/command/sources.ts';
 import { UsageError, messageOf } from '../../api/failure.ts';
 import type { ResolvedBenchOptions } from './options.ts';
+import { hasBadRounds } from './staging.ts';
 
 /** A validated baseline, ready to be compared with a finished benchmark. */
 export interface Baseline {
@@ -82,12 +83,11 @@ export async function openBaseline(
   };
 }
 
-/** Failed and invalid rounds are the news of a benchmark, so a ranking must not come before them. */
+/** Returns whether the systems can be ranked. A ranking would distract from failed or invalid rounds. */
 function hasComparableSubjects(bench: Bench): boolean {
-  const { rounds, failures = [], objectives } = bench;
-  const isSound =
-    failures.length === 0 && rounds.every(({ verdict }) => verdict.valid !== 'invalid');
-  return isSound && rounds.length > 0 && objectives.length === 0 && listSubjects(bench).length > 1;
+  const { rounds, objectives } = bench;
+  if (hasBadRounds(bench)) return false;
+  return rounds.length > 0 && objectives.length === 0 && listSubjects(bench).length > 1;
 }
 
 /** Rejects gates early if there are too few rounds for a confidence interval. */

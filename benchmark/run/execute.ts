@@ -4,7 +4,7 @@ import { attemptRound } from './attempt.ts';
 import { BenchInterruptedError } from './measure.ts';
 import type { BenchRequest } from './request.ts';
 import { searchAll } from './search.ts';
-import { chooseNextStage } from './staging.ts';
+import { chooseNextStage, hasBadRounds } from './staging.ts';
 import {
   type BenchContext,
   type BenchState,
@@ -46,10 +46,7 @@ async function measureStages(context: BenchContext, state: BenchState): Promise<
     if (done > 0)
       progress.extend(planned.length, `inconclusive after ${done} rounds; continuing to ${rounds}`);
     for (const each of planned) await attemptRound(each, context, state);
-    const isSound =
-      state.failures.length === 0 &&
-      state.rounds.every(({ verdict }) => verdict.valid !== 'invalid');
-    if (budgetMs === null || !isSound) return;
+    if (budgetMs === null || hasBadRounds(state)) return;
     done = rounds;
     const comparison = context.compare(buildBench(context, state));
     rounds = chooseNextStage({

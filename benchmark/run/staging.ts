@@ -1,3 +1,4 @@
+import type { Bench } from '../../core/bench.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { stages } from '../compare/stages.ts';
 
@@ -35,4 +36,12 @@ function canMoreRoundsHelp({ gates, rows }: Comparison): boolean {
           ({ isPrimary, isGeneratorLimited }) => isPrimary && isGeneratorLimited !== true,
         );
   return questions.some(({ roundsNeeded }) => typeof roundsNeeded === 'number');
+}
+
+/** Returns whether a round could not be measured or had an invalid history. */
+export function hasBadRounds({
+  rounds,
+  failures = [],
+}: Pick<Bench, 'rounds' | 'failures'>): boolean {
+  return failures.length > 0 || rounds.some(({ verdict }) => verdict.valid === 'invalid');
 }

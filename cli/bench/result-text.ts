@@ -11,6 +11,7 @@ import { count, digits, duration, plural } from '../../reports/format.ts';
 import { oneLine } from '../../reports/markup/one-line.ts';
 import { formatErrors } from '../../reports/outcomes.ts';
 import { type Column, textTable } from '../../reports/text-table.ts';
+import { computeMean } from '../../benchmark/compare/intervals.ts';
 import { toRunStats } from '../../benchmark/run/objective.ts';
 
 /** The printed length of a round's error; `bench.json` has the full text. */
@@ -72,21 +73,21 @@ export function formatBench(bench: Bench, { path, interrupted, problem }: BenchO
 
 function formatRow(label: string, rounds: readonly BenchRound[]): readonly string[] {
   const stats = rounds.map(toRunStats);
-  const over = (of: (each: (typeof stats)[number]) => number): number => meanOf(stats.map(of));
+  const over = (of: (each: (typeof stats)[number]) => number): number => computeMean(stats.map(of));
   const throughputs = stats.map(({ throughput }) => throughput);
   const costs = rounds.flatMap((round) => (round.costs === null ? [] : [round.costs]));
   const errors = rounds.reduce((sum, round) => sum + countErrors(round), 0);
   return [
     label,
-    digits(meanOf(throughputs)),
+    digits(computeMean(throughputs)),
     formatMargin(throughputs),
     duration(over(({ latencyMs }) => latencyMs.p50)),
     duration(over(({ latencyMs }) => latencyMs.p99)),
     duration(Math.max(...stats.map(({ latencyMs }) => latencyMs.max))),
     count(errors),
-    `${digits(100 * meanOf(rounds.map(({ generator }) => generator.cpuShare)))} %`,
-    costs.length === 0 ? '–' : digits(meanOf(costs.map(({ messages }) => messages))),
-    costs.length === 0 ? '–' : digits(meanOf(costs.map(({ fsyncs }) => fsyncs))),
+    `${digits(100 * computeMean(rounds.map(({ generator }) => generator.cpuShare)))} %`,
+    costs.length === 0 ? '–' : digits(computeMean(costs.map(({ messages }) => messages))),
+    costs.length === 0 ? '–' : digits(computeMean(costs.map(({ fsyncs }) => fsyncs))),
     summarizeVerdicts(rounds),
   ];
 }
@@ -135,9 +136,9 @@ function faultLines(measured: readonly CellRounds[]): string[] {
     const recovered =
       recoveryTimes.length < faults.length
         ? `back at 90 % in ${recoveryTimes.length} of ${faults.length} rounds`
-        : `back at 90 % after ${duration(meanOf(recoveryTimes))}`;
-    const without = meanOf(faults.map(({ withoutServiceMs }) => withoutServiceMs));
-    const errors = meanOf(faults.map((fault) => fault.errors));
+        : `back at 90 % after ${duration(computeMean(recoveryTimes))}`;
+    const without = computeMean(faults.map(({ withoutServiceMs }) => withoutServiceMs));
+    const errors = computeMean(faults.map((fault) => fault.errors));
     return [
       `${cell.id}: ${duration(without)} without service, ${recovered}, ${digits(errors)} errors`,
     ];
@@ -187,8 +188,4 @@ function limitLines(rounds: readonly BenchRound[]): string[] {
     ([cell, all]) =>
       `${cell}: limited by the generator in ${plural(all.length, 'round')}: ${all[0]?.generator.limitedBy ?? ''}`,
   );
-}
-
-function meanOf(values: readonly number[]): number {
-  return values.length === 0 ? NaN : values.reduce((sum, each) => sum + each, 0) / values.length;
 }
