@@ -9,6 +9,7 @@ import type { Exchange, ExchangeOptions } from './exchange.ts';
 import type { FaultNeeds } from './fault-needs.ts';
 import type { ExpectedExit } from './incarnation.ts';
 import type { Invariant, ReportedViolation } from './invariant.ts';
+import type { KubernetesDeployment } from './kubernetes.ts';
 import type { SummarizeState } from './state-summary.ts';
 import type { CoveragePoint } from './coverage-point.ts';
 import type { LoadClient, LoadTarget, OnEnd } from './load-client.ts';
@@ -36,6 +37,8 @@ export interface System {
   readonly simulation?: SimulationSupport;
   /** Present if the system is an existing cluster, which dtest neither starts nor stops. */
   readonly existing?: ExistingCluster;
+  /** Present if the system can be deployed to Kubernetes. */
+  readonly kubernetes?: KubernetesDeployment;
   readonly extensions?: Extensions;
   /** The user's file that defines it. Absent for bundled systems and those passed as values. */
   readonly file?: SourceFile;

@@ -73,6 +73,8 @@ export interface SystemDefinition<Connection = undefined> {
    * started alongside them.
    */
   readonly compose?: ComposeNodes;
+  /** The manifest that `--world kubernetes` deploys, and the StatefulSet whose pods are the nodes. */
+  readonly kubernetes?: KubernetesNodes;
   /** Environment variables of a node, in every world. Default: none. */
   readonly env?: Variables | ((node: StartingNode) => Variables);
   /**
@@ -189,6 +191,18 @@ export interface ComposeNodes {
   readonly ports?: Readonly<Record<string, number>>;
 }
 
+/** A Kubernetes manifest, and the pods in it that are the nodes. */
+export interface KubernetesNodes {
+  /**
+   * YAML or JSON files, such as `k8s/kv.yaml`, or a command that prints the manifest, such as
+   * `helm template ./chart -n {namespace}`. In the files or the command, `{namespace}`, `{nodes}`
+   * and each setting's `{name}` are replaced with their values.
+   */
+  readonly manifest: string | readonly string[];
+  /** The StatefulSet whose pods are the nodes, such as `statefulset/kv`. */
+  readonly nodes: string;
+}
+
 /**
  * A program and its arguments. A string is split at unquoted spaces, and is not passed to a shell.
  */
@@ -284,6 +298,7 @@ const knownFields: Readonly<Record<keyof SystemDefinition, true>> = {
   nodesTalk: true,
   asksAllNodes: true,
   compose: true,
+  kubernetes: true,
   env: true,
   files: true,
   logs: true,
