@@ -10,7 +10,13 @@ import { dropUnusedTypes } from './types.js';
 
 const root = join(import.meta.dirname, '../..');
 const dist = join(root, 'dist');
-const data = ['reports/fonts', 'docker/images', 'worlds/links', 'worlds/local/storage'];
+const data = [
+  'reports/fonts',
+  'docker/images',
+  'worlds/kubernetes',
+  'worlds/links',
+  'worlds/local/storage',
+];
 
 rmSync(dist, { recursive: true, force: true });
 const entryPoints = findEntryPoints(root);
