@@ -1,7 +1,14 @@
-import { type Http2Server, type ServerHttp2Stream, createServer } from 'node:http2';
+import {
+  type Http2Server,
+  type ServerHttp2Stream,
+  type ServerOptions,
+  constants,
+  createServer,
+} from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type GrpcSession, openGrpc } from './grpc-session.ts';
+import { openLoadSession } from './http2/load-session.ts';
 
 type Answer = (stream: ServerHttp2Stream, body: Buffer) => void;
 
@@ -13,8 +20,12 @@ afterEach(() => {
 });
 
 /** Starts a server that responds to complete requests, and opens a session to it. */
-async function sessionWith(answer: Answer): Promise<{ session: GrpcSession; server: Http2Server }> {
-  const server = createServer();
+async function startSession(
+  open: typeof openGrpc,
+  answer: Answer,
+  options: ServerOptions = {},
+): Promise<{ session: GrpcSession; server: Http2Server }> {
+  const server = createServer(options);
   server.on('stream', (stream) => {
     const chunks: Buffer[] = [];
     stream.on('error', () => undefined);
@@ -23,7 +34,7 @@ async function sessionWith(answer: Answer): Promise<{ session: GrpcSession; serv
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
-  const session = await openGrpc({ host: '127.0.0.1', port }, longTimeoutMs);
+  const session = await open({ host: '127.0.0.1', port }, longTimeoutMs);
   undo.push(
     () => session.close(),
     () => server.close(),
@@ -51,7 +62,15 @@ function answerWith(bytes: Buffer, trailers: Record<string, string>): Answer {
   };
 }
 
-describe('a unary gRPC call', () => {
+const echo: Answer = (stream, body) => answerWith(body, { 'grpc-status': '0' })(stream, body);
+
+describe.each([
+  ['node:http2', openGrpc],
+  ['the HTTP/2 client for load', openLoadSession],
+])('a unary gRPC call through %s', (_name, open) => {
+  const sessionWith = (answer: Answer, options?: ServerOptions): ReturnType<typeof startSession> =>
+    startSession(open, answer, options);
+
   it('sends one frame and receives one', async () => {
     const heard: Buffer[] = [];
     const { session } = await sessionWith((stream, body) => {
@@ -130,6 +149,62 @@ describe('a unary gRPC call', () => {
     expect(await session.call(call, longTimeoutMs)).toEqual(result);
   });
 
+  it.each<[string, ServerOptions]>([
+    ['default settings', {}],
+    ['small stream windows', { settings: { initialWindowSize: 5000 } }],
+    ['two streams at a time', { settings: { maxConcurrentStreams: 2 } }],
+    ['padding', { paddingStrategy: constants.PADDING_STRATEGY_MAX }],
+  ])('transfers large messages with %s', async (_, options) => {
+    const { session } = await sessionWith(echo, options);
+    // After one round trip, the client knows the server's settings.
+    await session.call(call, longTimeoutMs);
+    const texts = [0, 16_379, 16_380, 70_000, 1_200_000].map((size) =>
+      `${size}`.padEnd(size, 'abc'),
+    );
+    const results = await Promise.all(
+      texts.map((text) => session.call({ ...call, body: Buffer.from(text) }, longTimeoutMs)),
+    );
+    expect(results.map((each) => each.kind === 'ok' && Buffer.from(each.body).toString())).toEqual(
+      texts,
+    );
+  });
+
+  it('decodes new and repeated status messages, with every printable character', async () => {
+    const { session } = await sessionWith((stream, body) => {
+      const trailers = { 'grpc-status': '14', 'grpc-message': body.subarray(5).toString() };
+      answerWith(Buffer.alloc(0), trailers)(stream, body);
+    });
+    // The common letters make Huffman coding shorter than the plain text, so the server uses it.
+    const short = Array.from(
+      { length: 95 },
+      (_, at) => `a${String.fromCharCode(32 + at)}-${'e'.repeat(12)}`,
+    );
+    const numbered = short.flatMap((text, at) => [text, `${at}`, short[at >> 1] ?? '']);
+    // The last one does not fit in one frame.
+    for (const text of [...numbered, '{'.repeat(20_000)]) {
+      const result = await session.call({ ...call, body: Buffer.from(text) }, longTimeoutMs);
+      expect(result).toEqual({ kind: 'status', code: 14, text });
+    }
+  });
+
+  it('is lost if the server resets its stream', async () => {
+    const { session } = await sessionWith((stream) =>
+      stream.close(constants.NGHTTP2_REFUSED_STREAM),
+    );
+    expect(await session.call(call, longTimeoutMs)).toMatchObject({ kind: 'lost' });
+  });
+
+  it('completes during a graceful shutdown, and the next call is not sent', async () => {
+    const { session } = await sessionWith((stream, body) => {
+      stream.session?.ping(() => {
+        stream.session?.close();
+        echo(stream, body);
+      });
+    });
+    expect(await session.call(call, longTimeoutMs)).toMatchObject({ kind: 'ok' });
+    expect(await session.call(call, longTimeoutMs)).toMatchObject({ kind: 'unsent' });
+  });
+
   it('times out without closing the connection', async () => {
     let answers = 0;
     const { session } = await sessionWith((stream, body) => {
@@ -161,7 +236,7 @@ describe('a unary gRPC call', () => {
     const { server } = await sessionWith(() => undefined);
     const { port } = server.address() as AddressInfo;
     for (const each of undo.splice(0)) each();
-    await expect(openGrpc({ host: '127.0.0.1', port }, longTimeoutMs)).rejects.toThrow(
+    await expect(open({ host: '127.0.0.1', port }, longTimeoutMs)).rejects.toThrow(
       `no connection to 127.0.0.1:${port}: connect ECONNREFUSED`,
     );
   });

@@ -3,6 +3,7 @@ import { oneOf, integerSetting } from '../../../core/setting-kinds.ts';
 import { type Settings, readSettings } from '../../../core/settings.ts';
 import type { NodeConfig, System } from '../../../core/system.ts';
 import { createEtcdClient } from './client.ts';
+import { formatAuthority } from './grpc-call.ts';
 import { openGrpc } from './grpc-session.ts';
 import { inspectEtcd } from './inspect.ts';
 import { createEtcdLoadClient } from './load-client.ts';
@@ -136,6 +137,6 @@ function throwMissingAddress(node: string): never {
   throw new Error(`expected the address of ${node}, got none`);
 }
 
-function toUrl({ host, port }: Address): string {
-  return `http://${host.includes(':') ? `[${host}]` : host}:${port}`;
+function toUrl(address: Address): string {
+  return `http://${formatAuthority(address)}`;
 }

@@ -117,6 +117,15 @@ describe('an etcd load client', () => {
     expect(await one.next()).toEqual(['ok', null, null, null]);
   });
 
+  it('fails a read whose response is malformed', async () => {
+    const { asked, client } = await stage();
+    const one = client();
+    one.client.read('a');
+    await until(() => asked.length === 1);
+    answer(asked[0], value('cut off').subarray(0, 5));
+    expect((await one.next()).slice(0, 3)).toEqual(['fail', null, 'unclear']);
+  });
+
   it('closes the connection when the last client closes', async () => {
     const { asked, sessions, client } = await stage();
     const one = client();

@@ -1,7 +1,7 @@
 import type { Address } from '../../../core/cluster.ts';
-import type { LoadClient } from '../../../core/load-client.ts';
+import type { LoadClient, OnEnd } from '../../../core/load-client.ts';
 import type { LoadClientOptions } from '../../../core/system.ts';
-import type { CallResult } from './grpc-session.ts';
+import type { CallResult } from './grpc-call.ts';
 import type { Reason } from '../../../core/reason.ts';
 import { messageOf } from '../../../core/message-of.ts';
 import { type Call, putCall, rangeCall, readRange } from './messages.ts';
@@ -52,7 +52,7 @@ export function createEtcdLoadClient(
     const result = await send(call);
     if (startedIn !== generation) return;
     if (result.kind === 'ok') {
-      end('ok', kind === 'read' ? readRange(result.body) : null, null, null);
+      end(...(kind === 'read' ? toReadOutcome(result.body) : writeSucceeded));
       return;
     }
     const isCertain = kind === 'read' || result.kind === 'unsent';
@@ -75,6 +75,16 @@ export function createEtcdLoadClient(
       sessions.leave();
     },
   };
+}
+
+const writeSucceeded: Parameters<OnEnd> = ['ok', null, null, null];
+
+function toReadOutcome(body: Uint8Array): Parameters<OnEnd> {
+  try {
+    return ['ok', readRange(body), null, null];
+  } catch (error) {
+    return ['fail', null, 'unclear', `malformed response: ${messageOf(error)}`];
+  }
 }
 
 function toReason(result: Exclude<CallResult, { readonly kind: 'ok' }>): Reason {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Op, Outcome } from '../../../core/event.ts';
 import type { Json } from '../../../core/json.ts';
-import type { CallResult } from './grpc-session.ts';
+import type { CallResult } from './grpc-call.ts';
 import { etcdOperation, classifyResult } from './operations.ts';
 import { bytesField, message, numberField } from './protobuf.ts';
 

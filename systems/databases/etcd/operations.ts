@@ -2,7 +2,7 @@ import type { Op, Outcome } from '../../../core/event.ts';
 import type { Json } from '../../../core/json.ts';
 import type { IndeterminateReason } from '../../../core/reason.ts';
 import { encodeValue, encodeKey, decodeStoredValue } from '../../json-bytes.ts';
-import type { CallResult } from './grpc-session.ts';
+import type { CallResult } from './grpc-call.ts';
 import {
   type Call,
   casCall,

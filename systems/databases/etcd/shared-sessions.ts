@@ -1,5 +1,6 @@
 import type { Address } from '../../../core/cluster.ts';
-import { type GrpcSession, openGrpc } from './grpc-session.ts';
+import type { GrpcSession } from './grpc-session.ts';
+import { openLoadSession } from './http2/load-session.ts';
 
 /**
  * One connection per server, shared by all clients of a thread. Calls are separate HTTP/2 streams,
@@ -28,7 +29,7 @@ export function shareSessions(): SharedSessions {
       // The first caller reconnects, and the others wait for that connection.
       const current = sessions.get(key);
       if (current !== undefined && current !== known) return current;
-      const opening = openGrpc(address, timeoutMs);
+      const opening = openLoadSession(address, timeoutMs);
       sessions.set(key, opening);
       return opening;
     },
