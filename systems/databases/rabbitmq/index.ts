@@ -3,7 +3,7 @@ import { isPausable } from '../../../core/cluster.ts';
 import { defineSystem } from '../../custom/definition.ts';
 import type { Target } from '../../custom/peer.ts';
 import { defineProcedure, waitFor } from '../procedure.ts';
-import { type Rabbitmq, declareQuorumQueues, openRabbitmq, queues } from './queues.ts';
+import { type Rabbitmq, declareQuorumQueues, openSession, queues } from './queues.ts';
 import { rabbitmqEnvironment, rabbitmqFiles, rabbitmqStartCommand } from './start.ts';
 
 /** Longer than the peers' failure detection timeout. */
@@ -27,7 +27,7 @@ const split = defineProcedure({
     await target.node.kill();
     await target.node.start();
     await waitFor(`${target.id} to take clients`, async () => {
-      (await openRabbitmq(target)).close();
+      (await openSession(target)).close();
       return true;
     });
   },
@@ -61,7 +61,7 @@ export const rabbitmq = defineSystem<Rabbitmq>({
   async setup(nodes) {
     for (const node of nodes) {
       await waitFor(`${node.id} to be in the cluster`, async () => {
-        const connection = await openRabbitmq(node);
+        const connection = await openSession(node);
         const { channel } = connection;
         const asked =
           node.index === 0 ? channel.assertQueue('joined', {}) : channel.checkQueue('joined');

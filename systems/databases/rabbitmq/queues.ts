@@ -1,6 +1,7 @@
 import type { EventEmitter } from 'node:events';
 import type { Address } from '../../../core/cluster.ts';
-import type { ClientTarget, Operations } from '../../custom/operations.ts';
+import { type ClientTarget, DefiniteFailure, type Operations } from '../../custom/operations.ts';
+import { formatError } from '../../custom/outcomes.ts';
 import { awaitDelivery } from '../await-delivery.ts';
 import { loadLibrary } from '../library.ts';
 
@@ -29,17 +30,21 @@ interface Channel extends EventEmitter {
   ): void;
   get(name: string): Promise<false | { readonly content: Buffer }>;
   ack(message: unknown): void;
-  nack(message: unknown): void;
 }
 
-export interface Rabbitmq {
+interface Session {
   readonly channel: Channel;
   readonly declared: Set<string>;
   /** Destroys the socket, because a hung node would never complete the close handshake. */
   close(): void;
 }
 
-export async function openRabbitmq({ host, port }: Address): Promise<Rabbitmq> {
+/** A client's connection. It has no session between a failed `dequeue` and the next operation. */
+export interface Rabbitmq {
+  session: Session | null;
+}
+
+export async function openSession({ host, port }: Address): Promise<Session> {
   const closing = new AbortController();
   const url = `amqp://${user}:${user}@${host}:${port}`;
   const socket = { noDelay: true, timeout: 5000, signal: closing.signal };
@@ -53,11 +58,12 @@ export async function openRabbitmq({ host, port }: Address): Promise<Rabbitmq> {
 
 /** Persistent messages with publisher confirms, and consumers that acknowledge. */
 export const queues: Operations<Rabbitmq> = {
-  open: openRabbitmq,
-  close: (connection) => connection.close(),
+  open: async (node) => ({ session: await openSession(node) }),
+  close: closeSession,
   async enqueue({ key, value }, node) {
-    const { channel } = node.connection;
-    const name = await declareQueue(key, node);
+    const session = await ensureSession(node);
+    const { channel } = session;
+    const name = await declareQueue(session, key, node.settings);
     await new Promise<void>((resolve, reject) => {
       // An unroutable message is confirmed too, after it has been returned.
       channel.removeAllListeners('return');
@@ -69,12 +75,12 @@ export const queues: Operations<Rabbitmq> = {
     });
   },
   async dequeue({ key }, node) {
-    const { channel } = node.connection;
-    const next = declareQueue(key, node).then((name) => channel.get(name));
+    const session = await ensureSession(node);
+    const { channel } = session;
+    const next = declareQueue(session, key, node.settings).then((name) => channel.get(name));
     const message = await awaitDelivery(node.signal, next).catch((error: unknown) => {
-      // A late message would stay unacknowledged on this channel while it is open, and would appear
-      // lost.
-      next.then((late) => late !== false && channel.nack(late)).catch(() => undefined);
+      // The channel may be dead. If it is not, closing it returns a late message to its queue.
+      closeSession(node.connection);
       throw error;
     });
     if (message === false) return null;
@@ -82,6 +88,23 @@ export const queues: Operations<Rabbitmq> = {
     return JSON.parse(message.content.toString()) as unknown;
   },
 };
+
+async function ensureSession(node: ClientTarget<Rabbitmq>): Promise<Session> {
+  const { connection, signal } = node;
+  if (connection.session !== null) return connection.session;
+  const session = await openSession(node).catch((error: unknown) => {
+    throw new DefiniteFailure(`not connected: ${formatError(error)}`);
+  });
+  if (signal.aborted) session.close();
+  signal.throwIfAborted();
+  connection.session = session;
+  return session;
+}
+
+function closeSession(connection: Rabbitmq): void {
+  connection.session?.close();
+  connection.session = null;
+}
 
 /** The default of `--keys`. */
 const defaultQueueCount = 5;
@@ -91,27 +114,28 @@ const defaultQueueCount = 5;
  * declaration, RabbitMQ 3.10 can create the queue a second time and lose the first one's messages.
  */
 export async function declareQuorumQueues(node: Address): Promise<void> {
-  const connection = await openRabbitmq(node);
+  const session = await openSession(node);
   try {
     for (let key = 0; key < defaultQueueCount; key++) {
-      await declareQueue(String(key), { connection, settings: { queues: 'quorum' } });
+      await declareQueue(session, String(key), { queues: 'quorum' });
     }
   } finally {
-    connection.close();
+    session.close();
   }
 }
 
 async function declareQueue(
+  { channel, declared }: Session,
   key: string,
-  { connection, settings }: Pick<ClientTarget<Rabbitmq>, 'connection' | 'settings'>,
+  settings: ClientTarget<Rabbitmq>['settings'],
 ): Promise<string> {
   const name = `${settings.queues}-${key}`;
-  if (connection.declared.has(name)) return name;
+  if (declared.has(name)) return name;
   const type = settings.queues === 'quorum' ? 'quorum' : 'classic';
-  await connection.channel.assertQueue(name, {
+  await channel.assertQueue(name, {
     durable: true,
     arguments: { 'x-queue-type': type },
   });
-  connection.declared.add(name);
+  declared.add(name);
   return name;
 }
