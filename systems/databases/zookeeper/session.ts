@@ -83,6 +83,7 @@ export async function openSession(
   leaseMs: number,
   signal: AbortSignal,
 ): Promise<Session> {
+  signal.throwIfAborted();
   const socket = connect({ host, port, noDelay: true });
   const connection: Connection = {
     socket,
