@@ -1,4 +1,4 @@
-import type { Cluster, Network } from '../../core/cluster.ts';
+import type { Cluster, Network, Node } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { WorldOptions } from '../../core/system.ts';
 import type { Ports, PortsByNode } from './node-config.ts';
@@ -16,6 +16,11 @@ export interface ClusterNetwork extends AsyncDisposable {
   readonly dial: readonly Route[];
   /** Absent if the nodes share the host's network. */
   readonly namespaces?: ReadonlyMap<NodeId, NodeNamespace>;
+  /**
+   * Returns why the started nodes need proxies in place of this network, as a clause, or null.
+   * Absent if they cannot have proxies.
+   */
+  findObstacle?(nodes: readonly Pick<Node, 'id' | 'logs'>[]): Promise<string | null>;
   /** Leaves running what a kept cluster needs, and releases the rest. */
   abandon(): Promise<void>;
 }

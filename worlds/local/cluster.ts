@@ -8,6 +8,7 @@ import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';
 import { openDirectNetwork, startProxiedNetwork } from './links.ts';
 import { chooseNetworkMode } from './network-mode.ts';
 import { createNode } from './create-node.ts';
+import type { LocalNode } from './node.ts';
 import { dataDirOf, assignPorts } from './node-config.ts';
 import { reservePorts } from './ports.ts';
 import { detectBypasses } from './proxy-bypass.ts';
@@ -28,9 +29,26 @@ import { openData, unmountVolume } from './storage/volume.ts';
  * up when it is disposed, until `clean` removes it.
  */
 export async function startCluster(options: WorldOptions, stateDir: string): Promise<Cluster> {
-  const { nodes: ids, system, keep, workDir } = options;
-  expectSafeNames([options.runId, ...ids]);
+  expectSafeNames([options.runId, ...options.nodes]);
   await assertSupported(options);
+  try {
+    return await attemptStart(options, stateDir);
+  } catch (error) {
+    if (!(error instanceof ProxiesNeeded)) throw error;
+    return attemptStart(options, stateDir, error.message);
+  }
+}
+
+/** The nodes do not work in network namespaces. The message says why, as a clause. */
+class ProxiesNeeded extends Error {}
+
+/** With `fallbackReason`, the links go through proxies. */
+async function attemptStart(
+  options: WorldOptions,
+  stateDir: string,
+  fallbackReason?: string,
+): Promise<Cluster> {
+  const { nodes: ids, system, keep, workDir } = options;
   const mark = randomUUID();
   await using undo = new AsyncDisposableStack();
 
@@ -50,7 +68,9 @@ export async function startCluster(options: WorldOptions, stateDir: string): Pro
     onInvariantViolation: (brokenInvariant) => options.onInvariantViolation?.(brokenInvariant),
   });
   const folder = join(workDir, proxiesDirectory);
-  const links = undo.use(await startNetwork({ options, mark, folder, runFile, reserved }));
+  const links = undo.use(
+    await startNetwork({ options, mark, folder, runFile, reserved }, fallbackReason),
+  );
 
   const nodes = ids.map((id, at) =>
     createNode(id, { options, mark, links, runFile, exchange, data: data[at] }),
@@ -62,7 +82,7 @@ export async function startCluster(options: WorldOptions, stateDir: string): Pro
     }),
   );
   options.onProgress?.(`starting ${ids.join(', ')}`);
-  await settleAll(nodes.map((node) => node.start()));
+  await startNodes(nodes, links);
 
   const mayBypass = links.dial.length > 0 && system.launch.mayBypassProxies === true;
   const rest = undo.move();
@@ -86,8 +106,25 @@ export async function startCluster(options: WorldOptions, stateDir: string): Pro
   };
 }
 
-async function startNetwork(context: NetworkContext): Promise<ClusterNetwork> {
-  const mode = chooseNetworkMode(context.options, context.reserved);
+/** Rejects with `ProxiesNeeded` if the network does not suit the nodes, whether or not they started. */
+async function startNodes(nodes: readonly LocalNode[], links: ClusterNetwork): Promise<void> {
+  const started = settleAll(nodes.map((node) => node.start()));
+  await Promise.allSettled([started]);
+  const obstacle = (await links.findObstacle?.(nodes)) ?? null;
+  if (obstacle === null) return started;
+  // A launcher passes SIGTERM on to a server that SIGKILL would not reach.
+  await settleAll(nodes.map((node) => node.stop()));
+  throw new ProxiesNeeded(obstacle);
+}
+
+async function startNetwork(
+  context: NetworkContext,
+  fallbackReason: string | undefined,
+): Promise<ClusterNetwork> {
+  const mode =
+    fallbackReason === undefined
+      ? chooseNetworkMode(context.options, context.reserved)
+      : ({ kind: 'proxies', fallbackReason } as const);
   if (mode.kind !== 'direct') await createMarkedDirectory(context.folder, context.mark);
   switch (mode.kind) {
     case 'direct':

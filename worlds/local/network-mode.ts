@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { Launch, System, WorldOptions } from '../../core/system.ts';
+import { findLauncher } from './launchers.ts';
 import type { Addressing } from './namespaces/layout.ts';
 import {
   type NamespaceSupport,
@@ -24,9 +25,6 @@ type NetworkMode =
 
 const variable = 'DTEST_LOCAL_NETWORK';
 
-/** Programs that start the node elsewhere or as another user, and so outside its namespace. */
-const launchers = /(^|[\s/;&|(])(docker|docker-compose|podman|nerdctl|sudo|ssh|systemd-run)\s/;
-
 /** Returns whether network namespaces work on this machine and the user has not turned them off. */
 export function findNamespaceSupport(): NamespaceSupport {
   return readPreference() === 'proxies'
@@ -39,9 +37,13 @@ export function usesNamespaces({ launch }: System): boolean {
   return prefersNamespaces(launch) && findNamespaceSupport().tools !== undefined;
 }
 
-/** Returns why this machine gives the system proxies in place of network namespaces, as a clause. */
-export function explainProxyFallback({ launch }: System): string | undefined {
-  return prefersNamespaces(launch) ? findNamespaceSupport().reason : undefined;
+/** Whether a system that turns out not to work in these namespaces may be given proxies instead. */
+export function canFallBackToProxies({ launch }: System, addressing: Addressing): boolean {
+  return (
+    addressing === 'loopback' &&
+    launch.sharesAddresses !== true &&
+    readPreference() !== 'namespaces'
+  );
 }
 
 /** Chooses the simplest network that supports the system and its faults. Throws if there is none. */
@@ -87,9 +89,12 @@ function prefersNamespaces(launch: Launch): boolean {
   return launch.exchange === undefined && (mayBypassProxies || readPreference() === 'namespaces');
 }
 
-function findObstacle({ needsStreams }: WorldOptions, command: string): string | null {
+function findObstacle(
+  { needsStreams, system, workDir }: WorldOptions,
+  command: string,
+): string | null {
   if (needsStreams === true) return 'the fault congestion:drip needs proxies';
-  const launcher = launchers.exec(command)?.[2];
+  const launcher = findLauncher(command, system.launch.folder ?? workDir);
   if (launcher === undefined || readPreference() === 'namespaces') return null;
   return `${launcher} would start the nodes outside their network namespaces`;
 }

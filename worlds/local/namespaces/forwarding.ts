@@ -35,8 +35,12 @@ export interface Forwarding {
 
 /** The loopback addresses that people configure. Cluster subnets are outside this range. */
 const usualLoopback = '127.0.0.0/16';
-/** Unconnected UDP sockets from this port up belong to clients, and come and go. */
 const firstEphemeralPort = 32_768;
+
+/** Whether an unconnected UDP socket belongs to a client. Such sockets come and go. */
+export function isClientSocket({ protocol, port }: Port): boolean {
+  return protocol === 'udp' && port >= firstEphemeralPort;
+}
 
 /**
  * Decides where each port leads, so that separate namespaces behave like one machine: the host
@@ -71,7 +75,7 @@ function listServedPorts(node: NodeSockets, cluster: ClusterSockets): readonly P
   ];
   const isServed = (listener: Listener): boolean => {
     if (node.declared.has(listener.port)) return true;
-    if (listener.protocol === 'udp' && listener.port >= firstEphemeralPort) return false;
+    if (isClientSocket(listener)) return false;
     return cluster.addressing === 'per-node' || !rivals.some((each) => isSamePort(each, listener));
   };
   return removeDuplicates(node.listeners.filter(isServed));

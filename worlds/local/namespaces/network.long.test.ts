@@ -160,6 +160,20 @@ describe.skipIf(detectNamespaces().tools === undefined)('nodes in network namesp
     }
   });
 
+  it('are replaced with proxies if a node listens where its peers cannot reach it', async () => {
+    await using stage = await openStage();
+    const preload = `import { once } from 'node:events'; import { createServer } from 'node:net';
+      await once(createServer().listen(0, '127.0.0.2'), 'listening');`;
+    const NODE_OPTIONS = `--import=data:text/javascript,${encodeURIComponent(preload)}`;
+    const system = createDialers({ environment: () => ({ NODE_OPTIONS }) });
+    await using cluster = await stage.start({ nodes, system });
+    await waitForNodes(cluster);
+    expect(cluster.facts).toMatchObject({
+      network: 'proxies',
+      networkFallback: expect.stringContaining('of 127.0.0.2') as string,
+    });
+  });
+
   it('stay reachable in a kept cluster until it is cleaned', async () => {
     await using stage = await openStage();
     const cluster = await stage.start({ nodes, system: createDialers(), keep: true });

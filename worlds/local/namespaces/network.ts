@@ -1,6 +1,6 @@
 import { getServers } from 'node:dns';
 import { isIPv4 } from 'node:net';
-import { type Network, healthyLinks } from '../../../core/cluster.ts';
+import { type Network, type Node, healthyLinks } from '../../../core/cluster.ts';
 import type { NodeId } from '../../../core/node-id.ts';
 import { settleAll } from '../../../core/settle-all.ts';
 import type { WorldOptions } from '../../../core/system.ts';
@@ -8,6 +8,7 @@ import type { LinkEnd } from '../../links/link-end.ts';
 import { probePort } from '../../links/link-rules.ts';
 import { type PacketNetwork, createPacketNetwork } from '../../links/packet-network.ts';
 import type { ClusterNetwork, NetworkContext } from '../cluster-network.ts';
+import { canFallBackToProxies } from '../network-mode.ts';
 import { type PortsByNode, selectPorts } from '../node-config.ts';
 import { type Holder, startHolder } from './holder.ts';
 import {
@@ -17,6 +18,7 @@ import {
   buildNodeScript,
   chooseSubnet,
 } from './layout.ts';
+import { findNamespaceObstacle } from './obstacles.ts';
 import { type PortSync, type SyncedNode, startPortSync } from './port-sync.ts';
 import { startRelays } from './relays.ts';
 import { type NamespaceTools, createUnshareCommand, createUserCommand } from './support.ts';
@@ -89,6 +91,9 @@ export async function startNamespaces(
         },
       ]),
     ),
+    ...(canFallBackToProxies(options.system, addressing) && {
+      findObstacle: (started) => inspectStart(nodes, started, sync),
+    }),
     async abandon() {
       await sync.refresh();
       await sync[Symbol.asyncDispose]();
@@ -151,6 +156,20 @@ async function verifyLinks(
   const { mechanism: links } = await network.apply(healthyLinks);
   if (linkImpairments !== true) return { links };
   return { links, flaws: await network.impairmentMechanisms() };
+}
+
+async function inspectStart(
+  nodes: readonly SyncedNode[],
+  started: readonly Pick<Node, 'id' | 'logs'>[],
+  sync: PortSync,
+): Promise<string | null> {
+  await sync.refresh();
+  const described = nodes.map(async (node) => ({
+    ...node,
+    listeners: sync.getListeners(node.id),
+    log: (await started.find(({ id }) => id === node.id)?.logs()) ?? '',
+  }));
+  return findNamespaceObstacle(await Promise.all(described), sync.getListeners());
 }
 
 /** Makes link changes fail after forwarding has failed, so that the run ends with the real cause. */

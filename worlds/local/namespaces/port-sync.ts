@@ -13,6 +13,8 @@ import type { Relays } from './relays.ts';
 export interface PortSync extends AsyncDisposable {
   /** Looks at one node now. Default: at all nodes and the host. */
   refresh(node?: NodeId): Promise<void>;
+  /** Returns the listeners at the last refresh: of a node, or of other programs on the host. */
+  getListeners(node?: NodeId): readonly Listener[];
   /** Throws if a periodic refresh has failed, because clients may then have lost a node. */
   assertHealthy(): void;
 }
@@ -38,7 +40,8 @@ const refreshIntervalMs = 400;
 /** Starts to refresh periodically, until it is disposed. */
 export function startPortSync(options: PortSyncOptions): PortSync {
   const serialize = createSerializer();
-  const update = createUpdater(options);
+  const listeners = new Map<Shell, readonly Listener[]>();
+  const update = createUpdater(options, listeners);
   const stopped = new AbortController();
   const refresh = (node?: NodeId): Promise<void> =>
     serialize(async () => {
@@ -56,6 +59,8 @@ export function startPortSync(options: PortSyncOptions): PortSync {
   });
   return {
     refresh,
+    getListeners: (node) =>
+      listeners.get(options.nodes.find(({ id }) => id === node)?.shell ?? options.hostShell) ?? [],
     assertHealthy() {
       if (failure !== undefined) throw failure;
     },
@@ -66,13 +71,15 @@ export function startPortSync(options: PortSyncOptions): PortSync {
   };
 }
 
-function createUpdater(options: PortSyncOptions): (only?: NodeId) => Promise<void> {
+function createUpdater(
+  options: PortSyncOptions,
+  listeners: Map<Shell, readonly Listener[]>,
+): (only?: NodeId) => Promise<void> {
   const { addressing, hub, iptables, nodes, hostShell, relays, permanent } = options;
   const hostAddresses = Object.values(networkInterfaces())
     .flatMap((addresses) => addresses ?? [])
     .filter(({ family, internal }) => family === 'IPv4' && !internal)
     .map(({ address }) => address);
-  const listeners = new Map<Shell, readonly Listener[]>();
   const appliedScripts = new Map<Shell, string>();
   const readListeners = async (shell: Shell): Promise<void> => {
     const found = parseListeners(await shell.run(listenersScript));
