@@ -13,13 +13,13 @@ import { buildServiceImages } from './build.ts';
 import { createCompanion } from './companions.ts';
 import { createNetwork } from './create-network.ts';
 import { type Reach, detectReach } from './endpoint.ts';
-import type { Engine } from './engine.ts';
+import { type Engine, withAbortSignal } from './engine.ts';
 import { messageOf, settleAll } from './errors.ts';
 import { type ReadyImages, ensureImages, ensurePulled } from './images/index.ts';
 import { toLabels, resourceName } from './labels.ts';
 import { type PacketNetwork, createPacketNetwork } from '../worlds/links/packet-network.ts';
-import { planMounts } from './mount-plan.ts';
-import { type GetMounts, prepareMounts } from './mounts.ts';
+import { type MountPlan, planMounts } from './mount-plan.ts';
+import { prepareMounts } from './mounts.ts';
 import { joinNetwork } from './own-container.ts';
 import { type NodePlan, planNodes } from './node-plans.ts';
 import { type PodSpec, startHolder, dataVolumeName } from './node-containers.ts';
@@ -54,7 +54,9 @@ export async function startCluster(engine: Engine, options: WorldOptions): Promi
 }
 
 /** Builds or pulls the images of all nodes and companions. */
-async function prepareImages({ streams }: Engine, options: WorldOptions): Promise<ReadyImages> {
+async function prepareImages(engine: Engine, options: WorldOptions): Promise<ReadyImages> {
+  const { signal } = options;
+  const streams = signal === undefined ? engine.streams : withAbortSignal(engine.streams, signal);
   const report = options.onProgress ?? (() => undefined);
   const { launch } = options.system;
   const nodes = options.nodes.flatMap((id) => launch.container?.(id) ?? []);
@@ -88,7 +90,13 @@ async function bringUp(start: StartContext): Promise<Cluster> {
       plans.map(({ pod }) => pod),
     ),
   ]);
-  const getMounts = await prepareClusterMounts(start, plans);
+  const mountPlan = planClusterMounts(start, plans);
+  const getMounts = await prepareMounts(engine, mountPlan, {
+    helperImage: images.helper.reference,
+    labels: toLabels({ ...options, cluster }),
+    report: options.onProgress ?? (() => undefined),
+  });
+  const sharedMounts = needsStorage(options) ? mountPlan.unfaultedTargets : [];
   const network = createPacketNetwork(pods.map(({ holder }) => holder));
   const createNodeInPod = (plan: (typeof pods)[number]) =>
     createNode(engine.docker, {
@@ -128,6 +136,7 @@ async function bringUp(start: StartContext): Promise<Cluster> {
       subnet,
       reach: reach.kind,
       ...storageFacts([...disks.values()]),
+      ...(sharedMounts.length > 0 ? { sharedMounts: [...sharedMounts] } : {}),
       ...(options.linkFaults ? { links: await network.mechanism() } : {}),
       ...(options.linkImpairments === true ? { flaws: await network.impairmentMechanisms() } : {}),
     };
@@ -188,10 +197,10 @@ function getCompanionName({ runId, nodes }: WorldOptions, name: string): string 
   return resourceName(runId, isTaken ? `service-${name}` : name);
 }
 
-function prepareClusterMounts(
-  { engine, options, images, cluster }: StartContext,
+function planClusterMounts(
+  { options, cluster }: StartContext,
   plans: readonly (NodePlan & { readonly pod: PodSpec })[],
-): Promise<GetMounts> {
+): MountPlan {
   const nodes = plans.map(({ pod, image, container }) => ({
     name: pod.name,
     image,
@@ -205,15 +214,7 @@ function prepareClusterMounts(
       mounts,
     }),
   );
-  return prepareMounts(
-    engine,
-    planMounts([...nodes, ...companions], resourceName(options.runId, cluster)),
-    {
-      helperImage: images.helper.reference,
-      labels: toLabels({ ...options, cluster }),
-      report: options.onProgress ?? (() => undefined),
-    },
-  );
+  return planMounts([...nodes, ...companions], resourceName(options.runId, cluster));
 }
 
 async function createDisks(

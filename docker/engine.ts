@@ -42,6 +42,16 @@ export async function connectEngine(): Promise<Engine> {
   }
 }
 
+/** Returns a client whose requests and streams end when the signal aborts, which cancels a pull or a build. */
+export function withAbortSignal({ modem }: Docker, signal: AbortSignal): Docker {
+  const dial: typeof modem.dial = (request, callback) => {
+    const abortSignal = AbortSignal.any([signal, request.abortSignal ?? signal]);
+    modem.dial({ ...request, abortSignal }, callback);
+  };
+  const options = { modem: Object.assign(Object.create(modem) as typeof modem, { dial }) };
+  return new Docker(options as Docker.DockerOptions);
+}
+
 /** Explains a connection error to the user, with the remedy. */
 export function explainConnectError(error: unknown, host: string): string {
   const { code, message } = error as Partial<Record<'code' | 'message', string>>;

@@ -48,6 +48,8 @@ export interface MountPlan {
   readonly seeds: readonly Seed[];
   /** By the name of the owner. Every owner has an entry. */
   readonly mounts: ReadonlyMap<string, readonly PlannedMount[]>;
+  /** The paths at which nodes can write to a mount that disk faults do not affect. */
+  readonly unfaultedTargets: readonly string[];
 }
 
 /** The `wipe` command of `disk-tool.pl` empties directories with this prefix instead of removing them. */
@@ -125,7 +127,13 @@ export function planMounts(owners: readonly MountOwner[], volumePrefix: string):
   const mounts = new Map(
     owners.map((owner) => [owner.name, uses.filter((use) => use.owner === owner).map(plan)]),
   );
-  return { volumes: [...shared.values()].map(({ volume }) => volume), seeds, mounts };
+  const unfaulted = uses.filter((use) => !data.has(use) && mayHoldNodeData(use, uses));
+  return {
+    volumes: [...shared.values()].map(({ volume }) => volume),
+    seeds,
+    mounts,
+    unfaultedTargets: [...new Set(unfaulted.map(({ mount }) => mount.target))],
+  };
 }
 
 interface Use {
@@ -146,31 +154,34 @@ function resolveRealPath(path: string): string {
 }
 
 function isNodeData(use: Use, uses: readonly Use[]): boolean {
-  const { owner, mount } = use;
+  const { mount } = use;
+  if (!mayHoldNodeData(use, uses) || isProject(mount)) return false;
+  return !uses.some((other) => other !== use && overlaps(mount, other.mount));
+}
+
+/** Whether a node can write to a volume or a directory. */
+function mayHoldNodeData({ owner, mount }: Use, uses: readonly Use[]): boolean {
   if (owner.dataVolume === undefined || mount.readOnly) return false;
-  const others = uses.filter((other) => other !== use);
-  if (mount.kind === 'volume') {
-    // A volume such as /app/node_modules only hides a part of the source code that is mounted at /app.
-    const hidesSource = others.some(
-      (other) =>
-        other.owner === owner &&
-        isProject(other.mount) &&
-        mount.target === join(other.mount.target, 'node_modules'),
-    );
-    const isShared = others.some(
-      (other) =>
-        other.mount.kind === 'volume' && mount.name !== null && other.mount.name === mount.name,
-    );
-    return !hidesSource && !isShared;
-  }
-  if (!needsCopy(mount) || mount.containsProject) return false;
-  const isShared = others.some(
-    ({ mount: other }) =>
-      other.kind === 'bind' &&
-      !other.containsProject &&
-      (containsPath(other.source, mount.source) || containsPath(mount.source, other.source)),
+  if (mount.kind === 'bind')
+    return needsCopy(mount) && describeSource(mount.source).kind !== 'file';
+  // A volume such as /app/node_modules only hides a part of the source code that is mounted at /app.
+  return !uses.some(
+    (other) =>
+      other.owner === owner &&
+      isProject(other.mount) &&
+      mount.target === join(other.mount.target, 'node_modules'),
   );
-  return !isShared && describeSource(mount.source).kind !== 'file';
+}
+
+function overlaps(mount: Mount, other: Mount): boolean {
+  if (mount.kind === 'volume') {
+    return other.kind === 'volume' && mount.name !== null && other.name === mount.name;
+  }
+  return (
+    other.kind === 'bind' &&
+    !other.containsProject &&
+    (containsPath(other.source, mount.source) || containsPath(mount.source, other.source))
+  );
 }
 
 function isProject(mount: Mount): boolean {

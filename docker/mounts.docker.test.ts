@@ -95,6 +95,7 @@ it('disk faults hit the volumes and data directories of Compose nodes', async ()
     },
     'power',
   );
+  expect(cluster.facts.sharedMounts).toEqual(['/app']);
   expect(await shell('n2', 'cat /data/seed')).toBe('mine');
   expect(await shell('n3', 'ls /etc/apt')).toContain('apt.conf.d');
   expect(await shell('n3', 'ls -A /data')).toBe('');
@@ -115,5 +116,5 @@ it('disk faults hit the volumes and data directories of Compose nodes', async ()
     expect(await shell(node.id, 'ls -A /data')).toBe('');
   }
   expect(readdirSync(join(project, 'two'))).toEqual(['seed']);
-  expect.assertions(10);
+  expect.assertions(11);
 });

@@ -12,7 +12,7 @@ export interface PreparedMounts {
 }
 
 /** Returns the mounts of the container of that name. Throws if the plan does not include it. */
-export type GetMounts = (name: string) => PreparedMounts;
+type GetMounts = (name: string) => PreparedMounts;
 
 export interface MountOptions {
   readonly helperImage: string;

@@ -199,7 +199,7 @@ export async function checkRun(
     ...context,
     threads: availableParallelism(),
     others: createLogCheckers({ plan, system, execution, directory }),
-    unsupported: listUnsupported(plan, found),
+    unsupported: listUnsupported(plan, found, execution.facts),
     reads: workload.reads,
   });
   const counterexample = findCounterexample({ history: execution.history, results });

@@ -1,10 +1,14 @@
+import type { JsonObject } from '../../core/json.ts';
 import type { Plan } from '../../core/run.ts';
-import { explainProxyFallback } from '../../worlds/local/network-mode.ts';
 import type { Parts } from '../registry/parts.ts';
 import { whyFaultUnsupported } from '../worlds/compatibility.ts';
 
 /** Lists the default faults, operations and checks that a run does not include, with the reasons. */
-export function listUnsupported(plan: Plan, { system, workload }: Parts): string[] {
+export function listUnsupported(
+  plan: Plan,
+  { system, workload }: Parts,
+  facts: JsonObject,
+): string[] {
   const defaultFaults = plan.nodes === 1 ? ['kill'] : ['partition', 'kill'];
   const faults = defaultFaults.flatMap((fault) => {
     const obstacle = whyFaultUnsupported(system, fault, plan.world);
@@ -14,12 +18,15 @@ export function listUnsupported(plan: Plan, { system, workload }: Parts): string
       plan.nemesis.length > 0 && !plan.nemesis.some((name) => name.startsWith(fault));
     return fault === 'partition' && isOmitted ? 'partition (not requested)' : [];
   });
-  const hasPartitions =
-    plan.world === 'local' && plan.faults.some(({ kind }) => kind === 'partition');
-  const fallback = hasPartitions ? explainProxyFallback(system) : undefined;
-  if (fallback !== undefined) {
+  const { networkFallback, sharedMounts } = facts;
+  if (typeof networkFallback === 'string' && plan.faults.some(({ kind }) => kind === 'partition')) {
     faults.push(
-      `faults on UDP and on advertised addresses (links go through proxies, because ${fallback}; use --world docker)`,
+      `faults on UDP and on advertised addresses (links go through proxies, because ${networkFallback}; use --world docker)`,
+    );
+  }
+  if (Array.isArray(sharedMounts)) {
+    faults.push(
+      `disk faults on ${sharedMounts.map(String).join(', ')} (they miss mounts that services share; give each node its own volume for its data)`,
     );
   }
   // `rw` is the default workload only for a client that cannot run `register`.

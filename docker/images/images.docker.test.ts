@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { eventually } from '../../core/testing/eventually.ts';
+import { withAbortSignal } from '../engine.ts';
 import { startRegistry } from '../testing/registry.ts';
 import { buildImage, imageId, pullImage } from './pull-and-build.ts';
 import { ensureImages } from './index.ts';
@@ -124,6 +126,20 @@ describe('a build', () => {
   it('creates an image from the files', async () => {
     await build('ARG BASE\nFROM ${BASE}\nCOPY folder /folder\nRUN grep content /folder/file');
     expect(await imageId(docker, tag)).toMatch(/^sha256:/);
+  });
+
+  it('is cancelled by the abort signal of its client', async () => {
+    const { helper } = await ensureImages(docker, { kind: 'host' }, () => undefined);
+    const isBuilding = async () =>
+      (await docker.listContainers()).some(({ Command }) => Command.includes('sleep 4321'));
+    const interrupt = new AbortController();
+    const recipe = 'ARG BASE\nFROM ${BASE}\nRUN sleep 4321';
+    const request = { tag, recipe, base: helper.reference, files: [] };
+    const building = buildImage(withAbortSignal(docker, interrupt.signal), request);
+    await eventually('the step to run', isBuilding);
+    interrupt.abort();
+    await expect(building).rejects.toThrow('aborted');
+    await eventually('the step to end', async () => !(await isBuilding()));
   });
 
   it('that fails rejects with the end of its output, and leaves no container', async () => {
