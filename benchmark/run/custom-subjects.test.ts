@@ -1,5 +1,7 @@
-import { resolve } from 'node:path';
-import { expect, it } from 'vitest';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
 import { loadSubjects } from './custom-subjects.ts';
 import { parseSubjects } from './subjects.ts';
 
@@ -13,4 +15,32 @@ it('a custom system is benchmarked by its file, alongside other systems', async 
     ['small-kv', 'small-kv'],
     ['small-kv:reads=own', 'small-kv'],
   ]);
+});
+
+function writeSystemFiles(paths: readonly string[]): string[] {
+  const root = mkdtempSync(join(tmpdir(), 'dtest-checkouts-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  return paths.map((each) => {
+    const path = join(root, each);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, `export default { name: 'kv', command: 'kv', client: { read: () => 1 } };`);
+    return path;
+  });
+}
+
+it.each([
+  { paths: ['base/a.mjs', 'a.mjs'], names: ['kv-base', 'kv'] },
+  { paths: ['base/api/a.mjs', 'api/a.mjs'], names: ['kv-base', 'kv'] },
+  { paths: ['v1.2/api/a.mjs', 'Next/api/a.mjs'], names: ['kv-v1-2', 'kv-next'] },
+])('checkouts of one system are named after their directories: $names', async (each) => {
+  const files = writeSystemFiles(each.paths);
+  const { words, known } = await loadSubjects(files);
+  expect(words).toEqual(each.names);
+  expect(words.map((name) => known[name]?.file?.path)).toEqual(files);
+});
+
+it('two systems with the same name in one directory are rejected', async () => {
+  await expect(loadSubjects(writeSystemFiles(['a.mjs', 'b.mjs']))).rejects.toThrow(
+    'rename one of them',
+  );
 });

@@ -1,3 +1,4 @@
+import { dirname, sep } from 'node:path';
 import type { System } from '../../core/system.ts';
 import { UsageError } from '../../api/failure.ts';
 import { findSystem, isPath } from '../../api/registry/find-system.ts';
@@ -19,28 +20,50 @@ export interface LoadedSubjects {
  * those paths replaced by system names, and all known systems by name.
  */
 export async function loadSubjects(given: readonly string[]): Promise<LoadedSubjects> {
-  const custom = new Map<string, System>();
-  const words: string[] = [];
+  const loaded = new Map<string, System>();
   for (const arg of given) {
+    const [file = ''] = arg.split(':');
+    if (isPath(file)) loaded.set(file, await findSystem(file));
+  }
+  const custom = new Map<string, System>();
+  const words = given.map((arg) => {
     const [file = '', ...settings] = arg.split(':');
-    if (!isPath(file)) {
-      words.push(arg);
-      continue;
-    }
-    const system = await findSystem(file);
-    const same = custom.get(system.name);
+    const system = loaded.get(file);
+    if (system === undefined) return arg;
+    const name = chooseDistinctName(system, [...loaded.values()]);
+    const same = custom.get(name);
     if (same !== undefined && same.file?.path !== system.file?.path) {
       throw new UsageError(
-        `expected systems with different names, got "${system.name}" in ${same.file?.path ?? '?'} and in ${file}; rename one of them`,
+        `expected systems with different names or in different directories, got "${name}" in ${same.file?.path ?? '?'} and in ${file}; rename one of them`,
       );
     }
-    custom.set(system.name, system);
-    words.push([system.name, ...settings].join(':'));
-  }
+    custom.set(name, { ...system, name });
+    return [name, ...settings].join(':');
+  });
   const [first] = custom.values();
   return {
     words,
     known: { ...benchmarkableSystems, ...Object.fromEntries(custom) },
     custom: first,
   };
+}
+
+/**
+ * Tells several checkouts of one system apart by the directories that their paths do not share:
+ * `base/dtest.system.ts` and `dtest.system.ts` yield `kv-base` and `kv`.
+ */
+function chooseDistinctName(system: System, all: readonly System[]): string {
+  const listDirectories = ({ file }: System): string[] => dirname(file?.path ?? '').split(sep);
+  const own = listDirectories(system);
+  const paths = all.filter(({ name }) => name === system.name).map(listDirectories);
+  const start = countSharedItems(paths);
+  const end = countSharedItems(paths.map((path) => path.slice(start).reverse()));
+  const suffix = own.slice(start, own.length - end).join('-');
+  return [system.name, ...(suffix.toLowerCase().match(/[a-z\d]+/gu) ?? [])].join('-');
+}
+
+/** Returns the length of the longest common prefix of the lists. */
+function countSharedItems([first = [], ...others]: readonly (readonly string[])[]): number {
+  const at = first.findIndex((item, index) => others.some((other) => other[index] !== item));
+  return at < 0 ? first.length : at;
 }

@@ -28,7 +28,7 @@ export const benchOptions = {
     char: 'n',
     group: 'System',
     valueName: 'N,...',
-    description: 'Cluster sizes. Default: 3.',
+    description: 'Cluster sizes. Default: that of the system file, or 3.',
   },
   concurrency: {
     kind: 'several',

@@ -93,18 +93,25 @@ function assertRealTime(world: WorldName): void {
 const defaultNodes = 3;
 
 /**
- * Resolves the cluster sizes. The default is 3, or 1 if all systems are single-node or no-op
- * systems.
+ * Returns the cluster size that the system files agree on. Otherwise it is 3, or 1 if all systems
+ * are single-node or no-op systems.
  */
+function chooseDefaultNodes(systems: readonly System[]): number {
+  const custom = systems.filter(({ file }) => file !== undefined);
+  const [declared, ...others] = new Set(custom.map(({ traits }) => traits?.defaultNodes));
+  if (declared !== undefined && others.length === 0) return declared;
+  const isSmall = ({ name, traits: { maxNodes } = {} }: System): boolean =>
+    maxNodes === 1 || isNullSystem({ system: name });
+  return systems.every(isSmall) ? 1 : defaultNodes;
+}
+
 function parseNodeCounts(
   { nodes }: ResolvedBenchOptions,
   systems: readonly System[],
 ): readonly number[] {
-  const isSmall = ({ name, traits: { maxNodes } = {} }: System): boolean =>
-    maxNodes === 1 || isNullSystem({ system: name });
   const counts =
     nodes === undefined
-      ? [systems.every(isSmall) ? 1 : defaultNodes]
+      ? [chooseDefaultNodes(systems)]
       : parseIntegers(nodes, '--nodes', { min: 1, max: 49 });
   const max = Math.max(...counts);
   const small = systems.find(({ traits: { maxNodes = Infinity } = {} }) => maxNodes < max);

@@ -32,8 +32,18 @@ const short = {
   WORKLOADS: 'register',
   CLIENTS: '4',
   BENCH_TIME: '1s',
-  ROUNDS: '3',
+  BUDGET: '1s',
 };
+
+const systemFile = `import { defineSystem, http } from 'dtest';
+export default defineSystem({
+  name: 'files',
+  command: 'node server.js',
+  nodes: 1,
+  env: ({ host, port, dataDir }) => ({ HOST: host, PORT: port, DATA_DIR: dataDir }),
+  client: http({ read: 'GET /kv/{key} -> value', write: 'PUT /kv/{key} {"value": {value}}' }),
+});
+`;
 
 interface Step {
   readonly name?: string;
@@ -60,7 +70,12 @@ async function project(name: string): Promise<string> {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text, { mode });
   };
-  const manifest = { name, private: true, devDependencies: { dtest: 'file:dtest' } };
+  const manifest = {
+    name,
+    private: true,
+    type: 'module',
+    devDependencies: { dtest: 'file:dtest' },
+  };
   write('package.json', JSON.stringify(manifest));
   // The work tree as a package, so that npm ci has something to install and fetches nothing.
   write('dtest/package.json', JSON.stringify({ name: 'dtest', bin: 'dtest.js' }));
@@ -68,6 +83,8 @@ async function project(name: string): Promise<string> {
   write('dtest/dtest.js', `#!/usr/bin/env node\nrequire(${program});\n`, 0o755);
   // The seed is fixed, so that the results are deterministic.
   write('dtest.config.ts', 'export default { seed: 7 };\n');
+  write('server.js', readFileSync(join(root, 'examples/key-value/server.js'), 'utf8'));
+  write('dtest.system.ts', systemFile);
   write('.gitignore', 'node_modules\nstore\n');
   const run = execa({ cwd: folder });
   await run`npm install --package-lock-only --offline`;

@@ -1,4 +1,4 @@
-# Copy to .github/workflows/. Benchmarks the base commit and the pull request on the same machine,
+# Copy to .github/workflows/. Benchmarks the base commit and the pull request in alternating rounds,
 # and fails on a statistically significant regression.
 name: performance
 on: pull_request
@@ -8,16 +8,19 @@ permissions:
   pull-requests: write
 
 env:
-  SYSTEMS: raft
-  CLIENTS: 16,64
-  TIME: 10s
-  ROUNDS: 6
+  # Your system file, relative to the repository's root.
+  SYSTEM_FILE: dtest.system.ts
+  CLIENTS: 16
+  # The length of a round. Increase it if your service warms up slowly.
+  TIME: 3s
+  # After five rounds, dtest adds more within this total time while the gate is inconclusive.
+  BUDGET: 3m
   FAIL_ON: throughput<-10%,p99>+25%
 
 jobs:
   bench:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v6
         with:
@@ -28,22 +31,18 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
-      - name: Measure what the pull request starts from
+      # If your service needs a build, run it here in both checkouts.
+      - name: Check out the base commit
         run: |
           git worktree add --force base HEAD^
-          cd base
-          npm ci
-          # The pull request that adds dtest has no baseline.
-          if [ -e node_modules/.bin/dtest ]; then
-            GITHUB_ACTIONS=false node_modules/.bin/dtest bench $SYSTEMS --world local \
-              --concurrency "$CLIENTS" --time "$TIME" --rounds "$ROUNDS" --quiet
-          fi
-      - name: Measure the pull request, and compare
+          if [ -e "base/$SYSTEM_FILE" ]; then (cd base && npm ci); fi
+      - name: Benchmark both versions
         run: |
-          gate=()
-          if [ -e base/store ]; then gate=(--baseline base/store/latest --fail-on "$FAIL_ON"); fi
-          node_modules/.bin/dtest bench $SYSTEMS --world local --concurrency "$CLIENTS" --time "$TIME" \
-            --rounds "$ROUNDS" --junit junit.xml --markdown summary.md --quiet "${gate[@]}"
+          # The pull request that adds the system file has no baseline.
+          baseline=()
+          if [ -e "base/$SYSTEM_FILE" ]; then baseline=("base/$SYSTEM_FILE" --fail-on "$FAIL_ON"); fi
+          node_modules/.bin/dtest bench "${baseline[@]}" --system "./$SYSTEM_FILE" --world local --keys 100 \
+            --concurrency "$CLIENTS" --time "$TIME" --budget "$BUDGET" --junit junit.xml --markdown summary.md --quiet
       - name: Comment
         if: always() && hashFiles('summary.md') != ''
         env:

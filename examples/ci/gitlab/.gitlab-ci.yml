@@ -7,9 +7,11 @@ variables:
   TIME: 60s
   SEEDS: 1..8000
   TIME_LIMIT: 60m
-  CLIENTS: 16,64
-  BENCH_TIME: 10s
-  ROUNDS: '6'
+  # The system file that the job `performance` benchmarks, relative to the repository's root.
+  SYSTEM_FILE: dtest.system.ts
+  CLIENTS: '16'
+  BENCH_TIME: 3s
+  BUDGET: 3m
   FAIL_ON: throughput<-10%,p99>+25%
 
 workflow:
@@ -55,8 +57,8 @@ campaign result:
   script:
     - node_modules/.bin/dtest merge parts --junit junit.xml --markdown summary.md
 
-# Benchmarks the base commit and the merge request on the same
-# runner. This avoids a cache, which protected branches do not share.
+# Benchmarks the base commit and the merge request in alternating rounds.
+# If your service needs a build, run it in both checkouts.
 performance:
   extends: .dtest
   rules:
@@ -64,9 +66,8 @@ performance:
   variables:
     GIT_DEPTH: '0'
   script:
-    - bench=(node_modules/.bin/dtest bench "$SYSTEM" --world local --concurrency "$CLIENTS" --time "$BENCH_TIME" --rounds "$ROUNDS" --quiet)
     - git worktree add --force base "$CI_MERGE_REQUEST_DIFF_BASE_SHA"
-    # The merge request that adds dtest has no baseline.
-    - (cd base && npm ci && if [ -e node_modules/.bin/dtest ]; then "${bench[@]}"; fi)
-    - gate=(); if [ -e base/store ]; then gate=(--baseline base/store/latest --fail-on "$FAIL_ON"); fi
-    - '"${bench[@]}" --junit junit.xml --markdown summary.md "${gate[@]}"'
+    - if [ -e "base/$SYSTEM_FILE" ]; then (cd base && npm ci); fi
+    # The merge request that adds the system file has no baseline.
+    - baseline=(); if [ -e "base/$SYSTEM_FILE" ]; then baseline=("base/$SYSTEM_FILE" --fail-on "$FAIL_ON"); fi
+    - node_modules/.bin/dtest bench "${baseline[@]}" --system "./$SYSTEM_FILE" --world local --keys 100 --concurrency "$CLIENTS" --time "$BENCH_TIME" --budget "$BUDGET" --junit junit.xml --markdown summary.md --quiet
