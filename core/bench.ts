@@ -18,6 +18,8 @@ export interface Bench {
   readonly warmUpRule: string;
   /** Present if the number of rounds depended on the results, which needs wider intervals. */
   readonly isStaged?: true;
+  /** Absent from older benchmarks, which were not pinned. */
+  readonly pinning?: Pinning;
   readonly cells: readonly BenchCell[];
   /**
    * In execution order: round 1 of every cell, then round 2, and so on. Systems are interleaved.
@@ -31,6 +33,15 @@ export interface Bench {
   readonly objectives: readonly ObjectiveFound[];
   /** Versions, machine, image digests, mechanisms. */
   readonly facts: Readonly<Record<string, Json>>;
+}
+
+/** The separate CPUs of the load generator and the nodes, or the reason why they shared all. */
+export type Pinning = CpuAssignment | { readonly whyNot: string };
+
+/** Logical CPUs by their numbers, in ascending order. */
+export interface CpuAssignment {
+  readonly generatorCpus: readonly number[];
+  readonly nodeCpus: readonly number[];
 }
 
 /** One configuration: a combination of the values of all varied parameters. */
@@ -106,6 +117,11 @@ export interface BenchRound {
   readonly generator: GeneratorHealth;
   /** Costs per successful operation, from the nodes' counters. Null if the nodes have none. */
   readonly costs: OperationCosts | null;
+  /**
+   * The CPU time of all nodes per successful operation, in microseconds, as the operating system
+   * counts it. Null if the world cannot measure it or a node restarted. Absent from older benchmarks.
+   */
+  readonly serverCpuPerOperationUs?: number | null;
   /** In order of injection. */
   readonly faults: readonly FaultCost[];
   /** The verdict on the round's history, with its reason. */
@@ -206,7 +222,8 @@ export interface ObjectiveFound {
     readonly measuredMs: number;
     readonly met: boolean;
     /**
-     * Why the objective was missed despite a good measurement. Absent if the measurement decides.
+     * Why the objective was missed, if the measurement does not show it or the load generator
+     * limited it.
      */
     readonly why?: string;
   }[];

@@ -96,6 +96,8 @@ export interface SystemTraits {
   readonly isHttp?: boolean;
   /** Its clients choose the nodes themselves, so the node that served an operation is unknown. */
   readonly asksAllNodes?: boolean;
+  /** Its clients are separate programs, whose CPU usage the load generator cannot see. */
+  readonly hasClientProcesses?: boolean;
   /** Its tiers, if its nodes are not all alike. Every node belongs to exactly one. */
   readonly roles?: readonly Role[];
   /** Its data may outlive the cluster, for example in a database beside the nodes. */

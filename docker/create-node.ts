@@ -9,6 +9,7 @@ import { createProcessLimiter } from '../worlds/local/limits.ts';
 import type { DataAccess } from '../worlds/local/storage/disk-tool.ts';
 import { canSetWallClocks } from '../worlds/local/wall-clock.ts';
 import { type ContainerNode, createContainerNode } from './container-node.ts';
+import { createCpuControl } from './cpu-control.ts';
 import { surveyContainer } from './faketime-survey.ts';
 import { limitMemory } from './limits.ts';
 import type { PreparedMounts } from './mounts.ts';
@@ -72,7 +73,8 @@ export async function createNode(docker: Docker, spec: NodeSpec): Promise<Contai
   const storesData = async (): Promise<boolean> =>
     includesData(await listVolumeFiles(docker, pod), options, spec.place);
   const trials = createContainerTrials(docker, holder.container, node.container);
-  return addFaultControls({ ...node, limit, storesData, trials }, options, {
+  const cpu = createCpuControl(node.container);
+  return addFaultControls({ ...node, ...cpu, limit, storesData, trials }, options, {
     canPatch,
     isLinux: true,
     pids,

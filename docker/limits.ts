@@ -63,7 +63,8 @@ export async function tryMemoryLimit(container: Docker.Container): Promise<void>
   if (found === 0) throw new Error('it ignored the limit');
 }
 
-function readStats(container: Docker.Container): Promise<Docker.ContainerStats> {
+/** Reads the current counters of a container's control group. */
+export function readStats(container: Docker.Container): Promise<Docker.ContainerStats> {
   return container.stats({ stream: false, 'one-shot': true });
 }
 

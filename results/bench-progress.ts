@@ -8,6 +8,8 @@ export interface BenchProgressFile {
   readonly rounds: number;
   /** The current configuration, such as `raft n3 c64 r0.5 v16`. */
   readonly cell: string;
+  /** The same in words, such as `raft, 64 clients`. */
+  readonly cellLabel: string;
   /** One of `starting`, `loading`, `measuring` and `judging`. */
   readonly stage: string;
   /** Successful operations of the current round. */

@@ -83,13 +83,14 @@ function metricsByRound(rounds: readonly BenchRound[], lastRound: number): Round
 type RoundMetrics = Readonly<Record<string, number | null>>;
 
 function roundMetrics(round: BenchRound): RoundMetrics {
-  const { counts, measuredMs, latencies, costs } = round;
+  const { counts, measuredMs, latencies, costs, serverCpuPerOperationUs: cpuUs = null } = round;
   const perKind = Object.entries(latencies).map(([op, each]) => latencyMetrics(`${op}.`, [each]));
   return {
     throughput: (1000 * counts.ok) / measuredMs,
     ...latencyMetrics('', Object.values(latencies)),
     ...(Object.assign({}, ...perKind) as RoundMetrics),
     errors: errorPercent(round),
+    serverCpu: cpuUs === null ? null : cpuUs / 1000,
     ...faultMetrics(round),
     ...(costs ?? {}),
   };

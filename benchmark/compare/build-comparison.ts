@@ -89,6 +89,9 @@ function summarizeGates(gates: readonly GateOutcome[], kind: Comparison['kind'])
   if (empty.length > 0) return describe(empty, 'without data');
   const open = gates.filter(({ isInconclusive }) => isInconclusive);
   if (open.length === 0) return describe(gates, 'met');
+  if (open.some(({ isGeneratorLimited }) => isGeneratorLimited)) {
+    return `${describe(open, 'inconclusive')}; the load generator was the bottleneck, so use more --threads or cores, or less load`;
+  }
   const needed = open.map(({ roundsNeeded }) => roundsNeeded);
   return `${describe(open, 'inconclusive')}; ${formatRoundsNeeded(needed, kind)}`;
 }

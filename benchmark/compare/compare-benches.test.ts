@@ -87,8 +87,8 @@ describe('a comparison of benchmarks', () => {
     const two = saved(sampleBench({ seed: 5, clients: [16, 64] }), 'two');
     const three = saved(sampleBench({ seed: 5, clients: [256] }), 'three');
     expect(compareBenches([one, two], none).warnings).toEqual([
-      'only in one, so not compared: raft n3 c4 r0.5 v16',
-      'only in two, so not compared: raft n3 c64 r0.5 v16',
+      'only in one, so not compared: 4 clients',
+      'only in two, so not compared: 64 clients',
     ]);
     expect(() => compareBenches([one, three], none)).toThrow('in common');
     expect(() => compareBenches([one], none)).toThrow('two results to compare');

@@ -140,9 +140,14 @@ function benchDifferences(one: SavedBench, other: SavedBench): readonly string[]
     ...subjectDifferences(one.bench, other.bench),
     ...listFactDifferences(one.bench.facts, other.bench.facts),
     ...(one.bench.warmUpRule === other.bench.warmUpRule ? [] : ['the warm-up rule']),
+    ...(isPinned(one.bench) === isPinned(other.bench) ? [] : ['CPU pinning']),
   ];
   if (differing.length === 0) return [];
   return [`${other.label} differs from the baseline in ${differing.join(', ')}`];
+}
+
+function isPinned({ pinning }: Bench): boolean {
+  return pinning !== undefined && !('whyNot' in pinning);
 }
 
 function subjectDifferences(one: Bench, other: Bench): readonly string[] {

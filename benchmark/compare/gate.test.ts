@@ -4,7 +4,7 @@ import { evaluateGate, parseGates } from './gate.ts';
 import type { Side } from './sides.ts';
 
 /** Evaluates `p99>+10%` for cells in which the baseline always takes 10 ms. */
-function evaluate(cells: Record<string, number[]>, metric = 'p99') {
+function evaluate(cells: Record<string, number[]>, metric = 'p99', isGeneratorLimited = false) {
   const side = (label: string, pick: (values: number[]) => number[]): Side => ({
     label,
     paths: [],
@@ -17,6 +17,7 @@ function evaluate(cells: Record<string, number[]>, metric = 'p99') {
       key: name,
       rounds: { [metric]: pick(values) },
       caveats: [],
+      isGeneratorLimited,
     })),
   });
   const analyzed = compareSides(
@@ -74,6 +75,15 @@ describe('a gate', () => {
       expect(evaluate({ c64: [...values] })).toMatchObject({ outcome, isInconclusive });
     },
   );
+
+  it('is never met by a cell that the load generator limited, but can be missed', () => {
+    expect(evaluate({ c64: [10, 10, 10] }, 'p99', true)).toMatchObject({
+      isInconclusive: true,
+      isGeneratorLimited: true,
+      roundsNeeded: null,
+    });
+    expect(evaluate({ c64: [12, 12, 12] }, 'p99', true).outcome).toBe('missed');
+  });
 
   it('has no data if its metric was not measured', () => {
     expect(evaluate({ c64: [12, 12, 12] }, 'p50').outcome).toBe('nothing to judge');

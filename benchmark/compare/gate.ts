@@ -75,7 +75,8 @@ function assertReachable({ text, figure, limit }: Gate): void {
 
 /**
  * Evaluates a gate. It is missed only if the change exceeds the limit and is statistically
- * significant. Otherwise it is inconclusive, unless every interval rules out such a change.
+ * significant. Otherwise it is inconclusive, unless every interval rules out such a change. A cell
+ * that the load generator limited rules out nothing, because the limit may hide a regression.
  */
 export function evaluateGate(
   { text, figure, limit }: Gate,
@@ -102,11 +103,12 @@ export function evaluateGate(
   }
   const outcome = beyond.length > 0 ? 'not shown' : 'met';
   const open = matching.filter(
-    ({ interval }) => interval === null || !isWithin(interval, tolerance),
+    ({ row, interval }) =>
+      row.isGeneratorLimited === true || interval === null || !isWithin(interval, tolerance),
   );
   if (open.length === 0) return { text, outcome, isInconclusive: false, reasons: [] };
-  const needed = open.map(({ interval }) => {
-    if (interval === null) return null;
+  const needed = open.map(({ row, interval }) => {
+    if (interval === null || row.isGeneratorLimited === true) return null;
     const slack = measureSlack(interval, tolerance);
     return countRoundsNeeded(interval, slack < 0 ? Math.abs(interval.estimate) : slack);
   });
@@ -115,6 +117,7 @@ export function evaluateGate(
     outcome,
     isInconclusive: true,
     roundsNeeded: needed.includes(null) ? null : Math.max(...needed.map((each) => each ?? 0)),
+    ...(open.some(({ row }) => row.isGeneratorLimited) && { isGeneratorLimited: true }),
     reasons: open.map(({ row }) => formatChange(row)),
   };
 }

@@ -58,6 +58,7 @@ export const metricSpecs: Readonly<Record<string, MetricSpec>> = {
   },
   withoutService: latency('longest period without a success after a fault'),
   recovery: latency('time from a fault until throughput recovers to 90 %'),
+  serverCpu: cost('CPU time of all nodes per operation', 'ms'),
   messages: cost('messages between nodes per operation'),
   bytes: cost('bytes between nodes per operation', 'B'),
   fsyncs: cost('fsyncs per operation'),
@@ -76,6 +77,7 @@ export const defaultMetrics: readonly string[] = [
   'p50',
   'p99',
   'errors',
+  'serverCpu',
   'withoutService',
   'recovery',
 ];

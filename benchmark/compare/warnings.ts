@@ -43,7 +43,7 @@ function formatValue(value: Json | undefined): string {
 export function listCellWarnings(baseline: Side, candidate: Side): readonly string[] {
   const pairs = pairCells(baseline, candidate);
   const alone = (side: Side, paired: readonly string[]): string[] => {
-    const names = side.cells.filter(({ key }) => !paired.includes(key)).map(({ name }) => name);
+    const names = side.cells.filter(({ key }) => !paired.includes(key)).map(({ label }) => label);
     if (names.length === 0) return [];
     const shown = names.slice(0, 5).join('; ');
     const more = names.length > 5 ? ` and ${names.length - 5} more` : '';

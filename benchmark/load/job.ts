@@ -17,6 +17,8 @@ export interface LoadJob {
   readonly valueBytes: number;
   readonly timeoutMs: number;
   readonly seed: number;
+  /** The CPUs to which the load threads are pinned. Default: unchanged. */
+  readonly cpus?: readonly number[] | undefined;
   /** Directory for the journals, one file per thread. `null` keeps them in memory. */
   readonly journalDir: string | null;
 }

@@ -12,11 +12,13 @@ import { checkHashTable } from '../load/check/check-hash-table.ts';
 import { isHashTable } from '../load/key-operations.ts';
 import { type InjectedFault, measureFaultCost } from '../analysis/fault-cost.ts';
 import { detectWarmUpMs } from '../analysis/warm-up.ts';
+import type { CpuUsage } from './server-cpu.ts';
 
 /** The raw record of a round. Times are nanoseconds on the round's clock. */
 export interface RoundRecord {
   readonly generated: LoadOutput;
   readonly costs: OperationCosts | null;
+  readonly cpuUsage: CpuUsage | null;
   readonly events: readonly FaultEvent[];
   /** Start of the load. */
   readonly fromNs: number;
@@ -69,9 +71,18 @@ export async function analyzeRound(options: AnalyzeRoundOptions): Promise<BenchR
       isOpen: cell.load.kind === 'open',
     }),
     costs,
+    serverCpuPerOperationUs: computeCpuPerOperationUs(options),
     faults,
     verdict: await checkRound(options, measured.counts.ok, measured.commonestError),
   };
+}
+
+function computeCpuPerOperationUs({ cpuUsage, generated }: RoundRecord): number | null {
+  if (cpuUsage === null) return null;
+  const { fromNs, untilNs, cpuMs } = cpuUsage;
+  const lengthMs = (untilNs - fromNs) / 1e6;
+  const successes = listSuccessTimes(generated.columns, fromNs, 0).filter((ms) => ms <= lengthMs);
+  return successes.length === 0 ? null : Math.round((1e6 * cpuMs) / successes.length) / 1000;
 }
 
 function encoded(all: Readonly<Record<string, Latencies>>): Record<string, string> {

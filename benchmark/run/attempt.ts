@@ -81,6 +81,7 @@ async function measureOne(
   const measured = await measureRound(planned, fault, {
     system: lookUp('system', request.known, cell.system),
     generator: context.generator,
+    pinner: context.pinner,
     directory: context.directory,
     nextRunId: () => `${context.runId}-${++state.clustersStarted}`,
     roundMs,

@@ -56,7 +56,7 @@ describe('the baseline of a benchmark', () => {
       'a baseline of another shape',
       { baseline: 'bench-before' },
       { cells: sampleBench({ seed: 1, clients: [256] }).cells },
-      'also measured (raft n3 c16 r0.5 v16; raft n3 c64 r0.5 v16, …), got raft n3 c256',
+      'also measured (raft, 16 clients; raft, 64 clients, …; all with 3 nodes, 50 % reads, 16-byte values, no fault), got raft, 256 clients',
     ],
     ['an empty baseline', { baseline: 'bench-empty' }, {}, 'of which none was measured'],
   ])('rejects %s before measuring', async (_, given, other, why) => {

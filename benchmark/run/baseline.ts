@@ -4,6 +4,10 @@ import { buildOverlayCharts } from '../compare/comparison-charts.ts';
 import { listSubjects } from '../compare/bench-side.ts';
 import { minRounds } from '../compare/intervals.ts';
 import type { Bench } from '../../core/bench.ts';
+import {
+  describeSharedConditions,
+  describeSubjectCell,
+} from '../../reports/benchmark/cell-labels.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { renderComparisonPage } from '../../reports/comparison/page.ts';
 import { writeArtifacts } from '../../results/run-directory.ts';
@@ -84,7 +88,7 @@ export async function openBaseline(
 }
 
 /** Returns whether the systems can be ranked. A ranking would distract from failed or invalid rounds. */
-function hasComparableSubjects(bench: Bench): boolean {
+export function hasComparableSubjects(bench: Bench): boolean {
   const { rounds, objectives } = bench;
   if (hasBadRounds(bench)) return false;
   return rounds.length > 0 && objectives.length === 0 && listSubjects(bench).length > 1;
@@ -110,13 +114,12 @@ function assertComparable({ bench, label }: SavedBench, { cells }: PlannedBench)
   }
   if (cells.length === 0) return;
   if (haveCommonCell(bench, { ...bench, cells })) return;
-  const names = (all: Bench['cells']): string =>
-    all
-      .slice(0, 3)
-      .map(({ id }) => id)
-      .join('; ');
+  const names = (all: Bench['cells']): string => {
+    const first = all.slice(0, 3).map((cell) => describeSubjectCell(cell, all));
+    return `${first.join('; ')}, …; all with ${describeSharedConditions(all)}`;
+  };
   throw new UsageError(
-    `expected a cell that ${label} also measured (${names(bench.cells)}, …), got ${names(cells)}, …; ` +
+    `expected a cell that ${label} also measured (${names(bench.cells)}), got ${names(cells)}; ` +
       'use the same --concurrency, --nodes, --read-ratio, --value-size, --keys and --world',
   );
 }

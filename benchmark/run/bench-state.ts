@@ -11,6 +11,7 @@ import type { World } from '../../core/system.ts';
 import { warmUpRule } from '../analysis/warm-up.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { benchFile, writeJson } from '../../results/run-directory.ts';
+import type { Pinner } from './pinning.ts';
 import type { BenchProgress } from './progress.ts';
 import type { RenewableGenerator } from './renewable-generator.ts';
 import type { BenchRequest } from './request.ts';
@@ -20,6 +21,7 @@ export interface BenchContext {
   readonly request: BenchRequest;
   readonly world: World;
   readonly generator: RenewableGenerator;
+  readonly pinner: Pinner;
   readonly directory: string;
   readonly name: string;
   readonly runId: string;
@@ -67,6 +69,7 @@ export function buildBench(context: BenchContext, state: BenchState): Bench {
     seed: request.seed,
     warmUpRule,
     ...(request.budgetMs !== null && { isStaged: true }),
+    pinning: context.pinner.getPinning(),
     cells,
     rounds,
     objectives,

@@ -17,9 +17,10 @@ import type { ProgressOptions } from '../../api/progress-options.ts';
 import { removeLeftovers } from '../../api/worlds/clean-worlds.ts';
 import { type Baseline, openBaseline } from './baseline.ts';
 import { estimateDuration, formatHeading } from './estimate.ts';
-import { executeBench, planRounds } from './execute.ts';
+import { executeBench, listPlannedCells } from './execute.ts';
 import { omitEmpty } from './number-lists.ts';
 import { type ResolvedBenchOptions, benchOptions, quickPreset } from './options.ts';
+import { createPinner, planPinning } from './pinning.ts';
 import { type BenchStep, createBenchProgress } from './progress.ts';
 import { renderReport } from './render.ts';
 import { createRenewableGenerator } from './renewable-generator.ts';
@@ -58,7 +59,7 @@ export async function bench(call: BenchOptions = {}): Promise<BenchResult> {
   const options = applyPreset(given);
   const environment = await resolveEnvironment(options);
   const { subjects, rounds } = environment.request;
-  const cells = [...new Set(planRounds(environment.request).map(({ cell }) => cell))];
+  const cells = listPlannedCells(environment.request);
   const baseline = await openBaseline(options, { subjects: subjects.length, rounds, cells });
   const { measured, directory } = await measureAll(options, environment, {
     signal,
@@ -114,15 +115,19 @@ async function measureAll(
     onNote,
     directory: path,
     startedAt,
+    cells: listPlannedCells(request),
     rounds: estimate.rounds,
     expectedMs: estimate.roundMs,
     roundMs: computeRoundMs(request.timeMs),
     tally: () => generator.tally,
   });
+  const pinning =
+    options.pinning === 'off' ? { whyNot: '--pinning off' } : await planPinning(request, threads);
   const measured = await executeBench({
     request,
     world,
     generator,
+    pinner: createPinner(pinning),
     directory: path,
     name,
     command: formatBenchCommand(options, request),

@@ -1,4 +1,4 @@
-import type { Bench } from '../../core/bench.ts';
+import type { Bench, BenchCell } from '../../core/bench.ts';
 import { type PlannedRound, buildCells, scheduleRounds } from '../analysis/cells.ts';
 import { attemptRound } from './attempt.ts';
 import { BenchInterruptedError } from './measure.ts';
@@ -20,7 +20,7 @@ import {
 export async function executeBench(context: BenchContext): Promise<Bench> {
   const state = emptyState();
   const { request } = context;
-  state.cells.push(...new Set(planRounds(request).map(({ cell }) => cell)));
+  state.cells.push(...listPlannedCells(request));
   await saveBenchState(context, state);
   try {
     await measureStages(context, state);
@@ -58,10 +58,13 @@ async function measureStages(context: BenchContext, state: BenchState): Promise<
   }
 }
 
+/** Lists the cells of a benchmark, except those that a rate search adds. */
+export function listPlannedCells(request: BenchRequest): readonly BenchCell[] {
+  return buildCells({ ...request, faults: request.faults.map((fault) => fault?.name ?? null) });
+}
+
 /** Lists the rounds of all cells of a benchmark, in execution order. */
 export function planRounds(request: BenchRequest): readonly PlannedRound[] {
-  const { subjects, rounds, faults } = request;
-  const names = faults.map((fault) => fault?.name ?? null);
-  const cells = buildCells({ ...request, faults: names });
-  return scheduleRounds(cells, { subjects: subjects.length, rounds });
+  const { subjects, rounds } = request;
+  return scheduleRounds(listPlannedCells(request), { subjects: subjects.length, rounds });
 }

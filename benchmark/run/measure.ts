@@ -15,6 +15,7 @@ import type { LoadJob } from '../load/job.ts';
 import { withAdministration } from '../../runner/faults/administrator.ts';
 import type { PlannedRound } from '../analysis/cells.ts';
 import { type Statuses, computeOperationCosts } from '../analysis/node-costs.ts';
+import { minWarmUpFraction } from '../analysis/warm-up.ts';
 import { type FaultLoop, createFaultLoop } from '../../runner/faults/fault-loop.ts';
 import { observe } from '../../runner/observer.ts';
 import { waitForReadiness } from '../../runner/phases/readiness.ts';
@@ -24,12 +25,15 @@ import { ownerMark } from '../../api/owner.ts';
 import { realClock } from '../../api/real-clock.ts';
 import { faultsFile } from '../../results/op-log/round-history.ts';
 import { type RoundRecord, analyzeRound } from './analyze-round.ts';
+import type { Pinner } from './pinning.ts';
+import { measureCpuUsage } from './server-cpu.ts';
 
 /** Inputs shared by all rounds of a benchmark. */
 export interface MeasureContext {
   readonly world: World;
   readonly system: System;
   readonly generator: LoadGenerator;
+  readonly pinner: Pinner;
   /** The benchmark's directory. */
   readonly directory: string;
   /** Returns a unique run id for each cluster. */
@@ -102,6 +106,7 @@ export async function measureRound(
       timeoutMs: context.timeoutMs,
       nodes: addressesOf(listClientNodes(system, cluster.nodes)),
       seed: context.seed + round,
+      cpus: await context.pinner.pin(cluster.nodes),
       journalDir,
     };
     const record = await runLoad(cluster, { system, job, fault, context });
@@ -142,6 +147,7 @@ async function runLoad(cluster: Cluster, loadContext: LoadContext): Promise<Roun
   // The generator's threads use the same epoch as the recorder.
   const epochNs = process.hrtime.bigint() - BigInt(Math.round(recorder.nowNs()));
   const stop = (): void => generator.stop();
+  const ended = new AbortController();
   signal.addEventListener('abort', stop, { once: true });
   try {
     onStage('loading');
@@ -150,17 +156,26 @@ async function runLoad(cluster: Cluster, loadContext: LoadContext): Promise<Roun
     signal.throwIfAborted();
     onStage('measuring');
     const fromNs = recorder.nowNs() + headStartMs * 1e6;
-    const work = generator.go(fromNs, fromNs + roundMs * 1e6);
+    const untilNs = fromNs + roundMs * 1e6;
+    const work = generator.go(fromNs, untilNs);
+    const measuringCpu = measureCpuUsage(cluster.nodes, {
+      fromNs: fromNs + minWarmUpFraction * roundMs * 1e6,
+      untilNs,
+      nowNs: recorder.nowNs,
+      signal: ended.signal,
+    });
     const generated = await withFault(work, { cluster, system, fault, recorder, fromNs, signal });
     signal.throwIfAborted();
+    const cpuUsage = await measuringCpu;
     const after = await sampleStatuses(cluster, system);
     const costs = computeOperationCosts(before, after, countSuccesses(generated, fromNs));
     const events = [...recorder.history().events()].filter(isFaultEvent);
     if (events.length > 0 && job.journalDir !== null) {
       await writeJson(join(job.journalDir, faultsFile), events);
     }
-    return { generated, costs, events, fromNs, roundMs };
+    return { generated, costs, cpuUsage, events, fromNs, roundMs };
   } finally {
+    ended.abort();
     signal.removeEventListener('abort', stop);
   }
 }

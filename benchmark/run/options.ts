@@ -171,6 +171,14 @@ export const benchOptions = {
     group: 'Execution',
     description: 'Number of load generator threads. Default: a quarter of the cores.',
   },
+  pinning: {
+    kind: 'text',
+    values: ['auto', 'off'],
+    default: 'auto',
+    group: 'Execution',
+    description:
+      'Whether to pin the load generator and the nodes to separate cores if there are enough. Use off if other benchmarks share the machine.',
+  },
   baseline: {
     kind: 'text',
     group: 'Measurement',

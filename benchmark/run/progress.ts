@@ -1,3 +1,5 @@
+import type { BenchCell } from '../../core/bench.ts';
+import { describeSubjectCell } from '../../reports/benchmark/cell-labels.ts';
 import type { PlannedRound } from '../analysis/cells.ts';
 import type { BenchProgressFile } from '../../results/bench-progress.ts';
 import { startProgressFile } from '../../results/progress-file.ts';
@@ -31,6 +33,8 @@ export interface BenchProgressOptions extends Pick<
   /** The benchmark's directory. */
   readonly directory: string;
   readonly startedAt: string;
+  /** The planned cells. A label omits what they have in common. */
+  readonly cells: readonly BenchCell[];
   /** Expected number of rounds. A rate search may need fewer. */
   readonly rounds: number;
   /** Estimated time per round, used until a round has finished. */
@@ -84,7 +88,8 @@ export function createBenchProgress(options: BenchProgressOptions): BenchProgres
     failed(why) {
       const { planned } = now;
       if (planned !== null) {
-        onNote?.(`${planned.cell.id}, round ${planned.round} could not be measured: ${why}`);
+        const label = describeSubjectCell(planned.cell, options.cells);
+        onNote?.(`${label}, round ${planned.round} could not be measured: ${why}`);
       }
       finishRound();
     },
@@ -117,6 +122,7 @@ function currentStep(now: ProgressState, options: BenchProgressOptions): BenchSt
     done: now.done,
     rounds: now.rounds,
     cell: now.planned?.cell.id ?? '',
+    cellLabel: now.planned === null ? '' : describeSubjectCell(now.planned.cell, options.cells),
     stage: now.planned === null ? '' : now.stage,
     ok,
     errors,

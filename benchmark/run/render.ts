@@ -26,8 +26,12 @@ export async function renderReport(
   }
 }
 
-/** Compares the systems with the first one. Returns `null` for a single system. */
-function compareSubjects(bench: Bench, path: string, marginPercent?: number): Comparison | null {
+/** Compares the systems of a benchmark with the first one. Returns `null` for a single system. */
+export function compareSubjects(
+  bench: Bench,
+  path: string,
+  marginPercent?: number,
+): Comparison | null {
   const measured = new Set(bench.rounds.map(({ cell }) => cell));
   const cells = bench.cells.filter(({ id }) => measured.has(id));
   if (new Set(cells.map(({ subject }) => subject)).size < 2) return null;

@@ -1,4 +1,5 @@
 import type { BenchCell, ObjectiveFound } from '../../core/bench.ts';
+import { formatConditionsId } from '../../reports/benchmark/cell-labels.ts';
 import { type Subject, createCell } from '../analysis/cells.ts';
 import { type RateSearch, createRateSearch } from '../analysis/slo-search.ts';
 import { attemptRound, isSkipped } from './attempt.ts';
@@ -55,10 +56,9 @@ function toSearchResult(
   { subject, condition, search, tried }: Search,
   { threshold }: Objective,
 ): ObjectiveFound {
-  const { nodes, mix, valueBytes } = condition;
   return {
     subject: subject.name,
-    conditions: `n${nodes} ${mix.name} v${valueBytes}`,
+    conditions: formatConditionsId(condition),
     objective: threshold.text,
     rate: search.best,
     tried,

@@ -39,6 +39,7 @@ it('measures the cost of a fault in containers, and removes all of them', async 
   const [round] = (await savedBench()).rounds;
   expect(round?.verdict.valid).toBe('valid');
   expect(round?.costs?.fsyncs).toBeGreaterThan(0);
+  expect(round?.serverCpuPerOperationUs).toBeGreaterThan(1);
   const [fault] = round?.faults ?? [];
   expect(fault).toMatchObject({ kind: 'partition:isolate-leader' });
   // An election has to time out first.

@@ -53,6 +53,7 @@ it('the null system measures the load generator, and reports it as the bottlenec
   expect(cells.map(({ id }) => id)).toEqual(['null n1 c8 r0.5 v16']);
   expect(rounds[0]?.generator.limitedBy).toContain('busy for');
   expect(rounds[0]?.verdict.valid).toBe('valid');
+  expect(rounds[0]?.serverCpuPerOperationUs).toBeNull();
 });
 
 it('the single-threaded null system rejects several threads before anything is created', async () => {
@@ -73,6 +74,7 @@ it('two systems are interleaved, and every round is checked, counted and saved',
   for (const round of bench.rounds) {
     expect(round.verdict).toMatchObject({ valid: 'valid' });
     expect(round.costs?.messages).toBeGreaterThan(1);
+    expect(round.serverCpuPerOperationUs).toBeGreaterThan(1);
     const all = Object.values(round.latencies).map((each) => decodeLatencies(each).count);
     expect(all.reduce((sum, each) => sum + each, 0)).toBe(round.counts.ok);
     const inWindows = round.windows
@@ -110,7 +112,9 @@ it('a cluster that does not start is reported, skipped after two rounds, and doe
     [1, 2].map((round) => ['redis n1 c2 r0.5 v16', round]),
   );
   expect(failures![0]?.why).toContain('out of luck');
-  expect(stdout).toMatch(/✗ redis .*: 2 rounds could not be measured: expected n1 to start/u);
+  expect(stdout).toMatch(
+    /✗ redis, 2 clients: 2 rounds could not be measured: expected n1 to start/u,
+  );
   const kept = (name: string): Promise<string> => readFile(join(folder, name), 'utf8');
   expect(await kept('junit.xml')).toContain('errors="1"');
   expect(await kept('result.md')).toMatch(/^## ❌ not all was measured: .*, 2 of them failed/u);

@@ -3,15 +3,16 @@ import { count, formatRoughDuration } from '../../reports/format.ts';
 import type { ProgressLine } from '../shared/progress-line.ts';
 
 /**
- * Formats benchmark progress: `round 3/15 · raft n3 c16 r0.5 v16 · 4/13 s · 12,940 operations · 4
+ * Formats benchmark progress: `round 3/15 · raft, 16 clients · 4/13 s · 12,940 operations · 4
  * min left`.
  */
 export function describeBench(step: BenchStep): ProgressLine {
-  const { done, rounds, cell, stage, leftMs } = step;
-  const activity = stage === 'measuring' ? describeMeasurement(step) : stage;
+  const { done, rounds, cell, cellLabel, stage, leftMs } = step;
+  const activity =
+    stage === 'measuring' ? describeMeasurement(step) : stage.replace('judging', 'checking');
   const parts = [
     `round ${done + 1}/${rounds}`,
-    cell,
+    cellLabel,
     activity,
     `${formatRoughDuration(leftMs)} left`,
   ];

@@ -1,18 +1,24 @@
 import { formatWorld } from '../../core/cluster.ts';
 import { countErrors, sumReasons } from '../../core/errors.ts';
-import type { Bench, BenchCell, BenchRound, ObjectiveFound } from '../../core/bench.ts';
+import type { Bench, BenchRound, ObjectiveFound } from '../../core/bench.ts';
 import {
+  describeCellById,
+  describeSearch,
   describeSharedConditions,
-  describeSubjectCell,
 } from '../../reports/benchmark/cell-labels.ts';
-import { estimateMean } from '../../reports/benchmark/estimate.ts';
+import {
+  type MeasuredCell,
+  formatServerCpu,
+  summarizeCells,
+} from '../../reports/benchmark/cells.ts';
+import type { Estimate } from '../../reports/benchmark/estimate.ts';
+import { describePinning } from '../../reports/benchmark/pinning.ts';
 import { describeWeakConsistency } from '../../reports/benchmark/weak-consistency.ts';
 import { count, digits, duration, plural } from '../../reports/format.ts';
 import { oneLine } from '../../reports/markup/one-line.ts';
 import { formatErrors } from '../../reports/outcomes.ts';
 import { type Column, textTable } from '../../reports/text-table.ts';
 import { computeMean } from '../../benchmark/compare/intervals.ts';
-import { toRunStats } from '../../benchmark/run/objective.ts';
 
 /** The printed length of a round's error; `bench.json` has the full text. */
 const maxReasonLength = 500;
@@ -25,6 +31,7 @@ const columns: readonly Column[] = [
   { title: 'p99', right: true },
   { title: 'max', right: true },
   { title: 'errors', right: true },
+  { title: 'server CPU/op', right: true },
   { title: 'generator', right: true },
   { title: 'messages', right: true },
   { title: 'fsyncs', right: true },
@@ -42,13 +49,11 @@ export interface BenchOutcome {
 
 /** Formats a benchmark for the terminal: one row per cell, followed by notes. */
 export function formatBench(bench: Bench, { path, interrupted, problem }: BenchOutcome): string {
-  const measured = bench.cells
-    .map((cell) => ({ cell, rounds: bench.rounds.filter((round) => round.cell === cell.id) }))
-    .filter(({ rounds }) => rounds.length > 0);
-  const weaker = describeWeakConsistency(bench.rounds);
-  const rows = measured.map(({ cell, rounds }) =>
-    formatRow(describeSubjectCell(cell, bench.cells), rounds),
-  );
+  const measured = summarizeCells(bench)
+    .filter(({ rounds }) => rounds.length > 0)
+    .map((each) => ({ ...each, label: describeCellById(bench, each.cell.id) }));
+  const weaker = describeWeakConsistency(bench);
+  const rows = measured.map(formatRow);
   return [
     ...(interrupted ? [`ended early, after ${plural(bench.rounds.length, 'round')}`] : []),
     ...(rows.length === 0
@@ -56,10 +61,10 @@ export function formatBench(bench: Bench, { path, interrupted, problem }: BenchO
       : [describeSharedConditions(bench.cells), textTable(columns, rows)]),
     ...errorLines(measured),
     ...faultLines(measured),
-    ...bench.objectives.map(objectiveLine),
-    ...verdictLines(bench.rounds),
+    ...bench.objectives.map((objective) => objectiveLine(bench, objective)),
+    ...verdictLines(bench),
     ...(weaker === null ? [] : [weaker]),
-    ...limitLines(bench.rounds),
+    ...limitLines(measured),
     ...failureLines(bench),
     '',
     `saved      ${path}/bench.json`,
@@ -67,36 +72,42 @@ export function formatBench(bench: Bench, { path, interrupted, problem }: BenchO
     ...(typeof bench.facts.world === 'string'
       ? [`world      ${formatWorld(bench.facts.world)}`]
       : []),
+    ...(bench.pinning === undefined
+      ? []
+      : [`pinning    ${oneLine(describePinning(bench.pinning), 200)}`]),
     `reproduce  ${bench.command}`,
   ].join('\n');
 }
 
-function formatRow(label: string, rounds: readonly BenchRound[]): readonly string[] {
-  const stats = rounds.map(toRunStats);
-  const over = (of: (each: (typeof stats)[number]) => number): number => computeMean(stats.map(of));
-  const throughputs = stats.map(({ throughput }) => throughput);
+/** A measured cell with its description. */
+interface LabeledCell extends MeasuredCell {
+  readonly label: string;
+}
+
+function formatRow(measured: LabeledCell): readonly string[] {
+  const { label, rounds, throughput, p50Ms, p99Ms, latencies } = measured;
   const costs = rounds.flatMap((round) => (round.costs === null ? [] : [round.costs]));
   const errors = rounds.reduce((sum, round) => sum + countErrors(round), 0);
   return [
     label,
-    digits(computeMean(throughputs)),
-    formatMargin(throughputs),
-    duration(over(({ latencyMs }) => latencyMs.p50)),
-    duration(over(({ latencyMs }) => latencyMs.p99)),
-    duration(Math.max(...stats.map(({ latencyMs }) => latencyMs.max))),
+    digits(throughput?.mean ?? Number.NaN),
+    formatMargin(throughput),
+    duration(p50Ms?.mean ?? Number.NaN),
+    duration(p99Ms?.mean ?? Number.NaN),
+    duration(latencies?.maxMs ?? Number.NaN),
     count(errors),
+    formatServerCpu(measured),
     `${digits(100 * computeMean(rounds.map(({ generator }) => generator.cpuShare)))} %`,
-    costs.length === 0 ? '–' : digits(computeMean(costs.map(({ messages }) => messages))),
-    costs.length === 0 ? '–' : digits(computeMean(costs.map(({ fsyncs }) => fsyncs))),
+    digits(computeMean(costs.map(({ messages }) => messages))),
+    digits(computeMean(costs.map(({ fsyncs }) => fsyncs))),
     summarizeVerdicts(rounds),
   ];
 }
 
 /** Formats the half-width of the mean's confidence interval as a percentage of the mean. */
-function formatMargin(values: readonly number[]): string {
-  const estimate = estimateMean(values);
-  if (estimate?.high == null) return '–';
-  return `${digits((100 * (estimate.high - estimate.mean)) / estimate.mean)} %`;
+function formatMargin(estimate: Estimate | null): string {
+  if (estimate?.high == null || estimate.low === null || estimate.mean === 0) return '–';
+  return `${count(Math.ceil((50 * (estimate.high - estimate.low)) / estimate.mean))} %`;
 }
 
 function summarizeVerdicts(rounds: readonly BenchRound[]): string {
@@ -108,26 +119,21 @@ function summarizeVerdicts(rounds: readonly BenchRound[]): string {
   return [...counts].map(([valid, times]) => `${times} ${valid}`).join(', ');
 }
 
-interface CellRounds {
-  readonly cell: BenchCell;
-  readonly rounds: readonly BenchRound[];
-}
-
 /** Formats the error counts of each cell that had errors. */
-function errorLines(measured: readonly CellRounds[]): string[] {
-  return measured.flatMap(({ cell, rounds }) => {
+function errorLines(measured: readonly LabeledCell[]): string[] {
+  return measured.flatMap(({ label, rounds }) => {
     const sum = (of: 'ok' | 'fail' | 'info'): number =>
       rounds.reduce((total, { counts }) => total + counts[of], 0);
     const errors = formatErrors({
       counts: { ok: sum('ok'), fail: sum('fail'), info: sum('info') },
       reasons: sumReasons(rounds.map(({ reasons = {} }) => reasons)),
     });
-    return errors === '' ? [] : [`${cell.id}: ${errors}`];
+    return errors === '' ? [] : [`${label}: ${errors}`];
   });
 }
 
-function faultLines(measured: readonly CellRounds[]): string[] {
-  return measured.flatMap(({ cell, rounds }) => {
+function faultLines(measured: readonly LabeledCell[]): string[] {
+  return measured.flatMap(({ label, rounds }) => {
     const faults = rounds.flatMap((round) => round.faults);
     if (faults.length === 0) return [];
     const recoveryTimes = faults.flatMap(({ recoveredAfterMs }) =>
@@ -140,27 +146,28 @@ function faultLines(measured: readonly CellRounds[]): string[] {
     const without = computeMean(faults.map(({ withoutServiceMs }) => withoutServiceMs));
     const errors = computeMean(faults.map((fault) => fault.errors));
     return [
-      `${cell.id}: ${duration(without)} without service, ${recovered}, ${digits(errors)} errors`,
+      `${label}: ${duration(without)} without service, ${recovered}, ${digits(errors)} errors`,
     ];
   });
 }
 
-function verdictLines(rounds: readonly BenchRound[]): string[] {
-  const wrong = rounds.filter(({ verdict }) => verdict.valid !== 'valid');
+function verdictLines(bench: Bench): string[] {
+  const wrong = bench.rounds.filter(({ verdict }) => verdict.valid !== 'valid');
   const byReason = Map.groupBy(wrong, ({ verdict }) => `${verdict.valid}: ${verdict.reason}`);
   return [...byReason].map(([reason, all]) => {
     const [first] = all;
     const more = all.length > 1 ? ` and ${plural(all.length - 1, 'other round')}` : '';
-    return `${first?.cell ?? ''}, round ${first?.round ?? 0}${more}: ${reason}`;
+    return `${describeCellById(bench, first?.cell ?? '')}, round ${first?.round ?? 0}${more}: ${reason}`;
   });
 }
 
-function objectiveLine(objective: ObjectiveFound): string {
+function objectiveLine(bench: Bench, objective: ObjectiveFound): string {
   const { subject, objective: text, rate, tried } = objective;
   const found = rate === null ? 'at none of the rates' : `up to ${count(rate)} operations/s`;
   const rates = plural(new Set(tried.map((each) => each.rate)).size, 'rate');
-  const where = [subject, objective.conditions ?? ''].filter((each) => each !== '');
-  return `${where.join(' ')} meets ${text} ${found} (${rates} tried${explainMissedRate(tried)})`;
+  const conditions = describeSearch(bench, objective);
+  const where = conditions === '' ? subject : `${subject} (${conditions})`;
+  return `${where} meets ${text} ${found} (${rates} tried${explainMissedRate(tried)})`;
 }
 
 /** Explains why the lowest failing rate missed the objective, if the metric does not show it. */
@@ -176,16 +183,15 @@ function explainMissedRate(tried: ObjectiveFound['tried']): string {
 function failureLines(bench: Bench): string[] {
   return [...Map.groupBy(bench.failures ?? [], ({ cell }) => cell)].map(
     ([cell, all]) =>
-      `✗ ${cell}: ${plural(all.length, 'round')} could not be measured: ${oneLine(all[0]?.why ?? '', maxReasonLength)}`,
+      `✗ ${describeCellById(bench, cell)}: ${plural(all.length, 'round')} could not be measured: ${oneLine(all[0]?.why ?? '', maxReasonLength)}`,
   );
 }
 
 /** Warns about cells in which the load generator was the bottleneck. */
-function limitLines(rounds: readonly BenchRound[]): string[] {
-  const limited = rounds.filter(({ generator }) => generator.limitedBy !== null);
-  const byCell = Map.groupBy(limited, ({ cell }) => cell);
-  return [...byCell].map(
-    ([cell, all]) =>
-      `${cell}: limited by the generator in ${plural(all.length, 'round')}: ${all[0]?.generator.limitedBy ?? ''}`,
-  );
+function limitLines(measured: readonly LabeledCell[]): string[] {
+  return measured.flatMap(({ label, rounds, limitedBy }) => {
+    if (limitedBy === null) return [];
+    const limited = rounds.filter(({ generator }) => generator.limitedBy !== null);
+    return `${label}: limited by the generator in ${plural(limited.length, 'round')}: ${limitedBy}`;
+  });
 }

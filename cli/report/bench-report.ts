@@ -3,7 +3,10 @@ import { exitCodes } from '../../core/exit-codes.ts';
 import { readBench } from '../../benchmark/compare/command/sources.ts';
 import { openInBrowser } from '../shared/open-in-browser.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
-import { renderReport } from '../../benchmark/run/render.ts';
+import { hasComparableSubjects } from '../../benchmark/run/baseline.ts';
+import { formatComparison } from '../../reports/comparison/text.ts';
+import { wantsColor } from '../shared/color.ts';
+import { compareSubjects, renderReport } from '../../benchmark/run/render.ts';
 import { formatBench } from '../bench/result-text.ts';
 
 /** Regenerates the report of a saved benchmark from its measurements. */
@@ -14,7 +17,15 @@ export async function reportBench(
   const { bench } = await readBench(path);
   const problem = await renderReport(bench, { path });
   if (open && problem === null) await openInBrowser(join(path, 'bench-report.html'));
-  const text = formatBench(bench, { path, interrupted: false, problem });
+  const comparison = hasComparableSubjects(bench) ? compareSubjects(bench, path) : null;
+  const text = [
+    ...(comparison === null ? [] : [formatComparison(comparison, { color: wantsColor() })]),
+    formatBench(bench, { path, interrupted: false, problem }),
+  ].join('\n\n');
   const exitCode = problem === null ? exitCodes.valid : exitCodes.error;
-  return { text, json: { path, ...bench }, exitCode };
+  return {
+    text,
+    json: { path, ...bench, ...(comparison === null ? {} : { comparison }) },
+    exitCode,
+  };
 }

@@ -8,7 +8,8 @@ import { sampleBench } from '../testing/sample-bench.ts';
 import { unescaped } from '../testing/tags.ts';
 import { summarizeCells } from './cells.ts';
 import { buildBenchCharts } from './charts.ts';
-import { estimateMean, estimateMeanOnLogScale } from './estimate.ts';
+import { estimateGeometricMean, estimateMean } from './estimate.ts';
+import { mergeRoundLatencies } from './latencies.ts';
 import { renderBench } from './render-bench.ts';
 
 const bench = sampleBench({ clients: [1, 16, 64], faults: [null, 'kill'], nodes: [3, 5] });
@@ -24,12 +25,13 @@ async function pageFor(of: Bench, comparison: Comparison | null): Promise<string
 describe('benchmark charts', () => {
   it('include load curves, percentiles, time series and costs per group, and scaling', () => {
     const names = charts(bench).map(({ name }) => name);
-    expect(names.slice(0, 8)).toEqual([
+    expect(names.slice(0, 9)).toEqual([
       'throughput-p99-1',
       'throughput-median-1',
       'latency-distribution-1',
       'rate-over-time-1',
       'p99-over-time-1',
+      'server-cpu-1',
       'messages-1',
       'bytes-1',
       'fsyncs-1',
@@ -39,7 +41,7 @@ describe('benchmark charts', () => {
     expect(new Set(names).size).toBe(names.length);
   });
 
-  it('plot latency against throughput in order of load, with intervals', () => {
+  it('plot latency against throughput in order of load, with the range of the rounds', () => {
     const [curve] = charts(bench);
     const raft = curve!.series.find(({ label }) => label === 'raft')!;
     expect(raft.words).toEqual(['1', '16', '64']);
@@ -48,8 +50,9 @@ describe('benchmark charts', () => {
       ({ cell }) => cell.subject === 'raft' && cell.nodes === 3 && cell.fault === null,
     );
     expect(raft.x[0]).toBeCloseTo(cells[0]!.throughput!.mean, 0);
-    expect(raft.low![1]!).toBeLessThan(raft.y[1]!);
-    expect(raft.high![1]!).toBeGreaterThan(raft.y[1]!);
+    const p99s = cells[1]!.rounds.map((round) => mergeRoundLatencies([round])!.at(99));
+    expect(raft.low![1]).toBeCloseTo(Math.min(...p99s), 1);
+    expect(raft.high![1]).toBeCloseTo(Math.max(...p99s), 1);
   });
 
   it('mark points that the load generator limited', () => {
@@ -95,16 +98,16 @@ describe('an estimate', () => {
     expect([mean, low, high].map((each) => Number(each!.toFixed(2)))).toEqual([12, 7.03, 16.97]);
   });
 
-  it('on a log scale has the same mean and an interval above 0', () => {
-    const { mean, low, high } = estimateMeanOnLogScale([1, 10, 100])!;
-    expect(mean).toBeCloseTo(37);
+  it('of the geometric mean has an interval above 0, and allows zeros', () => {
+    const { mean, low, high } = estimateGeometricMean([1, 10, 100])!;
+    expect(mean).toBeCloseTo(10);
     expect(low).toBeGreaterThan(0);
-    expect(low! * high!).toBeCloseTo(37 ** 2);
-    expect(estimateMeanOnLogScale([1, 0])).toBeNull();
+    expect(low! * high!).toBeCloseTo(100);
+    expect(estimateGeometricMean([3, 0, 0])).toMatchObject({ mean: 1, low: 0 });
   });
 
   it('has no interval for two rounds, and is null for no rounds', () => {
-    expect(estimateMean([1, 2])).toEqual({ mean: 1.5, low: null, high: null });
+    expect(estimateMean([1, 2])).toEqual({ mean: 1.5, low: null, high: null, min: 1, max: 2 });
     expect(estimateMean([])).toBeNull();
   });
 });
@@ -130,6 +133,13 @@ describe('bench-report.html', () => {
     expect(places).toEqual([...places].sort((a, b) => a - b));
     expect(places[0]).toBeGreaterThan(0);
     expect(page).toMatch(/0\.7\d× \(0\.\d\d× to 0\.\d\d×\)/u);
+  });
+
+  it('shows server CPU time, or that it is not available, and no cell IDs', async () => {
+    const page = unescaped(await pageFor(few, compared(few)));
+    expect(page).toContain('<th scope="col">serverCpu</th>');
+    expect(page).toContain('not available');
+    expect(page).not.toMatch(/n3 c\d+/u);
   });
 
   it('shows the peak throughput of a single system', async () => {
@@ -187,7 +197,7 @@ it('the page names the cells that were valid without being linearizable', async 
   const weaker = { ...first!, verdict: { ...first!.verdict, isLinearizable: false as const } };
   const rounds = others.slice(0, 1);
   expect(await pageFor({ ...bench, rounds: [weaker, ...rounds] }, null)).toContain(
-    `1 of 2 rounds had stale or missing values, which a hash table allows: ${weaker.cell}`,
+    `1 of 2 rounds had stale or missing values, which a hash table allows: raft, 1 client, 3 nodes, no fault`,
   );
   expect(await pageFor({ ...bench, rounds }, null)).not.toContain('stale or missing values');
 });

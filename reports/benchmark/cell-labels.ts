@@ -1,4 +1,4 @@
-import type { BenchCell, Mix } from '../../core/bench.ts';
+import type { Bench, BenchCell, Mix, ObjectiveFound } from '../../core/bench.ts';
 import { count, digits, plural, rate } from '../format.ts';
 
 /**
@@ -17,6 +17,30 @@ export function describeCell(cell: BenchCell, all: readonly BenchCell[]): string
 /** Describes a cell in words, with its system: `raft, 64 clients, writes only`. */
 export function describeSubjectCell(cell: BenchCell, all: readonly BenchCell[]): string {
   return `${cell.subject}, ${describeCell(cell, all)}`;
+}
+
+/** Describes the cell with this ID in words, with its system. */
+export function describeCellById({ cells }: Pick<Bench, 'cells'>, id: string): string {
+  const cell = cells.find((each) => each.id === id);
+  return cell === undefined ? id : describeSubjectCell(cell, cells);
+}
+
+/** Formats the value of `ObjectiveFound.conditions`: `n3 r0.5 v16`. */
+export function formatConditionsId({
+  nodes,
+  mix,
+  valueBytes,
+}: Pick<BenchCell, 'nodes' | 'mix' | 'valueBytes'>): string {
+  return `n${nodes} ${mix.name} v${valueBytes}`;
+}
+
+/** Describes the conditions of a rate search in words: `3 nodes, 50 % reads, 16-byte values`. */
+export function describeSearch(
+  { cells }: Pick<Bench, 'cells'>,
+  { conditions = '' }: ObjectiveFound,
+): string {
+  const cell = cells.find((each) => formatConditionsId(each) === conditions);
+  return cell === undefined ? conditions : listConditions(cell).slice(0, -1).join(', ');
 }
 
 /** Describes the conditions that all cells share, such as `3 nodes, 128-byte values, no fault`. */

@@ -1,21 +1,22 @@
 import { formatWorld } from '../../core/cluster.ts';
 import { countErrors } from '../../core/errors.ts';
 import type { Bench, BenchCell, BenchRound, Load } from '../../core/bench.ts';
-import { count, plural, rate } from '../format.ts';
+import { count, duration, plural, rate } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import { describeMix } from './cell-labels.ts';
-import { type Estimate, estimateMean, estimateMeanOnLogScale } from './estimate.ts';
+import { type Estimate, estimateGeometricMean } from './estimate.ts';
 import { type Latencies, mergeRoundLatencies } from './latencies.ts';
 
-/** A cell with statistics over its rounds. */
+/** A cell with statistics over its rounds. The estimates are geometric means. */
 export interface MeasuredCell {
   readonly cell: BenchCell;
   readonly rounds: readonly BenchRound[];
   /** Successful operations per second. */
   readonly throughput: Estimate | null;
-  /** Geometric means over the rounds. */
   readonly p50Ms: Estimate | null;
   readonly p99Ms: Estimate | null;
+  /** CPU time of all nodes per operation, or `null` if no round measured it. */
+  readonly serverCpuMs: Estimate | null;
   /** Latencies of all rounds combined. */
   readonly latencies: Latencies | null;
   /**
@@ -48,7 +49,7 @@ export function summarizeCells(bench: Bench): readonly MeasuredCell[] {
 function measure(cell: BenchCell, rounds: readonly BenchRound[]): MeasuredCell {
   const each = rounds.map((round) => mergeRoundLatencies([round]));
   const over = (percentile: number): Estimate | null =>
-    estimateMeanOnLogScale(
+    estimateGeometricMean(
       each.flatMap((latencies) => (latencies === null ? [] : [latencies.at(percentile)])),
     );
   let all = 0;
@@ -65,12 +66,20 @@ function measure(cell: BenchCell, rounds: readonly BenchRound[]): MeasuredCell {
     p50Ms: over(50),
     p99Ms: over(99),
     latencies: mergeRoundLatencies(rounds),
-    throughput: estimateMean(
+    throughput: estimateGeometricMean(
       rounds.map(({ counts, measuredMs }) => (1000 * counts.ok) / measuredMs),
+    ),
+    serverCpuMs: estimateGeometricMean(
+      rounds.flatMap(({ serverCpuPerOperationUs: us = null }) => (us === null ? [] : us / 1000)),
     ),
     errorShare: errors / all,
     limitedBy: limited?.generator.limitedBy ?? null,
   };
+}
+
+/** Formats the mean server CPU time per operation, or `n/a`. */
+export function formatServerCpu({ serverCpuMs }: MeasuredCell): string {
+  return serverCpuMs === null ? 'n/a' : duration(serverCpuMs.mean);
 }
 
 /** Groups cells by all parameters except subject and load, in the benchmark's order. */

@@ -77,18 +77,13 @@ function throughputLatency(group: Group, number: number, markOf: MarkOf): ChartD
     const series = groupBySubject(group).map(([subject, cells]) =>
       buildCurve(subject, cells, { figure: metric, mark: markOf(subject) }),
     );
-    const drawn = series.flatMap(({ y }) => y.filter((each) => each !== null));
     const bounds = series.flatMap(({ low = [], high = [] }) => [...low, ...high]);
-    const values = [...drawn, ...bounds.filter((each) => each !== null)];
-    // Clip very wide intervals, so that they do not flatten the curves.
-    const range = computeLogRange(
-      Math.max(Math.min(...drawn) / 5, Math.min(...values)),
-      Math.min(Math.max(...drawn) * 5, Math.max(...values)),
-    );
+    const values = bounds.filter((each) => each !== null);
+    const range = computeLogRange(Math.min(...values), Math.max(...values));
     return {
       name: `throughput-${quantile}-${String(number)}`,
       title: `Throughput and ${quantile} latency as the load grows`,
-      subtitle: `${group.name}; hollow: limited by the load generator; error bars: 95 % confidence interval`,
+      subtitle: `${group.name}; ${explainMarks(series)}`,
       description: `${quantile} latency against throughput. ${describeCurves(group, metric)}`,
       xAxis: 'linear',
       xLabel: 'successful operations per second',
@@ -102,6 +97,15 @@ function throughputLatency(group: Group, number: number, markOf: MarkOf): ChartD
       faults: [],
     };
   });
+}
+
+/**
+ * Explains the marks of a chart. Its error bars show the range of the rounds, because a confidence
+ * interval of three rounds is several times as wide, and would flatten the curves.
+ */
+function explainMarks(series: readonly Series[]): string {
+  const hasHollow = series.some(({ limited = [] }) => limited.includes(true));
+  return `error bars: range of the rounds${hasHollow ? '; hollow: limited by the load generator' : ''}`;
 }
 
 type LatencyMetric = 'p50Ms' | 'p99Ms';
@@ -118,8 +122,8 @@ function buildCurve(
     drawn: 'line',
     x: values.map(({ throughput }) => roundValue(throughput?.mean ?? 0)),
     y: values.map((each) => roundValue(Math.max(0.001, each[metric]?.mean ?? 0))),
-    low: values.map((each) => boundOf(each[metric]?.low)),
-    high: values.map((each) => boundOf(each[metric]?.high)),
+    low: values.map((each) => boundOf(each[metric]?.min)),
+    high: values.map((each) => boundOf(each[metric]?.max)),
     names: values.map(({ cell, limitedBy }) =>
       limitedBy === null
         ? formatLoad(cell.load)
@@ -131,8 +135,8 @@ function buildCurve(
   };
 }
 
-function boundOf(value: number | null | undefined): number | null {
-  return value === null || value === undefined ? null : roundValue(Math.max(0.001, value));
+function boundOf(value: number | undefined): number | null {
+  return value === undefined ? null : roundValue(Math.max(0.001, value));
 }
 
 function describeCurves(group: Group, metric: LatencyMetric): string {
@@ -216,7 +220,7 @@ function scaling(measured: readonly MeasuredCell[], markOf: MarkOf): ChartDefini
       {
         name: `scaling-${String(at + 1)}`,
         title: 'Best throughput by number of nodes',
-        subtitle: `${first.name.replace(/, \d+ nodes/u, '')}; at the best load for each; hollow: limited by the load generator`,
+        subtitle: `${first.name.replace(/, \d+ nodes/u, '')}; at the best load for each; ${explainMarks(series)}`,
         description: `Best throughput by number of nodes: ${series.map(({ label, x, y }) => `${label} ${x.map((size, index) => `${Math.round(size)} nodes ${String(y[index])}/s`).join(', ')}`).join('; ')}.`,
         xAxis: 'whole',
         xLabel: 'nodes',
@@ -256,8 +260,8 @@ function bestBySize(
     drawn: 'line',
     x: best.map(({ cell }) => cell.nodes + aside),
     y: best.map(({ throughput }) => roundValue(throughput?.mean ?? 0)),
-    low: best.map(({ throughput }) => throughput?.low ?? null),
-    high: best.map(({ throughput }) => throughput?.high ?? null),
+    low: best.map(({ throughput }) => throughput?.min ?? null),
+    high: best.map(({ throughput }) => throughput?.max ?? null),
     names: best.map(({ cell }) => `${plural(cell.nodes, 'node')} at ${formatLoad(cell.load)}`),
     nameOf: best.map((_, at) => at),
     limited: best.map(({ limitedBy }) => limitedBy !== null),

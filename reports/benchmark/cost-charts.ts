@@ -1,4 +1,3 @@
-import type { OperationCosts } from '../../core/bench.ts';
 import { type ChartDefinition, type Series, roundValue } from '../charts/definition.ts';
 import { shorten } from '../markup/visible.ts';
 import { type Group, type MeasuredCell, formatLoad, loadSize, groupBySubject } from './cells.ts';
@@ -6,6 +5,7 @@ import { estimateMean } from './estimate.ts';
 import type { MarkOf } from './marks.ts';
 
 const metrics = [
+  { name: 'server-cpu', title: 'Server CPU time per operation', unit: 'µs' },
   { name: 'messages', title: 'Messages per operation', unit: 'messages' },
   { name: 'bytes', title: 'Bytes between nodes per operation', unit: 'bytes' },
   { name: 'fsyncs', title: 'fsyncs per operation', unit: 'fsyncs' },
@@ -13,13 +13,12 @@ const metrics = [
 
 /** Builds charts of the cluster-wide cost per operation at each load. */
 export function buildCostCharts(group: Group, number: number, markOf: MarkOf): ChartDefinition[] {
-  if (!group.cells.some(({ rounds }) => rounds.some(({ costs }) => costs !== null))) return [];
   const loads = new Map(
     [...group.cells]
       .sort((a, b) => loadSize(a.cell.load) - loadSize(b.cell.load))
       .map(({ cell }) => [loadSize(cell.load), formatLoad(cell.load)]),
   );
-  return metrics.map(({ name, title, unit }) => {
+  return metrics.flatMap(({ name, title, unit }): ChartDefinition | [] => {
     const series = groupBySubject(group).flatMap(([subject, cells]): Series[] => {
       const means = [...loads.keys()].map((load) => {
         const found = cells.find(({ cell }) => loadSize(cell.load) === load);
@@ -31,6 +30,7 @@ export function buildCostCharts(group: Group, number: number, markOf: MarkOf): C
         { label, mark: markOf(subject), drawn: 'bars', x: means.map((_, at) => at), y: means },
       ];
     });
+    if (series.length === 0) return [];
     const max = Math.max(0, ...series.flatMap(({ y }) => y.map((each) => each ?? 0)));
     return {
       name: `${name}-${String(number)}`,
@@ -52,7 +52,12 @@ export function buildCostCharts(group: Group, number: number, markOf: MarkOf): C
   });
 }
 
-function meanOf({ rounds }: MeasuredCell, name: keyof OperationCosts): number | null {
+function meanOf(
+  { rounds, serverCpuMs }: MeasuredCell,
+  name: (typeof metrics)[number]['name'],
+): number | null {
+  if (name === 'server-cpu')
+    return serverCpuMs === null ? null : roundValue(1000 * serverCpuMs.mean);
   const values = rounds.flatMap(({ costs }) => (costs === null ? [] : [costs[name]]));
   const estimate = estimateMean(values);
   return estimate === null ? null : roundValue(estimate.mean);

@@ -6,6 +6,9 @@ export interface Estimate {
   /** The bounds are `null` for fewer than three rounds. */
   readonly low: number | null;
   readonly high: number | null;
+  /** The extremes of the rounds. */
+  readonly min: number;
+  readonly max: number;
 }
 
 /**
@@ -16,22 +19,26 @@ export function estimateMean(values: readonly number[]): Estimate | null {
   const { length } = values;
   if (length === 0) return null;
   const mean = values.reduce((sum, each) => sum + each, 0) / length;
-  if (length < 3) return { mean, low: null, high: null };
+  const extremes = { min: Math.min(...values), max: Math.max(...values) };
+  if (length < 3) return { mean, low: null, high: null, ...extremes };
   const variance = values.reduce((sum, each) => sum + (each - mean) ** 2, 0) / (length - 1);
   const half = findCriticalValue(length - 1, 0.05) * Math.sqrt(variance / length);
-  return { mean, low: Math.max(0, mean - half), high: mean + half };
+  return { mean, low: mean - half, high: mean + half, ...extremes };
 }
 
 /**
- * Like `estimateMean`, for values that vary by factors, such as latencies. The interval is computed
- * on the logarithm of the mean (delta method), so it stays above 0. Returns `null` if there are no
- * values or any is not positive.
+ * Estimates the geometric mean, which comparisons use too. If a value is 0, it falls back to the
+ * arithmetic mean, as they do.
  */
-export function estimateMeanOnLogScale(values: readonly number[]): Estimate | null {
-  if (values.some((value) => !(value > 0))) return null;
-  const estimate = estimateMean(values);
-  if (estimate?.high == null) return estimate;
-  const { mean, high } = estimate;
-  const factor = Math.exp((high - mean) / mean);
-  return { mean, low: mean / factor, high: mean * factor };
+export function estimateGeometricMean(values: readonly number[]): Estimate | null {
+  const plain = estimateMean(values);
+  if (plain === null) return null;
+  if (plain.min <= 0) return { ...plain, low: plain.low === null ? null : Math.max(0, plain.low) };
+  const { mean, low, high } = estimateMean(values.map(Math.log)) ?? plain;
+  return {
+    ...plain,
+    mean: Math.exp(mean),
+    low: low === null ? null : Math.exp(low),
+    high: high === null ? null : Math.exp(high),
+  };
 }

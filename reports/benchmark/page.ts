@@ -2,7 +2,12 @@ import type { Bench } from '../../core/bench.ts';
 import { mergeValidity } from '../../core/verdict.ts';
 import type { ComparedMetric, Comparison } from '../comparison/comparison.ts';
 import { listFindings } from '../comparison/findings.ts';
-import { describeConfidence, formatRatio, markMetric } from '../comparison/format.ts';
+import {
+  describeConfidence,
+  describeRowCell,
+  formatRatio,
+  markMetric,
+} from '../comparison/format.ts';
 import { renderMark } from '../comparison/page.ts';
 import { renderRankingChart } from '../comparison/ranking-chart.ts';
 import { count, digits, duration, plural, rate } from '../format.ts';
@@ -12,9 +17,15 @@ import { renderPage } from '../page/frame.ts';
 import { factList } from '../page/facts.ts';
 import type { Estimate } from './estimate.ts';
 import { type MeasuredCell, summarizeCells, listSubjectNames } from './cells.ts';
-import { describeCell, describeSharedConditions, describeSubjectCell } from './cell-labels.ts';
+import {
+  describeCell,
+  describeCellById,
+  describeSharedConditions,
+  describeSubjectCell,
+} from './cell-labels.ts';
 import { chartSection } from './chart-section.ts';
 import type { BenchCharts } from './charts.ts';
+import { describePinning } from './pinning.ts';
 import {
   renderFaultCostSection,
   renderGeneratorSection,
@@ -83,8 +94,8 @@ function resultSection(
 <h1><span class="word value">${first?.sentence ?? 'Nothing was measured'}</span></h1>
 ${others.slice(0, 20).map((each) => markup`<p class="reason value">${each.sentence}</p>`)}
 ${comparison !== null && renderRankingChart(comparison)}
-${wrong === undefined && bench.rounds.length > 0 && markup`<p class="reason"><span class="mark good">✓ valid</span>: <span class="value">${clip(describeWeakConsistency(bench.rounds) ?? linearizable, 600)}.</span></p>`}
-${wrong !== undefined && markup`<p class="reason"><span class="mark bad">✗ ${wrong.verdict.valid}</span> <span class="value">not every round passed the check, so the metrics may be misleading: ${shorten(wrong.cell, 120)}, round ${wrong.round}: ${clip(wrong.verdict.reason, 400)}</span></p>`}
+${wrong === undefined && bench.rounds.length > 0 && markup`<p class="reason"><span class="mark good">✓ valid</span>: <span class="value">${clip(describeWeakConsistency(bench) ?? linearizable, 600)}.</span></p>`}
+${wrong !== undefined && markup`<p class="reason"><span class="mark bad">✗ ${wrong.verdict.valid}</span> <span class="value">not every round passed the check, so the metrics may be misleading: ${shorten(describeCellById(bench, wrong.cell), 120)}, round ${wrong.round}: ${clip(wrong.verdict.reason, 400)}</span></p>`}
 ${failureNotes(bench)}
 ${limited.length > 0 && markup`<p class="reason"><span class="mark unsure">△ limited by the load generator</span> in ${plural(limited.length, 'cell')}: those metrics reflect the generator rather than the system. They are marked △ in tables and hollow in charts.</p>`}
 <div class="command"><pre id="command"><code>${clip(bench.command, 4000)}</code></pre><button type="button" data-copy="#command" hidden>Copy</button></div>
@@ -98,7 +109,7 @@ function failureNotes(bench: Bench): Markup[] {
     .slice(0, 20)
     .map(
       ([cell, all]) =>
-        markup`<p class="reason"><span class="mark bad">✗ not measured</span>: <span class="value">${plural(all.length, 'round')} of ${shorten(cell, 120)}: ${clip(all[0]?.why ?? '', 400)}</span></p>`,
+        markup`<p class="reason"><span class="mark bad">✗ not measured</span>: <span class="value">${plural(all.length, 'round')} of ${shorten(describeCellById(bench, cell), 120)}: ${clip(all[0]?.why ?? '', 400)}</span></p>`,
     );
 }
 
@@ -130,13 +141,14 @@ function describePeaks(
 }
 
 /** The metrics shown as ratios. The others appear only in tables. */
-const ratioMetrics = ['throughput', 'p50', 'p99'] as const;
+const ratioMetrics = ['throughput', 'p50', 'p99', 'serverCpu'] as const;
 
 /** Renders each cell's ratios to the baseline, with confidence intervals. */
 function ratioSection({ things, rows }: Comparison): Markup {
   const [baseline] = things;
   const several = things.length > 2;
-  const wanted = new Set<string>(ratioMetrics);
+  const shown = ratioMetrics.filter((name) => rows.some(({ figure }) => figure === name));
+  const wanted = new Set<string>(shown);
   const cells = Map.groupBy(
     rows.filter(({ figure }) => wanted.has(figure)),
     ({ thing, cell }) => JSON.stringify([thing, cell]),
@@ -147,13 +159,13 @@ function ratioSection({ things, rows }: Comparison): Markup {
     return markup`<td><span class="nowrap">${formatRatio(row)}</span><br><span class="small">${renderMark(markMetric(row))}</span></td>`;
   };
   return markup`<section id="ratios"><h2>Ratios to ${shorten(baseline?.label ?? '', 60)}</h2>
-<p class="faint">The geometric mean of the ratios over the rounds, with its confidence interval. Higher throughput and lower latency are better.</p>
-<div class="scroll tall" tabindex="0"><table><thead><tr>${several && markup`<th scope="col">system</th>`}<th scope="col">measured</th>${ratioMetrics.map((each) => markup`<th scope="col">${each}</th>`)}</tr></thead><tbody>
+<p class="faint">The geometric mean of the ratios over the rounds, with its confidence interval. Higher throughput is better; for the other metrics, lower is better.</p>
+<div class="scroll tall" tabindex="0"><table><thead><tr>${several && markup`<th scope="col">system</th>`}<th scope="col">measured</th>${shown.map((each) => markup`<th scope="col">${each}</th>`)}</tr></thead><tbody>
 ${[...cells.values()]
   .slice(0, 300)
   .map(
     (group) =>
-      markup`<tr>${several && markup`<td class="value">${shorten(group[0]?.thing ?? '', 60)}</td>`}<th scope="row" class="value">${shorten(group[0]?.cellLabel ?? '', 120)}</th>${ratioMetrics.map((each) => figure(group, each))}</tr>`,
+      markup`<tr>${several && markup`<td class="value">${shorten(group[0]?.thing ?? '', 60)}</td>`}<th scope="row" class="value">${shorten(group[0] === undefined ? '' : describeRowCell(group[0]), 160)}</th>${shown.map((each) => figure(group, each))}</tr>`,
   )}</tbody></table></div></section>`;
 }
 
@@ -163,13 +175,23 @@ const maxCells = 1000;
 function cellSection(measured: readonly MeasuredCell[]): Markup {
   const cells = measured.map(({ cell }) => cell);
   const rows = measured.slice(0, maxCells).map((each) => {
-    const { cell, rounds, throughput, p50Ms, p99Ms, latencies, errorShare, limitedBy } = each;
-    return markup`<tr><th scope="row" class="value">${shorten(describeSubjectCell(cell, cells), 120)}${limitedBy !== null && markup` <span class="mark unsure" title="${shorten(limitedBy, 200)}">△</span>`}</th><td class="number">${interval(throughput, rate)}</td><td class="number">${interval(p50Ms, duration)}</td><td class="number">${interval(p99Ms, duration)}</td><td class="number">${duration(latencies?.at(99.9) ?? Number.NaN)}</td><td class="number">${duration(latencies?.maxMs ?? Number.NaN)}</td><td class="number">${digits(100 * errorShare)} %</td><td class="number">${count(rounds.length)}</td></tr>
+    const {
+      cell,
+      rounds,
+      throughput,
+      p50Ms,
+      p99Ms,
+      serverCpuMs,
+      latencies,
+      errorShare,
+      limitedBy,
+    } = each;
+    return markup`<tr><th scope="row" class="value">${shorten(describeSubjectCell(cell, cells), 120)}${limitedBy !== null && markup` <span class="mark unsure" title="${shorten(limitedBy, 200)}">△</span>`}</th><td class="number">${interval(throughput, rate)}</td><td class="number">${interval(p50Ms, duration)}</td><td class="number">${interval(p99Ms, duration)}</td><td class="number">${duration(latencies?.at(99.9) ?? Number.NaN)}</td><td class="number">${duration(latencies?.maxMs ?? Number.NaN)}</td><td class="number">${digits(100 * errorShare)} %</td><td class="number">${serverCpuMs === null ? 'not available' : interval(serverCpuMs, duration)}</td><td class="number">${count(rounds.length)}</td></tr>
 `;
   });
-  const head = ['throughput', 'p50', 'p99', 'p99.9', 'max', 'errors', 'rounds'];
+  const head = ['throughput', 'p50', 'p99', 'p99.9', 'max', 'errors', 'server CPU', 'rounds'];
   return markup`<section id="cells"><h2>Metrics</h2>
-<p class="faint">Means over the rounds, with 95 % confidence intervals. p99.9 and max cover all rounds combined. △ marks cells that the load generator limited.</p>
+<p class="faint">Geometric means over the rounds, with 95 % confidence intervals. p99.9 and max cover all rounds combined. Server CPU is the CPU time of all nodes per successful operation. △ marks cells that the load generator limited.</p>
 <div class="scroll tall" tabindex="0"><table><thead><tr><th scope="col">cell</th>${head.map((each) => markup`<th scope="col" class="number">${each}</th>`)}</tr></thead><tbody>
 ${rows}</tbody></table></div>${measured.length > maxCells && markup`<p class="small faint">The first ${count(maxCells)} of ${count(measured.length)} cells.</p>`}</section>`;
 }
@@ -189,8 +211,9 @@ function comparisonSection(comparison: Comparison): Markup {
 ${warnings.length > 0 && markup`<ul>${warnings.slice(0, 100).map((each) => markup`<li class="value">${clip(each, 1000)}</li>`)}</ul>`}</section>`;
 }
 
-function factSection({ warmUpRule, seed, facts }: Bench): Markup {
+function factSection({ warmUpRule, seed, facts, pinning }: Bench): Markup {
   return markup`<section id="facts"><h2>Method</h2>
 <p>Warm-up: <span class="value">${clip(warmUpRule, 1000)}</span>. Systems were interleaved round by round, so that machine drift affects all equally. Latency is measured from the time an operation was due.</p>
+${pinning !== undefined && markup`<p>CPU pinning: <span class="value">${clip(describePinning(pinning), 300)}</span>.</p>`}
 <details><summary>Facts</summary>${factList({ seed, ...facts })}</details></section>`;
 }

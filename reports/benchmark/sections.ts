@@ -2,20 +2,21 @@ import type { Bench, GeneratorHealth } from '../../core/bench.ts';
 import { count, digits, duration, rate } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip, shorten } from '../markup/visible.ts';
-import { describeSubjectCell } from './cell-labels.ts';
+import { describeSearch, describeSubjectCell } from './cell-labels.ts';
 import type { MeasuredCell } from './cells.ts';
 
 type Tried = Bench['objectives'][number]['tried'][number];
 
 /** Renders the highest rate that met each objective. Returns `null` if there are no objectives. */
-export function renderObjectiveSection({ objectives }: Bench): Markup | null {
+export function renderObjectiveSection(bench: Bench): Markup | null {
+  const { objectives } = bench;
   if (objectives.length === 0) return null;
   return markup`<section id="objectives"><h2>Highest rate within an objective</h2>
 <p class="faint">The highest rate of an open loop at which the objective was still met, found by search.</p>
 <div class="scroll narrow"><table><thead><tr><th scope="col">system</th><th scope="col">measured</th><th scope="col">objective</th><th scope="col" class="number">highest rate</th><th scope="col">tried</th></tr></thead><tbody>
 ${objectives.slice(0, 200).map((found) => {
   const { subject, objective, rate: highest, tried } = found;
-  return markup`<tr><th scope="row" class="value">${shorten(subject, 60)}</th><td class="value">${shorten(found.conditions ?? '', 60)}</td><td><code>${clip(objective, 200)}</code></td><td class="number">${highest === null ? markup`<span class="mark bad">✗ no rate met it</span>` : rate(highest)}</td><td class="value">${tried
+  return markup`<tr><th scope="row" class="value">${shorten(subject, 60)}</th><td class="value">${shorten(describeSearch(bench, found), 60)}</td><td><code>${clip(objective, 200)}</code></td><td class="number">${highest === null ? markup`<span class="mark bad">✗ no rate met it</span>` : rate(highest)}</td><td class="value">${tried
     .slice(0, 40)
     .map(triedText)
     .join(', ')}</td></tr>`;

@@ -1,9 +1,11 @@
-import type { BenchRound } from '../../core/bench.ts';
+import type { Bench } from '../../core/bench.ts';
+import { describeCellById } from './cell-labels.ts';
 
 /** Returns a warning if hash table rounds were valid but not linearizable, otherwise `null`. */
-export function describeWeakConsistency(rounds: readonly BenchRound[]): string | null {
+export function describeWeakConsistency(bench: Bench): string | null {
+  const { rounds } = bench;
   const weaker = rounds.filter(({ verdict }) => verdict.isLinearizable === false);
   if (weaker.length === 0) return null;
-  const cells = [...new Set(weaker.map(({ cell }) => cell))];
+  const cells = [...new Set(weaker.map(({ cell }) => describeCellById(bench, cell)))];
   return `${weaker.length} of ${rounds.length} rounds had stale or missing values, which a hash table allows: ${cells.join('; ')}`;
 }

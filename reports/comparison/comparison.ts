@@ -94,6 +94,8 @@ export interface GateOutcome {
   readonly isInconclusive: boolean;
   /** For an inconclusive gate with data, as in `ComparedMetric`. */
   readonly roundsNeeded?: number | null;
+  /** Present if the gate is inconclusive because the load generator limited a cell. */
+  readonly isGeneratorLimited?: true;
   /** Descriptions of the metrics that decided the outcome. */
   readonly reasons: readonly string[];
 }

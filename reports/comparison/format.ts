@@ -48,9 +48,30 @@ export function formatInterval(change: Change | null): string {
 /** Larger bounds are shown as "over +999 %", because they are uninformative. */
 const maxPercent = 999;
 
+/** Describes the cell of a row, and says so if the load generator limited it. Empty for runs. */
+export function describeRowCell({ cellLabel, isGeneratorLimited }: ComparedMetric): string {
+  const label = shorten(cellLabel, 120);
+  return isGeneratorLimited ? `${label}, limited by the load generator` : label;
+}
+
+/** The titles of the numeric columns of a comparison's table. */
+export const numberColumns = ['before', 'after', 'change', 'interval', 'rounds'] as const;
+
+/** Formats the numbers of a row, in the order of `numberColumns`. */
+export function formatRowNumbers(row: ComparedMetric): readonly string[] {
+  const { baseline, candidate } = row.rounds;
+  return [
+    formatMetric(row.baseline, row.unit),
+    formatMetric(row.candidate, row.unit),
+    formatEstimate(row.change),
+    formatInterval(row.change),
+    baseline === candidate ? String(baseline) : `${baseline}/${candidate}`,
+  ];
+}
+
 /** Formats the change of one metric: `p99, 64 clients: 12 ms → 15 ms, +25 % (+18 … +33 %)`. */
 export function formatChange(row: ComparedMetric): string {
-  const where = shorten(row.cell === '' ? row.thing : row.cellLabel, 120);
+  const where = row.cell === '' ? shorten(row.thing, 120) : describeRowCell(row);
   const values = `${formatMetric(row.baseline, row.unit)} → ${formatMetric(row.candidate, row.unit)}`;
   return `${row.figure}, ${where}: ${values}, ${formatEstimate(row.change)} (${formatInterval(row.change)})`;
 }

@@ -1,14 +1,13 @@
 import { cell, table } from '../markup/markdown-text.ts';
 import type { Comparison, ComparedMetric } from './comparison.ts';
-import { formatRounds } from './text.ts';
 import { chooseTone, listOtherFindings } from './findings.ts';
 import {
   describeConfidence,
-  formatEstimate,
-  formatInterval,
-  formatMetric,
+  describeRowCell,
+  formatRowNumbers,
   markGate,
   markMetric,
+  numberColumns,
 } from './format.ts';
 
 /**
@@ -63,26 +62,12 @@ function rowTables({ rows, things }: Comparison): readonly string[] {
 
 function rowTable(rows: readonly ComparedMetric[], named: boolean): string {
   return table(
-    [
-      ...(named ? ['against'] : []),
-      'measured',
-      'metric',
-      'before',
-      'after',
-      'change',
-      'interval',
-      'rounds',
-      'verdict',
-    ],
+    [...(named ? ['against'] : []), 'measured', 'metric', ...numberColumns, 'outcome'],
     rows.map((row) => [
       ...(named ? [row.thing] : []),
-      row.cell === '' ? 'the run' : row.cellLabel,
+      row.cell === '' ? 'the run' : describeRowCell(row),
       row.figure,
-      formatMetric(row.baseline, row.unit),
-      formatMetric(row.candidate, row.unit),
-      formatEstimate(row.change),
-      formatInterval(row.change),
-      formatRounds(row),
+      ...formatRowNumbers(row),
       markMetric(row).text,
     ]),
   );

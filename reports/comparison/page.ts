@@ -5,16 +5,15 @@ import { clip, shorten } from '../markup/visible.ts';
 import { renderPage } from '../page/frame.ts';
 import type { Comparison, ComparedMetric } from './comparison.ts';
 import { comparisonStyle } from './style.ts';
-import { formatRounds } from './text.ts';
 import { chooseTone, listOtherFindings } from './findings.ts';
 import {
   type Mark,
   describeConfidence,
-  formatEstimate,
-  formatInterval,
-  formatMetric,
+  describeRowCell,
+  formatRowNumbers,
   markGate,
   markMetric,
+  numberColumns,
 } from './format.ts';
 import { renderRankingChart } from './ranking-chart.ts';
 
@@ -88,18 +87,11 @@ function rowSection({ kind, rows, things }: Comparison): Markup {
       ? 'Values of the whole run, or means over repeated runs'
       : 'Geometric means over the rounds (arithmetic for errors and elections)';
   const reach = chooseAxisRange(rows);
-  const head = [
-    'metric',
-    'verdict',
-    'before',
-    'after',
-    'change',
-    'interval',
-    `plot, ±${reach.toFixed(0)} %`,
-    'rounds',
-  ];
-  const groups = Map.groupBy(rows, ({ thing, cellLabel }) =>
-    [...(things.length > 2 ? [thing] : []), ...(cellLabel === '' ? [] : [cellLabel])].join(', '),
+  const head = ['metric', 'outcome', ...numberColumns, `plot, ±${reach.toFixed(0)} %`];
+  const groups = Map.groupBy(rows, (row) =>
+    [things.length > 2 ? row.thing : '', describeRowCell(row)]
+      .filter((part) => part !== '')
+      .join(', '),
   );
   return markup`<section id="figures"><h2>Metrics</h2>
 <p class="faint">${means}. If an interval does not touch the dashed line (no change), the difference is statistically significant.</p>
@@ -107,7 +99,7 @@ function rowSection({ kind, rows, things }: Comparison): Markup {
 ${[...groups].map(([name, groupRows]) => groupMarkup(name, groupRows, reach))}</table></div></section>`;
 }
 
-const numbers: ReadonlySet<string> = new Set(['before', 'after', 'change', 'interval', 'rounds']);
+const numbers: ReadonlySet<string> = new Set(numberColumns);
 
 /** Renders the metrics of one cell, under a heading if the cell has a name. */
 function groupMarkup(name: string, rows: readonly ComparedMetric[], reach: number): Markup {
@@ -117,8 +109,8 @@ ${rows.map((row) => rowMarkup(row, reach))}</tbody>
 }
 
 function rowMarkup(row: ComparedMetric, reach: number): Markup {
-  const { unit, change } = row;
-  return markup`<tr><th scope="row">${row.figure}</th><td class="nowrap">${renderMark(markMetric(row))}</td><td class="number">${formatMetric(row.baseline, unit)}</td><td class="number">${formatMetric(row.candidate, unit)}</td><td class="number">${formatEstimate(change)}</td><td class="number">${formatInterval(change)}</td><td>${intervalPlot(row, reach)}</td><td class="number">${formatRounds(row)}</td></tr>
+  const values = formatRowNumbers(row).map((each) => markup`<td class="number">${each}</td>`);
+  return markup`<tr><th scope="row">${row.figure}</th><td class="nowrap">${renderMark(markMetric(row))}</td>${values}<td>${intervalPlot(row, reach)}</td></tr>
 `;
 }
 

@@ -5,11 +5,11 @@ import type { Comparison, ComparedMetric } from './comparison.ts';
 import { formatRanking, listOtherFindings } from './findings.ts';
 import {
   describeConfidence,
-  formatEstimate,
-  formatInterval,
-  formatMetric,
+  describeRowCell,
+  formatRowNumbers,
   markGate,
   markMetric,
+  numberColumns,
 } from './format.ts';
 
 export interface ComparisonTextOptions {
@@ -67,29 +67,17 @@ interface TableOptions {
 
 const columns: readonly Column[] = [
   { title: 'metric' },
-  ...['before', 'after', 'change', 'interval', 'rounds'].map((title) => ({ title, right: true })),
+  ...numberColumns.map((title) => ({ title, right: true })),
   { title: 'outcome' },
 ];
 
 /** Formats one table, with a heading line above the rows of each candidate and cell. */
 function table(rows: readonly ComparedMetric[], { color, named }: TableOptions): string {
   if (rows.length === 0) return 'no metric was measured in both';
-  const cells = rows.map((row) => [
-    row.figure,
-    formatMetric(row.baseline, row.unit),
-    formatMetric(row.candidate, row.unit),
-    formatEstimate(row.change),
-    formatInterval(row.change),
-    formatRounds(row),
-    markMetric(row).text,
-  ]);
+  const cells = rows.map((row) => [row.figure, ...formatRowNumbers(row), markMetric(row).text]);
   const [header, ...lines] = textTable(columns, cells, Infinity).split('\n');
-  const headings = rows.map(({ thing, cellLabel, isGeneratorLimited }) =>
-    [
-      named ? shorten(thing, 60) : '',
-      shorten(cellLabel, 120),
-      isGeneratorLimited ? 'limited by the load generator' : '',
-    ]
+  const headings = rows.map((row) =>
+    [named ? shorten(row.thing, 60) : '', describeRowCell(row)]
       .filter((part) => part !== '')
       .join(', '),
   );
@@ -98,11 +86,6 @@ function table(rows: readonly ComparedMetric[], { color, named }: TableOptions):
     color ? paint(lines[at] ?? '', row) : lines[at],
   ]);
   return [header, ...body].join('\n');
-}
-
-/** Formats the number of rounds, as `baseline/candidate` if the two differ. */
-export function formatRounds({ rounds: { baseline, candidate } }: ComparedMetric): string {
-  return baseline === candidate ? String(baseline) : `${baseline}/${candidate}`;
 }
 
 /** Colors the outcome in a row's line. */

@@ -108,6 +108,7 @@ function roundOf(cell: BenchCell, round: number, { rng, subjects }: Around): Ben
       cell.subject === 'null'
         ? null
         : { messages: 4 / share, bytes: 420 / share, fsyncs: 1.5 - share, elections: fault.length },
+    serverCpuPerOperationUs: cell.subject === 'null' ? null : 1e6 / rate,
     faults: fault,
     verdict: { valid: 'valid', reason: 'all operations are linearizable' },
   };

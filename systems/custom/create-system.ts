@@ -69,6 +69,7 @@ export function createCustomSystem(
       ),
       isHttp: getTls === undefined && findHttpClient(definition) !== undefined,
       ...(roles === undefined ? {} : { roles }),
+      hasClientProcesses: 'kind' in definition.client && definition.client.kind === 'program',
       asksAllNodes: definition.asksAllNodes === true,
       ...(given === undefined ? {} : { maxNodes: given }),
     },

@@ -6,6 +6,7 @@ import type { NodeId } from '../../core/node-id.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { NodeConfig, WorldOptions } from '../../core/system.ts';
 import type { ClusterNetwork } from './cluster-network.ts';
+import { createCpuControl } from './cpu-control.ts';
 import { includesData, listFiles } from './data-files.ts';
 import { createDutyCycle } from './duty-cycle.ts';
 import { addFaultControls, faultEnvironment } from './fault-controls.ts';
@@ -39,7 +40,9 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
   const limits = {
     trials: { 'memory-limit': tryLimits, 'open-files-limit': tryLimits },
     limitCpu: createDutyCycle(node),
-    ...(process.platform === 'linux' ? { limit: createProcessLimiter(pids) } : {}),
+    ...(process.platform === 'linux'
+      ? { limit: createProcessLimiter(pids), ...createCpuControl(node) }
+      : {}),
   };
   const place = configFor(id, folder, context);
   const storesData = async (): Promise<boolean> =>

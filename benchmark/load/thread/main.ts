@@ -1,6 +1,7 @@
 import { parentPort } from 'node:worker_threads';
 import type { ThreadCommand, ThreadReport, ThreadJob } from '../job.ts';
 import { loadJobSystem } from '../look-up-system.ts';
+import { pinThisThread } from './affinity.ts';
 import { type PreparedRound, prepareRound } from './round.ts';
 
 let round: PreparedRound | null = null;
@@ -37,6 +38,7 @@ function handleCommand(command: ThreadCommand): void {
 }
 
 async function prepare(job: ThreadJob): Promise<void> {
+  if (job.cpus !== undefined) await pinThisThread(job.cpus);
   round = prepareRound(job, await loadJobSystem(job), {
     onProgress: (ok, errors) => send({ kind: 'progress', ok, errors }),
     onError: fail,

@@ -1,6 +1,8 @@
 import { benchToSide } from '../../../benchmark/compare/bench-side.ts';
-import type { Cell, Side } from '../../../benchmark/compare/sides.ts';
+import type { Side } from '../../../benchmark/compare/sides.ts';
 import type { Bench } from '../../../core/bench.ts';
+import { describeCellById } from '../../../reports/benchmark/cell-labels.ts';
+import { formatServerCpu, summarizeCells } from '../../../reports/benchmark/cells.ts';
 import type { Comparison } from '../../../reports/comparison/comparison.ts';
 import { buildComparisonCases } from '../../../reports/comparison/junit.ts';
 import { renderComparisonMarkdown } from '../../../reports/comparison/markdown.ts';
@@ -25,22 +27,23 @@ const maxCells = 60;
 export function renderBenchMarkdown({ bench, path, comparison }: BenchReport): string {
   const side = sideOf(bench, path);
   const rest = side.cells.length - maxCells;
-  const notes = side.cells.flatMap(({ label, caveats }) =>
-    caveats.map((caveat) => `${label}: ${caveat}`),
-  );
+  const notes = side.cells
+    .flatMap(({ label, caveats }) => caveats.map((caveat) => `${label}: ${caveat}`))
+    .filter((note) => comparison?.warnings.includes(note) !== true);
   const parts = [
     ...(comparison === null ? [] : [renderComparisonMarkdown(comparison).trimEnd()]),
     formatHeading(bench, side),
     table(
-      ['measured', 'ops/s', 'p50', 'p99', 'errors'],
-      side.cells
+      ['measured', 'ops/s', 'p50', 'p99', 'errors', 'server CPU/op'],
+      summarizeCells(bench)
         .slice(0, maxCells)
         .map((each) => [
-          each.label,
-          digits(meanOf(each, 'throughput')),
-          duration(meanOf(each, 'p50')),
-          duration(meanOf(each, 'p99')),
-          formatPercent(meanOf(each, 'errors')),
+          describeCellById(bench, each.cell.id),
+          digits(each.throughput?.mean ?? Number.NaN),
+          duration(each.p50Ms?.mean ?? Number.NaN),
+          duration(each.p99Ms?.mean ?? Number.NaN),
+          formatPercent(100 * each.errorShare),
+          formatServerCpu(each),
         ]),
     ),
     rest > 0 ? `…and ${plural(rest, 'more cell')}` : '',
@@ -101,12 +104,12 @@ export function buildBenchNotices({ bench, comparison }: BenchReport): readonly 
   return [
     ...wrong.map(({ cell, round, verdict }): Notice => ({
       level: verdict.valid === 'invalid' ? 'error' : 'warning',
-      title: `${cell}, round ${round}: ${verdict.valid}`,
+      title: `${describeCellById(bench, cell)}, round ${round}: ${verdict.valid}`,
       message: `${verdict.reason}\n${bench.command}`,
     })),
     ...(bench.failures ?? []).map(({ cell, round, why }): Notice => ({
       level: 'error',
-      title: `${cell}, round ${round}: not measured`,
+      title: `${describeCellById(bench, cell)}, round ${round}: not measured`,
       message: `${why}\n${bench.command}`,
     })),
     ...(comparison === null ? [] : buildComparisonNotices(comparison)),
@@ -120,9 +123,4 @@ function formatPercent(value: number): string {
 
 function sideOf(bench: Bench, path: string): Side {
   return benchToSide(bench, { label: bench.name, path, named: true });
-}
-
-function meanOf({ rounds }: Cell, figure: string): number {
-  const values = (rounds[figure] ?? []).filter((value) => value !== null);
-  return values.reduce((sum, each) => sum + each, 0) / values.length;
 }
