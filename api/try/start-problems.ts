@@ -4,9 +4,20 @@ import { type Finding, toExchanges } from './finding.ts';
 import type { ProbeStep } from './probe-cases.ts';
 import { type Trial, invokeOnce, readUntil } from './trial.ts';
 
-/** The advice if no node responds. */
-export const startAdvice =
-  'check the end of its log: does it start, and do `env` and `command` give it the port to listen on?';
+const silenceAdvice =
+  'a node does not respond: see its log, and check that `command`, `env` or `files` give it the port to listen on';
+
+/** Returns advice on the error with which the start of a cluster failed. */
+export function adviseOnStartError(message: string): string {
+  // In a network namespace, a wrapper starts the program, and exits with 126 or 127 if it cannot.
+  if (/could not be started:|exited with code 12[67]\b/.test(message))
+    return 'check that the program in `command` is installed or built, and its path relative to `cwd`';
+  if (/EADDRINUSE|address already in use/i.test(message))
+    return 'the node listens on a port that is taken. Pass it every port that it needs from `ports`, or give each node its own address with `fixedPorts: true`';
+  if (/end of its log|log ends with/.test(message))
+    return 'the node exited, and its log should say why: compare `command` and `env` with a start that works';
+  return 'this is not an error that a node reported: dtest could not prepare the cluster, or a function in the system file threw. `dtest doctor` checks this machine';
+}
 
 const readMissingKey: ProbeStep = {
   op: 'read',
@@ -19,8 +30,10 @@ const maxSampledKeys = 10;
 /** Returns advice on nodes that did not become ready. */
 export async function explainUnreadiness(
   trial: Trial,
+  obstacle: string,
 ): Promise<Pick<Finding, 'next' | 'exchanges' | 'change'>> {
-  if (!trial.system.driver.operations.includes('read')) return { next: startAdvice };
+  if (obstacle.includes('log ends with')) return { next: adviseOnStartError(obstacle) };
+  if (!trial.system.driver.operations.includes('read')) return { next: silenceAdvice };
   const reads = await Promise.all(
     trial.clientNodes.map(async (node) => ({
       node,
@@ -28,7 +41,7 @@ export async function explainUnreadiness(
     })),
   );
   if (reads.some(({ outcome }) => outcome.raw?.response === undefined))
-    return { next: startAdvice };
+    return { next: silenceAdvice };
   const exchanges = reads.flatMap(({ node, outcome }) => toExchanges(node, outcome));
   const fixable = reads
     .map(({ outcome }) => findDeviation(readMissingKey, outcome))

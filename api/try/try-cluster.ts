@@ -17,7 +17,7 @@ import { tryOperations } from './operations.ts';
 import { tryCustomWorkloads } from './custom-workloads.ts';
 import { tryOtherNodes } from './other-nodes.ts';
 import { tryRestart } from './restart.ts';
-import { explainUnreadiness, explainUsedKeys, startAdvice } from './start-problems.ts';
+import { adviseOnStartError, explainUnreadiness, explainUsedKeys } from './start-problems.ts';
 import { createRunId } from '../run/run-id.ts';
 import { type Trial, sortLeaderFirst, whyNotReady } from './trial.ts';
 
@@ -55,7 +55,7 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
       expected,
       came: messageOf(error),
       result: 'wrong',
-      next: startAdvice,
+      next: adviseOnStartError(messageOf(error)),
     } as const;
     return { findings: [finding], logs: {} };
   }
@@ -67,7 +67,7 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
   if (obstacle !== null) {
     const advice =
       setupError === null
-        ? await explainUnreadiness(fresh)
+        ? await explainUnreadiness(fresh, obstacle)
         : { next: 'see `setup`, and the logs of the nodes' };
     const finding = { did, expected, came: obstacle, result: 'wrong', ...advice } as const;
     return { findings: [finding], logs: await readLogTails(cluster) };

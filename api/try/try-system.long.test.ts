@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { type HttpRequest, http } from '../../systems/custom/http-requests.ts';
+import type { Operations } from '../../systems/custom/operations.ts';
 import type { Finding } from './finding.ts';
 import { type TryResult, trySystem } from './try-system.ts';
 
@@ -69,8 +70,28 @@ it('stops at a read that misses the value, and shows the exchange', async () => 
   ]);
 });
 
-it('shows the log of a node that exited immediately', async () => {
-  const { findings } = await tried({ ...copies(), command: 'node no-such-file.js' });
-  expect(findings).toHaveLength(1);
-  expect(findings[0]).toMatchObject({ result: 'wrong', expected: 'ready' });
+it.each([
+  ['a node that exits', { command: 'node no-such-file.js' }, 'its log should say why'],
+  ['a missing program', { command: './no-such-program' }, 'installed or built'],
+  ['a file that dtest cannot write', { files: { a: '', 'a/b': '' } }, 'dtest could not prepare'],
+])('names the cause of a failed start: %s', async (_, fields, advice) => {
+  const result = await tried({ ...copies(), ...fields });
+  expect(troubles(result)).toEqual([expect.stringContaining(advice)]);
+});
+
+it('accepts a write beside a dead node only from a client that declares that it chooses nodes', async () => {
+  const client: Operations<unknown> = {
+    read: async ({ key }, { nodes }) => {
+      const response = await fetch(`${nodes[0]?.url}/keys/${key}`);
+      return ((await response.json()) as { value: number | null }).value;
+    },
+    write: async ({ key, value }, { nodes }) => {
+      const body = JSON.stringify({ value });
+      await fetch(`${nodes[0]?.url}/keys/${key}`, { method: 'PUT', body });
+    },
+  };
+  expect(troubles(await tried({ ...copies(), client }))).toEqual([
+    expect.stringMatching(/^write to n2, which is dead.*`asksAllNodes: true`/),
+  ]);
+  expect(troubles(await tried({ ...copies(), client, asksAllNodes: true }))).toEqual([]);
 });

@@ -61,7 +61,7 @@ export async function analyzeProject(project: Project, input: UserInput): Promis
   const client =
     given.length > 0
       ? createGivenClient(given)
-      : await chooseClient(project, input, [documented, readOpenApi(project, notes)]);
+      : await chooseClient(project, input, launch, [documented, readOpenApi(project, notes)]);
   return { launch, client, notes };
 }
 
@@ -151,12 +151,14 @@ function readOpenApi({ openApiFiles }: Project, notes: string[]): readonly HttpE
 async function chooseClient(
   project: Project,
   { ask }: UserInput,
+  { directory = '.' }: Launch,
   sources: readonly (readonly HttpExample[])[],
 ): Promise<ClientSection> {
   const [inferred] = sources.flatMap((examples) => inferRequests(examples) ?? []);
   if (inferred !== undefined) return generateHttpClient(inferred);
   const grpc = inferGrpcCalls(parseServices(project.protos));
-  if (grpc !== null && grpc.calls.length > 0) return generateGrpcClient(grpc, project.folder);
+  if (grpc !== null && grpc.calls.length > 0)
+    return generateGrpcClient(grpc, project.folder, directory);
   const write =
     (await ask?.('Enter a curl command that writes a value, or an empty line to skip: ')) ?? '';
   const read =
@@ -165,7 +167,7 @@ async function chooseClient(
     return createGivenClient([write, read].map((text) => parseGivenCurl(text, answerLocation)));
   return grpc === null || grpc.service.methods.length === 0
     ? generateUnknownClient(sources.flat())
-    : generateGrpcClient(grpc, project.folder);
+    : generateGrpcClient(grpc, project.folder, directory);
 }
 
 function parseGivenCurl(text: string, from: string): HttpExample {

@@ -1,4 +1,5 @@
 /* Generates the `client` field of a system file. */
+import { relative } from 'node:path';
 import { findMissingLibraries } from '../../../systems/custom/grpc-libraries.ts';
 import type { HttpExample } from '../sources/curl.ts';
 import { type GuessedCalls, describeMissingCalls } from './calls.ts';
@@ -64,10 +65,14 @@ export function generateHttpClient({
   };
 }
 
-/** Generates a gRPC client. The operations are guesses, since only the names of methods suggest them. */
+/**
+ * Generates a gRPC client. The operations are guesses, since only the names of methods suggest them.
+ * `directory` is the `cwd` of the system, against which the path of the .proto file is resolved.
+ */
 export function generateGrpcClient(
   { service, calls }: GuessedCalls,
   folder: string,
+  directory: string,
 ): ClientSection {
   const missing = findMissingLibraries(folder);
   const lines =
@@ -80,7 +85,7 @@ export function generateGrpcClient(
   return {
     kind: 'grpc',
     lines: formatClient('grpc', lines, {
-      code: `{ proto: ${quote(service.file)}, service: ${quote(service.name)} },`,
+      code: `{ proto: ${quote(relative(directory, service.file))}, service: ${quote(service.name)} },`,
       origin: `From ${service.file}.`,
     }),
     found: [`a gRPC service: ${service.name}, from ${service.file}`],

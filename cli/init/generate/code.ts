@@ -34,9 +34,14 @@ export function formatString(template: Template): string {
   if (template.length === 1 && typeof first === 'object' && isString.test(first.expression)) {
     return first.expression;
   }
+  return formatTemplateLiteral(template);
+}
+
+/** Formats a template as a template literal, which keeps its line breaks. */
+export function formatTemplateLiteral(template: Template): string {
   const parts = template.map((part) =>
     typeof part === 'string'
-      ? part.replaceAll(/[`\\]|\$(?=\{)/g, '\\$&')
+      ? part.replaceAll(/[`\\]|\$(?=\{|$)/g, '\\$&')
       : `\${${part.expression}}`,
   );
   return `\`${parts.join('')}\``;

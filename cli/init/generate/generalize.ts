@@ -3,6 +3,7 @@ import { basename, extname } from 'node:path';
 import {
   type Endpoint,
   type Setting,
+  isConfigPath,
   isPeerName,
   parseEndpoint,
   toPhrase,
@@ -186,8 +187,13 @@ function generalizeResource(
   if (after !== undefined) {
     return { template: [before, { expression: 'port' }, after], meaning: "the node's own port" };
   }
-  if (!isDataPath(name, cells)) return null;
-  const isFirst = columns.find((each) => isDataPath(each.name, each.cells))?.name === name;
+  const holdsData = (each: Pick<Column, 'name' | 'cells'>): boolean =>
+    isDataPath(
+      each.name,
+      each.cells.flatMap((cell) => cell?.values ?? []),
+    );
+  if (!holdsData({ name, cells })) return null;
+  const isFirst = columns.find(holdsData)?.name === name;
   const file = extname(value) === '' ? phrase.replaceAll(' ', '-') : basename(value);
   const suffix = isFirst && extname(value) === '' ? [] : [`/${file}`];
   return {
@@ -197,8 +203,8 @@ function generalizeResource(
   };
 }
 
-function isDataPath(name: string, cells: Column['cells']): boolean {
-  const values = cells.flatMap((cell) => cell?.values ?? []);
+/** Whether a setting with these values, one for each node, says where a node keeps its data. */
+export function isDataPath(name: string, values: readonly string[]): boolean {
   const phrase = toPhrase(name);
   if (values.length === 0 || /conf|cert|key|static|web|level/.test(phrase)) return false;
   if (values.some((value) => /:|^\d+$|^(?:true|false)$|\.(?:ya?ml|toml|conf|ini)$/.test(value)))
@@ -250,7 +256,7 @@ function describeProblem(values: readonly string[]): string | null {
   if (values.some((value) => /:\d{4}/.test(value))) {
     return 'this address is fixed; if it belongs to a node, build it from `host`, `port` or `peers`';
   }
-  if (values.some((value) => /\.(?:json|ya?ml|toml|conf|ini|txt|properties)$/.test(value))) {
+  if (values.some(isConfigPath)) {
     return 'if this file contains addresses or data paths, generate it with `files`';
   }
   return null;

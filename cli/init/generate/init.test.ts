@@ -18,7 +18,7 @@ const { loadSystem } =
 const fence = (...lines: readonly string[]): string => ['```sh', ...lines, '```'].join('\n');
 
 /**
- * Evaluates a generated file and returns the command line of each node. Node 2 has the host h2, the
+ * Evaluates a generated file and returns the command line of each node, followed by its files. Node 2 has the host h2, the
  * ports 21 and 22, and the directory /d2.
  */
 async function listCommandLines({
@@ -38,7 +38,7 @@ async function listCommandLines({
   const evaluate = new Function('defineSystem', 'http', source) as (
     ...imports: unknown[]
   ) => SystemDefinition;
-  const { command = '', env = {}, port = 0, nodes = 0 } = evaluate(keep, keep);
+  const { command = '', env = {}, files = {}, port = 0, nodes = 0 } = evaluate(keep, keep);
   const ids = nodeIds(nodes);
   const names = typeof port === 'number' ? ['port'] : Object.keys(port);
   const getAddresses = (number: number): NodeConfig['listen'] =>
@@ -65,6 +65,7 @@ async function listCommandLines({
     return [
       ...variables,
       ...parseCommand(typeof command === 'function' ? command(node) : command),
+      ...Object.values(typeof files === 'function' ? files(node) : files),
     ].join(' ');
   });
 }
@@ -221,6 +222,82 @@ describe('dtest init generalizes start commands', () => {
     expect(notes).toEqual([
       'unused candidates for the start command: python3 plot.py (README.md:3)',
     ]);
+  });
+});
+
+describe('dtest init follows `cd`', () => {
+  const starts = [1, 2].map((n) => `python3 shelf.py --port 700${n}`);
+  it.each([
+    ['into the clone and on', fence('cd shelf-kv', 'cd server', ...starts), 'server'],
+    [
+      'on the line of the command',
+      fence(...starts.map((each) => `cd server && ${each}`)),
+      'server',
+    ],
+    ['in an earlier block', `${fence('cd shelf-kv/server')}\n${fence(...starts)}`, 'server'],
+    ['past a directory without the program', fence('cd server', 'cd ../web', ...starts), 'server'],
+    [
+      'but not in a block about something else',
+      `${fence('cd web')}\n${fence(...starts)}`,
+      undefined,
+    ],
+    ['but not out of the project', fence('cd ..', 'cd /usr', ...starts), undefined],
+  ])('%s', async (_, readme, directory) => {
+    const { text } = await initProject({ 'README.md': readme, 'server/shelf.py': '', 'web/a': '' });
+    expect(/cwd: '(.*)',/.exec(text)?.[1]).toBe(directory);
+  });
+});
+
+describe('dtest init generates the configuration file', () => {
+  const perNode = (format: (own: number, others: number[]) => string): Record<string, string> =>
+    Object.fromEntries(
+      [1, 2, 3].map((n) => [
+        `s${n}.yaml`,
+        format(
+          n,
+          [1, 2, 3].filter((each) => each !== n),
+        ),
+      ]),
+    );
+  it.each([
+    [
+      'of each node, with the other nodes in it',
+      [1, 2, 3].map((n) => `shelf --config s${n}.yaml`),
+      perNode(
+        (n, others) =>
+          `id: s${n} # \`\${a}\` :9001\nraft: :900${n}\nhttp_port: 800${n}\ntimeout: 5000\ndata_dir: /var/shelf\npeers:\n${others.map((each) => `  - s${each}:900${each}\n`).join('')}`,
+      ),
+      'shelf --config /d2/config.yaml id: s2 # `${a}` :9001\nraft: :22\nhttp_port: 21\ntimeout: 5000\ndata_dir: /d2/shelf\npeers:\n  - h1:12\n  - h3:32\n',
+    ],
+    [
+      'of each node, if the README shows the first one and the files differ in structure',
+      ['./a s1.yaml'],
+      perNode((n) => `port: 800${n}\n${n === 1 ? '' : 'join: http://localhost:8001\n'}`),
+      './a /d2/config.yaml port: 21\njoin: http://localhost:11\n',
+    ],
+    [
+      'that all nodes share',
+      [1, 2, 3].map((n) => `./a all.json ${n}`),
+      { 'all.json': JSON.stringify([1, 2, 3].map((id) => ({ id, port: 8000 + id }))) },
+      './a /d2/all.json 2 [{"id":1,"port":11},{"id":2,"port":21},{"id":3,"port":31}]',
+    ],
+    [
+      'that lists the ports of the commands',
+      [1, 2, 3].map((n) => `shelf --port 800${n} --members all.txt`),
+      { 'all.txt': 'localhost 8001\nlocalhost 8002\nlocalhost 8003' },
+      'shelf --port 21 --members /d2/all.txt localhost 11\nlocalhost 21\nlocalhost 31',
+    ],
+  ])('%s', async (_, lines, files, second) => {
+    const result = await initProject({ 'README.md': fence(...lines), a: '', ...files });
+    const commands = await listCommandLines(result);
+    expect([commands.length, commands[1]]).toEqual([3, second]);
+    expect(result.open).toEqual([expect.stringContaining('how a value is read')]);
+  });
+
+  it('and lists an address that belongs to no node as open', async () => {
+    const files = perNode((n) => `port: 800${n}\nmetrics: localhost:9100\n`);
+    const { open } = await initProject({ 'README.md': fence('shelf -c s1.yaml'), ...files });
+    expect(open).toContainEqual(expect.stringContaining('localhost:9100 in `files` is fixed'));
   });
 });
 

@@ -2,13 +2,16 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { ComposeCluster } from '../sources/compose.ts';
+import { addNumberedFiles } from '../sources/config-files.ts';
 import type { HttpExample } from '../sources/curl.ts';
+import { findDirectory } from '../sources/directory.ts';
 import type { Project } from '../sources/project.ts';
 import type { StartGroup } from '../sources/start-commands.ts';
 import { type Line, type Section, formatProperty, formatValue, indent, quote } from './code.ts';
+import { type Config, findConfig, findFileRoles, generateFile } from './files.ts';
 import { type GeneralValue, formatArguments, generalize, joinList } from './generalize.ts';
 import { generateJoin } from './join.ts';
-import { type Column, type Layout, findLayout } from './layout.ts';
+import { type Column, type Layout, findLayout, listColumns } from './layout.ts';
 
 export interface LaunchSources {
   readonly project: Project;
@@ -24,6 +27,8 @@ export interface Launch extends Section {
   readonly isSizeOpen: boolean;
   /** Whether the fields tell each node where the others are. */
   readonly hasPeers: boolean;
+  /** The working directory of the nodes, if it is not the project's. */
+  readonly directory?: string;
 }
 
 interface GeneralSetting extends GeneralValue {
@@ -33,19 +38,31 @@ interface GeneralSetting extends GeneralValue {
 const nodeFields = ['id', 'index', 'host', 'port', 'ports', 'dataDir', 'peers', 'nodes'];
 
 /** Generates `command`, `env`, `port` and `nodes` from the start commands of one cluster. */
-export function generateLaunch({ project, group, examples, nodes }: LaunchSources): Launch {
-  const from = formatLocations(group);
-  const program = group[0]?.program ?? [];
+export function generateLaunch({ project, group: stated, examples, nodes }: LaunchSources): Launch {
+  const from = formatLocations(stated);
+  const program = stated[0]?.program ?? [];
+  const directories = [...new Set(stated.map((each) => findDirectory(project.folder, each)))];
+  const [directory = '.'] = directories;
+  const folder = resolve(project.folder, directory);
+  const group = addNumberedFiles(folder, stated);
+  const columns = listColumns(group);
+  const config = findConfig(folder, columns);
   const layout = findLayout(
-    group,
+    columns,
     examples.flatMap(({ port }) => port ?? []),
+    (known) => (config === undefined ? [] : findFileRoles(config, known)),
   );
-  const settings = layout.columns.map((column) => ({ column, ...generalize(column, layout) }));
-  const listsPeers = settings.some(
-    ({ list, meaning }) => list !== undefined || meaning === 'the first node',
-  );
+  const settings = layout.columns.map((column): GeneralSetting => ({
+    column,
+    ...(column === config?.column ? referToConfig(config) : generalize(column, layout)),
+  }));
+  const file = config === undefined ? undefined : generateFile(config, layout.roles);
+  const listsPeers =
+    file?.hasPeers === true ||
+    settings.some(({ list, meaning }) => list !== undefined || meaning === 'the first node');
   const join = listsPeers ? null : generateJoin(examples, layout);
-  const size = generateSize(settings, group, nodes, listsPeers || join !== null);
+  const listed = Math.max(file?.size ?? 0, ...settings.map(({ list }) => list?.size ?? 0));
+  const size = generateSize(listed, group, nodes, listsPeers || join !== null);
   const hasPort =
     layout.roles.length > 0 || settings.some(({ meaning }) => meaning?.endsWith('port'));
   const variables = settings
@@ -63,15 +80,13 @@ export function generateLaunch({ project, group, examples, nodes }: LaunchSource
   return {
     lines: [
       ...formatCommand(program, options, from),
+      ...(directory === '.'
+        ? []
+        : [{ code: `cwd: ${quote(directory)},`, origin: `From the \`cd\` before ${from}.` }]),
       ...formatPorts(layout, project, from),
       ...size.lines,
-      ...(variables.length === 0
-        ? []
-        : [
-            { code: `env: ${formatParameters(variables)} => ({` },
-            ...indent(variables),
-            { code: '}),' },
-          ]),
+      ...formatRecord('env', variables),
+      ...formatRecord('files', file?.lines ?? []),
       ...(join?.lines ?? []),
     ],
     found: [`start command: ${program.join(' ')}, from ${from}`, ...size.found],
@@ -81,7 +96,16 @@ export function generateLaunch({ project, group, examples, nodes }: LaunchSource
       ...(join?.guessed ?? []),
     ],
     open: [
-      ...checkProgram(program, project),
+      ...checkProgram(program, folder),
+      ...(directories.length > 1
+        ? [
+            `the nodes start in different directories (${directories.join(', ')}), but \`cwd\` is the same for all`,
+          ]
+        : []),
+      ...(file?.fixed ?? []).map(
+        (address) =>
+          `${address} in \`files\` is fixed; if it belongs to a node, build it from \`port\` or \`peers\``,
+      ),
       ...(hasPort
         ? []
         : [
@@ -94,7 +118,25 @@ export function generateLaunch({ project, group, examples, nodes }: LaunchSource
     ],
     isSizeOpen: size.isSizeOpen,
     hasPeers: size.hasPeers,
+    directory,
   };
+}
+
+function referToConfig({ name }: Config): GeneralValue {
+  return {
+    template: [{ expression: 'dataDir' }, `/${name}`],
+    meaning: 'the file that `files` writes',
+  };
+}
+
+/** Formats a field whose function returns an object with these lines. */
+function formatRecord(field: string, lines: readonly Line[]): readonly Line[] {
+  if (lines.length === 0) return [];
+  return [
+    { code: `${field}: ${formatParameters(lines)} => ({` },
+    ...indent(lines),
+    { code: '}),' },
+  ];
 }
 
 /** Formats locations as `README.md:3, 5, 7`. */
@@ -140,7 +182,13 @@ function formatCommand(
 /** Formats the parameter list of a function whose body is these lines. */
 function formatParameters(lines: readonly Line[]): string {
   const source = lines
-    .map(({ code }) => code.replace(/^\w+:/, '').replaceAll(/'(?:\\.|[^'\\])*'/g, ''))
+    .map(({ code }) =>
+      code
+        .replace(/^\w+:/, '')
+        // Of a text of several lines, only the expressions are code.
+        .replace(/`[^]*\n[^]*`/, (text) => text.match(/\$\{[^}]*\}/g)?.join(' ') ?? '')
+        .replaceAll(/'(?:\\.|[^'\\])*'/g, ''),
+    )
     .join(' ');
   // A field starts an expression, so it follows a space, a bracket or a spread.
   const used = nodeFields.filter((field) =>
@@ -165,13 +213,11 @@ function formatPorts({ roles }: Layout, { dockerfile }: Project, from: string): 
 }
 
 function generateSize(
-  settings: readonly GeneralSetting[],
+  listed: number,
   group: StartGroup,
   given: number | undefined,
   hasPeers: boolean,
 ): Launch {
-  const listed = Math.max(0, ...settings.map(({ list }) => list?.size ?? 0));
-
   const stated = Math.max(listed, group.length);
   const empty = { found: [], guessed: [], open: [], isSizeOpen: false, hasPeers };
   const peers =
@@ -210,7 +256,7 @@ function generateSize(
   };
 }
 
-function checkProgram([program = '']: readonly string[], { folder }: Project): readonly string[] {
+function checkProgram([program = '']: readonly string[], folder: string): readonly string[] {
   if (!program.includes('/') || existsSync(resolve(folder, program))) return [];
   return [`${program} does not exist: build it, or correct its path in \`command\``];
 }

@@ -37,12 +37,19 @@ export interface Layout {
 /** Ports of the same role are usually consecutive. */
 const maxPortDistance = 20;
 
-/** `clientPorts` are the ports to which the examples send requests. */
-export function findLayout(group: StartGroup, clientPorts: readonly number[]): Layout {
+/**
+ * `clientPorts` are the ports to which the examples send requests. `findOtherRoles` adds the ports
+ * that the commands do not state.
+ */
+export function findLayout(
+  allColumns: readonly Column[],
+  clientPorts: readonly number[],
+  findOtherRoles: (known: readonly PortRole[]) => readonly PortRole[],
+): Layout {
   const roles: PortRole[] = [];
   const ownPorts = new Map<Column, PortRole>();
   const columns: Column[] = [];
-  for (const column of listColumns(group)) {
+  for (const column of allColumns) {
     const endpoints = column.cells.map((cell) =>
       cell !== undefined && isEndpointSetting(cell) ? parseEndpoint(cell.values.join()) : null,
     );
@@ -69,6 +76,7 @@ export function findLayout(group: StartGroup, clientPorts: readonly number[]): L
       roles,
     ),
   );
+  roles.push(...findOtherRoles(roles));
   const rankRole = ({ name, endpoints }: PortRole): number => {
     if (endpoints.some((each) => clientPorts.includes(each?.port ?? NaN))) return 3;
     if (/http|client|api|rest/i.test(name)) return 2;
@@ -89,7 +97,8 @@ function inferDefault(endpoints: PortRole['endpoints']): PortRole['endpoints'] {
   return [{ ...second, port: 2 * second.port - third.port }, ...endpoints.slice(1)];
 }
 
-function listColumns(group: StartGroup): readonly Column[] {
+/** Lists each setting with its value in every command. */
+export function listColumns(group: StartGroup): readonly Column[] {
   // The longest command has the best order: the first node often omits options.
   const settings = group
     .toSorted((one, other) => other.settings.length - one.settings.length)
@@ -176,10 +185,11 @@ function findListedRoles(columns: readonly Column[], known: readonly PortRole[])
   return roles.slice(known.length);
 }
 
-function nameRole(setting: string, roles: readonly PortRole[]): string {
+/** Names a port after the setting that gives it, such as `raft` for `--raft-addr`. */
+export function nameRole(setting: string, roles: readonly PortRole[]): string {
   const words = toPhrase(setting).split(' ');
   const name =
-    words.findLast((word) => !/^(?:port|addr|address|url|urls|listen|bind|\d.*)$/.test(word)) ??
+    words.findLast((word) => !/^(?:port|addr|address|url|urls|listen|bind|\d.*|)$/.test(word)) ??
     'main';
   return roles.some((role) => role.name === name) ? `${name}${roles.length + 1}` : name;
 }

@@ -2,11 +2,10 @@
 // cspell:ignore nohup neighbors
 import type { ShellCommand } from './shell.ts';
 
-export interface StartCommand {
+export interface StartCommand extends Pick<ShellCommand, 'from' | 'changes'> {
   /** The words before the first option, address or number, such as `go run ./cmd/server`. */
   readonly program: readonly string[];
   readonly settings: readonly Setting[];
-  readonly from: string;
 }
 
 /** An environment variable, an option or a positional argument. */
@@ -30,7 +29,7 @@ export interface Endpoint {
 
 const wrapper = /^(?:env|nohup|exec|sudo|cross-env)$/;
 
-export function parseStartCommand({ words, from }: ShellCommand): StartCommand {
+export function parseStartCommand({ words, from, changes }: ShellCommand): StartCommand {
   // In `<host-a>:7001`, the placeholder is as good as a host name.
   const rest = words
     .filter((word) => !wrapper.test(word))
@@ -51,7 +50,7 @@ export function parseStartCommand({ words, from }: ShellCommand): StartCommand {
       settings[earlier] = { ...setting, style: 'repeated', values };
     }
   }
-  return { program, settings, from };
+  return { program, settings, from, changes };
 }
 
 function countProgramWords(words: readonly string[]): number {
@@ -61,6 +60,7 @@ function countProgramWords(words: readonly string[]): number {
     if (/^(?:-m|-jar|-cp|--silent|run|node|python[\d.]*)$/.test(previous))
       return word.startsWith('-');
     if (/\.(?:go|py|[cm]?[jt]s)$/.test(word)) return false;
+    if (isConfigPath(word)) return true;
     return /^[-$<]|\d/.test(word) || /\.(?:py|[cm]?[jt]s)$/.test(previous);
   });
   return end < 0 ? words.length : end;
@@ -120,10 +120,15 @@ export function isEndpointSetting({ name, style, values }: Setting): boolean {
   return /port|addr|listen|bind|(?:http|raft|rpc|api|client)$|^p$/.test(toPhrase(name));
 }
 
+/** Whether a path has the extension of a configuration file. */
+export function isConfigPath(path: string): boolean {
+  return /\.(?:json|ya?ml|toml|conf|cfg|config|ini|txt|properties|env|xml|csv)$/.test(path);
+}
+
 /** Whether a setting gives a node its name, its address, its peers or its configuration file. */
 export function isAboutNode(setting: Setting): boolean {
   const { name, values } = setting;
-  const isNumbered = /^(?:[a-z]+[-_]?)?\d$|\d\.(?:json|ya?ml|toml|conf|ini)$/i.test(values.join());
+  const isNumbered = /^(?:[a-z]+[-_]?)?\d$/i.test(values.join()) || isConfigPath(values.join());
   return (
     isEndpointSetting(setting) ||
     isIdName(name) ||

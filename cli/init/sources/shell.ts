@@ -8,26 +8,40 @@ export interface ShellCommand {
   readonly from: string;
   /** The text between this command and the next one, which may show its output. */
   readonly output: string;
+  /** The `cd` commands that precede it in its file or line. */
+  readonly changes: readonly DirectoryChange[];
+}
+
+export interface DirectoryChange {
+  readonly target: string;
+  /** Whether it is in the same script or code block as the command. */
+  readonly isInBlock: boolean;
 }
 
 const token = /(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|<[\w-]+>|[^\s'"\\|;<>&]|&(?=\w))+|&&|[|;<>&]/gs;
 const quotedPart = /'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)/gs;
 const maxOutputLines = 12;
 
-/** Parses a command line. Of `cd dir && program`, only the last command is kept. */
+/** Parses a command line. Of `make && program`, only the last command is kept. */
 export function parseShellCommand(text: string, from: string, output = ''): ShellCommand {
   const line = text.replace(/^\s*(?:[$>%➜❯]\s+|#\s+(?=curl\s))?/, '').replaceAll(/\\\r?\n/g, ' ');
+  const changes: DirectoryChange[] = [];
   let words: string[] = [];
   for (const { 0: word, index } of line.matchAll(token)) {
-    if (word === '&&') {
+    if (word === '&&' || (word === ';' && words[0] === 'cd')) {
+      changes.push(...listChanges(words));
       words = [];
     } else if (/^(?:[|;<>&]$|#|\/\/$)/.test(word) || /^\d>/.test(line.slice(index))) {
-      return { words, from, output: `${line.slice(index)}\n${output}` };
+      return { words, from, changes, output: `${line.slice(index)}\n${output}` };
     } else {
       words.push(removeQuotes(word));
     }
   }
-  return { words, from, output };
+  return { words, from, changes, output };
+}
+
+function listChanges([program, target]: readonly string[]): readonly DirectoryChange[] {
+  return program === 'cd' && target !== undefined ? [{ target, isInBlock: true }] : [];
 }
 
 function removeQuotes(word: string): string {
@@ -46,12 +60,19 @@ export function listShellCommands({ path, text }: SourceFile): readonly ShellCom
   const lines = text.split(/\r?\n/);
   const isMarkdown = /\.(?:md|markdown)$/i.test(path);
   const commands: ShellCommand[] = [];
+  let changes: readonly DirectoryChange[] = [];
+  const add = (command: ShellCommand): void => {
+    changes = [...changes, ...command.changes];
+    commands.push({ ...command, changes });
+    changes = [...changes, ...listChanges(command.words)];
+  };
   let isInFence = false;
   for (let at = 0; at < lines.length; at++) {
     const line = lines[at] ?? '';
     const from = `${path}:${at + 1}`;
     if (/^\s*(?:```|~~~)[^`]*$/.test(line)) {
       isInFence = !isInFence;
+      changes = changes.map(({ target }) => ({ target, isInBlock: false }));
       continue;
     }
     const spans = [...line.matchAll(/`+([^`]+)`+/g)].map(([, code = '']) => code);
@@ -60,11 +81,11 @@ export function listShellCommands({ path, text }: SourceFile): readonly ShellCom
       isInFence ||
       /^(?: {4}|\t|\W*curl |(?:\.\/|python|node |go run ).* --?[a-z])/.test(line);
     if (!isInFence && spans.length > 0) {
-      commands.push(...spans.map((code) => parseShellCommand(code, from, readOutput(lines, at))));
+      for (const code of spans) add(parseShellCommand(code, from, readOutput(lines, at)));
     } else if (isCode) {
       const last = findLastLine(lines, at);
       const code = lines.slice(at, last + 1).join('\n');
-      commands.push(parseShellCommand(code, from, readOutput(lines, last)));
+      add(parseShellCommand(code, from, readOutput(lines, last)));
       at = last;
     }
   }

@@ -4,6 +4,7 @@ import {
   type Setting,
   type StartCommand,
   isAboutNode,
+  isConfigPath,
   isEndpointSetting,
   isIdName,
   isPeerName,
@@ -63,8 +64,9 @@ function rankGroup(group: StartGroup): number {
   if (group.length > 1 || settings.some(({ name }) => isPeerName(name))) {
     return 2 + Math.min(group.length, 3) + (listsPeers ? 3 : 0);
   }
-  if (settings.some(({ name, values }) => isIdName(name) || /\d{4}|PORT/.test(values.join())))
-    return 2;
+  const placesNode = ({ name, values }: Setting): boolean =>
+    isIdName(name) || /\d{4}|PORT/.test(values.join()) || values.some(isConfigPath);
+  if (settings.some(placesNode)) return 2;
   return /^(?:Procfile|package\.json|Dockerfile)/.test(group[0]?.from ?? '') ? 1 : 0;
 }
 
@@ -177,6 +179,8 @@ function listIdentity({ settings }: StartCommand): readonly string[] {
   const candidates = settings.filter(identifies);
   const ids = candidates.filter(({ name }) => isIdName(name));
   const endpoint = candidates.find(({ values }) => parseEndpoint(values.join()) !== null);
-  const chosen = ids.length > 0 ? ids : [endpoint ?? candidates[0] ?? []].flat();
+  // All nodes may read the same file.
+  const other = candidates.find(({ values }) => !values.some(isConfigPath)) ?? candidates[0];
+  const chosen = ids.length > 0 ? ids : [endpoint ?? other ?? []].flat();
   return chosen.map(({ name, values }) => `${name}=${values.join()}`);
 }
