@@ -14,13 +14,6 @@ export default {
   ignoreFiles: ['**/testing/**'],
   ignoreExportsUsedInFile: true,
   // Loaded by name, or imported only by the programs in which they are bundled.
-  ignoreDependencies: [
-    '@nats-io/transport-node',
-    'amqplib',
-    'iovalkey',
-    'mongodb',
-    'kubernetes-models',
-    'tslib',
-  ],
+  ignoreDependencies: ['@nats-io/transport-node', 'amqplib', 'iovalkey', 'mongodb', 'tslib'],
   rules: { binaries: 'off' },
 };

@@ -8,17 +8,20 @@ const endings = {
   long: '**/*.long.test.ts',
   // A Docker daemon.
   docker: '**/*.docker.test.ts',
+  // The cluster of `.ci/kube`.
+  kubernetes: '**/*.kubernetes.test.ts',
   // A package registry.
   package: '**/*.package.test.ts',
 };
 const every = '**/*.test.ts';
 
-// `npm test`, `npm run test:long`, `npm run test:docker`, `npm run test:package`. Several may be named, with
+// `npm test` runs the plain suite, and `npm run test:NAME` another. DTEST_SUITE may name several, with
 // commas between them.
 const suites = {
   plain: { include: [every], exclude: Object.values(endings) },
   long: { include: [endings.long], exclude: [] },
   docker: { include: [endings.docker], exclude: [] },
+  kubernetes: { include: [endings.kubernetes], exclude: [] },
   package: { include: [endings.package], exclude: [] },
 };
 const names = (process.env['DTEST_SUITE'] ?? 'plain').split(',') as (keyof typeof suites)[];

@@ -1,0 +1,57 @@
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { cleanNamespaces, waitForDeletions } from './clean.ts';
+import { type Kubectl, createKubectl } from './kubectl.ts';
+import {
+  createNamespace,
+  createNamespaceName,
+  deleteNamespace,
+  isPermitted,
+  listRunNamespaces,
+} from './namespace.ts';
+import { adminContext, testContext } from './testing/cluster.ts';
+
+async function createRunNamespace(runId: string, owner: string, keep = false): Promise<Kubectl> {
+  const kubectl = createKubectl(testContext, createNamespaceName());
+  onTestFinished(() => deleteNamespace(kubectl));
+  await createNamespace(kubectl, { runId, owner, keep });
+  return kubectl;
+}
+
+describe("dtest's role", () => {
+  it("has access to a run's namespace, and to no other", async () => {
+    const own = await createRunNamespace('role', 'elsewhere:1:1');
+    expect(await isPermitted(own, ['create', 'pods', '--subresource=exec'])).toBe(true);
+
+    const admin = createKubectl(adminContext, `dtest-tools-${own.namespace}`);
+    await admin.run(['create', 'namespace', admin.namespace]);
+    onTestFinished(() => deleteNamespace(admin));
+    const other = createKubectl(testContext, admin.namespace);
+    const bind = ['create', 'rolebinding', 'run', '--clusterrole=dtest-run', '--group=dtest'];
+    await expect(other.run(['get', 'pods'])).rejects.toThrow('Forbidden');
+    await expect(other.run(['get', 'secrets'])).rejects.toThrow('Forbidden');
+    await expect(other.run(bind)).rejects.toThrow('only the namespaces of its runs');
+    await expect(deleteNamespace(other)).rejects.toThrow('only the namespaces of its runs');
+  });
+});
+
+describe('cleanNamespaces', () => {
+  it('removes the namespaces of dead owners, and kept ones only on request', async () => {
+    const [dead, kept, alive] = await Promise.all([
+      createRunNamespace('dead', 'elsewhere:2:2'),
+      createRunNamespace('kept', 'elsewhere:2:2', true),
+      createRunNamespace('alive', 'elsewhere:3:3'),
+    ]);
+    const isAlive = (owner: string): boolean => owner !== 'elsewhere:2:2';
+
+    expect(await cleanNamespaces(testContext, { isAlive, includeKept: false })).toEqual([
+      `run dead: removed the namespace ${dead.namespace}`,
+    ]);
+    expect(await cleanNamespaces(testContext, { isAlive, includeKept: true })).toEqual([
+      `run kept: removed the namespace ${kept.namespace}`,
+    ]);
+    await waitForDeletions(testContext, { isAlive, includeKept: true });
+    const remaining = await listRunNamespaces(alive);
+    expect(remaining.filter(({ owner }) => !isAlive(owner))).toEqual([]);
+    expect(remaining.find(({ name }) => name === alive.namespace)?.isTerminating).toBe(false);
+  });
+});
