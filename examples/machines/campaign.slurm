@@ -7,9 +7,9 @@
 #SBATCH --requeue
 set -uo pipefail
 
-# A requeued task resumes where it stopped.
-store=parts/$SLURM_ARRAY_TASK_ID
-if [ -e "$store/campaign" ]; then
+# A requeued task resumes where it stopped, but a new job never sees an earlier one's results.
+store=parts/$SLURM_ARRAY_JOB_ID/$SLURM_ARRAY_TASK_ID
+if compgen -G "$store/campaign/*/campaign.json" >/dev/null; then
   work=(--resume latest)
 else
   work=(--systems "${SYSTEMS:-raft}" --seeds "${SEEDS:-1..10000}" --shard "$SLURM_ARRAY_TASK_ID/$SLURM_ARRAY_TASK_COUNT")
