@@ -7,12 +7,13 @@ export default class Init extends BaseCommand {
     'Generate dtest.system.ts for the service in the current directory.';
 
   static override readonly description =
-    'Reads the start commands and curl examples in the README, the Compose file, the Procfile, the Dockerfile, package scripts, OpenAPI descriptions and .proto files. It does not read source code. On a terminal it asks for what they do not state; otherwise it lists what is open. A comment in the generated file gives the origin of each line. Existing files are not overwritten without --force.';
+    'Reads the start commands and curl examples in the README, the Compose file, Helm charts, Kubernetes manifests, the Procfile, the Dockerfile, package scripts, OpenAPI descriptions and .proto files. It does not read source code. On a terminal it asks for what they do not state; otherwise it lists what is open. A comment in the generated file gives the origin of each line. Existing files are not overwritten without --force.';
 
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %>',
     '<%= config.bin %> <%= command.id %> --start "./kv --port 7001 --peers :7002,:7003" --start "./kv --port 7002 --peers :7001,:7003"',
     '<%= config.bin %> <%= command.id %> --curl "curl -X PUT localhost:7001/kv/a -d 5" --curl "curl localhost:7001/kv/a"',
+    '<%= config.bin %> <%= command.id %> --manifest charts/kv   # test a Helm chart on Kubernetes',
     '<%= config.bin %> <%= command.id %> --force   # overwrite the file',
   ];
 
@@ -29,6 +30,12 @@ export default class Init extends BaseCommand {
       multipleNonGreedy: true,
       helpValue: 'COMMAND',
       description: 'A curl command. Give one that writes a value and one that reads the same key.',
+    }),
+    manifest: Flags.string({
+      helpValue: 'PATH',
+      exclusive: ['start'],
+      description:
+        'A Helm chart, a kustomization, or a file or directory of Kubernetes manifests. The pods of its StatefulSet are the nodes.',
     }),
     nodes: Flags.integer({
       helpValue: 'N',
@@ -49,10 +56,10 @@ export default class Init extends BaseCommand {
       import('./generate/init.ts'),
       import('./format.ts'),
     ]);
-    const { force, start, curl, nodes } = flags;
+    const { force, start, curl, manifest, nodes } = flags;
     const isInteractive = process.stdin.isTTY && process.stdout.isTTY && !this.jsonEnabled();
     const ask = isInteractive ? askOnTerminal : undefined;
-    const done = await init({ folder: process.cwd(), force, start, curl, nodes, ask });
+    const done = await init({ folder: process.cwd(), force, start, curl, manifest, nodes, ask });
     this.say(formatInitResult(done));
     return done;
   }

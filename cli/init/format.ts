@@ -13,9 +13,11 @@ export function formatInitResult({
   guessed,
   open,
   notes,
+  world,
 }: InitResult): string {
   const named = isConfigured ? '' : ` ./${system}`;
   const option = isConfigured ? '' : ` --system ./${system}`;
+  const where = world === undefined ? '' : ` --world ${world} --context NAME`;
   const program = getProgramName();
   return [
     `wrote ${written.join(' and ')}`,
@@ -24,7 +26,7 @@ export function formatInitResult({
     ...open.map((each) => `  open     ${each}`),
     ...notes.map((each) => `  note     ${each}`),
     '',
-    `next  ${program} try${named}   smoke-test the system definition`,
-    `then  ${program} run${option}   test it with fault injection`,
+    `next  ${program} try${named}${where}   smoke-test the system definition`,
+    `then  ${program} run${option}${where}   test it with fault injection`,
   ].join('\n');
 }

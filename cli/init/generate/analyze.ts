@@ -2,6 +2,7 @@
 import { UsageError, messageOf } from '../../../api/failure.ts';
 import { findComposeCluster } from '../sources/compose.ts';
 import { type HttpExample, parseCurl } from '../sources/curl.ts';
+import { findKubernetesSource, readGivenSource } from '../sources/kubernetes.ts';
 import { listOpenApiExamples } from '../sources/openapi.ts';
 import type { Project } from '../sources/project.ts';
 import { parseServices } from '../sources/protos.ts';
@@ -19,6 +20,7 @@ import {
   generateHttpClient,
   generateUnknownClient,
 } from './client.ts';
+import { generateKubernetesLaunch } from './kubernetes-launch.ts';
 import {
   type Launch,
   formatLocations,
@@ -34,6 +36,8 @@ export interface UserInput {
   readonly start?: readonly string[] | undefined;
   /** curl commands that write and read one key. */
   readonly curl?: readonly string[] | undefined;
+  /** A Helm chart, a kustomization, or a file or directory of Kubernetes manifests. */
+  readonly manifest?: string | undefined;
   readonly nodes?: number | undefined;
   /** Asks a question, and resolves with an empty string if it is skipped. Absent without a terminal. */
   readonly ask?: ((question: string) => Promise<string>) | undefined;
@@ -75,6 +79,13 @@ async function chooseLaunch(
   const generate = (group: StartGroup): Launch =>
     generateLaunch({ project, group, examples, nodes });
   if (start.length > 0) return generate(parseGivenCommands(start, '--start'));
+  if (input.manifest !== undefined) {
+    return generateKubernetesLaunch(
+      await readGivenSource(project, input.manifest),
+      examples,
+      nodes,
+    );
+  }
   const groups = findStartGroups(
     project,
     examples.flatMap(({ port }) => port ?? []),
@@ -82,7 +93,18 @@ async function chooseLaunch(
   const best = groups.find(isStated);
   const local = best === undefined ? unknownLaunch : generate(best);
   const { cluster, problems } = findComposeCluster(project);
-  notes.push(...problems);
+  const { source, problems: unused } = await findKubernetesSource(project);
+  notes.push(...problems, ...unused);
+  if (source !== null) {
+    const isReplicated = source.statefulSet.replicas > 1 || source.replicasKey !== undefined;
+    if (cluster === null && !local.hasPeers && (isReplicated || best === undefined)) {
+      notes.push(...describeAlternatives(groups));
+      return generateKubernetesLaunch(source, examples, nodes);
+    }
+    notes.push(
+      `to test statefulset/${source.statefulSet.name} on Kubernetes instead, use --force --manifest ${source.path}`,
+    );
+  }
   if (cluster !== null && !local.hasPeers) {
     notes.push(...describeAlternatives(groups));
     return generateComposeLaunch(cluster, await askForTier(cluster.tiers, ask));

@@ -27,6 +27,8 @@ export interface InitResult {
   readonly open: readonly string[];
   /** Other ways to start the service, and files that could not be used. */
   readonly notes: readonly string[];
+  /** The world that commands must name, if `auto` cannot run the system. */
+  readonly world?: 'kubernetes';
 }
 
 /** Analyses the service in a directory and generates its system file and `dtest.config.ts`. */
@@ -56,6 +58,7 @@ export async function init({ folder, force, ...input }: InitOptions): Promise<In
     guessed: [...launch.guessed, ...client.guessed],
     open: [...launch.open, ...client.open],
     notes,
+    ...(launch.world === undefined ? {} : { world: launch.world }),
   };
 }
 

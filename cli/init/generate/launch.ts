@@ -29,6 +29,8 @@ export interface Launch extends Section {
   readonly hasPeers: boolean;
   /** The working directory of the nodes, if it is not the project's. */
   readonly directory?: string;
+  /** The world that runs must name, because `auto` never selects it. */
+  readonly world?: 'kubernetes';
 }
 
 interface GeneralSetting extends GeneralValue {

@@ -6,6 +6,8 @@ export interface Project {
   readonly folder: string;
   /** The name of the service. */
   readonly name: string;
+  /** Every file, relative to the directory, those nearest to the root first. */
+  readonly paths: readonly string[];
   /** READMEs and shell scripts that start the service, those nearest to the root first. */
   readonly documents: readonly SourceFile[];
   readonly procfile: SourceFile | undefined;
@@ -59,6 +61,7 @@ export function readProject(folder: string): Project {
   return {
     folder,
     name: toSystemName(manifest?.name ?? basename(folder)),
+    paths,
     documents: [...read(patterns.readme), ...read(patterns.script)],
     procfile: read(patterns.procfile)[0],
     dockerfile: read(patterns.dockerfile)[0],

@@ -1,0 +1,207 @@
+/* Finds and renders the Helm charts, kustomizations and plain manifests of a project. */
+import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { execa } from 'execa';
+import { parse } from 'yaml';
+import { UsageError, messageOf } from '../../../api/failure.ts';
+import { type KubernetesObject, parseManifest } from '../../../worlds/kubernetes/objects.ts';
+import type { Project } from './project.ts';
+
+/** A manifest that has at least one StatefulSet. */
+export interface KubernetesSource {
+  /** The chart, directory or file, relative to the project. */
+  readonly path: string;
+  /** The value of `kubernetes.manifest`: a command, or files. */
+  readonly manifest: { readonly command: readonly string[] } | { readonly files: string[] };
+  /** The objects, rendered for `sampleNamespace`. */
+  readonly objects: readonly KubernetesObject[];
+  /** The StatefulSet with the most replicas. */
+  readonly statefulSet: StatefulSetFacts;
+  /** The names of the other StatefulSets. */
+  readonly others: readonly string[];
+  /** The chart value that sets the replicas of `statefulSet`, if there is one. */
+  readonly replicasKey?: string | undefined;
+}
+
+export interface StatefulSetFacts {
+  readonly name: string;
+  readonly replicas: number;
+  readonly ports: readonly ContainerPort[];
+}
+
+export interface ContainerPort {
+  readonly name?: string;
+  readonly containerPort: number;
+  readonly protocol?: string;
+}
+
+interface StatefulSetSpec {
+  readonly replicas?: number;
+  readonly template?: { spec?: { containers?: { ports?: readonly ContainerPort[] }[] } };
+}
+
+export interface KubernetesSearch {
+  readonly source: KubernetesSource | null;
+  /** Why each candidate before it could not be used. */
+  readonly problems: readonly string[];
+}
+
+/** Stands in for `{namespace}`, which is not a valid name. */
+export const sampleNamespace = 'dtest-namespace';
+
+const yamlFile = /\.ya?ml$/;
+const kustomizationFiles = ['kustomization.yaml', 'kustomization.yml'];
+const maxCandidates = 8;
+const renderTimeoutMs = 30_000;
+
+/** Finds the first chart, kustomization or directory of manifests that has a StatefulSet. */
+export async function findKubernetesSource(project: Project): Promise<KubernetesSearch> {
+  const problems: string[] = [];
+  for (const path of listCandidates(project).slice(0, maxCandidates)) {
+    try {
+      return { source: await readSource(project.folder, path), problems };
+    } catch (error) {
+      problems.push(`${path} was not used: ${messageOf(error).split('\n')[0] ?? ''}`);
+    }
+  }
+  return { source: null, problems };
+}
+
+/** Reads the chart, directory or file that `--manifest` names. */
+export async function readGivenSource(
+  { folder }: Project,
+  path: string,
+): Promise<KubernetesSource> {
+  try {
+    return await readSource(folder, relative(folder, resolve(folder, path)) || '.');
+  } catch (error) {
+    throw new UsageError(
+      `expected --manifest to name a Helm chart, a kustomization or manifests with a StatefulSet, got ${path}: ${messageOf(error)}`,
+    );
+  }
+}
+
+function listCandidates({ folder, paths }: Project): readonly string[] {
+  const charts = paths.filter((path) => basename(path) === 'Chart.yaml').map(dirname);
+  const isInChart = (path: string): boolean =>
+    charts.some((chart) => chart !== path && !relative(chart, path).startsWith('..'));
+  const withStatefulSet = paths
+    .filter((path) => yamlFile.test(path) && !isInChart(path))
+    .filter((path) => /^\s*kind:\s*["']?StatefulSet\b/m.test(readText(folder, path)));
+  return [
+    ...new Set([...charts.filter((chart) => !isInChart(chart)), ...withStatefulSet.map(dirname)]),
+  ];
+}
+
+async function readSource(folder: string, path: string): Promise<KubernetesSource> {
+  const has = (name: string): boolean => existsSync(join(folder, path, name));
+  if (!has('.')) throw new Error('it does not exist');
+  if (has('Chart.yaml')) return readChart(folder, path);
+  if (kustomizationFiles.some(has)) {
+    const command = ['kubectl', 'kustomize', toArgument(path)];
+    return createSource(path, { command }, await render(folder, command));
+  }
+  const files = statSync(join(folder, path)).isDirectory() ? listManifests(folder, path) : [path];
+  const objects = files.flatMap((file) => parseManifest(readText(folder, file)));
+  return createSource(path, { files }, objects);
+}
+
+/** Skips other YAML files, such as a Compose file beside the manifests. */
+function listManifests(folder: string, directory: string): string[] {
+  return readdirSync(join(folder, directory))
+    .filter((name) => yamlFile.test(name))
+    .sort()
+    .map((name) => join(directory, name))
+    .filter(
+      (file) =>
+        /^apiVersion:/m.test(readText(folder, file)) &&
+        /^metadata:|^items:/m.test(readText(folder, file)),
+    );
+}
+
+async function readChart(folder: string, path: string): Promise<KubernetesSource> {
+  const { name } = parse(readText(folder, join(path, 'Chart.yaml'))) as { name?: unknown };
+  const release = String(name)
+    .toLowerCase()
+    .replaceAll(/[^a-z\d]+/g, '-');
+  const command = ['helm', 'template', release, toArgument(path), '-n', '{namespace}'];
+  const source = createSource(path, { command }, await render(folder, command));
+  const values = join(path, 'values.yaml');
+  const keys = existsSync(join(folder, values))
+    ? listReplicaKeys(parse(readText(folder, values)))
+    : [];
+  // An odd number stays odd, which some charts require.
+  const replicas = source.statefulSet.replicas + 2;
+  for (const key of keys.slice(0, maxCandidates)) {
+    const objects = await render(folder, [...command, '--set', `${key}=${replicas}`]).catch(
+      () => [],
+    );
+    const scaled = listStatefulSets(objects).find((each) => each.name === source.statefulSet.name);
+    if (scaled?.replicas === replicas) return { ...source, replicasKey: key };
+  }
+  return source;
+}
+
+/** Lists the paths of the values that may set a number of replicas, the outermost first. */
+function listReplicaKeys(values: unknown): readonly string[] {
+  if (typeof values !== 'object' || values === null) return [];
+  const entries = Object.entries(values).filter(([key]) => /^[\w-]+$/.test(key));
+  return [
+    ...entries
+      .filter(
+        ([key, value]) => /^(?:replicas|replicaCount)$/.test(key) && typeof value !== 'object',
+      )
+      .map(([key]) => key),
+    ...entries.flatMap(([key, value]) => listReplicaKeys(value).map((inner) => `${key}.${inner}`)),
+  ];
+}
+
+/** Runs helm or kustomize, neither of which contacts a cluster. */
+async function render(
+  folder: string,
+  [program = '', ...args]: readonly string[],
+): Promise<KubernetesObject[]> {
+  const result = await execa(
+    program,
+    args.map((word) => (word === '{namespace}' ? sampleNamespace : word)),
+    { cwd: folder, timeout: renderTimeoutMs, reject: false },
+  );
+  if (result.code === 'ENOENT') throw new Error(`${program} is not on the PATH; install it`);
+  if (result.failed) throw new Error(result.stderr.trim() || result.shortMessage);
+  return parseManifest(result.stdout);
+}
+
+function createSource(
+  path: string,
+  manifest: KubernetesSource['manifest'],
+  objects: readonly KubernetesObject[],
+): KubernetesSource {
+  const [statefulSet, ...others] = listStatefulSets(objects).toSorted(
+    (one, other) => other.replicas - one.replicas,
+  );
+  if (statefulSet === undefined) throw new Error('it has no StatefulSet');
+  return { path, manifest, objects, statefulSet, others: others.map(({ name }) => name) };
+}
+
+function listStatefulSets(objects: readonly KubernetesObject[]): readonly StatefulSetFacts[] {
+  return objects
+    .filter(({ apiVersion, kind }) => apiVersion === 'apps/v1' && kind === 'StatefulSet')
+    .map(({ metadata, spec }) => {
+      const { replicas, template } = (spec ?? {}) as StatefulSetSpec;
+      const ports = (template?.spec?.containers ?? []).flatMap((each) => each.ports ?? []);
+      return {
+        name: metadata.name,
+        replicas: typeof replicas === 'number' ? replicas : 1,
+        ports: ports.filter(({ protocol }) => (protocol ?? 'TCP') === 'TCP'),
+      };
+    });
+}
+
+/** Without the prefix, helm would take `charts/kv` for a chart in a repository. */
+function toArgument(path: string): string {
+  return path.startsWith('.') ? path : `./${path}`;
+}
+
+function readText(folder: string, path: string): string {
+  return readFileSync(join(folder, path), 'utf8');
+}
