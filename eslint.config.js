@@ -10,6 +10,7 @@ const outside = [
   'worlds/simulator/virtual-time.ts',
   'reports/package-files.ts',
   'bundled/server/',
+  'worlds/kubernetes/',
   'worlds/links/',
   'worlds/local/',
   'worlds/shared/',

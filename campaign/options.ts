@@ -10,6 +10,8 @@ const elsewhere = [
   // These also apply to the whole campaign. Thresholds are meaningless for metrics in virtual time.
   ...(['failFast', 'threshold', 'store'] as const),
   ...(['system', 'nemesis', 'nemesisFile', 'upgradeTo', 'set'] as const),
+  // Campaigns do not run in Kubernetes.
+  ...(['context', 'helperImage'] as const),
   // Checker options that a comma cannot separate into several values; a system file can set them.
   ...(['assume', 'accounts', 'readings', 'init', 'reentrant'] as const),
 ];

@@ -3,7 +3,7 @@ import type { NodeId } from './node-id.ts';
 import type { Administration } from './protocol.ts';
 
 /** The environment in which nodes run. `there` is an existing cluster that dtest did not start. */
-export type WorldName = 'docker' | 'local' | 'sim' | 'there';
+export type WorldName = 'docker' | 'kubernetes' | 'local' | 'sim' | 'there';
 
 /** Returns the documented name of a world. Saved results call the `existing` world `there`. */
 export function formatWorld(world: string): string {
@@ -29,6 +29,12 @@ export interface Cluster extends AsyncDisposable {
   readonly keyPrefix?: string;
   /** The first exceptions that its nodes threw. Only the simulator reports them. */
   readonly thrown?: readonly Thrown[];
+  /** Why its nodes must not be stopped and started again, as a clause. Absent if they may. */
+  readonly restartObstacle?: string;
+  /** Why its pods must not be deleted or evicted, as a clause. */
+  readonly deletionObstacle?: string;
+  /** Describes each time that Kubernetes has restarted a container of a node. */
+  readonly listKubeletRestarts?: () => readonly string[];
 }
 
 /** An exception that crashed a simulated node. */

@@ -1,3 +1,5 @@
+import type { Node } from './cluster.ts';
+import type { NodeId } from './node-id.ts';
 import type { Settings } from './settings.ts';
 
 /** The cluster that `--world kubernetes` uses. */
@@ -16,6 +18,8 @@ export interface KubernetesDeployment {
   readonly hasDeclaredPorts: boolean;
   /** Returns the manifest as YAML, with its placeholders replaced. */
   render(values: ManifestValues): Promise<string>;
+  /** Records a new pod, so that redirects and leader reports that name it can be resolved. */
+  learnPod(pod: PodIdentity): void;
 }
 
 /** The values of a manifest's placeholders. */
@@ -24,4 +28,33 @@ export interface ManifestValues {
   /** The number of nodes. */
   readonly nodes: number;
   readonly settings: Settings;
+}
+
+/** The pod of a node, as the other nodes know it. */
+export interface PodIdentity {
+  readonly id: NodeId;
+  readonly name: string;
+  /** Its IP address, which changes when the pod is replaced. */
+  readonly address: string;
+  /** Its stable DNS name, or its address if it has none. */
+  readonly host: string;
+  readonly ports: readonly { readonly name: string; readonly port: number }[];
+}
+
+/** A node whose pod can be removed. Its StatefulSet replaces the pod at once. */
+export interface PodControl {
+  deletePod(): Promise<PodRemoval>;
+  /** Like a deletion, but resolves with null if a PodDisruptionBudget refuses it. */
+  evictPod(): Promise<PodRemoval | null>;
+}
+
+/** A removal that the cluster has accepted. */
+export interface PodRemoval {
+  /** Resolves when the node has exited, with whether it did so within its grace period. */
+  waitForExit(): Promise<boolean>;
+}
+
+/** Returns whether the node is a pod that can be deleted and evicted. */
+export function hasPodControl(node: Node): node is Node & PodControl {
+  return 'evictPod' in node;
 }

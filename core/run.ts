@@ -152,6 +152,8 @@ export interface Exercised {
   readonly failoverEvidence?: 'leader-reports' | 'acknowledged-writes';
   /** How often dtest started a node again. */
   readonly restarts: number;
+  /** How often the kubelet restarted a container of a node. Absent outside Kubernetes. */
+  readonly kubeletRestarts?: number;
   /** Exits and crashes that a fault explains, or that were declared as expected. */
   readonly expectedExits: number;
   /** Successful operations of the whole run, by kind. */

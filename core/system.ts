@@ -336,6 +336,8 @@ export interface VirtualTime {
 /** Starts clusters of a system in one world. */
 export interface World {
   readonly name: WorldName;
+  /** The flags that select it in addition to `--world`, such as `{ context: 'kind-kind' }`. */
+  readonly flags?: Readonly<Record<string, string>>;
   /** Its virtual time. Default: real time. */
   readonly time?: VirtualTime;
   /** Resolves with why this machine cannot run the world, or with null if it can. */
@@ -378,6 +380,12 @@ export interface WorldOptions extends FaultNeeds {
   readonly onProgress?: (message: string) => void;
   /** Aborts when the user interrupts the start. */
   readonly signal?: AbortSignal | undefined;
+  /** Clients must reach the nodes without a tunnel, as a benchmark requires. Default: false. */
+  readonly directClients?: boolean;
+  /** Called for a problem that does not affect the verdict. */
+  readonly onWarning?: ((message: string) => void) | undefined;
+  /** Called once, with the reason, if the world can no longer observe or control the cluster. */
+  readonly onControlLost?: (reason: string) => void;
   /** Called for every invariant violation, by worlds that can inspect nodes. */
   readonly onInvariantViolation?: (violation: ReportedViolation) => void;
 }

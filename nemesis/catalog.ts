@@ -5,7 +5,7 @@ export const faultGroups: Readonly<Record<string, readonly string[]>> = {
   disk: ['power', 'disk', 'corrupt', 'wipe'],
   clock: ['clock', 'wall-clock'],
   resources: ['starve', 'limit'],
-  cluster: ['membership', 'transfer', 'upgrade'],
+  cluster: ['membership', 'transfer', 'upgrade', 'delete-pod', 'evict'],
 };
 
 /**

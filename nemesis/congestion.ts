@@ -26,6 +26,10 @@ export const congestion: Nemesis = {
         variants: ['drip'],
         why: 'Docker links carry whole packets; use `congestion:bandwidth`',
       },
+      kubernetes: {
+        variants: ['drip'],
+        why: 'links between pods carry whole packets; use `congestion:bandwidth`',
+      },
     },
     cutsLinks: true,
     impairsLinks: true,

@@ -11,6 +11,7 @@ import { limit } from './limit.ts';
 import { membership } from './membership.ts';
 import { partition } from './partition.ts';
 import { pause } from './pause.ts';
+import { deletePod, evict } from './pods.ts';
 import { power } from './power.ts';
 import { reset } from './reset.ts';
 import { restart } from './restart.ts';
@@ -45,6 +46,8 @@ export const nemeses: Readonly<Record<string, Nemesis>> = {
   limit,
   stop,
   upgrade,
+  [deletePod.name]: deletePod,
+  evict,
 };
 
 /**

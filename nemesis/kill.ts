@@ -17,10 +17,11 @@ export const kill: Nemesis = {
       sim: 'terminating the simulated process',
       local: 'SIGKILL',
       docker: 'SIGKILL',
+      kubernetes: 'SIGKILL, and a new pod that waits until the fault is healed',
       there: 'your `kill` and `start` hooks',
     },
   },
-  unsupportedReason: () => null,
+  unsupportedReason: ({ restartObstacle }) => restartObstacle ?? null,
   choose: (variant, context) =>
     chooseProcessFault({ kind: 'kill', variant, done: 'killed' }, context),
   async inject({ targets }, cluster) {

@@ -11,9 +11,13 @@ import type { NodeId } from '../core/node-id.ts';
 import { rngOf } from '../core/rng.ts';
 import { chooseNodes, formatNodes, listLinkedNodes } from './targets.ts';
 
+const packetMechanism =
+  "netem on outgoing packets, or a dtest helper in the node's network namespace";
+
 export const impairmentMechanisms = {
   local: 'as in Docker with network namespaces, otherwise proxies between the nodes',
-  docker: "netem on outgoing packets, or a dtest helper in the node's network namespace",
+  docker: packetMechanism,
+  kubernetes: packetMechanism,
 };
 
 /** Returns why the cluster's links cannot be impaired, or null if they can. */

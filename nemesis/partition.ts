@@ -21,6 +21,7 @@ export const partition: Nemesis = {
       sim: 'the simulated network',
       local: 'firewall rules in network namespaces, or proxies between the nodes',
       docker: 'nft or iptables rules on incoming packets',
+      kubernetes: 'nft or iptables rules on incoming packets',
       there: 'your `cut` hook',
     },
     prerequisites: 'nodes that connect to each other',

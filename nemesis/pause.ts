@@ -21,6 +21,7 @@ export const pause: Nemesis = {
       sim: 'suspending the simulated process',
       local: 'SIGSTOP and SIGCONT',
       docker: '`docker pause`',
+      kubernetes: 'SIGSTOP and SIGCONT',
       there: 'your `pause` and `resume` hooks',
     },
   },

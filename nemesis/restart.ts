@@ -18,8 +18,14 @@ export const restart: Nemesis = {
   summary: 'restarts nodes immediately: all at once, one at a time, or one in a crash loop',
   variants: ['all', 'rolling', 'crash-loop', 'during-start'],
   selection: { optInVariants: ['rolling', 'crash-loop', 'during-start'] },
-  requires: { mechanisms: { local: mechanism, docker: mechanism } },
-  unsupportedReason: () => null,
+  requires: {
+    mechanisms: {
+      local: mechanism,
+      docker: mechanism,
+      kubernetes: 'as `kill`; as `stop` for `rolling`',
+    },
+  },
+  unsupportedReason: ({ restartObstacle }) => restartObstacle ?? null,
   choose(variant, context) {
     if (variant !== 'all' && variant !== 'rolling') return chooseLoop(variant, context);
     const nodes = variant === 'all' ? context.nodes : context.rng.shuffle(context.nodes);

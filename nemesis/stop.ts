@@ -14,12 +14,18 @@ export const stop: Nemesis = {
   variants: [...nodeVariants, ...rareVariants],
   selection: {
     optInVariants: rareVariants,
-    optInWorlds: ['local', 'docker'],
+    optInWorlds: ['local', 'docker', 'kubernetes'],
     leaderVariant: 'leader',
   },
-  requires: { mechanisms: { local: mechanism, docker: mechanism } },
-  unsupportedReason: ({ nodes, world }) =>
-    nodes.every(isStoppable) ? null : `the ${world} world cannot stop nodes`,
+  requires: {
+    mechanisms: {
+      local: mechanism,
+      docker: mechanism,
+      kubernetes: 'a graceful deletion, and a new pod that waits until the fault is healed',
+    },
+  },
+  unsupportedReason: ({ nodes, world, restartObstacle }) =>
+    nodes.every(isStoppable) ? (restartObstacle ?? null) : `the ${world} world cannot stop nodes`,
   choose: (variant, context) =>
     chooseProcessFault({ kind: 'stop', variant, done: 'stopped' }, context),
   async inject({ targets }, cluster) {

@@ -7,7 +7,7 @@ import { type Tally, sumTallies } from '../core/real-node.ts';
  * counted.
  */
 export function isReal({ world }: Cluster): boolean {
-  return world === 'local' || world === 'docker';
+  return world === 'local' || world === 'docker' || world === 'kubernetes';
 }
 
 /**

@@ -12,6 +12,7 @@ export const unreachable: Nemesis = {
     mechanisms: {
       local: 'firewall rules in network namespaces, or proxies between clients and nodes',
       docker: 'nft or iptables rules on incoming packets',
+      kubernetes: 'nft or iptables rules on incoming packets',
     },
     cutsLinks: true,
     cutsClients: true,

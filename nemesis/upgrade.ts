@@ -13,17 +13,18 @@ export const upgrade: Nemesis = {
   name: 'upgrade',
   summary: 'performs a rolling upgrade to a second version, and later a rolling downgrade',
   variants: ['all', 'half', 'for-good'],
-  selection: { optInVariants: ['for-good'], optInWorlds: ['local', 'docker'] },
+  selection: { optInVariants: ['for-good'], optInWorlds: ['local', 'docker', 'kubernetes'] },
   requires: {
     mechanisms: {
       local: 'a restart with different settings',
       docker: 'a second container on the same volume, with a different image or settings',
+      kubernetes: 'a new pod from the manifest with a different image or settings',
     },
     prerequisites: '`--upgrade-to`',
   },
-  unsupportedReason: ({ nodes }) =>
+  unsupportedReason: ({ nodes, restartObstacle }) =>
     nodes.every(isUpgradable)
-      ? null
+      ? (restartObstacle ?? null)
       : 'it needs a second version: dtest run --upgrade-to name=value',
   choose(variant, { nodes: all, leader, rng }) {
     const count = variant === 'half' ? Math.ceil(all.length / 2) : all.length;

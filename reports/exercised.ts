@@ -53,12 +53,15 @@ const evidenceNames = {
 } as const;
 
 function describeEvents(exercised: Exercised): string {
-  const { failovers, failoverEvidence, restarts, expectedExits } = exercised;
+  const { failovers, failoverEvidence, restarts, kubeletRestarts = 0, expectedExits } = exercised;
   const source =
     failovers > 0 && failoverEvidence !== undefined ? ` (${evidenceNames[failoverEvidence]})` : '';
   return [
     ...(failoverEvidence === undefined ? [] : [`${plural(failovers, 'failover')}${source}`]),
     plural(restarts, 'node restart'),
+    ...(kubeletRestarts === 0
+      ? []
+      : [`${plural(kubeletRestarts, 'container restart')} by the kubelet`]),
     ...(expectedExits === 0 ? [] : [plural(expectedExits, 'expected exit')]),
   ].join(', ');
 }

@@ -48,6 +48,8 @@ export interface Execution extends Monitoring {
   /** The number of requests that each node served, if they are counted. */
   readonly shares?: RunStats['shares'] | undefined;
   readonly inDoubt?: RunStats['inDoubt'] | undefined;
+  /** How often Kubernetes restarted a container of a node. */
+  readonly kubeletRestarts?: number | undefined;
   readonly facts: Readonly<Record<string, Json>>;
   /** Why the cluster did not recover after all faults were healed; null if it did. */
   readonly notRecovered: string | null;
@@ -158,7 +160,7 @@ async function runPhases(
   using monitor = monitorCluster(context);
 
   const { mainEndNs, unissued, unhealed, driver } = await runMainPhase(context);
-  const healing = shouldVerifyHealing(test, unhealed) ? await verifyHealing(cluster, test) : {};
+  const healing = await verifyHealingIfPossible(context, unhealed);
   const notRecovered = await waitUntilHealthy(context, unhealed);
   const recovery = await checkRecovery(context, { driver, mainEndNs, notRecovered });
   const notAtRest = stopConditions.violated()
@@ -179,6 +181,8 @@ async function runPhases(
     inDoubt,
     facts: { ...collectFacts(test, cluster), ...healing },
     ...recovery,
+    notRecovered: stopConditions.explainLostControl() ?? recovery.notRecovered,
+    kubeletRestarts: cluster.listKubeletRestarts?.().length,
     notAtRest,
     outside: listViolatedAssumptions(test),
     areLinksIdle: !(await areLinksUsed(cluster.network)),
@@ -187,6 +191,17 @@ async function runPhases(
     thrown: cluster.thrown,
     ...(await monitor.finish()),
   };
+}
+
+async function verifyHealingIfPossible(
+  { test, cluster, stopConditions }: RunContext,
+  unhealed: string | null,
+): Promise<Execution['facts']> {
+  if (!shouldVerifyHealing(test, unhealed)) return {};
+  return verifyHealing(cluster, test).catch((error: unknown) => {
+    if (stopConditions.explainLostControl() === null) throw error;
+    return {};
+  });
 }
 
 function startObserver({
@@ -240,12 +255,19 @@ function startCluster(
     ...(plan.upgrade && { upgrade: plan.upgrade }),
     onProgress: (message) => meter.say(message),
     signal: listener.signal,
+    onWarning: (message) => listener.onNote?.(`warning: ${message}`),
+    onControlLost: stopConditions.onControlLost,
     onInvariantViolation: stopConditions.onInvariantViolation,
   });
 }
 
 function collectFacts(test: Test, cluster: Cluster): Execution['facts'] {
-  return { ...cluster.facts, ...(test.cluster.keep ? { kept: listAddresses(cluster) } : {}) };
+  const kubeletRestarts = cluster.listKubeletRestarts?.();
+  return {
+    ...cluster.facts,
+    ...(kubeletRestarts === undefined ? {} : { kubeletRestarts: [...kubeletRestarts] }),
+    ...(test.cluster.keep ? { kept: cluster.facts.kept ?? listAddresses(cluster) } : {}),
+  };
 }
 
 /** Returns the addresses of a kept cluster, for use after the run. */
@@ -284,7 +306,11 @@ async function waitUntilHealthy(
 ): Promise<string | null> {
   const { test, recorder, observer, stopConditions } = context;
   if (stopConditions.violated()) return null;
-  return unhealed ?? withRestarts(context, () => waitForRecovery(test, recorder, observer));
+  return (
+    unhealed ??
+    stopConditions.explainLostControl() ??
+    withRestarts(context, () => waitForRecovery(test, recorder, observer))
+  );
 }
 
 function closeOnDispose(system: System): AsyncDisposable {

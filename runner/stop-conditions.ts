@@ -14,13 +14,17 @@ export interface StopConditions {
   /** Receives every event as it is recorded. */
   readonly see: (event: HistoryEvent) => void;
   readonly onInvariantViolation: (violation: ReportedViolation) => void;
+  /** Ends the run because the world can no longer observe or control the cluster. */
+  readonly onControlLost: (reason: string) => void;
+  /** Returns why control of the cluster was lost, or null if it was not. */
+  explainLostControl(): string | null;
   /** The invariant violations so far. */
   readonly invariantViolations: readonly InvariantViolation[];
 }
 
 /**
- * Creates the conditions that end a run early: an interrupt, an invariant violation or, with
- * `--fail-fast`, an invalid history.
+ * Creates the conditions that end a run early: an interrupt, an invariant violation, the loss of
+ * the cluster or, with `--fail-fast`, an invalid history.
  */
 export function createStopConditions(
   { plan, workload, clock }: Test,
@@ -29,16 +33,23 @@ export function createStopConditions(
   const liveCheck: LiveCheck =
     plan.failFast === true ? startLiveCheck(workload.checker(plan)) : skipLiveCheck();
   const violationSeen = new AbortController();
+  const controlLost = new AbortController();
   const invariantViolations: InvariantViolation[] = [];
   /** The run's time starts at its first event, long after the clock's. */
   let startNs: number | null = null;
   const given = signal === undefined ? [] : [signal];
   const violated = (): boolean => liveCheck.violated.aborted || violationSeen.signal.aborted;
   return {
-    signal: AbortSignal.any([liveCheck.violated, violationSeen.signal, ...given]),
+    signal: AbortSignal.any([
+      liveCheck.violated,
+      violationSeen.signal,
+      controlLost.signal,
+      ...given,
+    ]),
     violated,
     why() {
       if (violated()) return 'ended at the first violation';
+      if (controlLost.signal.aborted) return 'ended early';
       return signal?.aborted === true ? 'ended early by the user' : null;
     },
     see(event) {
@@ -50,6 +61,9 @@ export function createStopConditions(
       invariantViolations.push({ timeNs, ...violation });
       violationSeen.abort();
     },
+    onControlLost: (reason) => controlLost.abort(reason),
+    explainLostControl: () =>
+      controlLost.signal.aborted ? String(controlLost.signal.reason) : null,
     invariantViolations,
   };
 }

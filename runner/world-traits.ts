@@ -14,11 +14,30 @@ export interface WorldTraits {
   readonly hasControlledEnvironment: boolean;
   /** Whether dtest can probe the links to verify that faults were healed. */
   readonly canProbeLinks: boolean;
+  /** The default time between the starts of two faults. */
+  readonly faultIntervalMs: number;
+  /** How long the nodes may take to become ready after a restart or a healed fault. */
+  readonly recoveryTimeoutMs: number;
 }
 
+const processTraits: WorldTraits = {
+  hasRealProcesses: true,
+  hasControlledEnvironment: false,
+  canProbeLinks: true,
+  faultIntervalMs: 5000,
+  recoveryTimeoutMs: 30_000,
+};
+
 export const worldTraits: Readonly<Record<WorldName, WorldTraits>> = {
-  docker: { hasRealProcesses: true, hasControlledEnvironment: false, canProbeLinks: true },
-  local: { hasRealProcesses: true, hasControlledEnvironment: false, canProbeLinks: true },
-  there: { hasRealProcesses: true, hasControlledEnvironment: false, canProbeLinks: false },
-  sim: { hasRealProcesses: false, hasControlledEnvironment: true, canProbeLinks: false },
+  docker: processTraits,
+  local: processTraits,
+  // A new pod takes seconds to start, and its peers may have cached its old address for 30 s.
+  kubernetes: { ...processTraits, faultIntervalMs: 10_000, recoveryTimeoutMs: 90_000 },
+  there: { ...processTraits, canProbeLinks: false },
+  sim: {
+    ...processTraits,
+    hasRealProcesses: false,
+    hasControlledEnvironment: true,
+    canProbeLinks: false,
+  },
 };

@@ -1,3 +1,4 @@
+import { kubernetesOptions } from '../options/kubernetes.ts';
 import type { Options } from '../options/option.ts';
 
 export const replayOptions = {
@@ -17,6 +18,7 @@ export const replayOptions = {
     valueAliases: { existing: 'there' },
     description: 'World to replay in. Default: that of the saved run.',
   },
+  ...kubernetesOptions,
   system: {
     kind: 'text',
     char: 's',

@@ -45,7 +45,11 @@ export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
   const notes: string[] = describeFileChange(saved.test.plan, parts);
   for (let turn = 1; turn <= options.times && signal?.aborted !== true; turn++) {
     // A simulated world cannot be reused.
-    const { world } = await chooseWorld(options.world ?? saved.test.plan.world, parts.system);
+    const { world } = await chooseWorld(
+      options.world ?? saved.test.plan.world,
+      parts.system,
+      options,
+    );
     const planned = planRepetition(saved, { parts, world, turn });
     if (turn === 1) notes.push(...planned.left.map((what) => `not carried over: ${what}`));
     onNote?.(

@@ -27,9 +27,9 @@ export function chooseUpgrade(
   if (wrong !== undefined)
     throw new UsageError(`expected --upgrade-to image=NAME or name=value, got "${wrong}"`);
   const { image, ...settings } = Object.fromEntries(assignments.map(parseSetting));
-  if (image !== undefined && plan.world !== 'docker') {
+  if (image !== undefined && plan.world !== 'docker' && plan.world !== 'kubernetes') {
     throw new UsageError(
-      `--upgrade-to image=${image} needs --world docker, got ${formatWorld(plan.world)}`,
+      `--upgrade-to image=${image} needs --world docker or kubernetes, got ${formatWorld(plan.world)}`,
     );
   }
   assertValidSettings(

@@ -3,6 +3,7 @@ import { relative } from 'node:path';
 import type { Plan } from '../../core/run.ts';
 import { defaultOf } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
+import { worldTraits } from '../../runner/world-traits.ts';
 import { formatCheckerFlags } from '../check/option-values.ts';
 import { formatDuration } from '../durations.ts';
 import { defaultLoad } from './swarm-ranges.ts';
@@ -41,7 +42,11 @@ export function formatRunCommand(plan: Plan, system: System): string {
     flag('nemesis', 'default', '');
   } else if (plan.nemesisFile === undefined) {
     flag('nemesis', plan.nemesis.join(',') || 'none', '');
-    flag('nemesis-interval', formatDuration(plan.nemesisIntervalMs), '5s');
+    flag(
+      'nemesis-interval',
+      formatDuration(plan.nemesisIntervalMs),
+      formatDuration(worldTraits[plan.world].faultIntervalMs),
+    );
   } else flag('nemesis-file', formatPath(plan.nemesisFile), '');
   flag('nemesis-intensity', plan.nemesisIntensity ?? '', '');
   const { image, settings } = plan.upgrade ?? {};

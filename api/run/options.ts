@@ -5,6 +5,7 @@ import { balancerPrograms } from '../load-balancer/programs.ts';
 import { forwardSetting } from '../../bundled/protocols/replica/settings.ts';
 import { readsSetting } from '../../bundled/protocols/settings.ts';
 import { validateOptions } from '../options/accept.ts';
+import { kubernetesOptions } from '../options/kubernetes.ts';
 import type { Completed, Given, Options } from '../options/option.ts';
 import { runCheckerOptions } from './checker-options.ts';
 
@@ -34,8 +35,9 @@ export const runOptions = {
     valueName: 'WORLD',
     valueAliases: { existing: 'there' },
     description:
-      'Where the nodes run: docker, local (processes), sim (deterministic simulation), existing (a running cluster), or auto (Docker if available, otherwise local).',
+      'Where the nodes run: docker, local (processes), sim (deterministic simulation), kubernetes (with --context), existing (a running cluster), or auto (Docker if available, otherwise local).',
   },
+  ...kubernetesOptions,
   nodes: {
     kind: 'number',
     char: 'n',
@@ -121,7 +123,7 @@ export const runOptions = {
     group: 'Fault',
     valueName: 'DURATION',
     description:
-      'Mean time between the starts of two faults. Default: 5s, or longer with --mode liveness.',
+      'Mean time between the starts of two faults. Default: 5s; 10s in Kubernetes, and longer with --mode liveness.',
   },
   nemesisIntensity: {
     kind: 'text',
@@ -137,7 +139,7 @@ export const runOptions = {
     valueName: 'NAME=VALUE',
     accepts: 'record',
     description:
-      'Target version of the upgrade fault: image=app:2 in Docker, or a setting of the system. Repeatable.',
+      'Target version of the upgrade fault: image=app:2 in Docker or Kubernetes, or a setting of the system. Repeatable.',
   },
   nemesisFile: {
     kind: 'text',

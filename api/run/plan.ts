@@ -7,6 +7,7 @@ import type { System } from '../../core/system.ts';
 import type { Workload } from '../../core/workload.ts';
 import { progressBoundMs } from '../../runner/verdict/liveness.ts';
 import { parseThreshold } from '../../runner/verdict/thresholds.ts';
+import { worldTraits } from '../../runner/world-traits.ts';
 import { randomConditions, steadyConditions } from '../../worlds/simulator/conditions.ts';
 import { findBug } from './bug.ts';
 import { createChecker, planCheckerOptions } from './checker-options.ts';
@@ -54,7 +55,10 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
   const timeoutMs = chooseTimeout(options, pace);
   assertNodeCount(system, nodes, world);
   assertValidSettings(system, settings, nodes);
-  const defaultIntervalMs = mode === 'safety' ? 5000 : 3 * progressBoundMs({ settings, timeoutMs });
+  const defaultIntervalMs =
+    mode === 'safety'
+      ? worldTraits[world].faultIntervalMs
+      : 3 * progressBoundMs({ settings, timeoutMs });
   const nemesisIntervalMs = parseInterval(options) ?? pace?.intervalMs(timeMs) ?? defaultIntervalMs;
   const { faults, ...named } = chooseFaults(options, {
     parts: { workload, system },

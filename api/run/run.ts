@@ -39,7 +39,7 @@ export async function run(call: RunOptions = {}): Promise<RunResult> {
   const parts = resolveParts(workload, await findSystem(wanted ?? options.system));
   // Validate the options before any slow work.
   const first = createPlan(parts, guessWorld(options.world, parts.system), options);
-  const { world, why } = await chooseWorld(options.world, parts.system);
+  const { world, why } = await chooseWorld(options.world, parts.system, options);
   const plan = createPlan(parts, world.name, { ...options, seed: first.seed });
   const { bug = 'none' } = plan.settings;
   const planted = bug === 'none' ? '' : ` with ${bug}`;

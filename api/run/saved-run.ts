@@ -112,7 +112,7 @@ export async function recordRun(
     hasRecoveryCheck: true,
     name,
     startedAt: startedAt.toISOString(),
-    command: formatReproduceCommand(plan, parts, directory),
+    command: formatReproduceCommand(request, directory),
     ...makePortable(rest, directory.path),
     facts: {
       ...describeMachine(),
@@ -161,9 +161,16 @@ export async function recordRun(
  * An explicit list of operations cannot be expressed in flags, so such a run is reproduced by
  * `replay`.
  */
-function formatReproduceCommand(plan: Plan, { system }: Parts, { path }: RunDirectory): string {
-  if (plan.operations !== undefined) return `dtest replay ${shellQuote(path)}`;
-  return formatRunCommand(plan, system);
+function formatReproduceCommand(
+  { plan, parts, world }: RunRequest,
+  { path }: RunDirectory,
+): string {
+  const command =
+    plan.operations === undefined
+      ? formatRunCommand(plan, parts.system)
+      : `dtest replay ${shellQuote(path)}`;
+  const flags = Object.entries(world.flags ?? {});
+  return [command, ...flags.map(([name, value]) => `--${name} ${shellQuote(value)}`)].join(' ');
 }
 
 function serializeOperations(operations: readonly PlannedOperation[]): Artifact {

@@ -1,9 +1,11 @@
+import { kubernetesOptions } from '../options/kubernetes.ts';
 import type { Given, Options } from '../options/option.ts';
 import { runOptions } from '../run/options.ts';
 
 /** The options of `dtest try`. */
 export const tryOptions = {
   world: runOptions.world,
+  ...kubernetesOptions,
   nodes: {
     kind: 'number',
     char: 'n',

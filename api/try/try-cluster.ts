@@ -106,7 +106,7 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
 }
 
 function startCluster(request: ClusterTrial): Promise<Cluster> {
-  const { system, world, nodes, settings, workDir, onProgress } = request;
+  const { system, world, nodes, settings, workDir, signal, onProgress } = request;
   return world.start({
     runId: createRunId('try', system.name),
     owner: ownerMark(),
@@ -116,6 +116,7 @@ function startCluster(request: ClusterTrial): Promise<Cluster> {
     settings,
     linkFaults: nodes > 1 && whyFaultUnsupported(system, 'partition', world.name) === null,
     workDir,
+    signal,
     ...(onProgress === undefined ? {} : { onProgress }),
   });
 }
@@ -137,7 +138,10 @@ function createTrial(request: ClusterTrial, cluster: Cluster, firstKey: number):
         system.traits?.checkerOptions?.({ workload: name, settings })?.staleReads === 'allow',
     ),
     signal,
-    obstacleTo: (fault) => whyFaultUnsupported(system, fault, world.name),
+    obstacleTo: (fault) =>
+      whyFaultUnsupported(system, fault, world.name) ??
+      (fault === 'kill' ? cluster.restartObstacle : null) ??
+      null,
     freshKey: () => (keyPrefix === undefined ? keys++ : `${keyPrefix}${keys++}`),
   };
 }

@@ -78,7 +78,7 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
     return { ...common, valid: 'invalid', world, findings: open, logs: {} };
   }
   assertValidSettings(system, settings, nodes);
-  const { world, why } = await chooseWorld(options.world, system);
+  const { world, why } = await chooseWorld(options.world, system, options);
   onNote?.(
     `dtest try · ${system.name} · ${formatWorld(world.name)} (${why}) · ${plural(nodes, 'node')}`,
   );

@@ -12,6 +12,9 @@ export function whyWorldUnsupported(system: System, world: WorldName): string | 
     return world === 'there' ? null : 'it is an existing cluster (its file has `addresses`)';
   }
   if (world === 'there') return 'dtest has to start it: its file has no `addresses`';
+  if (world === 'kubernetes' && system.kubernetes === undefined) {
+    return 'it needs a system file with `kubernetes: { manifest, nodes }`';
+  }
   if (world === 'sim' && system.simulation?.createProtocol === undefined) {
     return 'it is an external program, which cannot be simulated; use --world docker or local';
   }

@@ -1,15 +1,27 @@
 import { type WorldName, formatWorld } from '../../core/cluster.ts';
+import type { KubernetesOptions } from '../../core/kubernetes.ts';
 import type { System, World } from '../../core/system.ts';
 import { UsageError } from '../failure.ts';
 import { whyWorldUnsupported } from './compatibility.ts';
 
 /** Worlds are loaded on demand: the Docker client alone takes 0.2 s. */
-const loaders: Readonly<Record<string, () => Promise<World>>> = {
+const loaders: Readonly<Record<string, (options: KubernetesOptions) => Promise<World>>> = {
   docker: async () => (await import('../../docker/index.ts')).docker,
   local: async () => (await import('../../worlds/local/index.ts')).local,
   there: async () => (await import('../../worlds/existing/index.ts')).existingWorld,
   sim: async () => (await import('../../worlds/simulator/index.ts')).createSimulatedWorld(),
+  kubernetes: async (options) =>
+    (await import('../../worlds/kubernetes/world.ts')).createKubernetesWorld(
+      options,
+      findHelperImage,
+    ),
 };
+
+/** Returns the local name of the helper image, which Docker and Kubernetes share. */
+export async function findHelperImage(): Promise<string> {
+  const { getImageReferences } = await import('../../docker/images/index.ts');
+  return (await getImageReferences()).helper;
+}
 
 export const worldNames = Object.keys(loaders) as readonly WorldName[];
 
@@ -17,14 +29,14 @@ export const worldNames = Object.keys(loaders) as readonly WorldName[];
  * Imports and creates the environment in which nodes run, by name. Throws `UsageError` if it is
  * unknown.
  */
-export async function loadWorld(name: string): Promise<World> {
+export async function loadWorld(name: string, options: KubernetesOptions = {}): Promise<World> {
   const load = loaders[name];
   if (load === undefined) {
     throw new UsageError(
       `expected a world: auto, ${worldNames.map(formatWorld).join(', ')}; got "${name}"`,
     );
   }
-  return load();
+  return load(options);
 }
 
 /** An available world, and why it was chosen. */
@@ -35,19 +47,29 @@ export interface ChosenWorld {
 
 /**
  * Resolves `--world`. `auto` selects Docker if the daemon is reachable and the system supports it,
- * otherwise local.
+ * otherwise local. It never selects Kubernetes.
  */
-export async function chooseWorld(name: string, system?: System): Promise<ChosenWorld> {
+export async function chooseWorld(
+  name: string,
+  system?: System,
+  options: KubernetesOptions = {},
+): Promise<ChosenWorld> {
+  if (name === 'auto' && (options.context !== undefined || needsKubernetes(system))) {
+    throw new UsageError(
+      'expected --world kubernetes --context NAME, got --world auto, which never selects Kubernetes',
+    );
+  }
   const unsupportedReason = (world: WorldName): string | null =>
     system === undefined ? null : whyWorldUnsupported(system, world);
   if (name === 'auto' && system?.existing !== undefined) {
     return { world: await loadWorld('there'), why: 'already running' };
   }
   if (name !== 'auto') {
-    const world = await loadWorld(name);
+    const world = await loadWorld(name, options);
     const reason = await world.unavailable();
     if (reason !== null) throw new Error(`the ${name} world does not work here: ${reason}`);
-    return { world, why: 'requested' };
+    const context = world.flags?.context;
+    return { world, why: context === undefined ? 'requested' : `context ${context}` };
   }
   const docker = await loadWorld('docker');
   // A program of this machine may rely on more of it than a container sees.
@@ -67,6 +89,14 @@ export async function chooseWorld(name: string, system?: System): Promise<Chosen
   throw new Error(`no world works here. docker: ${noDocker}. local: ${noLocal}`);
 }
 
+/** Whether Kubernetes is the only world in which a system can run. */
+function needsKubernetes(system: System | undefined): boolean {
+  if (system?.kubernetes === undefined) return false;
+  return worldNames.every(
+    (world) => world === 'kubernetes' || whyWorldUnsupported(system, world) !== null,
+  );
+}
+
 export function isWorldName(name: string): name is WorldName {
   return Object.hasOwn(loaders, name);
 }
@@ -77,6 +107,7 @@ export function isWorldName(name: string): name is WorldName {
  */
 export function guessWorld(name: string, system: System): WorldName {
   if (isWorldName(name)) return name;
+  if (needsKubernetes(system)) return 'kubernetes';
   if (system.existing === undefined && system.launch.image.kind === 'host') return 'local';
   return worldNames.find((world) => whyWorldUnsupported(system, world) === null) ?? 'local';
 }

@@ -34,7 +34,7 @@ export async function resolveEnvironment(options: ResolvedBenchOptions): Promise
   const guess = custom === undefined ? 'local' : guessWorld(options.world, custom);
   const first = parseBenchRequest(named, isWorldName(options.world) ? options.world : guess, known);
   const threads = threadsFor(first, options.threads);
-  const { world, why } = await worldFor(first, options.world, custom);
+  const { world, why } = await worldFor(first, options, custom);
   const request = parseBenchRequest({ ...named, seed: first.seed }, world.name, known);
   return { request, world, where: `${formatWorld(world.name)} (${why})`, threads };
 }
@@ -42,10 +42,10 @@ export async function resolveEnvironment(options: ResolvedBenchOptions): Promise
 /** No-op systems do not need Docker. */
 async function worldFor(
   { subjects }: BenchRequest,
-  name: string,
+  options: ResolvedBenchOptions,
   custom: System | undefined,
 ): Promise<ChosenWorld> {
-  if (!subjects.every(isNullSystem)) return chooseWorld(name, custom);
+  if (!subjects.every(isNullSystem)) return chooseWorld(options.world, custom, options);
   return { world: await loadWorld('local'), why: 'nothing else is needed' };
 }
 

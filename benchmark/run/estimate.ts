@@ -13,7 +13,7 @@ export interface Estimate {
 }
 
 /** Approximate time per round to start the cluster, preload keys, stop it and check the history. */
-const overheadMs = { docker: 9000, local: 3500, sim: 0, there: 500 };
+const overheadMs = { docker: 9000, kubernetes: 20_000, local: 3500, sim: 0, there: 500 };
 
 /** Estimates how long a benchmark will take. */
 export function estimateDuration(request: BenchRequest, world: World): Estimate {

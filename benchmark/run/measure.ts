@@ -81,6 +81,7 @@ export async function measureRound(
       runId: context.nextRunId(),
       owner: ownerMark(),
       keep: false,
+      directClients: true,
       nodes: nodeIds(cell.nodes),
       system,
       settings: cell.settings,

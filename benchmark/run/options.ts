@@ -1,3 +1,4 @@
+import { kubernetesOptions } from '../../api/options/kubernetes.ts';
 import type { Completed, Options } from '../../api/options/option.ts';
 import { conclusionOptions } from '../compare/command/options.ts';
 
@@ -21,8 +22,9 @@ export const benchOptions = {
     valueName: 'WORLD',
     valueAliases: { existing: 'there' },
     description:
-      'Where the nodes run: docker, local, existing, or auto (Docker if available, otherwise local).',
+      'Where the nodes run: docker, local, kubernetes, existing, or auto (Docker if available, otherwise local).',
   },
+  ...kubernetesOptions,
   nodes: {
     kind: 'several',
     char: 'n',

@@ -47,8 +47,8 @@ export interface LinkSampler {
 }
 
 const sampleIntervalMs = 200;
-/** In Docker each sample starts a process in every node. */
-const dockerSampleIntervalMs = 500;
+/** In containers, each sample starts a process in every node. */
+const containerSampleIntervalMs = 500;
 
 /** Starts to sample the traffic between nodes. Returns undefined if the run has no use for it. */
 export function sampleLinks(
@@ -60,7 +60,9 @@ export function sampleLinks(
   if (readTraffic === undefined || !plan.faults.some(({ kind }) => kind === 'partition')) {
     return undefined;
   }
-  const intervalMs = plan.world === 'docker' ? dockerSampleIntervalMs : sampleIntervalMs;
+  const intervalMs = ['docker', 'kubernetes'].includes(plan.world)
+    ? containerSampleIntervalMs
+    : sampleIntervalMs;
   const stopped = new AbortController();
   const collect = async (): Promise<LinkSample[]> => {
     const samples: LinkSample[] = [];

@@ -3,6 +3,7 @@ import type { Cluster, Node } from '../../core/cluster.ts';
 import type { Fault, Nemesis } from '../../core/nemesis.ts';
 import type { Tally } from '../../core/real-node.ts';
 import type { Observer } from '../observer.ts';
+import { worldTraits } from '../world-traits.ts';
 
 interface SustainContext {
   readonly cluster: Cluster;
@@ -11,7 +12,6 @@ interface SustainContext {
   readonly signal: AbortSignal;
 }
 
-const readyTimeoutMs = 30_000;
 const pollIntervalMs = 100;
 
 /**
@@ -49,10 +49,10 @@ export async function restartCrashedTargets(
 
 async function waitUntilReady(
   node: Node,
-  { observer, clock }: SustainContext,
+  { cluster, observer, clock }: SustainContext,
   early?: AbortSignal,
 ): Promise<boolean> {
-  const lateNs = clock.nowNs() + readyTimeoutMs * 1e6;
+  const lateNs = clock.nowNs() + worldTraits[cluster.world].recoveryTimeoutMs * 1e6;
   while (clock.nowNs() < lateNs && early?.aborted !== true && (await node.isRunning())) {
     const status = (await observer.look()).statuses[node.id] ?? null;
     if (status !== null && status.obstacle === undefined) return true;

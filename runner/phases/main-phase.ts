@@ -59,7 +59,9 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
     stopConditions.signal.removeEventListener('abort', stop);
     stabilizeNetwork(test, cluster);
     meter.enter('healing', { recorder, observer, faults });
-    return injecting;
+    // Faults cannot be healed in a cluster that is out of control.
+    await Promise.allSettled([injecting]);
+    return stopConditions.explainLostControl() ?? injecting;
   };
   const worked = workers.work(source, recorder).then(() => recorder.nowNs());
   const [main, healed] = await Promise.allSettled([worked, worked.then(heal, heal)]);

@@ -8,9 +8,9 @@ import { listViolatedAssumptions } from '../faults/violated-assumptions.ts';
 import type { Recorder } from '../recorder.ts';
 import { isSharded } from '../shards.ts';
 import type { Test, RunListener } from '../test.ts';
+import { worldTraits } from '../world-traits.ts';
 
 const readyDeadlineMs = 60_000;
-const recoveryDeadlineMs = 30_000;
 const pollIntervalMs = 50;
 
 /** The nodes run, but did not become ready in time. */
@@ -86,14 +86,15 @@ export async function waitForRecovery(
   observer: Observer,
 ): Promise<string | null> {
   const { clock } = test;
-  const deadlineNs = recorder.nowNs() + recoveryDeadlineMs * 1e6;
+  const { recoveryTimeoutMs } = worldTraits[test.plan.world];
+  const deadlineNs = recorder.nowNs() + recoveryTimeoutMs * 1e6;
   // A node with a damaged disk may legitimately stay down.
   const isBack = listViolatedAssumptions(test).length > 0 ? isSettledByMajority : isSettled;
   for (;;) {
     const statusSample = await observer.look();
     if (isBack(statusSample)) return null;
     if (recorder.nowNs() > deadlineNs) {
-      const seconds = recoveryDeadlineMs / 1000;
+      const seconds = recoveryTimeoutMs / 1000;
       const missing = observer.statusSamples.some(reportsRoles)
         ? 'did not follow one leader'
         : 'were not all ready';

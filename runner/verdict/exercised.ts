@@ -23,7 +23,7 @@ export function summarizeExercised(
   execution: Execution,
   { assessment, reads, unsupported }: ExercisedOptions,
 ): Exercised {
-  const { history, lifetimes, crashes = [], recovery } = execution;
+  const { history, lifetimes, crashes = [], recovery, kubeletRestarts } = execution;
   const windows = listFaultWindows(history);
   const observed = observeFailovers(execution, reads);
   const { failovers, failoverEvidence } = observed;
@@ -43,6 +43,7 @@ export function summarizeExercised(
     failovers,
     ...(failoverEvidence === undefined ? {} : { failoverEvidence }),
     restarts,
+    ...(kubeletRestarts === undefined ? {} : { kubeletRestarts }),
     expectedExits: crashes.filter(({ excuse }) => excuse !== undefined).length,
     ...countSuccesses(history),
     idleNodes: findIdleNodes(history, listReads(reads)),

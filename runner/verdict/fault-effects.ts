@@ -88,6 +88,9 @@ function assessFault(window: FaultWindow, run: RunRecord): Finding {
   if (hasData === false) {
     return "the node's volume held no data. Store the data in `dataDir`, or in a named volume of the Compose service";
   }
+  if (tally?.evictedPods === 0) {
+    return 'a PodDisruptionBudget refused every eviction. Does it allow any disruption while all pods are ready?';
+  }
   if (tally !== null) return hasPositiveCount(tally) || haveTargetsSuffered(window, run);
   if (fault === 'partition' && !run.isSimulated) return assessPartition(window, run);
   if ((fault === 'partition' || fault === 'unreachable') && dropped !== null) {

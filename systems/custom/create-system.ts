@@ -9,6 +9,7 @@ import { parseCommand } from './commands.ts';
 import type { SystemDefinition } from './definition.ts';
 import { createDirectory } from './directory.ts';
 import { createClients, createDriver, findHttpClient } from './driver.ts';
+import { createKubernetesDeployment } from './kubernetes.ts';
 import { type NodeNames, createNodeNames } from './node-names.ts';
 import { listPorts, toStartingNode } from './nodes.ts';
 import type { StartingNode } from './peer.ts';
@@ -49,6 +50,7 @@ export function createCustomSystem(
     declaredNames.size > 0 ? declaredNames.size : roles?.flatMap((role) => role.nodes).length;
   const clients = createClients(definition, folder);
   const existing = createExistingCluster(definition, directory);
+  const kubernetes = createKubernetesDeployment(definition, { folder, directory, names });
   const launch = createLaunch(definition, composed, { folder, names });
   return {
     name,
@@ -74,6 +76,7 @@ export function createCustomSystem(
       ...(given === undefined ? {} : { maxNodes: given }),
     },
     ...(existing === undefined ? {} : { existing }),
+    ...(kubernetes === undefined ? {} : { kubernetes }),
     ...(composed === null ? {} : { warnings: composed.warnings }),
     settings: createSettingSpecs(definition),
     constraints: {

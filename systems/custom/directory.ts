@@ -1,4 +1,5 @@
 import type { Address, Node } from '../../core/cluster.ts';
+import type { PodIdentity } from '../../core/kubernetes.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { Role } from '../../core/roles.ts';
 import type { NodeConfig } from '../../core/system.ts';
@@ -12,6 +13,8 @@ import type { Transport } from './transport.ts';
 export interface Directory {
   /** Records the addresses of a node that is about to start, as it and its peers use them. */
   learnConfig(config: NodeConfig): void;
+  /** Records the names and addresses of a node's pod. */
+  learnPod(pod: PodIdentity): void;
   /** Records the nodes of a cluster that has started. */
   learnCluster(nodes: readonly Node[]): void;
   /** Adds what the definition says about a node: its name, its role and the scheme of its URL. */
@@ -43,6 +46,7 @@ export function createDirectory({
 }: DirectoryOptions): Directory {
   const clusters = new WeakMap<Node, readonly Node[]>();
   const internalAddresses = new Map<NodeId, Readonly<Record<string, Address>>>();
+  const podNames = new Map<NodeId, string>();
   let latestCluster: readonly Node[] = [];
   // A load balancer is not part of any cluster, and stands in front of the latest one.
   const getCluster = (node: Node): readonly Node[] =>
@@ -52,7 +56,7 @@ export function createDirectory({
     const role = roles?.find(({ nodes }) => nodes.includes(peer.id));
     return {
       ...peer,
-      name: declaredNames.get(peer.id) ?? peer.id,
+      name: podNames.get(peer.id) ?? declaredNames.get(peer.id) ?? peer.id,
       url: `${getTls === undefined ? 'http' : 'https'}://${peer.address}`,
       ...(role === undefined ? {} : { role: role.name }),
     };
@@ -74,6 +78,16 @@ export function createDirectory({
       const all = { ...peers, [id]: Object.fromEntries(own) };
       internalAddresses.set(id, Object.fromEntries(own));
       names.learn(Object.entries(all).map(([each, addresses]) => ({ id: each, addresses })));
+    },
+    learnPod({ id, name, address, host, ports }) {
+      const listAt = (at: string): Record<string, Address> =>
+        Object.fromEntries(ports.map((each) => [each.name, { host: at, port: each.port }]));
+      podNames.set(id, name);
+      internalAddresses.set(id, listAt(host));
+      names.learn([
+        { id, address: name, addresses: listAt(host) },
+        { id, address, addresses: listAt(address) },
+      ]);
     },
     learnCluster(nodes) {
       for (const node of nodes) clusters.set(node, nodes);

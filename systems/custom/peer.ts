@@ -23,7 +23,7 @@ export interface Peer extends Endpoint {
 
 /** A node with the name that the system file gives it. */
 export interface NamedNode extends Peer {
-  /** The node's key in `addresses` or its Compose service. Otherwise its ID. */
+  /** The node's key in `addresses`, its Compose service or its pod. Otherwise its ID. */
   readonly name: string;
 }
 

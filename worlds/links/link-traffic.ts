@@ -1,4 +1,5 @@
 import type { Link, LinkTraffic } from '../../core/cluster.ts';
+import { settleAll } from '../../core/settle-all.ts';
 import type { LinkEnd } from './link-end.ts';
 import type { Mechanism } from './link-rules.ts';
 
@@ -9,34 +10,54 @@ export interface TrafficCounter {
    * the caller must also call this before each change of the links.
    */
   update(mechanism: Mechanism, cut: readonly Link[]): Promise<readonly LinkTraffic[]>;
+  /** Makes every node count the packets of its current peers. The totals are kept. */
+  restart(mechanism: Mechanism): Promise<void>;
+}
+
+interface Totals extends Link {
+  delivered: number;
+  blocked: number;
 }
 
 /**
  * Creates a counter of the packets delivered and blocked on each directed link between nodes. Each
  * `update` reads the nodes' packet counters and returns the running totals.
  */
-export function createTrafficCounter(ends: readonly LinkEnd[]): TrafficCounter {
-  const receivers = ends.map((end) => ({
-    end,
-    senders: ends
-      .filter((other) => other !== end)
-      .map(({ id, address }) => ({
-        address,
-        link: { from: id, to: end.id, delivered: 0, blocked: 0 },
-      })),
-  }));
+export function createTrafficCounter(getEnds: () => readonly LinkEnd[]): TrafficCounter {
+  const totals = new Map<string, Totals>();
+  const previousCounts = new WeakMap<LinkEnd, ReadonlyMap<string, number>>();
+  const listPeers = (end: LinkEnd): LinkEnd[] => getEnds().filter((other) => other !== end);
+  const getTotals = ({ from, to }: Link): Totals => {
+    const key = `${from} ${to}`;
+    const found = totals.get(key) ?? { from, to, delivered: 0, blocked: 0 };
+    totals.set(key, found);
+    return found;
+  };
   return {
     async update(mechanism, cut) {
-      const updates = receivers.map(async ({ end, senders }) => {
+      const updates = getEnds().map(async (end) => {
+        const senders = listPeers(end).map(({ id, address }) => ({
+          address,
+          link: getTotals({ from: id, to: end.id }),
+        }));
         const packets = mechanism.parseTraffic(await end.shell.run(mechanism.readTraffic));
-        return senders.map(({ address, link }) => {
+        const previous = previousCounts.get(end);
+        previousCounts.set(end, packets);
+        for (const { address, link } of senders) {
           const isCut = cut.some(({ from, to }) => from === link.from && to === link.to);
-          const added = (packets.get(address) ?? 0) - link.delivered - link.blocked;
+          const added = (packets.get(address) ?? 0) - (previous?.get(address) ?? 0);
           link[isCut ? 'blocked' : 'delivered'] += Math.max(0, added);
-          return { ...link };
-        });
+        }
       });
-      return (await Promise.all(updates)).flat();
+      await settleAll(updates);
+      return [...totals.values()].map((link) => ({ ...link }));
+    },
+    async restart(mechanism) {
+      const restarts = getEnds().map(async (end) => {
+        await end.shell.run(mechanism.countTraffic(listPeers(end).map(({ address }) => address)));
+        previousCounts.delete(end);
+      });
+      await settleAll(restarts);
     },
   };
 }

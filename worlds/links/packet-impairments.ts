@@ -1,6 +1,7 @@
 import type { ImpairmentCounts, ImpairedLink } from '../../core/cluster.ts';
 import { assertSupportedImpairments } from '../../core/cluster.ts';
 import { messageOf } from '../../core/message-of.ts';
+import { type Tally, sumTallies } from '../../core/real-node.ts';
 import { settleAll } from '../../core/settle-all.ts';
 import type { ImpairmentMechanism, OutboundCounts, PeerImpairments } from './link-impairments.ts';
 import type { LinkEnd } from './link-end.ts';
@@ -11,6 +12,8 @@ export interface PacketImpairments {
   choose(links: readonly ImpairedLink[]): Promise<ImpairmentMechanism>;
   /** Replaces all impairments, and resolves with the name of the mechanism. */
   put(links: readonly ImpairedLink[]): Promise<string>;
+  /** Applies the current impairments again after these nodes have been added. */
+  extendTo(added: readonly LinkEnd[]): Promise<void>;
   /**
    * Call this after probing every link. Rejects unless the probes were impaired on exactly the
    * impaired links.
@@ -31,23 +34,37 @@ const packetImpairments = [
  * between network namespaces, using the candidate mechanisms that work there.
  */
 export function createPacketImpairments(
-  ends: readonly LinkEnd[],
+  getEnds: () => readonly LinkEnd[],
   candidates: readonly ImpairmentMechanism[],
 ): PacketImpairments {
   let working: Promise<readonly ImpairmentMechanism[]> | undefined;
   let current: ImpairmentMechanism | undefined;
   let wanted: readonly ImpairedLink[] = [];
-  const past: Record<string, number> = {};
+  /** The totals of earlier impairments, and each node's latest counts under its current ones. */
+  let past: Tally = {};
+  const latest = new Map<LinkEnd, OutboundCounts>();
   const find = (): Promise<readonly ImpairmentMechanism[]> => {
-    working ??= findWorkingMechanisms(ends, candidates);
+    working ??= findWorkingMechanisms(getEnds(), candidates);
     working.catch(() => (working = undefined));
     return working;
   };
-  const read = async (): Promise<Map<LinkEnd, OutboundCounts>> => {
-    if (current === undefined) return new Map();
+  const read = async (): Promise<void> => {
+    if (current === undefined) return;
     const { read: script, counts } = current;
-    const all = ends.map(async (end) => [end, counts(await end.shell.run(script))] as const);
-    return new Map(await settleAll(all));
+    await settleAll(
+      getEnds().map(async (end) => latest.set(end, counts(await end.shell.run(script)))),
+    );
+  };
+  const apply = async (
+    mechanism: ImpairmentMechanism,
+    links: readonly ImpairedLink[],
+  ): Promise<void> => {
+    const changes = getEnds().map(async (end) => {
+      await end.shell.run(mechanism.apply(listImpairedPeers(end, getEnds(), links)));
+      past = sumTallies([past, latest.get(end)?.totals ?? {}]);
+      latest.delete(end);
+    });
+    await settleAll(changes);
   };
   const choose = async (links: readonly ImpairedLink[]): Promise<ImpairmentMechanism> => {
     assertSupportedImpairments(links, packetImpairments, 'its links carry whole packets');
@@ -63,18 +80,28 @@ export function createPacketImpairments(
     choose,
     put: async (links) => {
       const next = await choose(links);
-      add(past, await read());
-      if (current !== undefined && current !== next) await apply(current, ends, []);
+      await read();
+      if (current !== undefined && current !== next) await apply(current, []);
       current = next;
       wanted = links;
-      await apply(next, ends, links);
+      await apply(next, links);
       return next.name;
     },
+    extendTo: async (added) => {
+      for (const { prepare } of (await working) ?? []) {
+        await settleAll(added.map((end) => end.shell.run(prepare)));
+      }
+      if (current === undefined) return;
+      await read();
+      await apply(current, wanted);
+    },
     verifyProbes: async () => {
-      for (const [from, { met }] of await read()) {
-        for (const to of ends.filter((end) => end !== from)) {
+      if (current === undefined) return;
+      await read();
+      for (const from of getEnds()) {
+        for (const to of getEnds().filter((end) => end !== from)) {
           const isImpaired = wanted.some((link) => link.from === from.id && link.to === to.id);
-          if ((met.get(to.address) ?? 0) > 0 === isImpaired) continue;
+          if ((latest.get(from)?.met.get(to.address) ?? 0) > 0 === isImpaired) continue;
           throw new Error(
             `Expected a probe over ${from.id}→${to.id} to be ${isImpaired ? 'impaired' : 'unimpaired'}, but it was not.`,
           );
@@ -82,31 +109,23 @@ export function createPacketImpairments(
       }
     },
     counts: async () => {
-      const sum = { ...past };
-      add(sum, await read());
-      return sum;
+      await read();
+      return sumTallies([past, ...[...latest.values()].map(({ totals }) => totals)]);
     },
     mechanisms: async () => (await find()).map(({ name }) => name).join(', '),
   };
 }
 
-async function apply(
-  mechanism: ImpairmentMechanism,
+/** Lists the impairments of a node's links to those peers that currently have an address. */
+function listImpairedPeers(
+  end: LinkEnd,
   ends: readonly LinkEnd[],
   links: readonly ImpairedLink[],
-): Promise<void> {
-  const address = new Map(ends.map((end) => [end.id, end.address]));
-  const peersOf = (end: LinkEnd): PeerImpairments[] =>
-    links
-      .filter(({ from }) => from === end.id)
-      .map(({ from: _from, to, ...impairments }) => ({ peer: address.get(to) ?? '', impairments }));
-  await settleAll(ends.map((end) => end.shell.run(mechanism.apply(peersOf(end)))));
-}
-
-function add(sum: Record<string, number>, counts: ReadonlyMap<LinkEnd, OutboundCounts>): void {
-  for (const { totals } of counts.values()) {
-    for (const [name, count] of Object.entries(totals)) sum[name] = (sum[name] ?? 0) + count;
-  }
+): PeerImpairments[] {
+  return links.flatMap(({ from, to, ...impairments }) => {
+    const peer = ends.find(({ id }) => id === to)?.address;
+    return from === end.id && peer !== undefined ? [{ peer, impairments }] : [];
+  });
 }
 
 /**

@@ -8,6 +8,7 @@ import type {
 } from '../../core/cluster.ts';
 import { healthyLinks } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import { settleAll } from '../../core/settle-all.ts';
 import { probePortState } from './port-probe.ts';
 import type { LinkEnd } from './link-end.ts';
 import { type ImpairmentMechanism, impairmentMechanisms } from './link-impairments.ts';
@@ -28,6 +29,11 @@ export interface PacketNetwork extends Network, ImpairableNetwork, ClientCuts {
   mechanism(): Promise<string>;
   /** The names of the available impairment mechanisms, in order of preference. */
   impairmentMechanisms(): Promise<string>;
+  /**
+   * Replaces the nodes' namespaces and addresses, for a world in which they change. Resolves when the
+   * current state holds between the new ones. Links to a node that is absent take effect when it returns.
+   */
+  setEnds(ends: readonly LinkEnd[]): Promise<void>;
   close(): void;
 }
 
@@ -51,13 +57,19 @@ export interface Candidates {
  * whether or not the nodes' processes are running.
  */
 export function createPacketNetwork(
-  ends: readonly LinkEnd[],
+  initialEnds: readonly LinkEnd[],
   { cuts = mechanisms, impairments: impairmentCandidates = impairmentMechanisms }: Candidates = {},
 ): PacketNetwork {
+  let ends = initialEnds;
+  /** The ends between which the current state has been verified. */
+  let verifiedEnds = initialEnds;
+  const knownIds = new Set(ends.map(({ id }) => id));
+  /** Includes the ends that have been replaced, so that the total never decreases. */
+  const droppedByEnd = new Map<LinkEnd, number>();
   let chosen: Promise<Mechanism> | undefined;
   let wanted: DesiredState = { ...healthyLinks, closed: new Set() };
-  const impairments = createPacketImpairments(ends, impairmentCandidates);
-  const traffic = createTrafficCounter(ends);
+  const impairments = createPacketImpairments(() => ends, impairmentCandidates);
+  const traffic = createTrafficCounter(() => ends);
   // Changes are serialized, because two concurrent ones would leave a mix of both states.
   const serialize = createSerializer();
   const choose = () => {
@@ -68,16 +80,43 @@ export function createPacketNetwork(
   const put = async (change: Partial<DesiredState>): Promise<LinkEvidence> => {
     const mechanism = await choose();
     const next = { ...wanted, ...change };
-    assertKnown(ends, next.cut);
+    assertKnown(knownIds, next.cut);
     await traffic.update(mechanism, wanted.cut);
     wanted = next;
     return applyLinks(ends, mechanism, next);
   };
+  const countDropped = async (mechanism: Mechanism): Promise<number> => {
+    const read = async (end: LinkEnd): Promise<void> => {
+      droppedByEnd.set(end, mechanism.counts(await end.shell.run(mechanism.read)).dropped);
+    };
+    await settleAll(ends.map(read));
+    return [...droppedByEnd.values()].reduce((sum, dropped) => sum + dropped, 0);
+  };
+  const setEnds = async (next: readonly LinkEnd[]): Promise<void> => {
+    for (const { id } of next) knownIds.add(id);
+    const mechanism = await chosen;
+    if (mechanism !== undefined) {
+      // Saves the counters of the ends that still exist.
+      const counting = [countDropped(mechanism), traffic.update(mechanism, wanted.cut)];
+      await Promise.allSettled([...counting, impairments.counts()]);
+    }
+    ends = next;
+    const added = next.filter((end) => !verifiedEnds.includes(end));
+    if (mechanism !== undefined && added.length > 0) {
+      await settleAll(added.map((end) => end.shell.run(mechanism.prepare)));
+      await traffic.restart(mechanism);
+      await impairments.extendTo(added);
+      await applyLinks(ends, mechanism, wanted);
+      await impairments.verifyProbes();
+    }
+    verifiedEnds = next;
+  };
   return {
+    setEnds: (next) => serialize(() => setEnds(next)),
     apply: ({ cut }) => serialize(() => put({ cut })),
     impair: (links) =>
       serialize(async () => {
-        assertKnown(ends, links);
+        assertKnown(knownIds, links);
         const mechanism = await impairments.put(links);
         const evidence = await put({});
         await impairments.verifyProbes();
@@ -96,8 +135,7 @@ export function createPacketNetwork(
     dropped: async () => {
       if (chosen === undefined) return 0;
       const mechanism = await chosen;
-      const counts = await serialize(() => readCounts(ends, mechanism));
-      return [...counts.values()].reduce((sum, each) => sum + each.dropped, 0);
+      return serialize(() => countDropped(mechanism));
     },
     traffic: () => serialize(async () => traffic.update(await choose(), wanted.cut)),
     flawed: () => serialize(() => impairments.counts()),
@@ -172,8 +210,7 @@ async function applyLinks(
   return { appliedMs, verifiedMs, probes, mechanism: mechanism.name };
 }
 
-function assertKnown(ends: readonly LinkEnd[], links: readonly Link[]): void {
-  const known = new Set(ends.map((end) => end.id));
+function assertKnown(known: ReadonlySet<NodeId>, links: readonly Link[]): void {
   for (const link of links) {
     if (known.has(link.from) && known.has(link.to) && link.from !== link.to) continue;
     throw new Error(

@@ -1,0 +1,73 @@
+/* Faults that remove pods through the Kubernetes API, as operators and node drains do. */
+import type { Cluster, Node } from '../core/cluster.ts';
+import { type PodControl, type PodRemoval, hasPodControl } from '../core/kubernetes.ts';
+import type { Fault, Nemesis } from '../core/nemesis.ts';
+import { type Tally, sumTallies } from '../core/real-node.ts';
+import { settleAll } from '../core/settle-all.ts';
+import { chooseProcessFault, getNode, nodeVariants, rareVariants, startNodes } from './targets.ts';
+
+const evictionRetryMs = 1000;
+
+const common = {
+  variants: [...nodeVariants, ...rareVariants],
+  selection: { optInVariants: rareVariants, leaderVariant: 'leader' },
+  unsupportedReason: ({ nodes, deletionObstacle }) =>
+    nodes.every(hasPodControl) ? (deletionObstacle ?? null) : 'its nodes are not pods',
+  // A removal takes up to a grace period, which `sustain` waits for without delaying other faults.
+  inject: () => Promise.resolve({}),
+  heal: ({ targets }, cluster) => startNodes(cluster, targets),
+} satisfies Partial<Nemesis>;
+
+/** Deletes pods. Their hooks and grace period apply, and they return with a new address. */
+export const deletePod: Nemesis = {
+  ...common,
+  name: 'delete-pod',
+  summary: 'deletes pods gracefully, which their StatefulSet replaces at once',
+  requires: { mechanisms: { kubernetes: 'a deletion through the API' } },
+  choose: (variant, context) =>
+    chooseProcessFault({ kind: 'delete-pod', variant, done: 'deleted' }, context),
+  sustain: (fault, cluster) =>
+    tallyTargets(fault, cluster, async (node) => ({
+      deletedPods: 1,
+      ...(await waitForReplacement(node, await node.deletePod())),
+    })),
+};
+
+/** Evicts pods. Like `kubectl drain`, it retries for as long as a disruption budget refuses. */
+export const evict: Nemesis = {
+  ...common,
+  name: 'evict',
+  summary: 'evicts pods as a node drain does, unless their PodDisruptionBudget refuses',
+  requires: { mechanisms: { kubernetes: 'the eviction API' } },
+  choose: (variant, context) =>
+    chooseProcessFault({ kind: 'evict', variant, done: 'evicted' }, context),
+  sustain: (fault, cluster, time) =>
+    tallyTargets(fault, cluster, async (node) => {
+      let refusedEvictions = 0;
+      do {
+        const removal = await node.evictPod();
+        if (removal !== null) {
+          const replaced = await waitForReplacement(node, removal);
+          return { evictedPods: 1, refusedEvictions, ...replaced };
+        }
+        refusedEvictions++;
+        await time.clock.sleep(evictionRetryMs, time.signal);
+      } while (!time.signal.aborted);
+      return { evictedPods: 0, refusedEvictions };
+    }),
+};
+
+async function tallyTargets(
+  { targets }: Fault,
+  cluster: Cluster,
+  act: (node: Node & PodControl) => Promise<Tally>,
+): Promise<Tally> {
+  const nodes = targets.map((id) => getNode(cluster, id)).filter(hasPodControl);
+  return sumTallies(await settleAll(nodes.map(act)));
+}
+
+async function waitForReplacement(node: Node, removal: PodRemoval): Promise<Tally> {
+  const isGraceful = await removal.waitForExit();
+  await node.start();
+  return { killedAfterGracePeriod: isGraceful ? 0 : 1 };
+}

@@ -1,0 +1,265 @@
+/* Deploys a system into a new namespace, and assembles its cluster. */
+import { type Address, type Cluster, type Node, healthyLinks } from '../../core/cluster.ts';
+import type { JsonObject } from '../../core/json.ts';
+import type { KubernetesDeployment } from '../../core/kubernetes.ts';
+import { messageOf } from '../../core/message-of.ts';
+import type { WorldOptions } from '../../core/system.ts';
+import { openClusters } from '../existing/open-clusters.ts';
+import { reservePorts } from '../local/ports.ts';
+import { createClientPorts } from './client-ports.ts';
+import { createContainerHistory } from './container-history.ts';
+import { type Deployment, prepareDeployment } from './deployment.ts';
+import { assertReachable } from './direct-access.ts';
+import { type HelperImage, relayName } from './instrument.ts';
+import { type Kubectl, createKubectl } from './kubectl.ts';
+import { type Lifecycle, createLifecycle } from './lifecycle.ts';
+import { type Manifest, hasPersistentVolume } from './manifest.ts';
+import { createNamespace, createNamespaceName, deleteNamespace } from './namespace.ts';
+import { type NamespaceState, type WatchedNode, watchNamespace } from './namespace-state.ts';
+import { createPodNetwork } from './network.ts';
+import { createPodNode, createVersionControl } from './node.ts';
+import { type NodeContext, type NodeState, reconcileNode } from './reconciler.ts';
+import { type Relay, createRelay, getRelayCommand } from './relay.ts';
+import { isContainerRunning, listContainerStatuses } from './resources.ts';
+import { rollOut } from './rollout.ts';
+
+export interface ClusterOptions {
+  readonly context: string;
+  readonly helper: HelperImage;
+  readonly source: KubernetesDeployment;
+  readonly run: WorldOptions;
+}
+
+/** Sidecar containers, which the gate relies on, are enabled by default since this version. */
+const minMinorVersion = 29;
+const relayTimeoutMs = 300_000;
+
+/** Starts a cluster. A failed start leaves nothing behind. */
+export async function startCluster(options: ClusterOptions): Promise<Cluster> {
+  const { run } = options;
+  const kubectl = createKubectl(options.context, createNamespaceName());
+  run.onProgress?.('checking the manifest');
+  const deployment = await prepareDeployment({ ...options, kubectl });
+  const serverVersion = await readServerVersion(kubectl);
+  run.signal?.throwIfAborted();
+
+  let isStarted = false;
+  const lifecycle = createLifecycle(kubectl, (error) => {
+    if (isStarted) run.onControlLost?.(messageOf(error));
+  });
+  const resources = new AsyncDisposableStack();
+  let disposal: Promise<void> | undefined;
+  const dispose = async (): Promise<void> => {
+    lifecycle.end();
+    try {
+      await resources.disposeAsync();
+    } finally {
+      openClusters.delete(handle);
+    }
+  };
+  const handle = { [Symbol.asyncDispose]: () => (disposal ??= dispose()) };
+  openClusters.add(handle);
+  const interrupt = (): void => lifecycle.fail(run.signal?.reason);
+  run.signal?.addEventListener('abort', interrupt);
+  try {
+    run.onProgress?.(`creating the namespace ${kubectl.namespace}`);
+    const creation = createNamespace(kubectl, run);
+    resources.defer(async () => {
+      await Promise.allSettled([creation]);
+      if (!(run.keep && isStarted)) await removeNamespace(kubectl, run);
+    });
+    await creation;
+    const cluster = await deploy({ ...options, kubectl, lifecycle, deployment, resources });
+    isStarted = true;
+    return { ...cluster, facts: { kubernetes: serverVersion, ...cluster.facts }, ...handle };
+  } catch (error) {
+    await handle[Symbol.asyncDispose]();
+    throw error;
+  } finally {
+    run.signal?.removeEventListener('abort', interrupt);
+  }
+}
+
+async function readServerVersion(kubectl: Kubectl): Promise<string> {
+  const { gitVersion } = JSON.parse(await kubectl.run(['get', '--raw', '/version'])) as {
+    readonly gitVersion: string;
+  };
+  if (Number(/^v1\.(\d+)/.exec(gitVersion)?.[1]) < minMinorVersion) {
+    throw new Error(
+      `expected Kubernetes 1.${minMinorVersion} or newer, which has sidecar containers, got ${gitVersion}`,
+    );
+  }
+  return gitVersion;
+}
+
+/** A cluster that has become unreachable must not cost the run its verdict or its real error. */
+async function removeNamespace(kubectl: Kubectl, { onWarning }: WorldOptions): Promise<void> {
+  await deleteNamespace(kubectl).catch((error: unknown) => {
+    onWarning?.(
+      `the namespace ${kubectl.namespace} could not be deleted (${messageOf(error)}); run dtest clean --context ${kubectl.context}`,
+    );
+  });
+}
+
+interface StartContext extends ClusterOptions {
+  readonly kubectl: Kubectl;
+  readonly lifecycle: Lifecycle;
+  readonly deployment: Deployment;
+  readonly resources: AsyncDisposableStack;
+}
+
+async function deploy(start: StartContext): Promise<Omit<Cluster, typeof Symbol.asyncDispose>> {
+  const { kubectl, lifecycle, deployment, run } = start;
+  const network = createPodNetwork(lifecycle);
+  const context: NodeContext = {
+    kubectl,
+    lifecycle,
+    deployment,
+    network,
+    onAddress: (node, address) => announcePod(node, address, start),
+  };
+  let relay: Relay | undefined;
+  const watched = await createNodeStates(start, { forward: (...args) => relay?.forward(...args) });
+  const namespace = await watchNamespace(watched, context);
+  for (const { state } of watched) reconcileNode(state, context).catch(lifecycle.fail);
+  await rollOut(watched, { ...context, namespace, onProgress: run.onProgress });
+  if (run.directClients !== true) relay = await connectToRelay(namespace, lifecycle);
+  if (run.upgrade !== undefined) await deployment.assertUpgradeAccepted();
+  if (run.linkFaults) await network.apply(healthyLinks);
+  if (run.linkImpairments === true) await network.impair([]);
+
+  const createNode = async ({ state, history }: WatchedNode): Promise<Node> => ({
+    ...createPodNode({
+      ...context,
+      state,
+      history,
+      describe: () => namespace.describePod(state.podName),
+    }),
+    ...(run.upgrade === undefined ? {} : createVersionControl(state)),
+    addresses: state.clientPorts?.addresses ?? (await findPodAddresses(state, deployment.manifest)),
+  });
+  return {
+    world: 'kubernetes',
+    nodes: await Promise.all(watched.map(createNode)),
+    network,
+    ...findObstacles(start),
+    listKubeletRestarts: () => watched.flatMap(({ history }) => history.listRestarts()),
+    facts: {
+      ...describeDeployment(watched, start),
+      ...(run.linkFaults ? { links: await network.mechanism() } : {}),
+      ...(run.linkImpairments === true ? { flaws: await network.impairmentMechanisms() } : {}),
+    },
+  };
+}
+
+async function createNodeStates(
+  { run, lifecycle, deployment: { manifest }, resources }: StartContext,
+  relay: Pick<Relay, 'forward'>,
+): Promise<WatchedNode[]> {
+  const { ports, podNames, container } = manifest;
+  const reserved = resources.use(await reservePorts(run.nodes.length * ports.length));
+  return run.nodes.map((id, index) => {
+    const localPorts = reserved.ports.slice(index * ports.length);
+    const clientPorts =
+      run.directClients === true ? undefined : createClientPorts(relay, ports, localPorts);
+    resources.defer(() => clientPorts?.reset());
+    return {
+      state: {
+        id,
+        podName: podNames[index] ?? '',
+        isHeld: false,
+        version: 'original',
+        clientPorts,
+      },
+      history: createContainerHistory(container.name, lifecycle),
+    };
+  });
+}
+
+/** Tells the system's client the names under which nodes refer to a pod, as in redirects. */
+function announcePod(
+  { id, podName }: NodeState,
+  address: string,
+  { source, kubectl, deployment }: StartContext,
+): void {
+  const { statefulSet, ports } = deployment.manifest;
+  const { serviceName } = statefulSet.spec;
+  const host = serviceName ? `${podName}.${serviceName}.${kubectl.namespace}.svc` : address;
+  source.learnPod({ id, name: podName, address, host, ports });
+}
+
+async function connectToRelay(namespace: NamespaceState, lifecycle: Lifecycle): Promise<Relay> {
+  const deadline = {
+    expected: 'the relay to start',
+    timeoutMs: relayTimeoutMs,
+    describe: () => namespace.describePod(relayName),
+  };
+  await lifecycle.waitUntil(() => {
+    const pod = namespace.getPod(relayName);
+    return pod !== undefined && isContainerRunning(pod, relayName);
+  }, deadline);
+  const child = lifecycle.spawn([
+    'exec',
+    '-i',
+    relayName,
+    '-c',
+    relayName,
+    '--',
+    ...getRelayCommand(),
+  ]);
+  void child.ended.then((errors) => {
+    lifecycle.fail(new Error(`the connection to pod/${relayName} ended${errors && `: ${errors}`}`));
+  });
+  const relay = createRelay(child.stdin, child.stdout);
+  await lifecycle.waitUntil(() => relay.isReady(), deadline);
+  return relay;
+}
+
+async function findPodAddresses(
+  { current }: NodeState,
+  { ports }: Manifest,
+): Promise<Record<string, Address>> {
+  const host = current?.pod.status.podIP ?? '';
+  const shell = current?.sidecar?.shell;
+  if (shell === undefined) throw new Error('expected a running pod, but it has been replaced');
+  await assertReachable({ host, port: ports[0]?.port ?? 0 }, shell);
+  return Object.fromEntries(ports.map(({ name, port }) => [name, { host, port }]));
+}
+
+function findObstacles({
+  run,
+  deployment,
+}: StartContext): Pick<Cluster, 'restartObstacle' | 'deletionObstacle'> {
+  if (run.directClients === true) {
+    const obstacle =
+      'it replaces a pod, and the clients of a benchmark cannot follow the pod to its new address';
+    return { restartObstacle: obstacle, deletionObstacle: obstacle };
+  }
+  if (hasPersistentVolume(deployment.manifest)) return {};
+  return {
+    restartObstacle:
+      "it replaces a pod, which would erase the node's data because the pod mounts no persistent volume; add volumeClaimTemplates, or use --nemesis partition,pause",
+  };
+}
+
+function describeDeployment(
+  nodes: readonly WatchedNode[],
+  { kubectl, deployment, helper, run }: StartContext,
+): JsonObject {
+  const { container } = deployment.manifest;
+  const pod = nodes[0]?.state.current?.pod;
+  const status = pod && listContainerStatuses(pod).find(({ name }) => name === container.name);
+  const { context, namespace } = kubectl;
+  const kept = nodes.map(({ state }) => [state.id, { namespace, pod: state.podName }] as const);
+  return {
+    context,
+    namespace,
+    pods: Object.fromEntries(nodes.map(({ state }) => [state.id, state.podName])),
+    images: {
+      helper: { reference: helper.image },
+      system: { reference: container.image ?? '', id: status?.imageID ?? '' },
+    },
+    reach: run.directClients === true ? 'pod addresses' : 'relay',
+    ...(run.keep ? { kept: Object.fromEntries(kept) } : {}),
+  };
+}

@@ -1,0 +1,267 @@
+/* Records every run of every container of one node, across its pods: logs, exits and restarts. */
+import { constants } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Incarnation, NodeExit } from '../../core/incarnation.ts';
+import { logLimitBytes } from '../local/log-file.ts';
+import { sidecarName } from './instrument.ts';
+import type { Lifecycle } from './lifecycle.ts';
+import {
+  type ClusterEvent,
+  type ContainerStatus,
+  type Pod,
+  type Termination,
+  isTerminating,
+  listContainerStatuses,
+} from './resources.ts';
+
+/** One run of one container. Times are those of `performance.now()`. */
+export interface ContainerRun {
+  readonly pod: Pod;
+  readonly container: string;
+  /** The start on the clock of the pod's machine, which events also use. */
+  readonly startedAt: string;
+  readonly startedMs: number;
+  endedMs?: number;
+  termination?: Termination;
+  /** Set if its end is not the container's own doing. */
+  endedBy?: 'kill' | 'deletion' | 'probe';
+  wasPaused?: boolean;
+  /** Whether the kubelet has started the container again in the same pod. */
+  wasRestarted?: boolean;
+  log: string;
+  /** Resolves when the log is complete. */
+  logged?: Promise<unknown>;
+}
+
+export interface ContainerHistory {
+  observePod(pod: Pod, isDeleted: boolean): void;
+  observeEvent(event: ClusterEvent): void;
+  /** Lists the runs of the node's own container, oldest first. */
+  listRuns(): readonly ContainerRun[];
+  /** Exits until now belong to the deployment, during which programs often exit until their peers are up. */
+  endDeployment(): void;
+  /** Describes a container that has failed too often to be waited for, or returns null. */
+  findCrashLoop(): Promise<string | null>;
+  listIncarnations(): Promise<readonly Incarnation[]>;
+  /** Describes each restart of a container by the kubelet. */
+  listRestarts(): readonly string[];
+  readLogs(): Promise<string>;
+}
+
+/** The kubelet's delays before these restarts add up to half a minute. */
+const maxFailedStarts = 4;
+const logTimeoutMs = 5000;
+const killedExitCode = 128 + constants.signals.SIGKILL;
+const terminatedExitCode = 128 + constants.signals.SIGTERM;
+
+/** `nodeContainer` is the container whose process is the node. */
+export function createContainerHistory(
+  nodeContainer: string,
+  lifecycle: Pick<Lifecycle, 'spawn' | 'signal'>,
+): ContainerHistory {
+  const runs = new Map<string, ContainerRun>();
+  let deployedMs = Infinity;
+  const listAll = (): ContainerRun[] => [...runs.values()];
+  const listRuns = (): ContainerRun[] =>
+    listAll().filter(({ container }) => container === nodeContainer);
+  const listOfPod = (uid: string | undefined): ContainerRun[] =>
+    listAll().filter(({ pod }) => pod.metadata.uid === uid);
+
+  const observeRun = (pod: Pod, container: string, seen: SeenRun): void => {
+    const { id, startedAt = '', termination } = seen;
+    let run = runs.get(id);
+    if (run === undefined) {
+      for (const earlier of listOfPod(pod.metadata.uid)) {
+        if (earlier.container !== container) continue;
+        earlier.wasRestarted = true;
+        earlier.endedMs ??= performance.now();
+      }
+      run = { pod, container, startedAt, startedMs: performance.now(), log: '' };
+      runs.set(id, run);
+      if (!lifecycle.signal.aborted) followLog(run, seen.isPrevious, lifecycle);
+      trimLogs(listAll());
+    }
+    if (run.termination !== undefined) return;
+    if (isTerminating(pod)) run.endedBy ??= 'deletion';
+    if (termination === undefined) return;
+    run.termination = termination;
+    run.endedMs ??= performance.now();
+  };
+
+  return {
+    observePod(pod, isDeleted) {
+      for (const status of listContainerStatuses(pod)) {
+        if (status.name === sidecarName) continue;
+        for (const seen of listSeenRuns(status)) observeRun(pod, status.name, seen);
+      }
+      if (isDeleted)
+        for (const run of listOfPod(pod.metadata.uid)) run.endedMs ??= performance.now();
+    },
+    observeEvent({ reason, message = '', involvedObject, lastTimestamp }) {
+      if (reason !== 'Killing' || !/failed \w+ probe/.test(message)) return;
+      const run = listOfPod(involvedObject.uid).findLast(
+        ({ container, startedAt }) =>
+          involvedObject.fieldPath?.endsWith(`{${container}}`) === true &&
+          startedAt < (lastTimestamp ?? ''),
+      );
+      if (run !== undefined) run.endedBy ??= 'probe';
+    },
+    listRuns,
+    endDeployment() {
+      deployedMs = performance.now();
+    },
+    async findCrashLoop() {
+      const failed = listAll().filter(({ termination }) => termination !== undefined);
+      const groups = [...Map.groupBy(failed, ({ container }) => container).values()];
+      const last = groups.find(({ length }) => length >= maxFailedStarts)?.at(-1);
+      if (last === undefined) return null;
+      const { log } = await readExit(last);
+      const tail = log.trimEnd().split('\n').slice(-10).join('\n');
+      return `${describeEnd(last)}, ${maxFailedStarts} times in a row; its log ends with:\n${tail}`;
+    },
+    async listIncarnations() {
+      const exits = await Promise.all(
+        listRuns().map(async (run) => (isCrash(run, deployedMs) ? readExit(run) : undefined)),
+      );
+      const nowMs = performance.now();
+      return listRuns().map(({ startedMs, endedMs }, index) => ({
+        startedAgoMs: nowMs - startedMs,
+        ...(endedMs === undefined ? {} : { endedAgoMs: nowMs - endedMs }),
+        ...(exits[index] === undefined ? {} : { exit: exits[index] }),
+      }));
+    },
+    listRestarts: () =>
+      listAll()
+        .filter(({ wasRestarted, endedBy }) => wasRestarted === true && endedBy !== 'kill')
+        .map(
+          (run) =>
+            `${describeEnd(run)}${(run.endedMs ?? 0) < deployedMs ? ' during the deployment' : ''}`,
+        ),
+    async readLogs() {
+      await Promise.all(
+        listAll()
+          .filter(({ endedMs }) => endedMs !== undefined)
+          .map(waitForLog),
+      );
+      return formatLogs(listAll(), nodeContainer);
+    },
+  };
+}
+
+/** A run as a container's status shows it. */
+interface SeenRun {
+  readonly id: string;
+  readonly startedAt: string | undefined;
+  readonly termination: Termination | undefined;
+  /** Whether another run has followed it. */
+  readonly isPrevious: boolean;
+}
+
+function listSeenRuns({ containerID, state, lastState }: ContainerStatus): SeenRun[] {
+  const seen: SeenRun[] = [];
+  const current = state?.running ?? state?.terminated;
+  const last = lastState?.terminated;
+  if (last?.containerID !== undefined) {
+    const isPrevious = current !== undefined;
+    seen.push({ id: last.containerID, startedAt: last.startedAt, termination: last, isPrevious });
+  }
+  if (current !== undefined && containerID !== undefined) {
+    const { startedAt } = current;
+    seen.push({ id: containerID, startedAt, termination: state?.terminated, isPrevious: false });
+  }
+  return seen;
+}
+
+/** Logs are deleted with their pod, so each is followed from its start. */
+function followLog(
+  run: ContainerRun,
+  isPrevious: boolean,
+  lifecycle: Pick<Lifecycle, 'spawn'>,
+): void {
+  const mode = isPrevious ? '--previous' : '--follow';
+  const child = lifecycle.spawn(['logs', run.pod.metadata.name, '-c', run.container, mode]);
+  child.stdout.setEncoding('utf8').on('data', (text: string) => {
+    run.log += text;
+    if (run.log.length > 2 * logLimitBytes) run.log = run.log.slice(-logLimitBytes);
+  });
+  run.logged = child.ended.then((errors) => {
+    if (errors !== '') run.log += `[dtest] this log is incomplete: ${errors}\n`;
+  });
+}
+
+/** Drops the logs of old runs, which `formatLogs` would cut off anyway. */
+function trimLogs(runs: readonly ContainerRun[]): void {
+  let newerLength = 0;
+  for (const run of runs.toReversed()) {
+    const isNeeded = run.endedMs === undefined || run.endedBy === undefined;
+    if (newerLength > logLimitBytes && !isNeeded) run.log = '';
+    newerLength += run.log.length;
+  }
+}
+
+async function waitForLog({ logged }: ContainerRun): Promise<void> {
+  await Promise.race([logged, sleep(logTimeoutMs, undefined, { ref: false })]);
+}
+
+/** Joins the logs by pod. The node's own container comes last, because errors quote the last line. */
+function formatLogs(runs: readonly ContainerRun[], nodeContainer: string): string {
+  const isOwn = ({ container }: ContainerRun): number => Number(container === nodeContainer);
+  const text = [...Map.groupBy(runs, ({ pod }) => pod.metadata.uid).values()]
+    .flatMap((ofPod) => ofPod.toSorted((one, other) => isOwn(one) - isOwn(other)))
+    .map((run) => {
+      const { pod, container, startedAt } = run;
+      const log = isOwn(run) ? run.log : run.log.slice(-logLimitBytes / 16);
+      const heading = `[dtest] pod/${pod.metadata.name}, container ${container}, started at ${startedAt}`;
+      return `${heading}\n${log}${log === '' || log.endsWith('\n') ? '' : '\n'}`;
+    })
+    .join('');
+  if (text.length <= logLimitBytes) return text;
+  return text.slice(text.indexOf('\n', text.length - logLimitBytes) + 1);
+}
+
+/** Whether a container exited by itself after the deployment. */
+function isCrash(run: ContainerRun, deployedMs: number): boolean {
+  const { termination, endedBy, endedMs = 0 } = run;
+  if (termination === undefined || endedMs < deployedMs) return false;
+  // It exited before the signal arrived.
+  if (endedBy === 'kill') return termination.exitCode !== killedExitCode;
+  return endedBy === undefined && !wasEndedByProbe(run);
+}
+
+/** The kubelet drops events when a pod has many, so the exit itself must also count as evidence. */
+function wasEndedByProbe({
+  pod,
+  container,
+  termination,
+  endedBy,
+  wasPaused,
+}: ContainerRun): boolean {
+  if (endedBy === 'probe') return true;
+  const spec = pod.spec.containers.find(({ name }) => name === container);
+  if (spec?.livenessProbe === undefined || termination?.reason === 'OOMKilled') return false;
+  const codes = [killedExitCode, terminatedExitCode, ...(wasPaused === true ? [0] : [])];
+  return codes.includes(termination?.exitCode ?? -1);
+}
+
+async function readExit(run: ContainerRun): Promise<NodeExit> {
+  await waitForLog(run);
+  const { exitCode = 0, reason = '', message = '' } = run.termination ?? {};
+  const signal = Object.entries(constants.signals).find(([, number]) => exitCode === 128 + number);
+  const isTelling = !['', 'Error', 'Completed'].includes(reason);
+  const note = isTelling ? `[kubelet] ${[reason, message].filter(Boolean).join(': ')}\n` : '';
+  return { code: exitCode, signal: signal?.[0] ?? null, log: `${run.log}${note}` };
+}
+
+function describeEnd(run: ContainerRun): string {
+  const { pod, container, termination } = run;
+  const reason = termination?.reason === 'OOMKilled' ? ' (OOMKilled)' : '';
+  const end = wasEndedByProbe(run)
+    ? 'failed a probe'
+    : `exited with code ${termination?.exitCode ?? 'unknown'}${reason}`;
+  return `the container ${container} of pod/${pod.metadata.name} ${end}`;
+}
+
+/** Whether the kubelet had to kill a container because it outlasted its grace period. */
+export function wasKilled({ termination }: ContainerRun): boolean {
+  return termination?.exitCode === killedExitCode;
+}

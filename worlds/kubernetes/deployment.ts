@@ -1,0 +1,146 @@
+/* Renders, checks and applies the manifest of a run, in one or two versions. */
+import { isDeepStrictEqual } from 'node:util';
+import type { KubernetesDeployment } from '../../core/kubernetes.ts';
+import type { Settings } from '../../core/settings.ts';
+import type { WorldOptions } from '../../core/system.ts';
+import { createSerializer } from '../links/serializer.ts';
+import { assertSafeToDeploy } from './guards.ts';
+import {
+  type HelperImage,
+  type Version,
+  allowHelperTraffic,
+  createRelayPod,
+  instrumentStatefulSet,
+} from './instrument.ts';
+import { type Kubectl, KubectlError } from './kubectl.ts';
+import { type Manifest, readManifest, replaceImage } from './manifest.ts';
+import { type KubernetesObject, formatObject } from './objects.ts';
+
+export interface Deployment {
+  readonly manifest: Manifest;
+  /** Creates all objects, with the first `replicas` nodes. */
+  create(replicas: number): Promise<void>;
+  scale(replicas: number): Promise<void>;
+  /** Rejects if the cluster would refuse the upgrade, for example because it changes an immutable field. */
+  assertUpgradeAccepted(): Promise<void>;
+  /** Selects the version of the pods that are created from now on. */
+  setVersion(version: Version): Promise<void>;
+}
+
+export interface DeploymentOptions {
+  readonly kubectl: Kubectl;
+  readonly source: KubernetesDeployment;
+  readonly helper: HelperImage;
+  readonly run: WorldOptions;
+}
+
+/** Objects of these kinds create pods, which need the other objects to exist. */
+const workloadKinds = new Set(['Pod', 'Deployment', 'ReplicaSet', 'StatefulSet', 'Job', 'CronJob']);
+
+/** Renders and checks the manifests. It creates nothing in the cluster. */
+export async function prepareDeployment(options: DeploymentOptions): Promise<Deployment> {
+  const { kubectl, helper, run } = options;
+  const manifest = await loadManifest(options, run.settings);
+  const manifests = { original: manifest, upgraded: await loadUpgrade(options, manifest) };
+  const serialize = createSerializer();
+  let current: Version = 'original';
+
+  const createNodes = (version: Version, replicas = run.nodes.length): KubernetesObject => {
+    const statefulSet = instrumentStatefulSet(manifests[version].statefulSet, {
+      helper,
+      linkFaults: run.linkFaults,
+      version: run.upgrade === undefined ? undefined : version,
+    });
+    return { ...statefulSet, spec: { ...statefulSet.spec, replicas } };
+  };
+  const listOthers = (version: Version): KubernetesObject[] =>
+    allowHelperTraffic(manifests[version].others).toSorted(
+      (one, other) => Number(workloadKinds.has(one.kind)) - Number(workloadKinds.has(other.kind)),
+    );
+  const listChanges = (version: Version): KubernetesObject[] => {
+    const before = listOthers(version === 'original' ? 'upgraded' : 'original');
+    const isChanged = (object: KubernetesObject): boolean =>
+      !before.some((each) => isDeepStrictEqual(each, object));
+    return [...listOthers(version).filter(isChanged), createNodes(version)];
+  };
+
+  return {
+    manifest,
+    create: (replicas) =>
+      applyObjects(kubectl, [
+        ...listOthers('original'),
+        createNodes('original', replicas),
+        ...(run.directClients === true ? [] : [createRelayPod(manifest.statefulSet, helper)]),
+      ]),
+    scale: (replicas) => applyObjects(kubectl, [createNodes('original', replicas)]),
+    assertUpgradeAccepted: () =>
+      applyObjects(kubectl, listChanges('upgraded'), ['--dry-run=server']),
+    setVersion: (version) =>
+      serialize(async () => {
+        if (version !== current) await applyObjects(kubectl, listChanges(version));
+        current = version;
+      }),
+  };
+}
+
+async function loadManifest(
+  { kubectl, source, run }: DeploymentOptions,
+  settings: Settings,
+): Promise<Manifest> {
+  const nodes = run.nodes.length;
+  const text = await source.render({ namespace: kubectl.namespace, nodes, settings });
+  const manifest = readManifest(text, { ...source, nodes, ports: run.system.launch.ports });
+  await assertSafeToDeploy(kubectl, [manifest.statefulSet, ...manifest.others]);
+  return manifest;
+}
+
+/** Returns the manifest of the second version, or the original if the run has none. */
+async function loadUpgrade(options: DeploymentOptions, original: Manifest): Promise<Manifest> {
+  const { upgrade, settings } = options.run;
+  if (upgrade === undefined) return original;
+  let upgraded = original;
+  if (Object.keys(upgrade.settings).length > 0) {
+    const changed = await loadManifest(options, { ...settings, ...upgrade.settings });
+    const repeated = await loadManifest(options, settings);
+    if (isDeepStrictEqual(changed, original)) {
+      throw new Error(
+        `expected --upgrade-to to change the manifest, but it does not; use {${Object.keys(upgrade.settings).join('}, {')}} in the manifest or its command, with another value`,
+      );
+    }
+    upgraded = {
+      ...changed,
+      others: changed.others.map((object) => keepOriginal(object, original, repeated)),
+    };
+  }
+  return upgrade.image === undefined ? upgraded : replaceImage(upgraded, upgrade.image);
+}
+
+/**
+ * Returns the original of an object that an upgrade must not change: a Job, which is immutable, or a
+ * Secret that a chart generates anew each time that it is rendered.
+ */
+function keepOriginal(
+  object: KubernetesObject,
+  original: Manifest,
+  repeated: Manifest,
+): KubernetesObject {
+  const findIn = ({ others }: Manifest): KubernetesObject | undefined =>
+    others.find((each) => formatObject(each) === formatObject(object));
+  const isGenerated =
+    object.kind === 'Secret' && !isDeepStrictEqual(findIn(original), findIn(repeated));
+  return object.kind === 'Job' || isGenerated ? (findIn(original) ?? object) : object;
+}
+
+async function applyObjects(
+  kubectl: Kubectl,
+  items: readonly KubernetesObject[],
+  flags: readonly string[] = [],
+): Promise<void> {
+  const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
+  try {
+    await kubectl.run(['apply', '--filename=-', ...flags], { input });
+  } catch (error) {
+    if (!(error instanceof KubectlError)) throw error;
+    throw new Error(`the cluster refused the manifest: ${error.detail}`, { cause: error });
+  }
+}

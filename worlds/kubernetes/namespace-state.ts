@@ -1,0 +1,78 @@
+/* Watches the run's namespace, and passes what happens there on to the nodes. */
+import type { ContainerHistory } from './container-history.ts';
+import { sidecarName } from './instrument.ts';
+import { createProblemContext, findEventProblem, findPodProblem, formatEvent } from './problems.ts';
+import { type NodeContext, type NodeState, updatePodState } from './reconciler.ts';
+import { type ClusterEvent, type Pod, listContainerStatuses } from './resources.ts';
+import { watchResources } from './watch.ts';
+
+export interface WatchedNode {
+  readonly state: NodeState;
+  readonly history: ContainerHistory;
+}
+
+export interface NamespaceState {
+  getPod(name: string): Pod | undefined;
+  /** Describes a pod's state and the latest warning that may explain it. */
+  describePod(name: string): string;
+}
+
+/** Starts the watches. A pod that can never start makes the cluster fail. */
+export async function watchNamespace(
+  nodes: readonly WatchedNode[],
+  context: Pick<NodeContext, 'kubectl' | 'lifecycle' | 'deployment'>,
+): Promise<NamespaceState> {
+  const pods = new Map<string, Pod>();
+  const warnings: ClusterEvent[] = [];
+  const problemContext = createProblemContext(context.deployment.manifest.others);
+  const findNode = (podName: string): WatchedNode | undefined =>
+    nodes.find(({ state }) => state.podName === podName);
+  const report = (problem: string | null): void => {
+    if (problem !== null) context.lifecycle.fail(new Error(problem));
+  };
+  const onPod = (pod: Pod, isDeleted: boolean): void => {
+    const { name } = pod.metadata;
+    if (isDeleted) pods.delete(name);
+    else pods.set(name, pod);
+    const node = findNode(name);
+    if (node !== undefined) updatePodState(node.state, pod, isDeleted);
+    node?.history.observePod(pod, isDeleted);
+    if (!isDeleted) report(findPodProblem(pod, problemContext));
+  };
+  const onEvent = (event: ClusterEvent, isDeleted: boolean): void => {
+    if (isDeleted) return;
+    const { name, fieldPath = '' } = event.involvedObject;
+    findNode(name)?.history.observeEvent(event);
+    // The closed gate is a failing probe.
+    if (event.type === 'Warning' && !fieldPath.includes(sidecarName)) warnings.push(event);
+    warnings.splice(0, warnings.length - maxWarnings);
+    report(findEventProblem(event, problemContext));
+  };
+  await Promise.all([
+    watchResources('pods', context, onPod),
+    watchResources('events', context, onEvent),
+  ]);
+  return {
+    getPod: (name) => pods.get(name),
+    describePod(name) {
+      const pod = pods.get(name);
+      const isRelevant = ({ involvedObject: { kind, uid } }: ClusterEvent): boolean =>
+        kind !== 'Pod' || uid === pod?.metadata.uid;
+      const warning = warnings.findLast(isRelevant);
+      const state = pod === undefined ? 'does not exist' : describeStatus(pod);
+      return `pod/${name} ${state}${warning === undefined ? '' : ` (${formatEvent(warning)})`}`;
+    },
+  };
+}
+
+const maxWarnings = 200;
+
+function describeStatus(pod: Pod): string {
+  if (pod.metadata.deletionTimestamp !== undefined) return 'is Terminating';
+  const waiting = listContainerStatuses(pod).find(({ state }) => state?.waiting !== undefined);
+  const detail =
+    waiting === undefined
+      ? ''
+      : `, ${waiting.name}: ${waiting.state?.waiting?.reason ?? 'waiting'}`;
+  return `is ${pod.status.phase ?? 'Pending'}${detail}`;
+}

@@ -1,0 +1,70 @@
+/* The first start of the nodes. */
+import type { WorldOptions } from '../../core/system.ts';
+import type { NamespaceState, WatchedNode } from './namespace-state.ts';
+import type { NodeContext } from './reconciler.ts';
+import { hasCondition } from './resources.ts';
+
+export interface RolloutContext extends NodeContext {
+  readonly namespace: NamespaceState;
+  readonly onProgress: WorldOptions['onProgress'];
+}
+
+/** Covers pulling a large image. */
+const startTimeoutMs = 300_000;
+/** Until then, warnings are normal: claims are still unbound, and probes fail. */
+const slowStartMs = 20_000;
+const progressIntervalMs = 500;
+
+/**
+ * Creates the objects, and resolves when every node accepts connections. Readiness is not required,
+ * because some systems reach it only after their `setup`.
+ */
+export async function rollOut(
+  nodes: readonly WatchedNode[],
+  context: RolloutContext,
+): Promise<void> {
+  const { deployment, namespace } = context;
+  const { statefulSet, ports } = deployment.manifest;
+  const isOrdered = statefulSet.spec.podManagementPolicy !== 'Parallel';
+  await deployment.create(isOrdered ? 1 : nodes.length);
+  // The deployed StatefulSet is Parallel, so dtest adds each pod when its predecessor is ready.
+  for (const [index, node] of (isOrdered ? nodes.slice(0, -1) : []).entries()) {
+    const isReady = ({ state }: WatchedNode): boolean => {
+      const pod = namespace.getPod(state.podName);
+      return pod !== undefined && hasCondition(pod, 'Ready');
+    };
+    const goal = 'be ready before the next pod is created (podManagementPolicy: OrderedReady)';
+    await waitForNodes([node], { goal, isDone: isReady }, context);
+    await deployment.scale(index + 2);
+  }
+  const goal = `accept connections on port ${ports[0]?.port ?? 0} of its IP address`;
+  const isListening = ({ state }: WatchedNode): boolean =>
+    state.clientPorts?.isOpen() ?? state.current?.hasListened === true;
+  await waitForNodes(nodes, { goal, isDone: isListening }, context);
+  for (const { history } of nodes) history.endDeployment();
+}
+
+async function waitForNodes(
+  nodes: readonly WatchedNode[],
+  { goal, isDone }: { readonly goal: string; readonly isDone: (node: WatchedNode) => boolean },
+  { lifecycle, namespace, onProgress }: RolloutContext,
+): Promise<void> {
+  const describe = (): string =>
+    namespace.describePod(nodes.find((node) => !isDone(node))?.state.podName ?? '');
+  const startMs = performance.now();
+  const check = async (): Promise<void> => {
+    const isSlow = performance.now() - startMs > slowStartMs;
+    onProgress?.(`waiting for ${isSlow ? `the pods: ${describe()}` : 'the pods to start'}`);
+    for (const { history } of nodes) {
+      const crashLoop = await history.findCrashLoop();
+      if (crashLoop !== null) throw new Error(crashLoop);
+    }
+  };
+  const timer = setInterval(() => void check().catch(lifecycle.fail), progressIntervalMs);
+  try {
+    const deadline = { expected: `each pod to ${goal}`, timeoutMs: startTimeoutMs, describe };
+    await lifecycle.waitUntil(() => nodes.every(isDone), deadline);
+  } finally {
+    clearInterval(timer);
+  }
+}

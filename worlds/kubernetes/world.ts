@@ -1,0 +1,35 @@
+import type { KubernetesOptions } from '../../core/kubernetes.ts';
+import type { World } from '../../core/system.ts';
+import { cleanNamespaces } from './clean.ts';
+import { startCluster } from './cluster.ts';
+import type { HelperImage } from './instrument.ts';
+
+const noContext =
+  'it needs --context NAME, because dtest never uses the current context; see kubectl config get-contexts';
+
+/**
+ * Creates the world that deploys a system to the cluster of a kubectl context. `findLocalHelper`
+ * returns the name of the helper image that dtest builds on this machine.
+ */
+export function createKubernetesWorld(
+  { context = '', helperImage }: KubernetesOptions,
+  findLocalHelper: () => Promise<string>,
+): World {
+  // The local name belongs to no registry. Pulling it would run a stranger's image with NET_ADMIN.
+  const chooseHelper = async (): Promise<HelperImage> =>
+    helperImage === undefined
+      ? { image: await findLocalHelper(), imagePullPolicy: 'Never' }
+      : { image: helperImage, imagePullPolicy: 'IfNotPresent' };
+  return {
+    name: 'kubernetes',
+    flags: { context, ...(helperImage === undefined ? {} : { 'helper-image': helperImage }) },
+    unavailable: () => Promise.resolve(context === '' ? noContext : null),
+    clean: (options) => cleanNamespaces(context, options),
+    async start(run) {
+      const { kubernetes: source, name } = run.system;
+      if (source === undefined)
+        throw new Error(`expected a Kubernetes manifest of ${name}, got none`);
+      return startCluster({ context, helper: await chooseHelper(), source, run });
+    },
+  };
+}
