@@ -12,6 +12,7 @@ import type { Invariant, ReportedViolation } from './invariant.ts';
 import type { KubernetesDeployment } from './kubernetes.ts';
 import type { SummarizeState } from './state-summary.ts';
 import type { CoveragePoint } from './coverage-point.ts';
+import type { KnownNode } from './known-node.ts';
 import type { LoadClient, LoadTarget, OnEnd } from './load-client.ts';
 import type { Nemesis } from './nemesis.ts';
 import type { NodeId } from './node-id.ts';
@@ -58,6 +59,13 @@ export interface Driver {
    * to form the cluster or create a table. `dtest try` passes no workload.
    */
   setup?(nodes: readonly Node[], workload?: Workload, options?: SetupOptions): Promise<void>;
+  /** Lists the names and addresses by which the nodes know each other, for `adoptCluster`. */
+  listKnownNodes?(): readonly KnownNode[];
+  /**
+   * Replaces `setup` in a load thread, whose driver did not start the cluster. Its clients can then
+   * follow redirects to cluster-internal names.
+   */
+  adoptCluster?(nodes: readonly Node[], known: readonly KnownNode[]): void;
   /** Releases everything but the clients when the run ends, however it ends. */
   close?(): Promise<void>;
   /** Opens a client that is bound to one node. Rejects if the node is unreachable. */

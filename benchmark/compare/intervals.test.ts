@@ -42,7 +42,7 @@ describe('confidence intervals over rounds', () => {
     expect(interval!.high - 2).toBeCloseTo(4.303 / Math.sqrt(3), 3);
   });
 
-  it('are narrower in a pool, but a noisy cell keeps its own variance', () => {
+  it('are narrower in a pool, but a noisy cell keeps its own uncorrected interval', () => {
     const widths = (pool?: string): number[] =>
       computeIntervals(
         [1.01, 1.01, 1.01, 1.5].map((spread) =>
@@ -56,7 +56,7 @@ describe('confidence intervals over rounds', () => {
         alpha,
       ).map((each) => each!.high - each!.estimate);
     expect(widths('throughput')[3]).toBeLessThan(widths()[3]! / 2);
-    expect(widths('throughput')[3]).toBeCloseTo((3.206 * Math.log(1.5)) / Math.sqrt(3), 3);
+    expect(widths('throughput')[3]).toBeCloseTo((4.303 * Math.log(1.5)) / Math.sqrt(3), 3);
   });
 
   it('compare arithmetic means if a round is zero', () => {

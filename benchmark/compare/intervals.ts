@@ -39,10 +39,18 @@ export const minRounds = 3;
 const maxBorrowedDegrees = 6;
 
 /**
+ * With three paired rounds, a cell's own interval is so wide that it prevents about half of the
+ * pooled test's false alarms, so that test may use this multiple of its level. The simulations of
+ * docs/guides/benchmarks.md verify it.
+ */
+const threeRoundAllowance = 2;
+
+/**
  * Computes t intervals that all contain their true values with probability `1 - alpha`
  * (Bonferroni). A few rounds say little about a cell's variance, so it is combined with that of the
- * other cells in its pool, as in the moderated t-test (Smyth 2004), but never lowered. An entry is
- * `null` if it has too few rounds, or a ratio with a mean that is not positive.
+ * other cells in its pool, as in the moderated t-test (Smyth 2004), but never lowered. A cell may
+ * be noisier than its pool, so no interval is narrower than the cell's own, uncorrected one. An entry
+ * is `null` if it has too few rounds, or a ratio with a mean that is not positive.
  */
 export function computeIntervals(
   measured: readonly MetricSamples[],
@@ -55,7 +63,7 @@ export function computeIntervals(
     if (effect === null) return null;
     const pool = effect.pool === undefined ? [] : (pools.get(effect.pool) ?? []);
     const others = pool.filter((each) => each !== effect);
-    return buildInterval(effect, others, alpha / usable.length);
+    return buildInterval(effect, others, { alpha, comparisons: usable.length });
   });
 }
 
@@ -125,7 +133,11 @@ function linearizeLog(values: readonly number[]): number[] {
   return values.map((value) => Math.log(mean) + value / mean - 1);
 }
 
-function buildInterval(effect: Effect, others: readonly Effect[], alpha: number): Interval {
+function buildInterval(
+  effect: Effect,
+  others: readonly Effect[],
+  { alpha, comparisons }: { readonly alpha: number; readonly comparisons: number },
+): Interval {
   const { estimate, rounds, degrees, beyondRounds } = effect;
   const otherDegrees = sum(others.map((each) => each.degrees));
   const borrowed = Math.min(maxBorrowedDegrees, otherDegrees);
@@ -134,11 +146,17 @@ function buildInterval(effect: Effect, others: readonly Effect[], alpha: number)
   const moderated = (degrees * effect.variance + borrowed * otherVariance) / (degrees + borrowed);
   const variance = Math.max(effect.variance, moderated);
   const predictHalfWidth = (count: number): number => {
-    const expectedDegrees = (degrees * (count - 1)) / (rounds - 1) + borrowed;
+    const ownDegrees = (degrees * (count - 1)) / (rounds - 1);
+    const hasAllowance = ownDegrees <= minRounds - 1 && borrowed === maxBorrowedDegrees;
+    const pooledAlpha = (alpha / comparisons) * (hasAllowance ? threeRoundAllowance : 1);
+    const withinRounds = Math.max(
+      findCriticalValue(ownDegrees + borrowed, pooledAlpha) * Math.sqrt(variance / count),
+      findCriticalValue(ownDegrees, alpha) * Math.sqrt(effect.variance / count),
+    );
     // Each source of error has its own critical value (Banerjee 1961).
     return Math.hypot(
-      findCriticalValue(expectedDegrees, alpha) * Math.sqrt(variance / count),
-      findCriticalValue(Infinity, alpha) * beyondRounds,
+      withinRounds,
+      findCriticalValue(Infinity, alpha / comparisons) * beyondRounds,
     );
   };
   const halfWidth = predictHalfWidth(rounds);

@@ -1,5 +1,6 @@
 import type { Address } from '../../core/cluster.ts';
 import type { KeyChoice, Load, Mix } from '../../core/bench.ts';
+import type { KnownNode } from '../../core/known-node.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { Settings } from '../../core/settings.ts';
 
@@ -10,7 +11,13 @@ export interface LoadJob {
   /** Definition file of a custom system. */
   readonly systemFile?: string;
   readonly settings: Settings;
+  /** The nodes that serve clients. */
   readonly nodes: readonly NodeAddresses[];
+  /** All nodes and their other names, if the system's clients need them. */
+  readonly cluster?: {
+    readonly nodes: readonly NodeAddresses[];
+    readonly known: readonly KnownNode[];
+  };
   readonly load: Load;
   readonly mix: Mix;
   readonly keys: KeyChoice;

@@ -77,6 +77,8 @@ async function measureOne(
   const choice = request.faults.find((each) => each?.name === cell.fault) ?? null;
   const fault =
     choice === null ? null : planRoundFault(choice, { seed: request.seed, round, roundMs });
+  // A system that has started before is just slow, and need not be explained in every round.
+  const hasStarted = state.rounds.some((each) => each.cell === cell.id);
   progress.begin(planned);
   const measured = await measureRound(planned, fault, {
     system: lookUp('system', request.known, cell.system),
@@ -90,6 +92,7 @@ async function measureOne(
     signal,
     journal: context.journal,
     onStage: (stage) => progress.stage(stage),
+    onSlowStart: hasStarted ? undefined : context.onNote,
     world: await worldForSystem(cell.system, context.world),
     onFacts: (facts) => (state.clusters[cell.system] = facts),
   });

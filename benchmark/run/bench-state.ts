@@ -31,6 +31,7 @@ export interface BenchContext {
   readonly journal: boolean;
   readonly signal: AbortSignal;
   readonly progress: BenchProgress;
+  readonly onNote: ((line: string) => void) | undefined;
   /** Compares the rounds so far, to decide whether more are needed. */
   readonly compare: (bench: Bench) => Comparison | null;
 }

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -19,6 +19,26 @@ const short: BenchOptions = {
   seed: 1,
   store,
 };
+
+/** n1 holds the data. n2 redirects to it by a name that only dtest can resolve. */
+const redirectingServer = `const { ID, HOST, PORT, FIRST_PORT } = process.env;
+const values = new Map();
+require('node:http').createServer(({ url }, response) => {
+  if (ID !== 'n1') return response.writeHead(307, { location: 'http://n1.invalid:' + FIRST_PORT + url }).end();
+  const [, key, value] = url.split('/');
+  if (value !== undefined) values.set(key, decodeURIComponent(value));
+  response.end(JSON.stringify(values.get(key) ?? null));
+}).listen(PORT, HOST);`;
+
+const httpModule = new URL('../../systems/custom/http-requests.ts', import.meta.url).href;
+const redirectingSystem = `import { http } from '${httpModule}';
+export default {
+  name: 'redirecting',
+  nodes: 2,
+  command: () => [process.execPath, '-e', ${JSON.stringify(redirectingServer)}],
+  env: ({ id, host, port, nodes }) => ({ ID: id, HOST: host, PORT: port, FIRST_PORT: nodes[0].port }),
+  client: http({ read: 'GET /{key}', write: 'PUT /{key}/{value}' }),
+};`;
 
 describe('bench', () => {
   it('returns the results and reports progress only through callbacks', async () => {
@@ -47,6 +67,14 @@ describe('bench', () => {
     expect(Object.keys(rounds[0]?.latencies ?? {})).toEqual(
       expect.arrayContaining(['read', 'write']),
     );
+  });
+
+  it('follows redirects to the internal name of a node, in a cluster of the declared size', async () => {
+    const file = join(store, 'redirecting.mjs');
+    writeFileSync(file, redirectingSystem);
+    const { valid, rounds, cells } = await bench({ ...short, systems: file, world: 'local' });
+    expect([valid, cells[0]?.nodes]).toEqual(['valid', 2]);
+    expect(rounds[0]?.counts).toMatchObject({ fail: 0, info: 0 });
   });
 
   it('keeps the completed rounds when its signal aborts', async () => {

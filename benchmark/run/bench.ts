@@ -108,6 +108,8 @@ async function measureAll(
   const { path } = directory;
   const estimate = estimateDuration(request, world);
   onNote?.(formatHeading(request, { where, estimate, directory: path }));
+  const warnings = listWarnings(request);
+  for (const warning of warnings) onNote?.(`warning: ${warning}`);
   for (const line of await removeLeftovers(world)) onNote?.(line);
   await using generator = createRenewableGenerator(() => createLoadGenerator(threads));
   await using progress = createBenchProgress({
@@ -132,16 +134,27 @@ async function measureAll(
     name,
     command: formatBenchCommand(options, request),
     progress,
+    onNote,
     compare: (partial) => baseline.preview(partial),
     startedAt,
     runId: `bench-${randomUUID().slice(0, 8)}`,
-    facts: { ...describeMachine(), ...speedFacts(), world: where },
+    facts: {
+      ...describeMachine(),
+      ...speedFacts(),
+      world: where,
+      ...(warnings.length > 0 && { warnings }),
+    },
     journal: options.journal === 'on',
     signal,
   }).catch((cause: unknown) => {
     throw new Error(`the benchmark was aborted; its partial results are in ${path}`, { cause });
   });
   return { measured, directory };
+}
+
+/** Lists the parts of the systems' definitions that dtest does not apply. */
+function listWarnings({ subjects, known }: BenchRequest): string[] {
+  return [...new Set(subjects.flatMap(({ system }) => known[system]?.warnings ?? []))];
 }
 
 function nameOf({ subjects }: BenchRequest): string {

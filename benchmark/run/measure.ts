@@ -19,6 +19,7 @@ import { minWarmUpFraction } from '../analysis/warm-up.ts';
 import { type FaultLoop, createFaultLoop } from '../../runner/faults/fault-loop.ts';
 import { observe } from '../../runner/observer.ts';
 import { waitForReadiness } from '../../runner/phases/readiness.ts';
+import { monitorStart } from '../../runner/phases/start-monitor.ts';
 import { type Recorder, createRecorder } from '../../runner/recorder.ts';
 import { writeJson } from '../../results/run-directory.ts';
 import { ownerMark } from '../../api/owner.ts';
@@ -45,6 +46,8 @@ export interface MeasureContext {
   readonly journal: boolean;
   readonly signal: AbortSignal;
   readonly onStage: (stage: string) => void;
+  /** Receives the obstacle and the last log lines while the start is slow. */
+  readonly onSlowStart: ((line: string) => void) | undefined;
   /** Receives the facts that the world reports about the cluster. */
   readonly onFacts: (facts: Cluster['facts']) => void;
 }
@@ -87,15 +90,16 @@ export async function measureRound(
       settings: cell.settings,
       workDir,
       seed: context.seed,
+      signal,
       ...collectFaultNeeds([fault?.nemesis]),
       needsStreams: fault !== null && isStreamFault(fault.planned),
     });
     const cluster = withAdministration(started, system, realClock);
     assertFaultSupported(fault, cluster);
     context.onFacts(cluster.facts);
-    await system.driver.setup?.(cluster.nodes, undefined, { signal });
-    await waitForReadiness({ system, clock: realClock }, cluster, { signal });
+    await prepareCluster(cluster, context);
     if (fault !== null) await assertFaultsWork([fault.planned], [fault.nemesis], cluster);
+    const known = system.driver.listKnownNodes?.();
     const job: LoadJob = {
       system: cell.system,
       ...(system.file === undefined ? {} : { systemFile: system.file.path }),
@@ -106,6 +110,7 @@ export async function measureRound(
       valueBytes: cell.valueBytes,
       timeoutMs: context.timeoutMs,
       nodes: addressesOf(listClientNodes(system, cluster.nodes)),
+      ...(known && { cluster: { nodes: addressesOf(cluster.nodes), known } }),
       seed: context.seed + round,
       cpus: await context.pinner.pin(cluster.nodes),
       journalDir,
@@ -125,6 +130,17 @@ export async function measureRound(
     await system.driver.close?.();
     await rm(workDir, { recursive: true, force: true });
   }
+}
+
+/** Sets the cluster up and waits until it is ready. It reports what a slow start is waiting for. */
+async function prepareCluster(
+  cluster: Cluster,
+  { system, signal, onSlowStart }: MeasureContext,
+): Promise<void> {
+  using monitor = monitorStart(cluster.nodes, realClock, onSlowStart);
+  await system.driver.setup?.(cluster.nodes, undefined, { signal, onProgress: monitor.update });
+  const listener = { signal, onUnready: monitor.update };
+  await waitForReadiness({ system, clock: realClock }, cluster, listener);
 }
 
 interface LoadContext {

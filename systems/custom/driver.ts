@@ -60,6 +60,11 @@ export function createDriver(
         }),
       });
     },
+    listKnownNodes: () => names.list(),
+    adoptCluster(nodes, known) {
+      names.learn(known);
+      directory.learnCluster(nodes);
+    },
     close() {
       clients.close();
       return Promise.resolve();

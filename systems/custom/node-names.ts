@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import type { Address } from '../../core/cluster.ts';
+import type { KnownNode } from '../../core/known-node.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { formatAddress } from './nodes.ts';
 
@@ -9,6 +10,8 @@ import { formatAddress } from './nodes.ts';
  */
 export interface NodeNames {
   learn(nodes: readonly KnownNode[]): void;
+  /** Lists what it has learned, oldest first, so that another resolver can learn the same. */
+  list(): readonly KnownNode[];
   /** Throws if no node matches. */
   readonly find: (text: string) => NodeId;
   /** Finds the node and the name of its port that an address denotes, inside or outside the cluster. */
@@ -21,21 +24,13 @@ interface NodePort {
   readonly portName: string | undefined;
 }
 
-interface KnownNode {
-  readonly id: NodeId;
-  readonly addresses?: Readonly<Record<string, Address>>;
-  /** Another name of the node, or its `host:port`. */
-  readonly address?: string;
-  /** The ports behind that name are unknown, as those of an existing cluster are. */
-  readonly hasUnknownPorts?: boolean;
-}
-
 /** Creates a resolver for the IDs, addresses and URLs by which a service refers to its nodes. */
 export function createNodeNames(): NodeNames {
   const names = new Map<string, NodeId>();
   const portNames = new Map<`${NodeId}:${number}`, string>();
   const nodesByHost = new Map<string, Set<NodeId>>();
   const namesWithUnknownPorts = new Set<string>();
+  const learned = new Set<string>();
 
   /** Also accepts a qualified name, such as `kv-0.kv.default.svc` for `kv-0`. */
   const findName = (host: string): string | undefined => {
@@ -52,6 +47,9 @@ export function createNodeNames(): NodeNames {
   return {
     learn(nodes) {
       for (const { id, address, addresses = {}, hasUnknownPorts = false } of nodes) {
+        const entry = JSON.stringify({ id, address, addresses, hasUnknownPorts });
+        learned.delete(entry);
+        learned.add(entry);
         // A service may use the name `n1` for the node whose ID is `n2`.
         if (!names.has(id)) names.set(id, id);
         if (address !== undefined) names.set(address, id);
@@ -63,6 +61,7 @@ export function createNodeNames(): NodeNames {
         }
       }
     },
+    list: () => [...learned].map((entry) => JSON.parse(entry) as KnownNode),
     findByAddress(address) {
       const { host, port } = address;
       const id = findExactly(formatAddress(address)) ?? findByHost(host);

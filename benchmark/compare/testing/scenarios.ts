@@ -53,9 +53,21 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'identical, one of four cells three times as noisy',
-    ratio: 1,
+    ...identical,
     noise: [0.05, 0.05, 0.05, 0.15],
     rounds: 3,
+  },
+  {
+    name: 'identical, two of four cells three times as noisy',
+    ratio: 1,
+    noise: [0.05, 0.05, 0.15, 0.15],
+    rounds: 3,
+  },
+  {
+    name: 'identical, two of four cells three times as noisy',
+    ...identical,
+    noise: [0.05, 0.05, 0.15, 0.15],
+    rounds: 5,
   },
   {
     name: 'half as fast, four cells, 20 % noise',
@@ -87,32 +99,67 @@ const sessionSpread = 0.05;
 export function measureDetectionRate(scenario: Scenario, trials: number): number {
   const { name, rounds, isSeparate = false } = scenario;
   const rng = rngOf(1, `${name}/${rounds}`);
+  let detected = 0;
+  for (let trial = 0; trial < trials; trial++) {
+    const count = countRounds(rounds);
+    const shift = isSeparate ? Math.exp(sessionSpread * sampleNormal(rng)) : 1;
+    const baseline = simulateCells(scenario, count, 1, rng);
+    const candidate = simulateCells(scenario, count, scenario.ratio * shift, rng);
+    if (showsDifference(baseline, candidate, scenario)) detected += 1;
+  }
+  return detected / trials;
+}
+
+/**
+ * Like `measureDetectionRate`, with recorded noise: the log ratios of two equally fast systems, by
+ * round and cell. Each trial draws distinct rounds, and swaps the systems of each at random.
+ */
+export function measureRecordedRate(
+  noise: readonly (readonly number[])[],
+  scenario: Pick<Scenario, 'rounds' | 'ratio'>,
+  trials: number,
+): number {
+  const rng = rngOf(1, `recorded/${scenario.rounds}`);
+  let detected = 0;
+  for (let trial = 0; trial < trials; trial++) {
+    const drawn = rng.shuffle(noise).slice(0, countRounds(scenario.rounds));
+    const signs = drawn.map(() => (rng.float() < 0.5 ? -1 : 1));
+    const candidate = (noise[0] ?? []).map((_, cell) =>
+      drawn.map((each, at) => scenario.ratio * Math.exp((signs[at] ?? 1) * (each[cell] ?? 0))),
+    );
+    const baseline = candidate.map((values) => values.map(() => 1));
+    if (showsDifference(baseline, candidate, scenario)) detected += 1;
+  }
+  return detected / trials;
+}
+
+function countRounds(rounds: Scenario['rounds']): number {
+  return rounds === 'staged' ? Math.max(...stages.map((stage) => stage.rounds)) : rounds;
+}
+
+/** Returns whether any cell shows a difference at any point at which the benchmark could stop. */
+function showsDifference(
+  baseline: readonly number[][],
+  candidate: readonly number[][],
+  { rounds, isSeparate = false }: Pick<Scenario, 'rounds' | 'isSeparate'>,
+): boolean {
   const looks = rounds === 'staged' ? stages : [{ rounds, alpha: falseAlarmRate }];
   const basis: Basis = {
     paired: !isSeparate,
     betweenSessions: () => (isSeparate ? sessionSpread : 0),
     words: '',
   };
-  let detected = 0;
-  for (let trial = 0; trial < trials; trial++) {
-    const count = looks.at(-1)?.rounds ?? 0;
-    const shift = isSeparate ? Math.exp(sessionSpread * sampleNormal(rng)) : 1;
-    const baseline = simulateCells(scenario, count, 1, rng);
-    const candidate = simulateCells(scenario, count, scenario.ratio * shift, rng);
-    const isDetected = looks.some(({ rounds: used, alpha }) =>
-      buildComparison({
-        kind: 'benches',
-        sides: [toSide('baseline', baseline, used), toSide('candidate', candidate, used)],
-        basis,
-        alpha,
-        gates: [],
-        metrics: ['throughput'],
-        warnings: [],
-      }).rows.some(({ outcome }) => outcome === 'different'),
-    );
-    if (isDetected) detected += 1;
-  }
-  return detected / trials;
+  return looks.some(({ rounds: used, alpha }) =>
+    buildComparison({
+      kind: 'benches',
+      sides: [toSide('baseline', baseline, used), toSide('candidate', candidate, used)],
+      basis,
+      alpha,
+      gates: [],
+      metrics: ['throughput'],
+      warnings: [],
+    }).rows.some(({ outcome }) => outcome === 'different'),
+  );
 }
 
 function simulateCells(

@@ -2,6 +2,7 @@ import type { Node } from '../../../core/cluster.ts';
 import type { Outcome } from '../../../core/event.ts';
 import type { LoadClient, LoadTarget } from '../../../core/load-client.ts';
 import type { Client, System, LoadClientOptions } from '../../../core/system.ts';
+import type { LoadJob } from '../job.ts';
 import { keyOperationsOf } from '../key-operations.ts';
 
 /**
@@ -14,6 +15,22 @@ export function loadClient(
   options: LoadClientOptions,
 ): LoadClient {
   return system.driver.createLoadClient?.(target, options) ?? adaptClient(system, target, options);
+}
+
+/** Tells this thread's driver about the cluster. The addresses of `targets` may change later. */
+export function adoptCluster(system: System, job: LoadJob, targets: readonly LoadTarget[]): void {
+  if (job.cluster === undefined) return;
+  const all = job.cluster.nodes.map((node) => targets.find(({ id }) => id === node.id) ?? node);
+  system.driver.adoptCluster?.(all.map(getNode), job.cluster.known);
+}
+
+/** A driver recognizes the nodes of a cluster by their identity. */
+const nodesByTarget = new WeakMap<LoadTarget, Node>();
+
+function getNode(target: LoadTarget): Node {
+  const node = nodesByTarget.get(target) ?? addressOnlyNode(target);
+  nodesByTarget.set(target, node);
+  return node;
 }
 
 /** The operation in flight. The result of an abandoned attempt is ignored. */
@@ -40,7 +57,7 @@ function adaptClient(system: System, target: LoadTarget, options: LoadClientOpti
   const begin = (isRead: boolean, key: string, value: string | null): void => {
     const attempt = { isRead };
     current = attempt;
-    connected ??= system.driver.connect(addressOnlyNode(target), options);
+    connected ??= system.driver.connect(getNode(target), options);
     const op = { op: isRead ? read : write, key, value };
     connected.then(
       async (client) => {

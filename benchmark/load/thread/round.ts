@@ -5,6 +5,7 @@ import type { System } from '../../../core/system.ts';
 import type { NodeAddresses, ThreadJob, ThreadSummary } from '../job.ts';
 import { journalFileName } from '../../../results/op-log/codes.ts';
 import { createJournalEncoder } from '../../../results/op-log/encoder.ts';
+import { adoptCluster } from './adapter.ts';
 import { createArrivals } from './arrivals.ts';
 import { type ClientPool, createClientPool } from './client-pool.ts';
 import { type HealthWatch, watchHealth } from './health.ts';
@@ -43,6 +44,7 @@ export function prepareRound(job: ThreadJob, system: System, listener: Listener)
   const slots = Math.max(clients.count, Math.ceil(minPreloadClients / threads));
   const nowNs = createThreadClock(job.epochNs);
   const targets = job.nodes.map(({ id, addresses }) => ({ id, addresses }));
+  adoptCluster(system, job, targets);
   const journal = openJournal(job, listener);
   const encoder = createJournalEncoder({ schema: 1, thread, threads, slots }, nowNs, journal.take);
   const clock = createClock(nowNs);

@@ -2,7 +2,17 @@ import { digits, duration } from '../../../reports/format.ts';
 import type { Entry } from './entry.ts';
 
 /** The metrics that get a column, if any cell has them. */
-const columns = ['throughput', 'p50', 'p90', 'p99', 'p99.9', 'errors', 'messages', 'fsyncs'];
+const columns = [
+  'throughput',
+  'p50',
+  'p90',
+  'p99',
+  'p99.9',
+  'errors',
+  'serverCpu',
+  'messages',
+  'fsyncs',
+];
 
 /** A benchmark's metrics as formatted means over its rounds. */
 export interface CellTable {
@@ -10,14 +20,23 @@ export interface CellTable {
   readonly rows: readonly { readonly cell: string; readonly texts: readonly string[] }[];
 }
 
-const durations: ReadonlySet<string> = new Set(['mean', 'max', 'recovery', 'withoutService']);
+type LabeledMetrics = Pick<Entry, 'metrics' | 'cellLabels'>;
+
+const durations: ReadonlySet<string> = new Set([
+  'mean',
+  'max',
+  'serverCpu',
+  'recovery',
+  'withoutService',
+]);
 const maxCells = 500;
 
 /**
  * Builds a table with one row per benchmark configuration and one column per metric, from metrics
  * with names such as `raft n3 c64 throughput`.
  */
-export function buildCellTable(metrics: Entry['metrics']): CellTable {
+export function buildCellTable(entry: LabeledMetrics): CellTable {
+  const { metrics } = entry;
   const cells = new Map<string, Map<string, number>>();
   for (const [name, value] of Object.entries(metrics)) {
     const end = name.lastIndexOf(' ');
@@ -30,10 +49,22 @@ export function buildCellTable(metrics: Entry['metrics']): CellTable {
   return {
     columns: shown,
     rows: [...cells].slice(0, maxCells).map(([cell, values]) => ({
-      cell,
+      cell: findCellLabel(entry, cell) ?? cell,
       texts: shown.map((column) => formatMetricValue(column, values.get(column) ?? Number.NaN)),
     })),
   };
+}
+
+/** Describes a metric such as `raft n3 c64 p99` with the words that the entries have for its cell. */
+export function describeMetric(entries: readonly LabeledMetrics[], name: string): string {
+  const end = name.lastIndexOf(' ');
+  const labels = entries.map((entry) => findCellLabel(entry, name.slice(0, Math.max(0, end))));
+  const label = labels.find((each) => each !== undefined);
+  return label === undefined ? name : `${name.slice(end + 1)}: ${label}`;
+}
+
+function findCellLabel({ cellLabels = {} }: LabeledMetrics, id: string): string | undefined {
+  return Object.hasOwn(cellLabels, id) ? cellLabels[id] : undefined;
 }
 
 /** Formats a metric with its unit. `read.p99` and `raft n3 c64 p99` are formatted like `p99`. */

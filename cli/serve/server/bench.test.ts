@@ -74,11 +74,12 @@ describe('a benchmark', () => {
     const id = store().bench(sampleBench({ seed: 1 }));
     const { text } = await request(`/run/${id}`);
     expect(text).toMatch(
-      /<th scope="row" class="value">raft n3 c16 r0.5 v16<\/th><td class="number">[\d,]+\/s<\/td>/u,
+      /<th scope="row" class="value">raft, 16 clients, 3 nodes, 50 % reads, 16-byte values, no fault<\/th><td class="number">[\d,]+\/s<\/td>/u,
     );
     store().file(`${id}/bench-report.html`, '<!doctype html>');
     expect((await request(`/run/${id}`)).text).toContain(`/run/${id}/file/bench-report.html">Open`);
     const trend = await request('/trends?kind=bench&figure=raft+n3+c16+r0.5+v16+throughput');
     expect(trend.text).toContain('<svg class="trend"');
+    expect(trend.text).toContain('selected>throughput: raft, 16 clients, 3 nodes');
   });
 });

@@ -2,6 +2,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { benchToSide } from '../../../benchmark/compare/bench-side.ts';
 import { runMetrics } from '../../../benchmark/compare/run-side.ts';
+import { describeSubjectCell } from '../../../reports/benchmark/cell-labels.ts';
 import type { Bench } from '../../../core/bench.ts';
 import type { RunStats } from '../../../core/run.ts';
 import type { Validity } from '../../../core/verdict.ts';
@@ -33,6 +34,8 @@ export interface Entry {
    * throughput`.
    */
   readonly metrics: Readonly<Record<string, number>>;
+  /** For a benchmark, its cells in words, by their IDs. */
+  readonly cellLabels?: Readonly<Record<string, string>>;
   readonly related: readonly Related[];
 }
 
@@ -192,6 +195,9 @@ export function describeBench(bench: Bench): EntrySummary {
       reason: reasonOf(bench, side.valid),
       command: text(bench.command),
       metrics: finite(() => Object.fromEntries(metrics) as Record<string, number>),
+      cellLabels: Object.fromEntries(
+        bench.cells.map((cell) => [text(cell.id), text(describeSubjectCell(cell, []))]),
+      ),
       related: [],
     };
   } catch {

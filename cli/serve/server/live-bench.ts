@@ -53,7 +53,7 @@ export async function* watchBench({
     yield {
       ...last,
       state,
-      metrics: buildCellTable(parsed.metrics),
+      metrics: buildCellTable(parsed),
       verdict: verdictOf(state, parsed),
     };
     if (state !== 'running') return;
@@ -89,7 +89,7 @@ async function readProgress(directory: string): Promise<Progress | null> {
   return {
     done: number('done'),
     rounds: number('rounds'),
-    cell: word('cell'),
+    cell: word('cellLabel') || word('cell'),
     stage: word('stage'),
     ok: number('ok'),
     errors: number('errors'),

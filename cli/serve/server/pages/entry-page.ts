@@ -116,20 +116,21 @@ function relatedSection({ kind, related }: Entry): Markup | null {
   return markup`<section><h2>${kind === 'campaign' ? 'Failed runs that were saved' : 'Belongs to'}</h2><ul>${related.slice(0, 200).map(link)}</ul></section>`;
 }
 
-function metricsSection({ kind, state, metrics }: Entry): Markup | null {
+function metricsSection(entry: Entry): Markup | null {
+  const { kind, state, metrics } = entry;
   const isLive = kind === 'bench' && state === 'running';
   const entries = Object.entries(metrics).slice(0, 2000);
   if (entries.length === 0 && !isLive) return null;
   const content =
     kind === 'bench'
-      ? benchTable(metrics)
+      ? benchTable(entry)
       : markup`<dl class="facts">${entries.map(([name, value]) => markup`<dt class="value">${shorten(name, 120)}</dt><dd>${digits(value)}</dd>`)}</dl>`;
   return markup`<section><h2>Metrics${isLive && ' so far'}</h2>${content}</section>`;
 }
 
 /** Renders a benchmark's metrics, one row per cell. The script updates them while it runs. */
-function benchTable(metrics: Entry['metrics']): Markup {
-  const { columns, rows } = buildCellTable(metrics);
+function benchTable(entry: Entry): Markup {
+  const { columns, rows } = buildCellTable(entry);
   return markup`<p class="faint">Means over the rounds; costs are per operation.</p>
 <div class="scroll"><table data-figures="measured"><thead><tr><th scope="col">measured</th>${columns.map((column) => markup`<th scope="col" class="number">${column}</th>`)}</tr></thead><tbody>
 ${rows.map(({ cell, texts }) => markup`<tr><th scope="row" class="value">${shorten(cell, 120)}</th>${texts.map((each) => markup`<td class="number">${each}</td>`)}</tr>`)}</tbody></table></div>`;

@@ -53,11 +53,12 @@ export function renderSelect(
   label: string,
   values: readonly string[],
   chosen: string,
+  describe: (value: string) => string = (value) => shorten(value, 60),
 ): Markup {
   const option = (value: string): Markup =>
     value === chosen
-      ? markup`<option value="${value}" selected>${shorten(value, 60)}</option>`
-      : markup`<option value="${value}">${shorten(value, 60)}</option>`;
+      ? markup`<option value="${value}" selected>${describe(value)}</option>`
+      : markup`<option value="${value}">${describe(value)}</option>`;
   const known = chosen === '' || values.includes(chosen) ? values : [chosen, ...values];
   return markup`<label>${label}<select name="${name}"><option value="">any</option>${known.map(option)}</select></label>`;
 }

@@ -1,6 +1,6 @@
 import { type Markup, markup } from '../../../../reports/markup/markup.ts';
 import { shorten } from '../../../../reports/markup/visible.ts';
-import { formatMetricValue } from '../bench-metrics.ts';
+import { describeMetric, formatMetricValue } from '../bench-metrics.ts';
 import type { Entry } from '../entry.ts';
 import type { Filter } from '../filter.ts';
 import { formatEntryId } from '../paths.ts';
@@ -35,12 +35,13 @@ export function renderTrendsPage({ all, matching, filter, figure }: TrendsPage):
   const names = listMetricChoices(matching);
   const chosen = figure !== '' ? figure : names.includes('throughput') ? 'throughput' : names[0];
   const points = pointsOf(matching, chosen ?? '');
+  const describe = (name: string): string => shorten(describeMetric(matching, name), 120);
   return renderLayout(
-    { title: `dtest: ${shorten(chosen ?? 'trends', 60)} over time`, at: 'trends' },
+    { title: `dtest: ${describe(chosen ?? 'trends')} over time`, at: 'trends' },
     markup`<section><h1>Trends</h1>
 <p class="faint">A metric across runs. Only similar runs form a meaningful trend, so choose a system and a workload.</p>
-${renderFilterForm(all, filter, renderSelect('figure', 'metric', names, chosen ?? ''))}
-${points.length === 0 ? markup`<p>No run with these filters has this metric.</p>` : markup`<h2 class="value">${shorten(chosen ?? '', 120)}</h2>${drawTrendChart(points, chosen ?? '')}${table(points, chosen ?? '')}`}</section>`,
+${renderFilterForm(all, filter, renderSelect('figure', 'metric', names, chosen ?? '', describe))}
+${points.length === 0 ? markup`<p>No run with these filters has this metric.</p>` : markup`<h2 class="value">${describe(chosen ?? '')}</h2>${drawTrendChart(points, chosen ?? '')}${table(points, chosen ?? '')}`}</section>`,
   );
 }
 
@@ -56,6 +57,6 @@ function pointsOf(entries: readonly Entry[], figure: string): readonly TrendPoin
 
 function table(points: readonly TrendPoint[], figure: string): Markup {
   const rows = [...points].reverse().slice(0, 100);
-  return markup`<div class="scroll narrow"><table><thead><tr><th scope="col">started</th><th scope="col">verdict</th><th scope="col">what</th><th scope="col" class="number">${shorten(figure, 80)}</th></tr></thead><tbody>
+  return markup`<div class="scroll narrow"><table><thead><tr><th scope="col">started</th><th scope="col">verdict</th><th scope="col">what</th><th scope="col" class="number">${shorten(figure.split(' ').at(-1) ?? '', 80)}</th></tr></thead><tbody>
 ${rows.map(({ entry, value }) => markup`<tr><td class="nowrap"><a href="/run/${formatEntryId(entry)}">${renderTime(entry.startedAt)}</a></td><td>${renderVerdictMark(entry)}</td><td class="value">${describeEntry(entry)}</td><td class="number">${formatMetricValue(figure, value)}</td></tr>`)}</tbody></table></div>`;
 }
