@@ -122,6 +122,8 @@ export interface BenchRound {
    * counts it. Null if the world cannot measure it or a node restarted. Absent from older benchmarks.
    */
   readonly serverCpuPerOperationUs?: number | null;
+  /** Present if the system did not store strings, so that keys and values were small integers. */
+  readonly hasIntegerValues?: true;
   /** In order of injection. */
   readonly faults: readonly FaultCost[];
   /** The verdict on the round's history, with its reason. */

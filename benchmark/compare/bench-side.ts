@@ -141,6 +141,10 @@ function collectCaveats(
       count(({ faults }) => faults.some(({ recoveredAfterMs }) => recoveredAfterMs === null)),
       'never recovered to 90 % of the pre-fault throughput',
     ],
+    [
+      count(({ hasIntegerValues }) => hasIntegerValues === true),
+      'used small integers instead of values of the given size',
+    ],
     [count(({ counts }) => counts.ok === 0), 'had no successful operation'],
   ];
   const result = parts

@@ -22,6 +22,10 @@ export interface LoadJob {
   readonly mix: Mix;
   readonly keys: KeyChoice;
   readonly valueBytes: number;
+  /** The prefix of every key, in a cluster that may hold other data. */
+  readonly keyPrefix?: string | undefined;
+  /** Whether clients send integers instead of strings. Default: false. */
+  readonly hasIntegerValues?: boolean;
   readonly timeoutMs: number;
   readonly seed: number;
   /** The CPUs to which the load threads are pinned. Default: unchanged. */

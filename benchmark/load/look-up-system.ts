@@ -2,6 +2,7 @@ import type { System } from '../../core/system.ts';
 import { systems } from '../../systems/index.ts';
 import type { LoadJob } from './job.ts';
 import { nullSystems } from './null/index.ts';
+import { withTranslatingClients } from './translating-client.ts';
 
 /**
  * Looks up a bundled system by name, including the no-op systems that measure the load generator
@@ -15,8 +16,9 @@ export function lookUpSystem(name: string): System {
 }
 
 /** Loads the system of a job, which may be a custom system. */
-export async function loadJobSystem({ system, systemFile }: LoadJob): Promise<System> {
+export async function loadJobSystem(job: LoadJob): Promise<System> {
+  const { system, systemFile } = job;
   if (systemFile === undefined) return lookUpSystem(system);
   const { loadSystem } = await import('../../systems/custom/load.ts');
-  return loadSystem(systemFile);
+  return withTranslatingClients(await loadSystem(systemFile), job);
 }

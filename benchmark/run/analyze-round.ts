@@ -3,7 +3,7 @@ import type { FaultEvent } from '../../core/event.ts';
 import type { Fault } from '../../core/nemesis.ts';
 import { summarizeHealth } from '../load/metrics/generator-health.ts';
 import { type Latencies } from '../load/metrics/latencies.ts';
-import { measurePeriod } from '../load/metrics/measurement.ts';
+import { type Measurement, measurePeriod } from '../load/metrics/measurement.ts';
 import { listSuccessTimes, buildWindows } from '../load/metrics/windows.ts';
 import type { LoadOutput } from '../load/generator.ts';
 import type { System } from '../../core/system.ts';
@@ -32,6 +32,7 @@ export interface AnalyzeRoundOptions extends RoundRecord {
   readonly startedAt: string;
   /** Whether the journal was on. */
   readonly isChecked: boolean;
+  readonly hasIntegerValues: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -72,8 +73,9 @@ export async function analyzeRound(options: AnalyzeRoundOptions): Promise<BenchR
     }),
     costs,
     serverCpuPerOperationUs: computeCpuPerOperationUs(options),
+    ...(options.hasIntegerValues && { hasIntegerValues: true }),
     faults,
-    verdict: await checkRound(options, measured.counts.ok, measured.commonestError),
+    verdict: await checkRound(options, measured),
   };
 }
 
@@ -90,17 +92,33 @@ function encoded(all: Readonly<Record<string, Latencies>>): Record<string, strin
 }
 
 async function checkRound(
-  { system, isChecked, generated, signal }: AnalyzeRoundOptions,
-  ok: number,
-  commonestError: string | null,
+  { system, cell, isChecked, generated, signal }: AnalyzeRoundOptions,
+  measured: Measurement,
 ): Promise<RoundVerdict> {
-  if (ok === 0) {
-    const why = commonestError === null ? '' : `: ${commonestError}`;
+  const { counts, commonestError } = measured;
+  const why = commonestError === null ? '' : `: ${commonestError}`;
+  if (counts.ok === 0) {
     return { valid: 'unknown', reason: `no operation succeeded while it was measured${why}` };
   }
   if (!isChecked) return { valid: 'unknown', reason: 'not checked: --journal off' };
   const check = isHashTable(system) ? checkHashTable : checkColumns;
-  return check(generated.columns, signal);
+  const verdict = await check(generated.columns, signal);
+  const missing = findFailingOperation(cell, measured);
+  if (verdict.valid !== 'valid' || missing === undefined) return verdict;
+  return { valid: 'unknown', reason: `no ${missing} succeeded while it was measured${why}` };
+}
+
+/** With this many expected attempts, an operation is not missing by chance. */
+const minExpectedAttempts = 20;
+
+/** Finds a kind of operation that never succeeded. A history without reads is trivially valid. */
+function findFailingOperation({ mix }: BenchCell, measured: Measurement): string | undefined {
+  const { counts, latencies } = measured;
+  const attempts = counts.ok + counts.fail + counts.info;
+  return Object.entries(mix.shares).find(
+    ([name, share]) =>
+      share * attempts >= minExpectedAttempts && (latencies[name]?.count ?? 0) === 0,
+  )?.[0];
 }
 
 /** Lists the injected faults with their start and end times. */

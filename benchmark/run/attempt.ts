@@ -77,8 +77,7 @@ async function measureOne(
   const choice = request.faults.find((each) => each?.name === cell.fault) ?? null;
   const fault =
     choice === null ? null : planRoundFault(choice, { seed: request.seed, round, roundMs });
-  // A system that has started before is just slow, and need not be explained in every round.
-  const hasStarted = state.rounds.some((each) => each.cell === cell.id);
+  const earlier = state.rounds.find((each) => each.cell === cell.id);
   progress.begin(planned);
   const measured = await measureRound(planned, fault, {
     system: lookUp('system', request.known, cell.system),
@@ -92,7 +91,9 @@ async function measureOne(
     signal,
     journal: context.journal,
     onStage: (stage) => progress.stage(stage),
-    onSlowStart: hasStarted ? undefined : context.onNote,
+    hasIntegerValues: earlier && earlier.hasIntegerValues === true,
+    // A system that has started before is just slow, and need not be explained in every round.
+    onSlowStart: earlier === undefined ? context.onNote : undefined,
     world: await worldForSystem(cell.system, context.world),
     onFacts: (facts) => (state.clusters[cell.system] = facts),
   });

@@ -11,7 +11,7 @@ import type { World } from '../../core/system.ts';
 import { warmUpRule } from '../analysis/warm-up.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { benchFile, writeJson } from '../../results/run-directory.ts';
-import type { Pinner } from './pinning.ts';
+import type { Pinner } from './pinner.ts';
 import type { BenchProgress } from './progress.ts';
 import type { RenewableGenerator } from './renewable-generator.ts';
 import type { BenchRequest } from './request.ts';

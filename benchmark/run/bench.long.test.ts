@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { type BenchOptions, type BenchStep, bench } from '../../index.ts';
+import { type BenchOptions, type BenchResult, type BenchStep, bench } from '../../index.ts';
 
 const store = mkdtempSync(join(tmpdir(), 'dtest-bench-api-'));
 afterAll(() => {
@@ -40,6 +40,27 @@ export default {
   client: http({ read: 'GET /{key}', write: 'PUT /{key}/{value}' }),
 };`;
 
+/** Benchmarks a system whose client keeps the data itself, and reads with the given expression. */
+function benchLocalMap(read: string): Promise<BenchResult> {
+  const file = join(mkdtempSync(join(store, 'map-')), 'map.mjs');
+  const source = `import { setImmediate } from 'node:timers/promises';
+const values = new Map();
+const fail = () => { throw new Error('unreadable'); };
+export default {
+  name: 'map',
+  nodes: 1,
+  command: () => [process.execPath, '-e', 'net.createServer().listen(process.env.PORT, process.env.HOST)'],
+  env: ({ host, port }) => ({ HOST: host, PORT: port }),
+  ready: () => true,
+  client: {
+    read: ({ key }) => setImmediate(values.has(key) ? ${read} : null),
+    write: ({ key, value }) => setImmediate(void values.set(key, value)),
+  },
+};`;
+  writeFileSync(file, source);
+  return bench({ ...short, systems: file, world: 'local', concurrency: 16 });
+}
+
 describe('bench', () => {
   it('returns the results and reports progress only through callbacks', async () => {
     const steps: BenchStep[] = [];
@@ -75,6 +96,19 @@ describe('bench', () => {
     const { valid, rounds, cells } = await bench({ ...short, systems: file, world: 'local' });
     expect([valid, cells[0]?.nodes]).toEqual(['valid', 2]);
     expect(rounds[0]?.counts).toMatchObject({ fail: 0, info: 0 });
+  });
+
+  it('sends integers to a client that converts what it reads to a number', async () => {
+    const { valid, rounds } = await benchLocalMap('Number(values.get(key))');
+    expect([valid, rounds[0]?.hasIntegerValues]).toEqual(['valid', true]);
+  });
+
+  it('does not call a round valid in which no read succeeded', async () => {
+    const { rounds } = await benchLocalMap(
+      `key > 1e9 || key.length > 9 ? values.get(key) : fail()`,
+    );
+    expect(rounds[0]?.verdict).toMatchObject({ valid: 'unknown' });
+    expect(rounds[0]?.verdict.reason).toContain('no read succeeded');
   });
 
   it('keeps the completed rounds when its signal aborts', async () => {

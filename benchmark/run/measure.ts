@@ -26,8 +26,9 @@ import { ownerMark } from '../../api/owner.ts';
 import { realClock } from '../../api/real-clock.ts';
 import { faultsFile } from '../../results/op-log/round-history.ts';
 import { type RoundRecord, analyzeRound } from './analyze-round.ts';
-import type { Pinner } from './pinning.ts';
+import type { Pinner } from './pinner.ts';
 import { measureCpuUsage } from './server-cpu.ts';
+import { needsIntegers } from './value-probe.ts';
 
 /** Inputs shared by all rounds of a benchmark. */
 export interface MeasureContext {
@@ -44,6 +45,8 @@ export interface MeasureContext {
   readonly timeoutMs: number;
   readonly seed: number;
   readonly journal: boolean;
+  /** Whether the cell's earlier rounds used integers. Undefined before its first round. */
+  readonly hasIntegerValues: boolean | undefined;
   readonly signal: AbortSignal;
   readonly onStage: (stage: string) => void;
   /** Receives the obstacle and the last log lines while the start is slow. */
@@ -99,26 +102,13 @@ export async function measureRound(
     context.onFacts(cluster.facts);
     await prepareCluster(cluster, context);
     if (fault !== null) await assertFaultsWork([fault.planned], [fault.nemesis], cluster);
-    const known = system.driver.listKnownNodes?.();
-    const job: LoadJob = {
-      system: cell.system,
-      ...(system.file === undefined ? {} : { systemFile: system.file.path }),
-      settings: cell.settings,
-      load: cell.load,
-      mix: cell.mix,
-      keys: cell.keys,
-      valueBytes: cell.valueBytes,
-      timeoutMs: context.timeoutMs,
-      nodes: addressesOf(listClientNodes(system, cluster.nodes)),
-      ...(known && { cluster: { nodes: addressesOf(cluster.nodes), known } }),
-      seed: context.seed + round,
-      cpus: await context.pinner.pin(cluster.nodes),
-      journalDir,
-    };
+    const job = await createJob(cluster, { cell, round, journalDir }, context);
+    const { hasIntegerValues = false } = job;
     const record = await runLoad(cluster, { system, job, fault, context });
     onStage('judging');
     const isChecked = context.journal;
-    return await analyzeRound({ ...record, system, cell, round, startedAt, isChecked, signal });
+    const about = { system, cell, round, startedAt, isChecked, hasIntegerValues, signal };
+    return await analyzeRound({ ...record, ...about });
   } catch (error) {
     // Remove the partial journal, so that neither users nor `dtest check` mistake it for a complete
     // round.
@@ -141,6 +131,39 @@ async function prepareCluster(
   await system.driver.setup?.(cluster.nodes, undefined, { signal, onProgress: monitor.update });
   const listener = { signal, onUnready: monitor.update };
   await waitForReadiness({ system, clock: realClock }, cluster, listener);
+}
+
+/** Describes the load for the generator's threads, and pins the nodes. */
+async function createJob(
+  cluster: Cluster,
+  { cell, round, journalDir }: PlannedRound & Pick<LoadJob, 'journalDir'>,
+  context: MeasureContext,
+): Promise<LoadJob> {
+  const { system, pinner, timeoutMs, seed } = context;
+  const { nodes, keyPrefix } = cluster;
+  const clientNodes = listClientNodes(system, nodes);
+  const known = system.driver.listKnownNodes?.();
+  const hasIntegerValues =
+    context.hasIntegerValues ??
+    (system.file !== undefined &&
+      (await needsIntegers(clientNodes, { ...context, cell, keyPrefix })));
+  return {
+    system: cell.system,
+    ...(system.file === undefined ? {} : { systemFile: system.file.path }),
+    settings: cell.settings,
+    load: cell.load,
+    mix: cell.mix,
+    keys: cell.keys,
+    valueBytes: cell.valueBytes,
+    keyPrefix,
+    hasIntegerValues,
+    timeoutMs,
+    nodes: addressesOf(clientNodes),
+    ...(known && { cluster: { nodes: addressesOf(nodes), known } }),
+    seed: seed + round,
+    cpus: await pinner.pin(nodes),
+    journalDir,
+  };
 }
 
 interface LoadContext {

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Node } from '../../core/cluster.ts';
 import { describePinning } from '../../reports/benchmark/pinning.ts';
-import { assignCpus, createPinner } from './pinning.ts';
+import { createPinner } from './pinner.ts';
+import { assignCpus } from './pinning.ts';
 
 const separate = (count: number): number[][] => Array.from({ length: count }, (_, at) => [at]);
 const hyperThreaded = (count: number): number[][] =>

@@ -13,7 +13,7 @@ import {
 } from '../../reports/benchmark/cells.ts';
 import type { Estimate } from '../../reports/benchmark/estimate.ts';
 import { describePinning } from '../../reports/benchmark/pinning.ts';
-import { describeWeakConsistency } from '../../reports/benchmark/weak-consistency.ts';
+import { describeIntegerValues, describeWeakConsistency } from '../../reports/benchmark/notes.ts';
 import { count, digits, duration, plural } from '../../reports/format.ts';
 import { oneLine } from '../../reports/markup/one-line.ts';
 import { formatErrors } from '../../reports/outcomes.ts';
@@ -52,7 +52,6 @@ export function formatBench(bench: Bench, { path, interrupted, problem }: BenchO
   const measured = summarizeCells(bench)
     .filter(({ rounds }) => rounds.length > 0)
     .map((each) => ({ ...each, label: describeCellById(bench, each.cell.id) }));
-  const weaker = describeWeakConsistency(bench);
   const rows = measured.map(formatRow);
   return [
     ...(interrupted ? [`ended early, after ${plural(bench.rounds.length, 'round')}`] : []),
@@ -63,7 +62,9 @@ export function formatBench(bench: Bench, { path, interrupted, problem }: BenchO
     ...faultLines(measured),
     ...bench.objectives.map((objective) => objectiveLine(bench, objective)),
     ...verdictLines(bench),
-    ...(weaker === null ? [] : [weaker]),
+    ...[describeWeakConsistency(bench), describeIntegerValues(bench)].filter(
+      (note) => note !== null,
+    ),
     ...limitLines(measured),
     ...failureLines(bench),
     '',

@@ -31,7 +31,7 @@ import {
   renderGeneratorSection,
   renderObjectiveSection,
 } from './sections.ts';
-import { describeWeakConsistency } from './weak-consistency.ts';
+import { describeIntegerValues, describeWeakConsistency } from './notes.ts';
 
 /** The inputs of a benchmark page. */
 export interface BenchPage {
@@ -88,6 +88,7 @@ function resultSection(
   const openTone = first?.outcome === 'inconclusive' ? 'unknown' : 'open';
   const tone = valid === 'valid' && isOpen ? openTone : valid;
   const wrong = bench.rounds.find(({ verdict }) => verdict.valid !== 'valid');
+  const integers = describeIntegerValues(bench);
   const linearizable = `the histories of ${bench.rounds.length === 1 ? 'the round' : `all ${count(bench.rounds.length)} rounds`} were linearizable`;
   return markup`<section id="verdict" class="verdict ${tone}">
 <p class="about small"><span class="value">${clip(bench.name, 200)}</span>: ${shorten(describeSharedConditions(bench.cells), 200)}; ${plural(bench.cells.length, 'cell')}, ${plural(bench.rounds.length, 'round')}, started ${bench.startedAt}</p>
@@ -97,6 +98,7 @@ ${comparison !== null && renderRankingChart(comparison)}
 ${wrong === undefined && bench.rounds.length > 0 && markup`<p class="reason"><span class="mark good">✓ valid</span>: <span class="value">${clip(describeWeakConsistency(bench) ?? linearizable, 600)}.</span></p>`}
 ${wrong !== undefined && markup`<p class="reason"><span class="mark bad">✗ ${wrong.verdict.valid}</span> <span class="value">not every round passed the check, so the metrics may be misleading: ${shorten(describeCellById(bench, wrong.cell), 120)}, round ${wrong.round}: ${clip(wrong.verdict.reason, 400)}</span></p>`}
 ${failureNotes(bench)}
+${integers !== null && markup`<p class="reason value">${clip(integers, 600)}.</p>`}
 ${limited.length > 0 && markup`<p class="reason"><span class="mark unsure">△ limited by the load generator</span> in ${plural(limited.length, 'cell')}: those metrics reflect the generator rather than the system. They are marked △ in tables and hollow in charts.</p>`}
 <div class="command"><pre id="command"><code>${clip(bench.command, 4000)}</code></pre><button type="button" data-copy="#command" hidden>Copy</button></div>
 </section>`;

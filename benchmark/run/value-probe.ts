@@ -1,0 +1,74 @@
+import { realClock } from '../../api/real-clock.ts';
+import type { BenchCell } from '../../core/bench.ts';
+import type { Node } from '../../core/cluster.ts';
+import type { System } from '../../core/system.ts';
+import { keyOperationsOf } from '../load/key-operations.ts';
+import { createValueCodec } from '../load/values.ts';
+
+export interface ValueProbeOptions {
+  readonly system: System;
+  readonly cell: Pick<BenchCell, 'settings' | 'valueBytes'>;
+  readonly keyPrefix: string | undefined;
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+}
+
+/** Beyond the keys of any round, and within 32 bits. */
+const probeKey = 2_000_000_000;
+/** A cluster that has just become ready may still reject requests. */
+const integerDeadlineMs = 5000;
+const stringDeadlineMs = 1000;
+const pauseMs = 50;
+
+/**
+ * Returns whether a custom system stores integers, but not the generator's strings. `dtest run`
+ * sends only integers, so a working client may convert what it reads to a number. With strings, that
+ * would look like lost writes.
+ */
+export async function needsIntegers(
+  nodes: readonly Node[],
+  options: ValueProbeOptions,
+): Promise<boolean> {
+  const integer = { key: probeKey, value: 7 };
+  const node = await findStoringNode(nodes, integer, integerDeadlineMs, options);
+  if (node === null) return false;
+  const text = { key: `k${probeKey}`, value: createValueCodec(options.cell.valueBytes).textOf(7) };
+  return (await findStoringNode([node], text, stringDeadlineMs, options)) === null;
+}
+
+interface Entry {
+  readonly key: number | string;
+  readonly value: number | string;
+}
+
+/** Tries the nodes in turn, and returns the first that reads back what was written through it. */
+async function findStoringNode(
+  nodes: readonly Node[],
+  entry: Entry,
+  deadlineMs: number,
+  options: ValueProbeOptions,
+): Promise<Node | null> {
+  const endMs = performance.now() + deadlineMs;
+  // A single stall must not decide.
+  for (let pass = 0; pass < 3 || performance.now() < endMs; pass++) {
+    for (const node of nodes) {
+      options.signal.throwIfAborted();
+      if (await isReadBack(node, entry, options).catch(() => false)) return node;
+    }
+    await realClock.sleep(pauseMs, options.signal);
+  }
+  return null;
+}
+
+async function isReadBack(
+  node: Node,
+  { key: plainKey, value }: Entry,
+  { system, cell: { settings }, keyPrefix, timeoutMs }: ValueProbeOptions,
+): Promise<boolean> {
+  const key = keyPrefix === undefined ? plainKey : `${keyPrefix}${plainKey}`;
+  const [read, write] = keyOperationsOf(system);
+  await using client = await system.driver.connect(node, { settings, timeoutMs, clock: realClock });
+  await client.invoke({ op: write, key, value });
+  const outcome = await client.invoke({ op: read, key, value: null });
+  return outcome.phase === 'ok' && outcome.value === value;
+}
