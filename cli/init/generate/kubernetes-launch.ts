@@ -32,16 +32,16 @@ export function generateKubernetesLaunch(
 }
 
 function generateDeployment(source: KubernetesSource): Section {
-  const { path, statefulSet, others } = source;
+  const { location, statefulSet, others } = source;
   const nodes = `statefulset/${statefulSet.name}`;
   const isGuess = others.length > 0;
-  const origin = isGuess ? `Guessed from ${path}: it has the most replicas.` : `From ${path}.`;
-  const fact = `the nodes are the pods of ${nodes}, from ${path}`;
+  const origin = isGuess ? `Guessed from ${location}: it has the most replicas.` : `From ${location}.`;
+  const fact = `the nodes are the pods of ${nodes}, from ${location}`;
   return {
     lines: [
       { code: 'kubernetes: {' },
       ...indent([
-        { code: `manifest: ${formatManifest(source)},`, origin: `From ${path}.` },
+        { code: `manifest: ${formatManifest(source)},`, origin: `From ${location}.` },
         { code: `nodes: ${quote(nodes)},`, origin },
       ]),
       { code: '},' },
@@ -60,7 +60,7 @@ function formatManifest({ manifest, replicasKey }: KubernetesSource): string {
 }
 
 function generateSize(
-  { path, statefulSet: { replicas }, replicasKey }: KubernetesSource,
+  { location, statefulSet: { replicas }, replicasKey }: KubernetesSource,
   given: number | undefined,
 ): Section {
   const canScale = replicasKey !== undefined;
@@ -73,12 +73,12 @@ function generateSize(
     };
   }
   const nodes = given ?? replicas;
-  const from = given === undefined ? path : '--nodes';
+  const from = given === undefined ? location : '--nodes';
   const open = [];
   if (nodes !== replicas && !canScale) {
-    open.push(`${path} has ${replicas} replicas, not ${nodes}: change \`replicas\` there`);
+    open.push(`${location} has ${replicas} replicas, not ${nodes}: change \`replicas\` there`);
   } else if (given === undefined && nodes <= 1) {
-    open.push(`one node does not test replication: raise \`replicas\` in ${path}, and \`nodes\``);
+    open.push(`one node does not test replication: raise \`replicas\` in ${location}, and \`nodes\``);
   }
   return {
     ...empty,
@@ -89,7 +89,7 @@ function generateSize(
 }
 
 function generatePort(
-  { path, statefulSet: { ports } }: KubernetesSource,
+  { location, statefulSet: { ports } }: KubernetesSource,
   examples: readonly HttpExample[],
 ): Section {
   const documented = examples.flatMap(({ port }) => port ?? []);
@@ -103,15 +103,15 @@ function generatePort(
       lines: [
         { code: `port: ${documented[0] ?? 8080},`, origin: 'Open: which port do clients use?' },
       ],
-      open: [`the port for clients: ${path} declares no containerPort; set \`port\``],
+      open: [`the port for clients: ${location} declares no containerPort; set \`port\``],
     };
   }
   const code = `port: ${chosen.containerPort},`;
-  if (ports.length === 1) return { ...empty, lines: [{ code, origin: `From ${path}.` }] };
+  if (ports.length === 1) return { ...empty, lines: [{ code, origin: `From ${location}.` }] };
   const all = ports.map(({ containerPort }) => containerPort).join(', ');
   return {
     ...empty,
-    lines: [{ code, origin: `Guessed from ${path}, which has the ports ${all}.` }],
+    lines: [{ code, origin: `Guessed from ${location}, which has the ports ${all}.` }],
     guessed: [`clients use port ${chosen.containerPort}, of ${all}`],
   };
 }

@@ -11,6 +11,8 @@ import type { Project } from './project.ts';
 export interface KubernetesSource {
   /** The chart, directory or file, relative to the project. */
   readonly path: string;
+  /** The same, for messages. */
+  readonly location: string;
   /** The value of `kubernetes.manifest`: a command, or files. */
   readonly manifest: { readonly command: readonly string[] } | { readonly files: string[] };
   /** The objects, rendered for `sampleNamespace`. */
@@ -61,7 +63,7 @@ export async function findKubernetesSource(project: Project): Promise<Kubernetes
     try {
       return { source: await readSource(project.folder, path), problems };
     } catch (error) {
-      problems.push(`${path} was not used: ${messageOf(error).split('\n')[0] ?? ''}`);
+      problems.push(`${describePath(path)} was not used: ${messageOf(error).split('\n')[0] ?? ''}`);
     }
   }
   return { source: null, problems };
@@ -180,7 +182,7 @@ function createSource(
     (one, other) => other.replicas - one.replicas,
   );
   if (statefulSet === undefined) throw new Error('it has no StatefulSet');
-  return { path, manifest, objects, statefulSet, others: others.map(({ name }) => name) };
+  return { path, location: describePath(path), manifest, objects, statefulSet, others: others.map(({ name }) => name) };
 }
 
 function listStatefulSets(objects: readonly KubernetesObject[]): readonly StatefulSetFacts[] {
@@ -195,6 +197,10 @@ function listStatefulSets(objects: readonly KubernetesObject[]): readonly Statef
         ports: ports.filter(({ protocol }) => (protocol ?? 'TCP') === 'TCP'),
       };
     });
+}
+
+function describePath(path: string): string {
+  return path === '.' ? 'this directory' : path;
 }
 
 /** Without the prefix, helm would take `charts/kv` for a chart in a repository. */
