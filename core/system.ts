@@ -353,6 +353,8 @@ export interface World {
   start(options: WorldOptions): Promise<Cluster>;
   /** Removes what dead runs left behind in this world. Resolves with one line for each item. */
   clean(options: CleanOptions): Promise<readonly string[]>;
+  /** Resolves when the removals are complete, in a world where `clean` only starts them. */
+  waitUntilClean?(options: CleanOptions): Promise<void>;
 }
 
 export interface CleanOptions {

@@ -16,17 +16,22 @@ export interface CleanResult {
  */
 export async function cleanWorlds({
   includeKept,
+  context,
 }: {
   readonly includeKept: boolean;
+  /** The kubectl context of a Kubernetes cluster to clean as well. */
+  readonly context?: string | undefined;
 }): Promise<CleanResult> {
+  const options = { isAlive: isOwnerAlive, includeKept, findSystem };
   const removed: string[] = [];
   const failed: string[] = [];
   for (const name of worldNames) {
-    const world = await loadWorld(name);
+    const world = await loadWorld(name, { context });
     if ((await world.unavailable()) !== null) continue;
     try {
-      const lines = await world.clean({ isAlive: isOwnerAlive, includeKept, findSystem });
+      const lines = await world.clean(options);
       removed.push(...lines.map((line) => `${name}: ${line}`));
+      await world.waitUntilClean?.(options);
     } catch (error) {
       failed.push(`${name}: ${messageOf(error)}`);
     }

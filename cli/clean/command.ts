@@ -7,11 +7,12 @@ export default class Clean extends BaseCommand {
   static override readonly summary = 'Remove clusters that interrupted runs or --keep left behind.';
 
   static override readonly description =
-    'Removes the containers, networks, volumes, processes and temporary directories of runs whose dtest process has exited. Active runs, histories and reports are not affected.';
+    'Removes the containers, networks, volumes, processes and temporary directories of runs whose dtest process has exited, and with --context their Kubernetes namespaces. Active runs, histories and reports are not affected.';
 
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %>',
     '<%= config.bin %> <%= command.id %> --leave-kept',
+    '<%= config.bin %> <%= command.id %> --context kind-kind',
   ];
 
   static override readonly flags = {
@@ -19,12 +20,17 @@ export default class Clean extends BaseCommand {
       default: false,
       description: 'Do not remove clusters that were kept with `dtest run --keep`.',
     }),
+    context: Flags.string({
+      helpValue: 'NAME',
+      description:
+        'Also clean the Kubernetes cluster of this kubectl context, and wait until the namespaces are gone.',
+    }),
   };
 
   async run(): Promise<unknown> {
     const { flags } = await this.parse(Clean);
     const { cleanWorlds } = await import('../../api/worlds/clean-worlds.ts');
-    const cleaned = await cleanWorlds({ includeKept: !flags['leave-kept'] });
+    const cleaned = await cleanWorlds({ includeKept: !flags['leave-kept'], context: flags.context });
     this.say(formatCleanResult(cleaned));
     process.exitCode = cleaned.failed.length === 0 ? exitCodes.valid : exitCodes.error;
     return cleaned;

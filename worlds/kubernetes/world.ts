@@ -1,6 +1,6 @@
 import type { KubernetesOptions } from '../../core/kubernetes.ts';
 import type { World } from '../../core/system.ts';
-import { cleanNamespaces } from './clean.ts';
+import { cleanNamespaces, waitForDeletions } from './clean.ts';
 import { startCluster } from './cluster.ts';
 import type { HelperImage } from './instrument.ts';
 
@@ -25,6 +25,7 @@ export function createKubernetesWorld(
     flags: { context, ...(helperImage === undefined ? {} : { 'helper-image': helperImage }) },
     unavailable: () => Promise.resolve(context === '' ? noContext : null),
     clean: (options) => cleanNamespaces(context, options),
+    waitUntilClean: (options) => waitForDeletions(context, options),
     async start(run) {
       const { kubernetes: source, name } = run.system;
       if (source === undefined)
