@@ -1,5 +1,5 @@
 import type { World } from '../../core/system.ts';
-import { messageOf } from '../failure.ts';
+import { UsageError, messageOf } from '../failure.ts';
 import { isOwnerAlive } from '../owner.ts';
 import { findSystem } from '../registry/find-system.ts';
 import { loadWorld, worldNames } from './worlds.ts';
@@ -22,6 +22,8 @@ export async function cleanWorlds({
   /** The kubectl context of a Kubernetes cluster to clean as well. */
   readonly context?: string | undefined;
 }): Promise<CleanResult> {
+  if (context === '')
+    throw new UsageError('expected --context to name a kubectl context, got an empty string');
   const options = { isAlive: isOwnerAlive, includeKept, findSystem };
   const removed: string[] = [];
   const failed: string[] = [];

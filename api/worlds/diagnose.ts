@@ -1,22 +1,23 @@
 import { availableParallelism, totalmem } from 'node:os';
+import type { KubernetesOptions } from '../../core/kubernetes.ts';
 import { messageOf } from '../failure.ts';
 import { ownerMark } from '../owner.ts';
 import { readPackageJson } from '../package-root.ts';
+import type { Finding } from './finding.ts';
 import { loadWorld } from './worlds.ts';
-
-/** One line of `dtest doctor`. `help` explains how to get what is missing. */
-export interface Finding {
-  readonly what: string;
-  readonly state: 'good' | 'missing' | 'info';
-  readonly found: string;
-  readonly help?: string;
-}
 
 /**
  * Reports what works on this machine: worlds, images, and mechanisms for link, disk and clock
- * faults.
+ * faults. With a kubectl context, it reports on that cluster instead.
  */
-export async function diagnoseMachine(): Promise<readonly Finding[]> {
+export async function diagnoseMachine({
+  context,
+  helperImage,
+}: KubernetesOptions): Promise<readonly Finding[]> {
+  if (context !== undefined) {
+    const { diagnoseKubernetes } = await import('./diagnose-kubernetes.ts');
+    return [...machine(), ...(await diagnoseKubernetes(context, helperImage))];
+  }
   return [...machine(), ...(await localFindings()), ...(await dockerFindings())];
 }
 

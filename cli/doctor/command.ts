@@ -1,3 +1,5 @@
+import { Flags } from '@oclif/core';
+import { kubernetesOptions } from '../../api/options/kubernetes.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { formatFindings, listAvailableWorlds } from './format.ts';
@@ -9,12 +11,29 @@ export default class Doctor extends BaseCommand {
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %>',
     '<%= config.bin %> <%= command.id %> --json',
+    '<%= config.bin %> <%= command.id %> --context kind-kind',
   ];
 
+  static override readonly flags = {
+    context: Flags.string({
+      helpValue: 'NAME',
+      description:
+        "Check the Kubernetes cluster of this kubectl context instead. It runs dtest's helper image in a temporary namespace.",
+    }),
+    'helper-image': Flags.string({
+      helpValue: 'IMAGE',
+      dependsOn: ['context'],
+      description: kubernetesOptions.helperImage.description,
+    }),
+  };
+
   async run(): Promise<unknown> {
-    await this.parse(Doctor);
+    const { flags } = await this.parse(Doctor);
     const { diagnoseMachine } = await import('../../api/worlds/diagnose.ts');
-    const findings = await diagnoseMachine();
+    const findings = await diagnoseMachine({
+      context: flags.context,
+      helperImage: flags['helper-image'],
+    });
     this.say(formatFindings(findings));
     process.exitCode = listAvailableWorlds(findings).length > 0 ? exitCodes.valid : exitCodes.error;
     return { findings };

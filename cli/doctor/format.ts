@@ -1,4 +1,4 @@
-import type { Finding } from '../../api/worlds/diagnose.ts';
+import type { Finding } from '../../api/worlds/finding.ts';
 import { terminalWidth } from '../../reports/text-table.ts';
 import { wrapIndented } from '../../reports/wrap.ts';
 
@@ -17,12 +17,15 @@ export function listAvailableWorlds(findings: readonly Finding[]): readonly stri
  * tests can run.
  */
 export function formatFindings(findings: readonly Finding[]): string {
-  const worlds = listAvailableWorlds(findings);
-  const advice =
-    worlds.length > 0
-      ? `dtest run register works here, in ${worlds.join(' and ')}`
-      : 'no world works here yet';
-  return [...findings.map(formatFinding), '', advice].join('\n');
+  return [...findings.map(formatFinding), '', formatAdvice(listAvailableWorlds(findings))].join(
+    '\n',
+  );
+}
+
+function formatAdvice(worlds: readonly string[]): string {
+  if (worlds.length === 0) return 'no world works here yet';
+  if (worlds.includes('kubernetes')) return 'dtest run --world kubernetes works on this cluster';
+  return `dtest run register works here, in ${worlds.join(' and ')}`;
 }
 
 const marks = { good: 'ok  ', missing: 'none', info: '    ' } as const;

@@ -80,7 +80,8 @@ export async function startCluster(options: ClusterOptions): Promise<Cluster> {
   }
 }
 
-async function readServerVersion(kubectl: Kubectl): Promise<string> {
+/** Returns the cluster's version, such as `v1.34.3`. Throws if it is too old. */
+export async function readServerVersion(kubectl: Kubectl): Promise<string> {
   const { gitVersion } = JSON.parse(await kubectl.run(['get', '--raw', '/version'])) as {
     readonly gitVersion: string;
   };

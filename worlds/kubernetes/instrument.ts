@@ -34,17 +34,10 @@ const helperResources = {
   limits: { cpu: '1', memory: '256Mi' },
 };
 
-/** Adds the sidecar to the nodes' pods, and takes over the order in which they are replaced. */
-export function instrumentStatefulSet(
-  statefulSet: StatefulSet,
-  { helper, linkFaults, version }: InstrumentOptions,
-): StatefulSet {
-  const { template } = statefulSet.spec;
-  const sidecar: Container = {
+function createHelperContainer(helper: HelperImage, linkFaults: boolean): Container {
+  return {
     name: sidecarName,
     ...helper,
-    command: ['sleep', 'infinity'],
-    restartPolicy: 'Always',
     resources: helperResources,
     securityContext: {
       runAsUser: 0,
@@ -55,6 +48,33 @@ export function instrumentStatefulSet(
         add: ['KILL', ...(linkFaults ? ['NET_ADMIN', 'NET_RAW'] : [])],
       },
     },
+  };
+}
+
+/** Creates a pod that succeeds if a sidecar can use the firewall of its pod. */
+export function createHelperCheckPod(helper: HelperImage): KubernetesObject {
+  const command = ['bash', '-c', 'nft list ruleset || iptables-legacy --list-rules'];
+  return {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'dtest-doctor' },
+    spec: {
+      containers: [{ ...createHelperContainer(helper, true), command }],
+      restartPolicy: 'Never',
+    },
+  };
+}
+
+/** Adds the sidecar to the nodes' pods, and takes over the order in which they are replaced. */
+export function instrumentStatefulSet(
+  statefulSet: StatefulSet,
+  { helper, linkFaults, version }: InstrumentOptions,
+): StatefulSet {
+  const { template } = statefulSet.spec;
+  const sidecar: Container = {
+    ...createHelperContainer(helper, linkFaults),
+    command: ['sleep', 'infinity'],
+    restartPolicy: 'Always',
     startupProbe: {
       exec: { command: ['test', '-e', gateFile] },
       periodSeconds: 1,

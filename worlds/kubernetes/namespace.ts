@@ -81,7 +81,7 @@ async function bindRunRole(kubectl: Kubectl): Promise<void> {
   }
 }
 
-async function createObject(kubectl: Kubectl, object: KubernetesObject): Promise<void> {
+export async function createObject(kubectl: Kubectl, object: KubernetesObject): Promise<void> {
   await kubectl.run(['create', '--validate=false', '--filename=-'], {
     input: JSON.stringify(object),
   });

@@ -15,11 +15,6 @@ export function createKubernetesWorld(
   { context = '', helperImage }: KubernetesOptions,
   findLocalHelper: () => Promise<string>,
 ): World {
-  // The local name belongs to no registry. Pulling it would run a stranger's image with NET_ADMIN.
-  const chooseHelper = async (): Promise<HelperImage> =>
-    helperImage === undefined
-      ? { image: await findLocalHelper(), imagePullPolicy: 'Never' }
-      : { image: helperImage, imagePullPolicy: 'IfNotPresent' };
   return {
     name: 'kubernetes',
     flags: { context, ...(helperImage === undefined ? {} : { 'helper-image': helperImage }) },
@@ -30,7 +25,19 @@ export function createKubernetesWorld(
       const { kubernetes: source, name } = run.system;
       if (source === undefined)
         throw new Error(`expected a Kubernetes manifest of ${name}, got none`);
-      return startCluster({ context, helper: await chooseHelper(), source, run });
+      const helper = await chooseHelperImage(helperImage, findLocalHelper);
+      return startCluster({ context, helper, source, run });
     },
   };
+}
+
+/** Returns the image of `--helper-image`, or else the one that was loaded under its local name. */
+export async function chooseHelperImage(
+  given: string | undefined,
+  findLocalHelper: () => Promise<string>,
+): Promise<HelperImage> {
+  // The local name belongs to no registry. Pulling it would run a stranger's image with NET_ADMIN.
+  return given === undefined
+    ? { image: await findLocalHelper(), imagePullPolicy: 'Never' }
+    : { image: given, imagePullPolicy: 'IfNotPresent' };
 }

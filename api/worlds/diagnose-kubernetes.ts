@@ -1,0 +1,56 @@
+import type { KubernetesOptions } from '../../core/kubernetes.ts';
+import { type KubernetesFacts, inspectKubernetes } from '../../worlds/kubernetes/doctor.ts';
+import { chooseHelperImage } from '../../worlds/kubernetes/world.ts';
+import { messageOf } from '../failure.ts';
+import { isOwnerAlive, ownerMark } from '../owner.ts';
+import type { Finding } from './finding.ts';
+import { findHelperImage } from './worlds.ts';
+
+const what = 'world kubernetes';
+
+/** Reports whether runs can use the cluster of a kubectl context, and what they have left there. */
+export async function diagnoseKubernetes(
+  context: string,
+  helperImage: KubernetesOptions['helperImage'],
+): Promise<readonly Finding[]> {
+  const helper = await chooseHelperImage(helperImage, findHelperImage);
+  let facts: KubernetesFacts;
+  try {
+    facts = await inspectKubernetes(context, helper, ownerMark());
+  } catch (error) {
+    return [{ what, state: 'missing', found: messageOf(error) }];
+  }
+  const { version, helperProblem } = facts;
+  const cluster = `Kubernetes ${version} in the context ${context}`;
+  return [
+    helperProblem === null
+      ? { what, state: 'good', found: `${cluster}; ${helper.image} runs with NET_ADMIN` }
+      : { what, state: 'missing', found: `${cluster}; ${helper.image} fails: ${helperProblem}` },
+    ...describeStorage(facts),
+    ...describeNamespaces(facts, context),
+  ];
+}
+
+function describeStorage({ storageClass }: KubernetesFacts): readonly Finding[] {
+  if (storageClass === undefined) return [];
+  const finding = { what: 'default storage class', state: 'info' } as const;
+  if (storageClass === null) {
+    return [{ ...finding, found: 'none; every volume claim must name a storageClassName' }];
+  }
+  if (!storageClass.retains) return [{ ...finding, state: 'good', found: storageClass.name }];
+  const found = `${storageClass.name} has the reclaim policy Retain, so every run leaves its volumes behind`;
+  return [{ ...finding, found, help: 'use a storage class with the policy Delete' }];
+}
+
+function describeNamespaces({ namespaces }: KubernetesFacts, context: string): readonly Finding[] {
+  return namespaces
+    .filter(({ isTerminating }) => !isTerminating)
+    .map(({ name, runId, owner }) => ({
+      what: `namespace ${name}`,
+      state: 'info',
+      found: `run ${runId} on ${owner.split(':')[0] ?? ''}`,
+      ...(isOwnerAlive(owner)
+        ? {}
+        : { help: `it has ended; run dtest clean --context ${context}` }),
+    }));
+}

@@ -1,0 +1,7 @@
+/** One line of `dtest doctor`. `help` explains how to get what is missing. */
+export interface Finding {
+  readonly what: string;
+  readonly state: 'good' | 'missing' | 'info';
+  readonly found: string;
+  readonly help?: string;
+}
