@@ -224,8 +224,7 @@ export interface ObjectiveFound {
     readonly measuredMs: number;
     readonly met: boolean;
     /**
-     * Why the objective was missed, if the measurement does not show it or the load generator
-     * limited it.
+     * Why the objective was missed despite a good measurement. Absent if the measurement decides.
      */
     readonly why?: string;
   }[];

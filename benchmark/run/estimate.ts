@@ -12,18 +12,24 @@ export interface Estimate {
   readonly roundMs: number;
 }
 
-/** Approximate time per round to start the cluster, preload keys, stop it and check the history. */
-const overheadMs = { docker: 9000, kubernetes: 20_000, local: 3500, sim: 0, there: 500 };
+/** Approximate time per round to start and stop a cluster. */
+const overheadMs = { docker: 5000, kubernetes: 20_000, local: 1200, sim: 0, there: 500 };
+
+/** Approximate time to preload a key. */
+const preloadMsPerKey = 0.15;
+/** Approximate time to check a history, as a fraction of the time that produced it. */
+const checkFraction = 0.1;
 
 /** Estimates how long a benchmark will take. */
 export function estimateDuration(request: BenchRequest, world: World): Estimate {
   const { objectives, subjects, nodes, mixes, valueBytes } = request;
   const searches =
     objectives.length * subjects.length * nodes.length * mixes.length * valueBytes.length;
-  const overhead = subjects.every(isNullSystem) ? 1000 : overheadMs[world.name];
+  const overhead = subjects.every(isNullSystem) ? 300 : overheadMs[world.name];
+  const loadMs = computeRoundMs(request.timeMs);
   return {
     rounds: planRounds(request).length + searches * maxTries,
-    roundMs: computeRoundMs(request.timeMs) + overhead,
+    roundMs: overhead + preloadMsPerKey * request.keys.count + (1 + checkFraction) * loadMs,
   };
 }
 

@@ -17,16 +17,8 @@ export function evaluateObjective(
 ): Omit<ObjectiveFound['tried'][number], 'rate'> {
   const stats = toRunStats(round);
   const { measured, met, why = shortfall(cell, round, stats) } = checkThreshold(threshold, stats);
-  if (why === null && met) return { measuredMs: measured, met };
-  const { limitedBy } = round.generator;
-  const bottleneck =
-    limitedBy === null ? null : `the load generator was the bottleneck (${limitedBy})`;
-  const reasons = [why, bottleneck].filter((each) => each !== null);
-  return {
-    measuredMs: measured,
-    met: false,
-    ...(reasons.length > 0 && { why: reasons.join('; ') }),
-  };
+  if (why === null) return { measuredMs: measured, met };
+  return { measuredMs: measured, met: false, why };
 }
 
 /** Returns a reason why the rate is missed regardless of latency, or `null`. */

@@ -26,12 +26,13 @@ export async function renderReport(
   }
 }
 
-/** Compares the systems of a benchmark with the first one. Returns `null` for a single system. */
+/** Compares the systems of a benchmark with the first one. Returns `null` for a single system, and for a rate search, whose rates have one round each. */
 export function compareSubjects(
   bench: Bench,
   path: string,
   marginPercent?: number,
 ): Comparison | null {
+  if (bench.objectives.length > 0) return null;
   const measured = new Set(bench.rounds.map(({ cell }) => cell));
   const cells = bench.cells.filter(({ id }) => measured.has(id));
   if (new Set(cells.map(({ subject }) => subject)).size < 2) return null;

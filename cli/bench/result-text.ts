@@ -1,17 +1,14 @@
 import { formatWorld } from '../../core/cluster.ts';
 import { countErrors, sumReasons } from '../../core/errors.ts';
-import type { Bench, BenchRound, ObjectiveFound } from '../../core/bench.ts';
-import {
-  describeCellById,
-  describeSearch,
-  describeSharedConditions,
-} from '../../reports/benchmark/cell-labels.ts';
+import type { Bench, BenchRound } from '../../core/bench.ts';
+import { describeCellById, describeSharedConditions } from '../../reports/benchmark/cell-labels.ts';
 import {
   type MeasuredCell,
   formatServerCpu,
   summarizeCells,
 } from '../../reports/benchmark/cells.ts';
-import type { Estimate } from '../../reports/benchmark/estimate.ts';
+import { describeObjective } from '../../reports/benchmark/objectives.ts';
+import type { Summary } from '../../reports/benchmark/summary.ts';
 import { describePinning } from '../../reports/benchmark/pinning.ts';
 import { describeIntegerValues, describeWeakConsistency } from '../../reports/benchmark/notes.ts';
 import { count, digits, duration, plural } from '../../reports/format.ts';
@@ -26,7 +23,7 @@ const maxReasonLength = 500;
 const columns: readonly Column[] = [
   { title: 'cell' },
   { title: 'ops/s', right: true },
-  { title: '±', right: true },
+  { title: 'range', right: true },
   { title: 'p50', right: true },
   { title: 'p99', right: true },
   { title: 'max', right: true },
@@ -57,10 +54,10 @@ export function formatBench(bench: Bench, { path, interrupted, problem }: BenchO
     ...(interrupted ? [`ended early, after ${plural(bench.rounds.length, 'round')}`] : []),
     ...(rows.length === 0
       ? ['nothing was measured']
-      : [describeSharedConditions(bench.cells), textTable(columns, rows)]),
+      : [describeSharedConditions(bench.cells), formatTable(rows)]),
     ...errorLines(measured),
     ...faultLines(measured),
-    ...bench.objectives.map((objective) => objectiveLine(bench, objective)),
+    ...bench.objectives.map((objective) => describeObjective(bench, objective).sentence),
     ...verdictLines(bench),
     ...[describeWeakConsistency(bench), describeIntegerValues(bench)].filter(
       (note) => note !== null,
@@ -92,7 +89,7 @@ function formatRow(measured: LabeledCell): readonly string[] {
   return [
     label,
     digits(throughput?.mean ?? Number.NaN),
-    formatMargin(throughput),
+    formatRange(throughput),
     duration(p50Ms?.mean ?? Number.NaN),
     duration(p99Ms?.mean ?? Number.NaN),
     duration(latencies?.maxMs ?? Number.NaN),
@@ -105,10 +102,19 @@ function formatRow(measured: LabeledCell): readonly string[] {
   ];
 }
 
-/** Formats the half-width of the mean's confidence interval as a percentage of the mean. */
-function formatMargin(estimate: Estimate | null): string {
-  if (estimate?.high == null || estimate.low === null || estimate.mean === 0) return '–';
-  return `${count(Math.ceil((50 * (estimate.high - estimate.low)) / estimate.mean))} %`;
+/** Formats the lowest and the highest value of the rounds. */
+function formatRange(summary: Summary | null): string {
+  if (summary === null || summary.min === summary.max) return '–';
+  return `${digits(summary.min)}–${digits(summary.max)}`;
+}
+
+/** Formats the table without the columns that no cell has a value for. */
+function formatTable(rows: readonly (readonly string[])[]): string {
+  const isUsed = (_: unknown, at: number): boolean => rows.some((row) => row[at] !== '–');
+  return textTable(
+    columns.filter(isUsed),
+    rows.map((row) => row.filter(isUsed)),
+  );
 }
 
 function summarizeVerdicts(rounds: readonly BenchRound[]): string {
@@ -160,24 +166,6 @@ function verdictLines(bench: Bench): string[] {
     const more = all.length > 1 ? ` and ${plural(all.length - 1, 'other round')}` : '';
     return `${describeCellById(bench, first?.cell ?? '')}, round ${first?.round ?? 0}${more}: ${reason}`;
   });
-}
-
-function objectiveLine(bench: Bench, objective: ObjectiveFound): string {
-  const { subject, objective: text, rate, tried } = objective;
-  const found = rate === null ? 'at none of the rates' : `up to ${count(rate)} operations/s`;
-  const rates = plural(new Set(tried.map((each) => each.rate)).size, 'rate');
-  const conditions = describeSearch(bench, objective);
-  const where = conditions === '' ? subject : `${subject} (${conditions})`;
-  return `${where} meets ${text} ${found} (${rates} tried${explainMissedRate(tried)})`;
-}
-
-/** Explains why the lowest failing rate missed the objective, if the metric does not show it. */
-function explainMissedRate(tried: ObjectiveFound['tried']): string {
-  const missed = tried.filter(({ met, why }) => !met && why !== undefined);
-  const [lowest] = missed.toSorted((one, other) => one.rate - other.rate);
-  return lowest === undefined
-    ? ''
-    : `; at ${count(lowest.rate)}/s ${oneLine(lowest.why ?? '', 200)}`;
 }
 
 /** Formats one line per cell, so that a cluster that never starts does not hide other failures. */

@@ -8,9 +8,9 @@ import { sampleBench } from '../testing/sample-bench.ts';
 import { unescaped } from '../testing/tags.ts';
 import { summarizeCells } from './cells.ts';
 import { buildBenchCharts } from './charts.ts';
-import { estimateGeometricMean, estimateMean } from './estimate.ts';
 import { mergeRoundLatencies } from './latencies.ts';
 import { renderBench } from './render-bench.ts';
+import { summarizeValues } from './summary.ts';
 
 const bench = sampleBench({ clients: [1, 16, 64], faults: [null, 'kill'], nodes: [3, 5] });
 const compared = (of: Bench): Comparison =>
@@ -92,23 +92,43 @@ describe('benchmark charts', () => {
   });
 });
 
-describe('an estimate', () => {
-  it("has a Student's t interval", () => {
-    const { mean, low, high } = estimateMean([10, 12, 14])!;
-    expect([mean, low, high].map((each) => Number(each!.toFixed(2)))).toEqual([12, 7.03, 16.97]);
+it('a summary has the geometric mean and the range, and allows zeros', () => {
+  expect(summarizeValues([1, 100, 10])).toEqual({
+    mean: expect.closeTo(10) as number,
+    min: 1,
+    max: 100,
   });
+  expect(summarizeValues([3, 0, 0])).toEqual({ mean: 1, min: 0, max: 3 });
+  expect(summarizeValues([])).toBeNull();
+});
 
-  it('of the geometric mean has an interval above 0, and allows zeros', () => {
-    const { mean, low, high } = estimateGeometricMean([1, 10, 100])!;
-    expect(mean).toBeCloseTo(10);
-    expect(low).toBeGreaterThan(0);
-    expect(low! * high!).toBeCloseTo(100);
-    expect(estimateGeometricMean([3, 0, 0])).toMatchObject({ mean: 1, low: 0 });
-  });
+describe('the result of a rate search', () => {
+  const base = sampleBench({ subjects: ['raft'], clients: [8], rounds: 1 });
+  const load = { kind: 'open', clients: 8, rate: 900, arrivals: 'poisson' } as const;
+  const tried = [
+    { rate: 450, measuredMs: 3, met: true },
+    { rate: 900, measuredMs: 70, met: false },
+  ];
+  const objective = {
+    subject: 'raft',
+    conditions: 'n3 r0.5 v16',
+    objective: 'p99<9ms',
+    rate: 450,
+    tried,
+  };
 
-  it('has no interval for two rounds, and is null for no rounds', () => {
-    expect(estimateMean([1, 2])).toEqual({ mean: 1.5, low: null, high: null, min: 1, max: 2 });
-    expect(estimateMean([])).toBeNull();
+  it.each([
+    [null, 'raft (3 nodes, 50 % reads, 16-byte values) meets p99<9ms up to 450 operations/s'],
+    ['late', 'inconclusive: the load generator limited raft (3 nodes'],
+  ])('is the headline; generator limited by: %s', async (limitedBy, headline) => {
+    const searched: Bench = {
+      ...base,
+      cells: base.cells.map((cell) => ({ ...cell, load })),
+      rounds: base.rounds.map((each) => ({ ...each, generator: { ...each.generator, limitedBy } })),
+      objectives: [objective],
+    };
+    const page = unescaped(await pageFor(searched, null));
+    expect(page).toContain(`<h1><span class="word value">${headline}`);
   });
 });
 
@@ -144,7 +164,7 @@ describe('bench-report.html', () => {
 
   it('shows the peak throughput of a single system', async () => {
     const alone = sampleBench({ subjects: ['raft'], clients: [4, 64], rounds: 2 });
-    const page = unescaped(await pageFor(alone, null));
+    const page = unescaped(await pageFor({ ...alone, objectives: [] }, null));
     expect(page).toMatch(/raft: [\d,]+\/s at best/u);
     expect(page).toContain('at best (64 clients; p99');
   });

@@ -4,19 +4,19 @@ import type { Bench, BenchCell, BenchRound, Load } from '../../core/bench.ts';
 import { count, duration, plural, rate } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import { describeMix } from './cell-labels.ts';
-import { type Estimate, estimateGeometricMean } from './estimate.ts';
+import { type Summary, summarizeValues } from './summary.ts';
 import { type Latencies, mergeRoundLatencies } from './latencies.ts';
 
-/** A cell with statistics over its rounds. The estimates are geometric means. */
+/** A cell with statistics over its rounds. */
 export interface MeasuredCell {
   readonly cell: BenchCell;
   readonly rounds: readonly BenchRound[];
   /** Successful operations per second. */
-  readonly throughput: Estimate | null;
-  readonly p50Ms: Estimate | null;
-  readonly p99Ms: Estimate | null;
+  readonly throughput: Summary | null;
+  readonly p50Ms: Summary | null;
+  readonly p99Ms: Summary | null;
   /** CPU time of all nodes per operation, or `null` if no round measured it. */
-  readonly serverCpuMs: Estimate | null;
+  readonly serverCpuMs: Summary | null;
   /** Latencies of all rounds combined. */
   readonly latencies: Latencies | null;
   /**
@@ -48,8 +48,8 @@ export function summarizeCells(bench: Bench): readonly MeasuredCell[] {
 
 function measure(cell: BenchCell, rounds: readonly BenchRound[]): MeasuredCell {
   const each = rounds.map((round) => mergeRoundLatencies([round]));
-  const over = (percentile: number): Estimate | null =>
-    estimateGeometricMean(
+  const over = (percentile: number): Summary | null =>
+    summarizeValues(
       each.flatMap((latencies) => (latencies === null ? [] : [latencies.at(percentile)])),
     );
   let all = 0;
@@ -66,10 +66,10 @@ function measure(cell: BenchCell, rounds: readonly BenchRound[]): MeasuredCell {
     p50Ms: over(50),
     p99Ms: over(99),
     latencies: mergeRoundLatencies(rounds),
-    throughput: estimateGeometricMean(
+    throughput: summarizeValues(
       rounds.map(({ counts, measuredMs }) => (1000 * counts.ok) / measuredMs),
     ),
-    serverCpuMs: estimateGeometricMean(
+    serverCpuMs: summarizeValues(
       rounds.flatMap(({ serverCpuPerOperationUs: us = null }) => (us === null ? [] : us / 1000)),
     ),
     errorShare: errors / all,

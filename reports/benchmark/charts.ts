@@ -83,7 +83,7 @@ function throughputLatency(group: Group, number: number, markOf: MarkOf): ChartD
     return {
       name: `throughput-${quantile}-${String(number)}`,
       title: `Throughput and ${quantile} latency as the load grows`,
-      subtitle: `${group.name}; ${explainMarks(series)}`,
+      subtitle: `${group.name}; labels: ${group.cells[0]?.cell.load.kind === 'open' ? 'offered rate' : 'clients'}; ${explainMarks(series)}`,
       description: `${quantile} latency against throughput. ${describeCurves(group, metric)}`,
       xAxis: 'linear',
       xLabel: 'successful operations per second',
@@ -99,10 +99,7 @@ function throughputLatency(group: Group, number: number, markOf: MarkOf): ChartD
   });
 }
 
-/**
- * Explains the marks of a chart. Its error bars show the range of the rounds, because a confidence
- * interval of three rounds is several times as wide, and would flatten the curves.
- */
+/** Explains the error bars of a chart, and its hollow points if it has any. */
 function explainMarks(series: readonly Series[]): string {
   const hasHollow = series.some(({ limited = [] }) => limited.includes(true));
   return `error bars: range of the rounds${hasHollow ? '; hollow: limited by the load generator' : ''}`;

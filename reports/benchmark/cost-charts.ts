@@ -1,7 +1,7 @@
 import { type ChartDefinition, type Series, roundValue } from '../charts/definition.ts';
 import { shorten } from '../markup/visible.ts';
 import { type Group, type MeasuredCell, formatLoad, loadSize, groupBySubject } from './cells.ts';
-import { estimateMean } from './estimate.ts';
+import { summarizeValues } from './summary.ts';
 import type { MarkOf } from './marks.ts';
 
 const metrics = [
@@ -59,6 +59,6 @@ function meanOf(
   if (name === 'server-cpu')
     return serverCpuMs === null ? null : roundValue(1000 * serverCpuMs.mean);
   const values = rounds.flatMap(({ costs }) => (costs === null ? [] : [costs[name]]));
-  const estimate = estimateMean(values);
-  return estimate === null ? null : roundValue(estimate.mean);
+  const summary = summarizeValues(values);
+  return summary === null ? null : roundValue(summary.mean);
 }

@@ -1,6 +1,6 @@
 import type { Bench } from '../../core/bench.ts';
 import { mergeValidity } from '../../core/verdict.ts';
-import type { ComparedMetric, Comparison } from '../comparison/comparison.ts';
+import type { ComparedMetric, Comparison, MetricOutcome } from '../comparison/comparison.ts';
 import { listFindings } from '../comparison/findings.ts';
 import {
   describeConfidence,
@@ -15,7 +15,7 @@ import { type Markup, markup } from '../markup/markup.ts';
 import { clip, shorten } from '../markup/visible.ts';
 import { renderPage } from '../page/frame.ts';
 import { factList } from '../page/facts.ts';
-import type { Estimate } from './estimate.ts';
+import type { Summary } from './summary.ts';
 import { type MeasuredCell, summarizeCells, listSubjectNames } from './cells.ts';
 import {
   describeCell,
@@ -25,6 +25,7 @@ import {
 } from './cell-labels.ts';
 import { chartSection } from './chart-section.ts';
 import type { BenchCharts } from './charts.ts';
+import { describeObjective } from './objectives.ts';
 import { describePinning } from './pinning.ts';
 import {
   renderFaultCostSection,
@@ -82,7 +83,7 @@ function resultSection(
   const validity = mergeValidity(bench.rounds.map(({ verdict }) => verdict.valid));
   const valid = validity === 'valid' && (bench.failures ?? []).length > 0 ? 'unknown' : validity;
   const limited = measured.filter(({ limitedBy }) => limitedBy !== null);
-  const findings = comparison === null ? describePeaks(measured) : listFindings(comparison);
+  const findings = listHeadlines(bench, comparison);
   const [first, ...others] = findings;
   const isOpen = findings.some(({ outcome }) => outcome === 'inconclusive');
   const openTone = first?.outcome === 'inconclusive' ? 'unknown' : 'open';
@@ -91,7 +92,7 @@ function resultSection(
   const integers = describeIntegerValues(bench);
   const linearizable = `the histories of ${bench.rounds.length === 1 ? 'the round' : `all ${count(bench.rounds.length)} rounds`} were linearizable`;
   return markup`<section id="verdict" class="verdict ${tone}">
-<p class="about small"><span class="value">${clip(bench.name, 200)}</span>: ${shorten(describeSharedConditions(bench.cells), 200)}; ${plural(bench.cells.length, 'cell')}, ${plural(bench.rounds.length, 'round')}, started ${bench.startedAt}</p>
+<p class="about small"><span class="value">${clip(bench.name, 200)}</span>: ${shorten(describeSharedConditions(bench.cells), 200)}; ${plural(bench.cells.length, 'cell')}, ${plural(bench.rounds.length, 'round')}, started ${bench.startedAt.slice(0, 16).replace('T', ' ')} UTC</p>
 <h1><span class="word value">${first?.sentence ?? 'Nothing was measured'}</span></h1>
 ${others.slice(0, 20).map((each) => markup`<p class="reason value">${each.sentence}</p>`)}
 ${comparison !== null && renderRankingChart(comparison)}
@@ -102,6 +103,19 @@ ${integers !== null && markup`<p class="reason value">${clip(integers, 600)}.</p
 ${limited.length > 0 && markup`<p class="reason"><span class="mark unsure">△ limited by the load generator</span> in ${plural(limited.length, 'cell')}: those metrics reflect the generator rather than the system. They are marked △ in tables and hollow in charts.</p>`}
 <div class="command"><pre id="command"><code>${clip(bench.command, 4000)}</code></pre><button type="button" data-copy="#command" hidden>Copy</button></div>
 </section>`;
+}
+
+/** States the results of the rate searches, the comparison, or else the peak of each system. */
+function listHeadlines(
+  bench: Bench,
+  comparison: Comparison | null,
+): readonly { readonly sentence: string; readonly outcome?: MetricOutcome }[] {
+  if (bench.objectives.length > 0 && comparison === null) {
+    return bench.objectives
+      .map((objective) => describeObjective(bench, objective))
+      .map((each) => ({ ...each, sentence: shorten(each.sentence, 400) }));
+  }
+  return comparison === null ? describePeaks(summarizeCells(bench)) : listFindings(comparison);
 }
 
 /** Lists the cells with failed rounds, so that a gap in a chart is explained. */
@@ -188,21 +202,21 @@ function cellSection(measured: readonly MeasuredCell[]): Markup {
       errorShare,
       limitedBy,
     } = each;
-    return markup`<tr><th scope="row" class="value">${shorten(describeSubjectCell(cell, cells), 120)}${limitedBy !== null && markup` <span class="mark unsure" title="${shorten(limitedBy, 200)}">△</span>`}</th><td class="number">${interval(throughput, rate)}</td><td class="number">${interval(p50Ms, duration)}</td><td class="number">${interval(p99Ms, duration)}</td><td class="number">${duration(latencies?.at(99.9) ?? Number.NaN)}</td><td class="number">${duration(latencies?.maxMs ?? Number.NaN)}</td><td class="number">${digits(100 * errorShare)} %</td><td class="number">${serverCpuMs === null ? 'not available' : interval(serverCpuMs, duration)}</td><td class="number">${count(rounds.length)}</td></tr>
+    return markup`<tr><th scope="row" class="value">${shorten(describeSubjectCell(cell, cells), 120)}${limitedBy !== null && markup` <span class="mark unsure" title="${shorten(limitedBy, 200)}">△</span>`}</th><td class="number">${renderRange(throughput, rate)}</td><td class="number">${renderRange(p50Ms, duration)}</td><td class="number">${renderRange(p99Ms, duration)}</td><td class="number">${duration(latencies?.at(99.9) ?? Number.NaN)}</td><td class="number">${duration(latencies?.maxMs ?? Number.NaN)}</td><td class="number">${digits(100 * errorShare)} %</td><td class="number">${serverCpuMs === null ? 'not available' : renderRange(serverCpuMs, duration)}</td><td class="number">${count(rounds.length)}</td></tr>
 `;
   });
   const head = ['throughput', 'p50', 'p99', 'p99.9', 'max', 'errors', 'server CPU', 'rounds'];
   return markup`<section id="cells"><h2>Metrics</h2>
-<p class="faint">Geometric means over the rounds, with 95 % confidence intervals. p99.9 and max cover all rounds combined. Server CPU is the CPU time of all nodes per successful operation. △ marks cells that the load generator limited.</p>
+<p class="faint">Geometric means over the rounds, with their range. p99.9 and max cover all rounds combined. Server CPU is the CPU time of all nodes per successful operation. △ marks cells that the load generator limited.</p>
 <div class="scroll tall" tabindex="0"><table><thead><tr><th scope="col">cell</th>${head.map((each) => markup`<th scope="col" class="number">${each}</th>`)}</tr></thead><tbody>
 ${rows}</tbody></table></div>${measured.length > maxCells && markup`<p class="small faint">The first ${count(maxCells)} of ${count(measured.length)} cells.</p>`}</section>`;
 }
 
-function interval(estimate: Estimate | null, text: (value: number) => string): Markup {
-  if (estimate === null) return markup`–`;
-  const { mean, low, high } = estimate;
-  if (low === null || high === null) return markup`${text(mean)}`;
-  return markup`${text(mean)}<br><span class="small faint">${text(low)} to ${text(high)}</span>`;
+function renderRange(summary: Summary | null, text: (value: number) => string): Markup {
+  if (summary === null) return markup`–`;
+  const { mean, min, max } = summary;
+  if (min === max) return markup`${text(mean)}`;
+  return markup`${text(mean)}<br><span class="small faint">${text(min)} to ${text(max)}</span>`;
 }
 
 /** Renders the method and the warnings of the comparison. */

@@ -60,7 +60,7 @@ export function renderGeneratorSection(measured: readonly MeasuredCell[]): Marku
       limitedBy === null
         ? markup`<span class="mark good">✓ no</span>`
         : markup`<span class="mark unsure">△ ${shorten(limitedBy, 300)}</span>`;
-    return markup`<tr><th scope="row" class="value">${shorten(describeSubjectCell(cell, cells), 120)}</th><td class="number">${count(worst(({ threads }) => threads))}</td><td class="number">${digits(100 * worst(({ cpuShare }) => cpuShare))} %</td><td class="number">${digits(worst(({ cpuPerOperationUs }) => cpuPerOperationUs))} µs</td><td class="number">${digits(100 * worst(({ busyShare }) => busyShare))} %</td><td class="number">${duration(worst(({ eventLoopDelayP99Ms }) => eventLoopDelayP99Ms))}</td><td class="number">${duration(worst(({ lateP99Ms }) => lateP99Ms))}</td><td class="value">${verdict}</td></tr>
+    return markup`<tr><th scope="row" class="value nowrap">${shorten(describeSubjectCell(cell, cells), 120)}</th><td class="number">${count(worst(({ threads }) => threads))}</td><td class="number">${digits(100 * worst(({ cpuShare }) => cpuShare))} %</td><td class="number">${digits(worst(({ cpuPerOperationUs }) => cpuPerOperationUs))} µs</td><td class="number">${digits(100 * worst(({ busyShare }) => busyShare))} %</td><td class="number">${duration(worst(({ eventLoopDelayP99Ms }) => eventLoopDelayP99Ms))}</td><td class="number">${duration(worst(({ lateP99Ms }) => lateP99Ms))}</td><td class="value">${verdict}</td></tr>
 `;
   });
   const head = [
