@@ -8,7 +8,7 @@ import {
   isPermitted,
   listRunNamespaces,
 } from './namespace.ts';
-import { adminContext, testContext } from './testing/cluster.ts';
+import { adminContext, eventuallyInCluster, testContext } from './testing/cluster.ts';
 
 async function createRunNamespace(runId: string, owner: string, keep = false): Promise<Kubectl> {
   const kubectl = createKubectl(testContext, createNamespaceName());
@@ -31,6 +31,40 @@ describe("dtest's role", () => {
     await expect(other.run(['get', 'secrets'])).rejects.toThrow('Forbidden');
     await expect(other.run(bind)).rejects.toThrow('only the namespaces of its runs');
     await expect(deleteNamespace(other)).rejects.toThrow('only the namespaces of its runs');
+  });
+});
+
+describe('createNamespace', () => {
+  it('omits the Pod Security label if a policy forbids it', async () => {
+    const label = 'pod-security.kubernetes.io/enforce';
+    const input = `
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: { name: no-label }
+spec:
+  matchConstraints:
+    resourceRules: [{ apiGroups: [''], apiVersions: [v1], operations: [CREATE], resources: [namespaces] }]
+  validations:
+    - expression: >-
+        object.metadata.?annotations[?'dtest.run'].orValue('') != 'no-label' ||
+        !('${label}' in object.metadata.labels)
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: { name: no-label }
+spec: { policyName: no-label, validationActions: [Deny] }`;
+    const admin = createKubectl(adminContext, 'default');
+    await admin.run(['apply', '--filename=-'], { input });
+    onTestFinished(async () => {
+      await admin.run(['delete', '--filename=-'], { input });
+    });
+    // A new policy takes a moment to apply.
+    const labels = await eventuallyInCluster('a namespace without the label', async () => {
+      const { namespace } = await createRunNamespace('no-label', 'elsewhere:4:4');
+      const found = await admin.run(['get', 'namespace', namespace, '--show-labels']);
+      return !found.includes(label) && found;
+    });
+    expect(labels).toContain('managed-by=dtest');
   });
 });
 

@@ -21,6 +21,8 @@ export interface RunNamespace extends NamespaceMark {
 /** The admission policy in `role.yaml` has the same pattern. */
 const namePattern = /^dtest-[0-9a-f]{10}$/;
 const managedByLabel = 'app.kubernetes.io/managed-by';
+/** Link faults need NET_ADMIN, which the Pod Security level `baseline` forbids. */
+const privilegedLabel = { 'pod-security.kubernetes.io/enforce': 'privileged' };
 const annotation = { run: 'dtest.run', owner: 'dtest.owner', keep: 'dtest.keep' } as const;
 /** The ClusterRole in `role.yaml` that holds the permissions within a run's namespace. */
 const runRole = 'dtest-run';
@@ -34,22 +36,32 @@ export function createNamespaceName(): string {
 
 /** Creates `kubectl.namespace`, and resolves when the user can create pods in it. */
 export async function createNamespace(kubectl: Kubectl, mark: NamespaceMark): Promise<void> {
-  await createObject(kubectl, {
-    apiVersion: 'v1',
-    kind: 'Namespace',
-    metadata: {
-      name: kubectl.namespace,
-      // The sidecar needs NET_ADMIN, which the Pod Security level `baseline` forbids.
-      labels: { [managedByLabel]: 'dtest', 'pod-security.kubernetes.io/enforce': 'privileged' },
-      annotations: {
-        [annotation.run]: mark.runId,
-        [annotation.owner]: mark.owner,
-        [annotation.keep]: String(mark.keep),
-      },
-    },
-  });
+  try {
+    await createObject(kubectl, describeNamespace(kubectl.namespace, mark, privilegedLabel));
+  } catch (error) {
+    if (!(error instanceof KubectlError && error.detail.includes('denied'))) throw error;
+    // A policy may forbid the label. The cluster's own level then applies, which suffices for some faults.
+    await createObject(kubectl, describeNamespace(kubectl.namespace, mark, {}));
+  }
   if (!(await isPermitted(kubectl, ['create', 'pods']))) await bindRunRole(kubectl);
   await waitForServiceAccount(kubectl);
+}
+
+function describeNamespace(
+  name: string,
+  { runId, owner, keep }: NamespaceMark,
+  labels: Readonly<Record<string, string>>,
+): KubernetesObject {
+  const annotations = {
+    [annotation.run]: runId,
+    [annotation.owner]: owner,
+    [annotation.keep]: String(keep),
+  };
+  return {
+    apiVersion: 'v1',
+    kind: 'Namespace',
+    metadata: { name, labels: { [managedByLabel]: 'dtest', ...labels }, annotations },
+  };
 }
 
 /** Asks the cluster whether the user may do something, such as `['create', 'pods']`. */
