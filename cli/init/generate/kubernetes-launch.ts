@@ -32,10 +32,13 @@ export function generateKubernetesLaunch(
 }
 
 function generateDeployment(source: KubernetesSource): Section {
-  const { location, statefulSet, others } = source;
+  const { path, location, manifest, statefulSet, others } = source;
+  const isInChart = path === '.' && 'command' in manifest && manifest.command[0] === 'helm';
   const nodes = `statefulset/${statefulSet.name}`;
   const isGuess = others.length > 0;
-  const origin = isGuess ? `Guessed from ${location}: it has the most replicas.` : `From ${location}.`;
+  const origin = isGuess
+    ? `Guessed from ${location}: it has the most replicas.`
+    : `From ${location}.`;
   const fact = `the nodes are the pods of ${nodes}, from ${location}`;
   return {
     lines: [
@@ -48,7 +51,9 @@ function generateDeployment(source: KubernetesSource): Section {
     ],
     found: isGuess ? [] : [fact],
     guessed: isGuess ? [`${fact}; it also has ${others.join(', ')}`] : [],
-    open: [],
+    open: isInChart
+      ? ['Helm reads every file of a chart: add node_modules/ and store/ to .helmignore']
+      : [],
   };
 }
 
@@ -78,7 +83,9 @@ function generateSize(
   if (nodes !== replicas && !canScale) {
     open.push(`${location} has ${replicas} replicas, not ${nodes}: change \`replicas\` there`);
   } else if (given === undefined && nodes <= 1) {
-    open.push(`one node does not test replication: raise \`replicas\` in ${location}, and \`nodes\``);
+    open.push(
+      `one node does not test replication: raise \`replicas\` in ${location}, and \`nodes\``,
+    );
   }
   return {
     ...empty,
