@@ -66,7 +66,9 @@ export interface LoopState<State, Message> {
   lastMessage: Message | null;
   lastEncoded: EncodedMessage;
   readonly held: HeldEffects;
-  readonly open: Map<number, (reply: Reply) => void>;
+  open: Map<number, (reply: Reply) => void>;
+  /** The value of `requestIds` when `open` was last replaced with a copy. */
+  renewedAtId: number;
   inputs: Input<Message>[];
   requestIds: number;
   persists: number;
@@ -100,6 +102,7 @@ export function createLoopState<State, Message, Payload>(
     options,
     held: createHeldEffects(),
     open: new Map(),
+    renewedAtId: 0,
     inputs: [],
     requestIds: 0,
     persists: 0,

@@ -1,3 +1,4 @@
+import { isMapRenewalDue } from '../../core/map-renewal.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type {
   Counters,
@@ -100,6 +101,10 @@ function submitRequest<State, Message>(
     loop.requestsRefused++;
     onReply({ kind: 'refused', reason: 'overloaded' });
     return id;
+  }
+  if (isMapRenewalDue(id - loop.renewedAtId, loop.open.size)) {
+    loop.open = new Map(loop.open);
+    loop.renewedAtId = id;
   }
   loop.open.set(id, onReply);
   enqueueInput(loop, { kind: 'request', id, request });

@@ -1,3 +1,4 @@
+import { isMapRenewalDue } from '../../../core/map-renewal.ts';
 import {
   type Counters,
   type Input,
@@ -101,6 +102,7 @@ function init<Inner, Message>(
     view: createView(self, status),
     proposer: proposerName({ self, boot }, status.term),
     numbers: 0,
+    renewedAtNumber: 0,
     pending: new Map(),
     clients: new Map(),
     queue: new Set(),
@@ -144,6 +146,7 @@ function handleInput<Inner, Message>(
       stepConsensus(turn, input);
       checkLeaderChange(turn);
       expire(turn);
+      renewMaps(turn.state);
       return;
     case 'persisted':
       stepConsensus(turn, input);
@@ -173,6 +176,18 @@ function handleMessage<Inner, Message>(
     case 'forwarded':
       onForwardReply(turn, from, message);
   }
+}
+
+/** Lets the garbage collector free completed requests early. It has no other effect. */
+function renewMaps<Inner>(state: ReplicaState<Inner>): void {
+  if (!isMapRenewalDue(state.numbers - state.renewedAtNumber, state.pending.size)) return;
+  state.renewedAtNumber = state.numbers;
+  state.pending = new Map(state.pending);
+  state.clients = new Map(state.clients);
+  state.proposed = new Map(state.proposed);
+  state.readable = new Map(state.readable);
+  state.forwarded = new Map(state.forwarded);
+  state.outbox = new Map(state.outbox);
 }
 
 /** Detects a change of leader or term. */

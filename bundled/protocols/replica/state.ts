@@ -37,21 +37,23 @@ export interface ReplicaState<Inner> {
   proposer: string;
   /** The last number assigned to a request, proposal or forward. */
   numbers: number;
+  /** The value of `numbers` when the maps below were last replaced with copies. */
+  renewedAtNumber: number;
   /** All pending requests in arrival order, which is also deadline order. */
-  readonly pending: Map<number, PendingRequest>;
+  pending: Map<number, PendingRequest>;
   /** Request numbers of local clients, by the host's request id. */
-  readonly clients: Map<number, number>;
+  clients: Map<number, number>;
   /** Requests that wait for a leader. Each is definitely in no log, or is idempotent. */
   readonly queue: Set<PendingRequest>;
   /** Proposals by log index. An index can have several, from different terms. */
-  readonly proposed: WaitingByIndex;
+  proposed: WaitingByIndex;
   /** Confirmed reads by the index that they wait for. */
-  readonly readable: WaitingByIndex;
+  readable: WaitingByIndex;
   /** Forwarded requests that await a reply, by forward number. */
-  readonly forwarded: Map<number, PendingRequest>;
+  forwarded: Map<number, PendingRequest>;
   readonly received: Map<NodeId, ForwardWindow>;
   /** Messages to send at the end of the turn. */
-  readonly outbox: Map<NodeId, ForwardingMessage[]>;
+  outbox: Map<NodeId, ForwardingMessage[]>;
   /** A lower bound on the earliest request deadline. */
   deadlineAtMs: number;
   /** When to retry requests that are queued although a leader is known. */

@@ -23,6 +23,8 @@ export interface Connection {
 /** A position in the reply order. `text` is null until the reply is ready. */
 interface Slot {
   text: string | null;
+  /** The service's id for the request, if there is one. */
+  requestId?: number;
 }
 
 /** A request to submit to the service. */
@@ -36,8 +38,8 @@ interface ConnectionState {
   readonly options: ConnectionOptions;
   readonly parser: RequestParser;
   readonly client: Client;
-  /** Ids of the requests that await a reply from the service. */
-  readonly inFlight: Set<number>;
+  /** Number of requests that await a reply from the service. */
+  inFlight: number;
   slots: Slot[];
   /** The next request, while it waits for earlier ones. */
   held: PendingRequest | null;
@@ -61,7 +63,7 @@ export function createConnection(options: ConnectionOptions): Connection {
   const { socket, limits, id } = options;
   const state: ConnectionState = {
     options,
-    inFlight: new Set(),
+    inFlight: 0,
     slots: [],
     inFlightBytes: 0,
     accountedBytes: 0,
@@ -152,7 +154,7 @@ function handleCommand(state: ConnectionState, argv: readonly string[]): void {
 }
 
 function mustWait({ client, inFlight, lastKind, held }: ConnectionState): boolean {
-  if (held === null || inFlight.size === 0 || !client.isOrdered) return false;
+  if (held === null || inFlight === 0 || !client.isOrdered) return false;
   return lastKind !== requestKind(held.request);
 }
 
@@ -170,15 +172,15 @@ function submit(state: ConnectionState, { request, render, bytes }: PendingReque
   state.inFlightBytes += bytes;
   state.accountedBytes += bytes;
   state.lastKind = requestKind(request);
-  const slot: Slot = { text: null };
+  const slot: Slot = { text: null, requestId: 0 };
   state.slots.push(slot);
-  const id = service.request(request, (reply) => {
+  state.inFlight++;
+  slot.requestId = service.request(request, (reply) => {
     slot.text = render(reply);
-    state.inFlight.delete(id);
+    state.inFlight--;
     state.inFlightBytes -= bytes;
     flushSoon(state);
   });
-  if (slot.text === null) state.inFlight.add(id);
 }
 
 function enqueueReply(state: ConnectionState, slot: Slot): void {
@@ -241,7 +243,7 @@ function sweep(state: ConnectionState, nowMs: number): void {
   const { socket, limits } = state.options;
   const waitedMs = nowMs - state.lastProgressMs;
   const waitsForClient = state.parser.isPartial || socket.writableLength > 0 || !state.open;
-  const isStalled = state.inFlight.size === 0 && waitsForClient;
+  const isStalled = state.inFlight === 0 && waitsForClient;
   if (isStalled && waitedMs > limits.stallTimeoutMs) disconnect(state);
   else if (state.isHalfClosed && waitedMs > limits.lingerMs) socket.destroy();
 }
@@ -253,8 +255,10 @@ function disconnect(state: ConnectionState): void {
 
 function cleanUp(state: ConnectionState): void {
   state.open = false;
-  for (const id of state.inFlight) state.options.service.cancel(id);
-  state.inFlight.clear();
+  for (const { text, requestId } of state.slots) {
+    if (text === null && requestId !== undefined) state.options.service.cancel(requestId);
+  }
+  state.inFlight = 0;
   state.held = null;
   state.slots = [];
   state.options.budget.take(-state.accountedBytes);
