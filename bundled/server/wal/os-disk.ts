@@ -1,7 +1,8 @@
-import { constants } from 'node:fs';
+import { constants, writeSync } from 'node:fs';
 import { type FileHandle, mkdir, open, readdir, rename, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Disk, DiskFile } from './disk.ts';
+import { type WritePolicy, createWritePolicy } from './write-policy.ts';
 
 const readBytes = 1 << 20;
 
@@ -18,13 +19,14 @@ const O_DSYNC =
 export async function openOsDisk(path: string): Promise<Disk> {
   const created = await mkdir(path, { recursive: true });
   if (created !== undefined) await syncParents(created, path);
+  const policy = createWritePolicy();
   return {
     list: () => readdir(path),
     read: (name, fromOffset = 0) => readFrom(join(path, name), fromOffset),
     create: async (name) =>
-      wrapHandle(await open(join(path, name), O_RDWR | O_CREAT | O_EXCL | O_DSYNC, 0o644)),
+      wrapHandle(await open(join(path, name), O_RDWR | O_CREAT | O_EXCL | O_DSYNC, 0o644), policy),
     // No O_CREAT: a missing file is an error, not an empty log.
-    open: async (name) => wrapHandle(await open(join(path, name), O_RDWR | O_DSYNC)),
+    open: async (name) => wrapHandle(await open(join(path, name), O_RDWR | O_DSYNC), policy),
     rename: (from, to) => rename(join(path, from), join(path, to)),
     remove: (name) => unlink(join(path, name)),
     syncDirectory: () => syncDirectory(path),
@@ -61,7 +63,10 @@ async function* readFrom(path: string, fromOffset: number): AsyncIterable<Uint8A
  */
 const zeros = Buffer.alloc(128 << 10);
 
-async function wrapHandle(handle: FileHandle): Promise<DiskFile> {
+/** A larger write, such as a snapshot, always runs in the thread pool. */
+const maxBlockingBytes = 256 << 10;
+
+async function wrapHandle(handle: FileHandle, policy: WritePolicy): Promise<DiskFile> {
   let end = (await handle.stat()).size;
   /** The file's size, including preallocated space. */
   let allocatedEnd = end;
@@ -72,7 +77,12 @@ async function wrapHandle(handle: FileHandle): Promise<DiskFile> {
     let written = 0;
     while (written < bytes.length) {
       const left = bytes.length - written;
-      written += (await handle.write(bytes, written, left, from + written)).bytesWritten;
+      if (left <= maxBlockingBytes && policy.shouldBlock(performance.now())) {
+        written += writeSync(handle.fd, bytes, written, left, from + written);
+        policy.recordBlocked(performance.now());
+      } else {
+        written += (await handle.write(bytes, written, left, from + written)).bytesWritten;
+      }
     }
     isDurable &&= O_DSYNC !== 0;
   };
@@ -85,6 +95,7 @@ async function wrapHandle(handle: FileHandle): Promise<DiskFile> {
   };
   return {
     async append(bytes) {
+      // Awaiting also lets the messages of this turn go out before a write blocks.
       await preallocate(bytes.length);
       await writeAll(bytes, end);
       end += bytes.length;
