@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { createFrameReader } from '../../../../core/wire/frame.ts';
-import { byteCodec } from '../../byte-codec.ts';
+import { createByteCodec } from '../../byte-codec.ts';
 import {
   type InboundPeer,
   type Carrier,
@@ -8,6 +8,8 @@ import {
   maxMessageBytes,
   maxUnreadBytes,
 } from '../carrier.ts';
+import { decodeMessage } from './codec/decode.ts';
+import { MessageEncoder } from './codec/encode.ts';
 import { dial } from './dial.ts';
 import {
   parseHelloFrame,
@@ -20,9 +22,11 @@ import {
   welcomeFrame,
 } from './frames.ts';
 
+const encoder = new MessageEncoder();
+
 /** Sends length-prefixed binary frames. */
 export const tcpCarrier: Carrier = {
-  codec: byteCodec,
+  codec: createByteCodec((message) => encoder.encode(message), decodeMessage),
   dial: async (options) => wrapSocket(await dial(options)),
   createAcceptor: () => ({ take: accept, close: () => undefined }),
 };
