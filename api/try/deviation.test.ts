@@ -26,6 +26,7 @@ describe('an expected response', () => {
   it.each([
     [read({ kind: 'answer', value: 1 }), ok({ data: { value: 1 } }), '`-> data.value`'],
     [read({ kind: 'answer', value: null }), ok({ value: null }), '`-> value`'],
+    [read({ kind: 'answer', value: 2 }), ok(1), 'fixed request ID'],
     [read({ kind: 'answer', value: 1 }), ok('1'), 'as a string'],
     [read({ kind: 'answer', value: 1 }), ok(null), 'name the key'],
     [read({ kind: 'answer', value: null }), ok(7), 'a separate value'],

@@ -66,7 +66,8 @@ function proposeAbsence(outcome: Outcome): Pick<Deviation, 'next' | 'change'> | 
   const [, status = '', body = ''] =
     /(?:^|, then )(\d{3}) ((?:(?!, then ).)*)$/s.exec(outcome.raw?.response ?? '') ?? [];
   const phrase = /not[ _]?found|no such key|does(?: not|n.t) exist/i.exec(body)?.[0];
-  if (outcome.phase === 'ok' && outcome.value === null) return null;
+  if ((outcome.phase === 'ok' && outcome.value === null) || mentionsLeadership(outcome))
+    return null;
   if (phrase !== undefined) {
     return {
       next: 'this is how the service reports a missing key: say so with an `absent` condition',
@@ -74,12 +75,32 @@ function proposeAbsence(outcome: Outcome): Pick<Deviation, 'next' | 'change'> | 
     };
   }
   const field = /expected JSON with "([\w.]+)"/.exec(formatOutcome(outcome))?.[1];
-  if (field === undefined || status !== '200' || !body.startsWith('{')) return null;
+  if (
+    field === undefined ||
+    status !== '200' ||
+    !body.startsWith('{') ||
+    /"error"\s*:\s*"[^"]/.test(body)
+  )
+    return null;
   return {
     next: `if the service omits \`${field}\` only when a key has no value, mark the field as optional`,
     change: { op: 'read', answer: `${field}?` },
   };
 }
+
+/** Whether an operation did not succeed, and the response gives a leader or a quorum as the reason. */
+export function mentionsLeadership(outcome: Outcome): boolean {
+  if (outcome.phase === 'ok') return false;
+  const text = outcome.raw?.response ?? outcome.error;
+  return (
+    /leader|quorum|majority|primary|\bMOVED\b|READONLY/i.test(text) &&
+    !/not[ _]?found|no such key/i.test(text.replace(/leader[ _]not[ _]?found/i, ''))
+  );
+}
+
+/** The advice if every node refuses an operation for lack of a leader or a quorum. */
+export const noClusterAdvice =
+  'every node reports that it is not the leader or has no quorum, so they have not formed a cluster: see their logs, the peers that they are given, and whether they find data of an earlier cluster outside `dataDir`';
 
 /** Returns whether a result matches the expectation. Elements may be in any order. */
 export function matchesExpected(wanted: Expected, value: Json): boolean {
@@ -182,6 +203,9 @@ function adviceOnValue(wanted: Json, came: Json): string {
   }
   if (wanted === null && typeof came === 'object') {
     return 'select the value with `->`, as in `-> value?`, or describe this response with an `absent` condition';
+  }
+  if (typeof wanted === 'number' && came === wanted - 1) {
+    return 'the read returned the previous value. If the request has a fixed request ID, version or timestamp, the service may ignore it as a duplicate: send a new one each time from a client function';
   }
   return 'does each key have a separate value, and does the client return that and nothing else?';
 }

@@ -1,7 +1,14 @@
 /* Waits until some node accepts a write, since a cluster may serve reads long before it has a leader. */
 import type { Node } from '../../core/cluster.ts';
 import type { Key, Outcome } from '../../core/event.ts';
-import { findDeviation, findPath, formatOutcome, formatRequest } from './deviation.ts';
+import {
+  findDeviation,
+  findPath,
+  formatOutcome,
+  formatRequest,
+  mentionsLeadership,
+  noClusterAdvice,
+} from './deviation.ts';
 import { type Exchange, type Finding, toExchanges } from './finding.ts';
 import { type ProbeStep, listProbeCases } from './probe-cases.ts';
 import { type Trial, invokeOnce, readUntil, sortLeaderFirst } from './trial.ts';
@@ -171,5 +178,6 @@ function adviseOnRefusals(op: string, attempts: readonly Attempt[]): string {
   if (slow !== undefined) {
     return `${slow.node.id} did not complete it in time: see its log for what it waits for. If it is only slow, raise --timeout`;
   }
-  return `no node accepted it within ${maxWaitMs / 1000} s. If every response says that there is no leader or quorum, the nodes have not formed a cluster: see their logs, and the peers that \`command\` and \`env\` give them. Otherwise compare the request with one that works`;
+  if (attempts.every(({ outcome }) => mentionsLeadership(outcome))) return noClusterAdvice;
+  return `no node accepted it within ${maxWaitMs / 1000} s: compare the request with one that works, and see in the logs whether the nodes have formed a cluster`;
 }

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { Args } from '@oclif/core';
 import { formatArguments } from '../../api/options/arguments.ts';
 import { shellQuote } from '../../api/run/command-line.ts';
@@ -7,6 +8,9 @@ import { getProgramName } from '../shared/program-name.ts';
 import { flagsFor, quietFlag } from '../shared/flags.ts';
 import { givenOptions } from '../shared/given-options.ts';
 import { runFlags } from '../run/flags.ts';
+
+/** The names that `dtest init` gives the system file. */
+const defaultFiles = ['./dtest.system.ts', './dtest.system.mts'];
 
 export default class Try extends BaseCommand {
   static override readonly summary =
@@ -25,7 +29,7 @@ export default class Try extends BaseCommand {
 
   static override readonly args = {
     system: Args.string({
-      description: 'System file. Default: the system in dtest.config.ts.',
+      description: 'System file. Default: the system in dtest.config.ts, or dtest.system.ts.',
     }),
   };
 
@@ -49,7 +53,7 @@ export default class Try extends BaseCommand {
         import('../shared/with-progress.ts'),
         import('../../core/exit-codes.ts'),
       ]);
-    const system = line.args.system ?? configured;
+    const system = line.args.system ?? configured ?? defaultFiles.find((path) => existsSync(path));
     if (system === undefined) {
       throw new UsageError(
         'expected a file that defines a system, got none; dtest init writes one',

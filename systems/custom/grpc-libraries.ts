@@ -33,10 +33,13 @@ export function loadLibraries(folder: string): Libraries {
   };
 }
 
-/** Lists the gRPC libraries that are not installed in the user's project. */
-export function findMissingLibraries(folder: string): readonly string[] {
+/** Lists the libraries, by default those for gRPC, that are not installed in the user's project. */
+export function findMissingLibraries(
+  folder: string,
+  libraries: readonly string[] = names,
+): readonly string[] {
   const load = createLoader(folder);
-  return names.filter((name) => {
+  return libraries.filter((name) => {
     try {
       load.resolve(name);
       return false;

@@ -29,6 +29,7 @@ import {
   unknownLaunch,
 } from './launch.ts';
 import { inferRequests } from './requests.ts';
+import { generateLineClient, generateRedisClient } from './tcp-clients.ts';
 
 /** What the user states about the service. It takes precedence over the project's files. */
 export interface UserInput {
@@ -178,6 +179,9 @@ async function chooseClient(
 ): Promise<ClientSection> {
   const [inferred] = sources.flatMap((examples) => inferRequests(examples) ?? []);
   if (inferred !== undefined) return generateHttpClient(inferred);
+  const commands = project.documents.flatMap(listShellCommands);
+  const tcp = generateRedisClient(commands, project.folder) ?? generateLineClient(commands);
+  if (tcp !== null) return tcp;
   const grpc = inferGrpcCalls(parseServices(project.protos));
   if (grpc !== null && grpc.calls.length > 0)
     return generateGrpcClient(grpc, project.folder, directory);

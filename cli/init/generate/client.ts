@@ -7,7 +7,8 @@ import { type Line, type Section, formatProperty, indent, quote } from './code.t
 import type { ClientRequest, InferredRequests } from './requests.ts';
 
 export interface ClientSection extends Section {
-  readonly kind: 'http' | 'grpc';
+  /** The imports and functions that precede the definition. */
+  readonly preamble: string;
 }
 
 const question = 'Open: replace this request. The path after -> locates the value in the response.';
@@ -47,7 +48,7 @@ export function generateHttpClient({
     origin: `From ${requests[1]?.from ?? ''}.`,
   };
   return {
-    kind: 'http',
+    preamble: formatImport('http'),
     lines: [...ready, ...formatClient('http', lines, fields.length === 0 ? null : options)],
     found: requests.map(
       ({ operation, request, from }) =>
@@ -83,7 +84,7 @@ export function generateGrpcClient(
           { code: `write: 'YourMethod {"key": "{key}", "value": {value}}',`, origin: question },
         ];
   return {
-    kind: 'grpc',
+    preamble: formatImport('grpc'),
     lines: formatClient('grpc', lines, {
       code: `{ proto: ${quote(relative(directory, service.file))}, service: ${quote(service.name)} },`,
       origin: `From ${service.file}.`,
@@ -109,7 +110,7 @@ export function generateUnknownClient(examples: readonly HttpExample[]): ClientS
     { code: `write: 'PUT /your-path/{key} {"value": {value}}',`, origin: question },
   ];
   return {
-    kind: 'http',
+    preamble: formatImport('http'),
     lines: formatClient('http', lines, null),
     found: [],
     guessed: [],
@@ -117,6 +118,10 @@ export function generateUnknownClient(examples: readonly HttpExample[]): ClientS
       `how a value is read and written: give a write and a read of one key with --curl, or edit \`client\`${candidates.length === 0 ? '' : `; candidates: ${candidates.join(', ')}`}`,
     ],
   };
+}
+
+function formatImport(kind: string): string {
+  return `import { defineSystem, ${kind} } from 'dtest';`;
 }
 
 function formatRequest({ operation, request, from }: ClientRequest, prefix: string): Line {

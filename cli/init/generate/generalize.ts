@@ -81,8 +81,12 @@ export function formatEndpoint(
 /** Continues a sequence such as `node1`, `node2`. Other names are kept, or else replaced by dtest's. */
 export function formatId(ids: readonly string[], owner: string): Template {
   const [, prefix = '', digits] = /^(.*?)(\d+)$/.exec(ids[0] ?? '') ?? [];
-  const first = ids.length === 1 ? Math.min(Number(digits), 1) : Number(digits);
-  if (digits !== undefined && ids.slice(1).every((id, at) => id === `${prefix}${first + at + 1}`)) {
+  const isSequence = [...new Set(ids)].every(
+    (id, at) => at === 0 || id === `${prefix}${Number(digits) + at}`,
+  );
+  // The commands may start at the second node.
+  const first = ids.length === 1 || digits === '2' ? Math.min(Number(digits), 1) : Number(digits);
+  if (digits !== undefined && isSequence) {
     const number = { expression: first === 0 ? `${owner}index` : `${owner}index + ${first}` };
     return prefix === '' ? [number] : [prefix, number];
   }

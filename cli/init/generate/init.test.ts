@@ -15,6 +15,10 @@ const require = createRequire(import.meta.url);
 const { loadSystem } =
   require('../../../systems/custom/load.ts') as typeof import('../../../systems/custom/load.ts');
 
+const programs = Object.fromEntries(
+  ['a', 'a.js', 'a.py', 'shelf.js', 'shelf.py', 'shelf.jar'].map((name) => [name, '']),
+);
+
 const fence = (...lines: readonly string[]): string => ['```sh', ...lines, '```'].join('\n');
 
 /**
@@ -148,6 +152,51 @@ describe('dtest init generalizes start commands', () => {
       'node a.js 21 h1:11 h3:31',
     ],
     [
+      'commands after a prompt',
+      [1, 2, 3].map((n) => `me@box:~/shelf$ python3 a.py -i ${n} -a x:70${n}0 -e x:7010`),
+      'python3 a.py -i 2 -a h2:21 -e h1:11',
+    ],
+    [
+      'variables, sums and a loop',
+      [
+        'ALL="x:7001,x:7002,x:7003" BIN=${SHELF:-./a}',
+        'for i in $(seq 1 3); do',
+        '  export NODE_ID=s$i',
+        '  "$BIN" --port $((7000 + i)) --peers "$ALL" &',
+        'done',
+      ],
+      'NODE_ID=s2 ./a --port 21 --peers h1:11,h2:21,h3:31',
+    ],
+    [
+      'calls of a shell function',
+      [
+        'launch() {',
+        '  local id=$1 port="$2"',
+        '  ./a --id "$id" --port "$port" --join x:7001',
+        '}',
+        ...[1, 2, 3].map((n) => `launch s${n} 700${n}`),
+      ],
+      './a --id s2 --port 21 --join h1:11',
+    ],
+    [
+      'a cluster with a repeated name, after a node with default ports',
+      [
+        './a -id s0',
+        './a -id s1 -addr x:7001',
+        './a -id s2 -addr x:7002 -join x:7001',
+        './a -id s2 -addr x:7003 -join x:7001',
+      ],
+      './a -id s2 -addr h2:21 -join h1:11',
+    ],
+    [
+      'all commands but the first, of a module named like a client',
+      [
+        'python3 -m cli.main --id s2 --port 7002 --peers s1=x:7001,s3=x:7003',
+        'python3 -m cli.main --id s3 --port 7003 --peers s1=x:7001,s2=x:7002',
+      ],
+      'python3 -m cli.main --id s2 --port 21 --peers s1=h1:11,s3=h3:31',
+    ],
+    [
       'a port that only the list states',
       [0, 1, 2].map(
         (n) => `go run . --node ${n} --http :800${n} --cluster "0,:9000;1,:9001;2,:9002"`,
@@ -155,7 +204,7 @@ describe('dtest init generalizes start commands', () => {
       'go run . --node 1 --http h2:21 --cluster 0,h1:12;1,h2:22;2,h3:32',
     ],
   ])('%s', async (_, lines, second) => {
-    const result = await initProject({ 'README.md': fence(...lines), a: '' });
+    const result = await initProject({ 'README.md': fence(...lines), ...programs });
     const commands = await listCommandLines(result);
     expect([commands.length, commands[1]]).toEqual([3, second]);
     expect(result.guessed).toEqual([]);
@@ -282,6 +331,12 @@ describe('dtest init generates the configuration file', () => {
       './a /d2/all.json 2 [{"id":1,"port":11},{"id":2,"port":21},{"id":3,"port":31}]',
     ],
     [
+      'that has quoted addresses',
+      [1, 2, 3].map((n) => `./a --id=${n} --config=all.json`),
+      { 'all.json': '{"nodes":["127.0.0.1:8001","127.0.0.1:8002",":8003"]}' },
+      './a --id=2 --config=/d2/all.json {"nodes":["127.0.0.1:11","127.0.0.1:21",":31"]}',
+    ],
+    [
       'that lists the ports of the commands',
       [1, 2, 3].map((n) => `shelf --port 800${n} --members all.txt`),
       { 'all.txt': 'localhost 8001\nlocalhost 8002\nlocalhost 8003' },
@@ -349,6 +404,11 @@ describe('dtest init derives requests from curl commands', () => {
   it('and rejects flags that show no such pair', async () => {
     await expect(initProject({}, { curl: ['curl x:1/kv/a'] })).rejects.toThrow('got GET /kv/a');
   });
+});
+
+it('reads a script whose function calls itself', async () => {
+  const { text } = await initProject({ 'run.sh': 'again() {\n  again $1$1\n}\nagain a' });
+  expect(text).toContain('your-path/program');
 });
 
 it('derives requests from an OpenAPI description', async () => {
@@ -451,7 +511,7 @@ it('reports a gRPC service whose calls it cannot infer, and missing libraries', 
   const { text, open, folder, system } = await initProject(files);
   expect(text).toContain("{ proto: 'a.proto', service: 'Odd' }");
   expect(open.join()).toMatch(
-    /which calls read and write a value.* there are Do \(b\),.*npm install --save-dev @grpc\/grpc-js/,
+    /which calls read and write a value.* there are Do \(b\)\. .*npm install --save-dev @grpc\/grpc-js/,
   );
   expect((await loadSystem(join(folder, system))).driver.operations).toEqual(['read', 'write']);
 });

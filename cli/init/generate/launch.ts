@@ -258,9 +258,11 @@ function generateSize(
   };
 }
 
-function checkProgram([program = '']: readonly string[], folder: string): readonly string[] {
-  if (!program.includes('/') || existsSync(resolve(folder, program))) return [];
-  return [`${program} does not exist: build it, or correct its path in \`command\``];
+function checkProgram(program: readonly string[], folder: string): readonly string[] {
+  return program
+    .filter((word, at) => (at === 0 ? word.includes('/') : /\.(?:py|[cm]?js|jar)$/.test(word)))
+    .filter((path) => !existsSync(resolve(folder, path)))
+    .map((path) => `${path} does not exist: build it, or correct its path in \`command\``);
 }
 
 /** Generates `compose` for one tier of a Compose file. */

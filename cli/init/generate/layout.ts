@@ -195,9 +195,11 @@ export function nameRole(setting: string, roles: readonly PortRole[]): string {
 }
 
 function findIds(columns: readonly Column[]): Column | undefined {
-  const candidates = columns.filter(({ cells }) => {
+  const candidates = columns.filter(({ name, cells }) => {
     const values = cells.map((cell) => cell?.values.join() ?? '');
-    return values.every((value) => /^[\w-]+$/.test(value)) && new Set(values).size === cells.length;
+    // One name may be repeated by mistake.
+    const minDistinct = isIdName(name) && cells.length > 2 ? cells.length - 1 : cells.length;
+    return values.every((value) => /^[\w-]+$/.test(value)) && new Set(values).size >= minDistinct;
   });
   return (
     candidates.find(({ name }) => isIdName(name)) ??

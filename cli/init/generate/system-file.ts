@@ -12,7 +12,7 @@ export function generateSystemFile(
     project.manifest?.name === undefined ? 'the name of the directory' : 'package.json';
   const name = { code: `name: ${quote(project.name)},`, origin: `From ${source}.` };
   return [
-    `import { defineSystem, ${client.kind} } from 'dtest';`,
+    client.preamble,
     '',
     'export default defineSystem({',
     ...indent([name, ...launch.lines, ...client.lines]).map(formatLine),

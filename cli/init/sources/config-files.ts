@@ -18,7 +18,7 @@ export interface Token {
 const maxBytes = 20_000;
 const maxNodes = 9;
 /** A comment, an address, a word or path, or any other character. */
-const piece = /(?<=^|\s)#.*|(?:\w+:\/\/)?(?<![\w."'])[\w.-]*:\d{4,5}\b|[\w./-]+|[^]/gm;
+const piece = /(?<=^|\s)#.*|(?:\w+:\/\/)?(?:[\w.-]+|(?<!\w["']?)):\d{4,5}\b|[\w./-]+|[^]/gm;
 
 /** Reads the file that a setting names. Returns undefined if it is not a configuration file. */
 export function readConfigFile(

@@ -29,16 +29,22 @@ export interface Endpoint {
 
 const wrapper = /^(?:env|nohup|exec|sudo|cross-env)$/;
 
-export function parseStartCommand({ words, from, changes }: ShellCommand): StartCommand {
+export function parseStartCommand({
+  words,
+  from,
+  changes,
+  exports = [],
+}: ShellCommand): StartCommand {
   // In `<host-a>:7001`, the placeholder is as good as a host name.
-  const rest = words
+  const rest = [...exports.filter((word) => /^(?!(?:GO)?PATH=)\w+=[^$]*$/.test(word)), ...words]
     .filter((word) => !wrapper.test(word))
     .map((word) => word.replaceAll(/<([\w-]+)>(?=:\d)/g, '$1'));
-  const settings: Setting[] = [];
+  const variables = new Map<string, Setting>();
   while (/^\w+=/.test(rest[0] ?? '')) {
     const [name = '', ...value] = (rest.shift() ?? '').split('=');
-    settings.push({ name, style: 'variable', values: [value.join('=')] });
+    variables.set(name, { name, style: 'variable', values: [value.join('=')] });
   }
+  const settings = [...variables.values()];
   const program = rest.splice(0, countProgramWords(rest));
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     const setting = takeSetting(word, rest, settings);

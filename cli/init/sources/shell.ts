@@ -1,13 +1,12 @@
+import { type CodeLine, expandLines } from './expand.ts';
 import type { SourceFile } from './project.ts';
 
 /** A command line in a file or a flag. */
-export interface ShellCommand {
+export interface ShellCommand extends Pick<CodeLine, 'from' | 'output'> {
   /** The words without their quotes, up to the first pipe, redirection or comment. */
   readonly words: readonly string[];
-  /** The location, such as `README.md:12` or `--start`. */
-  readonly from: string;
-  /** The text between this command and the next one, which may show its output. */
-  readonly output: string;
+  /** The `NAME=value` of each `export` that precedes it in its script or code block. */
+  readonly exports?: readonly string[];
   /** The `cd` commands that precede it in its file or line. */
   readonly changes: readonly DirectoryChange[];
 }
@@ -20,11 +19,12 @@ export interface DirectoryChange {
 
 const token = /(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|<[\w-]+>|[^\s'"\\|;<>&]|&(?=\w))+|&&|[|;<>&]/gs;
 const quotedPart = /'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)/gs;
+const prompt = /^\s*(?:[$>%➜❯]\s+|#\s+(?=curl\s)|\S*@\S*[$#%]\s+)?/;
 const maxOutputLines = 12;
 
 /** Parses a command line. Of `make && program`, only the last command is kept. */
 export function parseShellCommand(text: string, from: string, output = ''): ShellCommand {
-  const line = text.replace(/^\s*(?:[$>%➜❯]\s+|#\s+(?=curl\s))?/, '').replaceAll(/\\\r?\n/g, ' ');
+  const line = text.replace(prompt, '').replaceAll(/\\\r?\n/g, ' ');
   const changes: DirectoryChange[] = [];
   let words: string[] = [];
   for (const { 0: word, index } of line.matchAll(token)) {
@@ -56,40 +56,52 @@ function removeQuotes(word: string): string {
  * Lists the command lines of a script, or those in the code blocks and code spans of a Markdown
  * file. Lines of output are listed too, since nothing distinguishes them.
  */
-export function listShellCommands({ path, text }: SourceFile): readonly ShellCommand[] {
-  const lines = text.split(/\r?\n/);
-  const isMarkdown = /\.(?:md|markdown)$/i.test(path);
+export function listShellCommands(file: SourceFile): readonly ShellCommand[] {
   const commands: ShellCommand[] = [];
-  let changes: readonly DirectoryChange[] = [];
-  const add = (command: ShellCommand): void => {
-    changes = [...changes, ...command.changes];
-    commands.push({ ...command, changes });
-    changes = [...changes, ...listChanges(command.words)];
-  };
-  let isInFence = false;
+  const changes: { readonly target: string; readonly block: number }[] = [];
+  const exportsByBlock = new Map<number, readonly string[]>();
+  for (const { text, from, output, block } of expandLines(file.path, listCodeLines(file))) {
+    const command = parseShellCommand(text, from, output);
+    const earlier = changes.map((each) => ({ ...each, isInBlock: each.block === block }));
+    const exports = exportsByBlock.get(block) ?? [];
+    commands.push({ ...command, changes: [...earlier, ...command.changes], exports });
+    for (const { target } of [...command.changes, ...listChanges(command.words)])
+      changes.push({ target, block });
+    if (command.words[0] === 'export')
+      exportsByBlock.set(block, [...exports, ...command.words.slice(1)]);
+  }
+  return commands.filter(({ words }) => words.length > 0);
+}
+
+function listCodeLines({ path, text }: SourceFile): readonly CodeLine[] {
+  const lines = text.split(/\r?\n/);
+  const isScript = path.endsWith('.sh');
+  const isMarkdown = /\.(?:md|markdown)$/i.test(path);
+  const found: CodeLine[] = [];
+  let block = 0;
   for (let at = 0; at < lines.length; at++) {
     const line = lines[at] ?? '';
     const from = `${path}:${at + 1}`;
     if (/^\s*(?:```|~~~)[^`]*$/.test(line)) {
-      isInFence = !isInFence;
-      changes = changes.map(({ target }) => ({ target, isInBlock: false }));
+      block++;
       continue;
     }
+    const isInFence = block % 2 === 1;
     const spans = [...line.matchAll(/`+([^`]+)`+/g)].map(([, code = '']) => code);
     const isCode =
       !isMarkdown ||
       isInFence ||
       /^(?: {4}|\t|\W*curl |(?:\.\/|python|node |go run ).* --?[a-z])/.test(line);
-    if (!isInFence && spans.length > 0) {
-      for (const code of spans) add(parseShellCommand(code, from, readOutput(lines, at)));
+    if (!isInFence && !isScript && spans.length > 0) {
+      found.push(...spans.map((text) => ({ text, from, output: readOutput(lines, at), block })));
     } else if (isCode) {
       const last = findLastLine(lines, at);
       const code = lines.slice(at, last + 1).join('\n');
-      add(parseShellCommand(code, from, readOutput(lines, last)));
+      found.push({ text: code, from, output: readOutput(lines, last), block });
       at = last;
     }
   }
-  return commands.filter(({ words }) => words.length > 0);
+  return found;
 }
 
 /** A command continues after a backslash, and a curl command also inside a quoted body. */

@@ -19,10 +19,11 @@ export type StartGroup = readonly StartCommand[];
 const interpreter =
   /^(?:python[\d.]*|node|deno|bun|tsx|ts-node|npx|java|ruby|php|perl|dotnet|uvicorn|gunicorn|flask|(?:go|cargo|uv|poetry) run|(?:npm|yarn|pnpm) (?:start|run))(?: |$)/;
 const otherTool =
-  /^(?:curl|wget|http|git|cd|docker\S*|podman|kubectl|helm|pip\d*|echo|export|p?kill|ssh|nc|telnet|grpcurl|redis-cli|ab|wrk|hey|lsof|rm|mkdir|cat|tail|sleep|for|if|while|[A-Z]\S*)$/;
+  /^(?:curl\S*|wget|http|git|cd|docker\S*|podman|kubectl|helm|pip\d*|echo|export|p?kill|ssh|nc|telnet|grpcurl|redis-cli|ab|wrk|hey|lsof|rm|mkdir|cat|tail|sleep|for|if|while|[A-Z]\S*)$/;
 /** Names of programs, scripts and subcommands that do not start a node. */
 const otherPurpose =
-  /(?:^|[^a-z])(?:(?:py|unit)?tests?|spec|acceptance|e2e|smoke|demo|lint|build|install|pip|venv|setup|proxy|dashboard|jest|vitest|mocha)(?:[^a-z]|$)|(?:client|cli|ctl)(?:[^a-z]|$)|bench/i;
+  /(?:^|[^a-z])(?:(?:py|unit)?tests?|spec|acceptance|e2e|smoke|demo|lint|build|install|pip|venv|setup|proxy|dashboard|jest|vitest|mocha)(?:[^a-z]|$)|bench/i;
+const clientName = /(?:client|cli|ctl)(?:[^a-z]|$)/i;
 const clientVerb = /^(?:get|put|set|del|delete|status)$/i;
 
 /**
@@ -99,7 +100,7 @@ function readDocument(file: SourceFile): readonly StartCommand[] {
       if (!/^[\w.~$/{}-]+$/.test(first) || otherTool.test(first)) return false;
       if (interpreter.test(program.join(' '))) return program.length + settings.length > 1;
       const hasOption = settings.some(({ style }) => style !== 'positional');
-      const isPath = /^(?:\.|~|\$\S+|bin|target|build)\//.test(first);
+      const isPath = /^(?:\.|~|\$\S+|bin|target|build|\/tmp)\//.test(first);
       return (isPath || hasOption) && settings.some(isAboutNode);
     });
 }
@@ -138,8 +139,23 @@ function groupCommands(commands: readonly StartCommand[]): readonly StartGroup[]
       if (last !== undefined && continuesGroup(last, command)) last.push(command);
       else groups.push([command]);
     }
-    return groups;
+    return groups.flatMap(splitLoneExample);
   });
+}
+
+/** A first command without ports is an example of its own if the others join the second one. */
+function splitLoneExample(group: StartGroup): readonly StartGroup[] {
+  const [first, second, third] = group;
+  const listPorts = (command: StartCommand | undefined, isPeer: boolean): readonly number[] =>
+    (command?.settings ?? [])
+      .filter((setting) => isEndpointSetting(setting) && isPeerName(setting.name) === isPeer)
+      .flatMap(({ values }) => parseEndpoint(values.join())?.port ?? []);
+  const joinsSecond = listPorts(third, true).some((port) =>
+    listPorts(second, false).includes(port),
+  );
+  const isLone =
+    joinsSecond && [...listPorts(first, false), ...listPorts(second, true)].length === 0;
+  return isLone ? [group.slice(0, 1), group.slice(1)] : [group];
 }
 
 function startsNode({ program, settings }: StartCommand): boolean {
@@ -148,11 +164,17 @@ function startsNode({ program, settings }: StartCommand): boolean {
   );
   const targets = settings.flatMap(({ name, values }) => (name === '--bin' ? values : []));
   const options = settings.map(({ name }) => name).filter((name) => name === '--test');
+  const words = [...program, ...targets, ...options].map((word) =>
+    word.replace(/^(?:\.\/)?build\//, ''),
+  );
+  // Only a node has a name, a port and peers, even if it starts from a module such as `cli.main`.
+  const isMember =
+    settings.some(({ name }) => isIdName(name)) &&
+    settings.some(({ name }) => isPeerName(name)) &&
+    settings.some((setting) => isEndpointSetting(setting) && !isPeerName(setting.name));
   return (
     program.length > 0 &&
-    ![...program, ...targets, ...options].some((word) =>
-      otherPurpose.test(word.replace(/^(?:\.\/)?build\//, '')),
-    ) &&
+    !words.some((word) => otherPurpose.test(word) || (!isMember && clientName.test(word))) &&
     ![...program, ...positional].some((word) => clientVerb.test(word))
   );
 }
@@ -160,13 +182,24 @@ function startsNode({ program, settings }: StartCommand): boolean {
 function continuesGroup(group: StartGroup, command: StartCommand): boolean {
   const own = listIdentity(command);
   const isAnotherNode = group.every((each) => {
+    // A README may repeat a name by mistake, but two nodes that join others need their own ports.
+    if (joinsAtOtherPort(each, command)) return true;
     const other = listIdentity(each);
     return own.length > 0 && other.length > 0 && !own.some((text) => other.includes(text));
   });
   // The first node may be special. A later one with other options is another example, such as a new member.
   const listNames = (each?: StartCommand): string =>
     (each?.settings ?? []).map(({ name }) => name).join();
-  return isAnotherNode && (group.length < 3 || listNames(group.at(-1)) === listNames(command));
+  const isLikeOthers = group.slice(1).some((each) => listNames(each) === listNames(command));
+  return isAnotherNode && (group.length < 3 || isLikeOthers);
+}
+
+function joinsAtOtherPort(...commands: readonly StartCommand[]): boolean {
+  const describe = (isWanted: (setting: Setting) => boolean): readonly (string | undefined)[] =>
+    commands.map(({ settings }) => settings.find(isWanted)?.values.join());
+  const [seed, otherSeed] = describe(({ name }) => /join/i.test(name));
+  const [port, otherPort] = describe((each) => isEndpointSetting(each) && !isPeerName(each.name));
+  return seed !== undefined && seed === otherSeed && port !== otherPort;
 }
 
 /** Lists the settings that no two nodes of a cluster share. */
