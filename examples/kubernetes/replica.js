@@ -120,7 +120,7 @@ export class Replica {
 
   #becomePrimary() {
     const { log, view } = this.#storage;
-    console.log(`${this.#id} is the primary of view ${view}`);
+    process.stdout.write(`${this.#id} is the primary of view ${view}\n`);
     this.primary = this.#id;
     this.#progress = new Map(
       this.#peers.map((peer) => [peer, { next: log.length, matched: 0, isBusy: false }]),
