@@ -36,6 +36,8 @@ export interface ContainerRun {
 export interface ContainerHistory {
   observePod(pod: Pod, isDeleted: boolean): void;
   observeEvent(event: ClusterEvent): void;
+  /** Ends all runs in a pod whose processes dtest has killed, including those not yet reported. */
+  recordKill(pod: Pod): void;
   /** Lists the runs of the node's own container, oldest first. */
   listRuns(): readonly ContainerRun[];
   /** Exits until now belong to the deployment, during which programs often exit until their peers are up. */
@@ -60,6 +62,7 @@ export function createContainerHistory(
   lifecycle: Pick<Lifecycle, 'spawn' | 'signal'>,
 ): ContainerHistory {
   const runs = new Map<string, ContainerRun>();
+  const killedPods = new Set<string | undefined>();
   let deployedMs = Infinity;
   const listAll = (): ContainerRun[] => [...runs.values()];
   const listRuns = (): ContainerRun[] =>
@@ -78,6 +81,7 @@ export function createContainerHistory(
       }
       run = { pod, container, startedAt, startedMs: performance.now(), log: '' };
       runs.set(id, run);
+      if (killedPods.has(pod.metadata.uid)) endKilledRun(run);
       if (!lifecycle.signal.aborted) followLog(run, seen.isPrevious, lifecycle);
       trimLogs(listAll());
     }
@@ -105,6 +109,10 @@ export function createContainerHistory(
           startedAt < (lastTimestamp ?? ''),
       );
       if (run !== undefined) run.endedBy ??= 'probe';
+    },
+    recordKill({ metadata: { uid } }) {
+      killedPods.add(uid);
+      for (const run of listOfPod(uid)) if (run.endedMs === undefined) endKilledRun(run);
     },
     listRuns,
     endDeployment() {
@@ -146,6 +154,11 @@ export function createContainerHistory(
       return formatLogs(listAll(), nodeContainer);
     },
   };
+}
+
+function endKilledRun(run: ContainerRun): void {
+  run.endedBy ??= 'deletion';
+  run.endedMs = performance.now();
 }
 
 /** A run as a container's status shows it. */
@@ -222,10 +235,9 @@ function formatLogs(runs: readonly ContainerRun[], nodeContainer: string): strin
 /** Whether a container exited by itself after the deployment. */
 function isCrash(run: ContainerRun, deployedMs: number): boolean {
   const { termination, endedBy, endedMs = 0 } = run;
-  if (termination === undefined || endedMs < deployedMs) return false;
-  // It exited before the signal arrived.
-  if (endedBy === 'kill') return termination.exitCode !== killedExitCode;
-  return endedBy === undefined && !wasEndedByProbe(run);
+  if (termination === undefined || endedMs < deployedMs || wasEndedByProbe(run)) return false;
+  // With another exit code, it exited before dtest's signal arrived.
+  return endedBy === undefined || (endedBy === 'kill' && !wasKilled(run));
 }
 
 /** The kubelet drops events when a pod has many, so the exit itself must also count as evidence. */

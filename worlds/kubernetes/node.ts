@@ -120,7 +120,7 @@ async function startNode(options: PodNodeOptions): Promise<void> {
  * deleted, the processes are killed, and the next pod waits at the gate.
  */
 async function killNode(options: PodNodeOptions): Promise<void> {
-  const { state: node, kubectl, lifecycle } = options;
+  const { state: node, history, kubectl, lifecycle } = options;
   lifecycle.signal.throwIfAborted();
   node.isHeld = true;
   const state = node.current;
@@ -148,8 +148,7 @@ async function killNode(options: PodNodeOptions): Promise<void> {
     throw error;
   }
   node.clientPorts?.reset();
-  const last = findLiveRun(options);
-  if (last !== undefined) last.endedMs = performance.now();
+  history.recordKill(state.pod);
 }
 
 async function evictPod(options: PodNodeOptions): Promise<PodRemoval | null> {

@@ -54,7 +54,7 @@ async function waitForNodes(
   const startMs = performance.now();
   const check = async (): Promise<void> => {
     const isSlow = performance.now() - startMs > slowStartMs;
-    onProgress?.(`waiting for ${isSlow ? `the pods: ${describe()}` : 'the pods to start'}`);
+    onProgress?.(`waiting for each pod to ${isSlow ? `${goal}; ${describe()}` : 'start'}`);
     for (const { history } of nodes) {
       const crashLoop = await history.findCrashLoop();
       if (crashLoop !== null) throw new Error(crashLoop);
