@@ -6,7 +6,7 @@ import type { Cluster, Link } from '../../core/cluster.ts';
 import { type Op, type OpEvent, type Outcome, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { Plan } from '../../core/run.ts';
-import type { NodeStatus, System, World } from '../../core/system.ts';
+import type { NodeStatus, System, World, WorldOptions } from '../../core/system.ts';
 import { createSimulation } from '../../worlds/simulator/virtual-time.ts';
 import { executeTest } from '../execute.ts';
 import { evaluateRun } from '../verdict/evaluate.ts';
@@ -30,6 +30,8 @@ export interface Script {
   /** Default: every node serves clients, and none reports a leader. */
   inspect?(node: string, scene: Scene): NodeStatus;
   readonly storesData?: boolean;
+  /** When the world reports that it has lost control, after which links cannot be changed. */
+  readonly controlLostMs?: number;
   readonly system?: Partial<System>;
 }
 
@@ -52,6 +54,7 @@ export async function runScript(
 ) {
   const time = createSimulation();
   const { clock } = time;
+  const { controlLostMs = Infinity } = script;
   const running = new Set(['n1', 'n2', 'n3']);
   let cut: readonly Link[] = [];
   let cutAtMs = 0;
@@ -81,6 +84,7 @@ export async function runScript(
     })),
     network: {
       apply(state) {
+        if (nowMs() >= controlLostMs) return Promise.reject(new Error('no connection'));
         if (cut.length > 0 && state.cut.length === 0) counts.heals++;
         cut = state.cut;
         cutAtMs = nowMs();
@@ -119,7 +123,12 @@ export async function runScript(
   const parts = { workload, system };
   const choices = { ...defaultRunOptions, seed: 1, concurrency: 3, ...options };
   const plan = changePlan(createPlan(parts, 'local', choices as typeof defaultRunOptions));
-  const world = { name: 'local', start: () => Promise.resolve(cluster) } as unknown as World;
+  const start = ({ onControlLost }: WorldOptions): Promise<Cluster> => {
+    if (controlLostMs < Infinity)
+      clock.after(controlLostMs, () => onControlLost?.('the watch ended'));
+    return Promise.resolve(cluster);
+  };
+  const world = { name: 'local', start } as unknown as World;
   const test = createTest({ plan, parts, world, keep: false }, { runId: 'script', workDir: '' });
   const sink = { append: () => undefined, flush: () => Promise.resolve() };
   const execution = await time.run(() => executeTest({ ...test, clock }, sink, {}));

@@ -1,6 +1,7 @@
 /* Renders, checks and applies the manifest of a run, in one or two versions. */
 import { isDeepStrictEqual } from 'node:util';
 import type { KubernetesDeployment } from '../../core/kubernetes.ts';
+import { messageOf } from '../../core/message-of.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { WorldOptions } from '../../core/system.ts';
 import { createSerializer } from '../links/serializer.ts';
@@ -12,7 +13,7 @@ import {
   createRelayPod,
   instrumentStatefulSet,
 } from './instrument.ts';
-import { type Kubectl, KubectlError } from './kubectl.ts';
+import type { Kubectl } from './kubectl.ts';
 import { type Manifest, readManifest, replaceImage } from './manifest.ts';
 import { type KubernetesObject, formatObject } from './objects.ts';
 
@@ -140,7 +141,6 @@ async function applyObjects(
   try {
     await kubectl.run(['apply', '--filename=-', ...flags], { input });
   } catch (error) {
-    if (!(error instanceof KubectlError)) throw error;
-    throw new Error(`the cluster refused the manifest: ${error.detail}`, { cause: error });
+    throw new Error(`the manifest could not be applied: ${messageOf(error)}`, { cause: error });
   }
 }
