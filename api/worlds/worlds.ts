@@ -67,6 +67,8 @@ export async function chooseWorld(
   if (name !== 'auto') {
     const world = await loadWorld(name, options);
     const reason = await world.unavailable();
+    if (reason !== null && name === 'kubernetes')
+      throw new UsageError(`--world kubernetes: ${reason}`);
     if (reason !== null) throw new Error(`the ${name} world does not work here: ${reason}`);
     const context = world.flags?.context;
     return { world, why: context === undefined ? 'requested' : `context ${context}` };
