@@ -23,7 +23,7 @@ function createSystem(): Promise<System> {
       manifest: [join(import.meta.dirname, 'testing/witness.yaml')],
       nodes: 'statefulset/witness',
     },
-    client: http({ read: 'GET /{key}' }),
+    client: http({ read: 'GET /redirect/{key}' }),
   });
 }
 
@@ -91,7 +91,7 @@ describe('a cluster in Kubernetes', () => {
       timeoutMs: 60_000,
       clock: realClock,
     });
-    const outcome = await client.invoke({ op: 'read', key: 'redirect', value: null });
+    const outcome = await client.invoke({ op: 'read', key: 'color', value: null });
     expect(outcome).toMatchObject({ phase: 'ok', value: 'witness-0' });
   });
 

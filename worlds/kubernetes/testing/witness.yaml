@@ -16,8 +16,11 @@ data:
     require('node:http').createServer(async ({ url }, response) => {
       if (url === '/exit') process.exit(7);
       if (url === '/ping') return response.end();
-      if (url === '/redirect') return response.writeHead(307, { location: 'http://witness-0.witness:7000/name' }).end();
-      if (url === '/name') return response.end(JSON.stringify(name));
+      if (url.startsWith('/redirect/')) {
+        const location = `http://witness-0.witness:7000${url.replace('redirect', 'name')}`;
+        return response.writeHead(307, { location }).end();
+      }
+      if (url.startsWith('/name')) return response.end(JSON.stringify(name));
       const hasRunHook = existsSync('/data/hook');
       response.end(JSON.stringify({ version: process.env.VERSION, hasRunHook, reachedAtStart: await reachedAtStart }));
     }).listen(7000, () => console.log(`${name} started`));
