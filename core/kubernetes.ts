@@ -58,3 +58,6 @@ export interface PodRemoval {
 export function hasPodControl(node: Node): node is Node & PodControl {
   return 'evictPod' in node;
 }
+
+/** This machine cannot connect to pods directly, so no round of a benchmark can be measured. */
+export class UnreachablePodsError extends Error {}

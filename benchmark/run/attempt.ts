@@ -1,4 +1,5 @@
 import type { BenchCell, BenchRound } from '../../core/bench.ts';
+import { UnreachablePodsError } from '../../core/kubernetes.ts';
 import { type PlannedRound } from '../analysis/cells.ts';
 import { computeRoundMs } from '../analysis/warm-up.ts';
 import { messageOf } from '../../api/failure.ts';
@@ -34,7 +35,8 @@ export async function attemptRound(
     await saveBenchState(context, state);
     return measured;
   } catch (error) {
-    if (error instanceof BenchInterruptedError) throw error;
+    if (error instanceof BenchInterruptedError || error instanceof UnreachablePodsError)
+      throw error;
     const { cell, round } = planned;
     const why = messageOf(error);
     state.failures.push({ cell: cell.id, round, startedAt, why });

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { Address } from '../../core/cluster.ts';
+import { UnreachablePodsError } from '../../core/kubernetes.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { Shell } from '../links/shell.ts';
 
@@ -19,13 +20,12 @@ export async function assertReachable(address: Address, sidecar: Shell): Promise
     if ((await sidecar.run(`ss -Htn '${filter}'`)).trim() === '') {
       throw new Error('the pod did not see the connection');
     }
-  } catch (cause) {
-    const isLate = cause instanceof Error && cause.name === 'AbortError';
-    const why = isLate ? `no response within ${connectTimeoutMs / 1000} s` : messageOf(cause);
-    throw new Error(
+  } catch (error) {
+    const isLate = error instanceof Error && error.name === 'AbortError';
+    const why = isLate ? `no response within ${connectTimeoutMs / 1000} s` : messageOf(error);
+    throw new UnreachablePodsError(
       `expected this machine to reach the pod at ${address.host}:${address.port} (${why}). ` +
         'A benchmark through the API server would measure that tunnel; run dtest bench in a pod or on a machine of the cluster',
-      { cause },
     );
   } finally {
     socket.destroy();
