@@ -1,5 +1,7 @@
+import { pushAll } from '../../core/arrays.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
+import { Batches } from './batches.ts';
 import { isObject } from './json.ts';
 import { operationsWithInput, definiteRefusals } from './mapping/conventions.ts';
 
@@ -29,25 +31,38 @@ function findOperationsWithoutInput(beginning: readonly HistoryEvent[]): Readonl
 }
 
 /**
- * Yields the events with two corrections: an input that only the completion has is copied to its
+ * Returns the events with two corrections: an input that only the completion has is copied to its
  * invocation, and an `ok` completion with the result `false` becomes `fail` or `info`.
  */
-export function* interpretCompletions(
-  events: Iterable<HistoryEvent>,
+export function interpretCompletions(
+  events: Batches<HistoryEvent>,
   beginning: readonly HistoryEvent[],
-  { onNote, onDoubt }: CompletionOptions = {},
-): Generator<HistoryEvent> {
+  options: CompletionOptions,
+): Batches<HistoryEvent> {
+  return new Batches(interpretBatches(events, beginning, options));
+}
+
+function* interpretBatches(
+  events: Batches<HistoryEvent>,
+  beginning: readonly HistoryEvent[],
+  { onNote, onDoubt }: CompletionOptions,
+): Generator<readonly HistoryEvent[]> {
   const waiting = createInputBuffer(findOperationsWithoutInput(beginning));
   /** Processes whose open invocation has the input `false`, which the completion may repeat. */
   const hasFalseInput = new Set<number>();
   let refused = 0;
-  for (const event of events) {
-    const interpreted = isFaultEvent(event) ? event : interpretRefusal(event, hasFalseInput);
-    if (interpreted !== event) refused++;
-    if (waiting.concerns(interpreted)) yield* waiting.take(interpreted);
-    else yield interpreted;
-  }
-  yield* waiting.rest();
+  const interpretBatch = (batch: readonly HistoryEvent[]): readonly HistoryEvent[] => {
+    const ready: HistoryEvent[] = [];
+    for (const event of batch) {
+      const interpreted = isFaultEvent(event) ? event : interpretRefusal(event, hasFalseInput);
+      if (interpreted !== event) refused++;
+      if (waiting.concerns(interpreted)) pushAll(ready, waiting.take(interpreted));
+      else ready.push(interpreted);
+    }
+    return ready;
+  };
+  for (const batch of events.arrays()) yield interpretBatch(batch);
+  yield waiting.rest();
   if (refused > 0) onNote?.(describeRefusals(refused));
   const { filled, missing } = waiting.counts();
   if (filled === 0) return;
@@ -87,7 +102,7 @@ interface InputBuffer {
   concerns(event: HistoryEvent): boolean;
   /** Adds an event, and returns the events that no longer have to wait, in order. */
   take(event: HistoryEvent): Iterable<HistoryEvent>;
-  rest(): Iterable<HistoryEvent>;
+  rest(): readonly HistoryEvent[];
   /** The numbers of invocations that did and did not get an input from their completion. */
   counts(): { readonly filled: number; readonly missing: number };
 }

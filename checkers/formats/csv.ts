@@ -2,12 +2,13 @@ import type { parse as Parse } from 'csv-parse/sync';
 import type { Json } from '../../core/json.ts';
 import { AmbiguousPoints } from './ambiguous-points.ts';
 import { BadInput, type SourceLocation } from './bad-input.ts';
+import { Batches } from './batches.ts';
 import type { HistoryFormat, ReadOptions } from './format.ts';
 import { convertRecords } from './history-events.ts';
 import { parseJson } from './json.ts';
 import { type Line, splitLines, maxLineLength, createLineTooLongError } from './lines.ts';
 import { conventionalNames, normalizeName } from './mapping/conventions.ts';
-import { type HistoryRecord, peekItems } from './record.ts';
+import type { HistoryRecord } from './record.ts';
 
 let parse: typeof Parse | undefined;
 
@@ -46,7 +47,8 @@ interface Header {
 
 function* readTable(chunks: Iterable<string>, options: ReadOptions): Generator<HistoryRecord> {
   const { file } = options;
-  const { beginning, all } = peekItems(joinRows(splitLines(chunks, file), file), maxLeadingRows);
+  const all = Batches.from(joinRows(splitLines(chunks, file), file));
+  const beginning = all.peek(maxLeadingRows);
   if (beginning.length === 0) return;
   const { delimiter, names, row: header } = findHeader(beginning, file);
   const titles = beginning.filter((row) => row.number < header.number && !isSeparatorHint(row));

@@ -1,14 +1,10 @@
 // A fast path for JSON lines. Most lines of a history have the same few fields in the same order, and
-// small values. A regular expression validates such a line, and a compiled object literal builds its
-// object. Together they take about half the time of `JSON.parse`.
+// small values. A function that is compiled for these fields takes a third of the time of `JSON.parse`.
 import type { JsonObject } from '../../core/json.ts';
-import { FlatValueReader, flatValuePattern } from './flat-values.ts';
+import { FlatValueReader, packWord, wordBytes } from './flat-values.ts';
 
-/** Recognizes and builds the lines that have one sequence of field names. */
-interface Template {
-  readonly pattern: RegExp;
-  readonly build: (values: FlatValueReader) => JsonObject;
-}
+/** Reads an object up to its closing brace. Returns undefined if it has other fields or is not flat. */
+type Template = (reader: FlatValueReader) => JsonObject | undefined;
 
 /** Only one in this many unmatched lines is compiled, so small files and rare fields cost nothing. */
 const linesPerTemplate = 1_000;
@@ -16,6 +12,7 @@ const linesPerTemplate = 1_000;
 const maxTemplates = 8;
 /** `JSON.parse` is faster on long strings and arrays. */
 const maxLineLength = 300;
+const closeBrace = 0x7d;
 
 /** Only such names are compiled, so a file cannot inject code or set `__proto__`. */
 const plainName = /^[a-z][\w-]*$/i;
@@ -23,16 +20,17 @@ const plainName = /^[a-z][\w-]*$/i;
 /** Parses flat objects whose fields it has seen before. Any result equals that of `JSON.parse`. */
 export class FlatJsonParser {
   private readonly templates: Template[] = [];
-  private readonly values = new FlatValueReader();
+  private readonly sources = new Set<string>();
+  private readonly reader = new FlatValueReader();
   private misses = 0;
 
   /** Parses the line from `start` to `end` of a chunk. Returns undefined if it matches no template. */
   parse(chunk: string, start: number, end: number): JsonObject | undefined {
-    if (end - start > maxLineLength) return undefined;
-    for (const { pattern, build } of this.templates) {
-      pattern.lastIndex = start;
-      if (!pattern.test(chunk) || pattern.lastIndex !== end) continue;
-      return this.values.seek(chunk, start) ? build(this.values) : undefined;
+    if (end - start > maxLineLength || chunk.charCodeAt(end - 1) !== closeBrace) return undefined;
+    for (const template of this.templates) {
+      if (!this.reader.seek(chunk, start)) return undefined;
+      const object = template(this.reader);
+      if (object !== undefined && this.reader.position === end - 1) return object;
     }
     return undefined;
   }
@@ -41,29 +39,43 @@ export class FlatJsonParser {
   learn(line: string, object: JsonObject): void {
     if (++this.misses % linesPerTemplate !== 0) return;
     if (this.templates.length === maxTemplates || line.length > maxLineLength) return;
-    const template = compileTemplate(line, Object.keys(object));
-    if (template === undefined) return;
-    const { source } = template.pattern;
-    if (this.templates.every(({ pattern }) => pattern.source !== source)) {
-      this.templates.push(template);
-    }
+    const names = Object.keys(object);
+    if (!names.every((name) => plainName.test(name))) return;
+    // Python and others put a space after each comma and colon.
+    const source = writeTemplate(names, /^\{"[^"]*": /.test(line) ? ' ' : '');
+    const template = this.sources.has(source) ? undefined : compileTemplate(source);
+    if (template === undefined || !this.reader.seek(line, 0)) return;
+    if (template(this.reader) === undefined || this.reader.position !== line.length - 1) return;
+    this.sources.add(source);
+    this.templates.push(template);
   }
 }
 
-/** Returns undefined unless the line is flat and has plain names. */
-function compileTemplate(line: string, names: readonly string[]): Template | undefined {
-  if (!names.every((name) => plainName.test(name))) return undefined;
-  // Python and others put a space after each comma and colon.
-  const gap = /^\{"[^"]*": /.test(line) ? ' ' : '';
-  const prefixes = names.map((name, index) => `${index === 0 ? '{' : `,${gap}`}"${name}":${gap}`);
-  const fields = prefixes.map((prefix) => prefix.replace('{', '\\{') + flatValuePattern);
-  const pattern = new RegExp(`${fields.join('')}\\}`, 'y');
-  if (pattern.exec(line)?.[0] !== line) return undefined;
-  const properties = prefixes.map((prefix) => `${prefix}values.readAfter(${prefix.length})`);
+/** Writes the body of a `Template`. For each field, it compares the text before the value and reads the value. */
+function writeTemplate(names: readonly string[], gap: string): string {
+  const statements = names.map((name, index) => {
+    const prefix = `${index === 0 ? '{' : `,${gap}`}"${name}":${gap}`;
+    return `if (!(${writeComparison(prefix)})) return;
+      const value${index} = reader.readAfter(${prefix.length});
+      if (value${index} === undefined) return;`;
+  });
+  const properties = names.map((name, index) => `"${name}": value${index}`);
+  return `${statements.join('\n')} return { ${properties.join(', ')} };`;
+}
+
+/** The last word may overlap the one before it. A prefix is never shorter than a word. */
+function writeComparison(prefix: string): string {
+  const comparisons = Array.from({ length: Math.ceil(prefix.length / wordBytes) }, (_, index) => {
+    const offset = Math.min(index * wordBytes, prefix.length - wordBytes);
+    return `reader.hasWord(${offset}, ${packWord(prefix, offset)})`;
+  });
+  return comparisons.join(' && ');
+}
+
+function compileTemplate(source: string): Template | undefined {
   try {
-    // eslint-disable-next-line @typescript-eslint/no-implied-eval -- the code contains only plain names
-    const build = new Function('values', `return ${properties.join('')}};`);
-    return { pattern, build: build as Template['build'] };
+    // eslint-disable-next-line @typescript-eslint/no-implied-eval -- the code contains only plain names and numbers
+    return new Function('reader', source) as Template;
   } catch (error) {
     // Node.js was started with --disallow-code-generation-from-strings.
     if (error instanceof EvalError) return undefined;

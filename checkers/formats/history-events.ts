@@ -1,4 +1,5 @@
 import type { HistoryEvent } from '../../core/event.ts';
+import { Batches } from './batches.ts';
 import { type EventReader, createEventReader } from './event-records.ts';
 import type { ReadOptions } from './format.ts';
 import { type LooseItem, isNemesisLine } from './loose-event.ts';
@@ -7,7 +8,7 @@ import { sortByTime } from './order/by-time.ts';
 import type { OrderWatch } from './order/order-watch.ts';
 import { pairEvents } from './paired-events.ts';
 import { Reading } from './reading.ts';
-import { type HistoryRecord, sampleRecords, lazily, peekItems } from './record.ts';
+import { type HistoryRecord, sampleRecords, lazily } from './record.ts';
 import { readWholeOperations } from './whole-operations.ts';
 
 /**
@@ -19,15 +20,15 @@ export function convertRecords(
   options: ReadOptions,
 ): Iterable<HistoryEvent> {
   return lazily(() => {
-    const { beginning, all } = peekItems(records, sampleRecords);
-    const reading = new Reading(beginning, options);
+    const all = Batches.from(records);
+    const reading = new Reading(all.peek(sampleRecords), options);
     const finish = (): void => reading.finish();
     const pairOrdered = (items: Iterable<LooseItem>, note: string | null = null) => {
       const end = (): readonly string[] => (note === null ? [] : [note]);
       return pairEvents({ items, read: (item) => item, end, finish, isWatched: false }, options);
     };
     if (reading.layout.shape === 'operations')
-      return pairOrdered(readWholeOperations(all, reading));
+      return pairOrdered(new Batches(readWholeOperations(all, reading)));
     const readEvent = createEventReader(reading);
     const { order = 'file', watch } = options;
     if (order === 'time') return pairOrdered(sortByTime(readAll(all, readEvent)));

@@ -1,12 +1,13 @@
 import type { Json } from '../../core/json.ts';
 import { BadInput, type SourceLocation } from './bad-input.ts';
+import { Batches, batchSize } from './batches.ts';
 import type { ReadOptions } from './format.ts';
 import { FlatJsonParser } from './flat-json.ts';
 import { splitForms } from './forms.ts';
 import { isObject, parseJson } from './json.ts';
 import { LineSplitter } from './lines.ts';
 import { quote } from './mapping/findings.ts';
-import { type HistoryRecord, lazily, prepend } from './record.ts';
+import { type HistoryRecord, lazily } from './record.ts';
 
 /**
  * Reads JSON objects: one per line (the fastest), in one array, or concatenated over several lines,
@@ -23,22 +24,31 @@ export function readJsonRecords(
       beginning += next.value;
       if (beginning.trimStart().includes('\n') || beginning.length > maxPrefixLength) break;
     }
-    const all = prepend([beginning], rest);
-    return unwrap(
-      hasObjectsOnLines(beginning) ? fromLines(all, options) : fromForms(all, options),
-      options,
-    );
+    const all = prepend(beginning, rest);
+    const records = hasObjectsOnLines(beginning)
+      ? new Batches(fromLines(all, options))
+      : Batches.from(fromForms(all, options));
+    return unwrap(records, options);
   });
+}
+
+function* prepend(first: string, rest: Iterator<string>): Generator<string> {
+  try {
+    yield first;
+    yield* { [Symbol.iterator]: () => rest };
+  } finally {
+    rest.return?.();
+  }
 }
 
 /** Names of fields that contain the history when a file wraps it in an object with metadata. */
 const wrappers = ['history', 'ops', 'operations', 'events', 'entries', 'records'];
 
-function unwrap(records: Iterator<HistoryRecord>, options: ReadOptions): Iterable<HistoryRecord> {
-  const first = records.next();
-  return first.done === true
-    ? []
-    : prepend(findWrappedHistory(first.value, options) ?? [first.value], records);
+function unwrap(records: Batches<HistoryRecord>, options: ReadOptions): Batches<HistoryRecord> {
+  const [first] = records.peek(1);
+  const wrapped = first === undefined ? null : findWrappedHistory(first, options);
+  if (wrapped !== null) records.replaceNext(wrapped);
+  return records;
 }
 
 function findWrappedHistory(
@@ -69,23 +79,29 @@ function hasObjectsOnLines(beginning: string): boolean {
 function* fromLines(
   chunks: Iterable<string>,
   { file, onNote }: ReadOptions,
-): Generator<HistoryRecord> {
+): Generator<readonly HistoryRecord[]> {
   const lines = new LineSplitter(file);
   const flat = new FlatJsonParser();
-  for (const chunk of chunks) {
-    lines.push(chunk);
+  const readBatch = (chunk: string): readonly HistoryRecord[] => {
+    const records: HistoryRecord[] = [];
     for (let text = lines.next(); text !== null; text = lines.next()) {
       const { start, number: line } = lines;
       const where = { file, line };
       const fields = start < 0 ? undefined : flat.parse(chunk, start, start + text.length);
       if (fields !== undefined) {
-        yield { fields, where, text };
+        records.push({ fields, where, text });
       } else if (!isBlank(text)) {
         const record = toRecord(parseJson(text, where), where, text);
         flat.learn(text, record.fields);
-        yield record;
+        records.push(record);
       }
+      if (records.length === batchSize) break;
     }
+    return records;
+  };
+  for (const chunk of chunks) {
+    lines.push(chunk);
+    for (let batch = readBatch(chunk); batch.length > 0; batch = readBatch(chunk)) yield batch;
   }
   const text = lines.end();
   if (isBlank(text)) return;
@@ -93,7 +109,7 @@ function* fromLines(
   const fields = parseJson(text, where);
   if (fields === undefined)
     onNote?.(`${file}:${where.line}: the last line is truncated and was skipped`);
-  else yield toRecord(fields, where, text);
+  else yield [toRecord(fields, where, text)];
 }
 
 function isBlank(line: string): boolean {

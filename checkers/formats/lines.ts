@@ -53,6 +53,7 @@ export class LineSplitter {
     const end = chunk.indexOf('\n', position);
     if (end < 0) {
       this.rest = this.limit(this.rest + chunk.slice(position));
+      this.position = chunk.length;
       return null;
     }
     const text = this.limit(withoutReturn(this.rest + chunk.slice(position, end)));

@@ -1,8 +1,9 @@
 import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
+import { Batches } from './batches.ts';
 import { type CompletionOptions, interpretCompletions } from './completions.ts';
 import type { ReadOptions } from './format.ts';
 import { type EventTransform, type Keyed, findKeyedConflict, createKeySplitter } from './keyed.ts';
-import { lazily, peekItems } from './record.ts';
+import { lazily } from './record.ts';
 import { createTransactionRenamer } from './transactions.ts';
 
 export interface NormalizeOptions extends CompletionOptions {
@@ -23,7 +24,8 @@ export function normalizeEvents(
   options: NormalizeOptions,
 ): Iterable<HistoryEvent> {
   return lazily(() => {
-    const { beginning, all } = peekItems(events, sampleSize);
+    const all = Batches.from(events);
+    const beginning = all.peek(sampleSize);
     const { keyed, onNote } = options;
     const split = createKeySplitter(beginning, keyed);
     if (keyed === 'auto' && split !== null) {
@@ -41,16 +43,23 @@ export function normalizeEvents(
     // A splitter is stateful, so each pass over the events needs its own.
     const sampleChange = split === null ? change : (createKeySplitter(beginning, keyed) ?? change);
     return interpretCompletions(
-      transformEvents(all, change),
-      [...transformEvents(beginning, sampleChange)],
+      new Batches(transformBatches(all, change)),
+      transformEvents(beginning, sampleChange),
       options,
     );
   });
 }
 
-function* transformEvents(
-  events: Iterable<HistoryEvent>,
+function* transformBatches(
+  events: Batches<HistoryEvent>,
   change: EventTransform,
-): Generator<HistoryEvent> {
-  for (const event of events) yield isFaultEvent(event) ? event : change(event);
+): Generator<readonly HistoryEvent[]> {
+  for (const batch of events.arrays()) yield transformEvents(batch, change);
+}
+
+function transformEvents(
+  events: readonly HistoryEvent[],
+  change: EventTransform,
+): readonly HistoryEvent[] {
+  return events.map((event) => (isFaultEvent(event) ? event : change(event)));
 }

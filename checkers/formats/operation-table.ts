@@ -27,9 +27,6 @@ export interface WholeOperation extends SharedFields {
   readonly line: number;
 }
 
-/** The numbers that are stored for each operation, by their offset. */
-const offsets = { startNs: 0, endNs: 1, line: 2, shared: 3 } as const;
-const numbersPerRow = 4;
 /** Key, input and output. */
 const valuesPerRow = 3;
 const rowsPerBlock = 4096;
@@ -38,54 +35,63 @@ const rowsPerBlock = 4096;
 const maxSharedPerClient = 32;
 
 interface Block {
-  readonly numbers: Float64Array;
+  readonly lines: Uint32Array;
+  /** Indexes of shared fields. */
+  readonly entries: Uint32Array;
   readonly values: (Json | undefined)[];
   released: number;
 }
 
 /**
  * Holds all operations of a file until they are sorted, in a third of the memory that objects would need.
- * It grows in blocks, so nothing is copied.
+ * It grows in blocks, so only the times are copied.
  */
 export class OperationTable implements Intervals {
   length = 0;
+  private starts: Float64Array = new Float64Array(rowsPerBlock);
+  private ends: Float64Array = new Float64Array(rowsPerBlock);
   private readonly blocks: (Block | undefined)[] = [];
   private readonly shared: SharedEntry[] = [];
   private readonly sharedByClient = new Map<Client, number[]>();
 
+  get startsNs(): Float64Array {
+    return this.starts.subarray(0, this.length);
+  }
+
+  get endsNs(): Float64Array {
+    return this.ends.subarray(0, this.length);
+  }
+
   add(operation: WholeOperation): void {
-    const row = this.length % rowsPerBlock;
-    if (row === 0) {
-      this.blocks.push({
-        numbers: new Float64Array(rowsPerBlock * numbersPerRow),
-        values: new Array<Json | undefined>(rowsPerBlock * valuesPerRow),
-        released: 0,
-      });
-    }
-    const { numbers, values } = this.findBlock(this.length++);
-    numbers[row * numbersPerRow + offsets.startNs] = operation.startNs;
-    numbers[row * numbersPerRow + offsets.endNs] = operation.endNs;
-    numbers[row * numbersPerRow + offsets.line] = operation.line;
-    numbers[row * numbersPerRow + offsets.shared] = this.share(operation);
+    const index = this.length++;
+    const row = index % rowsPerBlock;
+    if (row === 0) this.addBlock();
+    const { lines, entries, values } = this.findBlock(index);
+    this.starts[index] = operation.startNs;
+    this.ends[index] = operation.endNs;
+    lines[row] = operation.line;
+    entries[row] = this.share(operation);
     values[row * valuesPerRow] = operation.key;
     values[row * valuesPerRow + 1] = operation.input;
     values[row * valuesPerRow + 2] = operation.output;
   }
 
   get(index: number): WholeOperation {
-    const { process, op, phase, error, node } = this.getShared(index);
+    const row = index % rowsPerBlock;
+    const { lines, entries, values } = this.findBlock(index);
+    const { process, op, phase, error, node } = this.shared[entries[row] as number] as SharedEntry;
     return {
+      startNs: this.starts[index] as number,
+      endNs: this.ends[index] as number,
       process,
       op,
+      key: values[row * valuesPerRow] as Key | undefined,
+      input: values[row * valuesPerRow + 1] as Json,
+      output: values[row * valuesPerRow + 2] as Json,
       phase,
       error,
       node,
-      key: this.getKey(index),
-      input: this.getValue(index, 1) as Json,
-      output: this.getValue(index, 2) as Json,
-      startNs: this.getStartNs(index),
-      endNs: this.getEndNs(index),
-      line: this.getNumber(index, offsets.line),
+      line: lines[row] as number,
     };
   }
 
@@ -96,31 +102,24 @@ export class OperationTable implements Intervals {
   }
 
   getClient(index: number): Client {
-    return this.getShared(index).client;
+    const entry = this.findBlock(index).entries[index % rowsPerBlock] as number;
+    return (this.shared[entry] as SharedEntry).client;
   }
 
   getKey(index: number): Key | undefined {
-    return this.getValue(index, 0) as Key | undefined;
+    return this.findBlock(index).values[(index % rowsPerBlock) * valuesPerRow] as Key | undefined;
   }
 
-  getStartNs(index: number): number {
-    return this.getNumber(index, offsets.startNs);
-  }
-
-  getEndNs(index: number): number {
-    return this.getNumber(index, offsets.endNs);
-  }
-
-  private getShared(index: number): SharedEntry {
-    return this.shared[this.getNumber(index, offsets.shared)] as SharedEntry;
-  }
-
-  private getNumber(index: number, offset: number): number {
-    return this.findBlock(index).numbers[(index % rowsPerBlock) * numbersPerRow + offset] as number;
-  }
-
-  private getValue(index: number, offset: number): Json | undefined {
-    return this.findBlock(index).values[(index % rowsPerBlock) * valuesPerRow + offset];
+  private addBlock(): void {
+    this.blocks.push({
+      lines: new Uint32Array(rowsPerBlock),
+      entries: new Uint32Array(rowsPerBlock),
+      values: new Array<Json | undefined>(rowsPerBlock * valuesPerRow),
+      released: 0,
+    });
+    if (this.length <= this.starts.length) return;
+    this.starts = enlarge(this.starts);
+    this.ends = enlarge(this.ends);
   }
 
   private findBlock(index: number): Block {
@@ -140,4 +139,11 @@ export class OperationTable implements Intervals {
     if (candidates.length < maxSharedPerClient) candidates.push(this.shared.length);
     return this.shared.push({ client, process, op, phase, error, node }) - 1;
   }
+}
+
+/** The unused part costs no memory until it is written, so a large factor is cheap. */
+function enlarge(numbers: Float64Array): Float64Array {
+  const larger = new Float64Array(4 * numbers.length);
+  larger.set(numbers);
+  return larger;
 }

@@ -1,6 +1,7 @@
 import type { HistoryEvent } from '../../core/event.ts';
 import { createAssembler } from './assemble.ts';
 import { BadInput } from './bad-input.ts';
+import { Batches } from './batches.ts';
 import type { ReadOptions } from './format.ts';
 import { createFaultReader } from './jepsen-nemesis.ts';
 import { type LooseItem, isNemesisLine } from './loose-event.ts';
@@ -29,35 +30,47 @@ export interface Source<Item> {
  * and turning nemesis records into fault events. Throws `BadInput` if a completion cannot be
  * matched.
  */
-export function* pairEvents<Item>(
+export function pairEvents<Item>(
   source: Source<Item>,
   options: ReadOptions,
-): Generator<HistoryEvent> {
+): Batches<HistoryEvent> {
+  return new Batches(pairBatches(source, options));
+}
+
+function* pairBatches<Item>(
+  source: Source<Item>,
+  options: ReadOptions,
+): Generator<readonly HistoryEvent[]> {
   const names = createOpNames(options);
   const assembler = createAssembler(names);
   const pairing = createPairing();
   const readFault = createFaultReader();
   let skippedLines = 0;
-  let refusal: BadInput | null = null;
-  try {
-    for (const each of source.items) {
+  let refusal = null as BadInput | null;
+  const pairBatch = (items: readonly Item[]): readonly HistoryEvent[] => {
+    const events: HistoryEvent[] = [];
+    for (const each of items) {
       const item = source.read(each);
       if (item === null || refusal !== null) continue;
       if (isNemesisLine(item)) {
         const fault = readFault(item);
         if (fault === null) skippedLines++;
-        else yield assembler.fault(fault);
+        else events.push(assembler.fault(fault));
         continue;
       }
       const unanswered = pairing.unansweredBefore(item);
-      if (unanswered !== null) yield assembler.unanswered(unanswered, item.timeNs);
+      if (unanswered !== null) events.push(assembler.unanswered(unanswered, item.timeNs));
       const invocation = pairing.findInvocation(item);
       if (invocation instanceof BadInput) {
         if (!source.isWatched) throw invocation;
         refusal = invocation;
       } else if (invocation === null) skippedLines++;
-      else yield assembler.event(item, invocation);
+      else events.push(assembler.event(item, invocation));
     }
+    return events;
+  };
+  try {
+    for (const items of Batches.from(source.items).arrays()) yield pairBatch(items);
   } finally {
     source.finish();
     const guesses = names.guesses();

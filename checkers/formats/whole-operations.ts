@@ -1,4 +1,5 @@
 import type { Json } from '../../core/json.ts';
+import { type Batches, batchSize } from './batches.ts';
 import { type Lane, createLanes } from './lanes.ts';
 import type { LooseEvent } from './loose-event.ts';
 import { quote, suggestMap } from './mapping/findings.ts';
@@ -13,30 +14,21 @@ const minSpanNs = 1_000;
 
 /** Reads records that have a start and an end, as Porcupine's operations do, and yields their events in order. */
 export function* readWholeOperations(
-  records: Iterable<HistoryRecord>,
+  records: Batches<HistoryRecord>,
   reading: Reading,
-): Generator<LooseEvent> {
+): Generator<readonly LooseEvent[]> {
+  const file = records.peek(1)[0]?.where.file ?? '';
   const operations = new OperationTable();
-  let file = '';
-  let minNs = Infinity;
-  let maxNs = -Infinity;
-  for (const record of records) {
-    const operation = readOperation(record, reading);
-    if (operation === null) continue;
-    operations.add(operation);
-    file = record.where.file;
-    minNs = Math.min(minNs, operation.startNs);
-    maxNs = Math.max(maxNs, operation.startNs);
-  }
-  const isTimed = maxNs - minNs >= minSpanNs;
-  const acquireLane = createLanes();
+  for (const batch of records.arrays()) addOperations(operations, batch, reading);
   const { notes } = reading.decoder.findings;
-  const onTie = (isExact: boolean): void => {
+  const order = orderIntervals(operations, (isExact) => {
     notes.add(exactTies);
     if (!isExact) notes.add(looseTies);
-  };
+  });
+  const isTimed = measureSpan(operations.startsNs) >= minSpanNs;
+  const acquireLane = createLanes();
   const lanes = new Array<Lane | undefined>(operations.length);
-  for (const index of orderIntervals(operations, onTie)) {
+  const createNextEvent = (index: number): LooseEvent => {
     const operation = operations.get(index);
     const isStart = lanes[index] === undefined;
     const lane = (lanes[index] ??= acquireLane(operation.process));
@@ -44,8 +36,37 @@ export function* readWholeOperations(
     if (!isStart || operation.endNs === Infinity) operations.release(index);
     const where = { file, line: operation.line };
     const process = reading.numberProcess(lane.process, isStart, { where });
-    yield createEvent(operation, { process, isStart, isTimed, where });
+    return createEvent(operation, { process, isStart, isTimed, where });
+  };
+  const createBatch = (from: number): readonly LooseEvent[] => {
+    const events: LooseEvent[] = [];
+    const to = Math.min(from + batchSize, order.length);
+    for (let place = from; place < to; place++)
+      events.push(createNextEvent(order[place] as number));
+    return events;
+  };
+  for (let from = 0; from < order.length; from += batchSize) yield createBatch(from);
+}
+
+function addOperations(
+  operations: OperationTable,
+  records: readonly HistoryRecord[],
+  reading: Reading,
+): void {
+  for (const record of records) {
+    const operation = readOperation(record, reading);
+    if (operation !== null) operations.add(operation);
   }
+}
+
+function measureSpan(times: Float64Array): number {
+  let min = Infinity;
+  let max = -Infinity;
+  for (let index = 0; index < times.length; index++) {
+    min = Math.min(min, times[index] as number);
+    max = Math.max(max, times[index] as number);
+  }
+  return max - min;
 }
 
 const exactTies =

@@ -1,14 +1,15 @@
+import { sortIndexes } from './sort-indexes.ts';
+
 /** Undefined if the file does not name clients. */
 export type Client = string | number | boolean | undefined;
 
 /** The times during which operations were open. Operations are numbered in the order of the file. */
 export interface Intervals {
-  readonly length: number;
+  readonly startsNs: Float64Array;
+  /** Infinity if the operation never returned. */
+  readonly endsNs: Float64Array;
   getClient(operation: number): Client;
   getKey(operation: number): string | number | undefined;
-  getStartNs(operation: number): number;
-  /** Infinity if the operation never returned. */
-  getEndNs(operation: number): number;
 }
 
 /**
@@ -26,43 +27,51 @@ export function orderIntervals(
   intervals: Intervals,
   onTie: (isExact: boolean) => void,
 ): Int32Array {
-  const getStart = (operation: number | undefined): number =>
-    operation === undefined ? Infinity : intervals.getStartNs(operation);
-  const getEnd = (operation: number | undefined): number =>
-    operation === undefined ? Infinity : intervals.getEndNs(operation);
-  // Unlike a typed array, an array is sorted quickly if it is almost in order.
-  const inFile = new Array<number>(intervals.length).fill(0).map((_, operation) => operation);
-  const starts = inFile.toSorted((a, b) => getStart(a) - getStart(b) || getEnd(a) - getEnd(b) || 0);
-  const ends = starts
-    .filter((operation) => getEnd(operation) !== Infinity)
-    .sort((a, b) => getEnd(a) - getEnd(b));
-  const isSequential = findSequentialClients(intervals, inFile, starts);
+  const { startsNs, endsNs } = intervals;
+  const starts = sortIndexes(sortIndexes(listInFileOrder(intervals), endsNs), startsNs);
+  const byEnd = sortIndexes(starts.slice(), endsNs);
+  const ends = byEnd.subarray(0, byEnd.findLastIndex((each) => endsNs[each] !== Infinity) + 1);
+  const getStart = (place: number): number =>
+    place < starts.length ? (startsNs[starts[place] as number] as number) : Infinity;
+  const getEnd = (place: number): number =>
+    place < ends.length ? (endsNs[ends[place] as number] as number) : Infinity;
+  // Only ties within one client need this, and most files have none.
+  let sequential: ((client: Client) => boolean) | undefined;
+  const isSequential = (client: Client): boolean =>
+    (sequential ??= findSequentialClients(intervals, starts))(client);
   const order = new Int32Array(starts.length + ends.length);
   let nextStart = 0;
   let nextEnd = 0;
   while (nextStart + nextEnd < order.length) {
-    const now = Math.min(getStart(starts[nextStart]), getEnd(ends[nextEnd]));
+    const now = Math.min(getStart(nextStart), getEnd(nextEnd));
     const firstStart = nextStart;
     const firstEnd = nextEnd;
-    while (nextStart < starts.length && getStart(starts[nextStart]) === now) nextStart++;
-    while (nextEnd < ends.length && getEnd(ends[nextEnd]) === now) nextEnd++;
+    while (nextStart < starts.length && getStart(nextStart) === now) nextStart++;
+    while (nextEnd < ends.length && getEnd(nextEnd) === now) nextEnd++;
     const position = firstStart + firstEnd;
     // At most times, a single operation starts or ends.
     if (nextStart + nextEnd === position + 1) {
       order[position] = (nextStart > firstStart ? starts[firstStart] : ends[firstEnd]) as number;
       continue;
     }
-    const starting = starts.slice(firstStart, nextStart);
-    const ending = ends.slice(firstEnd, nextEnd);
+    const starting = Array.from(starts.subarray(firstStart, nextStart));
+    const ending = Array.from(ends.subarray(firstEnd, nextEnd));
     const tied = starting.length === 0 || ending.length === 0 ? [] : [...ending, ...starting];
     const chains = chooseChains(intervals, [...new Set(tied)], isSequential, onTie);
     const isUnchained = (operation: number): boolean => !chains.has(intervals.getClient(operation));
     const chained = [...chains.values()]
       .flat()
-      .flatMap((each) => (getEnd(each) - getStart(each) === 0 ? [each, each] : each));
+      .flatMap((each) => (endsNs[each] === startsNs[each] ? [each, each] : each));
     order.set(starting.filter(isUnchained).concat(chained, ending.filter(isUnchained)), position);
   }
   return order;
+}
+
+function listInFileOrder({ startsNs }: Intervals): Int32Array {
+  const operations = new Int32Array(startsNs.length);
+  for (let operation = 0; operation < operations.length; operation++)
+    operations[operation] = operation;
+  return operations;
 }
 
 /**
@@ -96,20 +105,21 @@ function chooseChains(
  */
 function findSequentialClients(
   intervals: Intervals,
-  inFile: readonly number[],
-  byStart: readonly number[],
+  byStart: Int32Array,
 ): (client: Client) => boolean {
+  const getStartNs = (operation: number): number => intervals.startsNs[operation] as number;
+  const getEndNs = (operation: number): number => intervals.endsNs[operation] as number;
   const unordered = findClients(
     intervals,
-    inFile,
-    (previous, next) => intervals.getStartNs(next) < intervals.getStartNs(previous),
+    listInFileOrder(intervals),
+    (previous, next) => getStartNs(next) < getStartNs(previous),
   );
   const concurrent = findClients(intervals, byStart, (previous, next) => {
-    const startNs = intervals.getStartNs(previous);
-    const endNs = intervals.getEndNs(previous);
-    if (endNs === Infinity) return startNs === intervals.getStartNs(next);
-    if (intervals.getStartNs(next) < endNs) return true;
-    return startNs === intervals.getEndNs(next) && unordered.has(intervals.getClient(next));
+    const startNs = getStartNs(previous);
+    const endNs = getEndNs(previous);
+    if (endNs === Infinity) return startNs === getStartNs(next);
+    if (getStartNs(next) < endNs) return true;
+    return startNs === getEndNs(next) && unordered.has(intervals.getClient(next));
   });
   return (client) => client !== undefined && !concurrent.has(client);
 }
@@ -117,7 +127,7 @@ function findSequentialClients(
 /** The clients with two consecutive operations that match. */
 function findClients(
   intervals: Intervals,
-  operations: readonly number[],
+  operations: Int32Array,
   matches: (previous: number, next: number) => boolean,
 ): ReadonlySet<Client> {
   const latest = new Map<Client, number>();

@@ -1,4 +1,5 @@
 import type { LooseEvent } from '../loose-event.ts';
+import { ProcessMap } from '../process-map.ts';
 import { createClientBlocks } from './client-blocks.ts';
 
 /**
@@ -33,7 +34,7 @@ export interface OrderWatch {
 export function createOrderWatch(): OrderWatch {
   const blocks = createClientBlocks();
   let isTimed = false;
-  const clients = new Map<number, { readonly since: number; lastNs: number }>();
+  const clients = new ProcessMap<{ readonly since: number; lastNs: number }>();
   /** The positions where time decreased and that no client's events span. */
   const boundaries: number[] = [];
   let position = 0;
@@ -70,7 +71,8 @@ export function createOrderWatch(): OrderWatch {
         clients.set(process, { since: position, lastNs: timeNs });
         return;
       }
-      while ((boundaries.at(-1) ?? 0) > client.since) boundaries.pop();
+      while (boundaries.length > 0 && (boundaries.at(-1) as number) > client.since)
+        boundaries.pop();
       if (timeNs < client.lastNs) throw new OutOfOrder(`process ${process} goes back in time`);
       client.lastNs = timeNs;
     },
