@@ -57,7 +57,7 @@ function gather(run: ReportInput): ChartData {
   const bands = buildFaultBands(seen.faults, seen.lastNs);
   const { durationMs } = run.results.stats;
   const counted = countedIn(seen, durationMs * 1e6);
-  const endS = Math.max(seen.lastNs / 1e9, 0.001);
+  const endS = seen.lastNs > 0 ? seen.lastNs / 1e9 : 0.001;
   const idlePeriods = findIdlePeriods(seen, bands, endS);
   const after = counted === seen.length ? [] : [finalReadsBand(run, seen)];
   return {

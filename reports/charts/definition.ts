@@ -97,7 +97,8 @@ export type MarkName =
 
 /** Rounds a time in seconds to 0.1 ms, which keeps the chart JSON small without a visible loss. */
 export function roundTime(seconds: number): number {
-  return Math.round(seconds * 1e4) / 1e4;
+  // A whole history may be shorter than a millisecond.
+  return seconds < 0.1 ? Number(seconds.toPrecision(3)) : Math.round(seconds * 1e4) / 1e4;
 }
 
 /** Rounds to four significant digits. */

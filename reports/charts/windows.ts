@@ -1,7 +1,8 @@
 /** Round window widths, in seconds. */
 const niceS = [
-  0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600,
-  1200, 1800, 3600, 7200, 14_400, 43_200, 86_400, 604_800,
+  1e-6, 2e-6, 5e-6, 1e-5, 2e-5, 5e-5, 1e-4, 2e-4, 5e-4, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1,
+  0.2, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14_400, 43_200, 86_400,
+  604_800,
 ];
 
 export interface Windows {
@@ -31,8 +32,9 @@ export function divideIntoWindows(endS: number, maxWindows = 80): Windows {
   };
 }
 
-/** Formats the width of a chart's time windows, in ms or s. */
+/** Formats the width of a chart's time windows, in µs, ms or s. */
 export function formatWindowWidth(widthS: number): string {
+  if (widthS < 0.001) return `${String(Math.round(widthS * 1e6))} µs`;
   return widthS < 1 ? `${String(Math.round(widthS * 1000))} ms` : `${String(widthS)} s`;
 }
 
