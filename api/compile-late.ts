@@ -25,11 +25,14 @@ const lateFlags: readonly string[] = [
 
 /**
  * For a process that checks only small files, where the top-tier compiler costs more than it saves. A hard
- * search still reaches these counts.
+ * search still reaches these counts. Its heap is also too small to gain from collecting garbage early or on
+ * several threads.
  */
 export const smallCheckFlags: readonly string[] = [
   '--invocation-count-for-maglev=1500',
   '--invocation-count-for-maglev-osr=20000',
   '--invocation-count-for-turbofan=300000',
   '--invocation-count-for-osr=1000000',
+  '--no-incremental-marking',
+  '--no-parallel-scavenge',
 ];

@@ -1,17 +1,14 @@
-import { Config, type Interfaces, Errors, run, settings } from '@oclif/core';
+import type { Errors } from '@oclif/core';
 import { BadInput } from '../checkers/formats/bad-input.ts';
 import { NotKeyed } from '../checkers/formats/keyed.ts';
-import { entryPath } from '../core/entry-point.ts';
 import { escapeOutput } from '../reports/markup/terminal.ts';
 import { exitCodes } from '../core/exit-codes.ts';
 import { NotText } from '../results/lines.ts';
 import { formatParseError } from './shared/parse-errors.ts';
 import { fixTerminalWidth } from './shared/terminal.ts';
-import { delayJitOptimization } from '../api/compile-late.ts';
 import { exitAfterHealing } from '../api/exit-after-healing.ts';
 import { UsageError, messageOf } from '../api/failure.ts';
-import { lookUp } from '../api/lookup.ts';
-import { readPackageJson, packageRoot } from '../api/package-root.ts';
+import { checkWithoutFlags, isCheckWithoutFlags } from './check/without-flags.ts';
 
 /** Runs one command line, then exits the process with its exit code. */
 export async function main(args: readonly string[]): Promise<void> {
@@ -32,30 +29,12 @@ export async function main(args: readonly string[]): Promise<void> {
 export async function runCommandLine(args: readonly string[]): Promise<void> {
   const argv = expandShorthands(args);
   try {
-    if (argv[0] === 'check' && !argv.includes('--help')) await runCheck(argv.slice(1));
-    else await runAnyCommand(argv);
+    if (isCheckWithoutFlags(argv)) await checkWithoutFlags(argv.slice(1));
+    else await (await import('./dispatch.ts')).dispatch(argv);
     await flushStdout();
   } catch (error) {
     process.exitCode = reportError(error, await findCommand(argv[0]));
   }
-}
-
-/** Loads only `dtest check`, because most checks take less time than loading the other commands. */
-async function runCheck(argv: readonly string[]): Promise<void> {
-  const { default: Check } = await import('./check/command.ts');
-  Check.id = 'check';
-  await Check.run([...argv], await loadConfig({}));
-}
-
-async function runAnyCommand(argv: readonly string[]): Promise<void> {
-  const target = `./${entryPath('cli/commands.ts')}`;
-  const config = await loadConfig({
-    commands: { strategy: 'explicit', target, identifier: 'commands' },
-    helpClass: { target, identifier: 'GroupedHelp' },
-  });
-  assertKnownCommand(argv[0], config);
-  delayJitOptimization();
-  await run([...argv], config);
 }
 
 /** Expands common shorthands: `dtest help run`, `dtest run -h`, `dtest -v`. */
@@ -77,30 +56,8 @@ function flushStdout(): Promise<void> {
   });
 }
 
-async function loadConfig(
-  discovery: Pick<Interfaces.OclifConfiguration, 'commands' | 'helpClass'>,
-): Promise<Config> {
-  settings.enableAutoTranspile = false;
-  const config = new Config({
-    root: packageRoot,
-    ignoreManifest: true,
-    pjson: {
-      ...readPackageJson(),
-      oclif: { bin: 'dtest', dirname: 'dtest', topicSeparator: ' ', ...discovery },
-    },
-  });
-  await config.load();
-  return config;
-}
-
-/** Unlike oclif, lists the commands and suggests the nearest one. */
-function assertKnownCommand(word: string | undefined, config: Config): void {
-  if (word === undefined || word.startsWith('-')) return;
-  lookUp('command', Object.fromEntries(config.commandIDs.map((id) => [id, id])), word);
-}
-
 /** Errors in the command line or in the files that it names. */
-const userErrors = [Errors.CLIError, UsageError, BadInput, NotKeyed, NotText] as const;
+const userErrors = [UsageError, BadInput, NotKeyed, NotText] as const;
 
 interface CommandUsage {
   readonly name: string;
@@ -117,13 +74,19 @@ async function findCommand(word: string | undefined): Promise<CommandUsage | nul
 
 /** Prints an error without a stack trace, and returns the exit code for it. */
 function reportError(error: unknown, command: CommandUsage | null): number {
-  if (error instanceof Errors.ExitError) return error.oclif.exit ?? 0;
+  if (isOclifError(error) && error.code === 'EEXIT') return error.oclif.exit ?? 0;
   const message = formatParseError(messageOf(error), command?.flags ?? []);
   process.stderr.write(`dtest: ${escapeOutput(message)}\n`);
   if (process.env.DTEST_DEBUG === '1' && error instanceof Error) {
     process.stderr.write(`${escapeOutput(error.stack ?? '')}\n`);
   }
-  if (!userErrors.some((kind) => error instanceof kind)) return exitCodes.error;
+  const isUserError = isOclifError(error) || userErrors.some((kind) => error instanceof kind);
+  if (!isUserError) return exitCodes.error;
   process.stderr.write(`Try: dtest ${command === null ? '' : `${command.name} `}--help\n`);
   return exitCodes.badInput;
+}
+
+/** `instanceof` would load oclif for every command. */
+function isOclifError(error: unknown): error is Errors.CLIError {
+  return error instanceof Error && 'oclif' in error;
 }

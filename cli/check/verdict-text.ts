@@ -75,7 +75,9 @@ const initialRegistersHint = `if the registers had initial values, use --init '{
  * one.
  */
 function suggestInitialValue({ summary, details }: Verdict): string[] {
-  if (/ was written as a (?:number|string) and read as /.test(summary)) return [];
+  // The summary may have a better explanation.
+  if (/ was written as a (?:number|string) and read as |use --first-values /.test(summary))
+    return [];
   const failures = (details?.failures ?? []) as unknown as readonly LinearizabilityFailure[];
   const found = failures.find(
     ({ model, violation }) => violation === unwritten && model !== 'append-list',

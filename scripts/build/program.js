@@ -17,8 +17,8 @@ const chunkDirectory = 'chunks';
 /** Entry points that stay separate modules: dtest copies them into Docker images and web pages. */
 const copiedAsSource = /^bundled\/|\/scripts\//;
 
-/** What `dtest check` loads. These modules and their imports make two chunks, so that it starts quickly. */
-const checkRoots = ['cli/main.js', 'cli/check/command.js', 'cli/check/check-files.js'];
+/** What `dtest check FILE` loads. These modules and their imports make two chunks, so that it starts quickly. */
+const checkRoots = ['cli/main.js', 'cli/check/check-files.js'];
 
 /** Replaces the compiled modules in `dist` with chunks. Each entry point keeps its path. */
 export async function bundleProgram(dist, entryPoints) {
@@ -36,7 +36,7 @@ export async function bundleProgram(dist, entryPoints) {
     checkRoots.map((path) => join(dist, path)),
     listStaticImports,
   );
-  // The library must not load the command line's modules, which import oclif.
+  // The library must not load the command line's modules, which it does not need.
   const isCommandLine = (id) => id.startsWith(join(dist, 'cli/'));
   const groups = [
     { name: 'check', test: (id) => checkModules.has(id) && !isCommandLine(id), priority: 1 },

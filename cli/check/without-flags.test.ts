@@ -1,0 +1,40 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { inProcess } from '../testing/in-process.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'dtest-without-flags-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+/** Writes a history that reads each key before it is written. */
+function writeHistory(name: string, values: readonly (number | null)[]): void {
+  const rows = values.flatMap((value, key) => [
+    { op: 'get', key, value, start: 0, end: 1 },
+    { op: 'put', key, value: 9, start: 2, end: 3 },
+  ]);
+  writeFileSync(join(directory, name), JSON.stringify(rows));
+}
+
+writeHistory('valid.json', [null]);
+writeHistory('invalid.json', [1, 2]);
+
+it.each([
+  [['valid.json'], 0],
+  [['valid.json', 'invalid.json'], 1],
+  [['missing.json'], 254],
+])('checks %j as the parser of flags does', async (files, exitCode) => {
+  const run = async (...words: readonly string[]) => {
+    const output = await inProcess(directory, ['check', ...words]);
+    return { ...output, stdout: output.stdout.replaceAll(/[\d,]+ ms$/gm, 'TIME') };
+  };
+  const output = await run(...files);
+  expect(output.exitCode).toBe(exitCode);
+  expect(output).toEqual(await run('--', ...files));
+});
+
+it('does not suggest one initial value for keys that started with different ones', async () => {
+  const { stdout } = await inProcess(directory, ['check', 'invalid.json']);
+  expect(stdout).toContain('--first-values unknown');
+  expect(stdout).not.toContain('use --init');
+});
