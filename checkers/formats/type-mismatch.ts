@@ -1,6 +1,9 @@
 import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 
+/** No number is printed with more characters. Longer strings would only be slow to hash. */
+const maxNumberLength = 25;
+
 /**
  * Describes the first read that returned a string that was only written as a number, or the reverse.
  * Returns null if there is none. Such a violation usually comes from the client or its log.
@@ -11,6 +14,7 @@ export function findTypeMismatch(events: readonly HistoryEvent[]): string | null
   for (const event of events) {
     if (isFaultEvent(event)) continue;
     const { phase, op, value } = event;
+    if (typeof value === 'string' && value.length > maxNumberLength) continue;
     if (phase === 'ok' && (op === 'read' || op === 'get')) read.add(value);
     if (phase !== 'invoke') continue;
     written.add(op === 'cas' && Array.isArray(value) ? (value[1] as Json) : value);

@@ -1,10 +1,10 @@
 import type { Model } from '../models/model.ts';
 import { createDecider } from './algorithm.ts';
-import { decideSync } from './decider-pool.ts';
-import { markPendingAfter, findIndexes } from './operations.ts';
+import { type Operations, markPendingAfter, findIndexes } from './operations.ts';
 import { type Partition, filterPartition } from './partition.ts';
 import { createPorcupine } from './porcupine/porcupine.ts';
 import { type RemovableUnits, findRemovableUnits } from './removable.ts';
+import { type SmallSearchResult, searchSmallHistory } from './small-search.ts';
 
 /** Step budget for minimising one partition. The first attempt may use a quarter of it. */
 const totalSteps = 800_000;
@@ -23,8 +23,7 @@ export function minimise(model: Model, failed: Partition, stuck: number | null):
   let stepsPerAttempt = totalSteps / 4;
   const fails = (part: Partition): boolean => {
     if (stepsLeft <= 0) return false;
-    const decider = createDecider(model, part.operations, 'auto');
-    const { valid, steps } = decideSync(decider, stepsPerAttempt);
+    const { valid, steps } = decideCandidate(model, part.operations, stepsPerAttempt);
     // Setting up a search costs about one step for each operation.
     stepsLeft -= steps + part.operations.length;
     return valid === 'invalid';
@@ -35,6 +34,17 @@ export function minimise(model: Model, failed: Partition, stuck: number | null):
   stepsPerAttempt = Math.max(minStepsPerAttempt, attemptBudgetFactor * (before - stepsLeft));
   const small = withoutReads(model, withoutTokens(model, cut, fails), fails);
   return small.operations.length === cut.operations.length ? cut : findShortestPrefix(small, fails);
+}
+
+function decideCandidate(
+  model: Model,
+  operations: Operations,
+  maxSteps: number,
+): SmallSearchResult {
+  const small = searchSmallHistory(model, operations);
+  if (small.valid !== null) return small;
+  const decider = createDecider(model, operations, 'auto');
+  return { valid: decider.run(maxSteps), steps: decider.steps() };
 }
 
 /**

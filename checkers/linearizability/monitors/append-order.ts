@@ -26,7 +26,8 @@ function indexPieces(views: readonly AppendableView[]): Pieces | null {
   const writes = new Map<string | number, number>();
   const appends = new Map<string | number, number[]>();
   const lengths = new Set<number>();
-  for (const [at, view] of views.entries()) {
+  for (let at = 0; at < views.length; at++) {
+    const view = views[at] as AppendableView;
     if (view.kind === 'read') continue;
     const piece = view.shape === 'text' ? view.piece : valueKey(view.piece);
     if (view.kind === 'append') {
@@ -61,13 +62,14 @@ export function inferAppendOrder(
     const producers = producersOf(shown, readBy);
     if (producers === 'ambiguous') return producers;
     if (!areAllPrefixes) contradictory = true;
-    for (const [place, producer] of producers.entries()) {
+    for (let place = 0; place < producers.length; place++) {
+      const producer = producers[place] as number;
       const value = place === 0 ? 0 : (producers[place - 1] as number) + 1;
       const known = before[producer] ?? -1;
       if (producer < 0 || (known !== -1 && known !== value)) contradictory = true;
       else before[producer] = value;
     }
-    for (const [at, places] of reads) read[at] = (producers[places - 1] ?? -1) + 1;
+    reads.forEach((places, at) => (read[at] = (producers[places - 1] ?? -1) + 1));
   }
   return contradictory ? 'contradictory' : { before, read };
 }
@@ -98,9 +100,9 @@ function groupReads(
     const view = views[at];
     return view?.kind === 'read' ? ((view.value ?? '') as AppendedValue) : '';
   };
-  for (const [at, view] of views.entries()) {
+  for (let at = 0; at < views.length; at++) {
     // A read that may not have happened proves nothing.
-    if (view.kind !== 'read' || operations.returns[at] === Infinity) continue;
+    if (views[at]?.kind !== 'read' || operations.returns[at] === Infinity) continue;
     const value = valueOf(at);
     if (value.length === 0) continue;
     const first =
@@ -155,10 +157,7 @@ function createPrefixCounter(
   }
   const places = new Map<number, number>();
   let end = 0;
-  for (const [place, piece] of shown.entries()) {
-    end += String(piece).length;
-    places.set(end, place + 1);
-  }
+  shown.forEach((piece, place) => places.set((end += String(piece).length), place + 1));
   return (value) => (longest.startsWith(value as string) ? (places.get(value.length) ?? 0) : 0);
 }
 
@@ -187,8 +186,9 @@ function createProducerLookup(
     const deadlines = new Float64Array(shown.length);
     let deadline = Infinity;
     for (let place = shown.length - 1; place >= 0; place--) {
-      const [only = -1, ...others] = appends.get(shown[place] ?? '') ?? [];
-      if (place > 0 && others.length === 0) deadline = Math.min(deadline, returnOf(only));
+      const appenders = appends.get(shown[place] ?? '');
+      if (place > 0 && appenders?.length === 1)
+        deadline = Math.min(deadline, returnOf(appenders[0] as number));
       deadlines[place] = deadline = Math.min(deadline, readBy[place] ?? Infinity);
     }
     return deadlines;
@@ -200,7 +200,8 @@ function createProducerLookup(
     const found: number[] = [];
     let latestCall = -Infinity;
     let isFromEmpty = true;
-    for (const [place, piece] of shown.entries()) {
+    for (let place = 0; place < shown.length; place++) {
+      const piece = shown[place] as string | number;
       const limit = deadlines[place] ?? Infinity;
       const deadline = Math.min(limit, isFromEmpty ? firstWritten : Infinity);
       const candidates = (appends.get(piece) ?? []).filter(
@@ -209,7 +210,7 @@ function createProducerLookup(
       const written = place === 0 ? writes.get(piece) : undefined;
       if (written !== undefined) candidates.push(written);
       if (candidates.length > 1) return 'ambiguous';
-      const [producer = -1] = candidates;
+      const producer = candidates[0] ?? -1;
       found.push(producer);
       if (producer < 0) break;
       if (producer === written) isFromEmpty = false;

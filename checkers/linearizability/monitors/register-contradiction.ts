@@ -17,8 +17,9 @@ export function findRegisterContradiction(model: Model, operations: Operations):
   const exchange = createExchangeCursor(model, 'register', operations);
   const writers = indexWriters(exchange, operations, exchange.numberOf(model.stateKey(model.init)));
   if (writers === null) return null;
-  const completed = indexCompleted(exchange, operations);
-  for (const at of sortByReturn(operations)) {
+  const order = sortByReturn(operations);
+  const completed = indexCompleted(exchange, operations, order);
+  for (const at of order) {
     exchange.goTo(at);
     if (exchange.found === nothing) continue;
     const calledAt = operations.calls[at] as number;
@@ -78,16 +79,21 @@ interface CompletedOperations {
 /**
  * Tracks the two latest calls with different values: one of them differs from any queried value.
  */
-function indexCompleted(exchange: ExchangeCursor, operations: Operations): CompletedOperations {
-  const order = sortByReturn(operations);
-  const returns = Float64Array.from(order, (at) => operations.returns[at] as number);
+function indexCompleted(
+  exchange: ExchangeCursor,
+  operations: Operations,
+  order: Uint32Array,
+): CompletedOperations {
+  const returns = new Float64Array(order.length);
   const latest = new Float64Array(order.length);
   const second = new Float64Array(order.length);
   const values = new Int32Array(order.length);
   let first = -Infinity;
   let other = -Infinity;
   let value = nothing;
-  for (const [place, at] of order.entries()) {
+  for (let place = 0; place < order.length; place++) {
+    const at = order[place] as number;
+    returns[place] = operations.returns[at] as number;
     exchange.goTo(at);
     const held = exchange.left === nothing ? exchange.found : exchange.left;
     const calledAt = operations.calls[at] as number;
