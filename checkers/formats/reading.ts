@@ -4,6 +4,7 @@ import type { ReadOptions } from './format.ts';
 import { quote } from './mapping/findings.ts';
 import { inferLayout } from './mapping/infer-layout.ts';
 import { type Layout, readPath } from './mapping/layout.ts';
+import { matchLetterCase } from './mapping/letter-case.ts';
 import { RecordDecoder } from './mapping/record-decoder.ts';
 import { describeGuesses, reportFindings } from './mapping/report-findings.ts';
 import { TimeFields } from './mapping/time-fields.ts';
@@ -25,9 +26,11 @@ export class Reading {
     const sample = beginning.map(({ fields }) => fields);
     this.options = options;
     this.onRecord = options.onRecord;
-    this.layout = inferLayout(beginning, options.mapping ?? {});
+    const { mapping, notes } = matchLetterCase(options.mapping ?? {}, beginning);
+    this.layout = inferLayout(beginning, mapping);
     this.decoder = new RecordDecoder(this.layout, options);
     this.times = new TimeFields(this.layout, sample, this.decoder.findings);
+    for (const note of notes) this.decoder.findings.notes.add(note);
     for (const path of findAbsentFields(this.layout, sample)) {
       this.decoder.findings.notes.add(
         `none of the first records has the mapped field ${quote(path)}`,
