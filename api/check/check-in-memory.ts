@@ -1,9 +1,11 @@
 import { findTypeMismatch } from '../../checkers/formats/type-mismatch.ts';
 import { checkers } from '../../checkers/index.ts';
 import type { CheckContext, Checker } from '../../core/checker.ts';
-import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
+import { type HistoryEvent, type Key, isFaultEvent } from '../../core/event.ts';
+import type { LinearizabilityFailure } from '../../core/evidence.ts';
 import { historyOf } from '../../core/history.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import { BlockList } from './block-list.ts';
 import { type ChosenChecker, chooseChecker } from './choose-checker.ts';
 import { visitEvents } from './event-visit.ts';
 import { initProcess, inferFirstValues, insertInitialWrites } from './first-values.ts';
@@ -29,13 +31,13 @@ export async function checkInMemory(
 ): Promise<CheckOutcome> {
   const diagnostics = collectDiagnostics();
   const witness = createWitness();
-  const events: HistoryEvent[] = [];
+  const collected = new BlockList<HistoryEvent>();
   const clients = new Set<number>();
   const visit = await visitEvents(
     history.events(diagnostics),
     createReadWatch(history, request),
     (event) => {
-      events.push(event);
+      collected.push(event);
       if (!isFaultEvent(event)) {
         if (clients.size < 2 && event.process !== initProcess) clients.add(event.process);
         witness.take(event);
@@ -53,6 +55,7 @@ export async function checkInMemory(
   const refused = rejectUnrecognized(diagnostics, operations);
   if (refused !== null) return refused;
   if (operations === 0) return { chosen: null, verdict: emptyHistoryVerdict, operations, notes };
+  const events = collected.takeAll();
   const chosen = chooseChecker(request.selection, events, describeSource(history));
   const context = { ...request.budget, signal: request.signal };
   const step = { phase: 'judging', file: history.name, events: events.length, operations } as const;
@@ -104,8 +107,14 @@ async function addInitialValueHint(
   if (!needsHint || request.selection.options.init !== undefined) return verdict;
   const first = inferFirstValues(events);
   if (first.values.length === 0) return verdict;
-  const other = await check(chosen.checker, [...insertInitialWrites(events, first)], context);
-  if (other.valid !== 'valid') return verdict;
+  const isExplained = async (some: readonly HistoryEvent[]): Promise<boolean> =>
+    (await check(chosen.checker, [...insertInitialWrites(some, first)], context)).valid === 'valid';
+  // One key usually refutes it, without a second check of the whole history.
+  const key = findFailedKey(verdict);
+  const ofKey =
+    key === null ? null : events.filter((event) => !isFaultEvent(event) && event.key === key);
+  if ((ofKey !== null && !(await isExplained(ofKey))) || !(await isExplained(events)))
+    return verdict;
   const [value = null, ...more] = first.values;
   const text = JSON.stringify(value);
   const hint =
@@ -114,6 +123,12 @@ async function addInitialValueHint(
       : 'if the first value read from each key was its initial value, use --first-values unknown';
   const { checker, valid, summary, details } = verdict;
   return { checker, valid, summary: `${hint}; otherwise ${summary}`, ...(details && { details }) };
+}
+
+function findFailedKey({ checker, details }: Verdict): Key | null {
+  if (checker !== 'linearizable') return null;
+  const failures = (details?.failures ?? []) as unknown as readonly LinearizabilityFailure[];
+  return failures[0]?.operations[0]?.key ?? null;
 }
 
 interface HintContext {

@@ -428,3 +428,38 @@ it('reads whole operations in any order from several blocks of its table', async
   const { verdict, operations } = await checkRecords([pending, ...rows.toReversed()]);
   expect([verdict.valid, operations]).toEqual(['valid', 10_001]);
 });
+
+describe('the fields of a mapping', () => {
+  const mapping = {
+    fields: { key: 'request.path' },
+    values: { status: { 502: 'info' } },
+    ignore: ['zone'],
+  };
+  const rows = sequence(
+    { op: 'put', value: 1, Request: { PATH: 'a' }, STATUS: 502, Zone: 'x' },
+    { op: 'get', value: 1, Request: { PATH: 'a' }, STATUS: 200, Zone: 'y' },
+    { op: 'get', value: null, Request: { PATH: 'b' }, STATUS: 200, Zone: 'x' },
+  );
+
+  it('match in any letter case, with a note', async () => {
+    const { verdict, notes } = await checkRecords(rows, { mapping });
+    expect(verdict.valid).toBe('valid');
+    expect(notes).toContain('the field "request.path" is spelled "Request.PATH" in this file');
+  });
+
+  it('must be exact if two fields differ only in case', async () => {
+    const both = rows.map((row) => ({ ...row, Request: { ...(row.Request as Row), Path: 'c' } }));
+    await expect(checkRecords(both, { mapping })).rejects.toThrow(
+      /one field that matches "request.path".*Request.PATH and Request.Path/,
+    );
+    const call = { mapping, ignoreField: ['Request.PATH'], map: ['key=Request.Path'] };
+    expect((await checkRecords(both, call)).verdict.valid).toBe('invalid');
+  });
+});
+
+it('reads the concatenated arrays of several clients as one history', async () => {
+  const text = sequence(put(1), get(1)).map((row) => JSON.stringify([row], null, 2));
+  const { verdict, notes } = await checkText('h.json', text.toReversed().join(''));
+  expect(verdict.valid).toBe('valid');
+  expect(notes).toContain('the file has 2 lists, which were read as one history');
+});

@@ -1,4 +1,5 @@
 import { BadInput } from './bad-input.ts';
+import { findEndOfFlatMap } from './edn/flat-map.ts';
 import { maxLineLength, createLineTooLongError } from './lines.ts';
 
 /** The text of one form (a map, usually) and the line it starts in. */
@@ -11,12 +12,12 @@ export interface FormOptions {
   readonly file: string;
   /** Unlike JSON, EDN has comments, tags and character literals such as \(. */
   readonly language: 'edn' | 'json';
-  /** Called if the file is truncated. Its complete forms are still used. */
+  /** Called if the file has several lists, or is truncated. Its complete forms are still used. */
   readonly onNote?: ((note: string) => void) | undefined;
 }
 
 /**
- * Splits EDN or JSON into the maps of a history: the elements of one outer vector, list or array,
+ * Splits EDN or JSON into the maps of a history: the elements of the outer vectors, lists or arrays,
  * or else the top-level forms. It scans only brackets, strings and comments. Memory is bounded by
  * the longest form, which has the same limit as a line.
  */
@@ -27,8 +28,11 @@ export function* splitForms(chunks: Iterable<string>, options: FormOptions): Gen
     let from = 0;
     for (let at = 0; at < chunk.length; at++) {
       const step = scanCharacter(scan, chunk.charCodeAt(at));
-      if (step === 'begins') from = at;
-      else if (step === 'ends') {
+      if (step === 'begins') {
+        from = at;
+        // The scanner has nothing to find before the closing brace.
+        if (scan.language === 'edn') at = Math.max(at, findEndOfFlatMap(chunk, at) - 2);
+      } else if (step === 'ends') {
         const text = scan.before + chunk.slice(from, at + 1);
         scan.before = '';
         scan.isOpen = false;
@@ -42,6 +46,8 @@ export function* splitForms(chunks: Iterable<string>, options: FormOptions): Gen
     if (scan.before.length > maxLineLength)
       throw createLineTooLongError(scan.file, scan.startLine, scan.before);
   }
+  if (scan.lists > 1)
+    options.onNote?.(`the file has ${scan.lists} lists, which were read as one history`);
   const missing = scan.closers.pop();
   if (missing !== undefined && count > 0 && options.onNote !== undefined) {
     const left = scan.isOpen ? `; the last one, from line ${scan.startLine} on, is skipped` : '';
@@ -61,6 +67,8 @@ interface Scan extends FormOptions {
   readonly meanings: Uint8Array;
   /** The number of brackets around the forms; null until the first bracket. */
   outermost: 0 | 1 | null;
+  /** The number of these outer lists. Concatenated files have several. */
+  lists: number;
   inside: 'code' | 'string' | 'escape' | 'character' | 'comment';
   line: number;
   /** Whether a form is open, its first line, and its text from earlier chunks. */
@@ -101,6 +109,7 @@ function createScan(options: FormOptions): Scan {
     closers: [],
     meanings,
     outermost: null,
+    lists: 0,
     inside: 'code',
     line: 1,
     isOpen: false,
@@ -138,7 +147,10 @@ function scanCode(scan: Scan, character: number): 'begins' | 'ends' | null {
       scan.closers.push(closerOf[character] ?? 0);
       if (scan.outermost === null) {
         scan.outermost = character === code('{') ? 0 : 1;
-        if (scan.outermost === 1) return null;
+      }
+      if (scan.outermost === 1 && scan.closers.length === 1 && character !== code('{')) {
+        scan.lists++;
+        return null;
       }
       return begin(scan);
     case closer: {

@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../core/json.ts';
+import type { Json, JsonObject } from '../../core/json.ts';
 import { BadInput, type SourceLocation } from './bad-input.ts';
 import { type EdnParser, createEdnParser, findEndOfFirstForm } from './edn/parse.ts';
 import type { HistoryFormat, ReadOptions } from './format.ts';
@@ -84,8 +84,9 @@ type ColumnReader = (
  * a web page replaces tabs.
  */
 function splitColumns(line: string): WrittenOperation | null {
-  const [, process, type, f, rest = 'nil'] = operationPattern.exec(line) ?? [];
-  if (process === undefined || type === undefined || f === undefined) return null;
+  const columns = operationPattern.exec(line);
+  if (columns === null) return null;
+  const { 1: process = '', 2: type = '', 3: f = '', 4: rest = 'nil' } = columns;
   const tab = rest.indexOf('\t');
   const end =
     tab >= 0 ? tab : rest.startsWith(':timed-out') ? rest.length : findEndOfFirstForm(rest);
@@ -113,14 +114,14 @@ function parseOperation(
   const { process, type, f, value, error } = written;
   // Around 2015, Jepsen wrote the error in the value column.
   const isError = value.startsWith(':timed-out');
-  return {
+  const fields: Record<string, Json> = {
     process: parse(process, where),
     type,
     f: parse(f, where),
     value: isError ? null : parse(value, where),
-    ...(isError ? { error: 'timed-out' } : {}),
-    ...(error === '' ? {} : { error }),
   };
+  if (isError || error !== '') fields.error = error === '' ? 'timed-out' : error;
+  return fields;
 }
 
 function formatLocation({ file, line }: SourceLocation): string {

@@ -46,6 +46,9 @@ export function* readWholeOperations(
     return events;
   };
   for (let from = 0; from < order.length; from += batchSize) yield createBatch(from);
+  // The next full garbage collection may come only after the check, which needs as much memory again.
+  for (const { buffer } of [order, operations.startsNs, operations.endsNs])
+    (buffer as ArrayBuffer).transfer(0);
 }
 
 function addOperations(

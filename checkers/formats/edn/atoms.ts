@@ -3,7 +3,7 @@ import { type Cursor, classes, minus, nine, readToken, createSyntaxError, zero }
 
 /** Short tokens repeat often, so up to this many are cached. */
 const maxCachedTokens = 10_000;
-const maxCachedTokenLength = 32;
+export const maxCachedTokenLength = 32;
 
 /** Reads a number, keyword, symbol, character, nil, true or false. */
 export function readAtom(cursor: Cursor): Json {

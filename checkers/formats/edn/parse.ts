@@ -12,7 +12,8 @@ import {
   createSyntaxError,
 } from './cursor.ts';
 import { readPattern, readString, readUnreadable } from './strings.ts';
-import { readAtom } from './atoms.ts';
+import { splitFlatMap } from './flat-map.ts';
+import { maxCachedTokenLength, readAtom } from './atoms.ts';
 
 /** Deeper nesting is rejected, so that no input can overflow the stack. */
 const maxDepth = 100;
@@ -28,12 +29,26 @@ export type EdnParser = (text: string, where: SourceLocation) => Json;
  */
 export function createEdnParser(): EdnParser {
   const words = new Map<string, Json>();
-  return (text, where) => {
+  const parse: EdnParser = (text, where) => {
+    // The columns of `history.txt` and the parts of a flat map are mostly single tokens.
+    const known = text.length > maxCachedTokenLength ? undefined : words.get(text);
+    if (known !== undefined) return known;
     const cursor = { text, at: 0, where, words };
     const value = readValue(cursor, 0);
     skipBlank(cursor, 0);
     if (cursor.at < text.length) throw createSyntaxError(cursor, 'nothing more');
     return value;
+  };
+  return (text, where) => {
+    const tokens = text.startsWith('{') ? splitFlatMap(text) : null;
+    if (tokens === null) return parse(text, where);
+    const map: Record<string, Json> = {};
+    for (let at = 0; at < tokens.length; at += 2) {
+      const value = tokens[at + 1] as string;
+      const name = parse(tokens[at] as string, where) as string;
+      map[name] = value.startsWith('"') ? value.slice(1, -1) : parse(value, where);
+    }
+    return map;
   };
 }
 
@@ -41,6 +56,7 @@ export function createEdnParser(): EdnParser {
  * Returns the end position of the first form, or the length of the text if it has no complete form.
  */
 export function findEndOfFirstForm(text: string): number {
+  if (/^(?:\w+|\[[\w ]*\])$/.test(text)) return text.length;
   const cursor = { text, at: 0, where: { file: '', line: 1 }, words: new Map<string, Json>() };
   try {
     readValue(cursor, 0);

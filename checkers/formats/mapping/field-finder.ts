@@ -4,9 +4,15 @@ import { normalizeName, standardNames } from './conventions.ts';
 import { type Field, compileGetter, readPath } from './layout.ts';
 import { type Mapping, type Role, roles } from './mapping.ts';
 
-interface SampleNames {
+interface NamedField {
+  readonly field: Field;
+  /** The last segment, normalized. */
+  readonly name: string;
+}
+
+interface SampleFields {
   readonly sample: readonly JsonObject[];
-  readonly names: readonly string[];
+  readonly fields: readonly NamedField[];
 }
 
 /** Assigns the fields of some sample records to roles, starting with the user's mapping. */
@@ -16,7 +22,7 @@ export class FieldFinder {
   sample: readonly JsonObject[];
   private readonly mapping: Mapping;
   private readonly taken: Set<string>;
-  private readonly nameCache = new Map<string | undefined, SampleNames>();
+  private readonly fieldCache = new Map<string | undefined, SampleFields>();
 
   constructor(sample: readonly JsonObject[], mapping: Mapping) {
     this.sample = sample;
@@ -40,25 +46,33 @@ export class FieldFinder {
 
   /** The unassigned fields at the top level, or in the object `parent`. */
   list(parent?: string): readonly Field[] {
-    return this.listNames(parent)
-      .map((name) => this.createField(parent === undefined ? [name] : [parent, name], 'guessed'))
+    return this.listFields(parent)
+      .map(({ field }) => field)
       .filter(({ path }) => !this.taken.has(path));
   }
 
   /** The unassigned fields that have one of the names, in the order of the names. */
   find(names: readonly string[], parent?: string): readonly Field[] {
-    return this.list(parent)
-      .map((field) => ({ field, rank: names.indexOf(normalizeName(field.segments.at(-1) ?? '')) }))
-      .filter(({ rank }) => rank >= 0)
-      .sort((one, other) => one.rank - other.rank)
+    return this.listFields(parent)
+      .filter(({ field, name }) => !this.taken.has(field.path) && names.includes(name))
+      .sort((one, other) => names.indexOf(one.name) - names.indexOf(other.name))
       .map(({ field }) => field);
   }
 
   /** The translated values of some fields in the sample, without missing ones and nulls. */
   collect(fields: Field | readonly Field[], records = this.sample): readonly Json[] {
-    return records
-      .map(compileGetter([fields].flat()))
-      .filter((value) => value !== undefined && value !== null);
+    const get = compileGetter([fields].flat());
+    const values: Json[] = [];
+    for (const record of records) {
+      const value = get(record) ?? null;
+      if (value !== null) values.push(value);
+    }
+    return values;
+  }
+
+  /** Like `collect`, but without repetitions, for questions about a field that has few values. */
+  collectDistinct(fields: Field | readonly Field[]): readonly Json[] {
+    return [...new Set(this.collect(fields))];
   }
 
   /** Adds a field to a role, unless the user has mapped that role. */
@@ -91,18 +105,21 @@ export class FieldFinder {
     };
   }
 
-  /** Inference asks for the same names dozens of times. */
-  private listNames(parent: string | undefined): readonly string[] {
-    const cached = this.nameCache.get(parent);
-    if (cached?.sample === this.sample) return cached.names;
+  /** Inference asks for the same fields dozens of times. */
+  private listFields(parent: string | undefined): readonly NamedField[] {
+    const cached = this.fieldCache.get(parent);
+    if (cached?.sample === this.sample) return cached.fields;
     const found = new Set<string>();
     for (const record of this.sample) {
       const object = parent === undefined ? record : record[parent];
       if (isObject(object)) for (const name in object) found.add(name);
     }
-    const names = [...found];
-    this.nameCache.set(parent, { sample: this.sample, names });
-    return names;
+    const fields = [...found].map((name) => ({
+      field: this.createField(parent === undefined ? [name] : [parent, name], 'guessed'),
+      name: normalizeName(name),
+    }));
+    this.fieldCache.set(parent, { sample: this.sample, fields });
+    return fields;
   }
 
   /** A name that contains dots, as a column title may, takes precedence over a nested field. */

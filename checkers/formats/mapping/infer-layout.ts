@@ -121,7 +121,7 @@ function hasJepsenNames(finder: FieldFinder): boolean {
     .every(({ source }) => source === 'standard');
   const hasJepsenType = (value: Json): boolean =>
     jepsenTypes.includes(formatValue(value).toLowerCase());
-  return isStandard && finder.collect(type).every(hasJepsenType);
+  return isStandard && finder.collectDistinct(type).every(hasJepsenType);
 }
 
 function describeUnknownLayout([first]: readonly HistoryRecord[]): BadInput {

@@ -140,7 +140,7 @@ function inferOperationNumbers(finder: FieldFinder, request: string | undefined)
 function inferInput(finder: FieldFinder, request: string | undefined): void {
   const scopes = request === undefined ? [undefined] : [request, undefined];
   const hasCas = finder
-    .collect(finder.fields.operation)
+    .collectDistinct(finder.fields.operation)
     .some((value) => findStandardOpName(formatValue(value)) === 'cas');
   for (const parent of scopes) {
     finder.assign('key', finder.find(conventionalNames.key, parent)[0]);

@@ -59,6 +59,14 @@ interface Statement {
   readonly isGiven: boolean;
 }
 
+/** The outcome of a completion without an error, by the value of the only outcome field. */
+interface KnownOutcome extends Omit<Completion, 'line'> {
+  readonly value: Json | undefined;
+  readonly outcome: DecodedOutcome;
+}
+
+const maxKnownOutcomes = 16;
+
 const plain = { isNotFound: false, isAssumed: false, error: undefined };
 const unqualified: Readonly<Record<Completion['type'], DecodedOutcome>> = {
   ok: { ...plain, phase: 'ok' },
@@ -71,6 +79,7 @@ const unqualified: Readonly<Record<Completion['type'], DecodedOutcome>> = {
 export class OutcomeDecoder {
   private readonly sources: Source[] = [];
   private readonly errorSources: Source[] = [];
+  private readonly known: KnownOutcome[] = [];
   private readonly isJepsen: boolean;
   private readonly findings: Findings;
 
@@ -96,6 +105,26 @@ export class OutcomeDecoder {
   decode(record: JsonObject, completion: Completion): DecodedOutcome {
     const error = this.readError(record, completion);
     if (error === undefined && this.sources.length === 0) return unqualified[completion.type];
+    const only = this.sources[0];
+    if (error !== undefined || only === undefined || this.sources.length > 1) {
+      return this.combine(record, completion, error);
+    }
+    // With one outcome field, most completions repeat an earlier one.
+    const value = only.get(record);
+    const { type, op } = completion;
+    for (const known of this.known) {
+      if (known.value === value && known.op === op && known.type === type) return known.outcome;
+    }
+    const outcome = this.combine(record, completion, error);
+    if (this.known.length < maxKnownOutcomes) this.known.push({ value, op, type, outcome });
+    return outcome;
+  }
+
+  private combine(
+    record: JsonObject,
+    completion: Completion,
+    error: Statement | undefined,
+  ): DecodedOutcome {
     const statements: Statement[] = [];
     for (const source of this.sources) {
       const statement = this.readStatement(source, record, completion);
