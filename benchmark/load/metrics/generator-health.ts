@@ -37,19 +37,21 @@ export function summarizeHealth(
     eventLoopDelayP99Ms: rounded(max((each) => each.eventLoopDelayP99Ms)),
     busyShare: rounded(busyShare),
     lateP99Ms: rounded(lateMs),
-    limitedBy: describeBottleneck({ busyShare, lateMs, p50Ms, isOpen }),
+    limitedBy: describeBottleneck({ busyShare, cpuShare: cpuMs / wallMs, lateMs, p50Ms, isOpen }),
   };
 }
 
 function describeBottleneck(of: {
   busyShare: number;
+  cpuShare: number;
   lateMs: number;
   p50Ms: number;
   isOpen: boolean;
 }): string | null {
-  const { busyShare, lateMs, p50Ms, isOpen } = of;
+  const { busyShare, cpuShare, lateMs, p50Ms, isOpen } = of;
   if (busyShare >= maxBusyFraction) {
-    return `a thread of the generator was busy for ${(busyShare * 100).toFixed(0)} % of the time`;
+    const why = cpuShare < busyShare / 2 ? ', mostly waiting for a core' : '';
+    return `a thread of the generator was busy for ${(busyShare * 100).toFixed(0)} % of the time${why}`;
   }
   if (isOpen && lateMs > maxDelayFraction * p50Ms) {
     return `operations began up to ${lateMs.toFixed(1)} ms late, with a median latency of ${p50Ms.toFixed(1)} ms`;
