@@ -238,6 +238,8 @@ export interface Launch {
    * if the node is never told a port. Default: false.
    */
   readonly fixedPorts?: boolean | 'auto';
+  /** The first port of each node in the local world. Default: free ports. */
+  readonly nodePorts?: readonly number[];
 }
 
 export interface PortSpec {

@@ -54,7 +54,7 @@ async function tryReads(
     {
       ...common,
       result: 'wrong',
-      next: `the value did not reach ${formatNodes(missed.map(({ node }) => node))} within 5 s. Do the nodes know each other? \`env\` and \`command\` are given the \`peers\` of each, and \`setup\` can join them${proxies}`,
+      next: `the value did not reach ${formatNodes(missed.map(({ node }) => node))} within 5 s. Do the nodes know each other? \`env\` and \`command\` are given the \`peers\` of each, \`setup\` can join them, and \`nodePorts\` keeps ports that the service has built in${proxies}`,
       exchanges: missed.flatMap(({ node, outcome }) => toExchanges(node, outcome)),
     },
   ];

@@ -1,8 +1,11 @@
+import { once } from 'node:events';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { type HttpRequest, http } from '../../systems/custom/http-requests.ts';
 import type { Operations } from '../../systems/custom/operations.ts';
+import { reservePorts } from '../../worlds/local/ports.ts';
 import type { Finding } from './finding.ts';
 import { type TryResult, trySystem } from './try-system.ts';
 
@@ -77,6 +80,26 @@ it.each([
 ])('names the cause of a failed start: %s', async (_, fields, advice) => {
   const result = await tried({ ...copies(), ...fields });
   expect(troubles(result)).toEqual([expect.stringContaining(advice)]);
+});
+
+it('gives nodes the ports at which they expect each other, unless one is in use', async () => {
+  await using block = await reservePorts(2);
+  const nodePorts = block.ports;
+  const env: SystemDefinition['env'] = ({ index, dataDir }) => ({
+    HOST: '127.0.0.1',
+    PORT: nodePorts[index],
+    DATA_DIR: dataDir,
+    PEERS: `http://127.0.0.1:${nodePorts[1 - index]}`,
+  });
+  const system = { ...copies(), env, nodePorts };
+  const { findings } = await tried(system);
+  // Without network namespaces, the links cannot be cut.
+  expect(findings.filter(({ result }) => result !== 'good' && result !== 'skipped')).toEqual([]);
+  await using other = createServer().listen(nodePorts[1], '127.0.0.1');
+  await once(other, 'listening');
+  expect((await tried(system)).findings).toMatchObject([
+    { came: expect.stringContaining('of `nodePorts` to be free') as string },
+  ]);
 });
 
 it('accepts a write beside a dead node only from a client that declares that it chooses nodes', async () => {

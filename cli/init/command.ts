@@ -7,7 +7,7 @@ export default class Init extends BaseCommand {
     'Generate dtest.system.ts for the service in the current directory.';
 
   static override readonly description =
-    'Reads the start commands and curl examples in the README, the Compose file, Helm charts, Kubernetes manifests, the Procfile, the Dockerfile, package scripts, OpenAPI descriptions and .proto files. It does not read source code. On a terminal it asks for what they do not state; otherwise it lists what is open. A comment in the generated file gives the origin of each line. Existing files are not overwritten without --force.';
+    'Reads the start commands and the curl, redis-cli and nc examples in the README and start scripts, the Compose file, Helm charts, Kubernetes manifests, the Procfile, the Dockerfile, package scripts, OpenAPI descriptions and .proto files. It does not read source code. On a terminal it asks for what they do not state; otherwise it lists what is open. A comment in the generated file gives the origin of each line. Existing files are not overwritten without --force.';
 
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %>',

@@ -65,7 +65,7 @@ export function createCustomSystem(
       expectedExits: definition.expectedExits ?? [],
       needsBaseline: definition.baseline !== false,
       fullRestart: definition.fullRestart !== false,
-      defaultNodes: given ?? nodes,
+      defaultNodes: given ?? definition.nodePorts?.length ?? nodes,
       targetsLeaderFirst: [definition, ...Object.values(definition.roles ?? {})].some(
         ({ leader }) => leader !== undefined,
       ),
@@ -96,9 +96,11 @@ export function createCustomSystem(
 }
 
 function findUnsupportedReason(
-  { image, packages, command, compose }: SystemDefinition<unknown>,
+  { image, packages, command, compose, nodePorts }: SystemDefinition<unknown>,
   world: WorldName,
 ): string | null {
+  if (world === 'docker' && nodePorts !== undefined && (image ?? compose) === undefined)
+    return 'its nodes expect each other on one host (`nodePorts`)';
   if (world === 'docker' && (image ?? packages ?? compose) === undefined) {
     if (command === undefined) return 'its definition has neither `image` nor `compose`';
     if (process.platform !== 'linux') {
@@ -115,7 +117,7 @@ function createLaunch(
   { folder, names }: { readonly folder: string; readonly names: NodeNames },
 ): Launch {
   const [first] = composed?.nodes.values() ?? [];
-  const { command = '', env = {}, files = {}, logs } = definition;
+  const { command = '', env = {}, files = {}, logs, nodePorts } = definition;
   const describeNode = (...[place, settings]: Parameters<Launch['command']>): StartingNode => {
     const node = toStartingNode(place, settings);
     names.learn(node.nodes);
@@ -127,6 +129,8 @@ function createLaunch(
     mayBypassProxies: true,
     fixedPorts: definition.fixedPorts ?? (dialsNodes(definition) ? 'auto' : false),
     ...(definition.sharesAddresses === true ? { sharesAddresses: true } : {}),
+    // Nodes that dial known ports would bypass link proxies.
+    ...(nodePorts === undefined ? {} : { nodePorts, fixedPorts: false, sharesAddresses: true }),
     ...(composed === null ? {} : createComposeLaunch(definition, composed, names)),
     folder,
     ...(logs === undefined ? {} : { logs }),

@@ -58,6 +58,11 @@ export interface SystemDefinition<Connection = undefined> {
    */
   readonly fixedPorts?: boolean;
   /**
+   * The first port of each node in the local world, for a service that expects its peers at known
+   * ports of `localhost`. It also sets the number of nodes. Default: dtest chooses free ports.
+   */
+  readonly nodePorts?: readonly number[];
+  /**
    * Set to `false` if nodes never connect to each other, so that there are no links to cut.
    * Default: `true`.
    */
@@ -268,8 +273,24 @@ export function defineSystem<Connection = undefined>(
     throw new Error(`expected a system with a ${name}, got one without; see defineSystem`);
   }
   validateExpectedExits(definition.expectedExits);
+  validateNodePorts(definition);
   // The connection type matters only among the functions of one client, so it can be erased.
   return definition as SystemDefinition<unknown>;
+}
+
+function validateNodePorts({
+  nodePorts,
+  fixedPorts,
+}: Pick<SystemDefinition, 'nodePorts' | 'fixedPorts'>): void {
+  if (nodePorts === undefined) return;
+  if (fixedPorts === true) throw new Error('expected `nodePorts` or `fixedPorts`, got both');
+  const ports: readonly unknown[] = Array.isArray(nodePorts) ? nodePorts : [];
+  const isPort = (each: unknown): boolean =>
+    typeof each === 'number' && Number.isInteger(each) && each > 0 && each < 65_536;
+  if (ports.length > 0 && ports.every(isPort) && new Set(ports).size === ports.length) return;
+  throw new Error(
+    `expected \`nodePorts\` to have a different port for each node, such as [8001, 8002, 8003], got ${JSON.stringify(nodePorts)}`,
+  );
 }
 
 function validateExpectedExits(value: unknown = []): void {
@@ -295,6 +316,7 @@ const knownFields: Readonly<Record<keyof SystemDefinition, true>> = {
   packages: true,
   sharesAddresses: true,
   fixedPorts: true,
+  nodePorts: true,
   nodesTalk: true,
   asksAllNodes: true,
   compose: true,

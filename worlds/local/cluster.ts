@@ -10,7 +10,7 @@ import { chooseNetworkMode } from './network-mode.ts';
 import { createNode } from './create-node.ts';
 import type { LocalNode } from './node.ts';
 import { dataDirOf, assignPorts } from './node-config.ts';
-import { reservePorts } from './ports.ts';
+import { applyNodePorts, reservePorts } from './ports.ts';
 import { detectBypasses } from './proxy-bypass.ts';
 import { assertSupported } from './requirements.ts';
 import { type RunRecord, createRunFile } from './run-record.ts';
@@ -53,7 +53,8 @@ async function attemptStart(
   await using undo = new AsyncDisposableStack();
 
   const ports = undo.use(await reservePorts(ids.length * system.launch.ports.length));
-  const reserved = assignPorts(ids, system.launch.ports, ports.ports);
+  const numbers = await applyNodePorts(system.launch, ports.ports);
+  const reserved = assignPorts(ids, system.launch.ports, numbers);
   const record = createInitialRecord(options, mark);
   const runFile = undo.use(await createRunFile(stateDir, record));
   undo.defer(() => settleAll(record.folders.map((folder) => removeMarkedDirectory(folder, mark))));

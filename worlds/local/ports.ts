@@ -5,6 +5,7 @@ import { type Server, connect, createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import type { Launch } from '../../core/system.ts';
 
 export const loopback = '127.0.0.1';
 
@@ -54,6 +55,30 @@ export async function reservePorts(count: number): Promise<PortBlock> {
     );
   }
   return { ports, [Symbol.asyncDispose]: release };
+}
+
+/**
+ * Replaces the first port of each node by the one that the system asks for. `free` has the ports of
+ * one node after the other. Rejects if a port is in use, since clients would reach another program.
+ */
+export async function applyNodePorts(
+  { nodePorts, ports }: Pick<Launch, 'nodePorts' | 'ports'>,
+  free: readonly number[],
+): Promise<readonly number[]> {
+  if (nodePorts === undefined) return free;
+  const nodes = free.length / ports.length;
+  if (nodes !== nodePorts.length) {
+    throw new Error(
+      `expected ${nodePorts.length} nodes, one for each port in \`nodePorts\`, got ${nodes}; change --nodes or \`nodePorts\``,
+    );
+  }
+  for (const port of nodePorts) {
+    if (await isPortFree(port)) continue;
+    throw new Error(
+      `expected port ${port} of \`nodePorts\` to be free, but it is in use; find the program with \`ss -ltnp\` or \`lsof -i :${port}\` and stop it`,
+    );
+  }
+  return free.map((port, at) => nodePorts[at / ports.length] ?? port);
 }
 
 /** IANA's ephemeral range, which macOS uses. Linux reports its range in /proc. */

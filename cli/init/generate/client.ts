@@ -30,10 +30,8 @@ export function generateHttpClient({
   const fields = Object.entries(headers).map(
     ([name, value]) => `${formatProperty(name)}: ${quote(value)}`,
   );
-  const shape =
-    requests[0]?.request.includes(' -> ') === true
-      ? 'JSON with the field "value"'
-      : 'the bare value';
+  const field = requests[0]?.request.split(' -> ')[1];
+  const shape = field === undefined ? 'the bare value' : `JSON with the field "${field}"`;
   const ready =
     health === undefined
       ? []

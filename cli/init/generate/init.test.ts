@@ -42,8 +42,15 @@ async function listCommandLines({
   const evaluate = new Function('defineSystem', 'http', source) as (
     ...imports: unknown[]
   ) => SystemDefinition;
-  const { command = '', env = {}, files = {}, port = 0, nodes = 0 } = evaluate(keep, keep);
-  const ids = nodeIds(nodes);
+  const {
+    command = '',
+    env = {},
+    files = {},
+    port = 0,
+    nodes = 0,
+    nodePorts,
+  } = evaluate(keep, keep);
+  const ids = nodeIds(nodePorts?.length ?? nodes);
   const names = typeof port === 'number' ? ['port'] : Object.keys(port);
   const getAddresses = (number: number): NodeConfig['listen'] =>
     Object.fromEntries(
@@ -101,7 +108,7 @@ describe('dtest init generalizes start commands', () => {
         'go run . -id=1 -raft=:9001 -http=:8001 -join=:8000',
         'go run . -id=2 -raft=:9002 -http=:8002 -join=:8000',
       ],
-      'go run . -id=1 -raft=h2:22 -http=h2:21 -join=h1:11',
+      'sh -c sleep 4; exec "$@" - go run . -id=1 -raft=h2:22 -http=h2:21 -join=h1:11',
     ],
     [
       'a first node with default ports',
@@ -110,7 +117,7 @@ describe('dtest init generalizes start commands', () => {
         './a --id 2 --raft-addr :7003 --http-addr :7004 --join :7002',
         './a --id 3 --raft-addr :7005 --http-addr :7006 --join :7002',
       ],
-      './a --id 2 --raft-addr h2:22 --http-addr h2:21 --join h1:11',
+      'sh -c sleep 4; exec "$@" - ./a --id 2 --raft-addr h2:22 --http-addr h2:21 --join h1:11',
     ],
     [
       'positional ports',
@@ -186,7 +193,7 @@ describe('dtest init generalizes start commands', () => {
         './a -id s2 -addr x:7002 -join x:7001',
         './a -id s2 -addr x:7003 -join x:7001',
       ],
-      './a -id s2 -addr h2:21 -join h1:11',
+      'sh -c sleep 4; exec "$@" - ./a -id s2 -addr h2:21 -join h1:11',
     ],
     [
       'all commands but the first, of a module named like a client',
@@ -249,6 +256,15 @@ describe('dtest init generalizes start commands', () => {
     );
     const result = await initProject({ 'README.md': fence(...starts, 'curl x:7002/kv/a') });
     expect(await listCommandLines(result)).toEqual(['node shelf.js 11', 'node shelf.js 21']);
+  });
+
+  it.each([
+    ['the commands', [8001, 8003, 8005].map((port) => `node a.js ${port}`), '8001, 8003, 8005'],
+    ['the examples', ['node a.js s1', 'node a.js s2', 'curl x:3001/health'], '3001, 3002'],
+  ])('and keeps the ports of %s if nothing lists the peers', async (_, lines, ports) => {
+    const { text, guessed } = await initProject({ 'README.md': fence(...lines) });
+    expect(text).toContain(`nodePorts: [${ports}], // Guessed`);
+    expect(guessed.join()).toContain('no setting lists the peers');
   });
 
   it('and a request that adds a node', async () => {
@@ -389,6 +405,12 @@ describe('dtest init derives requests from curl commands', () => {
     expect(text).toContain(`read: '${read}', // `);
     expect(text).toContain(`write: '${write}', // From README.md:`);
     await loadSystem(join(folder, system));
+  });
+
+  it('with the key in a list', async () => {
+    const curl = [`x:1/mutate -d '{"key":"a","value":5}'`, `x:1/query -d '{"keys":["a"]}'`];
+    const { text } = await initProject({}, { curl });
+    expect(text).toContain(`read: 'POST /query {"keys": ["{key}"]} -> value',`);
   });
 
   it('and lists them as candidates if none reads what another writes', async () => {

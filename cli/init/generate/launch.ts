@@ -65,8 +65,14 @@ export function generateLaunch({ project, group: stated, examples, nodes }: Laun
   const join = listsPeers ? null : generateJoin(examples, layout);
   const listed = Math.max(file?.size ?? 0, ...settings.map(({ list }) => list?.size ?? 0));
   const size = generateSize(listed, group, nodes, listsPeers || join !== null);
+  const nodePorts =
+    size.hasPeers || (nodes ?? group.length) !== group.length
+      ? []
+      : guessNodePorts(layout, group.length, examples);
   const hasPort =
-    layout.roles.length > 0 || settings.some(({ meaning }) => meaning?.endsWith('port'));
+    layout.roles.length > 0 ||
+    nodePorts.length > 0 ||
+    settings.some(({ meaning }) => meaning?.endsWith('port'));
   const variables = settings
     .filter(({ column }) => column.style === 'variable')
     .map((setting) => ({ code: formatVariable(setting), origin: describeOrigin(setting, from) }));
@@ -81,12 +87,19 @@ export function generateLaunch({ project, group: stated, examples, nodes }: Laun
   const guesses = settings.filter(({ isGuess }) => isGuess === true);
   return {
     lines: [
-      ...formatCommand(program, options, from),
+      ...formatCommand(program, options, from, settings.some(joinsFirstNode) ? [joinDelay] : []),
       ...(directory === '.'
         ? []
         : [{ code: `cwd: ${quote(directory)},`, origin: `From the \`cd\` before ${from}.` }]),
       ...formatPorts(layout, project, from),
-      ...size.lines,
+      ...(nodePorts.length === 0
+        ? size.lines
+        : [
+            {
+              code: `nodePorts: [${nodePorts.join(', ')}],`,
+              origin: `Guessed from ${from}: no setting lists the peers.`,
+            },
+          ]),
       ...formatRecord('env', variables),
       ...formatRecord('files', file?.lines ?? []),
       ...(join?.lines ?? []),
@@ -95,6 +108,11 @@ export function generateLaunch({ project, group: stated, examples, nodes }: Laun
     guessed: [
       ...guesses.map(({ column, meaning = '' }) => `${describeColumn(column)} is ${meaning}`),
       ...size.guessed,
+      ...(nodePorts.length === 0
+        ? []
+        : [
+            `no setting lists the peers, so the nodes expect each other at the ports ${nodePorts.join(', ')}; if there is such a setting, pass \`peers\` to it`,
+          ]),
       ...(join?.guessed ?? []),
     ],
     open: [
@@ -116,12 +134,36 @@ export function generateLaunch({ project, group: stated, examples, nodes }: Laun
       ...settings.flatMap(({ column, problem }) =>
         problem === undefined ? [] : [`${describeColumn(column)}: ${problem}`],
       ),
-      ...size.open,
+      ...(nodePorts.length === 0 ? size.open : []),
     ],
     isSizeOpen: size.isSizeOpen,
     hasPeers: size.hasPeers,
     directory,
   };
+}
+
+/** The ports of the commands, or else consecutive ones from the first that the examples use. */
+function guessNodePorts(
+  { roles }: Layout,
+  size: number,
+  examples: readonly HttpExample[],
+): readonly number[] {
+  const first = Math.min(...examples.flatMap(({ port }) => port ?? []));
+  const ports =
+    roles[0]?.endpoints.map((each) => each?.port ?? NaN) ??
+    Array.from({ length: size }, (_, at) => first + at);
+  const isUsable = size > 1 && ports.every(Number.isFinite) && new Set(ports).size === size;
+  return isUsable ? ports : [];
+}
+
+/** Many services try to join only once, which fails unless the first node already leads. */
+const joinDelay: Line = {
+  code: `...(index > 0 ? ['sh', '-c', 'sleep 4; exec "$@"', '-'] : []),`,
+  origin: 'Guessed: the first node must lead before the others join it.',
+};
+
+function joinsFirstNode({ column, meaning, condition }: GeneralSetting): boolean {
+  return meaning === 'the first node' && condition !== undefined && /join/i.test(column.name);
 }
 
 function referToConfig({ name }: Config): GeneralValue {
@@ -169,14 +211,15 @@ function formatCommand(
   program: readonly string[],
   options: readonly Line[],
   from: string,
+  prefix: readonly Line[],
 ): readonly Line[] {
   const origin = `From ${from}.`;
-  if (options.length === 0 && !program.some((word) => /[\s'"]/.test(word))) {
+  if (options.length + prefix.length === 0 && !program.some((word) => /[\s'"]/.test(word))) {
     return [{ code: `command: ${quote(program.join(' '))},`, origin }];
   }
   return [
-    { code: `command: ${formatParameters(options)} => [` },
-    ...indent([{ code: `${program.map(quote).join(', ')},`, origin }, ...options]),
+    { code: `command: ${formatParameters([...prefix, ...options])} => [` },
+    ...indent([...prefix, { code: `${program.map(quote).join(', ')},`, origin }, ...options]),
     { code: '],' },
   ];
 }

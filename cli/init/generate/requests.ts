@@ -33,7 +33,7 @@ const contentTypes: Partial<Record<Slot['place'], string>> = {
   form: 'application/x-www-form-urlencoded',
 };
 
-const keyName = /^(?:key|k|name|id|key_?name)$/i;
+const keyName = /^(?:keys?|k|name|id|key_?name)$/i;
 const valueName = /^(?:value|val|v|data|new_?value|new|to)$/i;
 const oldValueName = /from|old|expect|prev|current/i;
 const administrative =
@@ -50,7 +50,8 @@ export function inferRequests(examples: readonly HttpExample[]): InferredRequest
   const { read, write, readRequest, writeRequest, key, value } = pair;
   const shown = findAnswer(read.response, key, value.value);
   // A service that takes the value in a JSON field usually returns it in the same field.
-  const answer = shown ?? (value.place === 'json' && getName(value) === 'value' ? 'value' : null);
+  const field = value.place === 'json' ? getName(value) : '';
+  const answer = shown ?? (field === key ? '{key}' : null) ?? (field === 'value' ? field : null);
   const others = (['cas', 'delete'] as const).flatMap((operation) =>
     (byOperation.get(operation) ?? [])
       .flatMap((example) => inferOther(operation, example, key))
@@ -90,7 +91,7 @@ function classifyExample(example: HttpExample): 'read' | 'write' | 'cas' | 'dele
   if (says(/^(?:cas|compare.*|swap)$/i)) return 'cas';
   if (method === 'DELETE' || says(/^(?:del|delete|remove)$/i)) return 'delete';
   if (says(/^(?:put|set|write)$/i)) return 'write';
-  if (says(/^(?:get|read)$/i)) return 'read';
+  if (says(/^(?:get|read|query|fetch|lookup)$/i)) return 'read';
   const first = segments.find(({ value }) => !/^(?:api|v\d)$/.test(toText(value)));
   if (administrative.test(toText(first?.value ?? '')) || says(/^(?:append|incr\w*)$/i))
     return 'other';
@@ -115,12 +116,18 @@ function listSlots({ target, body }: HttpExample): readonly Slot[] {
 /** Lists the scalar fields of a JSON value. An object in a field such as `value` counts as one. */
 function listFields(value: Json, path: readonly string[] = []): readonly Slot[] {
   const isValue = /^val(?:ue)?$/.test(path.at(-1) ?? '');
+  // In `{"keys": ["a"]}`, the only element stands for the list.
+  if (isSingleton(value) && !isValue) return listFields(value[0], path);
   if (!isObject(value) || isValue) return [{ place: 'json', path, value }];
   return Object.entries(value).flatMap(([name, inner]) => listFields(inner, [...path, name]));
 }
 
 function isObject(value: Json | undefined): value is Readonly<Record<string, Json>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function isSingleton(value: Json): value is readonly [string] {
+  return Array.isArray(value) && value.length === 1 && typeof value[0] === 'string';
 }
 
 function getName({ place, path }: Slot): string {
@@ -237,6 +244,7 @@ function formatRequest(example: HttpExample, changes: ReadonlyMap<Slot, string>)
     );
   const formatJson = (value: Json, path: readonly string[]): string => {
     const placeholder = findPlaceholder('json', path);
+    if (placeholder === '{key}' && isSingleton(value)) return `[${formatJson(value[0], path)}]`;
     if (placeholder !== undefined)
       return typeof value === 'string' ? `"${placeholder}"` : placeholder;
     if (!isObject(value)) return JSON.stringify(value).replace(/^"\{(\w+)\}"$/, '"$1"');

@@ -45,8 +45,13 @@ describe.each([
   },
   {
     examples: 'echo "PUT a b" | nc localhost 7001\necho "GET a" | nc localhost 7001',
-    sent: 'PUT k 5\r\n',
+    sent: 'PUT k 5\n',
     replies: { done: 'OK', five: 'VALUE 5', absent: 'NOT_FOUND', refusal: 'ERR leader not found' },
+  },
+  {
+    examples: 'printf "SET|a|b" | nc localhost 7001\nprintf "GET|a" | nc localhost 7001',
+    sent: 'SET|k|5\n',
+    replies: { done: '+ok', five: '5', absent: '(nil)', refusal: 'redirect 7002' },
   },
 ])('the client generated from $examples', ({ examples, sent, replies }) => {
   it('sends a write', async () => {

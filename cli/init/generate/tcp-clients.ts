@@ -68,7 +68,7 @@ type Target = { host: string; port: number; signal: AbortSignal };
 async function send({ host, port, signal }: Target, line: string, expected: RegExp) {
   const socket = connect({ host, port, signal });
   try {
-    socket.write(\`\${line}\\r\\n\`);
+    socket.write(\`\${line}\\n\`);
     for await (const reply of createInterface({ input: socket })) {
       const match = expected.exec(reply);
       if (match !== null) return match;
@@ -87,34 +87,41 @@ export function generateLineClient(commands: readonly ShellCommand[]): ClientSec
   const connects = commands.some(({ words, output }) =>
     /(?:^|\| *)(?:nc|ncat|netcat|telnet) /.test(`${words.join(' ')} ${output.split('\n')[0]}`),
   );
-  const findExample = (pattern: RegExp): { verb: string; from: string } | undefined =>
-    commands.flatMap(({ words, from }) => {
-      const verb = pattern.exec(words.join(' ').replace(/^(?:echo|printf)(?: -\w+)? /, ''))?.[1];
-      return verb === undefined ? [] : [{ verb, from }];
-    })[0];
-  const write = findExample(/^(set|put) [^\s/]+ \S/i);
-  const read = findExample(/^(get) [^\s/]+$/i);
+  const write = findLine(commands, /^(?:set|put)(?: (?!\/)|\|\/?)(?=[^\s|/]+[ |]\S)/i);
+  const read = findLine(commands, /^get(?: (?!\/)|\|\/?)(?=[^\s|/]+$)/i);
   if (!connects || write === undefined || read === undefined) return null;
+  const separator = write.prefix.includes('|') ? '|' : ' ';
   return {
     preamble: linePreamble,
     lines: [
-      { code: `ready: (node) => send(node, '${read.verb} dtest-ready', /^/),` },
+      { code: `ready: (node) => send(node, '${read.prefix}dtest-ready', /^/),` },
       { code: 'client: {' },
       {
-        code: `  read: async ({ key }, node) => JSON.parse((await send(node, \`${read.verb} \${key}\`, ${readReply}))[1] ?? 'null'),`,
+        code: `  read: async ({ key }, node) => JSON.parse((await send(node, \`${read.prefix}\${key}\`, ${readReply}))[1] ?? 'null'),`,
         origin: `Reply guessed. From ${read.from}.`,
       },
       {
-        code: `  write: ({ key, value }, node) => send(node, \`${write.verb} \${key} \${JSON.stringify(value)}\`, /^\\+?OK\\b/i),`,
+        code: `  write: ({ key, value }, node) => send(node, \`${write.prefix}\${key}${separator}\${JSON.stringify(value)}\`, /^\\+?OK\\b/i),`,
         origin: `Reply guessed. From ${write.from}.`,
       },
       { code: '},' },
     ],
     found: [
-      `read: the line "${read.verb} {key}", from ${read.from}`,
-      `write: the line "${write.verb} {key} {value}", from ${write.from}`,
+      `read: the line "${read.prefix}{key}", from ${read.from}`,
+      `write: the line "${write.prefix}{key}${separator}{value}", from ${write.from}`,
     ],
     guessed: ['a write is answered with OK, and a read with the value or "not found", on one line'],
     open: [],
   };
+}
+
+/** Finds the first line that matches, whether typed or piped from `echo`, and the text before its key. */
+function findLine(
+  commands: readonly ShellCommand[],
+  pattern: RegExp,
+): { readonly prefix: string; readonly from: string } | undefined {
+  return commands.flatMap(({ words, from }) => {
+    const prefix = pattern.exec(words.join(' ').replace(/^(?:echo|printf)(?: -\w+)? /, ''))?.[0];
+    return prefix === undefined ? [] : [{ prefix, from }];
+  })[0];
 }
