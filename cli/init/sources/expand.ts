@@ -103,6 +103,8 @@ function listItems(list: string): readonly string[] {
 }
 
 function assign(text: string, { path, variables }: Scope): void {
+  // The value of a variable that is built up step by step is not known.
+  for (const [, appended = ''] of text.matchAll(/\b(\w+)\+=/g)) variables.delete(appended);
   const [, name, location] = /^(\w+)=.*\$\(.*\bdirname\b(.*)/.exec(text) ?? [];
   if (name !== undefined) {
     // The usual ways to find the directory of the script, or its parent.
