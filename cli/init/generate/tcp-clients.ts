@@ -1,4 +1,5 @@
 /* Generates function clients for services that speak the Redis protocol or a line protocol. */
+// cspell:ignore ncat netcat
 import { findMissingLibraries } from '../../../systems/custom/grpc-libraries.ts';
 import type { ShellCommand } from '../sources/shell.ts';
 import type { ClientSection } from './client.ts';
