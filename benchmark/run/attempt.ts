@@ -93,7 +93,7 @@ async function measureOne(
     signal,
     journal: context.journal,
     onStage: (stage) => progress.stage(stage),
-    hasIntegerValues: earlier && earlier.hasIntegerValues === true,
+    hasIntegerValues: earlier === undefined ? undefined : (earlier.hasIntegerValues ?? false),
     // A system that has started before is just slow, and need not be explained in every round.
     onSlowStart: earlier === undefined ? context.onNote : undefined,
     world: await worldForSystem(cell.system, context.world),

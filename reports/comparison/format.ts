@@ -4,7 +4,7 @@ import { shorten } from '../markup/visible.ts';
 import type { Change, ComparedMetric, Comparison, GateOutcome, MetricUnit } from './comparison.ts';
 
 /** Formats a metric's value with its unit. */
-export function formatMetric(value: number | null, unit: MetricUnit): string {
+function formatMetric(value: number | null, unit: MetricUnit): string {
   if (value === null) return '–';
   switch (unit) {
     case 'ms':
@@ -35,7 +35,7 @@ export function formatEstimate(change: Change | null): string {
 }
 
 /** Formats the confidence interval of a change: `−2.1 … +3.4 %`. */
-export function formatInterval(change: Change | null): string {
+function formatInterval(change: Change | null): string {
   if (change === null) return '–';
   const { kind, low, high } = change;
   if (kind === 'percent' && low !== null && low > maxPercent) return `over +${maxPercent} %`;

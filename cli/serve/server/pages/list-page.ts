@@ -35,10 +35,10 @@ function empty(count: number): Markup {
 /** Renders the filters as a GET form, so that every view has a URL. */
 export function renderFilterForm(all: readonly Entry[], filter: Filter, more?: Markup): Markup {
   return markup`<form class="filters" method="get">
-${renderSelect('kind', 'kind', ['run', 'bench', 'campaign'], filter.kind)}
-${renderSelect('system', 'system', listFilterValues(all, 'system'), filter.system)}
-${renderSelect('workload', 'workload', listFilterValues(all, 'workload'), filter.workload)}
-${renderSelect('verdict', 'verdict', ['valid', 'invalid', 'unknown', 'running', 'unfinished', 'broken'], filter.verdict)}
+${renderSelect({ name: 'kind' }, ['run', 'bench', 'campaign'], filter.kind)}
+${renderSelect({ name: 'system' }, listFilterValues(all, 'system'), filter.system)}
+${renderSelect({ name: 'workload' }, listFilterValues(all, 'workload'), filter.workload)}
+${renderSelect({ name: 'verdict' }, ['valid', 'invalid', 'unknown', 'running', 'unfinished', 'broken'], filter.verdict)}
 <label>from<input type="date" name="from" value="${filter.from}"></label>
 <label>to<input type="date" name="to" value="${filter.to}"></label>
 ${more}
@@ -49,8 +49,7 @@ ${more}
 
 /** Renders a labelled `<select>` element. */
 export function renderSelect(
-  name: string,
-  label: string,
+  { name, label = name }: { readonly name: string; readonly label?: string },
   values: readonly string[],
   chosen: string,
   describe: (value: string) => string = (value) => shorten(value, 60),

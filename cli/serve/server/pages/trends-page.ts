@@ -40,7 +40,7 @@ export function renderTrendsPage({ all, matching, filter, figure }: TrendsPage):
     { title: `dtest: ${describe(chosen ?? 'trends')} over time`, at: 'trends' },
     markup`<section><h1>Trends</h1>
 <p class="faint">A metric across runs. Only similar runs form a meaningful trend, so choose a system and a workload.</p>
-${renderFilterForm(all, filter, renderSelect('figure', 'metric', names, chosen ?? '', describe))}
+${renderFilterForm(all, filter, renderSelect({ name: 'figure', label: 'metric' }, names, chosen ?? '', describe))}
 ${points.length === 0 ? markup`<p>No run with these filters has this metric.</p>` : markup`<h2 class="value">${describe(chosen ?? '')}</h2>${drawTrendChart(points, chosen ?? '')}${table(points, chosen ?? '')}`}</section>`,
   );
 }
