@@ -118,7 +118,7 @@ async function loadUpgrade(options: DeploymentOptions, original: Manifest): Prom
 
 /**
  * Returns the original of an object that an upgrade must not change: a Job, which is immutable, or a
- * Secret that a chart generates anew each time that it is rendered.
+ * Secret that a chart generates again each time that it is rendered.
  */
 function keepOriginal(
   object: KubernetesObject,

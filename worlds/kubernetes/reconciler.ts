@@ -1,5 +1,5 @@
 /*
- * Takes each pod of one node through its life, whoever caused its creation: connects to the sidecar,
+ * Takes each pod of one node through its life, whatever caused its creation: connects to the sidecar,
  * applies the current link faults, opens the gate unless the node must stay down, and keeps the
  * client ports in step with the node.
  */

@@ -1,3 +1,4 @@
+# cspell:disable
 # The pod's end of the client relay: opens TCP connections on request, and carries all of them over
 # standard input and output. relay.ts describes the frames.
 use strict;
