@@ -2,7 +2,7 @@
 import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Incarnation, NodeExit } from '../../core/incarnation.ts';
-import { logLimitBytes } from '../local/log-file.ts';
+import { lastLines, logLimitBytes } from '../local/log-file.ts';
 import { sidecarName } from './instrument.ts';
 import type { Lifecycle } from './lifecycle.ts';
 import {
@@ -98,8 +98,8 @@ export function createContainerHistory(
         if (status.name === sidecarName) continue;
         for (const seen of listSeenRuns(status)) observeRun(pod, status.name, seen);
       }
-      if (isDeleted)
-        for (const run of listOfPod(pod.metadata.uid)) run.endedMs ??= performance.now();
+      if (!isDeleted) return;
+      for (const run of listOfPod(pod.metadata.uid)) run.endedMs ??= performance.now();
     },
     observeEvent({ reason, message = '', involvedObject, lastTimestamp }) {
       if (reason !== 'Killing' || !/failed \w+ probe/.test(message)) return;
@@ -118,33 +118,9 @@ export function createContainerHistory(
     endDeployment() {
       deployedMs = performance.now();
     },
-    async findCrashLoop() {
-      const failed = listAll().filter(({ termination }) => termination !== undefined);
-      const groups = [...Map.groupBy(failed, ({ container }) => container).values()];
-      const last = groups.find(({ length }) => length >= maxFailedStarts)?.at(-1);
-      if (last === undefined) return null;
-      const { log } = await readExit(last);
-      const tail = log.trimEnd().split('\n').slice(-10).join('\n');
-      return `${describeEnd(last)}, ${maxFailedStarts} times in a row; its log ends with:\n${tail}`;
-    },
-    async listIncarnations() {
-      const exits = await Promise.all(
-        listRuns().map(async (run) => (isCrash(run, deployedMs) ? readExit(run) : undefined)),
-      );
-      const nowMs = performance.now();
-      return listRuns().map(({ startedMs, endedMs }, index) => ({
-        startedAgoMs: nowMs - startedMs,
-        ...(endedMs === undefined ? {} : { endedAgoMs: nowMs - endedMs }),
-        ...(exits[index] === undefined ? {} : { exit: exits[index] }),
-      }));
-    },
-    listRestarts: () =>
-      listAll()
-        .filter(({ wasRestarted, endedBy }) => wasRestarted === true && endedBy !== 'kill')
-        .map(
-          (run) =>
-            `${describeEnd(run)}${(run.endedMs ?? 0) < deployedMs ? ' during the deployment' : ''}`,
-        ),
+    findCrashLoop: () => findCrashLoop(listAll()),
+    listIncarnations: () => listIncarnations(listRuns(), deployedMs),
+    listRestarts: () => listRestarts(listAll(), deployedMs),
     async readLogs() {
       await Promise.all(
         listAll()
@@ -154,6 +130,39 @@ export function createContainerHistory(
       return formatLogs(listAll(), nodeContainer);
     },
   };
+}
+
+async function findCrashLoop(runs: readonly ContainerRun[]): Promise<string | null> {
+  const failed = runs.filter(({ termination }) => termination !== undefined);
+  const groups = [...Map.groupBy(failed, ({ container }) => container).values()];
+  const last = groups.find(({ length }) => length >= maxFailedStarts)?.at(-1);
+  if (last === undefined) return null;
+  const { log } = await readExit(last);
+  return `${describeEnd(last)}, ${maxFailedStarts} times in a row; its log ends with:\n${lastLines(log, 10)}`;
+}
+
+async function listIncarnations(
+  runs: readonly ContainerRun[],
+  deployedMs: number,
+): Promise<Incarnation[]> {
+  const exits = await Promise.all(
+    runs.map(async (run) => (isCrash(run, deployedMs) ? readExit(run) : undefined)),
+  );
+  const nowMs = performance.now();
+  return runs.map(({ startedMs, endedMs }, index) => ({
+    startedAgoMs: nowMs - startedMs,
+    ...(endedMs === undefined ? {} : { endedAgoMs: nowMs - endedMs }),
+    ...(exits[index] === undefined ? {} : { exit: exits[index] }),
+  }));
+}
+
+function listRestarts(runs: readonly ContainerRun[], deployedMs: number): string[] {
+  return runs
+    .filter(({ wasRestarted, endedBy }) => wasRestarted === true && endedBy !== 'kill')
+    .map((run) => {
+      const isEarly = (run.endedMs ?? 0) < deployedMs;
+      return `${describeEnd(run)}${isEarly ? ' during the deployment' : ''}`;
+    });
 }
 
 function endKilledRun(run: ContainerRun): void {

@@ -49,7 +49,9 @@ export function createLifecycle(kubectl: Kubectl, onFailure: (error: unknown) =>
     },
     async waitUntil(isDone, deadline) {
       const startMs = performance.now();
-      for (signal.throwIfAborted(); !isDone(); signal.throwIfAborted()) {
+      for (;;) {
+        signal.throwIfAborted();
+        if (isDone()) return;
         if (deadline !== undefined && performance.now() - startMs > deadline.timeoutMs) {
           const { expected, timeoutMs, describe } = deadline;
           const state = describe === undefined ? '' : `, but ${describe()}`;

@@ -61,3 +61,20 @@ export function createTrafficCounter(getEnds: () => readonly LinkEnd[]): Traffic
     },
   };
 }
+
+/**
+ * Creates a function that counts the packets that cuts have dropped. It remembers the counts of
+ * nodes that have been replaced, so that the total never decreases.
+ */
+export function createDropCounter(
+  getEnds: () => readonly LinkEnd[],
+): (mechanism: Mechanism) => Promise<number> {
+  const droppedByEnd = new Map<LinkEnd, number>();
+  return async (mechanism) => {
+    const read = async (end: LinkEnd): Promise<void> => {
+      droppedByEnd.set(end, mechanism.counts(await end.shell.run(mechanism.read)).dropped);
+    };
+    await settleAll(getEnds().map(read));
+    return [...droppedByEnd.values()].reduce((sum, dropped) => sum + dropped, 0);
+  };
+}

@@ -98,15 +98,7 @@ export function createPacketImpairments(
     verifyProbes: async () => {
       if (current === undefined) return;
       await read();
-      for (const from of getEnds()) {
-        for (const to of getEnds().filter((end) => end !== from)) {
-          const isImpaired = wanted.some((link) => link.from === from.id && link.to === to.id);
-          if ((latest.get(from)?.met.get(to.address) ?? 0) > 0 === isImpaired) continue;
-          throw new Error(
-            `Expected a probe over ${from.id}→${to.id} to be ${isImpaired ? 'impaired' : 'unimpaired'}, but it was not.`,
-          );
-        }
-      }
+      assertProbesImpaired(getEnds(), wanted, latest);
     },
     counts: async () => {
       await read();
@@ -114,6 +106,23 @@ export function createPacketImpairments(
     },
     mechanisms: async () => (await find()).map(({ name }) => name).join(', '),
   };
+}
+
+/** Throws unless probes were impaired on exactly the `wanted` links. */
+function assertProbesImpaired(
+  ends: readonly LinkEnd[],
+  wanted: readonly ImpairedLink[],
+  counts: ReadonlyMap<LinkEnd, OutboundCounts>,
+): void {
+  for (const from of ends) {
+    for (const to of ends.filter((end) => end !== from)) {
+      const isImpaired = wanted.some((link) => link.from === from.id && link.to === to.id);
+      if ((counts.get(from)?.met.get(to.address) ?? 0) > 0 === isImpaired) continue;
+      throw new Error(
+        `Expected a probe over ${from.id}→${to.id} to be ${isImpaired ? 'impaired' : 'unimpaired'}, but it was not.`,
+      );
+    }
+  }
 }
 
 /** Lists the impairments of a node's links to those peers that currently have an address. */

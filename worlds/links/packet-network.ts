@@ -20,7 +20,7 @@ import {
   probeScript,
 } from './link-rules.ts';
 import { createSerializer } from './serializer.ts';
-import { createTrafficCounter } from './link-traffic.ts';
+import { createDropCounter, createTrafficCounter } from './link-traffic.ts';
 import { createPacketImpairments } from './packet-impairments.ts';
 
 export interface PacketNetwork extends Network, ImpairableNetwork, ClientCuts {
@@ -64,12 +64,11 @@ export function createPacketNetwork(
   /** The ends between which the current state has been verified. */
   let verifiedEnds = initialEnds;
   const knownIds = new Set(ends.map(({ id }) => id));
-  /** Includes the ends that have been replaced, so that the total never decreases. */
-  const droppedByEnd = new Map<LinkEnd, number>();
   let chosen: Promise<Mechanism> | undefined;
   let wanted: DesiredState = { ...healthyLinks, closed: new Set() };
   const impairments = createPacketImpairments(() => ends, impairmentCandidates);
   const traffic = createTrafficCounter(() => ends);
+  const countDropped = createDropCounter(() => ends);
   // Changes are serialized, because two concurrent ones would leave a mix of both states.
   const serialize = createSerializer();
   const choose = () => {
@@ -84,13 +83,6 @@ export function createPacketNetwork(
     await traffic.update(mechanism, wanted.cut);
     wanted = next;
     return applyLinks(ends, mechanism, next);
-  };
-  const countDropped = async (mechanism: Mechanism): Promise<number> => {
-    const read = async (end: LinkEnd): Promise<void> => {
-      droppedByEnd.set(end, mechanism.counts(await end.shell.run(mechanism.read)).dropped);
-    };
-    await settleAll(ends.map(read));
-    return [...droppedByEnd.values()].reduce((sum, dropped) => sum + dropped, 0);
   };
   const setEnds = async (next: readonly LinkEnd[]): Promise<void> => {
     for (const { id } of next) knownIds.add(id);
