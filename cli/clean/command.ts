@@ -30,7 +30,10 @@ export default class Clean extends BaseCommand {
   async run(): Promise<unknown> {
     const { flags } = await this.parse(Clean);
     const { cleanWorlds } = await import('../../api/worlds/clean-worlds.ts');
-    const cleaned = await cleanWorlds({ includeKept: !flags['leave-kept'], context: flags.context });
+    const cleaned = await cleanWorlds({
+      includeKept: !flags['leave-kept'],
+      context: flags.context,
+    });
     this.say(formatCleanResult(cleaned));
     process.exitCode = cleaned.failed.length === 0 ? exitCodes.valid : exitCodes.error;
     return cleaned;

@@ -182,7 +182,14 @@ function createSource(
     (one, other) => other.replicas - one.replicas,
   );
   if (statefulSet === undefined) throw new Error('it has no StatefulSet');
-  return { path, location: describePath(path), manifest, objects, statefulSet, others: others.map(({ name }) => name) };
+  return {
+    path,
+    location: describePath(path),
+    manifest,
+    objects,
+    statefulSet,
+    others: others.map(({ name }) => name),
+  };
 }
 
 function listStatefulSets(objects: readonly KubernetesObject[]): readonly StatefulSetFacts[] {
