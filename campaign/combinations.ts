@@ -36,6 +36,12 @@ export interface Planner {
   planFor(seed: number): Plan;
 }
 
+/** The supported combinations of a campaign, and the number of the others. */
+export interface Expansion {
+  readonly planners: readonly Planner[];
+  readonly skipped: number;
+}
+
 /** More than this is probably a mistake, such as a list instead of a range. */
 const maxCombinations = 1000;
 
@@ -45,10 +51,7 @@ const maxCombinations = 1000;
  * without its operations. If a value occurs in no supported combination, throws the first error for
  * that value.
  */
-export async function expandCombinations(axes: readonly Axis[]): Promise<{
-  readonly planners: readonly Planner[];
-  readonly skipped: number;
-}> {
+export async function expandCombinations(axes: readonly Axis[]): Promise<Expansion> {
   const size = axes.reduce((product, { values }) => product * values.length, 1);
   if (size > maxCombinations) {
     throw new UsageError(

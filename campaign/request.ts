@@ -8,16 +8,10 @@ import { readPackageJson } from '../api/package-root.ts';
 import { shellQuote } from '../api/run/command-line.ts';
 import { type SavedLine, createCampaignDirectory, openCampaign } from './campaign-directory.ts';
 import type { CampaignPlan } from './campaign-plan.ts';
-import {
-  type Axis,
-  type Planner,
-  createAxis,
-  expandCombinations,
-  createPlanner,
-  createSettingAxis,
-} from './combinations.ts';
+import { planCombinations } from './axes.ts';
+import { type Planner, createPlanner } from './combinations.ts';
 import type { CampaignLimits } from './stop-condition.ts';
-import { type CampaignChoices, campaignPlanOptions, variedNames } from './options.ts';
+import { type CampaignChoices, campaignPlanOptions } from './options.ts';
 import { formatQueueAddress, parseQueueUrl } from './queue/queue-url.ts';
 import type { ResultLine } from './result-line.ts';
 import { type ExplorationOptions, exploreSeeds } from './exploration.ts';
@@ -94,7 +88,7 @@ async function createCampaign(
 ): Promise<OpenedCampaign> {
   const text = options.seeds.join(',');
   const seeds = parseSeeds(text);
-  const { planners: fresh, skipped } = await expandCombinations(createAxes(options));
+  const { planners: fresh, skipped } = await planCombinations(options);
   const size = `${plural(fresh.length, 'combination')} of ${plural(countSeeds(seeds), 'seed')}`;
   if (countSeeds(seeds) * fresh.length > maxRuns) {
     throw new UsageError(
@@ -164,37 +158,4 @@ async function resumeCampaign(
   const shard = plan.shard === undefined ? allRuns : parseShard(plan.shard);
   const heading = [`dtest campaign · continuing ${rest.path}`];
   return { plan, ...rest, planners, seeds, shard, heading };
-}
-
-/**
- * Builds the axes. Systems vary slowest, then workloads, faults, settings and the remaining
- * options.
- */
-function createAxes(options: CampaignChoices): readonly Axis[] {
-  return [
-    createAxis('system', options.systems),
-    ...(options.workloads === undefined ? [] : [createAxis('workload', options.workloads)]),
-    ...(options.world === 'sim' ? [] : [createAxis('world', [options.world])]),
-    createAxis('nemesis', options.nemesis, campaignPlanOptions.nemesis.separator),
-    ...(options.set ?? []).map(createSettingAxis),
-    ...variedNames.flatMap((name) => {
-      const values = options[name] ?? defaultValues(options)[name];
-      return values === undefined ? [] : [createAxis(toFlagName(name), values)];
-    }),
-  ];
-}
-
-/**
- * Returns the default rate and duration. If seeds do not choose the load, a run has about 1,000
- * operations in a minute, because an unlimited rate would take hours. Otherwise many short runs
- * find more than a few long ones, because each gets new random choices.
- */
-function defaultValues({
-  swarm,
-  mode,
-  world,
-}: CampaignChoices): Partial<Record<string, readonly string[]>> {
-  const isRandomLoad = swarm?.every((value) => value === 'wide') && !mode?.includes('liveness');
-  if (!isRandomLoad) return { rate: ['17'], time: ['60s'] };
-  return { time: [world === 'sim' ? '10s' : '60s'] };
 }

@@ -3,9 +3,9 @@ import type { Json } from '../core/json.ts';
 import type { Plan } from '../core/run.ts';
 import { classifyFailure } from '../runner/verdict/failure-kind.ts';
 import { messageOf } from '../api/failure.ts';
-import { simulate } from '../api/run/simulate.ts';
 import { loadParts } from '../api/registry/parts.ts';
-import { type Digest, createCrashDigest, createDigest } from './digest.ts';
+import type { Digest } from './digest.ts';
+import { simulateToDigest } from './simulate-to-digest.ts';
 
 /** A task for a worker thread, which handles one at a time. */
 export type Task =
@@ -33,32 +33,9 @@ parentPort?.on('message', (task: Task) => {
   void handleTask(task).then((response) => parentPort?.postMessage(response));
 });
 
-function handleTask(task: Task): Promise<TaskResponse> {
-  return task.kind === 'simulate' ? simulateTask(task.plan) : saveTask(task);
-}
-
-async function simulateTask(plan: Plan): Promise<TaskResponse> {
-  const thrown: string[] = [];
-  const onLog = (_: string, log: string): Promise<void> => {
-    thrown.push(...findExceptions(log));
-    return Promise.resolve();
-  };
-  try {
-    const run = await simulate(plan, { watcher: { onLog } });
-    const ended = { ...run, history: run.execution.history };
-    return { kind: 'simulated', digest: createDigest(ended, thrown[0] ?? null) };
-  } catch (error) {
-    return { kind: 'simulated', digest: createCrashDigest(thrown[0] ?? error) };
-  }
-}
-
-/**
- * Extracts exceptions from a node's log. The cluster may survive a crashed node, so the log is the
- * only evidence.
- */
-function findExceptions(log: string): readonly string[] {
-  const [, message] = /the protocol threw: ([^]*?)(?:; input: |\n\d+\.\d+ |$)/u.exec(log) ?? [];
-  return message === undefined ? [] : [message];
+async function handleTask(task: Task): Promise<TaskResponse> {
+  if (task.kind === 'save') return saveTask(task);
+  return { kind: 'simulated', digest: await simulateToDigest(task.plan) };
 }
 
 async function saveTask({

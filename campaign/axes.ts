@@ -1,0 +1,47 @@
+import { toFlagName } from '../api/options/accept.ts';
+import {
+  type Axis,
+  type Expansion,
+  createAxis,
+  createSettingAxis,
+  expandCombinations,
+} from './combinations.ts';
+import { type CampaignChoices, campaignPlanOptions, variedNames } from './options.ts';
+
+/** Creates a planner for each combination of the options of a new campaign. */
+export function planCombinations(options: CampaignChoices): Promise<Expansion> {
+  return expandCombinations(createAxes(options));
+}
+
+/**
+ * Builds the axes. Systems vary slowest, then workloads, faults, settings and the remaining
+ * options.
+ */
+function createAxes(options: CampaignChoices): readonly Axis[] {
+  return [
+    createAxis('system', options.systems),
+    ...(options.workloads === undefined ? [] : [createAxis('workload', options.workloads)]),
+    ...(options.world === 'sim' ? [] : [createAxis('world', [options.world])]),
+    createAxis('nemesis', options.nemesis, campaignPlanOptions.nemesis.separator),
+    ...(options.set ?? []).map(createSettingAxis),
+    ...variedNames.flatMap((name) => {
+      const values = options[name] ?? defaultValues(options)[name];
+      return values === undefined ? [] : [createAxis(toFlagName(name), values)];
+    }),
+  ];
+}
+
+/**
+ * Returns the default rate and duration. If seeds do not choose the load, a run has about 1,000
+ * operations in a minute, because an unlimited rate would take hours. Otherwise many short runs
+ * find more than a few long ones, because each gets new random choices.
+ */
+function defaultValues({
+  swarm,
+  mode,
+  world,
+}: CampaignChoices): Partial<Record<string, readonly string[]>> {
+  const isRandomLoad = swarm?.every((value) => value === 'wide') && !mode?.includes('liveness');
+  if (!isRandomLoad) return { rate: ['17'], time: ['60s'] };
+  return { time: [world === 'sim' ? '10s' : '60s'] };
+}

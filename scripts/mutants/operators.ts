@@ -1,0 +1,91 @@
+import typescript from 'typescript';
+
+const { SyntaxKind } = typescript;
+
+export type Operator =
+  | 'boundary'
+  | 'negated comparison'
+  | 'dropped condition'
+  | 'dropped statement'
+  | 'off by one'
+  | 'swapped min and max';
+
+/** A replacement of the characters from `start` up to `end` of a source file. */
+export interface Mutation {
+  readonly operator: Operator;
+  readonly start: number;
+  readonly end: number;
+  readonly line: number;
+  readonly original: string;
+  readonly replacement: string;
+}
+
+type Change = readonly [operator: Operator, replacement: string];
+
+/** Lists every mutation of the function bodies in a TypeScript source, in source order. */
+export function listMutations(source: string): Mutation[] {
+  const file = typescript.createSourceFile('', source, typescript.ScriptTarget.Latest, true);
+  const mutations: Mutation[] = [];
+  const visit = (node: typescript.Node): void => {
+    // The arguments of a `throw` only word an error.
+    if (typescript.isTypeNode(node) || typescript.isThrowStatement(node)) return;
+    if (typescript.findAncestor(node.parent, typescript.isFunctionLike) !== undefined) {
+      const start = node.getStart();
+      const line = file.getLineAndCharacterOfPosition(start).line + 1;
+      for (const [operator, replacement] of listChanges(node)) {
+        const original = node.getText();
+        mutations.push({ operator, start, end: node.end, line, original, replacement });
+      }
+    }
+    node.forEachChild(visit);
+  };
+  file.forEachChild(visit);
+  return mutations;
+}
+
+function listChanges(node: typescript.Node): readonly Change[] {
+  if (typescript.isBinaryExpression(node)) return listBinaryChanges(node);
+  if (typescript.isExpressionStatement(node)) return [['dropped statement', ';']];
+  if (typescript.isIfStatement(node) && isGuard(node)) return [['dropped condition', ';']];
+  if (!typescript.isPropertyAccessExpression(node)) return [];
+  const opposite = opposites.get(node.getText());
+  return opposite === undefined ? [] : [['swapped min and max', opposite]];
+}
+
+const opposites = new Map([
+  ['Math.min', 'Math.max'],
+  ['Math.max', 'Math.min'],
+]);
+
+/** Whether a statement only leaves its function or loop iteration early. */
+function isGuard({ thenStatement, elseStatement }: typescript.IfStatement): boolean {
+  const isExit =
+    typescript.isReturnStatement(thenStatement) ||
+    typescript.isBreakOrContinueStatement(thenStatement);
+  return isExit && elseStatement === undefined;
+}
+
+const comparisons = new Map<typescript.SyntaxKind, Change>([
+  [SyntaxKind.LessThanToken, ['boundary', '<=']],
+  [SyntaxKind.LessThanEqualsToken, ['boundary', '<']],
+  [SyntaxKind.GreaterThanToken, ['boundary', '>=']],
+  [SyntaxKind.GreaterThanEqualsToken, ['boundary', '>']],
+  [SyntaxKind.EqualsEqualsEqualsToken, ['negated comparison', '!==']],
+  [SyntaxKind.ExclamationEqualsEqualsToken, ['negated comparison', '===']],
+]);
+
+function listBinaryChanges(node: typescript.BinaryExpression): readonly Change[] {
+  const { kind } = node.operatorToken;
+  const left = node.left.getText();
+  const right = node.right.getText();
+  const comparison = comparisons.get(kind);
+  if (comparison !== undefined) return [[comparison[0], `${left} ${comparison[1]} ${right}`]];
+  if (kind === SyntaxKind.AmpersandAmpersandToken || kind === SyntaxKind.BarBarToken) {
+    return [
+      ['dropped condition', left],
+      ['dropped condition', right],
+    ];
+  }
+  const isSum = kind === SyntaxKind.PlusToken || kind === SyntaxKind.MinusToken;
+  return isSum && right === '1' ? [['off by one', left]] : [];
+}
