@@ -84,7 +84,7 @@ it.each([
   [
     'an element whose add failed',
     `${added}0 invoke add 2\n0 fail add 2\n${reading('[1,2]')}`,
-    'no client added',
+    'whose add by process 0 was reported as failed',
   ],
   [
     'an element that is added later',

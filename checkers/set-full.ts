@@ -148,7 +148,10 @@ function checkSet(analysis: Analysis, operations: readonly Operation[]): void {
     return [{ invoke: operation.invoke, complete, values: elementsIn(complete.value) }];
   });
   const elements = collectElements(operations);
-  const shown = reads.map((read, place) => checkRead(analysis, elements, { ...read, place }));
+  const failedAdds = collectFailedAdds(operations);
+  const shown = reads.map((read, place) =>
+    checkRead(analysis, elements, { ...read, place }, failedAdds),
+  );
   for (const [place, those] of shown.entries()) {
     for (const element of those) countMissesBefore(element, reads, place);
   }
@@ -162,6 +165,15 @@ function checkSet(analysis: Analysis, operations: readonly Operation[]): void {
   }
 }
 
+function collectFailedAdds(operations: readonly Operation[]): Map<string | number, OpEvent> {
+  const failed = new Map<string | number, OpEvent>();
+  for (const { invoke, complete } of operations) {
+    if (invoke.op === 'add' && complete?.phase === 'fail')
+      failed.set(valueKey(invoke.value), complete);
+  }
+  return failed;
+}
+
 /**
  * Finds elements that a read must not show, and notes that the others were seen. Returns the elements that
  * were added at some time.
@@ -170,6 +182,7 @@ function checkRead(
   analysis: Analysis,
   elements: ReadonlyMap<string | number, Element>,
   read: Read & { readonly place: number },
+  failedAdds: ReadonlyMap<string | number, OpEvent>,
 ): readonly Element[] {
   const { complete, place } = read;
   const shown: Element[] = [];
@@ -191,10 +204,13 @@ function checkRead(
     if (element !== undefined && element.added.index < complete.index) {
       recordObservation(element, read);
     } else {
-      const why = element === undefined ? 'no client added' : 'no client had begun to add';
-      analysis.unexpected.add(
-        describeInvalidElement(analysis, read, { value, how: '', why: `, which ${why}` }),
-      );
+      const failed = failedAdds.get(key);
+      const nobody = element === undefined ? 'no client added' : 'no client had begun to add';
+      const why =
+        failed === undefined
+          ? `, which ${nobody}`
+          : `, whose add by process ${failed.process} was reported as failed at ${analysis.at(failed)}`;
+      analysis.unexpected.add(describeInvalidElement(analysis, read, { value, how: '', why }));
     }
   }
   for (const value of repeated.values()) {

@@ -9,6 +9,16 @@ export type StateSummary = Readonly<Record<string, string>>;
  */
 export type SummarizeState<State = never> = (state: State, keys: readonly string[]) => StateSummary;
 
+/** What one node holds of a key, as byte strings. */
+export interface KeyContent {
+  readonly stored: string | undefined;
+  /** The values that prepared transactions would write or append. */
+  readonly prepared?: readonly string[];
+}
+
+/** Reads a key from a node's state. */
+export type ReadKey<State = never> = (state: State, key: string) => KeyContent;
+
 const maxItems = 8;
 const maxFields = 12;
 const maxDepth = 8;

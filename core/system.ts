@@ -10,7 +10,7 @@ import type { FaultNeeds } from './fault-needs.ts';
 import type { ExpectedExit } from './incarnation.ts';
 import type { Invariant, ReportedViolation } from './invariant.ts';
 import type { KubernetesDeployment } from './kubernetes.ts';
-import type { SummarizeState } from './state-summary.ts';
+import type { ReadKey, SummarizeState } from './state-summary.ts';
 import type { CoveragePoint } from './coverage-point.ts';
 import type { KnownNode } from './known-node.ts';
 import type { LoadClient, LoadTarget, OnEnd } from './load-client.ts';
@@ -149,6 +149,8 @@ export interface SimulationSupport {
   readonly coveragePoints?: readonly CoveragePoint[];
   /** Summarizes a node's state for explanations. Default: the fields of the state. */
   readonly summarizeState?: SummarizeState | undefined;
+  /** Lets explanations say where a write was applied, aborted or overwritten. */
+  readonly readKey?: ReadKey;
 }
 
 /** The workloads and faults that only this system has. */

@@ -13,8 +13,18 @@ async function runOf(plan: Plan): Promise<Run> {
   return { name: 'x', path: 'x', startedAt: 'x', command: 'x', plan, facts: {}, history, results };
 }
 
+function planWithBug(bug: string, seed: number): Plan {
+  return createSearchPlanner(listSearches(new RegExp(`^raft ${bug}$`))[0]!)(seed);
+}
+
 function runWithBug(bug: string, seed: number): Promise<Run> {
-  return runOf(createSearchPlanner(listSearches(new RegExp(`^raft ${bug}$`))[0]!)(seed));
+  return runOf(planWithBug(bug, seed));
+}
+
+/** Runs a bug of two-phase commit without invariants, so that the clients see it. */
+function runShards(workload: string, bug: string, flags: string): Promise<Run> {
+  const words = `${workload} --invariants off --nodes 3 --rate 100 ${flags}`.split(' ');
+  return runOf(createSearchPlanner({ system: 'shards', bug, words })(1));
 }
 
 const storyOf = async (run: Run): Promise<string> => (await explainRun(run))!.story.join(' ');
@@ -52,6 +62,33 @@ describe('an explanation', () => {
       /dirty read.*comes only from .*, which was reported as failed/u,
     );
     expect(formatWitness(real)).toContain('must report it as indeterminate');
+  });
+
+  it('says who added an element that was reported as failed, and where it was applied', async () => {
+    const run = await runOf({
+      ...planWithBug('client-timeout-as-fail', 1),
+      workload: 'set',
+      timeMs: 2000,
+    });
+    expect(await storyOf(run)).toMatch(
+      /client 9 sent add 70 of key 1 .*: failed .*Element 70 of key 1 was applied on n3, n2, n1/u,
+    );
+  });
+
+  it('says where a stale value was overwritten', async () => {
+    const story = await storyOf(await runWithBug('raft-follower-read', 1));
+    expect(story).toMatch(/Value \d+ of key \d was applied on n.*; overwritten by \d+ on n/u);
+  });
+
+  it('follows a transaction to its abort, and a wrong total to the transfers of that amount', async () => {
+    const flags =
+      '--time 6s --nemesis kill:one,power:after-sending,partition:isolate-one --nemesis-interval 400ms --set recoverMs=200';
+    expect(await storyOf(await runShards('txn-list-append', '2pc-timeout-abort', flags))).toMatch(
+      /Element 90 of key 3 was prepared on [^;]*; aborted on [^;]*\)\. /u,
+    );
+    expect(await storyOf(await runShards('bank', '2pc-timeout-abort', flags))).toMatch(
+      /read-accounts.*transfer \{from 0, to 1, amount 2\}.*read-accounts.*a total of 502/u,
+    );
   });
 
   it('says nothing about messages if the seed now produces another history', async () => {

@@ -11,6 +11,7 @@ import {
   describeRole,
 } from '../../reports/explanation/run-trace.ts';
 import type { Explanation } from '../../reports/explanation/explanation.ts';
+import { type Provenance, findProvenance } from '../../reports/explanation/provenance.ts';
 import { buildStory } from '../../reports/explanation/story.ts';
 import { type Violation, toViolation } from '../../reports/explanation/violation.ts';
 import { hasStatusSamples } from '../../reports/records.ts';
@@ -19,6 +20,7 @@ import { type Parts, loadParts } from '../registry/parts.ts';
 import { simulate } from '../run/simulate.ts';
 import { isSameHistory } from '../run/trace-messages.ts';
 import { createTraceRecorder } from './trace-recorder.ts';
+import { createWriteFollower } from './write-follower.ts';
 
 /**
  * Explains the counterexample of an invalid run; null for other runs. A simulated run is repeated
@@ -29,7 +31,8 @@ export async function explainRun(run: Run): Promise<Explanation | null> {
   const { plan, history } = run;
   const counterexample = findCounterexample(run);
   if (counterexample === null) return null;
-  const violation = toViolation(counterexample);
+  const found = toViolation(counterexample);
+  const violation = { ...found, ...findProvenance(history, found) };
   const parts = plan.world === 'sim' ? await loadParts(plan).catch(() => null) : null;
   const trace =
     (parts === null ? null : await traceSimulation(run, parts, violation)) ??
@@ -55,7 +58,7 @@ export async function explainRun(run: Run): Promise<Explanation | null> {
 async function traceSimulation(
   { plan, history }: Run,
   parts: Parts,
-  violation: Violation,
+  violation: Violation & Provenance,
 ): Promise<RunTrace | null> {
   const { system } = parts;
   const protocol = system.simulation?.createProtocol?.(plan.settings);
@@ -66,7 +69,11 @@ async function traceSimulation(
       system.simulation?.summarizeState?.(state as never, keys) ?? summarizeFields(state);
     return { role: describeRole(getRoleInfo(protocol, state)), ...held };
   };
-  const recorder = createTraceRecorder(violation, summarize);
+  const follow = createWriteFollower(
+    violation.followed,
+    (state, key) => system.simulation?.readKey?.(state as never, key) ?? { stored: undefined },
+  );
+  const recorder = createTraceRecorder(violation, { summarize, follow });
   const { execution } = await simulate(plan, { parts, trace: recorder.trace });
   return isSameHistory(execution.history, history) ? recorder.finish() : null;
 }

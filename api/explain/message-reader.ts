@@ -1,6 +1,7 @@
 import { formatBriefly, formatFields } from '../../core/state-summary.ts';
 import type { Message } from '../../reports/explanation/run-trace.ts';
-import { type Violation, getValueWritten } from '../../reports/explanation/violation.ts';
+import { listWrites } from '../../reports/explanation/provenance.ts';
+import type { Violation } from '../../reports/explanation/violation.ts';
 import { encodeAppended, encodeValue, encodeKey } from '../../systems/json-bytes.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -12,13 +13,13 @@ type Fields = Readonly<Record<string, unknown>>;
 export function createMessageReader({
   operations,
 }: Violation): (message: unknown) => Pick<Message, 'kind' | 'fields' | 'carries'> {
-  const writes = operations.flatMap(({ invoke }) => {
-    const { index, key = 'default', op } = invoke;
-    const value = getValueWritten(invoke);
-    if (value === undefined) return [];
-    const bytes = op === 'append' || op === 'add' ? encodeAppended(value) : encodeValue(value);
-    return { index, key: encodeKey(key), bytes };
-  });
+  const writes = operations.flatMap(({ invoke }) =>
+    listWrites(invoke).map(({ key, value, isElement }) => ({
+      index: invoke.index,
+      key: encodeKey(key),
+      bytes: isElement ? encodeAppended(value) : encodeValue(value),
+    })),
+  );
   return (message) => ({
     ...describeMessage(message),
     carries: writes.filter((write) => containsWrite(message, write)).map(({ index }) => index),

@@ -81,8 +81,8 @@ async function expectOneStory(run: Run): Promise<void> {
   expect(formatWitness(run)).toContain(witness.anomaly);
   expect(records.length === 0).toBe(witness.checker === 'invariants');
 
-  // The story and the steps have the witness's operations, and no others.
-  const told = explanation.story.filter((sentence) => / client \d+ sent /u.test(sentence));
+  // The story and the steps have the witness's operations, and the story marks any others.
+  const told = explanation.story.filter((sentence) => /^At .* client \d+ sent /u.test(sentence));
   expect(told).toEqual(
     records.map(({ invoke }): unknown =>
       expect.stringContaining(`client ${invoke.process} sent ${formatInvocation(invoke)}`),

@@ -4,16 +4,24 @@ import {
   type RunTrace,
   type Entry,
   type Message,
+  type WriteChange,
   describeChanges,
 } from '../../reports/explanation/run-trace.ts';
 import type { Violation } from '../../reports/explanation/violation.ts';
 import type { MachineObserver, Trace } from '../../worlds/simulator/trace.ts';
 import { createMessageReader } from './message-reader.ts';
+import type { WriteFollower } from './write-follower.ts';
 
 /** Records the steps of a simulation up to its violation. */
 export interface TraceRecorder {
   readonly trace: Trace;
   finish(): RunTrace;
+}
+
+/** The functions that read a node's state after each of its steps. */
+export interface StateReaders {
+  readonly summarize: (state: unknown) => StateSummary;
+  readonly follow: WriteFollower;
 }
 
 /** Times are simulation times; the simulation starts before the run does. */
@@ -26,6 +34,7 @@ interface Recording {
   isOver: boolean;
   readonly held: Map<string, StateSummary>;
   readonly inbox: Map<string, Message[]>;
+  readonly writeChanges: WriteChange[];
   readonly down: Set<string>;
   readonly unsynced: Map<string, () => string | null>;
 }
@@ -36,10 +45,7 @@ const maxEntries = 60_000;
 /**
  * Creates a recorder of the steps that a simulation takes up to a violation, for its explanation.
  */
-export function createTraceRecorder(
-  violation: Violation,
-  summarize: (state: unknown) => StateSummary,
-): TraceRecorder {
+export function createTraceRecorder(violation: Violation, readers: StateReaders): TraceRecorder {
   const recording: Recording = {
     entries: [],
     nowNs: 0,
@@ -48,6 +54,7 @@ export function createTraceRecorder(
     isOver: false,
     held: new Map(),
     inbox: new Map(),
+    writeChanges: [],
     down: new Set(),
     unsynced: new Map(),
   };
@@ -80,20 +87,23 @@ export function createTraceRecorder(
       add(recording, { kind: 'sent', timeNs: recording.nowNs, node: from, message });
       return () => void recording.inbox.get(to)?.push(message);
     },
-    insight: createInsight(recording, summarize, violation),
+    insight: createInsight(recording, readers, violation),
   };
   return { trace, finish: () => finish(recording) };
 }
 
 function createInsight(
   recording: Recording,
-  summarize: (state: unknown) => StateSummary,
+  { summarize, follow }: StateReaders,
   { brokenInvariant }: Violation,
 ): MachineObserver {
   return {
     made: (node, unsynced) => void recording.unsynced.set(node, unsynced),
     turned(node, state) {
-      if (!recording.isOver) recordStep(recording, node, summarize(state));
+      if (recording.isOver) return;
+      recordStep(recording, node, summarize(state));
+      for (const change of follow(node, state))
+        recording.writeChanges.push({ ...change, timeNs: recording.nowNs });
     },
     disk: (node, text) => add(recording, { kind: 'disk', timeNs: recording.nowNs, node, text }),
     ended(node, reason) {
@@ -165,7 +175,8 @@ function isWorthKeeping(entry: Entry): boolean {
 }
 
 /** Converts all times to the run's clock. */
-function finish({ entries, held, down, completeFromNs, startNs, nowNs }: Recording): RunTrace {
+function finish(recording: Recording): RunTrace {
+  const { entries, held, down, writeChanges, completeFromNs, startNs, nowNs } = recording;
   const zeroNs = startNs ?? nowNs;
   const moved = (message: Message): Message => ({ ...message, sentNs: message.sentNs - zeroNs });
   for (const node of down) {
@@ -177,6 +188,7 @@ function finish({ entries, held, down, completeFromNs, startNs, nowNs }: Recordi
       timeNs: entry.timeNs - zeroNs,
     })),
     held,
+    writeChanges: writeChanges.map((change) => ({ ...change, timeNs: change.timeNs - zeroNs })),
     completeFromNs: completeFromNs - zeroNs,
   };
 }

@@ -1,10 +1,12 @@
 import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
 import { collectFaultSpans, readFaultField } from '../../core/fault-spans.ts';
+import type { Json } from '../../core/json.ts';
 import type { StateSummary } from '../../core/state-summary.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import type { NodeStatus } from '../../core/node-status.ts';
 import type { RoleInfo } from '../../core/protocol.ts';
 import { shorten } from '../markup/visible.ts';
+import type { FollowedWrite } from './provenance.ts';
 
 /** The known events up to a violation, in order. */
 export interface RunTrace {
@@ -13,6 +15,18 @@ export interface RunTrace {
   readonly held: ReadonlyMap<string, StateSummary>;
   /** The time from which all messages are recorded. Infinity if nodes were only polled. */
   readonly completeFromNs: number;
+  /** What happened to the followed writes. Absent if the nodes' states are unknown. */
+  readonly writeChanges?: readonly WriteChange[];
+}
+
+/** A step in which a node prepared, applied or gave up a followed write. */
+export interface WriteChange {
+  readonly timeNs: number;
+  readonly node: string;
+  readonly write: FollowedWrite;
+  readonly change: 'prepared' | 'applied' | 'aborted' | 'overwritten' | 'removed';
+  /** The value that overwrote it. */
+  readonly by?: Json;
 }
 
 export type Entry = { readonly timeNs: number } & (

@@ -1,11 +1,14 @@
 import type { Operation } from '../../core/history.ts';
+import { sameData } from '../../core/same-data.ts';
+import { formatBriefly } from '../../core/state-summary.ts';
 import { describeInterval, describeTiming } from '../evidence/describe.ts';
 import { plural } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
+import { type FollowedWrite, type Provenance, listWrites } from './provenance.ts';
 import type { RunTrace, Entry } from './run-trace.ts';
 import { formatInvocation, formatCompletion, describeEntry } from './describe-entry.ts';
 import { formatSeconds } from './explanation.ts';
-import { type Violation, getOperationEndNs, getValueWritten } from './violation.ts';
+import { type Violation, getOperationEndNs } from './violation.ts';
 
 interface Sentence {
   readonly timeNs: number;
@@ -23,7 +26,7 @@ const maxFaults = 6;
  */
 export function buildStory(
   trace: RunTrace,
-  violation: Violation,
+  violation: Violation & Provenance,
   rule?: string,
 ): readonly string[] {
   const sentences = [
@@ -32,12 +35,14 @@ export function buildStory(
       selectNearest(find(trace), violation),
     ),
     ...violation.operations.map((each) => describeOperation(trace, each, violation)),
+    ...violation.sources.map((each) => describeSource(trace, each, violation)),
   ].sort((one, other) => one.timeNs - other.timeNs);
   return [
     ...sentences.map(({ text }) => text),
     ...violation.operations
       .flatMap((each) => describeReplication(trace, each, violation))
       .slice(-2),
+    ...violation.followed.flatMap((write) => describeWriteChanges(trace, write)),
     ...describeViolation(trace, violation, rule),
   ].map((text) => `${shorten(text, 900).replace(/\.$/u, '')}.`);
 }
@@ -117,13 +122,19 @@ function describeOperation(
     endNs <= atNs &&
     timeNs >= trace.completeFromNs &&
     complete.phase === 'ok' &&
-    (blamed.includes(operation) || getValueWritten(invoke) !== undefined) &&
+    (blamed.includes(operation) || listWrites(invoke).length > 0) &&
     !turns.some((each) => each.timeNs >= timeNs && each.got.length > 0);
   const alone = isAlone ? `; ${node} received no message from another node in that time` : '';
   return {
     timeNs,
     text: `${sent}; the result${from} at ${formatSeconds(endNs)}: ${formatCompletion(complete)}${alone}`,
   };
+}
+
+/** Marks an operation that the report's tables and timeline do not show. */
+function describeSource(trace: RunTrace, operation: Operation, violation: Violation): Sentence {
+  const { timeNs, text } = describeOperation(trace, operation, violation);
+  return { timeNs, text: `Outside the witness: ${text}` };
 }
 
 /** The nodes that received an acknowledged write. Reported only if some message is known to have carried it. */
@@ -134,6 +145,8 @@ function describeReplication(
 ): string[] {
   if (complete?.phase !== 'ok' || complete.timeNs > atNs || invoke.timeNs < trace.completeFromNs)
     return [];
+  // The parts of a transaction may have reached different nodes.
+  if (listWrites(invoke).length > 1) return [];
   const { index, node } = invoke;
   if (!trace.entries.some((each) => each.kind === 'sent' && each.message.carries.includes(index)))
     return [];
@@ -153,6 +166,22 @@ function describeReplication(
   return [
     `When ${formatInvocation(invoke)} was acknowledged, it had reached ${formatNodes(early)}${rest}`,
   ];
+}
+
+/** Where a write was prepared, applied, aborted or overwritten, each with the time of the first node. */
+function describeWriteChanges({ writeChanges = [] }: RunTrace, write: FollowedWrite): string[] {
+  const own = writeChanges.filter((each) => each.write === write);
+  const clauses = [...Map.groupBy(own, ({ change }) => change)].flatMap(([change, steps]) => {
+    const [first] = steps;
+    if (first === undefined) return [];
+    const same = steps.filter(({ by }) => sameData(by, first.by));
+    const nodes = formatNodes([...new Set(same.map(({ node }) => node))]);
+    const by = first.by === undefined ? '' : ` by ${formatBriefly(first.by)}`;
+    return `${change}${by} on ${nodes} (first at ${formatSeconds(first.timeNs)})`;
+  });
+  if (clauses.length === 0) return [];
+  const what = `${write.isElement ? 'Element' : 'Value'} ${formatBriefly(write.value)} of key ${write.key}`;
+  return [`${what} was ${clauses.join('; ')}`];
 }
 
 function formatNodes(nodes: readonly string[]): string {

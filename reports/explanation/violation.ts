@@ -1,7 +1,5 @@
-import type { OpEvent } from '../../core/event.ts';
 import type { Operation } from '../../core/history.ts';
 import type { InvariantViolation } from '../../core/invariant.ts';
-import type { Json } from '../../core/json.ts';
 import type { Witness } from '../../core/witness.ts';
 import type { Counterexample } from '../evidence/witness.ts';
 
@@ -32,13 +30,14 @@ export function toViolation({ witness, evidence, records }: Counterexample): Vio
     ...witness.faults.map(({ beginNs }) => beginNs),
   ];
   const keys = records.flatMap(({ invoke }) => invoke.key ?? []).map(String);
+  const blamed = records.filter((_, at) => witness.operations[at]?.isCulprit === true);
   return {
     witness,
     atNs: witness.atNs ?? Infinity,
     fromNs: records.length === 0 ? -Infinity : Math.min(...starts),
     ...(brokenInvariant && { brokenInvariant }),
     operations: records,
-    blamed: records.filter((_, at) => witness.operations[at]?.isCulprit === true),
+    blamed,
     keys: [...new Set([...keys, ...listKeysNamedBy(brokenInvariant)])],
   };
 }
@@ -58,10 +57,4 @@ function listKeysNamedBy(brokenInvariant: InvariantViolation | undefined): strin
  */
 export function getOperationEndNs({ invoke, complete = invoke }: Operation): number {
   return complete.timeNs;
-}
-
-/** The value that an operation writes to a key; undefined for a read. */
-export function getValueWritten({ op, value }: OpEvent): Json | undefined {
-  if (op === 'cas' && Array.isArray(value)) return (value as readonly Json[])[1];
-  return ['write', 'put', 'append', 'add'].includes(op) ? value : undefined;
 }

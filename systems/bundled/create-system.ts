@@ -1,5 +1,6 @@
 import { walBugs } from '../../bundled/server/wal/bugs/index.ts';
 import { summarizeStoreState } from '../../bundled/protocols/state-summaries/index.ts';
+import { readStoreKey } from '../../bundled/protocols/state-summaries/read-key.ts';
 import { type StoreName, stores } from '../../bundled/protocols/index.ts';
 import { storeInvariants } from '../../bundled/protocols/invariants.ts';
 import { storeCoveragePoints } from '../../bundled/protocols/coverage-points.ts';
@@ -70,6 +71,7 @@ export function createBundledSystem(options: BundledOptions): System {
       invariants: storeInvariants[name],
       coveragePoints: storeCoveragePoints[name] ?? [],
       summarizeState: summarizeStoreState[name],
+      readKey: readStoreKey[name],
     },
     settings: [
       ...(store.hasSessions ? [sessionsSetting] : []),
