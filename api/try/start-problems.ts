@@ -49,7 +49,7 @@ export async function explainUnreadiness(
   // Only the default readiness check reports this.
   if (!obstacle.includes('cannot be read'))
     return {
-      next: 'every node responds, but not as `ready` or `leader` expects: check that request, and the logs',
+      next: 'the nodes accept connections, but not all respond as `ready` or `leader` expects: check that request, and the logs',
       exchanges,
     };
   const fixable = outcomes

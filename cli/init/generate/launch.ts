@@ -8,7 +8,13 @@ import { findDirectory } from '../sources/directory.ts';
 import type { Project } from '../sources/project.ts';
 import type { StartGroup } from '../sources/start-commands.ts';
 import { type Line, type Section, formatProperty, formatValue, indent, quote } from './code.ts';
-import { type Config, findConfig, findFileRoles, generateFile } from './files.ts';
+import {
+  type Config,
+  type GeneratedFile,
+  findConfig,
+  findFileRoles,
+  generateFile,
+} from './files.ts';
 import { type GeneralValue, formatArguments, generalize, joinList } from './generalize.ts';
 import { generateJoin } from './join.ts';
 import { type Column, type Layout, findLayout, listColumns } from './layout.ts';
@@ -39,39 +45,28 @@ interface GeneralSetting extends GeneralValue {
 
 const nodeFields = ['id', 'index', 'host', 'port', 'ports', 'dataDir', 'peers', 'nodes'];
 
-/** Generates `command`, `env`, `port` and `nodes` from the start commands of one cluster. */
-export function generateLaunch({ project, group: stated, examples, nodes }: LaunchSources): Launch {
-  const from = formatLocations(stated);
-  const program = stated[0]?.program ?? [];
-  const directories = [...new Set(stated.map((each) => findDirectory(project.folder, each)))];
+/** The start commands of a cluster and their configuration file, generalized to any node. */
+interface GeneralCommands {
+  readonly group: StartGroup;
+  readonly layout: Layout;
+  readonly settings: readonly GeneralSetting[];
+  readonly file: GeneratedFile | undefined;
+}
+
+/** Generates `command`, `env`, `files`, `port` and `nodes` from the start commands of one cluster. */
+export function generateLaunch(sources: LaunchSources): Launch {
+  const { project, group } = sources;
+  const from = formatLocations(group);
+  const program = group[0]?.program ?? [];
+  const directories = [...new Set(group.map((each) => findDirectory(project.folder, each)))];
   const [directory = '.'] = directories;
   const folder = resolve(project.folder, directory);
-  const group = addNumberedFiles(folder, stated);
-  const columns = listColumns(group);
-  const config = findConfig(folder, columns);
-  const layout = findLayout(
-    columns,
-    examples.flatMap(({ port }) => port ?? []),
-    (known) => (config === undefined ? [] : findFileRoles(config, known)),
-  );
-  const settings = layout.columns.map((column): GeneralSetting => ({
-    column,
-    ...(column === config?.column ? referToConfig(config) : generalize(column, layout)),
-  }));
-  const file = config === undefined ? undefined : generateFile(config, layout.roles);
-  const listsPeers =
-    file?.hasPeers === true ||
-    settings.some(({ list, meaning }) => list !== undefined || meaning === 'the first node');
-  const join = listsPeers ? null : generateJoin(examples, layout);
-  const listed = Math.max(file?.size ?? 0, ...settings.map(({ list }) => list?.size ?? 0));
-  const size = generateSize(listed, group, nodes, listsPeers || join !== null);
-  const nodePorts =
-    size.hasPeers || (nodes ?? group.length) !== group.length
-      ? []
-      : guessNodePorts(layout, group.length, examples);
+  const commands = generalizeCommands(sources, folder);
+  const { layout, settings, file } = commands;
+  const { size, join, keepsPorts } = generateMembership(commands, sources);
   const hasPort =
     layout.roles.length > 0 ||
-    nodePorts.length > 0 ||
+    keepsPorts ||
     settings.some(({ meaning }) => meaning?.endsWith('port'));
   const variables = settings
     .filter(({ column }) => column.style === 'variable')
@@ -92,14 +87,7 @@ export function generateLaunch({ project, group: stated, examples, nodes }: Laun
         ? []
         : [{ code: `cwd: ${quote(directory)},`, origin: `From the \`cd\` before ${from}.` }]),
       ...formatPorts(layout, project, from),
-      ...(nodePorts.length === 0
-        ? size.lines
-        : [
-            {
-              code: `nodePorts: [${nodePorts.join(', ')}],`,
-              origin: `Guessed from ${from}: no setting lists the peers.`,
-            },
-          ]),
+      ...size.lines,
       ...formatRecord('env', variables),
       ...formatRecord('files', file?.lines ?? []),
       ...(join?.lines ?? []),
@@ -108,11 +96,6 @@ export function generateLaunch({ project, group: stated, examples, nodes }: Laun
     guessed: [
       ...guesses.map(({ column, meaning = '' }) => `${describeColumn(column)} is ${meaning}`),
       ...size.guessed,
-      ...(nodePorts.length === 0
-        ? []
-        : [
-            `no setting lists the peers, so the nodes expect each other at the ports ${nodePorts.join(', ')}; if there is such a setting, pass \`peers\` to it`,
-          ]),
       ...(join?.guessed ?? []),
     ],
     open: [
@@ -134,12 +117,52 @@ export function generateLaunch({ project, group: stated, examples, nodes }: Laun
       ...settings.flatMap(({ column, problem }) =>
         problem === undefined ? [] : [`${describeColumn(column)}: ${problem}`],
       ),
-      ...(nodePorts.length === 0 ? size.open : []),
+      ...size.open,
     ],
     isSizeOpen: size.isSizeOpen,
     hasPeers: size.hasPeers,
     directory,
   };
+}
+
+function generalizeCommands(
+  { group: stated, examples }: LaunchSources,
+  folder: string,
+): GeneralCommands {
+  const group = addNumberedFiles(folder, stated);
+  const columns = listColumns(group);
+  const config = findConfig(folder, columns);
+  const layout = findLayout(
+    columns,
+    examples.flatMap(({ port }) => port ?? []),
+    (known) => (config === undefined ? [] : findFileRoles(config, known)),
+  );
+  const settings = layout.columns.map((column): GeneralSetting => ({
+    column,
+    ...(column === config?.column ? referToConfig(config) : generalize(column, layout)),
+  }));
+  const file = config === undefined ? undefined : generateFile(config, layout.roles);
+  return { group, layout, settings, file };
+}
+
+/** Generates the fields that say how many nodes there are, and how they find each other. */
+function generateMembership(
+  { group, layout, settings, file }: GeneralCommands,
+  { examples, nodes }: LaunchSources,
+): { readonly size: Launch; readonly join: Section | null; readonly keepsPorts: boolean } {
+  const listsPeers =
+    file?.hasPeers === true ||
+    settings.some(({ list, meaning }) => list !== undefined || meaning === 'the first node');
+  const join = listsPeers ? null : generateJoin(examples, layout);
+  const listed = Math.max(file?.size ?? 0, ...settings.map(({ list }) => list?.size ?? 0));
+  const size = generateSize(listed, group, nodes, listsPeers || join !== null);
+  const mayKeepPorts = !size.hasPeers && (nodes ?? group.length) === group.length;
+  const ports = mayKeepPorts ? guessNodePorts(layout, group.length, examples).join(', ') : '';
+  if (ports === '') return { size, join, keepsPorts: false };
+  const origin = `Guessed from ${formatLocations(group)}: no setting lists the peers.`;
+  const guess = `no setting lists the peers, so the nodes expect each other at the ports ${ports}; if there is such a setting, pass \`peers\` to it`;
+  const lines = [{ code: `nodePorts: [${ports}],`, origin }];
+  return { size: { ...size, lines, guessed: [guess], open: [] }, join, keepsPorts: true };
 }
 
 /** The ports of the commands, or else consecutive ones from the first that the examples use. */

@@ -19,3 +19,8 @@ export async function initProject(
   const done = await init({ folder, force: false, ...input });
   return { ...done, folder, text: readFileSync(join(folder, done.system), 'utf8') };
 }
+
+/** Formats lines as a Markdown code block. */
+export function fence(...lines: readonly string[]): string {
+  return ['```sh', ...lines, '```'].join('\n');
+}
