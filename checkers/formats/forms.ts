@@ -145,9 +145,7 @@ function scanCode(scan: Scan, character: number): 'begins' | 'ends' | null {
   switch (meaning) {
     case opener:
       scan.closers.push(closerOf[character] ?? 0);
-      if (scan.outermost === null) {
-        scan.outermost = character === code('{') ? 0 : 1;
-      }
+      scan.outermost ??= character === code('{') ? 0 : 1;
       if (scan.outermost === 1 && scan.closers.length === 1 && character !== code('{')) {
         scan.lists++;
         return null;

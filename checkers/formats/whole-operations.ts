@@ -65,9 +65,9 @@ function addOperations(
 function measureSpan(times: Float64Array): number {
   let min = Infinity;
   let max = -Infinity;
-  for (let index = 0; index < times.length; index++) {
-    min = Math.min(min, times[index] as number);
-    max = Math.max(max, times[index] as number);
+  for (const time of times) {
+    min = Math.min(min, time);
+    max = Math.max(max, time);
   }
   return max - min;
 }

@@ -36,7 +36,8 @@ export function matchLetterCase(
       : name.slice(0, field) + respell(name.slice(field));
   };
   const fields = Object.entries(mapping.fields ?? {}).map(
-    ([role, paths = []]) => [role, [paths].flat().map(respell)] as const,
+    ([role, paths]: [string, string | readonly string[] | undefined]) =>
+      [role, [paths ?? []].flat().map(respell)] as const,
   );
   const values = new Map<string, ValueMap>();
   for (const [path, translations] of Object.entries(mapping.values ?? {})) {
