@@ -96,6 +96,14 @@ function judgeRefusals(
 ): Omit<Finding, 'did' | 'came' | 'expected'> {
   const unclear = responses.find(({ outcome }) => 'needsCondition' in outcome);
   if (unclear === undefined) return { result: 'good' };
+  if (op === 'read') {
+    // The key has a value, so an `absent` condition could turn a refusal into a false stale read.
+    return {
+      result: 'unclear',
+      next: `a run would count this read through ${unclear.node.id} as failed. The key has a value: if the response is a refusal, describe it with a \`fail\` condition. \`absent\` is right only if the node that takes writes reports a missing key in the same way`,
+      exchanges: toExchanges(unclear.node, unclear.outcome),
+    };
+  }
   return {
     result: 'unclear',
     next: `a run would count this response of ${unclear.node.id} as indeterminate: add the condition that its error names, if that is what it means`,

@@ -62,6 +62,17 @@ it('distinguishes a client that confuses values, unconnected nodes, and data los
   ]);
 });
 
+it('does not propose to read a refusal as a missing key if the key has a value', async () => {
+  const system = copies();
+  const env: SystemDefinition['env'] = (node) => ({
+    ...(typeof system.env === 'function' ? system.env(node) : {}),
+    MISDIRECTS: node.index === 1 ? 'reads' : undefined,
+  });
+  const { findings } = await tried({ ...system, env });
+  const finding = findings.find(({ did }) => did.includes('then read through n2'));
+  expect([finding?.result, finding?.change]).toEqual(['unclear', undefined]);
+});
+
 it('stops at a read that misses the value, and shows the exchange', async () => {
   const { findings } = await tried(copies({}, { read: 'GET /keys/{key}' }));
   expect(findings.slice(1)).toMatchObject([

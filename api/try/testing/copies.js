@@ -1,10 +1,20 @@
 // A register a key, copied to every peer before it answers. Environment: PORT, HOST, PEERS, DATA_DIR; FORGETS
-// keeps nothing on disk, ALONE tells no peer, REFUSES is the number of first writes that it rejects.
+// keeps nothing on disk, ALONE tells no peer, REFUSES is the number of first writes that it rejects,
+// MISDIRECTS answers the reads of keys with a value as a router does a wrong path.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 
-const { PORT, HOST, PEERS = '', DATA_DIR = '.', FORGETS, ALONE, REFUSES = 0 } = process.env;
+const {
+  PORT,
+  HOST,
+  PEERS = '',
+  DATA_DIR = '.',
+  FORGETS,
+  ALONE,
+  MISDIRECTS,
+  REFUSES = 0,
+} = process.env;
 const file = join(DATA_DIR, 'data.json');
 const data = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
 const peers = ALONE === undefined ? PEERS.split(',').filter((url) => url !== '') : [];
@@ -25,6 +35,7 @@ async function tell(key, value) {
 
 async function serve({ method, url }, body) {
   const [, what, key] = url.split('/');
+  if (method === 'GET' && MISDIRECTS !== undefined && key in data) return [404, 'no such route'];
   if (method === 'GET') return [200, { value: data[key] ?? null }];
   if (what !== 'copy' && refusals-- > 0) return [409, {}];
   const { value, from, to } = JSON.parse(body);
