@@ -96,7 +96,7 @@ async function bringUp(start: StartContext): Promise<Cluster> {
     labels: toLabels({ ...options, cluster }),
     report: options.onProgress ?? (() => undefined),
   });
-  const sharedMounts = needsStorage(options) ? mountPlan.unfaultedTargets : [];
+  const sharedMounts = needsStorage(options) ? mountPlan.sharedTargets : [];
   const network = createPacketNetwork(pods.map(({ holder }) => holder));
   const createNodeInPod = (plan: (typeof pods)[number]) =>
     createNode(engine.docker, {

@@ -49,7 +49,7 @@ export interface MountPlan {
   /** By the name of the owner. Every owner has an entry. */
   readonly mounts: ReadonlyMap<string, readonly PlannedMount[]>;
   /** The paths at which nodes can write to a mount that disk faults do not affect. */
-  readonly unfaultedTargets: readonly string[];
+  readonly sharedTargets: readonly string[];
 }
 
 /** The `wipe` command of `disk-tool.pl` empties directories with this prefix instead of removing them. */
@@ -127,12 +127,12 @@ export function planMounts(owners: readonly MountOwner[], volumePrefix: string):
   const mounts = new Map(
     owners.map((owner) => [owner.name, uses.filter((use) => use.owner === owner).map(plan)]),
   );
-  const unfaulted = uses.filter((use) => !data.has(use) && mayHoldNodeData(use, uses));
+  const unaffected = uses.filter((use) => !data.has(use) && mayHoldNodeData(use, uses));
   return {
     volumes: [...shared.values()].map(({ volume }) => volume),
     seeds,
     mounts,
-    unfaultedTargets: [...new Set(unfaulted.map(({ mount }) => mount.target))],
+    sharedTargets: [...new Set(unaffected.map(({ mount }) => mount.target))],
   };
 }
 
