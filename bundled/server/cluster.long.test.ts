@@ -28,7 +28,10 @@ const program = '../main.ts';
 async function start(protocol: string): Promise<void> {
   // Frequent snapshots, so that logs are compacted during the test, and long timeouts for a busy
   // machine.
-  const settings = { snapshotEntries: '200', requestTimeoutMs: '10000' };
+  const common = { snapshotEntries: '200', requestTimeoutMs: '10000' };
+  // If a stall removes the backups from the view, no node can replace the killed primary.
+  const hasViews = protocol === 'primary-backup' || protocol === 'chain';
+  const settings = hasViews ? { ...common, electionMs: '1000' } : common;
   const configs = await clusterConfigs(3, { dataDir, config: { protocol, settings } });
   hosts = configs.map((config) => launch(config, { program }));
   await Promise.all(hosts.map(waitUntilServing));
