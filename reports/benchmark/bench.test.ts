@@ -92,13 +92,12 @@ describe('benchmark charts', () => {
   });
 });
 
-it('a summary has the geometric mean and the range, and allows zeros', () => {
+it('a summary has the mean and the range', () => {
   expect(summarizeValues([1, 100, 10])).toEqual({
-    mean: expect.closeTo(10) as number,
+    mean: 37,
     min: 1,
     max: 100,
   });
-  expect(summarizeValues([3, 0, 0])).toEqual({ mean: 1, min: 0, max: 3 });
   expect(summarizeValues([])).toBeNull();
 });
 

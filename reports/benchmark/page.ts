@@ -207,7 +207,7 @@ function cellSection(measured: readonly MeasuredCell[]): Markup {
   });
   const head = ['throughput', 'p50', 'p99', 'p99.9', 'max', 'errors', 'server CPU', 'rounds'];
   return markup`<section id="cells"><h2>Metrics</h2>
-<p class="faint">Geometric means over the rounds, with their range. p99.9 and max cover all rounds combined. Server CPU is the CPU time of all nodes per successful operation. △ marks cells that the load generator limited.</p>
+<p class="faint">Means over the rounds, with their range. p99.9 and max cover all rounds combined. Server CPU is the CPU time of all nodes per successful operation. △ marks cells that the load generator limited.</p>
 <div class="scroll tall" tabindex="0"><table><thead><tr><th scope="col">cell</th>${head.map((each) => markup`<th scope="col" class="number">${each}</th>`)}</tr></thead><tbody>
 ${rows}</tbody></table></div>${measured.length > maxCells && markup`<p class="small faint">The first ${count(maxCells)} of ${count(measured.length)} cells.</p>`}</section>`;
 }

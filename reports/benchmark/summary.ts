@@ -8,15 +8,9 @@ export interface Summary {
   readonly max: number;
 }
 
-/**
- * Summarizes values with their geometric mean, or with their arithmetic mean if one is 0, as
- * comparisons do. Returns `null` for no values.
- */
+/** Summarizes values with their arithmetic mean and their range. Returns `null` for no values. */
 export function summarizeValues(values: readonly number[]): Summary | null {
   if (values.length === 0) return null;
-  const average = (all: readonly number[]): number =>
-    all.reduce((sum, each) => sum + each, 0) / all.length;
-  const min = Math.min(...values);
-  const mean = min > 0 ? Math.exp(average(values.map(Math.log))) : average(values);
-  return { mean, min, max: Math.max(...values) };
+  const mean = values.reduce((sum, each) => sum + each, 0) / values.length;
+  return { mean, min: Math.min(...values), max: Math.max(...values) };
 }
