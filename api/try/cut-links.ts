@@ -51,8 +51,8 @@ export async function tryLinks(trial: Trial): Promise<readonly Finding[]> {
       came: 'no message was blocked',
       result: 'unclear',
       next:
-        'partitions would prove nothing: let nodes call each other by the addresses in `peers`, ' +
-        `or, if they do not communicate, run with --nemesis ${nemesis}`,
+        'partitions would prove nothing. See in the logs whether the nodes have formed a cluster, and check ' +
+        `that they call each other by the addresses in \`peers\`. If they never communicate, run with --nemesis ${nemesis}`,
       nemesis,
     },
   ];

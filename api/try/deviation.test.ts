@@ -42,6 +42,7 @@ describe('an expected response', () => {
 it.each([
   ['500 key not found', 'unclear', { condition: 'absent: { status: 500, body: /not found/ }' }],
   ['200 {}', 'expected JSON with "value"', { answer: 'value?' }],
+  ['200 {"error":"","result":""}', 'expected JSON with "value"', { answer: 'result' }],
   ['500 no leader', 'unclear', undefined],
 ])('proposes how to recognize a missing key only if %s shows one', (response, error, change) => {
   const outcome: Outcome = { ...info, error, raw: { request: 'GET /kv/1', response } };

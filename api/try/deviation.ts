@@ -82,6 +82,13 @@ function proposeAbsence(outcome: Outcome): Pick<Deviation, 'next' | 'change'> | 
     /"error"\s*:\s*"[^"]/.test(body)
   )
     return null;
+  const empty = /"(?!err|message|msg)(\w+)"\s*:\s*(?:""|null)/.exec(body)?.[1];
+  if (empty !== undefined) {
+    return {
+      next: `the response has no \`${field}\`, but an empty \`${empty}\`. If that field holds the value of a key, select it`,
+      change: { op: 'read', answer: empty },
+    };
+  }
   return {
     next: `if the service omits \`${field}\` only when a key has no value, mark the field as optional`,
     change: { op: 'read', answer: `${field}?` },
