@@ -2,8 +2,8 @@ import type { Node } from '../../core/cluster.ts';
 import type { Outcome } from '../../core/event.ts';
 import { formatOutcome } from './deviation.ts';
 import type { Finding } from './finding.ts';
-import { adviceOnRecovery } from './restart.ts';
-import { type Trial, invokeOnce, connectClient, whyNotReady, readUntil } from './trial.ts';
+import { adviceOnRecovery, startAgain } from './restart.ts';
+import { type Trial, invokeOnce, connectClient, readUntil } from './trial.ts';
 
 /**
  * Checks that a write to a dead node fails or is indeterminate, with a connected client and with a
@@ -32,8 +32,7 @@ export async function tryDeadNode(trial: Trial, serving: Node): Promise<readonly
     outcomes.push(await client.invoke({ op: change, key: old, value: 6 }));
     outcomes.push(await invokeOnce(trial, victim, { op: change, key: fresh, value: 6 }));
   }
-  await victim.start();
-  const notReady = await whyNotReady(trial);
+  const notReady = await startAgain(trial, [victim]);
   const came = [...new Set(outcomes.map(formatOutcome))].join('; ');
   const common = { did: `${change} to ${victim.id}, which is dead`, expected };
   if (notReady !== null) return [{ ...common, ...describeFailedRestart(victim, notReady) }];

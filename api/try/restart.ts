@@ -1,3 +1,6 @@
+import type { Node } from '../../core/cluster.ts';
+import { messageOf } from '../../core/message-of.ts';
+import { settleAll } from '../../core/settle-all.ts';
 import { type ProbeStep, listProbeCases } from './probe-cases.ts';
 import { findDeviation, formatOutcome, formatExpected } from './deviation.ts';
 import type { Finding } from './finding.ts';
@@ -58,7 +61,17 @@ export async function tryRestart(trial: Trial): Promise<readonly Finding[]> {
 export async function restartAll(trial: Trial): Promise<string | null> {
   const { nodes } = trial.cluster;
   await Promise.all(nodes.map((node) => node.kill()));
-  await Promise.all(nodes.map((node) => node.start()));
+  return startAgain(trial, nodes);
+}
+
+/** Starts killed nodes. Resolves with why one exited or the cluster is not ready, otherwise null. */
+export async function startAgain(trial: Trial, nodes: readonly Node[]): Promise<string | null> {
+  try {
+    await settleAll(nodes.map((node) => node.start()));
+  } catch (error) {
+    trial.signal?.throwIfAborted();
+    return messageOf(error);
+  }
   return whyNotReady(trial);
 }
 

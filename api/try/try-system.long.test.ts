@@ -62,6 +62,13 @@ it('distinguishes a client that confuses values, unconnected nodes, and data los
   ]);
 });
 
+it('reports a node that exits at its restart, together with the other checks', async () => {
+  const result = await tried(copies({ STARTS_ONCE: '1' }));
+  const finding = result.findings.find(({ did }) => did.includes('which is dead'));
+  expect(finding?.came).toMatch(/did not recover after its restart.*cannot open the data/s);
+  expect([result.valid, result.findings[0]?.result]).toEqual(['invalid', 'good']);
+});
+
 it('does not propose to read a refusal as a missing key if the key has a value', async () => {
   const system = copies();
   const env: SystemDefinition['env'] = (node) => ({

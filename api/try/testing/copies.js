@@ -1,6 +1,7 @@
 // A register a key, copied to every peer before it answers. Environment: PORT, HOST, PEERS, DATA_DIR; FORGETS
 // keeps nothing on disk, ALONE tells no peer, REFUSES is the number of first writes that it rejects,
-// MISDIRECTS answers the reads of keys with a value as a router does a wrong path.
+// MISDIRECTS answers the reads of keys with a value as a router does a wrong path, and
+// STARTS_ONCE exits if it finds data of an earlier start.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
@@ -13,9 +14,11 @@ const {
   FORGETS,
   ALONE,
   MISDIRECTS,
+  STARTS_ONCE,
   REFUSES = 0,
 } = process.env;
 const file = join(DATA_DIR, 'data.json');
+if (STARTS_ONCE !== undefined && existsSync(file)) throw new Error('cannot open the data');
 const data = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
 const peers = ALONE === undefined ? PEERS.split(',').filter((url) => url !== '') : [];
 
