@@ -1,7 +1,7 @@
 // Builds the published package into dist/: the entry points and data files at the same paths as in the
 // checkout, the program's other modules in a few chunks, and the packages that it imports.
 import { cpSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { compile } from './compile.js';
 import { findEntryPoints } from './entry-points.js';
 import { bundlePackages } from './packages.js';
@@ -25,7 +25,7 @@ await bundleProgram(dist, entryPoints);
 for (const directory of data) {
   cpSync(join(root, directory), join(dist, directory), {
     recursive: true,
-    filter: (source) => !source.endsWith('.ts'),
+    filter: (source) => !source.endsWith('.ts') && basename(source) !== 'testing',
   });
 }
 const { name, version, exports, dependencies } = JSON.parse(
