@@ -162,7 +162,9 @@ describe.each([
         const own = events.flatMap((event) => ('op' in event ? [event.op] : []));
         const read = [...getFormat(format).read(written, { file: 'h', own })];
         expect(read).toEqual(events);
-        expect(createKeySplitter(read, 'auto')).toBe(null);
+        // Without any key, values that happen to be pairs look like Jepsen's independent keys.
+        if (events.some((event) => 'key' in event))
+          expect(createKeySplitter(read, 'auto')).toBe(null);
       }),
       { numRuns: 500 },
     );
