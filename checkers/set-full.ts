@@ -205,10 +205,10 @@ function checkRead(
       recordObservation(element, read);
     } else {
       const failed = failedAdds.get(key);
-      const nobody = element === undefined ? 'no client added' : 'no client had begun to add';
+      const unexplained = element === undefined ? 'no client added' : 'no client had begun to add';
       const why =
         failed === undefined
-          ? `, which ${nobody}`
+          ? `, which ${unexplained}`
           : `, whose add by process ${failed.process} was reported as failed at ${analysis.at(failed)}`;
       analysis.unexpected.add(describeInvalidElement(analysis, read, { value, how: '', why }));
     }
