@@ -74,11 +74,16 @@ export default class Init extends BaseCommand {
     const { force, start, setup, curl, manifest, nodes, template } = flags;
     const isInteractive = process.stdin.isTTY && process.stdout.isTTY && !this.jsonEnabled();
     using terminal = isInteractive ? openTerminal() : undefined;
-    const input = { start, setup, curl, manifest, nodes, template, ask: terminal?.ask };
+    const input = { start, setup, curl, manifest, nodes, template, hasEngine, ask: terminal?.ask };
     const done = await init({ folder: process.cwd(), force, ...input });
     this.say(formatInitResult(done));
     return done;
   }
+}
+
+async function hasEngine(): Promise<boolean> {
+  const { loadWorld } = await import('../../api/worlds/worlds.ts');
+  return (await (await loadWorld('docker')).unavailable()) === null;
 }
 
 interface Terminal extends Disposable {

@@ -50,6 +50,8 @@ export interface UserInput {
   readonly nodes?: number | undefined;
   /** Whether to derive one command for any node. Default: only if `commands` cannot be used. */
   readonly template?: boolean | undefined;
+  /** Resolves with whether a container engine is available. Default: it is. */
+  readonly hasEngine?: (() => Promise<boolean>) | undefined;
   /** Absent without a terminal. */
   readonly ask?: Ask | undefined;
 }
@@ -73,6 +75,8 @@ interface Context {
 }
 
 const maxAlternatives = 4;
+const missingEngine =
+  'Compose needs Docker, which is not available here (see dtest doctor); to run the nodes as local processes, use --force with a --start for each node';
 
 /** Works out how the nodes of a service start, and how a client talks to them. */
 export async function analyzeProject(project: Project, input: UserInput): Promise<Analysis> {
@@ -127,7 +131,7 @@ async function chooseStart(
   const shown =
     'setup' in found
       ? [...found.group, ...found.setup].map(({ source, from }) => `${source}   # ${from}`)
-      : [...found.found, ...found.guessed];
+      : [...found.found, ...found.guessed, ...found.open.filter((each) => each === missingEngine)];
   const answer = await askForStart(ask, shown, (lines) =>
     parseStartSteps(lines, answerLocation, project.folder),
   );
@@ -162,8 +166,12 @@ async function findStart(
     );
   }
   if (cluster !== null && !hasPeers) {
-    notes.push(...describeAlternatives(groups));
-    return generateComposeLaunch(cluster, await askForTier(cluster.tiers, ask));
+    const canRun = (await context.input.hasEngine?.()) ?? true;
+    if (canRun || (best?.length ?? 0) < 2) {
+      notes.push(...describeAlternatives(groups));
+      const launch = generateComposeLaunch(cluster, await askForTier(cluster.tiers, ask));
+      return canRun ? launch : { ...launch, open: [...launch.open, missingEngine] };
+    }
   }
   if (cluster !== null)
     notes.push(

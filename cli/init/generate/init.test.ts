@@ -92,6 +92,16 @@ it('derives requests from an OpenAPI description', async () => {
   expect(text).toContain("delete: 'DELETE /v1/cells/{key}'");
 });
 
+it.each([
+  ['only for Windows', (line: string) => [line]],
+  ['for both systems', (line: string) => [line, line.replace(/^\S+/, './bin/kv')]],
+])('dtest init writes no Windows command if the README is %s', async (_, variants) => {
+  const lines = [7001, 7002, 7003].map((port) => String.raw`.\bin\kv.exe --port ${port}`);
+  const { text } = await initProject({ 'README.md': fence(...lines.flatMap(variants)) });
+  expect(text).toContain("'./bin/kv'");
+  expect(text).toContain('nodePorts: [7001, 7002, 7003]');
+});
+
 describe('dtest init reads a Compose file', () => {
   it('whose nodes are built', async () => {
     const { text } = await initProject({
@@ -111,6 +121,15 @@ describe('dtest init reads a Compose file', () => {
     });
     expect(guessed).toEqual(['a cluster of a1, a2, a3, from compose.yaml']);
     expect(open[0]).toContain('[a1, a2, a3] or [b1, b2]');
+  });
+
+  it('but prefers local commands, or says what is missing, without a container engine', async () => {
+    const compose = { 'compose.yaml': 'services: { a: { build: . }, b: { build: . } }' };
+    const files = { ...compose, 'README.md': fence('./kv --port 7001', './kv --port 7002') };
+    const input = { hasEngine: () => Promise.resolve(false) };
+    expect((await initProject(files)).text).toContain('compose:');
+    expect((await initProject(files, input)).text).toContain('nodePorts: [7001, 7002]');
+    expect((await initProject(compose, input)).open.join()).toContain('Compose needs Docker');
   });
 
   it('or says why it cannot', async () => {

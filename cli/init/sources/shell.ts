@@ -28,6 +28,7 @@ export interface DirectoryChange {
 const token = /(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|<[\w-]+>|[^\s'"\\|;<>&]|&(?=\w))+|&&|[|;<>&]/gs;
 const quotedPart = /'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)/gs;
 const prompt = /^\s*(?:[$>%➜❯]\s+|#\s+(?=curl\s)|\S*@\S*[$#%]\s+)?/;
+const windowsProgram = /^(?:\.\\\w|[\w./\\-]+\.exe(?:\s|$))/;
 const maxOutputLines = 12;
 
 /** Commands whose effect the next one may need. A build or an `rm` must not run at every restart. */
@@ -86,11 +87,14 @@ function removeQuotes(word: string): string {
  * file. Lines of output are listed too, since nothing distinguishes them.
  */
 export function listShellCommands(file: SourceFile): readonly ShellCommand[] {
+  const lines = file.path.endsWith('.sh')
+    ? listCodeLines(file)
+    : translateWindows(listCodeLines(file));
   const commands: ShellCommand[] = [];
   const changes: { readonly target: string; readonly block: number }[] = [];
   const preludes = new Map<number, readonly string[]>();
   const exportsByBlock = new Map<number, readonly string[]>();
-  for (const { text, from, output, block } of expandLines(file.path, listCodeLines(file))) {
+  for (const { text, from, output, block } of expandLines(file.path, lines)) {
     const command = parseShellCommand(text, from, output);
     const earlier = changes.map((each) => ({ ...each, isInBlock: each.block === block }));
     const exported = command.prelude
@@ -109,6 +113,16 @@ export function listShellCommands(file: SourceFile): readonly ShellCommand[] {
       exportsByBlock.set(block, [...exports, ...command.words.slice(1)]);
   }
   return commands.filter(({ words, text }) => words.length > 0 || text.startsWith('>'));
+}
+
+/** Rewrites `.\bin\kv.exe` as `./bin/kv`, and drops the line if the file also has it in that form. */
+function translateWindows(lines: readonly CodeLine[]): readonly CodeLine[] {
+  const texts = new Set(lines.map(({ text }) => text.trim()));
+  return lines.flatMap((line) => {
+    if (!windowsProgram.test(line.text.replace(prompt, ''))) return [line];
+    const text = line.text.replaceAll(/(?<=[\w.])\\(?=[\w.])/g, '/').replace(/\.exe\b/, '');
+    return texts.has(text.trim()) ? [] : [{ ...line, text }];
+  });
 }
 
 function listCodeLines({ path, text }: SourceFile): readonly CodeLine[] {
