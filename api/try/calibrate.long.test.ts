@@ -46,16 +46,67 @@ it('proposes the lines with which it read and wrote, and leaves the project as i
     ({ change, result }) => change === undefined && result !== 'skipped',
   );
   expect(others.filter(({ result }) => result !== 'good')).toEqual([]);
-  expect(others.map(({ came }) => came)).toContain(`n2: refused (0 NOT_LEADER ${first})`);
+  expect(others.map(({ came }) => came)).toContain(`n2: responded "0 NOT_LEADER ${first}"`);
   expect(readdirSync(folder)).toEqual(['dtest.system.ts', 'primary.mjs']);
 });
 
 it('does not call a response a refusal if it has the value, or the write took effect', async () => {
   const { findings } = await tryPrimary('FORWARD=1 ');
   const responses = findings.map(({ came }) => came).join('\n');
-  expect(responses).not.toContain('refused (');
+  expect(responses).not.toContain('refused');
   expect(findings.find(({ did }) => did === 'read through n2')?.next).toContain(
     'contains the value',
   );
   expect(responses).toContain('the write through n2 took effect');
+});
+
+/** Tries one node through a Bash client. `report` prints its result, given the response in `$r`. */
+async function tryOwnClient(report: string) {
+  const folder = mkdtempSync(join(tmpdir(), 'dtest-calibrate-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  await using block = await reservePorts(1);
+  copyFileSync(join(import.meta.dirname, 'testing/primary.js'), join(folder, 'primary.mjs'));
+  const exchange =
+    '{ exec 3<>/dev/tcp/127.0.0.1/$1 && echo "$2" >&3 && read -r r <&3; } 2>/dev/null';
+  writeFileSync(join(folder, 'client.sh'), `${exchange}\n${report}\n`);
+  const system = join(folder, 'dtest.system.ts');
+  writeFileSync(
+    system,
+    `import { defineSystem, shell } from 'dtest';
+export default defineSystem({
+  name: 'primary',
+  commands: ['${process.execPath} primary.mjs ${block.ports.join()}'],
+  nodePorts: [${block.ports.join()}],
+  fullRestart: false,
+  client: shell({
+    read: 'bash client.sh {port} "GET {key}"',
+    write: 'bash client.sh {port} "SET {key} {value}"',
+  }),
+});`,
+  );
+  const { findings } = await trySystem({ system, world: 'local', timeout: '10s' });
+  return findings.filter(({ result }) => result === 'wrong');
+}
+
+it('proposes lines for a client that prints its result and then exits with 1', async () => {
+  const wrong = await tryOwnClient(
+    'r=${r/entry/SUCCESS}; echo "${r/is empty/not found}"; echo "error: end of input"; exit 1',
+  );
+  expect(wrong.map(({ change }) => change)).toEqual([
+    {
+      op: 'read',
+      answer: String.raw`/holds (\d+)/`,
+      condition: String.raw`ok: { body: /holds (\d+)/m }`,
+    },
+    { op: 'write', condition: String.raw`ok: { status: 1, body: /^\s*SUCCESS \d+\s*$/m }` },
+    { op: 'read', condition: String.raw`absent: { status: 1, body: /^\s*\d+ not found\s*$/m }` },
+  ]);
+});
+
+it('withdraws the lines with which a silent client succeeds when no node runs', async () => {
+  const wrong = await tryOwnClient('[[ $r == *holds* ]] && echo "$r"; exit 0');
+  expect(wrong.flatMap(({ change }) => change ?? [])).toEqual([
+    { op: 'read', answer: String.raw`/holds (\d+)/` },
+  ]);
+  expect(wrong.filter(({ next }) => next?.includes('after all nodes were killed'))).toHaveLength(2);
 });

@@ -3,19 +3,23 @@
  * tried on the running cluster, and only one that works is proposed.
  */
 import type { Outcome } from '../../core/event.ts';
+import {
+  type Sample,
+  isExitCode,
+  listAbsentConditions,
+  listOkConditions,
+  mayMeanAbsence,
+  statesSuccess,
+} from './candidates.ts';
 import { formatOutcome } from './deviation.ts';
 import { type Change, type Finding, toExchanges } from './finding.ts';
 import { type RoundTrip, marker } from './first-write.ts';
 import {
   containsNumber,
   isAlike,
-  isRefusal,
   listAnswers,
-  listPatterns,
-  mayBeError,
   numberOnItsLine,
   parseResponse,
-  saysAbsent,
 } from './responses.ts';
 import { type Attempt, type Trial, invokeOnce, readUntil } from './trial.ts';
 
@@ -33,8 +37,10 @@ interface Mismatch extends Pick<Finding, 'did' | 'came' | 'expected'> {
 
 export interface Calibration {
   readonly findings: readonly Finding[];
-  /** The trial with all proposed changes, or null if the client remains unusable. */
-  readonly trial: Trial | null;
+  /** The trial with all proposed changes. */
+  readonly trial: Trial;
+  /** Whether the client understands enough for the remaining checks. */
+  readonly isUsable: boolean;
 }
 
 type Check = (trial: Trial, roundTrip: RoundTrip) => Promise<Mismatch | null> | Mismatch | null;
@@ -43,6 +49,7 @@ const settleMs = 2000;
 const repetitions = 6;
 /** Its digits differ in number from those of the marker. */
 const otherValue = 86;
+const noLine = 'dtest found no line to propose';
 
 /** Runs the checks in order, each with the changes that the earlier ones found. */
 export async function calibrate(given: Trial, roundTrip: RoundTrip): Promise<Calibration> {
@@ -68,11 +75,11 @@ export async function calibrate(given: Trial, roundTrip: RoundTrip): Promise<Cal
       continue;
     }
     findings.push({ ...facts, ...otherwise });
-    if (otherwise.concernsService !== true) return { findings, trial: null };
+    if (otherwise.concernsService !== true) return { findings, trial, isUsable: false };
     if (check === checkAbsence) trial = { ...trial, readsAbsentKeys: false };
     if (check === checkForwardedValue) trial = { ...trial, readsOtherNodes: false };
   }
-  return { findings, trial: { ...trial, settleMs: given.settleMs } };
+  return { findings, trial: { ...trial, settleMs: given.settleMs }, isUsable: true };
 }
 
 async function findRepair(trial: Trial, { candidates, passes }: Mismatch) {
@@ -84,22 +91,30 @@ async function findRepair(trial: Trial, { candidates, passes }: Mismatch) {
   return null;
 }
 
-/** Responses may differ between keys, for example by their shard. */
-async function holdsRepeatedly(experiment: () => Promise<boolean>): Promise<boolean> {
-  for (let count = 0; count < repetitions; count++) if (!(await experiment())) return false;
-  return true;
+/**
+ * Responses may differ between keys, for example by their shard. An experiment resolves with null if
+ * the service failed, which says nothing about the client.
+ */
+async function holdsRepeatedly(experiment: () => Promise<boolean | null>): Promise<boolean> {
+  let passed = 0;
+  for (let count = 0; count < 2 * repetitions && passed < repetitions; count++) {
+    const result = await experiment();
+    if (result === false) return false;
+    if (result === true) passed++;
+  }
+  return passed === repetitions;
 }
 
 function hasValue(value: number | null): (outcome: Outcome) => boolean {
   return (outcome) => outcome.phase === 'ok' && outcome.value === value;
 }
 
-/** Writes another value to another key. Resolves with the outcome of the write if it is read back. */
-async function repeatRoundTrip(trial: Trial, { write, read }: RoundTrip): Promise<Outcome | null> {
+/** Writes another value to another key, and reads it. */
+async function repeatRoundTrip(trial: Trial, { write, read }: RoundTrip) {
   const key = trial.highKey();
-  const outcome = await invokeOnce(trial, write.node, { op: 'write', key, value: otherValue });
-  const isWritten = hasValue(otherValue);
-  return isWritten(await readUntil(trial, [read.node], key, isWritten)) ? outcome : null;
+  const written = await invokeOnce(trial, write.node, { op: 'write', key, value: otherValue });
+  const returned = await readUntil(trial, [read.node], key, hasValue(otherValue));
+  return { written, returned, isReturned: hasValue(otherValue)(returned) };
 }
 
 function checkValue(_: Trial, roundTrip: RoundTrip): Mismatch | null {
@@ -114,21 +129,36 @@ function checkValue(_: Trial, roundTrip: RoundTrip): Mismatch | null {
   const answers = listsAll
     ? found.filter((each) => each.includes('{key}')).map((each) => `${each}?`)
     : found;
-  const [path = ''] = answers;
+  const path = answers.find((each) => each !== '' && !each.startsWith('/'));
   return {
     did: `write ${marker}, then read`,
     came: `read → ${formatOutcome(read.outcome)}`,
     expected: String(marker),
     attempts: [write, read],
-    candidates: answers.map((answer) => ({ op: 'read', answer })),
+    candidates: listReadChanges(answers, response?.status),
     passes: (changed) =>
-      holdsRepeatedly(async () => (await repeatRoundTrip(changed, roundTrip)) !== null),
+      holdsRepeatedly(async () => {
+        const { returned, isReturned } = await repeatRoundTrip(changed, roundTrip);
+        const isOtherValue = returned.phase === 'ok' && returned.value !== null;
+        return isOtherValue || containsNumber(returned, otherValue) ? isReturned : null;
+      }),
     evidence: 'dtest tried the proposed `read`, and it returned the value that was written',
     otherwise: {
       result: 'wrong',
-      next: `the response contains the value${path === '' ? '' : ` at \`${path}\``}, but the client must return only that, as the number that it wrote`,
+      next: `the response contains ${marker}${path === undefined ? '' : ` at \`${path}\``}, but the client does not return that number. ${noLine}`,
     },
   };
+}
+
+/** After an exit code other than 0, only a response with the line of the value is a success. */
+function listReadChanges(
+  answers: readonly string[],
+  status: number | undefined,
+): readonly Change[] {
+  if (!isExitCode(status)) return answers.map((answer) => ({ op: 'read', answer }));
+  return answers
+    .filter((answer) => answer.startsWith('/'))
+    .map((answer) => ({ op: 'read', answer, condition: `ok: { body: ${answer}m }` }));
 }
 
 /** Finds a node whose response has the value in another form, as after it forwarded the read. */
@@ -153,83 +183,114 @@ async function checkForwardedValue(trial: Trial, roundTrip: RoundTrip): Promise<
     })),
     passes: async (changed) =>
       (await findMissed(changed)) === undefined &&
-      (await repeatRoundTrip(changed, roundTrip)) !== null,
+      (await repeatRoundTrip(changed, roundTrip)).isReturned,
     evidence: `dtest tried the proposed \`read\`, and it returned the value through ${read.node.id} and ${id}`,
     otherwise: {
       result: 'unclear',
       concernsService: true,
-      next: `the response of ${id} contains the value, but the client does not return it, so a run does not check the reads of ${id}`,
+      next: `the response of ${id} contains the value, but the client does not return it. A run checks only the reads that succeed`,
     },
   };
 }
 
-function checkAcknowledgment(_: Trial, roundTrip: RoundTrip): Mismatch | null {
+function toSamples(outcome: Outcome, reference: Outcome): readonly Sample[] {
+  const response = parseResponse(outcome);
+  return response === undefined ? [] : [{ response, reference: parseResponse(reference) }];
+}
+
+async function writeThrough(trial: Trial, node: Attempt['node']) {
+  const key = trial.highKey();
+  const outcome = await invokeOnce(trial, node, { op: 'write', key, value: marker });
+  return { node, outcome, key };
+}
+
+async function isReadBack(trial: Trial, key: RoundTrip['key']): Promise<boolean> {
+  const isWritten = hasValue(marker);
+  return isWritten(await readUntil(trial, trial.clientNodes, key, isWritten));
+}
+
+async function checkAcknowledgment(trial: Trial, roundTrip: RoundTrip): Promise<Mismatch | null> {
   const { write, read } = roundTrip;
-  const response = parseResponse(write.outcome);
-  if (write.outcome.phase === 'ok' || response === undefined) return null;
+  if (write.outcome.phase === 'ok' || parseResponse(write.outcome) === undefined) return null;
+  const others = trial.clientNodes.filter((node) => node !== write.node);
+  // The first response may have the index 1, which looks like a status.
+  const second = await repeatRoundTrip(trial, roundTrip);
+  const later = second.isReturned ? second.written : write.outcome;
+  const samples = [...toSamples(later, read.outcome)];
+  for (const node of others) {
+    const { outcome, key } = await writeThrough(trial, node);
+    if (isAlike(outcome, later) || !toSamples(outcome, read.outcome).some(statesSuccess)) continue;
+    if (await isReadBack(trial, key)) samples.push(...toSamples(outcome, read.outcome));
+  }
+  const acceptsRefusal = async (changed: Trial): Promise<boolean> => {
+    for (const node of others) {
+      const { outcome, key } = await writeThrough(changed, node);
+      const isOtherForm = outcome.phase === 'ok' && !isAlike(outcome, later);
+      if (isOtherForm && !(await isReadBack(changed, key))) return true;
+    }
+    return false;
+  };
   return {
     did: `write ${marker}`,
     came: `a response that the client does not count as a success, although a read then returned the value`,
     expected: 'ok',
     attempts: [write, read],
-    candidates: listPatterns(response).map((each) => ({ op: 'write', condition: `ok: ${each}` })),
-    passes: (changed) =>
-      holdsRepeatedly(async () => (await repeatRoundTrip(changed, roundTrip))?.phase === 'ok'),
+    candidates: listOkConditions(samples).map((condition) => ({ op: 'write', condition })),
+    passes: async (changed) =>
+      (await holdsRepeatedly(async () => {
+        const { written, isReturned } = await repeatRoundTrip(changed, roundTrip);
+        const isOk = written.phase === 'ok';
+        return isOk || isReturned ? isOk && isReturned : null;
+      })) && !(await acceptsRefusal(changed)),
     evidence:
       'dtest tried the proposed `write`, and it succeeded. A run will take this response as the promise that the write has taken effect',
     otherwise: {
       result: 'wrong',
-      next: 'if this response promises that the write has taken effect, describe it with an `ok` condition',
+      next: `${noLine}, and does not know what this response means. Only if it promises that the write has taken effect, describe it with an \`ok\` condition`,
     },
   };
 }
 
-async function checkAbsence(trial: Trial, roundTrip: RoundTrip): Promise<Mismatch | null> {
-  const { node } = roundTrip.read;
-  const readMissing = (each: Trial): Promise<Outcome> =>
-    invokeOnce(each, node, { op: 'read', key: each.highKey(), value: null });
-  const outcome = await readMissing(trial);
+function readMissing(trial: Trial, node: Attempt['node']): Promise<Outcome> {
+  return invokeOnce(trial, node, { op: 'read', key: trial.highKey(), value: null });
+}
+
+async function checkAbsence(trial: Trial, { key, read }: RoundTrip): Promise<Mismatch | null> {
+  const { node } = read;
+  const outcome = await readMissing(trial, node);
   if (hasValue(null)(outcome)) return null;
-  const response = parseResponse(outcome);
-  // A server error is no evidence of absence unless its body says so.
-  const isEvidence =
-    response !== undefined &&
-    !isRefusal(outcome) &&
-    (saysAbsent(response.body) || (response.status ?? 0) < 500);
-  const isAmbiguous = response !== undefined && mayBeError(response);
-  const patterns = isEvidence ? listPatterns(response) : [];
+  const samples = [...toSamples(outcome, read.outcome)];
+  // Only a node that returns the written key shows how it reports a missing one.
+  for (const each of samples.length === 0 ? [] : await readThroughEach(trial, key)) {
+    if (hasValue(marker)(each.outcome))
+      samples.push(...toSamples(await readMissing(trial, each.node), each.outcome));
+  }
+  // A node that lacks the written key may say so, but its refusal must not count as that.
+  const isFaithful = (each: Attempt): boolean =>
+    each.node === node
+      ? hasValue(marker)(each.outcome)
+      : !hasValue(null)(each.outcome) ||
+        toSamples(each.outcome, read.outcome).every(mayMeanAbsence);
   const consequence =
     outcome.phase === 'ok'
-      ? 'the client must return null for a key without a value'
-      : 'a run counts such reads as failed, so it cannot notice a lost first write. If the service responds like this only to a missing key, describe that with an `absent` condition';
+      ? `the client must return null for a key without a value. ${noLine}`
+      : `${noLine}, so such a read counts as failed. Only if the service never responds like this for a key that has a value, describe it with an \`absent\` condition`;
   return {
     did: 'read a key that was never written',
     came: formatOutcome(outcome),
     expected: 'null',
     attempts: [{ node, outcome }],
-    candidates: patterns.map((each) => ({ op: 'read', condition: `absent: ${each}` })),
+    candidates: listAbsentConditions(samples).map((condition) => ({ op: 'read', condition })),
     passes: async (changed) =>
-      (await holdsRepeatedly(async () => hasValue(null)(await readMissing(changed)))) &&
-      (await hidesNoValue(changed, roundTrip, isAmbiguous)),
+      (await holdsRepeatedly(async () => {
+        const missing = await readMissing(changed, node);
+        if (missing.phase === 'ok') return missing.value === null;
+        return toSamples(missing, read.outcome).some(mayMeanAbsence) ? false : null;
+      })) && (await readThroughEach(changed, key)).every(isFaithful),
     evidence:
       'dtest tried the proposed `read`: a missing key had no value, and a written key had its value',
     otherwise: { result: 'wrong', concernsService: outcome.phase !== 'ok', next: consequence },
   };
-}
-
-/** If the response to a missing key is a bare error, a follower's refusal may look the same, which a run would report as a stale read. */
-async function hidesNoValue(
-  trial: Trial,
-  { key, read }: RoundTrip,
-  isAmbiguous: boolean,
-): Promise<boolean> {
-  const reads = await readThroughEach(
-    isAmbiguous ? trial : { ...trial, clientNodes: [read.node] },
-    key,
-  );
-  return reads.every(({ node, outcome }) =>
-    node === read.node ? hasValue(marker)(outcome) : !hasValue(null)(outcome),
-  );
 }
 
 function readThroughEach(trial: Trial, key: RoundTrip['key']): Promise<readonly Attempt[]> {
@@ -244,34 +305,29 @@ function readThroughEach(trial: Trial, key: RoundTrip['key']): Promise<readonly 
 }
 
 /** Finds a node whose refusal of a write has a success status, and differs from an acknowledgment. */
-async function checkFollowers(trial: Trial, { write }: RoundTrip): Promise<Mismatch | null> {
-  const writeThrough = async (each: Trial, node: Attempt['node']) => {
-    const key = each.highKey();
-    const outcome = await invokeOnce(each, node, { op: 'write', key, value: marker });
-    return { node, outcome, key };
-  };
+async function checkFollowers(trial: Trial, { write, read }: RoundTrip): Promise<Mismatch | null> {
   for (const node of trial.clientNodes.filter((each) => each !== write.node)) {
     const { outcome, key } = await writeThrough(trial, node);
     const response = parseResponse(outcome);
     if (outcome.phase !== 'ok' || response === undefined || isAlike(outcome, write.outcome))
       continue;
-    const isWritten = hasValue(marker);
-    if (isWritten(await readUntil(trial, trial.clientNodes, key, isWritten))) continue;
-    const acknowledgment = parseResponse(write.outcome);
-    const patterns = acknowledgment === undefined ? [] : listPatterns(acknowledgment);
+    if (await isReadBack(trial, key)) continue;
+    const conditions = listOkConditions(toSamples(write.outcome, read.outcome));
     return {
       did: `write ${marker} through ${node.id}, then read`,
-      came: `the client counts the response of ${node.id} as a success, but no node returned the value`,
+      came: `the client counts the response of ${node.id} as a success, but no node returned the value within ${settleMs / 1000} s`,
       expected: 'a refusal, or the value',
       attempts: [write, { node, outcome }],
-      candidates: patterns.map((each) => ({ op: 'write', condition: `ok: ${each}` })),
+      candidates: conditions.map((condition) => ({ op: 'write', condition })),
       passes: async (changed) =>
         (await writeThrough(changed, node)).outcome.phase !== 'ok' &&
-        (await writeThrough(changed, write.node)).outcome.phase === 'ok',
+        (await holdsRepeatedly(
+          async () => (await writeThrough(changed, write.node)).outcome.phase === 'ok',
+        )),
       evidence: `dtest tried the proposed \`write\`: it succeeded through ${write.node.id}, and not through ${node.id}`,
       otherwise: {
         result: 'wrong',
-        next: 'if this response is a refusal, describe it with a `fail` condition',
+        next: 'dtest does not know what this response means. If it is a refusal, describe it with a `fail` condition',
       },
     };
   }

@@ -7,15 +7,15 @@ import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { planCheckerOptions } from '../run/checker-options.ts';
 import { defaultRunOptions } from '../run/options.ts';
 import { formatRequest, formatOutcome } from './deviation.ts';
-import type { Finding } from './finding.ts';
+import { type Finding, unknownCause } from './finding.ts';
 import { adviceOnLoss, restartAll } from './restart.ts';
 import { type Trial, invokeOnce } from './trial.ts';
 
 const operations = 30;
 
 /**
- * Runs each custom workload with one sequential client. Only one order is possible, so anything
- * that the model rejects is a mistake in the definition. Then repeats it with all nodes killed
+ * Runs each custom workload with one sequential client. Only one order is possible, so the
+ * model must accept it. Then repeats it with all nodes killed
  * halfway, which acknowledged operations must survive.
  */
 export async function tryCustomWorkloads(trial: Trial, node: Node): Promise<readonly Finding[]> {
@@ -47,8 +47,12 @@ async function tryWorkload(trial: Trial, node: Node, attempt: Attempt): Promise<
   const neverSucceeded = workload.operations.find((op) => !succeeded.has(op));
   if (neverSucceeded !== undefined) {
     const came = `no ${neverSucceeded} succeeded${failures.has(neverSucceeded) ? `: ${failures.get(neverSucceeded)}` : ', since none was generated'}`;
-    const next = `does the client send ${neverSucceeded} in the way that the service expects, with a value that it accepts?`;
-    return { ...common, came, result: failures.has(neverSucceeded) ? 'wrong' : 'unclear', next };
+    return {
+      ...common,
+      came,
+      result: failures.has(neverSucceeded) ? 'wrong' : 'unclear',
+      next: unknownCause,
+    };
   }
   const declared = planCheckerOptions(
     { workload, system: trial.system },
@@ -66,12 +70,12 @@ async function tryWorkload(trial: Trial, node: Node, attempt: Attempt): Promise<
     ...common,
     came: verdict.summary,
     result: verdict.valid === 'invalid' ? 'wrong' : 'unclear',
-    next: isKilled ? adviceOnLoss : adviceOnModel,
+    next: verdict.valid !== 'invalid' ? unknownCause : isKilled ? adviceOnLoss : adviceOnModel,
   };
 }
 
 const adviceOnModel =
-  'there was only one client: either the model is too strict, or the client does not return what the service responded';
+  'the model rejects the results of a single client. dtest does not know whether the model, the client or the service is wrong';
 
 const settings = { keys: 1, opsPerKey: operations, readRatio: 0.3, concurrency: 1 };
 

@@ -1,7 +1,7 @@
 import type { Link } from '../../core/cluster.ts';
 import { healthyLinks } from '../../core/cluster.ts';
 import { plural } from '../../reports/format.ts';
-import type { Finding } from './finding.ts';
+import { type Finding, unknownCause } from './finding.ts';
 import { type Trial, invokeOnce, whyNotReady } from './trial.ts';
 
 const cutMs = 3000;
@@ -30,10 +30,10 @@ export async function tryLinks(trial: Trial): Promise<readonly Finding[]> {
     return [
       {
         ...common,
-        came: `the nodes did not find each other again: ${notReady}`,
+        came: `the nodes were not ready after the links were restored: ${notReady}`,
         result: 'wrong',
         concernsService: true,
-        next: 'the nodes were ready before the cut, so a run with partitions will report this too; see the logs',
+        next: unknownCause,
       },
     ];
   }
@@ -54,8 +54,8 @@ export async function tryLinks(trial: Trial): Promise<readonly Finding[]> {
       came: 'no message was blocked',
       result: 'unclear',
       next:
-        `for ${cutMs / 1000} s, the nodes sent nothing over the links that dtest cuts, so partitions would prove nothing. ` +
-        `If they are not meant to communicate, run with --nemesis ${nemesis}`,
+        `for ${cutMs / 1000} s, dtest counted no message on the links that it cuts, and does not know why. ` +
+        `A partition that blocks nothing proves nothing. If the nodes are not meant to communicate, run with --nemesis ${nemesis}`,
       nemesis,
     },
   ];

@@ -1,7 +1,7 @@
 import type { Node } from '../../core/cluster.ts';
 import type { Outcome } from '../../core/event.ts';
 import { formatOutcome } from './deviation.ts';
-import type { Finding } from './finding.ts';
+import { type Finding, toExchanges } from './finding.ts';
 import { adviceOnRecovery, startAgain } from './restart.ts';
 import { type Trial, invokeOnce, connectClient, readUntil } from './trial.ts';
 
@@ -35,6 +35,7 @@ export async function tryDeadNode(trial: Trial, serving: Node): Promise<readonly
   const notReady = await startAgain(trial, [victim]);
   const came = [...new Set(outcomes.map(formatOutcome))].join('; ');
   const common = { did: `${change} to ${victim.id}, which is dead`, expected };
+  const exchanges = outcomes.flatMap((outcome) => toExchanges(victim, outcome));
   if (notReady !== null) return [{ ...common, ...describeFailedRestart(victim, notReady) }];
   if (!choosesNodes && outcomes.some(({ phase }) => phase === 'ok')) {
     return [
@@ -42,18 +43,22 @@ export async function tryDeadNode(trial: Trial, serving: Node): Promise<readonly
         ...common,
         came: 'ok',
         result: 'wrong',
-        next: 'the client talks to another node. If its driver finds the primary itself, set `asksAllNodes: true`; otherwise use the `host` and `port` that it is given, and no load balancer',
+        next: (await isWriteVisible(trial, [old, fresh], outcomes, 'ok'))
+          ? `a read then returned the value, so a process other than ${victim.id} took the ${change}. If the client chooses its nodes itself, set \`asksAllNodes: true\``
+          : 'no read then returned the value. dtest does not know whether the client reached another node, or took an error for a success',
+        exchanges,
       },
     ];
   }
-  const isVisible = await isFailedWriteVisible(trial, [old, fresh], outcomes);
+  const isVisible = await isWriteVisible(trial, [old, fresh], outcomes, 'fail');
   if (!isVisible) return [{ ...common, came, result: 'good' }];
   return [
     {
       ...common,
       came: `${came}; but later the change was there`,
       result: 'wrong',
-      next: 'report a failure only if the change can never take effect: remove that error from `notDone`, or do not throw DefiniteFailure for it',
+      next: 'the client reported a definite failure, which is correct only if the change can never take effect',
+      exchanges,
     },
   ];
 }
@@ -70,18 +75,22 @@ function describeFailedRestart(
   };
 }
 
-async function isFailedWriteVisible(
+/** Whether a read returns one of the writes that ended in this phase. */
+async function isWriteVisible(
   trial: Trial,
   keys: readonly (string | number)[],
   outcomes: readonly Outcome[],
+  phase: Outcome['phase'],
 ): Promise<boolean> {
   if (!trial.system.driver.operations.includes('read')) return false;
   for (const [at, outcome] of outcomes.entries()) {
     const key = keys[at];
-    if (outcome.phase !== 'fail' || key === undefined) continue;
-    const isAnswered = ({ phase }: Outcome): boolean => phase === 'ok';
-    const read = await readUntil(trial, trial.clientNodes, key, isAnswered);
-    if (read.phase === 'ok' && [read.value].flat().includes(6)) return true;
+    if (outcome.phase !== phase || key === undefined) continue;
+    const hasValue = (read: Outcome): boolean =>
+      read.phase === 'ok' && [read.value].flat().includes(6);
+    // The first answer settles a failed write, which is expected to be absent.
+    const isSettled = phase === 'ok' ? hasValue : (read: Outcome) => read.phase === 'ok';
+    if (hasValue(await readUntil(trial, trial.clientNodes, key, isSettled))) return true;
   }
   return false;
 }

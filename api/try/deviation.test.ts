@@ -26,14 +26,17 @@ describe('an expected response', () => {
   it.each([
     [read({ kind: 'answer', value: 1 }), ok({ data: { value: 1 } }), 'at `data.value`'],
     [read({ kind: 'answer', value: null }), ok({ value: null }), 'at `value`'],
-    [read({ kind: 'answer', value: 2 }), ok(1), 'fixed request ID'],
+    [read({ kind: 'answer', value: 2 }), ok(1), 'does not know'],
     [read({ kind: 'answer', value: 1 }), ok('1'), 'as a string'],
     [read({ kind: 'answer', value: 1 }), ok(null), 'does not know'],
     [read({ kind: 'answer', value: [1, 2] }), ok([2, 1]), 'does not know'],
-    [cas, ok([1, 2]), 'must not count as ok'],
-    [cas, info, 'only if the operation can never take effect'],
+    [cas, ok([1, 2]), 'does not know whether'],
+    [cas, info, 'Only if an operation never takes effect'],
     [write, lost, 'does not know'],
-  ])('does not match, and the advice explains why: %j and %j', (wanted, outcome, advice) => {
-    expect(findDeviation(wanted, outcome)?.next).toContain(advice);
-  });
+  ])(
+    'does not match, and the advice names no cause without evidence: %j and %j',
+    (wanted, outcome, advice) => {
+      expect(findDeviation(wanted, outcome)?.next).toContain(advice);
+    },
+  );
 });

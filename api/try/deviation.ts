@@ -5,7 +5,7 @@ import { quoteResponse, unknownCause } from './finding.ts';
 import type { ProbeStep, Expected } from './probe-cases.ts';
 import { findPath } from './responses.ts';
 
-/** A response that differs from the expected one, with advice. */
+/** A response that differs from the expected one, with what is known about it. */
 export interface Deviation {
   readonly came: string;
   readonly expected: string;
@@ -23,7 +23,7 @@ export function findDeviation(
     return { came, expected: 'failure', next: adviceOnRefusal(outcome) };
   }
   const expected = formatExpected(wanted);
-  if (outcome.phase !== 'ok') return { came, expected, next: adviceOnFailure(op, outcome) };
+  if (outcome.phase !== 'ok') return { came, expected, next: adviceOnFailure(outcome) };
   if (matchesExpected(wanted, outcome.value)) return null;
   return { came, expected, next: adviceOnValue(getExpectedValue(wanted), outcome.value) };
 }
@@ -88,33 +88,22 @@ function formatValue(value: Json): string {
 /** Advice for an operation that had to fail, but succeeded or was indeterminate. */
 function adviceOnRefusal(outcome: Outcome): string {
   if (outcome.phase === 'ok') {
-    return 'a rejected operation must not count as ok: respond with 409, return false, or throw DefiniteFailure';
+    return 'the client reports a success. dtest does not know whether the service applied the operation, or the client misread a rejection';
   }
-  return (
-    'this response leaves the outcome indeterminate: let the service respond with 409 or false; ' +
-    'add a `fail` condition, or throw DefiniteFailure, only if the operation can never take effect'
-  );
+  return 'the client does not report a definite failure. Only if an operation never takes effect after this response, describe it with a `fail` condition, or throw DefiniteFailure';
 }
 
-function adviceOnFailure(
-  op: string,
-  outcome: Outcome & { readonly phase: 'fail' | 'info' },
-): string {
-  // The client's error says which condition is missing.
-  if ('needsCondition' in outcome) return outcome.error;
-  if (outcome.reason === 'mismatch' && op === 'cas')
-    return 'the key had the value in `from`, but the service refused: compare how the request sends `from` and `to` with one that works';
-  return unknownCause;
+function adviceOnFailure(outcome: Outcome): string {
+  return 'needsCondition' in outcome
+    ? 'no `ok`, `fail` or `absent` condition matches this response, and dtest does not know what it means'
+    : unknownCause;
 }
 
 function adviceOnValue(wanted: Json, came: Json): string {
   const path = findPath(wanted, came);
   if (path !== null)
-    return `the result has the expected value at \`${path}\`, and must be only that`;
+    return `the result has the expected value at \`${path}\`, but dtest compares the whole result`;
   if (typeof wanted === 'number' && came === String(wanted))
     return 'a number came back as a string, and the client must return it as it was written';
-  if (typeof wanted === 'number' && came === wanted - 1) {
-    return 'the read returned the previous value. If the request has a fixed request ID or sequence number, write {unique} in its place';
-  }
   return unknownCause;
 }

@@ -1,6 +1,7 @@
 import type { Node } from '../../core/cluster.ts';
 import type { Outcome, RawExchange } from '../../core/event.ts';
 import type { Validity } from '../../core/verdict.ts';
+import { abbreviate } from '../../systems/custom/abbreviate.ts';
 import { getLongResponse } from '../../systems/custom/raw-exchange.ts';
 
 /** One check of `dtest try` and its result. */
@@ -13,9 +14,9 @@ export interface Finding {
   readonly expected: string;
   /** `unclear`: the result is inconclusive. `skipped`: the check cannot run here. */
   readonly result: 'good' | 'wrong' | 'unclear' | 'skipped';
-  /** Set if the check is `wrong` because of the service and not its system file, so that a run can follow. */
+  /** Set if a run can follow although the check is `wrong`, because the service's behavior may be the cause. */
   readonly concernsService?: boolean;
-  /** What to do about it, if anything. */
+  /** What else dtest observed or tried. It names a cause only if that is established. */
   readonly next?: string;
   /** The `--nemesis` to use if the default faults cannot be injected or would prove nothing. */
   readonly nemesis?: string;
@@ -38,29 +39,28 @@ export interface Exchange extends RawExchange {
   readonly node?: string;
 }
 
-/** A new path after `->` (empty to remove it), or a new condition such as `absent: 404`, for the request of an operation; or the code of a field. */
+/** A new path after `->` (empty to remove it), a new condition such as `absent: 404`, or both, for the request of an operation; or the code of a field. */
 export type Change =
-  | { readonly op: string; readonly answer: string }
+  | { readonly op: string; readonly answer: string; readonly condition?: string }
   | { readonly op: string; readonly condition: string }
   | { readonly field: 'nodePorts' | 'startIntervalMs'; readonly value: string };
 
 /** What to say in place of a guess. */
-export const unknownCause =
-  'dtest does not know the cause: compare the requests with ones that work, and see the logs';
+export const unknownCause = 'dtest does not know the cause';
 
 const maxQuoteLength = 300;
+const maxExchangeLength = 1500;
 
-/** Quotes both ends of a long response, since a client may print its result after its log. */
-export function quoteResponse(outcome: Outcome): string | undefined {
+/** Returns the response, or of a long one the lines that may state its result. */
+export function quoteResponse(outcome: Outcome, maxLength = maxQuoteLength): string | undefined {
   const text = getLongResponse(outcome);
-  if (text === undefined || text.length <= maxQuoteLength) return text;
-  return `${text.slice(0, maxQuoteLength / 2)} … ${text.slice(-maxQuoteLength / 2)}`.toWellFormed();
+  return text === undefined ? undefined : abbreviate(text, maxLength);
 }
 
 /** Returns the exchange of an outcome, or none if the client does not record it. */
 export function toExchanges(node: Node | null, outcome: Outcome): readonly Exchange[] {
   if (outcome.raw === undefined) return [];
-  const response = quoteResponse(outcome);
+  const response = quoteResponse(outcome, maxExchangeLength);
   const raw = response === undefined ? outcome.raw : { ...outcome.raw, response };
   return [node === null ? raw : { node: node.id, ...raw }];
 }

@@ -2,6 +2,7 @@
 import type { Node } from '../../core/cluster.ts';
 import type { Key, Outcome } from '../../core/event.ts';
 import { suggestsIndeterminate } from '../../systems/custom/failure-signals.ts';
+import { hasSuccessWord, isExitCode } from './candidates.ts';
 import { formatOutcome, formatRequest } from './deviation.ts';
 import { type Finding, toExchanges, unknownCause } from './finding.ts';
 import { type ProbeStep, listProbeCases } from './probe-cases.ts';
@@ -62,12 +63,14 @@ export async function waitForFirstWrite(trial: Trial): Promise<FirstWrite> {
   }
 }
 
-/** The status of a success is 0 in a text protocol. */
+/** The status of a success is 0 in a text protocol, but a client may fail after it has printed its result. */
 function mayBeAcknowledgment(outcome: Outcome): boolean {
   if (outcome.phase === 'ok') return true;
   const { status = -1, body = '' } = parseResponse(outcome) ?? {};
   const isSuccess = status === 0 || (status >= 200 && status < 300);
-  return isSuccess && !suggestsIndeterminate(body);
+  return (
+    (isSuccess || (isExitCode(status) && hasSuccessWord(body))) && !suggestsIndeterminate(body)
+  );
 }
 
 /** Reads through every node until a response has the marker. Resolves with the last response of each. */
@@ -109,8 +112,8 @@ function describeUnreadable(trial: Trial, write: Attempt, reads: readonly Attemp
     'The nodes see the addresses of the link proxies here. If they recognize each other by address, use --world docker, or Linux with user namespaces';
   const outcomes = new Set(reads.map(({ outcome }) => formatOutcome(outcome)));
   return {
-    did: `write ${marker}, then read through every node, for ${maxWaitMs / 1000} s`,
-    came: `${write.node.id} acknowledged the write, but no node returned the value: read → ${[...outcomes].join('; ')}`,
+    did: `write ${marker}, then read through every node`,
+    came: `the client counts the response of ${write.node.id} as a success, but no node returned the value: read → ${[...outcomes].join('; ')}`,
     expected: String(marker),
     result: 'wrong',
     next: trial.usesProxies ? `${unknownCause}. ${proxies}` : unknownCause,
@@ -125,9 +128,7 @@ function describeRefusals({ op, value }: ProbeStep, attempts: readonly Attempt[]
     came: [...new Set(outcomes.map(formatOutcome))].join('; '),
     expected: 'ok from at least one node',
     result: 'wrong',
-    next: outcomes.every(isRefusal)
-      ? `for ${maxWaitMs / 1000} s, every response referred to a leader or a quorum. ${unknownCause}`
-      : unknownCause,
+    next: unknownCause,
     exchanges: attempts.flatMap(({ node, outcome }) => toExchanges(node, outcome)),
   };
 }

@@ -1,7 +1,7 @@
 import type { Node } from '../../core/cluster.ts';
 import type { Op, Outcome } from '../../core/event.ts';
 import { findDeviation, formatExpected, formatOutcome } from './deviation.ts';
-import { type Exchange, type Finding, toExchanges } from './finding.ts';
+import { type Exchange, type Finding, toExchanges, unknownCause } from './finding.ts';
 import { type ProbeCase, type ProbeStep, listProbeCases } from './probe-cases.ts';
 import { isRefusal } from './responses.ts';
 import { type Attempt, type Trial, invokeOnce, readUntil } from './trial.ts';
@@ -71,7 +71,7 @@ async function tryCase(
       expected,
       result: 'wrong',
       concernsService: true,
-      next: staleReadAdvice,
+      next: outcome.phase === 'ok' ? staleReadAdvice : `the first read failed; ${unknownCause}`,
       exchanges,
     };
   }
@@ -90,11 +90,10 @@ async function invokeServing(trial: Trial, serving: Node, op: Op): Promise<Attem
   return first;
 }
 
-const refusedWriteAdvice =
-  'the same request succeeded for another key: see the logs for why this node stopped accepting writes, or does not accept this one';
+const refusedWriteAdvice = `an earlier write succeeded, but this sequence failed ${maxAttempts} times, each with a new key; ${unknownCause}`;
 
 const staleReadAdvice =
-  "the requests are right, but the service acknowledges an update before a read returns it, which a run reports as a violation. If that is by design, set `checkerOptions: { staleReads: 'allow' }`";
+  "the client reported the update as done, but the next read did not return it. A run may report that as a violation. If the service allows stale reads by design, set `checkerOptions: { staleReads: 'allow' }`";
 
 function describeUnknownOperation(op: string): Finding {
   return {

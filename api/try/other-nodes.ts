@@ -1,7 +1,7 @@
 import type { Node } from '../../core/cluster.ts';
 import type { Outcome } from '../../core/event.ts';
 import { formatOutcome } from './deviation.ts';
-import { type Finding, toExchanges } from './finding.ts';
+import { type Finding, quoteResponse, toExchanges, unknownCause } from './finding.ts';
 import { isRefusal } from './responses.ts';
 import { type Attempt, type Trial, invokeOnce, readUntil } from './trial.ts';
 
@@ -17,9 +17,14 @@ export async function tryOtherNodes(trial: Trial, serving: Node): Promise<readon
 
 const readsExpectation = '5, or that a node does not serve reads';
 
-/** Whether a finding says that a value did not reach a node that serves reads. */
+/** Whether a finding says that a node that serves reads did not return a value. */
 export function isUnreplicated({ expected, result }: Finding): boolean {
   return expected === readsExpectation && result === 'wrong';
+}
+
+/** Whether a finding says that every node that serves reads returned the value. */
+export function isReplicated({ expected, result }: Finding): boolean {
+  return expected === readsExpectation && result !== 'wrong';
 }
 
 /** The nodes form one cluster if the others return a value written through one node, or reject the read. */
@@ -52,13 +57,13 @@ async function tryReads(
   const missed = responses.filter(({ outcome }) => outcome.phase === 'ok' && !isWritten(outcome));
   if (missed.length === 0) return [{ ...common, ...judgeRefusals('read', responses) }];
   const proxies = trial.usesProxies
-    ? '. They see the addresses of the link proxies; if they identify each other by address, use --world docker'
+    ? '. The nodes see the addresses of the link proxies; if they identify each other by address, use --world docker'
     : '';
   return [
     {
       ...common,
       result: 'wrong',
-      next: `the value did not reach ${formatNodes(missed.map(({ node }) => node))} within 5 s. Either the nodes do not know each other, or the service does not replicate it to them; their logs may say which${proxies}`,
+      next: `for 5 s, reads through ${formatNodes(missed.map(({ node }) => node))} did not return the value; ${unknownCause}${proxies}`,
       exchanges: missed.flatMap(({ node, outcome }) => toExchanges(node, outcome)),
     },
   ];
@@ -100,9 +105,9 @@ async function tryWrites(trial: Trial, others: readonly Node[]): Promise<Finding
     };
   return {
     ...common,
-    came: `${formatNodes(lost.map(({ node }) => node))} acknowledged it, but no node returned it within 5 s`,
+    came: `the client counts the response of ${formatNodes(lost.map(({ node }) => node))} as a success, but no node returned the value within 5 s`,
     result: 'wrong',
-    next: 'if this response is a refusal, describe it with a `fail` condition. Otherwise the service drops an acknowledged write, which a run reports as a violation',
+    next: `${unknownCause}. If this response is a refusal, describe it with a \`fail\` condition`,
     exchanges: lost.flatMap(({ node, outcome }) => toExchanges(node, outcome)),
   };
 }
@@ -113,7 +118,7 @@ function describeApplied(applied: readonly Attempt[]): Omit<Finding, 'did' | 'ex
   return {
     came: `the write through ${formatNodes(applied.map(({ node }) => node))} took effect, but the client does not count its response as a success`,
     result: 'unclear',
-    next: `a run counts such writes as ${isCalledFailed ? 'failed, and reports a violation if one is read' : 'indeterminate, and so tests less'}. If this response promises that the write has taken effect, describe it with an \`ok\` condition`,
+    next: `a run counts such writes as ${isCalledFailed ? 'failed, and reports a violation if one is read' : 'indeterminate, and so tests less'}. Only if this response promises that the write has taken effect, describe it with an \`ok\` condition`,
     exchanges: applied.flatMap(({ node, outcome }) => toExchanges(node, outcome)),
   };
 }
@@ -129,7 +134,7 @@ function judgeRefusals(
   if (unclear.length === 0) return { result: 'good' };
   return {
     result: 'unclear',
-    next: `dtest cannot tell whether this is a refusal or an error. A run can do without the ${op}s of ${formatNodes(unclear.map(({ node }) => node))}, but then tests less`,
+    next: `dtest cannot tell whether this is a refusal or an error. A run tests less without the ${op}s of ${formatNodes(unclear.map(({ node }) => node))}`,
     exchanges: unclear.flatMap(({ node, outcome }) => toExchanges(node, outcome)),
   };
 }
@@ -153,8 +158,8 @@ function formatResponses(responses: readonly Attempt[]): string {
 }
 
 function formatBriefly(outcome: Outcome): string {
-  const response = outcome.raw?.response;
+  const response = quoteResponse(outcome);
   return response !== undefined && isRefusal(outcome)
-    ? `refused (${response})`
+    ? `responded "${response}"`
     : formatOutcome(outcome);
 }

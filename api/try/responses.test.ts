@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Outcome } from '../../core/event.ts';
-import { isRefusal, listAnswers, listPatterns, parseResponse } from './responses.ts';
+import { isRefusal, listAnswers, parseResponse } from './responses.ts';
 
 const fail = (response: string): Outcome => ({
   phase: 'fail',
@@ -15,19 +15,10 @@ it.each([
   ['Value: 7341', String.raw`/^Value: (\d+)$/`],
   ['12:00 key 2000000001 = 7341 (term 2)', String.raw`/key \d+ = (\d+)/`],
   ['[c-0b5137] > 2000000001 = 7341 (68ms)', String.raw`/\d+ = (\d+)/`],
+  ['7341 (2ms)', String.raw`/^(\d+) \([\d.]+ ?\S?s\)$/`],
   ['connected\n7341\nbye', String.raw`/^(\d+)$/`],
 ])('finds the value in %j', (body, answer) => {
   expect(listAnswers({ status: 200, body }, 7341)).toContain(answer);
-});
-
-it.each([
-  ['{"value":""}', `{ status: 200, body: '{"value":""}' }`],
-  ['none (1.5ms)', String.raw`{ status: 200, body: /^none \([\d.]+ ?\S?s\)$/ }`],
-  ['via 2\nValue = "", e = 0', String.raw`{ status: 200, body: /Value = "", e = \d+$/ }`],
-  ['[0b5137] none', String.raw`{ status: 200, body: /^\[[\w-]+\] none$/ }`],
-  ['no 2000000001 in term 3', String.raw`{ status: 200, body: /^no \d+ in term \d+$/ }`],
-])('describes %j up to its end first, where an error may differ', (body, pattern) => {
-  expect(listPatterns({ status: 200, body })[0]).toBe(pattern);
 });
 
 it('takes the response after the redirects', () => {

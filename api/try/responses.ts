@@ -1,8 +1,8 @@
-/* Derives what may follow `->`, and conditions, from raw responses. They are candidates until they are tried. */
+/* Reads raw responses, and derives candidates for what may follow `->`. */
 import type { Outcome } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { sameData } from '../../core/same-data.ts';
-import { findFailureSignal, isNotLeaderText } from '../../systems/custom/failure-signals.ts';
+import { isNotLeaderText } from '../../systems/custom/failure-signals.ts';
 import { getLongResponse } from '../../systems/custom/raw-exchange.ts';
 
 /** The last response of an exchange. */
@@ -12,14 +12,21 @@ export interface RawResponse {
   readonly body: string;
 }
 
-const maxPatternLength = 500;
 const maxContextLength = 30;
-/** In escaped text: a duration, a hexadecimal identifier, or a number. */
-const varyingPart =
-  /(\d+(?:\\\.\d+)? ?(?:n|µ|u|m)?s\b)|\b(?=[\d-]*[a-f])(?=[a-f-]*\d)[\da-f-]{8,}\b|\b(?=[a-f]*\d)[\da-f]{6,8}\b|\d+/g;
-const emptyValue = /(?:\w+"?\s*[=:]\s*""|\(nil\)|\bNOT_FOUND\b|key not found).*$/is;
+/** The parts of escaped text that differ between responses, each with the pattern that replaces it. */
+const varyingParts: readonly (readonly [RegExp, string | null])[] = [
+  // A status code stays, because another one may be an error.
+  [/(?<=(?:code|status|err[a-z]*|\brc)"?[ :=]+"?|(?:ok|success)(?:=|": ?))\d{1,3}\b/, null],
+  [/(?<=^|result"?[ :=]+"?)(?:[01]|[245]0\d)(?![\w:-]|\\\.)/, null],
+  [/(?<="(?:node|leader|server|served_?by|host)(?:_?(?:id|name|addr))?": ?")[^"]+/, '[^"]+'],
+  [/\b(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)(?= +\d)|(?<=\d )[AP]M\b/, '\\w+'],
+  [/\d+(?:\\\.\d+)? ?(?:n|µ|u|m)?s\b/, String.raw`[\d.]+ ?\S?s`],
+  [/\b(?=[\d-]*[a-f])(?=[a-f-]*\d)[\da-f-]{8,}\b|\b(?=[a-f]*\d)[\da-f]{6,8}\b/, '[\\w-]+'],
+  [/\d+/, '\\d+'],
+];
+const varyingPart = new RegExp(varyingParts.map(([{ source }]) => `(${source})`).join('|'), 'gi');
 const absencePhrase =
-  /(?:key[ _]?)?not[ _]?found|no such key|(?:does(?: not|n.t)|not) exist|no[ _]?key|unknown key|no value/i;
+  /not[ _]?(?:found|present|set\b)|no such (?:key|entry)|(?:does(?: not|n.t)|not) exist|\bno[ _]?(?:key|value|entry)|unknown key|missing key|key (?:is )?missing|\(nil\)/i;
 
 /** Returns undefined if there was no response, or the client does not record it. */
 export function parseResponse(outcome: Outcome): RawResponse | undefined {
@@ -46,14 +53,6 @@ export function saysAbsent(body: string): boolean {
   return absencePhrase.test(body) && !isNotLeaderText(body);
 }
 
-/** Whether a response reports a failure without saying that a key is missing. */
-export function mayBeError({ status = 0, body }: RawResponse): boolean {
-  if (saysAbsent(body)) return false;
-  const json = (parseJson(body) ?? body) as Json;
-  const signal = findFailureSignal(json, { declaredPaths: [], kind: 'read' });
-  return (status !== 0 && status !== 200) || signal?.suggestsAbsence === false;
-}
-
 /** What may follow `->` if a line has only the value, perhaps after a prompt. */
 export const numberOnItsLine = String.raw`/^\W*(\d+)$/`;
 
@@ -71,28 +70,12 @@ export function listAnswers({ body }: RawResponse, value: number): readonly stri
       const label = /(?:\b[A-Za-z_]+\W*(?:\d+\W+)?|\d{9,}\W+)$/.exec(before)?.[0] ?? before;
       const start = label === before ? '^' : '';
       const context = toPattern(label.slice(-maxContextLength));
-      return String.raw`/${label.length > maxContextLength ? '' : start}${context}(\d+)${after === '' ? '$' : ''}/`;
+      // Without a label, only the rest of the line tells a value from an error such as `503 Unavailable`.
+      const end = after === '' || !/\w/.test(before) ? `${toPattern(after)}$` : '';
+      return String.raw`/${label.length > maxContextLength ? '' : start}${context}(\d+)${end}/`;
     },
   );
   return [...(path === null ? [] : [path]), '', ...patterns];
-}
-
-/** Lists patterns that match a response, from the whole body with any numbers to a phrase in it. */
-export function listPatterns({ status, body }: RawResponse): readonly string[] {
-  const exact = `'${JSON.stringify(body).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
-  const isWhole = body.length <= maxPatternLength;
-  const phrase = absencePhrase.exec(body)?.[0];
-  // In text, what precedes the sign of a missing key may be a log or the route of the request.
-  const tail = parseJson(body) === null ? emptyValue.exec(body)?.[0] : undefined;
-  const hasNumbers = /\d/.test(body.replace(String(status), ''));
-  const bodies = [
-    ...(tail === undefined || tail === body ? [] : [`/${toPattern(tail)}$/`]),
-    ...(isWhole && hasNumbers ? [`/^${toPattern(body)}$/`] : []),
-    ...(isWhole ? [exact, `/^${escapeText(body).replaceAll(/\d{6,}/g, '\\d+')}$/`] : []),
-    ...(phrase === undefined ? [] : [`/${phrase}/`]),
-  ];
-  const prefix = status === undefined ? '' : `status: ${status}, `;
-  return bodies.map((pattern) => `{ ${prefix}body: ${pattern} }`);
 }
 
 /** Whether two responses differ at most in their numbers. */
@@ -104,19 +87,20 @@ export function isAlike(one: Outcome, other: Outcome): boolean {
   );
 }
 
-function escapeText(text: string): string {
+/** Returns the source of a regular expression that matches this text. */
+export function escapeText(text: string): string {
   return text.replaceAll(/[$()*+./?[\\\]^{|}]/g, '\\$&').replaceAll(/\s*[\r\n]\s*/g, '\\s+');
 }
 
-/** Keys, terms, times and identifiers differ from one response to the next. */
-function toPattern(text: string): string {
-  return escapeText(text).replaceAll(varyingPart, (match, duration?: string) => {
-    if (duration !== undefined) return String.raw`[\d.]+ ?\S?s`;
-    return /^(?:\d{1,5}|\d{9,})$/.test(match) ? String.raw`\d+` : String.raw`[\w-]+`;
+/** As `escapeText`, but for any keys, terms, times and identifiers. */
+export function toPattern(text: string): string {
+  return escapeText(text).replaceAll(varyingPart, (match, ...groups: readonly unknown[]) => {
+    return varyingParts[groups.findIndex((group) => group !== undefined)]?.[1] ?? match;
   });
 }
 
-function parseJson(text: string): unknown {
+/** Returns null if the text is not JSON. */
+export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

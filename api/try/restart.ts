@@ -3,7 +3,7 @@ import { messageOf } from '../../core/message-of.ts';
 import { settleAll } from '../../core/settle-all.ts';
 import { type ProbeStep, listProbeCases } from './probe-cases.ts';
 import { findDeviation, formatOutcome, formatExpected } from './deviation.ts';
-import type { Finding } from './finding.ts';
+import { type Finding, toExchanges, unknownCause } from './finding.ts';
 import { waitForFirstWrite } from './first-write.ts';
 import { type Trial, invokeOnce, whyNotReady, readUntil } from './trial.ts';
 
@@ -27,7 +27,7 @@ export async function tryRestart(trial: Trial): Promise<readonly Finding[]> {
         ...first.problem,
         result: 'wrong',
         concernsService: true,
-        did: `${first.problem.did}, after a node was restarted`,
+        did: `${first.problem.did}, after the checks above`,
         next: adviceOnRecovery,
       },
     ];
@@ -79,16 +79,15 @@ export async function startAgain(trial: Trial, nodes: readonly Node[]): Promise<
   return whyNotReady(trial);
 }
 
-export const adviceOnRecovery =
-  'a node restarts with the same command, on the files that the kill left, and `setup` does not run again; see the logs. A run that kills nodes may report this too';
+export const adviceOnRecovery = `${unknownCause}. A node restarts with the same command, on the files that the kill left, and \`setup\` does not run again`;
 
 export const adviceOnLoss = 'a run that kills nodes may report this as a violation';
 
 /** Faults spare a majority, so a smaller cluster gets no partitions. */
-function adviseOnLoss({ cluster }: Trial): string {
+function adviseOnLoss({ cluster, obstacleTo }: Trial): string {
   const place = cluster.world === 'local' ? '' : '. Only what a node keeps in `dataDir` survives';
   const faults =
-    cluster.nodes.length < 3
+    cluster.nodes.length < 3 || (obstacleTo('partition') ?? obstacleTo('pause')) !== null
       ? ''
       : '. If the service is not meant to keep its data, test it with --nemesis partition,pause';
   return `${adviceOnLoss}${place}${faults}`;
@@ -98,7 +97,7 @@ async function checkStillPresent(
   trial: Trial,
   last: ProbeStep,
   key: string | number,
-): Promise<Pick<Finding, 'came' | 'result' | 'concernsService' | 'next'>> {
+): Promise<Pick<Finding, 'came' | 'result' | 'concernsService' | 'next' | 'exchanges'>> {
   const outcome = await readUntil(
     trial,
     trial.clientNodes,
@@ -111,6 +110,8 @@ async function checkStillPresent(
     came,
     result: 'wrong',
     concernsService: true,
-    next: adviseOnLoss(trial),
+    // A read that fails does not show that the value is lost.
+    next: outcome.phase === 'ok' ? adviseOnLoss(trial) : adviceOnRecovery,
+    exchanges: toExchanges(null, outcome),
   };
 }

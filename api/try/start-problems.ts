@@ -7,13 +7,14 @@ import { type Trial, invokeOnce } from './trial.ts';
 /** Returns what the error with which the start of a cluster failed shows. */
 export function adviseOnStartError(message: string): string {
   // A shell, or the wrapper of a network namespace, exits with 126 or 127 if it cannot start a program.
-  if (/could not be started:|exited with code 12[67]\b/.test(message))
-    return 'a program of the command could not be run: check that it is installed or built, and its path relative to `cwd`';
+  const isNotRun = /exited with code 12[67]\b.*(?:not found|no such file|permission denied)/is;
+  if (message.includes('could not be started:') || isNotRun.test(message))
+    return 'the message says that a program could not be run: check that it is installed or built, and its path relative to `cwd`';
   if (/EADDRINUSE|address already in use/i.test(message))
-    return 'the log says that a port is in use, either by another node or by another program (`ss -ltnp` lists those)';
+    return 'the message says that a port is in use; dtest does not know by which process';
   if (/end of its log|log ends with/.test(message))
-    return 'the node exited by itself, and its log should say why';
-  return 'this is not an error that a node reported: dtest could not prepare the cluster, or a function in the system file threw';
+    return `the node's command ended, and dtest did not stop it; ${unknownCause}`;
+  return unknownCause;
 }
 
 /** Shows where nodes that did not become ready listen, and what they respond to a read. */

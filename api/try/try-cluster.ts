@@ -14,7 +14,7 @@ import { calibrate } from './calibrate.ts';
 import { tryLinks } from './cut-links.ts';
 import { tryDeadNode } from './dead-node.ts';
 import { loadChanged } from './edits.ts';
-import type { Change, Finding } from './finding.ts';
+import { type Change, type Finding, unknownCause } from './finding.ts';
 import { waitForFirstWrite } from './first-write.ts';
 import { tryOperations } from './operations.ts';
 import { tryCustomWorkloads } from './custom-workloads.ts';
@@ -22,6 +22,7 @@ import { isUnreplicated, tryOtherNodes } from './other-nodes.ts';
 import { listPortChanges, waitForDeclaredPorts } from './ports.ts';
 import { tryRestart } from './restart.ts';
 import { adviseOnStartError, explainUnreadiness, explainUsedKeys } from './start-problems.ts';
+import { withdrawUnsafeProposals } from './stopped-cluster.ts';
 import { createRunId } from '../run/run-id.ts';
 import { type Trial, sortLeaderFirst, whyNotReady } from './trial.ts';
 
@@ -100,15 +101,20 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
   const first = await waitForFirstWrite(trial);
   if ('problem' in first) return await giveUp(first.problem, [ready]);
   onProgress?.('checking that the client understands the responses');
-  const { findings, trial: calibrated } =
-    first.roundTrip === undefined
-      ? { findings: [], trial }
-      : await calibrate(trial, first.roundTrip);
-  const rest = calibrated === null ? [] : await runChecks(calibrated, first.serving, onProgress);
+  const {
+    findings,
+    trial: calibrated,
+    isUsable,
+  } = first.roundTrip === undefined
+    ? { findings: [], trial, isUsable: true }
+    : await calibrate(trial, first.roundTrip);
+  const rest = isUsable ? await runChecks(calibrated, first.serving, onProgress) : [];
   const finding = rest.find(isUnreplicated);
+  const logs = await readLogTails(cluster);
+  const proposals = await withdrawUnsafeProposals(calibrated, first.serving, findings);
   return {
-    findings: [ready, ...findings, ...rest],
-    logs: await readLogTails(cluster),
+    findings: [ready, ...proposals, ...rest],
+    logs,
     ...(finding && { setback: { finding, isWritable: true, alternatives: reordered } }),
   };
 }
@@ -124,8 +130,7 @@ async function prepareCluster(
   const misplaced = earlyError === null ? await waitForDeclaredPorts(trial) : null;
   if (misplaced !== null) return { came: misplaced };
   const setupError = isSetupFirst ? earlyError : await runSetup(trial, onProgress);
-  if (setupError !== null)
-    return { came: setupError, next: 'see `setup`, and the logs of the nodes' };
+  if (setupError !== null) return { came: setupError, next: unknownCause };
   const came = await whyNotReady(trial);
   return came === null ? null : { came, ...(await explainUnreadiness(trial, came)) };
 }

@@ -55,8 +55,8 @@ it('distinguishes a client that confuses values, unconnected nodes, and data los
   const result = await tried(copies({ FORGETS: '1', ALONE: '1' }, swapped));
   expect(result.valid).toBe('invalid');
   expect(troubles(result)).toEqual([
-    expect.stringMatching(/^cas from 1 to 2 when the value is 1.*`from` and `to`/),
-    expect.stringMatching(/^write 5 through n1, then read through n2.*know each other/),
+    expect.stringMatching(/^cas from 1 to 2 when the value is 1.*does not know/),
+    expect.stringMatching(/^write 5 through n1, then read through n2.*did not return the value/),
     expect.stringMatching(/^cut all links.*--nemesis none/),
     expect.stringMatching(/^write 1, kill all nodes.*as a violation/),
   ]);
@@ -92,10 +92,10 @@ it('stops at a read that misses the value, and shows the exchange', async () => 
 });
 
 it.each([
-  ['a node that exits', { command: 'node no-such-file.js' }, 'its log should say why'],
+  ['a node that exits', { command: 'node no-such-file.js' }, 'dtest did not stop it'],
   ['a missing program', { command: './no-such-program' }, 'installed or built'],
-  ['a file that dtest cannot write', { files: { a: '', 'a/b': '' } }, 'dtest could not prepare'],
-])('names the cause of a failed start: %s', async (_, fields, advice) => {
+  ['a file that dtest cannot write', { files: { a: '', 'a/b': '' } }, 'does not know the cause'],
+])('says what is known about a failed start: %s', async (_, fields, advice) => {
   const result = await tried({ ...copies(), ...fields });
   expect(troubles(result)).toEqual([expect.stringContaining(advice)]);
 });

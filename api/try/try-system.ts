@@ -19,6 +19,7 @@ import { assertValidSettings, assertWorldSupported } from '../worlds/compatibili
 import { chooseWorld, guessWorld } from '../worlds/worlds.ts';
 import { loadChanged, proposeEdits } from './edits.ts';
 import { type Finding, getFindingValidity } from './finding.ts';
+import { isReplicated } from './other-nodes.ts';
 import { findPlaceholders } from './placeholders.ts';
 import { type TryFlags, tryOptions } from './options.ts';
 import { type ClusterTrial, type TriedCluster, tryCluster } from './try-cluster.ts';
@@ -107,7 +108,7 @@ async function tryAlternatives(request: ClusterTrial): Promise<TriedCluster> {
   const { finding } = setback;
   if (finding.came.includes('no answer within') && request.timeoutMs < longTimeoutSeconds * 1000) {
     const other = await tryCluster({ ...request, timeoutMs: longTimeoutSeconds * 1000 });
-    const next = `the service is slow: this check passed with --timeout ${longTimeoutSeconds}s, which those below used too. Pass that to try and run, or set \`timeout\` in dtest.config.ts`;
+    const next = `dtest started the cluster again with --timeout ${longTimeoutSeconds}s, and this check passed; those below used that timeout too. Pass it to try and run, or set \`timeout\` in dtest.config.ts`;
     if (other.setback?.isWritable !== false && !setback.isWritable)
       return { findings: [{ ...finding, next }, ...other.findings], logs: other.logs };
   }
@@ -116,6 +117,8 @@ async function tryAlternatives(request: ClusterTrial): Promise<TriedCluster> {
     if (system === null) continue;
     const other = await tryCluster({ ...request, system, changes: [change] });
     if (other.setback !== undefined && (setback.isWritable || !other.setback.isWritable)) continue;
+    // The second trial may have ended before the check that failed.
+    if (setback.isWritable && !other.findings.some(isReplicated)) continue;
     const next = 'dtest started the cluster again with the proposed line, and this check passed';
     return {
       findings: [{ ...finding, next, change }, ...other.findings],

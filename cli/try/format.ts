@@ -45,7 +45,9 @@ function formatFinding(finding: Finding): readonly string[] {
 function formatExchange({ node, request, response = 'no response' }: Exchange): readonly string[] {
   return [
     `> ${oneLine(request)}${node === undefined ? '' : `   (to ${node})`}`,
-    `< ${oneLine(response)}`,
+    ...response
+      .split('\n')
+      .flatMap((line) => (line.trim() === '' ? [] : `< ${oneLine(line, Infinity)}`)),
   ];
 }
 
@@ -79,13 +81,13 @@ function formatNextStep(
   const faults = nemesis === undefined ? '' : ` --nemesis ${nemesis}`;
   const summary =
     valid === 'invalid'
-      ? 'dtest has no change to propose: the requests work, and what failed is how the service behaves.\n'
+      ? 'dtest has no change to propose. A run can follow, but it may meet the same failures.\n'
       : '';
   return `${summary}next: ${program} run ${workload} --system ${given}${faults}`;
 }
 
 /** A node's responses and logs may contain control characters. */
-function oneLine(text: string): string {
+function oneLine(text: string, maxLength = 1000): string {
   const plain = stripVTControlCharacters(text).replaceAll(/\s+/g, ' ').trim();
-  return plain.length <= 500 ? plain : `${plain.slice(0, 500)}…`;
+  return plain.length <= maxLength ? plain : `${plain.slice(0, maxLength)}…`;
 }

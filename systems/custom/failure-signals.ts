@@ -79,7 +79,8 @@ export function mentionsReplication(text: string): boolean {
   );
 }
 
-function removeFieldNames(json: string): string {
+/** Returns JSON text without the names of its fields, which report nothing. */
+export function removeFieldNames(json: string): string {
   return json.replaceAll(/"[^"]*"\s*:/g, '');
 }
 

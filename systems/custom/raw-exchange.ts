@@ -1,4 +1,5 @@
 import type { Outcome, RawExchange } from '../../core/event.ts';
+import { abbreviate } from './abbreviate.ts';
 
 /** Replaces the secrets in a string. */
 export type Mask = (text: string) => string;
@@ -7,9 +8,10 @@ const maxExchangeLength = 300;
 const maxErrorLength = 1000;
 /** Bounds the time spent on a large body, of which only the start is kept anyway. */
 const maxMaskedLength = 4000;
+const maxLongResponseLength = 50_000;
 const minSecretLength = 4;
 const hidden = '***';
-/** The history keeps only the start of a response, but `dtest try` looks for a value in all of it. */
+/** The history keeps only a part of a response, but `dtest try` looks for a value in all of it. */
 const longResponses = new WeakMap<RawExchange, () => string>();
 
 const secretName = String.raw`[\w.-]{0,40}(?:token|secret|password|passwd|pwd|passphrase|(?:api|access|private)[_-]?key|auth|authorization|credentials?|signature|cookie|session(?:[_-]?id)?|jwt)`;
@@ -83,11 +85,13 @@ export function findSecretFields(text: string): readonly string[] {
 
 /**
  * Redacts secrets in a text and truncates it, in that order, because half of a secret would no
- * longer be recognized.
+ * longer be recognized. Of a client's output, it keeps the lines that may state the result.
  */
 export function excerpt(text: string, mask: Mask, maxLength = maxExchangeLength): string {
   const masked = mask(text.slice(0, maxMaskedLength)).trim();
   if (masked.length <= maxLength && text.length <= maxMaskedLength) return masked;
+  const isOutput = masked.includes('\n') && !/[{[]\s*\n|<\/\w+>/.test(masked);
+  if (isOutput && text.length <= maxMaskedLength) return abbreviate(masked, maxLength);
   return `${masked.slice(0, maxLength).toWellFormed()}…`;
 }
 
@@ -106,12 +110,12 @@ export function attachExchange(
     ...(answeredBy === undefined ? {} : { answeredBy: excerpt(answeredBy, mask) }),
   };
   if (response !== undefined && response.length > maxExchangeLength)
-    longResponses.set(raw, () => excerpt(response, mask, maxMaskedLength));
+    longResponses.set(raw, () => mask(response.slice(0, maxLongResponseLength)).trim());
   if (outcome.phase === 'ok') return { ...outcome, raw };
   return { ...outcome, error: excerpt(outcome.error, mask, maxErrorLength), raw };
 }
 
-/** Returns up to 4,000 characters of the response of an outcome, with its secrets masked. */
+/** Returns up to 50,000 characters of the response of an outcome, with its secrets masked. */
 export function getLongResponse({ raw }: Outcome): string | undefined {
   return raw && (longResponses.get(raw)?.() ?? raw.response);
 }

@@ -1,0 +1,135 @@
+// cspell:ignore succe
+/*
+ * Derives `ok` and `absent` conditions from responses. A response that may report an error yields
+ * none, even if the operation worked: under faults, the same words may mean that it did not.
+ */
+import type { Json } from '../../core/json.ts';
+import {
+  findFailureSignal,
+  isNotLeaderText,
+  removeFieldNames,
+  suggestsIndeterminate,
+} from '../../systems/custom/failure-signals.ts';
+import { type RawResponse, escapeText, parseJson, saysAbsent, toPattern } from './responses.ts';
+
+/** A response, and the response to a read that returned a value. Their common lines say nothing. */
+export interface Sample {
+  readonly response: RawResponse;
+  readonly reference: RawResponse | undefined;
+}
+
+const maxPatternLength = 500;
+const maxForms = 3;
+const successWord =
+  /(?<![a-z])(?:ok|succe[a-z]+|stored|done|committed|saved|written|ack|acknowledged)(?![a-z])/i;
+const negation = /(?<![a-z])(?:not|never|unsuccessful\w*|uncommitted|partial\w*|invalid)\b|n't\b/i;
+const outageText =
+  /unavailable|unreachable|refused|denied|unauthorized|(?:no|lost|without) (?:quorum|majority)|(?:quorum|majority) (?:not|fail)|(?:not|failed to|unable to) (?:connect|reach)|command not found|no such file/i;
+/** These say that the request was not served, whatever the body is. */
+const outageStatuses = new Set([401, 403, 405, 408, 429, 502, 503, 504]);
+
+export function hasSuccessWord(text: string): boolean {
+  return successWord.test(text);
+}
+
+/** Whether a response has a word for success of its own, and no sign of an error. */
+export function statesSuccess(sample: Sample): boolean {
+  return mayMeanSuccess(sample) && listOwnLines(sample).some(hasSuccessWord);
+}
+
+/** Whether nothing in the response to a write reports an error, a refusal, or unfinished work. */
+export function mayMeanSuccess(sample: Sample): boolean {
+  const { status = 0 } = sample.response;
+  const text = listOwnLines(sample).join('\n');
+  if (reportsOutage(text) || negation.test(removeFieldNames(text))) return false;
+  if (findFailureSignal(toJson(text), { declaredPaths: [], kind: 'other' }) !== null) return false;
+  // A client may print its result and then exit with an error, for example at the end of its input.
+  return isSuccessStatus(status) || (isExitCode(status) && hasSuccessWord(text));
+}
+
+/** Whether the response to a read says that there is no value, or at least reports no error. */
+export function mayMeanAbsence(sample: Sample): boolean {
+  const { status = 0 } = sample.response;
+  const text = listOwnLines(sample).join('\n');
+  if (reportsOutage(text) || outageStatuses.has(status)) return false;
+  if (saysAbsent(text)) return true;
+  const signal = findFailureSignal(toJson(text), { declaredPaths: [], kind: 'read' });
+  if (signal !== null) return signal.suggestsAbsence;
+  return isSuccessStatus(status) || status === 404;
+}
+
+/** Whether a status is that of a program that failed, and not of HTTP. */
+export function isExitCode(status: number | undefined): boolean {
+  return status !== undefined && status > 0 && status < 100;
+}
+
+/** Lists conditions for the responses to writes. Empty if the first may be an error. */
+export function listOkConditions([first, ...others]: readonly Sample[]): readonly string[] {
+  if (first === undefined || !mayMeanSuccess(first)) return [];
+  return combine([first, ...others.filter(statesSuccess)], hasSuccessWord).map(
+    (each) => `ok: ${each}`,
+  );
+}
+
+/** Lists conditions for the responses to reads of missing keys. Empty if the first may be an error. */
+export function listAbsentConditions(samples: readonly Sample[]): readonly string[] {
+  if (samples[0] === undefined || !mayMeanAbsence(samples[0])) return [];
+  const isDecisive = (line: string): boolean => saysAbsent(line) || /[=:] ?""/.test(line);
+  return combine(samples.filter(mayMeanAbsence), isDecisive).map((each) => `absent: ${each}`);
+}
+
+/** Nodes may word a response differently, so a list with a pattern for each form comes first. */
+function combine(
+  samples: readonly Sample[],
+  isDecisive: (line: string) => boolean,
+): readonly string[] {
+  const lists = samples.map((sample) => listPatterns(sample, isDecisive));
+  const forms = [...new Set(lists.flatMap(([best]) => best ?? []))];
+  const isCombined = forms.length > 1 && forms.length <= maxForms;
+  return [...(isCombined ? [`[${forms.join(', ')}]`] : []), ...new Set(lists[0])];
+}
+
+/** Each pattern extends to the end of a line or of the body, where an error may differ. */
+function listPatterns(sample: Sample, isDecisive: (line: string) => boolean): readonly string[] {
+  const { status, body } = sample.response;
+  const isJson = parseJson(body) !== null;
+  // The other lines are a banner, a log or the route of the request.
+  const line =
+    isJson || !body.includes('\n') ? undefined : listOwnLines(sample).findLast(isDecisive);
+  const afterPrompt = /[>\]] [^>\]]+$/.exec(line ?? '')?.[0];
+  const exact = `'${JSON.stringify(body).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
+  const general = toPattern(body);
+  const bodies = [
+    ...(line === undefined ? [] : [String.raw`/^\s*${toPattern(line)}\s*$/m`]),
+    ...(general === escapeText(body) ? [exact] : [`/^${general}$/`]),
+    ...(afterPrompt !== undefined && isDecisive(afterPrompt)
+      ? [String.raw`/${toPattern(afterPrompt)}\s*$/m`]
+      : []),
+  ];
+  const prefix = status === undefined ? '' : `status: ${status}, `;
+  return bodies
+    .filter((pattern) => pattern.length <= maxPatternLength)
+    .map((pattern) => `{ ${prefix}body: ${pattern} }`);
+}
+
+function listOwnLines({ response: { body }, reference }: Sample): readonly string[] {
+  if (parseJson(body) !== null || !body.includes('\n')) return [body];
+  const split = (text: string): readonly string[] => text.split('\n').map((line) => line.trim());
+  const common = new Set(split(reference?.body ?? '').map(toPattern));
+  return split(body).filter((line) => !common.has(toPattern(line)));
+}
+
+function reportsOutage(text: string): boolean {
+  return (
+    isNotLeaderText(text) || suggestsIndeterminate(text) || outageText.test(removeFieldNames(text))
+  );
+}
+
+/** 202 promises nothing (RFC 9110, 15.3.3). */
+function isSuccessStatus(status: number): boolean {
+  return status === 0 || (status >= 200 && status < 300 && status !== 202);
+}
+
+function toJson(text: string): Json {
+  return (parseJson(text) ?? text) as Json;
+}
