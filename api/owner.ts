@@ -1,24 +1,38 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 
 /**
- * Identifies this process as the owner of resources: host name, process ID and start time, because
- * process IDs are reused.
+ * Identifies this process as the owner of resources: host name, process ID, start time and, on Linux,
+ * PID namespace. Process IDs are reused, and containers with one host name each have their own.
  */
 export function ownerMark(): string {
-  return [hostname(), String(process.pid), readStartTime(process.pid) ?? 'unknown'].join(':');
+  const start = readStartTime(process.pid) ?? 'unknown';
+  const namespace = readPidNamespace();
+  return [hostname(), process.pid, start, ...(namespace === undefined ? [] : [namespace])].join(
+    ':',
+  );
 }
 
 /**
- * Whether the owning process is still running. One on another host cannot be checked and counts as
- * running.
+ * Whether the owning process is still running. One on another host or in another PID namespace cannot
+ * be checked and counts as running. A mark without a namespace is checked in this one.
  */
 export function isOwnerAlive(owner: string): boolean {
-  const [host, pid, start] = owner.split(':');
+  const [host, pid, start, namespace] = owner.split(':');
   if (host !== hostname()) return true;
+  if (namespace !== undefined && namespace !== readPidNamespace()) return true;
   const number = Number(pid);
   return Number.isInteger(number) && number > 0 && readStartTime(number) === start;
+}
+
+/** The inode number of this process's PID namespace; undefined on systems without them. */
+function readPidNamespace(): string | undefined {
+  try {
+    return /\d+/.exec(readlinkSync('/proc/self/ns/pid'))?.[0];
+  } catch {
+    return undefined;
+  }
 }
 
 /**
