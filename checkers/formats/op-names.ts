@@ -39,6 +39,8 @@ export function findStandardOpName(word: string): string | null {
 /** Gives operations the names that the checkers know. */
 export interface OpNames {
   of(name: string): string;
+  /** Whether `of` was called with this name. */
+  isUsed(name: string): boolean;
   /** Describes the aliases that were applied automatically; null if there were none. */
   guesses(): string | null;
 }
@@ -71,6 +73,7 @@ export function createOpNames({ rename = {}, own = [] }: OpNaming): OpNames {
       if (known === undefined) names.set(name, (known = nameFor(name)));
       return known;
     },
+    isUsed: (name) => names.has(name),
     guesses() {
       if (guesses.size === 0) return null;
       const pairs = [...guesses].map(([name, known]) => `${name}=${known}`);

@@ -4,8 +4,8 @@ import { BadInput } from './bad-input.ts';
 import { Batches } from './batches.ts';
 import type { ReadOptions } from './format.ts';
 import { createFaultReader } from './jepsen-nemesis.ts';
-import { type LooseItem, isNemesisLine } from './loose-event.ts';
-import { createOpNames } from './op-names.ts';
+import { type LooseEvent, type LooseItem, isNemesisLine } from './loose-event.ts';
+import { createOpNames, findStandardOpName } from './op-names.ts';
 import { createPairing } from './pairing.ts';
 
 /** Items that are converted to events one at a time, because they may not fit into memory. */
@@ -46,7 +46,13 @@ function* pairBatches<Item>(
   const pairing = createPairing();
   const readFault = createFaultReader();
   let skippedLines = 0;
+  /** The name of each annotation, and the error that applies if a client invokes that name. */
+  const annotations = new Map<string, BadInput>();
   let refusal = null as BadInput | null;
+  const refuse = (error: BadInput): void => {
+    if (!source.isWatched) throw error;
+    refusal ??= error;
+  };
   const pairBatch = (items: readonly Item[]): readonly HistoryEvent[] => {
     const events: HistoryEvent[] = [];
     for (const each of items) {
@@ -62,11 +68,12 @@ function* pairBatches<Item>(
       if (unanswered !== null) events.push(assembler.unanswered(unanswered, item.timeNs));
       const invocation = pairing.findInvocation(item);
       if (invocation instanceof BadInput) {
-        if (!source.isWatched) throw invocation;
-        refusal = invocation;
+        if (!mayBeAnnotation(item, options)) refuse(invocation);
+        else if (!annotations.has(item.op)) annotations.set(item.op, invocation);
       } else if (invocation === null) skippedLines++;
       else events.push(assembler.event(item, invocation));
     }
+    for (const [name, error] of annotations) if (names.isUsed(name)) refuse(error);
     return events;
   };
   try {
@@ -81,9 +88,32 @@ function* pairBatches<Item>(
   const notes = [
     ...sourceNotes,
     skippedLines === 0 ? null : describeSkippedLines(skippedLines),
+    annotations.size === 0 ? null : describeAnnotations([...annotations.keys()]),
     pairing.unanswered() === 0 ? null : describeUnanswered(pairing.unanswered()),
   ];
   for (const note of notes) if (note !== null) options.onNote?.(note);
+}
+
+/**
+ * Jepsen records an `info` operation of a generator without an invocation, and its checkers ignore
+ * it. An event that has a value or the name of a client operation may instead be an indeterminate
+ * write whose invocation is missing, and skipping that could make a correct history invalid.
+ */
+function mayBeAnnotation(
+  event: LooseEvent,
+  { rename = {}, own = [] }: ReadOptions,
+): event is LooseEvent & { readonly op: string } {
+  const { phase, op, value } = event;
+  if (phase !== 'info' || op === undefined || value !== null) return false;
+  return findStandardOpName(op) === null && !own.includes(op) && !Object.hasOwn(rename, op);
+}
+
+const maxNamedAnnotations = 10;
+
+function describeAnnotations(names: readonly string[]): string {
+  const rest = names.length - maxNamedAnnotations;
+  const list = names.slice(0, maxNamedAnnotations).join(', ');
+  return `skipped info events of operations that no client invoked: ${list}${rest > 0 ? ` and ${rest} more` : ''}`;
 }
 
 function describeSkippedLines(count: number): string {

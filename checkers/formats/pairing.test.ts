@@ -37,6 +37,31 @@ describe('a process that continues without a completion', () => {
   });
 });
 
+describe('an info event of a client without an invocation', () => {
+  const write = '3 :invoke :write 5\n3 :ok :write 5\n';
+
+  it('is skipped and named if no client invokes its operation', () => {
+    const notes: string[] = [];
+    const events = read(
+      `3 :info :trace nil\n3 :info :trace nil\n${write}4 :info :dump nil\n`,
+      notes,
+    );
+    expect(events).toEqual(read(write));
+    expect(notes).toEqual([
+      'skipped info events of operations that no client invoked: trace, dump',
+    ]);
+  });
+
+  it.each([
+    ['has a value', `4 :info :bump 2\n${write}`, 1],
+    ['is a standard operation', `4 :info :dequeue nil\n${write}`, 1],
+    ['is invoked later', '4 :info :bump nil\n3 :invoke :bump nil\n', 1],
+    ['was invoked earlier', '3 :invoke :bump nil\n4 :info :bump nil\n', 2],
+  ])('is rejected if it %s, because its invocation may be missing', (_, text, line) => {
+    expect(() => read(text)).toThrow(`h.txt:${line}: expected an invocation by process 4 first`);
+  });
+});
+
 it('fills in the fields that a completion omits from its invocation', () => {
   const text =
     '{"process":1,"type":"invoke","f":"read","key":"a"}\n{"process":1,"type":"ok","value":4}\n';
