@@ -55,6 +55,14 @@ describe.each([false, true])('with stream: %s', (stream) => {
     expect(verdict.valid).toBe('valid');
   });
 
+  it('a kind of operation that never succeeded is named', async () => {
+    const rows: readonly Row[] = [['write', '7', 'ok'], ['cas', '[6 8]', 'fail'], read('7')];
+    const { verdict, notes } = await checkRows(rows, { stream });
+    expect(verdict.valid).toBe('valid');
+    expect(notes).toEqual([expect.stringMatching(/^no cas succeeded; --checker stats /)]);
+    expect((await checkRows([...rows, ['cas', '[7 8]', 'ok']], { stream })).notes).toEqual([]);
+  });
+
   it('keys that were written but never read are named', async () => {
     const rows: readonly Row[] = [
       ['write', '["left" 7]', 'ok'],

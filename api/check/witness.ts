@@ -18,14 +18,15 @@ export interface Witness {
 
 /**
  * Creates a tracker that is fed a history's events and reports whether they can prove anything:
- * whether a read and a write succeeded, and which keys were never read. A history without a
- * successful read proves nothing.
+ * whether a read and a write succeeded, which operations never did, and which keys were never read.
+ * A history without a successful read proves nothing.
  */
 export function createWitness(): Witness {
   const attempted = new Set<string>();
   const writes = createWriteDetector();
   const unreadKeys = trackUnreadKeys();
-  let hasSuccess = false;
+  const succeeded = new Set<string>();
+  const unsuccessful = new Set<string>();
   let hasObservation = false;
   return {
     take(event) {
@@ -33,20 +34,33 @@ export function createWitness(): Witness {
       if (process === initProcess) return;
       writes.take(event);
       unreadKeys.take(event);
+      if (phase !== 'invoke') (phase === 'ok' ? succeeded : unsuccessful).add(op);
       if (hasObservation) return;
-      if (phase === 'ok') {
-        hasSuccess = true;
-        hasObservation = !isBlindUpdate(op);
-      } else if (phase === 'invoke' && !isBlindUpdate(op)) attempted.add(op);
+      if (phase === 'ok') hasObservation = !isBlindUpdate(op);
+      else if (phase === 'invoke' && !isBlindUpdate(op)) attempted.add(op);
     },
     nothingProved() {
-      if (!hasSuccess) return 'no operation succeeded, so the history proves nothing';
+      if (succeeded.size === 0) return 'no operation succeeded, so the history proves nothing';
       if (hasObservation || attempted.size === 0) return null;
       return `no ${[...attempted].join(' and no ')} succeeded, so nothing shows the effect of the other operations`;
     },
     hasWrite: writes.hasWrite,
-    describeGaps: () => unreadKeys.describe(),
+    describeGaps: () => [
+      ...describeUntested(unsuccessful.difference(succeeded)),
+      ...unreadKeys.describe(),
+    ],
   };
+}
+
+/** Jepsen's Kafka workload has operations that are not meant to succeed. */
+const neverSuccessfulOps: ReadonlySet<string> = new Set(['crash', 'debug-topic-partitions']);
+
+function describeUntested(ops: ReadonlySet<string>): readonly string[] {
+  const names = [...ops.difference(neverSuccessfulOps)];
+  if (names.length === 0) return [];
+  return [
+    `no ${names.join(' and no ')} succeeded; --checker stats requires a success of every kind of operation`,
+  ];
 }
 
 /** Bounds the memory that a streamed history without any successful write can use. */
