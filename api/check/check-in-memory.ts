@@ -5,6 +5,7 @@ import type { CheckContext, Checker } from '../../core/checker.ts';
 import { type HistoryEvent, type Key, isFaultEvent } from '../../core/event.ts';
 import type { LinearizabilityFailure } from '../../core/evidence.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import { mayDependOnAssumption } from './assumptions.ts';
 import { BlockList } from './block-list.ts';
 import { type ChosenChecker, chooseChecker } from './choose-checker.ts';
 import { visitEvents } from './event-visit.ts';
@@ -87,15 +88,19 @@ export async function checkInMemory(
 const singleClientNote =
   'all operations are by one client; if other clients have their own files, check them together: cat FILES | dtest check -';
 
-/** Finds the evidence and its hints, unless the request omits them. */
+/** Finds the evidence and its hints, unless the request omits them and no hint can apply. */
 async function explainVerdict(
   verdict: Verdict,
   events: Iterable<HistoryEvent>,
   hintContext: HintContext,
 ): Promise<Verdict> {
   const { checker, valid } = verdict;
-  const { omitsEvidence = false, onVerdict } = hintContext.request;
-  if (omitsEvidence && checker === 'linearizable' && valid === 'invalid') {
+  const { omitsEvidence = false, onVerdict, selection } = hintContext.request;
+  const mayOmit = omitsEvidence && checker === 'linearizable' && valid === 'invalid';
+  const mayHaveHint = (): boolean =>
+    singleValueModels.has(hintContext.chosen.model) &&
+    mayDependOnAssumption(events, selection.options.init);
+  if (mayOmit && !mayHaveHint()) {
     return { checker, valid, summary: 'not linearizable; check this file alone to see why' };
   }
   onVerdict?.(verdict);
@@ -124,7 +129,7 @@ async function addInitialValueHint(
   const mismatch = needsHint ? findTypeMismatch(events) : null;
   if (mismatch !== null) return { ...verdict, summary: `${mismatch}; ${verdict.summary}` };
   if (!needsHint || request.selection.options.init !== undefined) return verdict;
-  const first = inferFirstValues(events);
+  const first = inferFirstValues({ events: () => events });
   if (first.values.length === 0) return verdict;
   const isExplained = async (some: Iterable<HistoryEvent>): Promise<boolean> =>
     (await check(chosen.checker, [...insertInitialWrites(some, first)], context)).valid === 'valid';
@@ -135,7 +140,7 @@ async function addInitialValueHint(
   const [value = null, ...more] = first.values;
   const text = JSON.stringify(value);
   const hint =
-    more.length === 0 && first.transaction === null
+    more.length === 0 && !first.hasEmptyKey && first.transaction === null
       ? `if the initial value was ${text}, use --init ${typeof value === 'number' ? text : `'${text}'`}`
       : 'if the first value read from each key was its initial value, use --first-values unknown';
   const { checker, valid, summary, details } = verdict;

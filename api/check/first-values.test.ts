@@ -10,6 +10,11 @@ const eventsOf = (rows: readonly Row[], more: object = {}): readonly object[] =>
 const validityOf = async (rows: readonly Row[], more?: object): Promise<string> =>
   (await check({ events: eventsOf(rows, more), firstValues: 'unknown' })).valid;
 
+async function summaryOf(events: readonly object[]): Promise<string | undefined> {
+  const [file] = (await check({ events })).files;
+  return file !== undefined && 'verdict' in file ? file.verdict.summary : undefined;
+}
+
 it('infers the initial value from any operation that observed it', async () => {
   const replaced: readonly Row[] = [
     [0, 'invoke', 'cas', [41, 52]],
@@ -30,6 +35,39 @@ it('infers the initial value from any operation that observed it', async () => {
     [1, 'ok', 'write', [63]],
   ];
   for (const rows of [replaced, late, lists]) expect(await validityOf(rows)).toBe('valid');
+});
+
+it.each([
+  ['cas', [7, 41]],
+  ['write', 41],
+])('infers nothing from a %s that fails, even after the read', async (f, value) => {
+  const rows: readonly Row[] = [
+    [0, 'invoke', f, value],
+    [1, 'invoke', 'read', null],
+    [1, 'ok', 'read', 41],
+    [0, 'fail', f, value],
+    [0, 'invoke', 'write', 52],
+    [0, 'ok', 'write', 52],
+  ];
+  expect(await validityOf(rows)).toBe('valid');
+  expect(await summaryOf(eventsOf(rows))).toMatch(/^if the initial value was 41, use --init 41;/);
+});
+
+it('does not suggest --init if another key started empty', async () => {
+  const readThenWrite = (key: string, seen: number | null): readonly object[] =>
+    eventsOf(
+      [
+        [0, 'invoke', 'read', null],
+        [0, 'ok', 'read', seen],
+        [0, 'invoke', 'write', 52],
+        [0, 'ok', 'write', 52],
+      ],
+      { key },
+    );
+  const events = [...readThenWrite('a', 41), ...readThenWrite('b', null)];
+  expect(await summaryOf(events)).toMatch(/^if the first value .* use --first-values unknown;/);
+  expect((await check({ events, init: 41 })).valid).toBe('invalid');
+  expect((await check({ events, firstValues: 'unknown' })).valid).toBe('valid');
 });
 
 it('ignores sets and counters, which are not registers', async () => {

@@ -1,5 +1,6 @@
 import { type HistoryEvent, type Key, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import { parseExactJson } from '../../core/exact-json.ts';
+import type { History } from '../../core/history.ts';
 import type { Json } from '../../core/json.ts';
 import { valueKey, toCanonicalJson } from '../../checkers/models/value.ts';
 import { UsageError } from '../failure.ts';
@@ -13,6 +14,8 @@ export interface FirstValues {
   of(key: Key | null): Json | undefined;
   /** The distinct initial values. */
   readonly values: readonly Json[];
+  /** Whether some key was observed to be empty at the start. */
+  readonly hasEmptyKey: boolean;
   /** The name of the write operation in this history. */
   readonly write: string;
   /** A transaction that writes all initial values, or null if the history has no transactions. */
@@ -52,17 +55,19 @@ interface KeyState {
 
 /**
  * Infers the initial value of each key: a value that was read, or replaced by a cas, before any
- * write of it was invoked.
+ * write of it was invoked. Failed writes do not count. It takes two passes over the history.
  */
-export function inferFirstValues(events: Iterable<HistoryEvent>): FirstValues {
+export function inferFirstValues(history: History): FirstValues {
+  const failed = findFailedInvocations(history.events());
   const objects = new Map<Key | null, KeyState>();
   const ops = new Set<string>();
   let hasTransactions = false;
-  for (const event of events) {
+  for (const event of history.events()) {
     if (isFaultEvent(event)) continue;
     hasTransactions ||= event.op === 'txn';
     for (const each of splitTransaction(event)) {
       ops.add(each.op);
+      if (failed.has(event.index)) continue;
       const { key = null } = each;
       let object = objects.get(key);
       if (object === undefined) objects.set(key, (object = createKeyState()));
@@ -82,7 +87,26 @@ export function inferFirstValues(events: Iterable<HistoryEvent>): FirstValues {
       ? null
       : `${unclear === null ? 'the value' : `key ${unclear}`} was not read before the first append, so its initial value is unknown (pass it to --first-values as JSON)`;
   const transaction = hasTransactions ? toWriteTransaction(byKey) : null;
-  return { of: (key) => byKey.get(key), values: [...values.values()], write, transaction, doubt };
+  return {
+    of: (key) => byKey.get(key),
+    values: [...values.values()],
+    hasEmptyKey: found.some(([, { first }]) => first === null),
+    write,
+    transaction,
+    doubt,
+  };
+}
+
+/** Returns the indexes of the invocations whose operations failed. */
+function findFailedInvocations(events: Iterable<HistoryEvent>): ReadonlySet<number> {
+  const open = new Map<number, number>();
+  const failed = new Set<number>();
+  for (const event of events) {
+    if (isFaultEvent(event)) continue;
+    if (event.phase === 'invoke') open.set(event.process, event.index);
+    else if (event.phase === 'fail') failed.add(open.get(event.process) ?? event.index);
+  }
+  return failed;
 }
 
 /** Splits a transaction into one operation for each read and write. */
@@ -176,6 +200,7 @@ export function parseFirstValues(text: string, events: Iterable<HistoryEvent>): 
   return {
     of: (key) => given.get(String(key)),
     values: [...given.values()],
+    hasEmptyKey: false,
     write,
     transaction,
     doubt: null,

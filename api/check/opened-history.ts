@@ -142,7 +142,7 @@ function createHistory(
   };
 }
 
-/** Takes an additional pass over the history. */
+/** Takes additional passes over the history. */
 function resolveFirstValues(
   source: TextSource,
   format: HistoryFormat,
@@ -150,10 +150,10 @@ function resolveFirstValues(
   order: ReadingOrder,
 ): FirstValues {
   const { firstValues = 'unknown', ...others } = flags;
-  const events = createHistory(source, format, others, order).events();
+  const history = createHistory(source, format, others, order);
   return firstValues === 'unknown'
-    ? inferFirstValues(events)
-    : parseFirstValues(firstValues, events);
+    ? inferFirstValues(history)
+    : parseFirstValues(firstValues, history.events());
 }
 
 function detectFormat({ name, read }: TextSource, flags: ReadingFlags): HistoryFormat {

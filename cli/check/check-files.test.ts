@@ -28,7 +28,9 @@ const line = (process: number, type: string, f: string, value: unknown): string 
   `${JSON.stringify({ process, type, f, value })}\n`;
 
 const valid = line(0, 'invoke', 'write', 1) + line(0, 'ok', 'write', 1);
-const stale = valid + line(1, 'invoke', 'read', null) + line(1, 'ok', 'read', null);
+const readOf = (value: unknown): string =>
+  line(1, 'invoke', 'read', null) + line(1, 'ok', 'read', value);
+const stale = valid + readOf(null);
 const ednOf = (text: string): string =>
   text
     .replaceAll(/"(\w+)":/g, ':$1 ')
@@ -95,7 +97,7 @@ describe('the input', () => {
   });
 
   it('may be many invalid files, of which the text explains five and --json all', async () => {
-    const paths = Array.from({ length: 7 }, (_, at) => file(`stale-${at}`, stale));
+    const paths = Array.from({ length: 7 }, (_, at) => file(`wrong-${at}`, valid + readOf(7)));
     const brief = await checkFiles(paths, checkFlagsFor({ json: false }));
     expect(brief.text.match(/^INVALID/gm)).toHaveLength(7);
     expect(brief.text.match(/check this file alone/g)).toHaveLength(2);
@@ -107,6 +109,20 @@ describe('the input', () => {
       expect(summaries).toEqual(paths.map(() => filesOf(brief)[0]?.verdict.summary));
     }
   });
+
+  it.each([
+    ['a read of nil', stale, '--nil-reads unknown'],
+    ['an initial value', readOf(7) + valid, 'use --init 7'],
+    ['an early read of nil', readOf(null) + valid + readOf(7), 'check this file alone'],
+  ])(
+    'may be many, and the sixth invalid one is explained only if a hint applies: %s',
+    async (_, content, expected) => {
+      const others = Array.from({ length: 5 }, (_, at) => file(`stale-${at}`, stale));
+      const paths = [...others, file('sixth.edn', ednOf(content))];
+      const { text } = await checkFiles(paths, checkFlagsFor({ json: false }));
+      expect(text.slice(text.lastIndexOf('INVALID'))).toContain(expected);
+    },
+  );
 
   it('may include an unreadable file, and the others are still checked', async () => {
     const paths = [file('good', valid), file('bad', 'what?\n'), join(folder, 'nowhere')];
