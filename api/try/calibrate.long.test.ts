@@ -60,6 +60,13 @@ it('does not call a response a refusal if it has the value, or the write took ef
   expect(responses).toContain('the write through n2 took effect');
 });
 
+it('proposes no condition for a response that also follows a dropped write', async () => {
+  const { findings } = await tryPrimary('DROP=1 ');
+  const last = findings.at(-1);
+  expect([last?.did, last?.change]).toEqual(['write 7341', undefined]);
+  expect(last?.next).toContain("others: { nodes: ['n2'], clients: false }");
+});
+
 /** Tries one node through a Bash client. `report` prints its result, given the response in `$r`. */
 async function tryOwnClient(report: string) {
   const folder = mkdtempSync(join(tmpdir(), 'dtest-calibrate-'));

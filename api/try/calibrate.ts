@@ -14,6 +14,7 @@ import {
 import { formatOutcome } from './deviation.ts';
 import { type Change, type Finding, toExchanges } from './finding.ts';
 import { type RoundTrip, marker } from './first-write.ts';
+import { adviseOnDroppedWrites } from './other-nodes.ts';
 import {
   containsNumber,
   isAlike,
@@ -217,16 +218,21 @@ async function checkAcknowledgment(trial: Trial, roundTrip: RoundTrip): Promise<
   const second = await repeatRoundTrip(trial, roundTrip);
   const later = second.isReturned ? second.written : write.outcome;
   const samples = [...toSamples(later, read.outcome)];
+  // A response that also follows a write without effect is no acknowledgment.
+  const dropped: Attempt[] = [];
   for (const node of others) {
     const { outcome, key } = await writeThrough(trial, node);
-    if (isAlike(outcome, later) || !toSamples(outcome, read.outcome).some(statesSuccess)) continue;
-    if (await isReadBack(trial, key)) samples.push(...toSamples(outcome, read.outcome));
+    const own = toSamples(outcome, read.outcome);
+    const isSame = isAlike(outcome, later);
+    if (!isSame && !own.some(statesSuccess)) continue;
+    if (await isReadBack(trial, key)) samples.push(...own);
+    else if (isSame) dropped.push({ node, outcome });
   }
+  const conditions = dropped.length === 0 ? listOkConditions(samples) : [];
   const acceptsRefusal = async (changed: Trial): Promise<boolean> => {
     for (const node of others) {
       const { outcome, key } = await writeThrough(changed, node);
-      const isOtherForm = outcome.phase === 'ok' && !isAlike(outcome, later);
-      if (isOtherForm && !(await isReadBack(changed, key))) return true;
+      if (outcome.phase === 'ok' && !(await isReadBack(changed, key))) return true;
     }
     return false;
   };
@@ -234,8 +240,8 @@ async function checkAcknowledgment(trial: Trial, roundTrip: RoundTrip): Promise<
     did: `write ${marker}`,
     came: `a response that the client does not count as a success, although a read then returned the value`,
     expected: 'ok',
-    attempts: [write, read],
-    candidates: listOkConditions(samples).map((condition) => ({ op: 'write', condition })),
+    attempts: [write, read, ...dropped],
+    candidates: conditions.map((condition) => ({ op: 'write', condition })),
     passes: async (changed) =>
       (await holdsRepeatedly(async () => {
         const { written, isReturned } = await repeatRoundTrip(changed, roundTrip);
@@ -246,7 +252,13 @@ async function checkAcknowledgment(trial: Trial, roundTrip: RoundTrip): Promise<
       'dtest tried the proposed `write`, and it succeeded. A run will take this response as the promise that the write has taken effect',
     otherwise: {
       result: 'wrong',
-      next: `${noLine}, and does not know what this response means. Only if it promises that the write has taken effect, describe it with an \`ok\` condition`,
+      next:
+        dropped.length > 0
+          ? adviseOnDroppedWrites(
+              trial,
+              dropped.map(({ node }) => node),
+            )
+          : `${noLine}, and does not know what this response means. Only if it promises that the write has taken effect, describe it with an \`ok\` condition`,
     },
   };
 }

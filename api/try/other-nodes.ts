@@ -2,7 +2,7 @@ import type { Node } from '../../core/cluster.ts';
 import type { Outcome } from '../../core/event.ts';
 import { formatOutcome } from './deviation.ts';
 import { type Finding, quoteResponse, toExchanges, unknownCause } from './finding.ts';
-import { isRefusal } from './responses.ts';
+import { isAlike, isRefusal } from './responses.ts';
 import { type Attempt, type Trial, invokeOnce, readUntil } from './trial.ts';
 
 /** Reads and writes through every node other than the one that is known to accept writes. */
@@ -12,7 +12,7 @@ export async function tryOtherNodes(trial: Trial, serving: Node): Promise<readon
   const canReadBack = driver.operations.includes('read') && driver.operations.includes('write');
   if (others.length === 0 || !canReadBack || traits?.asksAllNodes === true) return [];
   const reads = trial.readsOtherNodes ? await tryReads(trial, serving, others) : [];
-  return [...reads, await tryWrites(trial, others)];
+  return [...reads, await tryWrites(trial, serving, others)];
 }
 
 const readsExpectation = '5, or that a node does not serve reads';
@@ -70,7 +70,7 @@ async function tryReads(
 }
 
 /** A node that acknowledges a write must not drop it. */
-async function tryWrites(trial: Trial, others: readonly Node[]): Promise<Finding> {
+async function tryWrites(trial: Trial, serving: Node, others: readonly Node[]): Promise<Finding> {
   const isWritten = (read: Outcome): boolean => read.phase === 'ok' && read.value === 4;
   const results = await Promise.all(
     others.map(async (node) => {
@@ -103,13 +103,40 @@ async function tryWrites(trial: Trial, others: readonly Node[]): Promise<Finding
         results.filter(({ isRefused }) => !isRefused),
       ),
     };
+  const reference = await invokeOnce(trial, serving, {
+    op: 'write',
+    key: trial.freshKey(),
+    value: 4,
+  });
+  const isDistinct =
+    reference.phase === 'ok' && !lost.some(({ outcome }) => isAlike(outcome, reference));
   return {
     ...common,
     came: `the client counts the response of ${formatNodes(lost.map(({ node }) => node))} as a success, but no node returned the value within 5 s`,
     result: 'wrong',
-    next: `${unknownCause}. If this response is a refusal, describe it with a \`fail\` condition`,
+    next: isDistinct
+      ? `${unknownCause}. If this response is a refusal, describe it with a \`fail\` condition`
+      : adviseOnDroppedWrites(
+          trial,
+          lost.map(({ node }) => node),
+        ),
     exchanges: lost.flatMap(({ node, outcome }) => toExchanges(node, outcome)),
   };
+}
+
+/** For nodes that do not apply a write, but respond as one that does, so that no condition helps. */
+export function adviseOnDroppedWrites(
+  { cluster, clientNodes }: Trial,
+  dropping: readonly Node[],
+): string {
+  const list = (nodes: readonly Node[]): string => nodes.map(({ id }) => `'${id}'`).join(', ');
+  const rest = clientNodes.filter((node) => !dropping.includes(node));
+  const roles =
+    clientNodes.length === cluster.nodes.length
+      ? `\`roles: { writers: { nodes: [${list(rest)}] }, others: { nodes: [${list(dropping)}], clients: false } }\``
+      : '`clients: false` in `roles`';
+  const names = formatNodes(dropping);
+  return `a write through ${names} was not read back, although its result looks like that of a write that was. dtest does not know whether the service drops the write, or the client hides a refusal. Only if clients are never meant to write through ${names}, keep them away with ${roles}`;
 }
 
 /** Describes writes that took effect, although their responses did not count as a success. */

@@ -56,17 +56,25 @@ export async function waitForDeclaredPorts(trial: Trial): Promise<string | null>
   }
 }
 
-/** Lists other values of `nodePorts`: the lowest port of each node, the next one, and so on. */
+/**
+ * Lists other values of `nodePorts`: the lowest port of each node, the next one, and so on, or only for
+ * the misplaced nodes. Those that keep most of the declared ports come first, since these have a source.
+ */
 export async function listPortChanges(trial: Trial): Promise<readonly Change[]> {
   const { nodePorts } = trial.system.launch;
   if (nodePorts === undefined) return [];
   const nodes = await observe(trial);
-  const lists = Array.from({ length: maxAlternatives }, (_, rank) =>
+  const lists = Array.from({ length: maxAlternatives }, (_, rank) => [
     nodes.flatMap(({ actual }) => actual[rank] ?? []),
-  );
-  return lists
+    nodes.flatMap((each) => (isMisplaced(each) ? (each.actual[rank] ?? []) : each.declared)),
+  ]).flat();
+  const countKept = (ports: readonly number[]): number =>
+    ports.filter((port) => nodePorts.includes(port)).length;
+  const values = lists
     .filter(
       (ports) => new Set(ports).size === nodePorts.length && ports.join() !== nodePorts.join(),
     )
-    .map((ports) => ({ field: 'nodePorts', value: `[${ports.join(', ')}]` }));
+    .toSorted((one, other) => countKept(other) - countKept(one))
+    .map((ports) => `[${ports.join(', ')}]`);
+  return [...new Set(values)].map((value) => ({ field: 'nodePorts', value }));
 }

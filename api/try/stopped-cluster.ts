@@ -39,7 +39,7 @@ export async function withdrawUnsafeProposals(
     return {
       ...facts,
       exchanges: [...exchanges, ...toExchanges(node, outcome)],
-      next: `dtest proposes no line. It continued with one that fits this response, but with that line, a ${change.op} also returned ${result} after all nodes were killed (the last exchange)`,
+      next: `dtest proposes no line. It tried one that fits this response, but with that line, a ${change.op} also returned ${result} after all nodes were killed (the last exchange)`,
     };
   });
 }

@@ -109,9 +109,12 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
     ? { findings: [], trial, isUsable: true }
     : await calibrate(trial, first.roundTrip);
   const rest = isUsable ? await runChecks(calibrated, first.serving, onProgress) : [];
-  const finding = rest.find(isUnreplicated);
   const logs = await readLogTails(cluster);
   const proposals = await withdrawUnsafeProposals(calibrated, first.serving, findings);
+  // The remaining checks say nothing about the file if they ran with a line that was withdrawn.
+  if (proposals.some((each, at) => each !== findings[at]))
+    return { findings: [ready, ...proposals], logs };
+  const finding = rest.find(isUnreplicated);
   return {
     findings: [ready, ...proposals, ...rest],
     logs,

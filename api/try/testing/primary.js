@@ -1,7 +1,8 @@
 // A primary with backups that speak a line protocol: `node primary.js PORT [PRIMARY_PORT]`. A backup
 // joins once, and exits if the primary is not up. Each node keeps its data in its working directory,
 // and exits after a connection without a request. With FORWARD=1, a backup forwards requests, and
-// words the responses in its own way.
+// words the responses in its own way. With DROP=1, it responds to a write as the primary does, and
+// ignores it.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 
@@ -23,6 +24,7 @@ function send(to, line, timeoutMs = 300) {
 
 async function serve([verb, key, value]) {
   if (primary !== undefined && ['SET', 'GET'].includes(verb)) {
+    if (process.env.DROP === '1' && verb === 'SET') return 'entry 9';
     if (process.env.FORWARD !== '1') return `NOT_LEADER ${primary}`;
     const response = await send(primary, `${verb} ${key} ${value}`, 5000).catch(
       () => 'unreachable',

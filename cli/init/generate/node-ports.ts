@@ -31,8 +31,9 @@ export function findNodePorts(
   const sorted = [...new Set(called)].toSorted((one, other) => one - other);
   const [first] = sorted;
   const isCalled = stated.some((port) => port !== undefined && called.includes(port));
+  const isFirstGuessed = role?.isFirstInferred === true && !called.includes(stated[0] ?? NaN);
   if (isUsable(stated) && (isCalled || first === undefined))
-    return { ports: stated, isStated: isCalled || roles.length === 1 };
+    return { ports: stated, isStated: (isCalled || roles.length === 1) && !isFirstGuessed };
   // One node, such as a gateway, may have its port built in.
   const completed = stated.map((port) => port ?? sorted.find((each) => !stated.includes(each)));
   if (!isUsable(stated) && isUsable(completed)) return { ports: completed, isStated: false };
