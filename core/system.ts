@@ -176,6 +176,14 @@ export interface CampaignHints {
   readonly minimalRedundancy: readonly Settings[];
   /** By workload, the settings without which it cannot succeed. Swarm testing does not vary them. */
   readonly requiredSettings?: Readonly<Record<string, Settings>>;
+  /** By workload, a mode of the system that some seeds use instead of its default. */
+  readonly weakerModes?: Readonly<Record<string, WeakerMode>>;
+}
+
+/** Settings that weaken a system's guarantee, and the isolation level that still holds with them. */
+export interface WeakerMode {
+  readonly settings: Settings;
+  readonly consistency: string;
 }
 
 /** The workloads and faults that only this system has. */

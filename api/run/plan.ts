@@ -53,7 +53,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
   // faults last.
   const pace = mode === 'safety' ? swarm : null;
   const nodes = options.nodes ?? swarm?.nodes ?? getDefaultNodes(system);
-  const settings = planSettings(system, { ...options, nodes }, pace);
+  const { settings, consistency } = planSettings(system, { ...options, nodes }, pace);
   assertSettingsEffective(system, settings, world);
   const timeoutMs = chooseTimeout(options, pace);
   assertNodeCount(system, nodes, world);
@@ -92,7 +92,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     seed,
     revision: options.revision ?? currentRevision,
     faults,
-    ...planCheckerOptions({ workload, system }, options, settings),
+    ...planCheckerOptions({ workload, system }, { ...options, consistency }, settings),
     thresholds: planThresholds(options),
     ...(options.expectedExit?.length ? { expectedExits: options.expectedExit } : {}),
     failFast: options.failFast,
@@ -224,18 +224,25 @@ function chooseTimeout({ timeout }: Choices, swarm: Swarm | null): number {
   return timeout === undefined ? (swarm?.timeoutMs ?? 2000) : parseDuration(timeout, '--timeout');
 }
 
+/** Returns the system's settings, and the isolation level to check with them. */
 function planSettings(
   system: System,
   options: Choices & Pick<Plan, 'nodes'>,
   swarm: Swarm | null,
-): Settings {
+): { readonly settings: Settings } & Pick<Choices, 'consistency'> {
   const given = (options.set ?? []).map(parseSetting);
   if (options.bug !== undefined) given.push(['bug', findBug(system, options.bug).name]);
   if (options.reads !== undefined) given.push(['reads', options.reads]);
   if (options.forward !== undefined) given.push(['forward', options.forward]);
   if (options.transport !== undefined) given.push(['transport', options.transport]);
   const drawn = swarm?.settings(system.settings, Object.fromEntries(given), options.nodes);
-  return resolveSettings(system, given, drawn);
+  const { consistency } = options;
+  const mode = consistency === undefined ? swarm?.weakerMode : undefined;
+  if (mode === undefined || given.some(([name]) => name in mode.settings)) {
+    return { settings: resolveSettings(system, given, drawn), consistency };
+  }
+  const settings = resolveSettings(system, given, { ...drawn, ...mode.settings });
+  return { settings, consistency: mode.consistency };
 }
 
 function checkThresholds(texts: readonly string[]): void {

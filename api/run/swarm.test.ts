@@ -32,6 +32,25 @@ describe('a swarm', () => {
     expect(forward('lock', { forward: 'off' })).toEqual(new Set(['off']));
   });
 
+  it('checks a weaker mode at its own level, unless the user chose the mode or the level', () => {
+    const shards = getBundledParts('txn-list-append', 'shards');
+    const modes = (more: Partial<RunChoices>) => {
+      const drawn = seeds.map((seed) => {
+        const options = { ...defaultRunOptions, swarm: 'wide', seed, ...more } as const;
+        const { settings, checkerOptions } = createPlan(shards, 'sim', options);
+        return `${settings.isolation} as ${checkerOptions?.consistency ?? 'default'}`;
+      });
+      return [...new Set(drawn)].sort();
+    };
+    expect(modes({})).toEqual([
+      'snapshot as strong-snapshot-isolation',
+      'strict-serializable as default',
+    ]);
+    expect(modes({ set: ['isolation=snapshot'] })).toEqual(['snapshot as default']);
+    expect(modes({ consistency: 'serializable' })).toEqual(['strict-serializable as serializable']);
+    expect(modes({ revision: 1 })).toEqual(['strict-serializable as default']);
+  });
+
   it('makes the same choices for the same seed, and others for other seeds', () => {
     expect(plan(7)).toEqual(plan(7));
     expect(new Set(seeds.map((seed) => plan(seed).nemesis.join())).size).toBeGreaterThan(40);

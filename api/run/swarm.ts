@@ -1,7 +1,7 @@
 import { nodeIds } from '../../core/node-id.ts';
 import { type Rng, rngOf } from '../../core/rng.ts';
 import type { SettingSpec, Settings } from '../../core/settings.ts';
-import type { CampaignHints } from '../../core/system.ts';
+import type { CampaignHints, WeakerMode } from '../../core/system.ts';
 import { clientStallSetting } from '../../systems/client-stalls.ts';
 import { randomConditions } from '../../worlds/simulator/conditions.ts';
 import { type Pace, fitPace } from './swarm-scaling.ts';
@@ -28,6 +28,8 @@ export interface Swarm {
   readonly ops: number;
   readonly opsPerKey?: number;
   readonly timeoutMs: number;
+  /** Set in a third of the seeds of a wide swarm, if the system has such a mode for the workload. */
+  readonly weakerMode: WeakerMode | undefined;
   /** Mean time between faults in a run of this length. */
   intervalMs(timeMs: number): number;
   /** Chooses values for some of the settings that have swarm values and were not given. */
@@ -89,6 +91,8 @@ export function createSwarm(
     nodes: size,
     ...pace,
     ops: range.ops ?? 0,
+    weakerMode:
+      isWide && stream('mode').float() < 1 / 3 ? hints?.weakerModes?.[workload] : undefined,
     intervalMs: (timeMs) => Math.max(100, Math.min(intervalMs, Math.round(timeMs / 4))),
     settings(specs, given, nodes) {
       const drawn = specs.flatMap((spec): [string, string][] => {

@@ -9,5 +9,11 @@ export const shards = createBundledSystem({
     roundTrips: 12,
     maxInFlight: 5,
     minimalRedundancy: [{ shards: '2', keepEntries: '0' }],
+    weakerModes: {
+      'txn-list-append': {
+        settings: { isolation: 'snapshot' },
+        consistency: 'strong-snapshot-isolation',
+      },
+    },
   },
 });
