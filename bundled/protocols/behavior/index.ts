@@ -6,7 +6,7 @@ import { chordBehavior, kademliaBehavior } from './dht.ts';
 import { paxosMessageRules } from './paxos.ts';
 import { quorumBehavior } from './quorum.ts';
 import { raftMessageRules } from './raft.ts';
-import { durableHandovers } from './ring.ts';
+import { ringBehavior } from './ring.ts';
 import { commitOrder, inEachShard } from './shards.ts';
 import { viewMessageRules } from './views.ts';
 
@@ -19,7 +19,7 @@ export const storeBehaviorInvariants: Readonly<Record<StoreName, readonly Behavi
   chain: [inReplica(viewMessageRules)],
   balancer: balancerBehavior,
   shards: [inEachShard(inReplica(raftMessageRules)), commitOrder],
-  ring: [durableHandovers],
+  ring: ringBehavior,
   chord: chordBehavior,
   kademlia: kademliaBehavior,
 };

@@ -1,4 +1,4 @@
-import type { BehaviorInvariant } from '../../../core/behavior-invariant.ts';
+import type { BehaviorInvariant, DiskWrite } from '../../../core/behavior-invariant.ts';
 import type { NodeId } from '../../../core/node-id.ts';
 import type { BatchItem, RingMessage } from '../ring/messages.ts';
 import { slotOf } from '../ring/slots.ts';
@@ -9,7 +9,7 @@ type SlotRecord = Extract<RingRecord, { readonly kind: 'slot' }>;
 /** The last record of each slot on a node's disk. A slot that has never moved may have none. */
 type StoredSlots = Map<number, SlotRecord>;
 
-export const durableHandovers: BehaviorInvariant<RingMessage> = {
+const durableHandovers: BehaviorInvariant<RingMessage> = {
   name: 'durable handovers',
   summary:
     'A node gives up a slot on its disk before it hands it over, writes to it no more, and has it on its disk before it acknowledges a handover.',
@@ -18,9 +18,9 @@ export const durableHandovers: BehaviorInvariant<RingMessage> = {
     ({ self }) => {
       const slots: StoredSlots = new Map();
       return {
-        stored({ snapshot = [], records, replacesAll }) {
-          if (replacesAll) slots.clear();
-          for (const record of [...(snapshot as unknown[]), ...records] as RingRecord[]) {
+        stored(write) {
+          if (write.replacesAll) slots.clear();
+          for (const record of listRecords(write)) {
             if (record.kind === 'slot') slots.set(record.slot, record);
             if (record.kind !== 'write') continue;
             const stored = slots.get(slotOf(record.request.key));
@@ -54,3 +54,36 @@ function checkItem(self: NodeId, slots: StoredSlots, item: BatchItem): string | 
 function isServed({ keys, heir }: SlotRecord): boolean {
   return keys !== null && heir === null;
 }
+
+const durableMemberships: BehaviorInvariant<RingMessage> = {
+  name: 'durable memberships',
+  summary: 'A node acknowledges a membership change only after it has stored a newer membership.',
+  watch:
+    () =>
+    ({ self }) => {
+      let version = 0;
+      /** For each requested change, the version that was on the disk when it arrived. */
+      const requests = new Map<number, number>();
+      return {
+        requested(id, { op }) {
+          if (op === 'members') requests.set(id, version);
+        },
+        stored(write) {
+          for (const record of listRecords(write)) {
+            if (record.kind === 'roster') ({ version } = record.roster);
+          }
+          return null;
+        },
+        replied(id, { kind }) {
+          if (kind !== 'ok' || version > (requests.get(id) ?? -1)) return null;
+          return `${self} acknowledged a membership change, but its disk still has version ${version} of the membership`;
+        },
+      };
+    },
+};
+
+function listRecords({ snapshot = [], records }: DiskWrite): readonly RingRecord[] {
+  return [...(snapshot as unknown[]), ...records] as RingRecord[];
+}
+
+export const ringBehavior = [durableHandovers, durableMemberships];
