@@ -34,6 +34,7 @@ import type { LoadBalancer } from './load-balancer.ts';
 import type { EventSink, RunListener, Test } from './test.ts';
 import { findUnusedKeys } from './clients/unused-keys.ts';
 import { createWorkers } from './clients/workers.ts';
+import { checkForLostRequests } from './phases/lost-requests.ts';
 import { runMainPhase } from './phases/main-phase.ts';
 
 /** Everything that a test recorded, before it is checked. */
@@ -173,7 +174,9 @@ async function runPhases(
   const inDoubt = await countInDoubt(observer);
   const isHealthy = recovery.recovery?.valid === 'valid' && (recovery.unread ?? notAtRest) === null;
   const stuck =
-    isHealthy && mustServeEverything(test) ? await retryFailedOperations(context) : null;
+    isHealthy && mustServeEverything(test)
+      ? ((await retryFailedOperations(context)) ?? (await checkForLostRequests(context)))
+      : null;
   meter.enter('stopping');
   return {
     history: recorder.history(),

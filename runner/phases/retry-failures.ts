@@ -11,6 +11,8 @@ const deadlineMs = 30_000;
 const retryDelayMs = 20;
 /** The operations with the longest series of errors are the ones that may be stuck. */
 const maxRetriedOperations = 8;
+/** Transactions differ in more than their kind and key, so a stuck one need not start a series. */
+const maxRetriedTransactions = 4;
 
 /** Whether every operation must succeed once the faults are healed: a bundled system in the simulator. */
 export function mustServeEverything(test: Test): boolean {
@@ -55,9 +57,13 @@ export async function retryFailedOperations(context: RunContext): Promise<Verdic
   return null;
 }
 
-/** Lists the last operation of each kind and key that has had only errors since some time. */
+/**
+ * Lists the last operation of each kind and key that has had only errors since some time, and the
+ * last transactions that ended in an error.
+ */
 function listFailedOperations(history: History): readonly Op[] {
   const series = new Map<string, { readonly op: Op; readonly errors: number }>();
+  const transactions: Op[] = [];
   for (const event of history.events()) {
     if (isFaultEvent(event) || event.phase === 'invoke') continue;
     const { op, key, value } = event;
@@ -67,12 +73,15 @@ function listFailedOperations(history: History): readonly Op[] {
       continue;
     }
     const errors = (series.get(id)?.errors ?? 0) + 1;
-    series.set(id, { op: { op, ...(key === undefined ? {} : { key }), value }, errors });
+    const failed = { op, ...(key === undefined ? {} : { key }), value };
+    series.set(id, { op: failed, errors });
+    if (op === 'txn') transactions.push(failed);
   }
-  return [...series.values()]
+  const longest = [...series.values()]
     .sort((one, other) => other.errors - one.errors)
     .slice(0, maxRetriedOperations)
     .map(({ op }) => op);
+  return [...new Set([...longest, ...transactions.slice(-maxRetriedTransactions)])];
 }
 
 function describeFailure({ op, key }: Op, attempts: number, lastError: string): Verdict {
