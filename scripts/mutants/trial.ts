@@ -58,8 +58,8 @@ export async function runTrial(trial: Trial, maxRunSeconds: number): Promise<Tri
   });
   const checkCpu = ({ user, system }: NodeJS.CpuUsage): void => {
     cpuSeconds = (user + system) / 1e6;
-    // Loading the code is not part of a run.
-    if (progress.seeds === 0 || cpuSeconds - runStartSeconds <= maxRunSeconds) return;
+    // The limit also applies before the first run, because planning initializes a node.
+    if (cpuSeconds - runStartSeconds <= maxRunSeconds) return;
     const reason = `the run did not end within ${maxRunSeconds} s of CPU time`;
     resolve({ ...progress, outcome: 'hung', reason, cpuSeconds });
   };
