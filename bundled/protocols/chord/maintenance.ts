@@ -31,6 +31,9 @@ export function lookUpSelf(context: StepContext): void {
   const purpose = place === 'in' ? 'reunite' : 'join';
   if (place === 'joining' && nowMs - state.joiningSinceMs >= joinTimeoutMs) {
     createRing(state, nowMs);
+    // The other nodes may be joining too. Stabilization would drop them and lose the new ring before
+    // they find it, and each node would do so in turn.
+    state.roundAtMs = nowMs + joinTimeoutMs;
     return;
   }
   if (place === 'in' && !settings.reunite) return;

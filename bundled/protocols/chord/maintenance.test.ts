@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import { chord } from './chord.ts';
+
+const nodes = ['n1', 'n2', 'n3'];
+
+/** Restarts all nodes, `gapMs` apart, and returns their standings 15 s later. */
+function restartInTurn(gapMs: number) {
+  const states = new Map();
+  const step = (node, input, nowMs): void => {
+    if (!states.has(node)) return;
+    for (const effect of chord.step(states.get(node), input, nowMs)) {
+      if (effect.kind !== 'send') continue;
+      step(effect.to, { kind: 'message', from: node, message: effect.message }, nowMs);
+    }
+  };
+  const settings = { stabilizeMs: '100', resendMs: '200' };
+  for (let nowMs = 0; nowMs < 15_000; nowMs += 10) {
+    for (const [at, self] of nodes.entries()) {
+      if (nowMs === at * gapMs) {
+        states.set(
+          self,
+          chord.init({ self, nodes, isFirstLife: false, seed: at, nowMs, settings }),
+        );
+      }
+      step(self, { kind: 'tick' }, nowMs);
+    }
+  }
+  return [...states.values()].map((state) => chord.standing(state));
+}
+
+it.each([0, 100, 180, 380, 980])('nodes that all restart %i ms apart form a ring', (gapMs) => {
+  expect(restartInTurn(gapMs)).toEqual(['settled', 'settled', 'settled']);
+});
