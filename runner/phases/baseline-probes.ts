@@ -175,7 +175,7 @@ export class BaselineProbes {
       return {
         what: `${node} acknowledged writes that no node returned within ${readDeadlineMs / 1000} s`,
         exchanges: [first.write, ...first.reads.values()],
-        advice: `If that response rejects the write, declare it with \`fail\`. ${sharedAddressesAdvice}`,
+        advice: `If that response rejects the write, declare it with \`fail\`; if a success looks the same, keep clients off that node with \`roles\`. ${sharedAddressesAdvice}`,
       };
     }
     return undefined;

@@ -31,7 +31,7 @@ export function listUntried(facts: UntriedFacts): string[] {
 function describeMissedRestart({ mayHaveRestarted, recovery }: UntriedFacts): string[] {
   if (recovery?.valid === 'valid' && recovery.details?.restarted === false) {
     return [
-      'restart of all nodes (they wrote nothing to their data directories; --nemesis restart:rolling restarts them one by one)',
+      'final restart of all nodes (they wrote nothing to their data directories; --nemesis restart:rolling restarts them one by one)',
     ];
   }
   return mayHaveRestarted ? [] : ['restart (no node was restarted)'];
@@ -68,7 +68,7 @@ function describeMissedFailover({ assessment, failovers, windows }: UntriedFacts
   }
   if (failovers.failoverEvidence === undefined) {
     return [
-      'failover (not observable: no `leader` is reported, and no single node took the writes)',
+      'failover (not observable: no `leader` is reported, and the responses did not show one)',
     ];
   }
   const missed = failovers.failovers === 0 ? ['failover (no other node took over)'] : [];
