@@ -12,3 +12,14 @@ it('a cluster that retrying clients have overloaded gets the time to recover', a
   const { valid, reason } = (await simulate(plan)).results;
   expect(valid, reason).toBe('valid');
 });
+
+it('a cluster that cannot serve all clients within their timeout is valid if it serves a few', async () => {
+  const plan = createSearchPlanner({
+    system: 'chain',
+    bug: null,
+    words: 'counter --swarm wide --nemesis all --time 10s'.split(' '),
+  })(7200203);
+  expect(plan).toMatchObject({ concurrency: 30, settings: { sessions: 'on', maxBatch: '1' } });
+  const { valid, reason } = (await simulate(plan)).results;
+  expect(valid, reason).toBe('valid');
+});

@@ -34,3 +34,18 @@ export async function drainBacklog({
   }
   return drainedNs;
 }
+
+/**
+ * Returns whether a worker takes part in a turn of the resumed workload. Once a bundled system in the
+ * simulator may be overloaded, the workers take turns in groups with one for each node. All of them
+ * together could rebuild the backlog before the first response.
+ */
+export function chooseActiveWorkers(
+  { test, workers }: RunContext,
+  overloadedTurns: number,
+): (worker: number) => boolean {
+  if (overloadedTurns === 0 || !mustServeEverything(test)) return () => true;
+  const size = workers.nodes.length;
+  const group = (overloadedTurns - 1) % Math.ceil(test.plan.concurrency / size);
+  return (worker) => Math.floor(worker / size) === group;
+}

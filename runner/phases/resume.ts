@@ -1,8 +1,9 @@
 import { type HistoryEvent, type OpEvent, type OpName, isFaultEvent } from '../../core/event.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { isError } from '../../core/reason.ts';
-import { drainBacklog } from './drain-backlog.ts';
+import { chooseActiveWorkers, drainBacklog } from './drain-backlog.ts';
 import type { RunContext } from '../run-context.ts';
+import type { WorkSource } from '../clients/workers.ts';
 import type { ResumeStage, WorkloadDriver } from '../clients/workload-driver.ts';
 
 export interface ResumeOptions {
@@ -55,6 +56,7 @@ export async function resumeWorkload(
   const isDone = (): boolean =>
     !isReplay && tally.isComplete() && recorder.nowNs() >= startNs + minMs * 1e6;
 
+  let overloadedTurns = 0;
   while (!isDone() && !stopConditions.signal.aborted && recorder.nowNs() < endNs) {
     const turnStartNs = recorder.nowNs();
     const source = driver.resume(name, Math.min(endNs, turnStartNs + turnMs * 1e6));
@@ -64,13 +66,18 @@ export async function resumeWorkload(
       if (isDone()) onSuccess?.();
       if (isDone() || stopConditions.signal.aborted) source.stop();
     };
-    await workers.work({ take: (worker) => source.take(worker), update }, recorder, name);
+    const isActive = chooseActiveWorkers(context, overloadedTurns);
+    const take: WorkSource['take'] = (worker) =>
+      isActive(worker) ? source.take(worker) : Promise.resolve(null);
+    await workers.work({ take, update }, recorder, name);
     if (isReplay || isDone()) break;
     await workers.extendTimeout();
     await workers.rotate();
     // A source ends early if its next operation falls due after the turn.
     await test.clock.sleep(Math.max(0, turnMs - (recorder.nowNs() - turnStartNs) / 1e6));
-    if (recorder.nowNs() - startNs >= overloadedAfterNs) endNs += await drainBacklog(context);
+    if (recorder.nowNs() - startNs < overloadedAfterNs) continue;
+    endNs += await drainBacklog(context);
+    overloadedTurns++;
   }
   return tally.result(workers.nodes);
 }
