@@ -1,5 +1,5 @@
 import type { Json } from '../core/json.ts';
-import type { ThresholdResult } from '../core/run.ts';
+import type { FaultEffect, ThresholdResult } from '../core/run.ts';
 import { clip } from './markup/visible.ts';
 
 /**
@@ -83,4 +83,9 @@ export function formatFields(
     return `${spaced} ${typeof value === 'number' ? digits(value) : plainText(value, limit)}`;
   });
   return clip(words.join(', '), limit);
+}
+
+/** Describes what changed while the faults of one kind were active. */
+export function formatFaultEffects({ injected, effects }: FaultEffect, limit: number): string {
+  return formatFields(effects, limit) || (injected === 0 ? 'not injected' : 'no observable effect');
 }

@@ -6,7 +6,7 @@ import { isExplained } from './explanation/explanation.ts';
 import {
   count,
   duration,
-  formatFields,
+  formatFaultEffects,
   formatMeasured,
   formatMissedThreshold,
   plural,
@@ -63,7 +63,7 @@ function markdownText(run: Run): string {
         count(each.injected),
         count(each.failed),
         count(each.bit),
-        formatFields(each.effects, 200) || 'no observable effect',
+        formatFaultEffects(each, 200),
       ]),
     ),
     table(

@@ -6,7 +6,7 @@ import { explanationText } from './explanation/text.ts';
 import {
   count,
   duration,
-  formatFields,
+  formatFaultEffects,
   formatMeasured,
   formatMissedThreshold,
   plural,
@@ -155,7 +155,7 @@ function faultTable({ results }: Run): string {
     shorten(each.fault, 30),
     `${count(each.injected)}${each.failed > 0 ? ` (${count(each.failed)} failed)` : ''}`,
     count(each.bit),
-    oneLine(formatFields(each.effects, 200), 200) || 'no observable effect',
+    oneLine(formatFaultEffects(each, 200), 200),
   ]);
   return textTable(columns, rows);
 }

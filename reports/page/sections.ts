@@ -7,7 +7,7 @@ import { describeExercised } from '../exercised.ts';
 import {
   count,
   duration,
-  formatFields,
+  formatFaultEffects,
   formatMeasured,
   formatMissedThreshold,
   rate,
@@ -133,7 +133,7 @@ ${results.faults.map(
       each.bit > 0
         ? mark('good', `✓ ${count(each.bit)} of ${count(each.injected)}`)
         : mark('unsure', '✗ none')
-    }</td><td class="value" data-title="what changed">${formatFields(each.effects, cellLimit) || 'no observable effect'}</td></tr>`,
+    }</td><td class="value" data-title="what changed">${formatFaultEffects(each, cellLimit)}</td></tr>`,
 )}</tbody></table></div>${inDoubt !== '' && markup`<p>${inDoubt}.</p>`}</section>`;
 }
 
