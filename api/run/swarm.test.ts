@@ -34,7 +34,7 @@ describe('a swarm', () => {
 
   it('checks a weaker mode at its own level, unless the user chose the mode or the level', () => {
     const shards = getBundledParts('txn-list-append', 'shards');
-    const modes = (more: Partial<RunChoices>) => {
+    const modes = (more: Partial<RunChoices> & { revision?: number }) => {
       const drawn = seeds.map((seed) => {
         const options = { ...defaultRunOptions, swarm: 'wide', seed, ...more } as const;
         const { settings, checkerOptions } = createPlan(shards, 'sim', options);

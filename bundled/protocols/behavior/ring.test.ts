@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
+import type { Reply } from '../../../core/protocol.ts';
 import { ringBehavior } from './ring.ts';
 
 /** Returns the violation, if any, of a reply to a change of version 3 with `onDisk` stored. */
-function replyWith(onDisk: number, reply = { kind: 'ok', value: null }) {
+function replyWith(onDisk: number, reply: Reply = { kind: 'ok', value: null }) {
   const invariant = ringBehavior.find(({ name }) => name === 'durable memberships')!;
   const monitor = invariant.watch()({ self: 'n1', nodes: ['n1', 'n2'], settings: {} });
   const record = (version: number) => ({ kind: 'roster', roster: { version } });

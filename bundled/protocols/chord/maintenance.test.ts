@@ -1,14 +1,16 @@
 import { expect, it } from 'vitest';
 import { chord } from './chord.ts';
+import type { ChordState } from './state.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 
 /** Restarts all nodes, `gapMs` apart, and returns their standings 15 s later. */
 function restartInTurn(gapMs: number) {
-  const states = new Map();
-  const step = (node, input, nowMs): void => {
-    if (!states.has(node)) return;
-    for (const effect of chord.step(states.get(node), input, nowMs)) {
+  const states = new Map<string, ChordState>();
+  const step = (node: string, input: Parameters<typeof chord.step>[1], nowMs: number): void => {
+    const state = states.get(node);
+    if (state === undefined) return;
+    for (const effect of chord.step(state, input, nowMs)) {
       if (effect.kind !== 'send') continue;
       step(effect.to, { kind: 'message', from: node, message: effect.message }, nowMs);
     }
