@@ -38,7 +38,9 @@ describe('a swarm', () => {
       const drawn = seeds.map((seed) => {
         const options = { ...defaultRunOptions, swarm: 'wide', seed, ...more } as const;
         const { settings, checkerOptions } = createPlan(shards, 'sim', options);
-        return `${settings.isolation} as ${checkerOptions?.consistency ?? 'default'}`;
+        return [settings.isolation, (checkerOptions?.consistency ?? 'default') as string].join(
+          ' as ',
+        );
       });
       return [...new Set(drawn)].sort();
     };

@@ -8,7 +8,7 @@ import type { Driver } from '../../core/system.ts';
 
 interface Behavior {
   /** How long a request takes that arrives while `inFlight` others wait on the same node. */
-  delayMs(inFlight: number): number;
+  readonly delayMs: (inFlight: number) => number;
   readonly revision?: number;
 }
 
