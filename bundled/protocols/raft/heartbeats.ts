@@ -56,7 +56,8 @@ export function onHeartbeatReply(turn: Turn, from: NodeId, reply: HeartbeatReply
   retryIfStalled(progress, turn.nowMs - 2 * settings.heartbeatMs);
 }
 
-function confirmRounds(state: RaftState, leading: Leadership): void {
+/** Marks the rounds that a quorum of the current configuration has acknowledged. */
+export function confirmRounds(state: RaftState, leading: Leadership): void {
   if (leading.rounds.length === 0) return;
   const confirmed = latestConfirmed(state, leading);
   for (let first = leading.rounds[0]; first !== undefined; first = leading.rounds[0]) {

@@ -136,6 +136,25 @@ describe('Raft', () => {
     expect(structuredClone(state)).toEqual(state);
   });
 
+  it('serves reads after its last follower was removed during a heartbeat round', () => {
+    for (let seed = 1; seed <= 5; seed++) {
+      const { cluster, leader } = elected({
+        nodes: 2,
+        seed,
+        links: { delayMs: [1, 10] },
+        fsyncMs: [0.1, 0.2],
+      });
+      cluster.administer(leader, { op: 'members', nodes: [leader] });
+      const reads = Array.from({ length: 200 }, () => {
+        cluster.runFor(1);
+        return cluster.read(leader);
+      });
+      cluster.runFor(100);
+      expect(cluster.node(leader).status()?.members).toEqual([leader]);
+      expect(reads.filter(({ phase }) => phase !== 'readable')).toEqual([]);
+    }
+  });
+
   it('rejects records written by another protocol', () => {
     const options = { self: 'n1', nodes: ['n1'], seed: 1, nowMs: 0, settings: {} };
     const init = (durable: Parameters<typeof raft.init>[0]['durable']) => () =>

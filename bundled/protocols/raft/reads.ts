@@ -1,5 +1,5 @@
-import { termAt } from './log.ts';
-import { startHeartbeatRound } from './heartbeats.ts';
+import { activeConfiguration, termAt } from './log.ts';
+import { confirmRounds, startHeartbeatRound } from './heartbeats.ts';
 import type { Leadership, RaftState } from './state.ts';
 import { type Turn, reject } from './turn.ts';
 
@@ -35,6 +35,9 @@ export function onRead(turn: Turn, id: number): void {
 /** Serves the confirmed reads, and starts a round for the rest unless one is in flight. */
 export function serveReads(turn: Turn, leading: Leadership): void {
   if (leading.reads.length === 0) return;
+  // A round that was in flight when the last follower was removed gets no response.
+  const { members } = activeConfiguration(turn.state.log).configuration;
+  if (members.length === 1) confirmRounds(turn.state, leading);
   if (leading.confirmedRound === leading.lastRound && needsNewRound(leading)) {
     turn.state.counters.readRounds += 1;
     startHeartbeatRound(turn, leading);
