@@ -15,7 +15,7 @@ interface Chain {
 }
 
 /** A stable three-node chain in which every node serves reads. */
-function settledChain(): Chain {
+function settledChain(seed = 1): Chain {
   let key = '';
   const cluster = createTestCluster<ViewState, ViewMessage>({
     consensus: {
@@ -24,7 +24,7 @@ function settledChain(): Chain {
         chain.step(state, input.kind === 'read' ? { ...input, key } : input, nowMs),
     },
     nodes: 3,
-    seed: 1,
+    seed,
     settings: { queries: 'any', electionMs: '300' },
     // A read of one key need not reflect writes to other keys.
     linearizableReads: false,
@@ -77,4 +77,20 @@ describe('a chain in which every node serves reads (CRAQ)', () => {
     expect(answered).toBeGreaterThan(10);
     expect(isClean(tail, 'x')).toBe(false);
   });
+});
+
+it('a chain whose head cannot reach its tail continues in a stable view', () => {
+  // Unless the middle node manages the views, the manager notices the broken link itself.
+  for (let seed = 1; seed <= 6; seed++) {
+    const { cluster, members } = settledChain(seed);
+    const [head = '', middle = '', tail = ''] = members;
+    cluster.split([head], [tail]);
+    cluster.runFor(5000);
+    const { view } = cluster.node(middle).state!;
+    const [primary = ''] = view.members;
+    const request = { op: 'set', key: 'x', value: '1' };
+    cluster.propose(primary, { by: 'test', number: 1, request });
+    cluster.runFor(5000);
+    expect(cluster.node(primary).state).toMatchObject({ view, commitIndex: 1 });
+  }
 });

@@ -26,6 +26,23 @@ const cases: readonly Case[] = [
     next: ['n1', 'n2'],
   },
   {
+    title: 'removes one member that cannot hear the decider',
+    reports: { n1: { ...calm, silent: ['n1'] }, n2: { ...calm, silent: ['n2'] } },
+    next: ['n2', 'n3'],
+  },
+  {
+    title: 'keeps the members that cannot hear a failed decider',
+    gone: ['n3'],
+    reports: { n1: { ...calm, silent: ['n1'] } },
+    next: ['n1', 'n2'],
+  },
+  {
+    title: 'removes the decider if the only up-to-date member cannot hear it',
+    current: { ...all, holders: ['n1'] },
+    reports: { n1: { ...calm, silent: ['n1'] } },
+    next: ['n1', 'n2'],
+  },
+  {
     title: 'replaces a primary that has restarted, and keeps it as a backup',
     reports: { n1: { ...calm, startedIn: 2 } },
     next: ['n2', 'n3', 'n1'],

@@ -12,7 +12,7 @@ export interface NodeReport {
   readonly startedIn: number;
   /** From the primary: whether every member has caught up. */
   readonly isSettled: boolean;
-  /** Downstream members that are unresponsive. */
+  /** Downstream members that are unresponsive, and the node itself if it cannot hear the decider. */
   readonly silent: readonly NodeId[];
   /** Non-members that have nearly caught up. */
   readonly ready: readonly NodeId[];
@@ -42,8 +42,7 @@ export function nextCommand(
   });
   if (number === 0) return next(nodes);
   const currentReports = Object.values(reports).filter(({ view }) => view === number);
-  const silent = new Set(currentReports.flatMap((report) => report.silent));
-  const survivors = members.filter((node) => isAlive(node) && !silent.has(node));
+  const survivors = listSurvivors(current, { isAlive, reports });
   const [first = ''] = members;
   const hasRestarted = (reports[first]?.startedIn ?? 0) >= number;
   const keepsPrimary = survivors[0] === first && !hasRestarted;
@@ -62,6 +61,27 @@ export function nextCommand(
     .flatMap(({ ready }) => ready)
     .find((node) => isAlive(node) && nodes.includes(node) && !members.includes(node));
   return newcomer === undefined ? undefined : next([...members, newcomer]);
+}
+
+/**
+ * Lists the members that stay in the view. If all are healthy, one that cannot hear the decider
+ * leaves. It can only return by copying the log from that decider, so the next view is stable.
+ */
+function listSurvivors(
+  { number, members, holders }: RegisteredView,
+  { isAlive, reports }: ClusterHealth,
+): readonly NodeId[] {
+  const complaints = Object.entries(reports).flatMap(([by, { view, silent }]) =>
+    view === number ? silent.map((node) => ({ node, by })) : [],
+  );
+  const isSilent = (id: NodeId): boolean =>
+    complaints.some(({ node, by }) => node === id && by !== id);
+  const healthy = members.filter((node) => isAlive(node) && !isSilent(node));
+  const cutOff = complaints.find(({ node, by }) => node === by)?.node;
+  if (healthy.length < members.length || cutOff === undefined) return healthy;
+  // The only node that has all committed entries must stay, so the last member leaves instead.
+  const leaving = holders.some((node) => node !== cutOff) ? cutOff : members.at(-1);
+  return members.filter((node) => node !== leaving);
 }
 
 /** Puts the new primary first and the previous primary last. The others keep their order. */

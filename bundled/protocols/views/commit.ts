@@ -46,11 +46,28 @@ export function sendDecided(context: StepContext, to: NodeId): void {
 
 /** Handles a commit notice, if it comes from the node that decides commits in this view. */
 export function onDecided(
-  { state, topology }: StepContext,
+  { state, topology, nowMs }: StepContext,
   from: NodeId,
   { index }: CommitNotice,
 ): void {
-  if (topology.decider(state.view) === from) learnDecided(state, index);
+  if (topology.decider(state.view) !== from) return;
+  state.deciderHeardMs = nowMs;
+  learnDecided(state, index);
+}
+
+/** Long enough that a decider that has failed is removed from the view first. */
+const deciderSilenceTimeouts = 4;
+
+/**
+ * Whether this member no longer hears the decider, on a link that carries no log entries and whose
+ * failure therefore no upstream node notices.
+ */
+export function isCutOffFromDecider({ state, topology, nowMs }: StepContext): boolean {
+  const { view, self, deciderHeardMs, settings } = state;
+  if (nowMs - deciderHeardMs < deciderSilenceTimeouts * settings.electionMs) return false;
+  const decider = topology.decider(view);
+  if (decider === undefined || decider === self || !view.members.includes(self)) return false;
+  return topology.upstream(view, self) !== decider && topology.upstream(view, decider) !== self;
 }
 
 /** The decision may arrive before the entries, which are then committed as they arrive. */

@@ -34,6 +34,8 @@ export interface ViewState {
   ownFloorIndex: number;
   /** All members have the log up to this index, according to the view's decider. */
   decidedIndex: number;
+  /** When the view's decider last sent a commit notice, or when this node entered the view. */
+  deciderHeardMs: number;
   commitIndex: number;
   appliedIndex: number;
   readonly disk: DiskProgress;

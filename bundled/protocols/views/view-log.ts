@@ -92,6 +92,7 @@ function init(topology: Topology, options: ConsensusOptions): ViewState {
     // Committed entries of other views are covered by the primary's log.
     ownFloorIndex: viewAt(log, lastIndex) === view.number ? lastIndex : 0,
     decidedIndex: 0,
+    deciderHeardMs: nowMs,
     commitIndex: index,
     appliedIndex: index,
     disk: {
@@ -190,6 +191,7 @@ function enterView(context: StepContext): void {
   state.floorIndex = known;
   state.ownFloorIndex = 0;
   state.decidedIndex = 0;
+  state.deciderHeardMs = context.nowMs;
   state.incoming = undefined;
   for (const { id } of reading.waiting) reject(context, id, 'not-leader');
   state.reading = initialReadState(reading.lastRound);

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../core/node-id.ts';
 import { type NodeReport, nextCommand } from './choose-view.ts';
-import { isCaughtUp, isPrimary } from './commit.ts';
+import { isCaughtUp, isCutOffFromDecider, isPrimary } from './commit.ts';
 import { caughtUpDownstream, unresponsiveDownstream } from './send-log.ts';
 import { stepRegister, findViewManager } from './view-register.ts';
 import { type StepContext, sendEarly } from './step-context.ts';
@@ -49,9 +49,11 @@ export function onReport({ state, nowMs }: StepContext, from: NodeId, report: No
   register.heardMs[from] = nowMs;
 }
 
-function createReport({ state, nowMs }: StepContext): NodeReport {
+function createReport(context: StepContext): NodeReport {
+  const { state, nowMs } = context;
   const { view, startedIn } = state;
   const silent = unresponsiveDownstream(state, nowMs).filter((node) => view.members.includes(node));
+  if (isCutOffFromDecider(context)) silent.push(state.self);
   const ready = caughtUpDownstream(state, nowMs).filter((node) => !view.members.includes(node));
   const isSettled = isPrimary(state) && isCaughtUp(state);
   return { view: view.number, startedIn, isSettled, silent, ready };
