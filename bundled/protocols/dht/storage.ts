@@ -64,16 +64,24 @@ export function scheduleReplication(state: DhtState<unknown>, key: string, fromM
   state.placeAtMs = Math.min(state.placeAtMs, held.placeAtMs);
 }
 
+/**
+ * A node that has left is still named as a replica until its neighbours notice. It cannot finish
+ * leaving while it stores the key, so it tries again after this long.
+ */
+const handoverRetryMs = 5000;
+
 /** Marks a key as present on all its replicas, and schedules its next republication. */
 export function markReplicated<Inner, Message>(
-  { state, nowMs }: StepContext<Inner, Message>,
+  { state, overlay, nowMs }: StepContext<Inner, Message>,
   key: string,
 ): void {
   const held = state.held.get(key);
   if (held === undefined) return;
   if (!held.isPlaced) state.unplaced -= 1;
   held.isPlaced = true;
-  held.placeAtMs = nowMs + state.settings.republishMs;
+  const { republishMs } = state.settings;
+  const hasLeft = overlay.standing(state.overlay) === 'out';
+  held.placeAtMs = nowMs + (hasLeft ? Math.min(republishMs, handoverRetryMs) : republishMs);
   state.placeAtMs = Math.min(state.placeAtMs, held.placeAtMs);
 }
 
