@@ -148,7 +148,7 @@ export interface SimulationSupport {
   readonly createProtocol?: (settings: Settings) => Protocol<unknown, unknown>;
   /**
    * Whether no node ever mutates any part of a message after sending or receiving it. The simulator
-   * then delivers messages without copying them. Default: false.
+   * then delivers messages without copying them, in most seeds. Default: false.
    */
   readonly hasImmutableMessages?: boolean;
   /** Properties of the nodes' states that must hold after every step. */
@@ -174,6 +174,8 @@ export interface CampaignHints {
   readonly maxInFlight?: number;
   /** Combinations of settings with the least redundancy at which the guarantees still hold. */
   readonly minimalRedundancy: readonly Settings[];
+  /** Whether such requests may fail for as long as one node is down. Default: they may not. */
+  readonly needsAllNodes?: (request: 'read' | 'write', settings: Settings) => boolean;
   /** By workload, the settings without which it cannot succeed. Swarm testing does not vary them. */
   readonly requiredSettings?: Readonly<Record<string, Settings>>;
   /** By workload, a mode of the system that some seeds use instead of its default. */

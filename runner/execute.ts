@@ -24,7 +24,7 @@ import { listViolatedAssumptions } from './faults/violated-assumptions.ts';
 import { explainInterruption, waitForRecovery } from './phases/readiness.ts';
 import { createRecorder } from './recorder.ts';
 import { checkRecovery } from './phases/recovery.ts';
-import { mustServeEverything, retryFailedOperations } from './phases/retry-failures.ts';
+import { mustServeEverything } from './phases/final-checks/applicability.ts';
 import { waitForReplicas } from './phases/replica-catch-up.ts';
 import { withRestarts } from './faults/restarts.ts';
 import { countInDoubt } from './in-doubt.ts';
@@ -34,7 +34,7 @@ import type { LoadBalancer } from './load-balancer.ts';
 import type { EventSink, RunListener, Test } from './test.ts';
 import { findUnusedKeys } from './clients/unused-keys.ts';
 import { createWorkers } from './clients/workers.ts';
-import { checkForLostRequests } from './phases/lost-requests.ts';
+import { runFinalChecks } from './phases/final-checks/final-checks.ts';
 import { runMainPhase } from './phases/main-phase.ts';
 
 /** Everything that a test recorded, before it is checked. */
@@ -172,18 +172,18 @@ async function runPhases(
   await recorder.flush();
   const shares = await (balancer?.shares() ?? countRequestsByNode(observer));
   const inDoubt = await countInDoubt(observer);
+  const messages = await cluster.network.messages?.();
+  const areLinksIdle = !(await areLinksUsed(cluster.network));
+  const monitoring = await monitor.finish();
   const isHealthy = recovery.recovery?.valid === 'valid' && (recovery.unread ?? notAtRest) === null;
-  const stuck =
-    isHealthy && mustServeEverything(test)
-      ? ((await retryFailedOperations(context)) ?? (await checkForLostRequests(context)))
-      : null;
+  const stuck = isHealthy && mustServeEverything(test) ? await runFinalChecks(context) : null;
   meter.enter('stopping');
   return {
     history: recorder.history(),
     statusSamples: observer.statusSamples,
     mainEndNs,
     unissued,
-    messages: await cluster.network.messages?.(),
+    messages,
     shares,
     inDoubt,
     facts: { ...collectFacts(test, cluster), ...healing },
@@ -193,11 +193,11 @@ async function runPhases(
     kubeletRestarts: cluster.listKubeletRestarts?.().length,
     notAtRest,
     outside: listViolatedAssumptions(test),
-    areLinksIdle: !(await areLinksUsed(cluster.network)),
+    areLinksIdle,
     cutShort: stopConditions.why(),
     invariantViolations: stopConditions.invariantViolations,
     thrown: cluster.thrown,
-    ...(await monitor.finish()),
+    ...monitoring,
   };
 }
 

@@ -1,5 +1,5 @@
 import type { RunContext } from '../run-context.ts';
-import { mustServeEverything } from './retry-failures.ts';
+import { mustServeEverything } from './final-checks/applicability.ts';
 
 const pollIntervalMs = 1000;
 /** Elections alone add this many entries between two polls. */

@@ -7,6 +7,7 @@ export const balancer = createBundledSystem({
   campaign: {
     workloads: ['set'],
     roundTrips: 2,
+    needsAllNodes: (request, { policy }) => request === 'read' || policy === 'hash',
     minimalRedundancy: [{ fall: '1', rise: '1' }],
   },
 });

@@ -7,6 +7,9 @@ export const quorum = createBundledSystem({
   campaign: {
     workloads: ['kv'],
     roundTrips: 3,
+    // Both kinds of request query one quorum and may write to the other.
+    needsAllNodes: (_, { readQuorum = 'majority', writeQuorum = 'majority' }) =>
+      readQuorum !== 'majority' || writeQuorum !== 'majority',
     minimalRedundancy: [
       { readQuorum: '1', writeQuorum: 'all' },
       { readQuorum: 'all', writeQuorum: '1' },

@@ -9,6 +9,7 @@ export const ring = createBundledSystem({
   campaign: {
     workloads: ['register', 'append', 'placement'],
     roundTrips: 2,
+    needsAllNodes: () => true,
     minimalRedundancy: [{ members: 'n1,n2' }],
   },
 });

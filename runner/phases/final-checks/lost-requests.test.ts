@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { getBundledParts } from '../../api/registry/parts.ts';
-import { defaultRunOptions } from '../../api/run/options.ts';
-import { createPlan } from '../../api/run/plan.ts';
-import { simulate } from '../../api/run/simulate.ts';
-import type { Results } from '../../core/run.ts';
-import type { Driver } from '../../core/system.ts';
+import { getBundledParts } from '../../../api/registry/parts.ts';
+import { defaultRunOptions } from '../../../api/run/options.ts';
+import { createPlan } from '../../../api/run/plan.ts';
+import { simulate } from '../../../api/run/simulate.ts';
+import type { Results } from '../../../core/run.ts';
+import type { Driver } from '../../../core/system.ts';
 
 interface Behavior {
   /** How long a request takes that arrives while `inFlight` others wait on the same node. */

@@ -1,9 +1,10 @@
-import { hasQuiescence } from '../../core/cluster.ts';
-import { type Op, isFaultEvent } from '../../core/event.ts';
-import type { History } from '../../core/history.ts';
-import { isError } from '../../core/reason.ts';
-import type { Verdict } from '../../core/verdict.ts';
-import type { RunContext } from '../run-context.ts';
+import { hasQuiescence } from '../../../core/cluster.ts';
+import { type Op, isFaultEvent } from '../../../core/event.ts';
+import type { History } from '../../../core/history.ts';
+import { isError } from '../../../core/reason.ts';
+import type { Verdict } from '../../../core/verdict.ts';
+import type { RunContext } from '../../run-context.ts';
+import { minTimeoutMs, minTimeoutRatio } from './probes.ts';
 
 /** The number of rounds after which a cluster without any unanswered operation passes. */
 const minRounds = 3;
@@ -11,10 +12,6 @@ const maxRounds = 24;
 const maxClients = 10;
 /** Longer than any delayed message takes to arrive. */
 const settleMs = 300;
-/** An error that took less time is a response, and not a timeout of the client or of a node. */
-const minTimeoutMs = 400;
-/** A timeout counts only if it took this many times as long as the slowest success. */
-const minTimeoutRatio = 4;
 /** A single loss may be due to an election. */
 const minLosses = 4;
 

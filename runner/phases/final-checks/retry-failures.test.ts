@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { getBundledParts } from '../../api/registry/parts.ts';
-import { defaultRunOptions } from '../../api/run/options.ts';
-import { createPlan } from '../../api/run/plan.ts';
-import { simulate } from '../../api/run/simulate.ts';
-import type { Op, Outcome } from '../../core/event.ts';
-import type { Results } from '../../core/run.ts';
-import type { Driver } from '../../core/system.ts';
+import { getBundledParts } from '../../../api/registry/parts.ts';
+import { defaultRunOptions } from '../../../api/run/options.ts';
+import { createPlan } from '../../../api/run/plan.ts';
+import { simulate } from '../../../api/run/simulate.ts';
+import type { Op, Outcome } from '../../../core/event.ts';
+import type { Results } from '../../../core/run.ts';
+import type { Driver } from '../../../core/system.ts';
 
 const timeout: Outcome = { phase: 'info', reason: 'timeout', error: 'no reply' };
 

@@ -1,11 +1,8 @@
-import { type Op, isFaultEvent } from '../../core/event.ts';
-import type { History } from '../../core/history.ts';
-import { isError } from '../../core/reason.ts';
-import { isFirstRevision } from '../../core/revision.ts';
-import type { Verdict } from '../../core/verdict.ts';
-import { listViolatedAssumptions } from '../faults/violated-assumptions.ts';
-import type { RunContext } from '../run-context.ts';
-import type { Test } from '../test.ts';
+import { type Op, isFaultEvent } from '../../../core/event.ts';
+import type { History } from '../../../core/history.ts';
+import { isError } from '../../../core/reason.ts';
+import type { Verdict } from '../../../core/verdict.ts';
+import type { RunContext } from '../../run-context.ts';
 
 const deadlineMs = 30_000;
 const retryDelayMs = 20;
@@ -13,17 +10,6 @@ const retryDelayMs = 20;
 const maxRetriedOperations = 8;
 /** Transactions differ in more than their kind and key, so a stuck one need not start a series. */
 const maxRetriedTransactions = 4;
-
-/** Whether every operation must succeed once the faults are healed: a bundled system in the simulator. */
-export function mustServeEverything(test: Test): boolean {
-  const { plan, system, world } = test;
-  return (
-    world.time !== undefined &&
-    system.simulation?.campaign !== undefined &&
-    !isFirstRevision(plan) &&
-    listViolatedAssumptions(test).length === 0
-  );
-}
 
 /**
  * Repeats the operations whose last attempt on a key ended in an error, one at a time, on the healed

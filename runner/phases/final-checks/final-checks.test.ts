@@ -1,0 +1,189 @@
+import { describe, expect, it } from 'vitest';
+import { getBundledParts } from '../../../api/registry/parts.ts';
+import { defaultRunOptions } from '../../../api/run/options.ts';
+import { createPlan } from '../../../api/run/plan.ts';
+import { simulate } from '../../../api/run/simulate.ts';
+import type { BalancerState } from '../../../bundled/protocols/balancer/state.ts';
+import type { AnyProtocol } from '../../../bundled/protocols/store.ts';
+import type { Op, Outcome } from '../../../core/event.ts';
+import type { Results } from '../../../core/run.ts';
+import type { Settings } from '../../../core/settings.ts';
+import type { Driver, System } from '../../../core/system.ts';
+
+interface Scenario {
+  readonly workload?: string;
+  readonly system?: string;
+  readonly nemesis?: string;
+  readonly nodes?: number;
+  readonly seed?: number;
+  readonly set?: string[];
+  readonly change?: (system: System) => System;
+}
+
+async function run(scenario: Scenario): Promise<Results> {
+  const { workload = 'register', system = 'raft', change = (each) => each, ...options } = scenario;
+  const bundled = getBundledParts(workload, system);
+  const parts = { ...bundled, system: change(bundled.system) };
+  const load = { nodes: 3, concurrency: 5, rate: 50, time: '2s', nemesisInterval: '500ms' };
+  const choices = { ...defaultRunOptions, ...load, nemesis: 'none', seed: 1, ...options };
+  return (await simulate(createPlan(parts, 'sim', choices), { parts })).results;
+}
+
+async function expectValid(scenario: Scenario): Promise<void> {
+  const { valid, reason } = await run(scenario);
+  expect(valid, reason).toBe('valid');
+}
+
+async function expectInvalid(scenario: Scenario, pattern: RegExp): Promise<void> {
+  const { valid, reason } = await run(scenario);
+  expect(reason).toMatch(pattern);
+  expect(valid).toBe('invalid');
+}
+
+const timeout: Outcome = { phase: 'info', reason: 'timeout', error: 'no reply' };
+const rejection: Outcome = { phase: 'fail', reason: 'refused', error: 'not now' };
+
+/** Makes the requests that match end with an outcome, without sending them. */
+function failing(matches: (node: string, op: Op) => boolean, outcome: Outcome) {
+  return (system: System): System => {
+    const connect: Driver['connect'] = async (node, options) => {
+      const client = await system.driver.connect(node, options);
+      return {
+        async invoke(op) {
+          if (!matches(node.id, op)) return client.invoke(op);
+          await options.clock.sleep(outcome === timeout ? options.timeoutMs : 1);
+          return outcome;
+        },
+        [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
+      };
+    };
+    return { ...system, driver: { ...system.driver, connect } };
+  };
+}
+
+type Administer = NonNullable<Driver['administer']>;
+
+function administering(wrap: (administer: Administer) => Administer) {
+  return (system: System): System => {
+    const administer = wrap(system.driver.administer!.bind(system.driver));
+    return { ...system, driver: { ...system.driver, administer } };
+  };
+}
+
+function withProtocol(wrap: (protocol: AnyProtocol) => AnyProtocol) {
+  return (system: System): System => {
+    const simulation = system.simulation!;
+    const createProtocol = (settings: Settings) => wrap(simulation.createProtocol!(settings));
+    return { ...system, simulation: { ...simulation, createProtocol } };
+  };
+}
+
+const acknowledgesOnly = administering(() => () => Promise.resolve({ kind: 'done', said: 'OK' }));
+
+describe('on the healed cluster', () => {
+  it('a node that never responds makes the run invalid', () =>
+    expectInvalid(
+      { change: failing((node) => node === 'n2', timeout) },
+      /^on the healed cluster, n2 served no write within 30 s, although another node did/,
+    ));
+
+  it('a node that rejects every read makes the run invalid', () =>
+    expectInvalid(
+      { change: failing((node, { op }) => node === 'n3' && op === 'read', rejection) },
+      /^on the healed cluster, n3 served no read/,
+    ));
+
+  it('followers that do not forward may reject requests', () =>
+    expectValid({ set: ['forward=off', 'sessions=on'] }));
+
+  it('a node that is not a member need not respond', () =>
+    expectValid({ set: ['members=n1,n2'], change: failing((node) => node === 'n3', timeout) }));
+
+  it('an unsupported operation must be rejected', () =>
+    expectInvalid(
+      { change: failing((_, { op }) => op === 'lookup', timeout) },
+      /n1 did not reject an unsupported operation/,
+    ));
+});
+
+describe('with a fault that is not healed', () => {
+  const needsAll = { workload: 'kv', system: 'quorum', set: ['readQuorum=1', 'writeQuorum=all'] };
+  const claimsTolerance = (system: System): System => {
+    const { needsAllNodes: _, ...campaign } = system.simulation!.campaign!;
+    return { ...system, simulation: { ...system.simulation!, campaign } };
+  };
+
+  it('a system that stops while one node is dead makes the run invalid', () =>
+    expectInvalid(
+      { ...needsAll, nemesis: 'kill:one', change: claimsTolerance },
+      /^with n\d dead and no other fault, no node served a write within 30 s/,
+    ));
+
+  it('a system that needs all of its nodes is valid', () =>
+    expectValid({ ...needsAll, nemesis: 'kill:one' }));
+
+  it('a run without faults gets none', () => expectValid({ ...needsAll, change: claimsTolerance }));
+});
+
+describe('administrative requests', () => {
+  it('a membership change must take effect', () =>
+    expectInvalid(
+      { nemesis: 'membership:one', change: acknowledgesOnly },
+      /^after a request to remove n\d, n\d has the members n1, n2, n3 30 s after the acknowledgement/,
+    ));
+
+  it('a leadership transfer must take effect', () =>
+    expectInvalid(
+      { nemesis: 'transfer:healthy', change: acknowledgesOnly },
+      /^after a request to make n\d the leader, n\d leads 30 s after/,
+    ));
+
+  it('an unknown member must be rejected', () =>
+    expectInvalid(
+      {
+        nemesis: 'membership:one',
+        change: administering((administer) => async (...request) => {
+          const result = await administer(...request);
+          return result.said.startsWith('IMPOSSIBLE') ? { kind: 'done', said: 'OK' } : result;
+        }),
+      },
+      /^a request to add a node that does not exist was not rejected/,
+    ));
+
+  const balancer = { workload: 'set', system: 'balancer' };
+
+  it('a change must be acknowledged, and not only a repetition of it', () => {
+    const dropsAcknowledgement = withProtocol((protocol) => ({
+      ...protocol,
+      step(state, input, nowMs) {
+        const before = protocol.status(state).members!.join();
+        const effects = protocol.step(state, input, nowMs);
+        if (input.kind !== 'request' || protocol.status(state).members!.join() === before) {
+          return effects;
+        }
+        return effects.filter(({ kind }) => kind !== 'reply');
+      },
+    }));
+    return expectInvalid(
+      { ...balancer, nemesis: 'membership:one', change: dropsAcknowledgement },
+      /^2 membership changes in a row took effect, but timed out on an idle cluster/,
+    );
+  });
+
+  it('a membership change must survive a restart of all nodes', async () => {
+    const change = withProtocol((protocol) => ({
+      ...protocol,
+      init(options) {
+        const state = protocol.init(options) as BalancerState;
+        for (const backend of state.pool.backends) backend.isDraining = false;
+        return state;
+      },
+    }));
+    const reasons = [];
+    for (let seed = 1; seed <= 6; seed++) {
+      const nemesis = 'membership:one,kill:one';
+      reasons.push((await run({ ...balancer, nemesis, seed, change })).reason);
+    }
+    expect(reasons).toContainEqual(expect.stringMatching(/and a restart of all nodes, n\d has/));
+  });
+});
