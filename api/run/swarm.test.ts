@@ -132,6 +132,13 @@ describe('a swarm', () => {
     }
   });
 
+  it('takes frequent snapshots in some seeds that change the members', () => {
+    const plans = seeds.map((seed) => plan(seed, { swarm: 'wide' }));
+    const frequent = plans.filter(({ settings }) => settings.snapshotEntries === '2');
+    expect(frequent.length).toBeGreaterThan(0);
+    for (const { settings } of frequent) expect(settings.members).toBe('n1,n2,n3');
+  });
+
   it('gives a system with more round trips longer timeouts on slow links', () => {
     const shortest = (system: string): number => {
       const parts = getBundledParts('register', system);

@@ -117,7 +117,7 @@ export function createSwarm(
       return {
         ...common,
         ...(isMinimal ? redundancy : {}),
-        ...(range.changesMembers === true && nodes >= 5 ? { members: 'n1,n2,n3' } : {}),
+        ...(range.changesMembers === true ? chooseReconfiguration(nodes, stream('snapshots')) : {}),
         [clientStallSetting.name]: stream('stalls').pick(stallsMs),
       };
     },
@@ -135,6 +135,17 @@ export function createSwarm(
         return { nemesis, variants: atLeastOne(variants, () => own.float() < 0.7, own) };
       });
     },
+  };
+}
+
+/**
+ * Chooses the settings for frequent membership changes: spare nodes, and in half of the seeds so
+ * many snapshots that some fall on the log entries of those changes.
+ */
+function chooseReconfiguration(nodes: number, rng: Rng): Settings {
+  return {
+    ...(nodes >= 5 ? { members: 'n1,n2,n3' } : {}),
+    ...(rng.float() < 0.5 ? { snapshotEntries: '2', keepEntries: '0' } : {}),
   };
 }
 

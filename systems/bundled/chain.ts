@@ -9,7 +9,7 @@ export const chain = createBundledSystem({
   campaign: {
     workloads: ['register', 'counter'],
     roundTrips: 4,
-    minimalRedundancy: [{ keepEntries: '0', snapshotEntries: '10' }],
+    minimalRedundancy: [{ keepEntries: '0', snapshotEntries: '10', snapshotChunk: '100' }],
     // A lock operation reads at the tail and writes at the head, through one node.
     requiredSettings: { lock: { forward: 'on' }, lease: { forward: 'on' } },
   },

@@ -7,6 +7,6 @@ export const primaryBackup = createBundledSystem({
   campaign: {
     workloads: ['register', 'bank'],
     roundTrips: 3,
-    minimalRedundancy: [{ keepEntries: '0', snapshotEntries: '10' }],
+    minimalRedundancy: [{ keepEntries: '0', snapshotEntries: '10', snapshotChunk: '100' }],
   },
 });

@@ -47,6 +47,12 @@ export function createSimulatedWorld(options?: SimulationOptions): SimulatedWorl
   };
 }
 
+/**
+ * Shared messages keep their identity, which hides a wrong comparison behind a test for the same
+ * object. So one in this many seeds copies them anyway, which changes nothing for a correct protocol.
+ */
+const seedsPerCopy = 8;
+
 async function start(
   time: Simulation,
   reached: Set<string>,
@@ -62,7 +68,8 @@ async function start(
   const rng = rngOf(seed, 'simulator');
   const network = createLinks(time, conditions.network, rng.split('links'));
   const machines = new Map<NodeId, Machine>();
-  const canShare = system.simulation?.hasImmutableMessages === true && !time.isWary;
+  const canShare =
+    system.simulation?.hasImmutableMessages === true && !time.isWary && seed % seedsPerCopy !== 0;
   const codec = canShare ? sharingCodec : createCopyingCodec();
   const behavior = watchBehavior(system.simulation?.behaviorInvariants ?? []);
   const invariantWatch = createInvariantWatch(time, behavior, options);

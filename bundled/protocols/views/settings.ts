@@ -24,6 +24,10 @@ export const viewSettings = [
     default: 1000,
     least: 0,
   }),
+  integerSetting('snapshotChunk', {
+    summary: 'Maximum snapshot bytes per message.',
+    default: 64 * 1024,
+  }),
 ] as const;
 
 /** Offered only by topologies in which the primary is the decider. */
@@ -56,10 +60,6 @@ export const viewBounds = [
   integerSetting('maxReads', {
     summary: 'Maximum reads awaiting confirmation of the view. Further reads are rejected.',
     default: 20_000,
-  }),
-  integerSetting('snapshotChunk', {
-    summary: 'Maximum snapshot bytes per message.',
-    default: 64 * 1024,
   }),
 ] as const;
 
