@@ -14,6 +14,8 @@ export interface StopConditions {
   /** Receives every event as it is recorded. */
   readonly see: (event: HistoryEvent) => void;
   readonly onInvariantViolation: (violation: ReportedViolation) => void;
+  /** Adds a remark to every later invariant violation, about a cause that the history does not show. */
+  annotateViolations(remark: string): void;
   /** Ends the run because the world can no longer observe or control the cluster. */
   readonly onControlLost: (reason: string) => void;
   /** Returns why control of the cluster was lost, or null if it was not. */
@@ -37,6 +39,7 @@ export function createStopConditions(
   const invariantViolations: InvariantViolation[] = [];
   /** The run's time starts at its first event, long after the clock's. */
   let startNs: number | null = null;
+  let suffix = '';
   const given = signal === undefined ? [] : [signal];
   const violated = (): boolean => liveCheck.violated.aborted || violationSeen.signal.aborted;
   return {
@@ -58,8 +61,11 @@ export function createStopConditions(
     },
     onInvariantViolation(violation) {
       const timeNs = startNs === null ? 0 : clock.nowNs() - startNs;
-      invariantViolations.push({ timeNs, ...violation });
+      invariantViolations.push({ timeNs, ...violation, summary: violation.summary + suffix });
       violationSeen.abort();
+    },
+    annotateViolations(remark) {
+      suffix = ` (${remark})`;
     },
     onControlLost: (reason) => controlLost.abort(reason),
     explainLostControl: () =>

@@ -4,6 +4,7 @@ import { defaultRunOptions } from '../../../api/run/options.ts';
 import { createPlan } from '../../../api/run/plan.ts';
 import { simulate } from '../../../api/run/simulate.ts';
 import type { BalancerState } from '../../../bundled/protocols/balancer/state.ts';
+import type { QuorumState } from '../../../bundled/protocols/quorum/state.ts';
 import type { AnyProtocol } from '../../../bundled/protocols/store.ts';
 import type { Op, Outcome } from '../../../core/event.ts';
 import type { Results } from '../../../core/run.ts';
@@ -121,6 +122,22 @@ describe('with a fault that is not healed', () => {
 
   it('a system that needs all of its nodes is valid', () =>
     expectValid({ ...needsAll, nemesis: 'kill:one' }));
+
+  it('an invariant violation names the fault, which is not in the history', () => {
+    const watch = () => ({
+      look: (_: string, state: unknown) =>
+        (state as QuorumState).held.has('probe-10') ? 'a late key was written' : null,
+    });
+    const invariants = [{ name: 'no late key', summary: '', watch }];
+    const change = (system: System) => ({
+      ...system,
+      simulation: { ...system.simulation!, invariants },
+    });
+    return expectInvalid(
+      { workload: 'kv', system: 'quorum', nemesis: 'kill:one', change },
+      /a late key was written \(in a final check, with n\d dead\)/,
+    );
+  });
 
   it('a run without faults gets none', () => expectValid({ ...needsAll, change: claimsTolerance }));
 });
