@@ -15,6 +15,8 @@ import { findServiceFailure } from './serving.ts';
 
 /** One attempt may reach a leader that is just being replaced. */
 const maxRejectionAttempts = 3;
+/** Several rounds of gossip. */
+const gossipMs = 1000;
 
 /**
  * Removes or adds one member, and then reverts that. Each change must be acknowledged and known to
@@ -35,6 +37,7 @@ export async function findMembershipFailure(
     const nodes = wanted.map(({ id }) => id);
     const cause = `after a request to ${wanted.includes(toggled) ? 'add' : 'remove'} ${toggled.id}`;
     context.stopConditions.annotateViolations(`in a final check, ${cause}`);
+    await waitForGossip(context);
     const completion = await requestUntilDone(context, { op: 'members', nodes });
     completions.push(completion);
     const service = { nodes: chooseProbedNodes(wanted, rng), kinds: ['write', 'read'] as const };
@@ -46,6 +49,16 @@ export async function findMembershipFailure(
     if (failure !== null) return `${cause}, ${failure}`;
   }
   return describeLostResponses(completions, 'membership changes') ?? findUnknownMember(context);
+}
+
+/**
+ * Without a leader, the membership spreads by gossip. A change that is requested of a node that has
+ * not heard of the previous one is concurrent with it, and may lose.
+ */
+async function waitForGossip({ test, observer }: CheckContext): Promise<void> {
+  const statuses = Object.values((await observer.look()).statuses);
+  const isGossiped = statuses.some((each) => each?.role === 'equal' && each.members !== undefined);
+  if (isGossiped) await test.clock.sleep(gossipMs);
 }
 
 /** Requests a member that does not exist, which must be rejected. */

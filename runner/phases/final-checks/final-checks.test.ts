@@ -169,6 +169,15 @@ describe('administrative requests', () => {
 
   const balancer = { workload: 'set', system: 'balancer' };
 
+  it('a restarted node learns the last change by gossip before it is asked for the next', async () => {
+    const parts = getBundledParts('set', 'balancer');
+    const choices = { swarm: 'wide', nemesis: 'all', time: '10s', seed: 7_400_561 } as const;
+    const { results } = await simulate(
+      createPlan(parts, 'sim', { ...defaultRunOptions, ...choices }),
+    );
+    expect(results.valid, results.reason).toBe('valid');
+  });
+
   it('a change must be acknowledged, and not only a repetition of it', () => {
     const dropsAcknowledgement = withProtocol((protocol) => ({
       ...protocol,
