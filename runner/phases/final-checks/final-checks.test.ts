@@ -22,7 +22,12 @@ interface Scenario {
 }
 
 async function run(scenario: Scenario): Promise<Results> {
-  const { workload = 'register', system = 'raft', change = (each) => each, ...options } = scenario;
+  const {
+    workload = 'register',
+    system = 'raft',
+    change = (each: System) => each,
+    ...options
+  } = scenario;
   const bundled = getBundledParts(workload, system);
   const parts = { ...bundled, system: change(bundled.system) };
   const load = { nodes: 3, concurrency: 5, rate: 50, time: '2s', nemesisInterval: '500ms' };

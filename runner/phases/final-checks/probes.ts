@@ -65,7 +65,7 @@ export function createProber({ test: { system, clock } }: RunContext): Prober {
         return { status: 'served', error: '', elapsedMs };
       }
       const status = outcome.reason === 'refused' ? 'rejected' : 'unanswered';
-      return { status, error: outcome.error ?? outcome.phase, elapsedMs };
+      return { status, error: outcome.error, elapsedMs };
     },
     mayBeSlow: (elapsedMs) => elapsedMs >= minTimeoutMs && elapsedMs < minTimeoutRatio * slowestMs,
   };
