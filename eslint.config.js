@@ -3,6 +3,7 @@ import tseslint from 'typescript-eslint';
 // Only these directories may do I/O. All others take a Clock and an Rng, so that the simulator can
 // control both.
 const outside = [
+  'core/platform.ts',
   'systems/',
   'checkers/linearizability/workers.ts',
   'checkers/linearizability/search-thread.ts',
@@ -38,6 +39,20 @@ const globalsOfPages = [
   ...['close', 'closed', 'document', 'event', 'find', 'focus', 'history', 'length', 'location'],
   ...['name', 'open', 'origin', 'parent', 'print', 'screen', 'scroll', 'self', 'status', 'stop'],
   ...['top', 'window'],
+];
+
+// What differs between platforms, and so is read only by core/platform.ts.
+const processFacts = '/^(platform|arch|gete?[ug]id)$/';
+const osFacts = '/^(platform|arch|machine|type|release|version|hostname|homedir|userInfo)$/';
+const kernelPath = String.raw`/^\u002F(proc|sys)(\u002F|$)/`;
+const platformFacts = [
+  `MemberExpression[object.name='process'][property.name=${processFacts}]`,
+  `VariableDeclarator[init.name='process'] Property[key.name=${processFacts}]`,
+  `ImportDeclaration[source.value=/^(node:)?process$/] [imported.name=${processFacts}]`,
+  `ImportDeclaration[source.value=/^(node:)?os$/] [imported.name=${osFacts}]`,
+  'ImportDeclaration[source.value=/^(node:)?os$/] :matches(ImportDefaultSpecifier, ImportNamespaceSpecifier)',
+  `Literal[value=${kernelPath}]`,
+  `TemplateLiteral[quasis.0.value.raw=${kernelPath}]`,
 ];
 
 export default tseslint.config(
@@ -115,6 +130,19 @@ export default tseslint.config(
         'error',
         { object: 'Date', property: 'now', message: 'Take a Clock.' },
         { object: 'Math', property: 'random', message: 'Take an Rng.' },
+      ],
+    },
+  },
+  {
+    files: ['**/*.ts'],
+    ignores: ['core/platform.ts', 'scripts/**', 'examples/**', '**/*.test.ts', '**/testing/**'],
+    rules: {
+      'no-restricted-syntax': [
+        'error',
+        ...platformFacts.map((selector) => ({
+          selector,
+          message: 'Ask core/platform.ts, so that a test can choose the platform.',
+        })),
       ],
     },
   },

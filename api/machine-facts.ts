@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import type { Json } from '../core/json.ts';
+import { getArch, getOs } from '../core/platform.ts';
 import { readPackageJson } from './package-root.ts';
 
 /** The version of dtest and the platform, as recorded in a saved run. */
@@ -7,7 +8,7 @@ export function describeMachine(): Record<string, Json> {
   return {
     dtest: readPackageJson().version,
     node: process.versions.node,
-    platform: `${process.platform} ${process.arch}`,
+    platform: `${getOs()} ${getArch()}`,
     cores: availableParallelism(),
   };
 }

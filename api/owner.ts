@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync, readlinkSync } from 'node:fs';
-import { hostname } from 'node:os';
+import { readFileSync } from 'node:fs';
+import { getHostname, isLinux, procPath, readPidNamespace } from '../core/platform.ts';
 
 /**
  * Identifies this process as the owner of resources: host name, process ID, start time and, on Linux,
@@ -9,7 +9,7 @@ import { hostname } from 'node:os';
 export function ownerMark(): string {
   const start = readStartTime(process.pid) ?? 'unknown';
   const namespace = readPidNamespace();
-  return [hostname(), process.pid, start, ...(namespace === undefined ? [] : [namespace])].join(
+  return [getHostname(), process.pid, start, ...(namespace === undefined ? [] : [namespace])].join(
     ':',
   );
 }
@@ -20,19 +20,10 @@ export function ownerMark(): string {
  */
 export function isOwnerAlive(owner: string): boolean {
   const [host, pid, start, namespace] = owner.split(':');
-  if (host !== hostname()) return true;
+  if (host !== getHostname()) return true;
   if (namespace !== undefined && namespace !== readPidNamespace()) return true;
   const number = Number(pid);
   return Number.isInteger(number) && number > 0 && readStartTime(number) === start;
-}
-
-/** The inode number of this process's PID namespace; undefined on systems without them. */
-function readPidNamespace(): string | undefined {
-  try {
-    return /\d+/.exec(readlinkSync('/proc/self/ns/pid'))?.[0];
-  } catch {
-    return undefined;
-  }
 }
 
 /**
@@ -41,8 +32,8 @@ function readPidNamespace(): string | undefined {
  */
 function readStartTime(pid: number): string | undefined {
   try {
-    if (process.platform === 'linux') {
-      const stat = readFileSync(`/proc/${String(pid)}/stat`, 'utf8');
+    if (isLinux()) {
+      const stat = readFileSync(procPath(`${String(pid)}/stat`), 'utf8');
       // The command name, in parentheses, may contain spaces, so field 22 is counted from its end.
       const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
       return fields[0] === 'Z' ? undefined : fields[19];

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { getHomeDirectory } from '../core/platform.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Returns the directory in which the `docker` command keeps its contexts and logins. */
 export function findConfigDirectory(
   environment: Environment = process.env,
-  home: string = homedir(),
+  home: string = getHomeDirectory(),
 ): string {
   const named = environment.DOCKER_CONFIG;
   return named === undefined || named === '' ? join(home, '.docker') : named;

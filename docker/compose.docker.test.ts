@@ -9,6 +9,7 @@ import { chooseWorld } from '../api/worlds/worlds.ts';
 import type { Cluster } from '../core/cluster.ts';
 import { collectFaultNeeds } from '../core/fault-needs.ts';
 import { nodeIds } from '../core/node-id.ts';
+import { isLinux } from '../core/platform.ts';
 import type { System, WorldOptions } from '../core/system.ts';
 import { eventually } from '../core/testing/eventually.ts';
 import { http } from '../systems/custom/http-requests.ts';
@@ -168,7 +169,7 @@ services:
   );
 });
 
-it.runIf(process.platform === 'linux')(
+it.runIf(isLinux())(
   'a program of the host runs in a container on request, and cannot write to the project',
   async () => {
     const script = `

@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { createHash } from 'node:crypto';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { getHomeDirectory, getOs } from '../core/platform.ts';
 import { type Environment, findConfigDirectory, getText, readJson } from './client-config.ts';
 import { findOwnContainer } from './own-container.ts';
 
@@ -11,7 +11,7 @@ import { findOwnContainer } from './own-container.ts';
  */
 export function engineHost(
   environment: Environment = process.env,
-  home: string = homedir(),
+  home: string = getHomeDirectory(),
 ): string | undefined {
   const named = environment.DOCKER_HOST;
   if (named !== undefined && named !== '') return named;
@@ -71,7 +71,7 @@ export async function detectReach(docker: Docker): Promise<Reach> {
     readonly SecurityOptions?: readonly string[] | null;
   };
   return chooseReach({
-    platform: process.platform,
+    platform: getOs(),
     host: engineHost(),
     operatingSystem: info.OperatingSystem ?? '',
     securityOptions: info.SecurityOptions ?? [],

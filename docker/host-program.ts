@@ -1,8 +1,8 @@
 import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import type { BindMount, Container } from '../core/container.ts';
 import { containsPath } from '../core/contains-path.ts';
+import { getGroupId, getHomeDirectory, getUserId } from '../core/platform.ts';
 
 /**
  * The host's programs, libraries and their configuration. `/usr/sbin` is missing because Docker must
@@ -43,7 +43,7 @@ export function createHostContainer(
   return {
     image,
     folder,
-    user: `${process.getuid?.() ?? 0}:${process.getgid?.() ?? 0}`,
+    user: `${getUserId()}:${getGroupId()}`,
     environment: { PATH: searchPath, HOME: '/tmp' },
     mounts: [...new Set([...roots, ...linkTargets])].map(toReadOnlyMount),
   };
@@ -65,7 +65,7 @@ function findInstallation(executable: string): string {
   const isInstallation =
     /^s?bin$/.test(basename(dirname(executable))) &&
     existsSync(join(prefix, 'lib')) &&
-    !['/', '/usr', homedir()].includes(prefix);
+    !['/', '/usr', getHomeDirectory()].includes(prefix);
   return isInstallation ? prefix : executable;
 }
 

@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { existsSync, readFileSync } from 'node:fs';
-import { hostname } from 'node:os';
+import { getHostname, procPath } from '../core/platform.ts';
 
 /**
  * Finds the container in which dtest itself runs, if this daemon manages it: for example, a CI job
@@ -10,9 +10,9 @@ export async function findOwnContainer(docker: Docker): Promise<string | undefin
   if (!existsSync('/.dockerenv') && !existsSync('/run/.containerenv')) return undefined;
   // The hostname is the container ID, unless the user has set it.
   const mounted = /\/containers\/([0-9a-f]{64})\//.exec(
-    readFileSync('/proc/self/mountinfo', 'utf8'),
+    readFileSync(procPath('self/mountinfo'), 'utf8'),
   );
-  for (const id of [mounted?.[1], hostname()]) {
+  for (const id of [mounted?.[1], getHostname()]) {
     // Docker matches IDs by prefix, so a hostname such as `a` would match unrelated containers.
     if (id === undefined || !/^[0-9a-f]{12,64}$/.test(id)) continue;
     const [found] = await docker.listContainers({ filters: { id: [id] } });

@@ -1,5 +1,6 @@
 import type Docker from 'dockerode';
 import { readFile } from 'node:fs/promises';
+import { isLinux, isRootUser, procPath } from '../core/platform.ts';
 import { listProcessTree } from '../worlds/local/process-tree.ts';
 import { findControlGroup, throttleGroup } from '../worlds/local/storage/throttle.ts';
 import type { Reach } from './endpoint.ts';
@@ -12,7 +13,7 @@ export async function canReachProcesses(
   { kind }: Reach,
   sample?: Docker.Container,
 ): Promise<boolean> {
-  if (process.platform !== 'linux' || kind !== 'address' || process.getuid?.() !== 0) return false;
+  if (!isLinux() || kind !== 'address' || !isRootUser()) return false;
   return sample === undefined || (await listContainerPids(sample)).length > 0;
 }
 
@@ -20,7 +21,7 @@ export async function canReachProcesses(
 export async function listContainerPids(container: Docker.Container): Promise<readonly number[]> {
   const { Running: isRunning, Pid: first } = (await container.inspect()).State;
   if (!isRunning) return [];
-  const groups = await readFile(`/proc/${first}/cgroup`, 'utf8').catch(() => '');
+  const groups = await readFile(procPath(`${first}/cgroup`), 'utf8').catch(() => '');
   // The container may have just exited, or the PID may belong to a daemon on another machine.
   if (!groups.includes(container.id)) return [];
   return (await listProcessTree(first)).map(({ pid }) => pid);
@@ -35,7 +36,7 @@ export async function expectProcesses(
   alternative: string,
 ): Promise<readonly number[]> {
   const pids = await listContainerPids(container);
-  const isRoot = process.getuid?.() === 0;
+  const isRoot = isRootUser();
   if (pids.length > 0 && isRoot) return pids;
   const found = isRoot ? "the container's processes are not visible from here" : 'it is not root';
   throw new Error(
@@ -49,7 +50,7 @@ export async function throttleContainer(
   device: string,
   perSecond: number | null,
 ): Promise<void> {
-  if (perSecond === null && process.getuid?.() !== 0) return;
+  if (perSecond === null && !isRootUser()) return;
   const [first] =
     perSecond === null
       ? await listContainerPids(container)

@@ -14,6 +14,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
+import { isLinux } from '../../core/platform.ts';
 import { historyFile } from '../../results/run-directory.ts';
 import { isRoundDirectory, roundHistory } from '../../results/op-log/round-history.ts';
 import { UsageError, messageOf } from '../failure.ts';
@@ -73,7 +74,7 @@ async function openFile(name: string, signal?: AbortSignal): Promise<HistorySour
   }
   const stats = statSync(name);
   const { size } = stats;
-  if (stats.isFIFO() && process.platform === 'linux')
+  if (stats.isFIFO() && isLinux())
     return copyToTemporaryFile(name, await openPipe(name), { isCompressed: 'maybe', signal });
   if (!stats.isFile())
     return copyToTemporaryFile(name, createReadStream(name), { isCompressed: 'maybe', signal });

@@ -1,5 +1,6 @@
 import { availableParallelism, totalmem } from 'node:os';
 import type { KubernetesOptions } from '../../core/kubernetes.ts';
+import { getArch, getOs } from '../../core/platform.ts';
 import { messageOf } from '../failure.ts';
 import { ownerMark } from '../owner.ts';
 import { readPackageJson } from '../package-root.ts';
@@ -29,7 +30,7 @@ function machine(): Finding[] {
     {
       what: 'machine',
       state: 'info',
-      found: `${process.platform} ${process.arch}, ${availableParallelism()} cores, ${gib} GiB`,
+      found: `${getOs()} ${getArch()}, ${availableParallelism()} cores, ${gib} GiB`,
     },
   ];
 }

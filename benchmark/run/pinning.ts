@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { execa } from 'execa';
 import type { CpuAssignment, Pinning } from '../../core/bench.ts';
+import { isLinux, sysPath } from '../../core/platform.ts';
 import { plural } from '../../reports/format.ts';
 import { readAllowedCpus } from '../../worlds/local/cpu-control.ts';
 import type { BenchRequest } from './request.ts';
@@ -12,7 +13,7 @@ const minNodeCpus = 2;
 /** Decides which CPUs of this machine the load threads and the nodes get. */
 export async function planPinning(request: BenchRequest, threads: number): Promise<Pinning> {
   const { world, subjects, known } = request;
-  if (process.platform !== 'linux') return { whyNot: 'it needs Linux' };
+  if (!isLinux()) return { whyNot: 'it needs Linux' };
   if (world !== 'local' && world !== 'docker')
     return { whyNot: 'dtest does not run the nodes on this machine' };
   if (subjects.some(({ system }) => known[system]?.traits?.hasClientProcesses === true))
@@ -53,7 +54,7 @@ export function assignCpus(
 async function groupByCore(cpus: readonly number[]): Promise<readonly (readonly number[])[]> {
   const siblings = await Promise.all(
     cpus.map((cpu) =>
-      readFile(`/sys/devices/system/cpu/cpu${cpu}/topology/thread_siblings_list`, 'utf8').catch(
+      readFile(sysPath(`devices/system/cpu/cpu${cpu}/topology/thread_siblings_list`), 'utf8').catch(
         () => String(cpu),
       ),
     ),

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { hostname } from 'node:os';
+import { getHostname } from '../../core/platform.ts';
 import { plural } from '../../reports/format.ts';
 import { parseDuration } from '../../api/durations.ts';
 import { UsageError, messageOf } from '../../api/failure.ts';
@@ -48,7 +48,7 @@ export async function worker(call: WorkerOptions): Promise<WorkerResult> {
   const idleMs = idle === undefined ? Infinity : parseDuration(idle, '--idle');
   await using broker = await connectBroker(url, onNote);
   await using pool = createWorkerPool(threads);
-  const host = `${hostname()}:${process.pid}`;
+  const host = `${getHostname()}:${process.pid}`;
   const name = presenceName('worker', randomUUID());
   onNote?.(`dtest worker · ${plural(threads, 'thread')} · campaigns in ${formatQueueAddress(url)}`);
   const over = Promise.withResolvers<undefined>();

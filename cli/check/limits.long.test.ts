@@ -7,6 +7,7 @@ import { PassThrough } from 'node:stream';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
+import { isLinux } from '../../core/platform.ts';
 
 const bin = join(import.meta.dirname, '../../bin/dtest.js');
 const cwd = mkdtempSync(join(tmpdir(), 'dtest-limits-'));
@@ -54,7 +55,7 @@ describe('--timeout', () => {
     expect(exitCode).toBe(2);
   });
 
-  it.runIf(process.platform === 'linux')('stops waiting for a pipe without a writer', async () => {
+  it.runIf(isLinux())('stops waiting for a pipe without a writer', async () => {
     await execa('mkfifo', ['silent'], { cwd });
     const { stdout } = await check(['silent', '--timeout', '100ms']);
     expect(JSON.parse(stdout)).toMatchObject({ files: [{ stoppedBy: 'timeout' }] });

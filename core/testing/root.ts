@@ -1,6 +1,7 @@
 import { it } from 'vitest';
+import { isLinux } from '../platform.ts';
 
-export const isRoot = process.platform === 'linux' && process.getuid?.() === 0;
+export const isRoot = isLinux() && process.getuid?.() === 0;
 
 /**
  * Defines a test that is skipped unless it runs as root. CI runs the Docker tests as an unprivileged

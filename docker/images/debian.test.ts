@@ -2,20 +2,18 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { isLinux } from '../../core/platform.ts';
 import { explainNoBootstrap, cacheDirectory } from './debian.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 
 describe('a base image built from packages', () => {
-  it.skipIf(process.platform !== 'linux')(
-    'needs debootstrap, and says how to install it',
-    async () => {
-      const empty = mkdtempSync(join(tmpdir(), 'dtest-path-'));
-      vi.stubEnv('PATH', empty);
-      expect(await explainNoBootstrap()).toContain('apt-get install debootstrap');
-      rmSync(empty, { recursive: true });
-    },
-  );
+  it.skipIf(!isLinux())('needs debootstrap, and says how to install it', async () => {
+    const empty = mkdtempSync(join(tmpdir(), 'dtest-path-'));
+    vi.stubEnv('PATH', empty);
+    expect(await explainNoBootstrap()).toContain('apt-get install debootstrap');
+    rmSync(empty, { recursive: true });
+  });
 });
 
 describe('a slow build artifact', () => {

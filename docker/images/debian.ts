@@ -2,8 +2,8 @@ import type Docker from 'dockerode';
 import { execa } from 'execa';
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { getArch, getHomeDirectory, isLinux, isRootUser } from '../../core/platform.ts';
 import { imageId, importImage } from './pull-and-build.ts';
 import { type Report, withProgress } from './progress.ts';
 
@@ -33,7 +33,10 @@ mv "$tar.part.$$" "$tar"
 /** The directory that caches slow build artifacts between runs. */
 export function cacheDirectory(): string {
   const home = process.env.XDG_CACHE_HOME;
-  return join(home === undefined || home === '' ? join(homedir(), '.cache') : home, 'dtest');
+  return join(
+    home === undefined || home === '' ? join(getHomeDirectory(), '.cache') : home,
+    'dtest',
+  );
 }
 
 /**
@@ -42,7 +45,7 @@ export function cacheDirectory(): string {
  */
 export async function ensureDebian(docker: Docker, report: Report): Promise<string> {
   if ((await imageId(docker, debianReference)) !== undefined) return debianReference;
-  const tar = join(cacheDirectory(), `debian-bookworm-${process.arch}.tar`);
+  const tar = join(cacheDirectory(), `debian-bookworm-${getArch()}.tar`);
   if (!existsSync(tar)) {
     await withProgress("making a base image from Debian's packages", report, () => bootstrap(tar));
   }
@@ -72,7 +75,7 @@ async function bootstrap(tar: string): Promise<void> {
 
 /** Returns why the base image cannot be built here, with the remedy, or null if it can. */
 export async function explainNoBootstrap(): Promise<string | null> {
-  if (process.platform !== 'linux') {
+  if (!isLinux()) {
     return "A base image can be made from Debian's packages on Linux only; connect to a registry.";
   }
   const found = await execa('debootstrap', ['--version'], { reject: false, timeout: 10_000 });
@@ -80,7 +83,7 @@ export async function explainNoBootstrap(): Promise<string | null> {
   if (found.failed) {
     return `debootstrap is not installed (${path}): run apt-get install debootstrap, or connect to a registry.`;
   }
-  if (process.getuid?.() !== 0) {
+  if (!isRootUser()) {
     return 'debootstrap needs root: run dtest once as root (sudo dtest run --world docker), to build the images, or connect to a registry.';
   }
   return null;

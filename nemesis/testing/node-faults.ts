@@ -1,5 +1,6 @@
 import { globSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { isLinux } from '../../core/platform.ts';
 import { assertFaultsWork } from '../../core/preflight.ts';
 import { hasStorage } from '../../core/real-node.ts';
 import type { World } from '../../core/system.ts';
@@ -202,7 +203,7 @@ export function testNodeFaults(world: World): void {
     });
   });
 
-  describe.runIf(process.platform === 'linux')(`${world.name} without privileges`, () => {
+  describe.runIf(isLinux())(`${world.name} without privileges`, () => {
     afterEach(() => vi.unstubAllEnvs());
 
     // dtest's images have the library.

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { fieldAliases, resolveAliases } from '../../core/aliases.ts';
 import type { WorldName } from '../../core/cluster.ts';
 import type { Container } from '../../core/container.ts';
+import { isLinux } from '../../core/platform.ts';
 import type { ImageSpec, Launch, SourceFile, System, SystemTraits } from '../../core/system.ts';
 import type { ComposeProject } from './compose/project.ts';
 import { bindNemesis } from './bound-nemesis.ts';
@@ -121,7 +122,7 @@ function findUnsupportedReason(
     return 'its nodes expect each other on one host (`nodePorts`)';
   if (world === 'docker' && (image ?? packages ?? compose) === undefined) {
     if (command === undefined) return 'its definition has neither `image` nor `compose`';
-    if (process.platform !== 'linux') {
+    if (!isLinux()) {
       return "its definition has neither `image` nor `compose`, and only on Linux can a container run this machine's programs";
     }
   }

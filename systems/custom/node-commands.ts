@@ -1,11 +1,12 @@
 /* `commands`: the command line of each node, run as the user would type it. */
+import { isLinux } from '../../core/platform.ts';
 import type { SystemDefinition } from './definition.ts';
 import { quoteWord } from './shell-command.ts';
 
 type Definition = SystemDefinition<unknown>;
 
 /** A server with a console exits at the end of its input, so it gets a pipe that never ends. */
-const keepInputOpen = process.platform === 'linux' ? 'exec 0<> <(:); ' : '';
+const keepInputOpen = isLinux() ? 'exec 0<> <(:); ' : '';
 /** Python would hold back its log, since that is not a terminal. */
 const prelude = `${keepInputOpen}export PYTHONUNBUFFERED=1; `;
 

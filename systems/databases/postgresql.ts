@@ -1,3 +1,4 @@
+import { isLinux } from '../../core/platform.ts';
 import { defineSystem } from '../custom/definition.ts';
 import { consistency } from './consistency.ts';
 import { waitFor } from './procedure.ts';
@@ -43,7 +44,7 @@ exec $as postgres -D data "$@"`;
 export const serverOptions = {
   unix_socket_directories: '',
   // Crash recovery syncs about a thousand files first. On Linux, `syncfs` does that in one call.
-  recovery_init_sync_method: process.platform === 'linux' ? 'syncfs' : 'fsync',
+  recovery_init_sync_method: isLinux() ? 'syncfs' : 'fsync',
   // Deadlocks are frequent, because transactions access the same keys in different orders.
   deadlock_timeout: '10ms',
   client_connection_check_interval: '500ms',

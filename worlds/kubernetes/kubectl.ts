@@ -1,5 +1,6 @@
 import type { Readable, Writable } from 'node:stream';
 import { execa } from 'execa';
+import { getOs } from '../../core/platform.ts';
 
 /** The user's kubectl, bound to one context and one namespace. */
 export interface Kubectl {
@@ -47,7 +48,7 @@ export function createKubectl(context: string, namespace: string): Kubectl {
   if (context === '') throw new Error('expected the name of a kubectl context, got an empty one');
   const scope = [`--context=${context}`, `--namespace=${namespace}`];
   // In its own process group, kubectl does not receive the Ctrl-C after which dtest still needs it.
-  const common = { reject: false, detached: process.platform !== 'win32' } as const;
+  const common = { reject: false, detached: getOs() !== 'win32' } as const;
   return {
     context,
     namespace,

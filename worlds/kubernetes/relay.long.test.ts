@@ -4,6 +4,7 @@ import { type AddressInfo, type Socket, connect, createServer } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { isLinux } from '../../core/platform.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import { loopback, reservePorts } from '../local/ports.ts';
 import { createClientPorts } from './client-ports.ts';
@@ -40,7 +41,7 @@ async function waitForError(socket: Socket): Promise<unknown> {
   return error.code;
 }
 
-describe.skipIf(process.platform !== 'linux')('the client relay', () => {
+describe.skipIf(!isLinux())('the client relay', () => {
   it('keeps the bytes of concurrent connections intact and apart', async () => {
     const { dial } = await startRelay((socket) => socket.pipe(socket));
     const echoes = [0, 1, 70_000, 2_000_000].map(async (size) => {

@@ -3,6 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../../core/cluster.ts';
+import { getOs } from '../../core/platform.ts';
 import type { WorldOptions } from '../../core/system.ts';
 import { atExit } from './at-exit.ts';
 import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';
@@ -97,7 +98,7 @@ async function attemptStart(
     facts: {
       ...links.facts,
       ...(exchange === undefined ? {} : { links: 'exchange' }),
-      platform: process.platform,
+      platform: getOs(),
       ...storageFacts(data),
     },
     [Symbol.asyncDispose]: async () => {

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { isLinux } from '../../core/platform.ts';
 import { createCpuControl, readAllowedCpus } from './cpu-control.ts';
 import { killProcessTree, listProcessTree } from './process-tree.ts';
 
@@ -27,7 +28,7 @@ function createBusyNode() {
   };
 }
 
-describe.runIf(process.platform === 'linux')('a local node', () => {
+describe.runIf(isLinux())('a local node', () => {
   it('counts the CPU time of its running and its exited descendants', async () => {
     const control = createCpuControl(createBusyNode());
     expect(await control.readCpuTimeMs()).toBeNull();

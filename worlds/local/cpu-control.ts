@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { execa } from 'execa';
 import type { CpuControl } from '../../core/cpu-control.ts';
+import { procPath } from '../../core/platform.ts';
 import type { LocalNode } from './node.ts';
 import { ignoreIfExited } from './process-tree.ts';
 
@@ -37,7 +38,7 @@ export function createCpuControl(
  * children that have exited (proc(5)).
  */
 async function readProcessTimeMs(pid: number): Promise<number> {
-  const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '');
+  const stat = await readFile(procPath(`${pid}/stat`), 'utf8').catch(() => '');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return tickMs * fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0);
 }
@@ -51,7 +52,7 @@ async function pinProcess(pid: number, cpus: readonly number[]): Promise<void> {
 
 /** Lists the logical CPUs on which a process may run. */
 export async function readAllowedCpus(pid: number): Promise<readonly number[]> {
-  const status = await readFile(`/proc/${pid}/status`, 'utf8');
+  const status = await readFile(procPath(`${pid}/status`), 'utf8');
   const list = /^Cpus_allowed_list:\s*(\S+)/m.exec(status)?.[1] ?? '';
   return list.split(',').flatMap((range) => {
     const [first = 0, last = first] = range.split('-').map(Number);

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import type { Exchange } from '../../core/exchange.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import { isLinux, procPath } from '../../core/platform.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { NodeConfig, WorldOptions } from '../../core/system.ts';
 import type { ClusterNetwork } from './cluster-network.ts';
@@ -41,9 +42,7 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
   const limits = {
     trials: { 'memory-limit': tryLimits, 'open-files-limit': tryLimits },
     limitCpu: createDutyCycle(node),
-    ...(process.platform === 'linux'
-      ? { limit: createProcessLimiter(pids), ...createCpuControl(node) }
-      : {}),
+    ...(isLinux() ? { limit: createProcessLimiter(pids), ...createCpuControl(node) } : {}),
   };
   const place = configFor(id, folder, context);
   const createdMs = Date.now();
@@ -54,10 +53,10 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
   };
   return addFaultControls({ ...node, ...limits, storesData }, options, {
     canPatch: canSetWallClocks,
-    isLinux: process.platform === 'linux',
+    isLinux: isLinux(),
     pids,
     async survey() {
-      const folders = (await pids()).map((pid) => `/proc/${pid}`);
+      const folders = (await pids()).map((pid) => procPath(pid));
       return (await execa('sh', ['-c', faketimeSurvey, 'sh', ...folders])).stdout;
     },
     data,
@@ -115,7 +114,7 @@ function createBaseNode(id: NodeId, folder: string, context: NodeContext): Local
     listens: namespace === undefined ? Object.values(place.listen) : [],
     awaited: Object.values(selectPorts(namespace?.addresses ?? place.listen, forClients)),
     // A server that was only ever called by hand may not survive a connection without a request.
-    avoidsConnections: launch.copiesFolder === true && process.platform === 'linux',
+    avoidsConnections: launch.copiesFolder === true && isLinux(),
     refreshPorts: namespace?.refresh,
     exchange,
     onSpawn: (process) => runFile.add(id, process),

@@ -1,6 +1,7 @@
 import { readFile, readdir } from 'node:fs/promises';
 import { execa } from 'execa';
 import { messageOf } from '../../core/message-of.ts';
+import { procPath } from '../../core/platform.ts';
 import type { Limited, Resource } from '../../core/real-node.ts';
 import { ignoreIfExited } from './process-tree.ts';
 
@@ -45,7 +46,7 @@ export async function tryProcessLimits(pids: readonly number[]): Promise<void> {
 }
 
 async function readUsage(pid: number, resource: Resource): Promise<number> {
-  if (resource === 'open-files') return (await readdir(`/proc/${pid}/fd`)).length;
+  if (resource === 'open-files') return (await readdir(procPath(`${pid}/fd`))).length;
   return 1024 * (await readStatusField(pid, 'VmData'));
 }
 
@@ -59,6 +60,6 @@ async function prlimit(pid: number, ...args: readonly string[]): Promise<string>
 }
 
 async function readStatusField(pid: number, field: string): Promise<number> {
-  const status = await readFile(`/proc/${pid}/status`, 'utf8');
+  const status = await readFile(procPath(`${pid}/status`), 'utf8');
   return Number(new RegExp(`^${field}:\\s*(\\d+)`, 'm').exec(status)?.[1]);
 }

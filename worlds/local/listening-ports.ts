@@ -1,6 +1,7 @@
 import { readFile, readdir, readlink } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../../core/cluster.ts';
+import { procPath } from '../../core/platform.ts';
 import { listProcessTree } from './process-tree.ts';
 
 const pollIntervalMs = 50;
@@ -32,7 +33,7 @@ export async function listListeningPorts(pids: readonly number[]): Promise<reado
   // These tables are those of the process's network namespace.
   const tables = await Promise.all(
     ['tcp', 'tcp6'].map((name) =>
-      readFile(`/proc/${pids[0]}/net/${name}`, 'latin1').catch(() => ''),
+      readFile(procPath(`${pids[0]}/net/${name}`), 'latin1').catch(() => ''),
     ),
   );
   const rows = tables.join('').matchAll(/^ *\d+: \w+:(\w{4}) \S+ 0A(?: +\S+){5} +(\d+)/gm);
@@ -44,7 +45,7 @@ export async function listListeningPorts(pids: readonly number[]): Promise<reado
 
 /** A process or a file may disappear at any moment. */
 export async function listOpenFiles(pid: number): Promise<readonly string[]> {
-  const directory = `/proc/${pid}/fd`;
+  const directory = procPath(`${pid}/fd`);
   const names = await readdir(directory).catch(() => []);
   return Promise.all(names.map((name) => readlink(`${directory}/${name}`).catch(() => '')));
 }

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
+import { isLinux } from '../../core/platform.ts';
 import { isPortFree, reservePorts } from './ports.ts';
 
 describe('reserved ports', () => {
@@ -16,7 +17,7 @@ describe('reserved ports', () => {
     await Promise.all(blocks.map((block) => block[Symbol.asyncDispose]()));
   });
 
-  it.runIf(process.platform === 'linux')('are outside the ephemeral range', async () => {
+  it.runIf(isLinux())('are outside the ephemeral range', async () => {
     const text = await readFile('/proc/sys/net/ipv4/ip_local_port_range', 'utf8');
     const [low = 0, high = 0] = text.trim().split(/\s+/).map(Number);
     await using block = await reservePorts(60);

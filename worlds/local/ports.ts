@@ -5,6 +5,7 @@ import { type Server, connect, createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import { procPath } from '../../core/platform.ts';
 import type { Launch } from '../../core/system.ts';
 
 export const loopback = '127.0.0.1';
@@ -86,7 +87,7 @@ const ianaEphemeral: PortRange = { low: 49152, high: 65535 };
 const lowest = 10_000;
 
 async function findUsableRange(): Promise<PortRange> {
-  const text = await readFile('/proc/sys/net/ipv4/ip_local_port_range', 'utf8').catch(() => '');
+  const text = await readFile(procPath('sys/net/ipv4/ip_local_port_range'), 'utf8').catch(() => '');
   const [low = ianaEphemeral.low, high = ianaEphemeral.high] = (text.match(/\d+/g) ?? []).map(
     Number,
   );

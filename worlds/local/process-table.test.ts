@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
+import { isLinux } from '../../core/platform.ts';
 import { procTable, processTable, psTable } from './process-table.ts';
 import { signalGroup } from './process-group.ts';
 
@@ -21,7 +22,7 @@ async function spawnGroup(): Promise<number> {
 }
 
 const tables = [
-  ...(process.platform === 'linux' ? [{ name: '/proc', table: procTable() }] : []),
+  ...(isLinux() ? [{ name: '/proc', table: procTable() }] : []),
   { name: 'ps', table: psTable() },
 ];
 

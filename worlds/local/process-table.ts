@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { readFile, readdir } from 'node:fs/promises';
 import { promisify } from 'node:util';
+import { isLinux, procPath } from '../../core/platform.ts';
 
 /** The current state of a live process. Zombies are excluded. */
 export interface ProcessEntry {
@@ -27,7 +28,9 @@ export interface ProcessTable {
 export function procTable(): ProcessTable {
   let bootId: Promise<string> | undefined;
   const boot = (): Promise<string> =>
-    (bootId ??= readFile('/proc/sys/kernel/random/boot_id', 'utf8').then((text) => text.trim()));
+    (bootId ??= readFile(procPath('sys/kernel/random/boot_id'), 'utf8').then((text) =>
+      text.trim(),
+    ));
   const look = async (pid: number): Promise<ProcessEntry | null> => {
     const stat = readStat(pid);
     return stat === null ? null : parseStat(stat, await boot());
@@ -35,7 +38,7 @@ export function procTable(): ProcessTable {
   return {
     look,
     all: async () => {
-      const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name)).map(Number);
+      const pids = (await readdir(procPath())).filter((name) => /^\d+$/.test(name)).map(Number);
       return present(await Promise.all(pids.map(look)));
     },
   };
@@ -47,7 +50,7 @@ export function procTable(): ProcessTable {
  */
 function readStat(pid: number): string | null {
   try {
-    return readFileSync(`/proc/${pid}/stat`, 'utf8');
+    return readFileSync(procPath(`${pid}/stat`), 'utf8');
   } catch {
     return null;
   }
@@ -107,4 +110,4 @@ function present<T>(items: readonly (T | null)[]): T[] {
   return items.filter((item) => item !== null);
 }
 
-export const processTable: ProcessTable = process.platform === 'linux' ? procTable() : psTable();
+export const processTable: ProcessTable = isLinux() ? procTable() : psTable();

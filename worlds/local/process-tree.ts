@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { procPath } from '../../core/platform.ts';
 import { sendToGroup, signalGroup } from './process-group.ts';
 import { type ProcessEntry, processTable } from './process-table.ts';
 
@@ -52,7 +53,7 @@ export async function ignoreIfExited<Result>(
   } catch (error) {
     // An exiting process releases its memory, and so its cmdline, before it leaves the process
     // table.
-    const line = await readFile(`/proc/${pid}/cmdline`, 'latin1').catch(() => '');
+    const line = await readFile(procPath(`${pid}/cmdline`), 'latin1').catch(() => '');
     if (line === '') return undefined;
     throw error;
   }

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { execa } from 'execa';
 import type { Link, LinkTraffic, Network } from '../../core/cluster.ts';
+import { isLinux, procPath } from '../../core/platform.ts';
 import { listOpenFiles } from './listening-ports.ts';
 import type { LocalNode } from './node.ts';
 import type { PortsByNode } from './node-config.ts';
@@ -51,14 +52,14 @@ export function detectBypasses(
 /** Lists the ports on 127.0.0.1 to which these processes have TCP connections. */
 function listRemotePorts(pids: readonly number[]): Promise<ReadonlySet<number>> {
   if (pids.length === 0) return Promise.resolve(new Set());
-  return process.platform === 'linux' ? readRemotePorts(pids) : askLsofForRemotePorts(pids);
+  return isLinux() ? readRemotePorts(pids) : askLsofForRemotePorts(pids);
 }
 
 /** Linux lists the sockets of a process by inode, and their addresses in hexadecimal. */
 async function readRemotePorts(pids: readonly number[]): Promise<ReadonlySet<number>> {
   const files = new Set((await Promise.all(pids.map(listOpenFiles))).flat());
   const tables = await Promise.all(
-    ['tcp', 'tcp6'].map((name) => readFile(`/proc/net/${name}`, 'latin1').catch(() => '')),
+    ['tcp', 'tcp6'].map((name) => readFile(procPath(`net/${name}`), 'latin1').catch(() => '')),
   );
   const rows = tables.join('').matchAll(/^ *\d+: \S+ \w*0100007F:(\w{4})(?: +\S+){6} +(\d+)/gm);
   return new Set(

@@ -1,5 +1,6 @@
 import { lstat, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isLinux, procPath } from '../../core/platform.ts';
 import { type ProcessEntry, processTable } from './process-table.ts';
 
 const variable = 'DTEST_RUN';
@@ -16,11 +17,11 @@ export function markedEnvironment(mark: string): Readonly<Record<string, string>
  * processes, so this finds none elsewhere.
  */
 export async function findMarkedProcesses(mark: string): Promise<readonly ProcessEntry[]> {
-  if (process.platform !== 'linux') return [];
+  if (!isLinux()) return [];
   const entries = await processTable.all();
   const isMarked = await Promise.all(
     entries.map(async ({ pid }) => {
-      const environment = await readFile(`/proc/${pid}/environ`, 'latin1').catch(() => '');
+      const environment = await readFile(procPath(`${pid}/environ`), 'latin1').catch(() => '');
       return environment.split('\0').includes(`${variable}=${mark}`);
     }),
   );

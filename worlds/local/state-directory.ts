@@ -1,15 +1,11 @@
 import { lstat, mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { getUserId } from '../../core/platform.ts';
 
 /** The directory in which dtest records what it must clean up. Tests may use another. */
 export function defaultStateDir(): string {
-  return join(tmpdir(), `dtest-${userId()}`);
-}
-
-/** Windows has no user IDs, and no state is stored there. */
-function userId(): number {
-  return process.getuid?.() ?? 0;
+  return join(tmpdir(), `dtest-${getUserId()}`);
 }
 
 /**
@@ -19,7 +15,7 @@ function userId(): number {
 export async function ensureStateDirectory(stateDir: string, name: string): Promise<string> {
   await mkdir(stateDir, { recursive: true, mode: 0o700 });
   const found = await lstat(stateDir);
-  if (!found.isDirectory() || found.uid !== userId()) {
+  if (!found.isDirectory() || found.uid !== getUserId()) {
     throw new Error(
       `expected ${stateDir} to be a directory owned by the current user, but it belongs to user ${found.uid}; ` +
         'remove it, or set TMPDIR to a directory that you own',

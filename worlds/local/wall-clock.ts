@@ -1,5 +1,5 @@
 import { type FileHandle, open, readFile } from 'node:fs/promises';
-import { arch, platform } from 'node:process';
+import { getArch, isLinux, procPath } from '../../core/platform.ts';
 import { assembleClockCode, dataLength } from './wall-clock-code.ts';
 import { ignoreIfExited } from './process-tree.ts';
 
@@ -7,7 +7,7 @@ import { ignoreIfExited } from './process-tree.ts';
  * Programs read the time through the vDSO, a page of code that Linux maps into each process. The
  * page is copy-on-write, so patching it changes the time for that process only.
  */
-export const canSetWallClocks = platform === 'linux' && arch === 'x64';
+export const canSetWallClocks = isLinux() && getArch() === 'x64';
 
 /** Offsets the wall clocks of processes. Resolves with the number of those that had not exited. */
 export async function setWallClocks(pids: readonly number[], aheadMs: number): Promise<number> {
@@ -22,11 +22,11 @@ export async function setWallClocks(pids: readonly number[], aheadMs: number): P
 
 /** Offsets a process's wall clock until it exits. Its monotonic clock is not affected. */
 export async function setWallClock(pid: number, aheadMs: number): Promise<void> {
-  const maps = await readFile(`/proc/${pid}/maps`, 'latin1');
+  const maps = await readFile(procPath(`${pid}/maps`), 'latin1');
   const [, start = '', end = ''] = /^([0-9a-f]+)-([0-9a-f]+) .*\[vdso\]$/m.exec(maps) ?? [];
   if (start === '') throw new Error(`expected process ${pid} to have a vDSO, found none`);
   const base = Number.parseInt(start, 16);
-  await using memory = await open(`/proc/${pid}/mem`, 'r+');
+  await using memory = await open(procPath(`${pid}/mem`), 'r+');
   const image = Buffer.alloc(Number.parseInt(end, 16) - base);
   await memory.read(image, 0, image.length, base);
   const { functions, usedLength } = parseVdso(image);

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { getOs } from '../../core/platform.ts';
 import type { World } from '../../core/system.ts';
 import { cleanRuns } from './clean.ts';
 import { startCluster } from './cluster.ts';
@@ -13,7 +14,7 @@ export function localWorld(stateDir: string): World {
     name: 'local',
     unavailable: () =>
       Promise.resolve(
-        process.platform === 'win32'
+        getOs() === 'win32'
           ? 'local needs process groups and SIGSTOP, which Windows lacks; use docker, or WSL'
           : null,
       ),

@@ -1,6 +1,7 @@
 import { constants, writeSync } from 'node:fs';
 import { type FileHandle, mkdir, open, readdir, rename, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { getOs } from '../../../core/platform.ts';
 import type { Disk, DiskFile } from './disk.ts';
 import { type WritePolicy, createWritePolicy } from './write-policy.ts';
 
@@ -13,7 +14,7 @@ const readBytes = 1 << 20;
  */
 const { O_CREAT, O_EXCL, O_RDWR } = constants;
 const O_DSYNC =
-  process.platform === 'darwin' ? 0 : ((constants as { readonly O_DSYNC?: number }).O_DSYNC ?? 0);
+  getOs() === 'darwin' ? 0 : ((constants as { readonly O_DSYNC?: number }).O_DSYNC ?? 0);
 
 /** Opens the directory at `path`, creating it durably if necessary. */
 export async function openOsDisk(path: string): Promise<Disk> {

@@ -1,7 +1,7 @@
 /* Generates `commands`: the start commands as they are, except for the paths of data. */
 import { statSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { basename, extname, relative, resolve } from 'node:path';
+import { getHomeDirectory } from '../../../core/platform.ts';
 import { quoteWord } from '../../../systems/custom/shell-command.ts';
 import { findDirectory } from '../sources/directory.ts';
 import { type StartSteps, isGiven } from '../sources/given-commands.ts';
@@ -165,7 +165,7 @@ function listDataPaths(
     const isNamed = /data|\bdb|wal|log|stat?e|stor|snap|raft/.test(toPhrase(name));
     const isData = isDataPath(name, all) || (isOutside && !/conf|cert|key/.test(name + path));
     if (other !== undefined || !isData) return [];
-    const expanded = path.replace(/^(?:~|\$\{?HOME\}?)(?=\/)/, homedir());
+    const expanded = path.replace(/^(?:~|\$\{?HOME\}?)(?=\/)/, getHomeDirectory());
     const stats = statSync(resolve(directory, expanded), { throwIfNoEntry: false });
     // What exists may be an input, and a relative path is private to the node anyway.
     if (stats !== undefined && !isNamed && !(isOutside && stats.isDirectory())) return [];

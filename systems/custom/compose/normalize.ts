@@ -1,5 +1,5 @@
-import { homedir } from 'node:os';
 import { posix, resolve } from 'node:path';
+import { getHomeDirectory } from '../../../core/platform.ts';
 import {
   type Mapping,
   type PortModel,
@@ -75,7 +75,7 @@ export function normalizeService(
 
 /** Resolves a path of a Compose file, which may start with `~`. */
 export function resolvePath(folder: string, path: string): string {
-  return resolve(folder, path.replace(/^~(?=\/|$)/, homedir()));
+  return resolve(folder, path.replace(/^~(?=\/|$)/, getHomeDirectory()));
 }
 
 /** Returns a value that must be a mapping, or throws. */

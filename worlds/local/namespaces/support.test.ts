@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
+import { isLinux } from '../../../core/platform.ts';
 import { detectNamespaces } from './support.ts';
 
 const module = JSON.stringify(join(import.meta.dirname, 'support.ts'));
@@ -19,7 +20,7 @@ it.skipIf(detectNamespaces().tools === undefined)(
   },
 );
 
-it.runIf(process.platform === 'linux')('missing programs are named', async () => {
+it.runIf(isLinux())('missing programs are named', async () => {
   const { stdout } = await execa(process.execPath, printReason, { env: { PATH: '' } });
   expect(stdout).toMatch(/^network namespaces need .*\bperl \(from the packages/);
 });

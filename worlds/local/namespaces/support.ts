@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { getGroupId, getUserId, isLinux, isRootUser, procPath } from '../../../core/platform.ts';
 
 /** How this machine creates and enters network namespaces. */
 export interface NamespaceTools {
@@ -56,7 +57,7 @@ export function createToolEnvironment(): NodeJS.ProcessEnv {
     PATH: [process.env.PATH ?? '', '/usr/sbin', '/sbin'].join(delimiter),
     LC_ALL: 'C',
     // The default lock of iptables-legacy is writable only by root. Each namespace has one writer.
-    XTABLES_LOCKFILE: '/proc/self/comm',
+    XTABLES_LOCKFILE: procPath('self/comm'),
   };
 }
 
@@ -68,15 +69,12 @@ export function createUnshareCommand(tools: Omit<NamespaceTools, 'iptables'>): s
 /** Returns the command prefix that turns the root of a user namespace back into this user. */
 export function createUserCommand(tools: Omit<NamespaceTools, 'iptables'>): string[] {
   if (!tools.needsUserNamespace) return [];
-  const ids = [
-    `--map-user=${String(process.getuid?.())}`,
-    `--map-group=${String(process.getgid?.())}`,
-  ];
+  const ids = [`--map-user=${getUserId()}`, `--map-group=${getGroupId()}`];
   return [tools.unshare, ...ids, '--'];
 }
 
 function probeNamespaces(): NamespaceSupport {
-  if (process.platform !== 'linux') return { reason: 'network namespaces need Linux' };
+  if (!isLinux()) return { reason: 'network namespaces need Linux' };
   const env = createToolEnvironment();
   const paths = new Map(programs.map((name) => [name, findProgram(name, env.PATH ?? '')]));
   const missing = programs.filter((name) => paths.get(name) === undefined);
@@ -88,7 +86,7 @@ function probeNamespaces(): NamespaceSupport {
   const tools = {
     unshare: paths.get('unshare') ?? '',
     nsenter: paths.get('nsenter') ?? '',
-    needsUserNamespace: process.getuid?.() !== 0,
+    needsUserNamespace: !isRootUser(),
   };
   const [file = '', ...args] = createUnshareCommand(tools);
   const script = `"$@" true || exit\n${probeScript}`;

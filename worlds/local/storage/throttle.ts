@@ -2,17 +2,18 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, readdir, rmdir, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { messageOf } from '../../../core/message-of.ts';
+import { procPath, sysPath } from '../../../core/platform.ts';
 import { ignoreIfExited } from '../process-tree.ts';
 
 /** Limits a node's writes per second to a device. Null lifts the limit. */
 export type Throttle = (device: string, perSecond: number | null) => Promise<void>;
 
-const blkioRoot = '/sys/fs/cgroup/blkio';
-const root = (): string => (existsSync(blkioRoot) ? blkioRoot : '/sys/fs/cgroup');
+const blkioRoot = sysPath('fs/cgroup/blkio');
+const root = (): string => (existsSync(blkioRoot) ? blkioRoot : sysPath('fs/cgroup'));
 
 /** Returns the directory of the cgroup that controls a process's I/O. */
 export async function findControlGroup(pid: number): Promise<string> {
-  const groups = await readFile(`/proc/${pid}/cgroup`, 'utf8');
+  const groups = await readFile(procPath(`${pid}/cgroup`), 'utf8');
   const line = root() === blkioRoot ? /^\d+:blkio:(.*)$/m : /^0::(.*)$/m;
   return join(root(), line.exec(groups)?.[1] ?? '');
 }
@@ -23,7 +24,7 @@ export async function throttleGroup(
   device: string,
   perSecond: number | null,
 ): Promise<void> {
-  const number = (await readFile(`/sys/block/${basename(device)}/dev`, 'utf8')).trim();
+  const number = (await readFile(sysPath(`block/${basename(device)}/dev`), 'utf8')).trim();
   const { file, limit } = formatWriteLimit(root() === blkioRoot ? 1 : 2, perSecond);
   await writeFile(join(group, file), `${number} ${limit}`);
 }

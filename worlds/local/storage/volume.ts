@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { execa } from 'execa';
 import { messageOf } from '../../../core/message-of.ts';
+import { isLinux, isRootUser, procPath } from '../../../core/platform.ts';
 import { dataDirOf } from '../node-config.ts';
 import { markedEnvironment } from '../run-mark.ts';
 import { type DataAccess, type DiskTool, diskToolPath } from './disk-tool.ts';
@@ -29,7 +30,7 @@ export async function openData(
     if (result.failed) throw new Error(result.stderr || result.shortMessage);
     return result.stdout;
   };
-  const canMount = process.platform === 'linux' && process.getuid?.() === 0;
+  const canMount = isLinux() && isRootUser();
   const obstacle = unwanted ?? (canMount ? null : 'only root on Linux can mount one');
   return { tool, noVolume: obstacle ?? (await tool('create').then(() => null, messageOf)) };
 }
@@ -39,7 +40,7 @@ export async function openData(
  * so that it can run at exit.
  */
 export function unmountVolume(folder: string): boolean {
-  if (process.platform !== 'linux' || !existsSync(folder)) return false;
+  if (!isLinux() || !existsSync(folder)) return false;
   const path = dataDirOf(realpathSync(folder));
   if (!isVolume(path)) return false;
   const { stderr } = spawnSync('umount', ['--lazy', path], { encoding: 'utf8' });
@@ -50,7 +51,7 @@ export function unmountVolume(folder: string): boolean {
 function isVolume(path: string): boolean {
   const octal = (blank: string): string => `\\${blank.charCodeAt(0).toString(8).padStart(3, '0')}`;
   const escaped = path.replaceAll(/[ \t\n\\]/g, octal);
-  return readFileSync('/proc/self/mounts', 'utf8')
+  return readFileSync(procPath('self/mounts'), 'utf8')
     .split('\n')
     .some((line) => line.startsWith('/dev/loop') && line.split(' ')[1] === escaped);
 }

@@ -1,0 +1,101 @@
+/**
+ * The facts about the platform on which dtest runs. No other module reads them from Node.js or names
+ * /proc and /sys (`eslint.config.js`), so `DTEST_PLATFORM` can replace them in tests and in
+ * `.ci/emulate`. Every call reads the variable again.
+ */
+import { readFileSync, readlinkSync } from 'node:fs';
+import { homedir, hostname, tmpdir } from 'node:os';
+
+/** The facts in which an emulated platform differs from the real one. */
+interface Emulation {
+  readonly os?: NodeJS.Platform;
+  readonly arch?: NodeJS.Architecture;
+  readonly sysctls?: Readonly<Record<string, string>>;
+}
+
+const emulations = new Map<string, Emulation>([
+  ['', {}],
+  ['macos', { os: 'darwin', arch: 'arm64' }],
+  ['ubuntu', { sysctls: { 'kernel.apparmor_restrict_unprivileged_userns': '1' } }],
+]);
+
+function getEmulation(): Emulation {
+  const name = process.env.DTEST_PLATFORM ?? '';
+  const emulation = emulations.get(name);
+  if (emulation !== undefined) return emulation;
+  throw new Error(`expected DTEST_PLATFORM to be macos, ubuntu or empty, got "${name}"`);
+}
+
+export function getOs(): NodeJS.Platform {
+  return getEmulation().os ?? process.platform;
+}
+
+export function getArch(): NodeJS.Architecture {
+  return getEmulation().arch ?? process.arch;
+}
+
+export function isLinux(): boolean {
+  return getOs() === 'linux';
+}
+
+/** Returns the path of a file in /proc. Outside Linux it does not exist, also in an emulation. */
+export function procPath(relativePath: string | number = ''): string {
+  return toKernelPath(`/proc/${relativePath}`);
+}
+
+/** Returns the path of a file in /sys. Outside Linux it does not exist, also in an emulation. */
+export function sysPath(relativePath: string): string {
+  return toKernelPath(`/sys/${relativePath}`);
+}
+
+function toKernelPath(path: string): string {
+  return isLinux() ? path : `/nonexistent${path}`;
+}
+
+/** Reads a Linux kernel parameter, such as `user.max_user_namespaces`. Undefined if there is none. */
+export function readSysctl(name: string): string | undefined {
+  const emulated = getEmulation().sysctls?.[name];
+  if (emulated !== undefined) return emulated;
+  try {
+    return readFileSync(procPath(`sys/${name.replaceAll('.', '/')}`), 'utf8').trim();
+  } catch {
+    return undefined;
+  }
+}
+
+/** The inode number of this process's PID namespace; undefined on systems without them. */
+export function readPidNamespace(): string | undefined {
+  try {
+    return /\d+/.exec(readlinkSync(procPath('self/ns/pid')))?.[0];
+  } catch {
+    return undefined;
+  }
+}
+
+/** 0 on Windows, which has no user IDs. */
+export function getUserId(): number {
+  return process.getuid?.() ?? 0;
+}
+
+/** 0 on Windows, which has no group IDs. */
+export function getGroupId(): number {
+  return process.getgid?.() ?? 0;
+}
+
+export function isRootUser(): boolean {
+  return process.getuid?.() === 0;
+}
+
+/** macOS changes the host name with the network. */
+export function getHostname(): string {
+  return hostname();
+}
+
+/** A container's user may have neither `HOME` nor an entry in /etc/passwd. */
+export function getHomeDirectory(): string {
+  try {
+    return homedir();
+  } catch {
+    return tmpdir();
+  }
+}
