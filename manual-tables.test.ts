@@ -4,8 +4,10 @@ import { format, resolveConfig } from 'prettier';
 import { describe, expect, it } from 'vitest';
 import { checkers, pageOf } from './checkers/index.ts';
 import { models } from './checkers/models/index.ts';
+import { formatWorld } from './core/cluster.ts';
 import { type SettingSpec, formatDefault } from './core/settings.ts';
 import type { Dialect } from './core/workload.ts';
+import { faultsInAll } from './nemesis/catalog.ts';
 import { nemeses, groupMechanisms } from './nemesis/index.ts';
 import { systems } from './systems/index.ts';
 import { workloads } from './workloads/index.ts';
@@ -58,6 +60,13 @@ const tables: Readonly<Record<string, () => Table>> = {
     columns: ['workload', 'description', 'requests'],
     rows: workloadRows('maelstrom'),
   }),
+  'all-faults': () => ({
+    columns: ['world', 'faults that `all` selects'],
+    rows: Object.entries(faultsInAll).map(([world, faults]) => [
+      code(formatWorld(world)),
+      faults.map(code).join(', '),
+    ]),
+  }),
   faults: () => ({
     columns: ['fault', 'effect', 'variants', 'mechanism', 'prerequisites'],
     rows: Object.values(nemeses).map((nemesis) => [
@@ -65,7 +74,7 @@ const tables: Readonly<Record<string, () => Table>> = {
       nemesis.summary,
       nemesis.variants.map(code).join(', '),
       groupMechanisms(nemesis)
-        .map(({ worlds, means }) => `${worlds.map(code).join(', ')}: ${means}`)
+        .map(({ worlds, means }) => `${worlds.map(formatWorld).map(code).join(', ')}: ${means}`)
         .join('; '),
       nemesis.requires?.prerequisites ?? '–',
     ]),

@@ -101,8 +101,6 @@ export interface Nemesis {
 export interface FaultSelection {
   /** Variants that are used only if the user names them, so that published seeds keep their faults. */
   readonly optInVariants?: readonly string[];
-  /** Worlds in which `all` leaves the fault out, so that `all` is the same on every machine. */
-  readonly optInWorlds?: readonly WorldName[];
   /**
    * The fault waits for states that other faults cause. It therefore lasts longer than they do, and
    * is part of `all` only in a wide swarm.
@@ -134,10 +132,7 @@ export interface FaultRequirements {
 
 /** The consequences of a fault that the run loop and the verdict must allow for. */
 export interface FaultEffects {
-  /**
-   * What the fault does that systems may assume never happens, as a clause. Such a fault is not part
-   * of `all`.
-   */
+  /** What the fault does that systems may assume never happens, as a clause. */
   readonly violatesAssumption?: string;
   /** A node may exit or panic under this fault without making the run invalid. */
   readonly mayCrashNodes?: boolean;

@@ -1,3 +1,5 @@
+import type { WorldName } from '../core/cluster.ts';
+
 /** The bundled faults, by what they affect. */
 export const faultGroups: Readonly<Record<string, readonly string[]>> = {
   network: ['partition', 'flaky', 'congestion', 'reset', 'unreachable'],
@@ -6,6 +8,22 @@ export const faultGroups: Readonly<Record<string, readonly string[]>> = {
   clock: ['clock', 'wall-clock'],
   resources: ['starve', 'limit'],
   cluster: ['membership', 'transfer', 'upgrade', 'delete-pod', 'evict'],
+};
+
+const everywhere = ['partition', 'kill', 'pause'];
+const onRealNodes = [...everywhere, 'restart', 'flaky', 'congestion', 'reset', 'unreachable'];
+
+/**
+ * The bundled faults that `--nemesis all` selects in each world. A change alters the schedule of
+ * every seed, so a new fault is opt-in. Faults that need privileges or violate common assumptions
+ * are left out.
+ */
+export const faultsInAll: Readonly<Record<WorldName, readonly string[]>> = {
+  sim: [...everywhere, 'power', 'clock', 'disk', 'flaky', 'membership', 'transfer', 'ambush'],
+  local: [...onRealNodes, 'membership', 'transfer'],
+  docker: [...onRealNodes, 'membership', 'transfer', 'starve'],
+  kubernetes: [...onRealNodes, 'delete-pod', 'evict'],
+  there: everywhere,
 };
 
 /**

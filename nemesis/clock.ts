@@ -21,7 +21,6 @@ export const clock: Nemesis = {
     prerequisites: 'a bundled system',
     changes: 'clock',
   },
-  selection: { optInWorlds: ['local', 'docker'] },
   unsupportedReason: (cluster) =>
     cluster.nodes.every(hasClockControl)
       ? null

@@ -29,7 +29,6 @@ export const disk: Nemesis = {
   name: 'disk',
   summary: 'makes the disk of a node slow, full, read-only, or unable to sync',
   variants: ['slow', 'full', 'sync-error', 'read-only'],
-  selection: { optInWorlds: ['local', 'docker'] },
   requires: {
     mechanisms: diskMechanisms,
     prerequisites: `${diskPrerequisites}; to slow down the loop device of a container, also root on the Docker host`,

@@ -15,7 +15,6 @@ export const limit: Nemesis = {
   summary:
     'limits the memory or open files of a node to its current usage or less, and restarts it if it crashes',
   variants: ['memory', 'open-files'],
-  selection: { optInWorlds: ['local', 'docker'] },
   requires: {
     mechanisms: {
       local: 'process resource limits (prlimit)',

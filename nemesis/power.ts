@@ -29,7 +29,6 @@ export const power: Nemesis = {
   variants: [...nodeVariants, 'all', 'after-sending', 'after-syncing', 'in-the-act', 'torn'],
   selection: {
     optInVariants: ['in-the-act', 'torn'],
-    optInWorlds: ['local', 'docker'],
     minorityVariants: nodeVariants,
   },
   requires: {

@@ -13,7 +13,6 @@ export const starve: Nemesis = {
   selection: {
     leaderVariant: 'leader',
     minorityVariants: nodeVariants,
-    optInWorlds: ['local'],
   },
   requires: {
     mechanisms: {

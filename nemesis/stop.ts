@@ -14,7 +14,6 @@ export const stop: Nemesis = {
   variants: [...nodeVariants, ...rareVariants],
   selection: {
     optInVariants: rareVariants,
-    optInWorlds: ['local', 'docker', 'kubernetes'],
     leaderVariant: 'leader',
   },
   requires: {

@@ -13,7 +13,7 @@ export const upgrade: Nemesis = {
   name: 'upgrade',
   summary: 'performs a rolling upgrade to a second version, and later a rolling downgrade',
   variants: ['all', 'half', 'for-good'],
-  selection: { optInVariants: ['for-good'], optInWorlds: ['local', 'docker', 'kubernetes'] },
+  selection: { optInVariants: ['for-good'] },
   requires: {
     mechanisms: {
       local: 'a restart with different settings',

@@ -77,7 +77,7 @@ const recorded: Readonly<Record<string, string>> = {
   chain: '7208e0f90c08df87',
 };
 
-/** The hashes with the final reads of runs that were saved without a recovery check. They must never change. */
+/** The hashes with the final reads of runs that were saved without a recovery check. Only a fix to a protocol may change them. */
 const legacy: Readonly<Record<string, string>> = {
   raft: '510ab967fbe9090f',
   paxos: '6a2b9f40b859ac94',

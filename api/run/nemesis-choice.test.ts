@@ -38,6 +38,14 @@ describe('fault selection', () => {
     expect(chosen('all', 'sim')).toEqual([...all, 'membership', 'transfer']);
   });
 
+  it.each([
+    ['local', 'restart flaky membership transfer congestion reset unreachable'],
+    ['docker', 'restart flaky membership transfer congestion reset unreachable starve'],
+    ['kubernetes', 'restart flaky congestion reset unreachable delete-pod evict'],
+  ] as const)('`all` keeps its faults and their order in %s', (world, faults) => {
+    expect(chosen('all', world).join(' ')).toBe(`partition kill pause ${faults}`);
+  });
+
   it('include state-triggered faults only if they are named', () => {
     expect(chosen('power:in-the-act', 'sim')).toEqual(['power:in-the-act']);
     expect(chosen('power', 'sim')).toEqual(['power']);

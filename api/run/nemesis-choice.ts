@@ -2,7 +2,7 @@ import { type WorldName, formatWorld } from '../../core/cluster.ts';
 import { findNearest } from '../../core/nearest.ts';
 import { type Nemesis, isAvailableIn, listSupportingWorlds } from '../../core/nemesis.ts';
 import type { Mode } from '../../core/run.ts';
-import { faultAliases, faultGroups, findFaultGroup } from '../../nemesis/catalog.ts';
+import { faultAliases, faultGroups, faultsInAll, findFaultGroup } from '../../nemesis/catalog.ts';
 import { nemeses } from '../../nemesis/index.ts';
 import { UsageError } from '../failure.ts';
 
@@ -140,16 +140,15 @@ export function formatNemesisChoice(
   return isAll ? [nemesis.name] : variants.map((variant) => `${nemesis.name}:${variant}`);
 }
 
-/** Expands `all`: every supported fault that does not violate the system's assumptions. */
+/** Expands `all`: the world's listed faults and the custom ones, as far as the system supports them. */
 function listAllFaults(scope: NemesisScope): readonly string[] {
   const all = Object.values(scope.known ?? nemeses).filter(
     (nemesis) =>
+      (nemeses[nemesis.name] !== nemesis || faultsInAll[scope.world].includes(nemesis.name)) &&
       isAvailableIn(scope.world, nemesis) &&
-      nemesis.selection?.optInWorlds?.includes(scope.world) !== true &&
       scope.impossible(nemesis.name) === null &&
       listAllowedVariants(nemesis, scope).length > 0 &&
       (nemesis.selection?.isStateTriggered !== true || scope.aims === true) &&
-      nemesis.effects?.violatesAssumption === undefined &&
       scope.outside(nemesis.name) === null,
   );
   return all.map(({ name }) => name);
