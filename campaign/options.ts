@@ -3,26 +3,17 @@ import type { Completed, Option, Options, SeveralOption } from '../api/options/o
 import { runOptions } from '../api/run/options.ts';
 import { queueOption } from './queue/queue-url.ts';
 
-/** Run options that a campaign does not vary, or that it redefines below. */
-const elsewhere = [
-  // These apply to the whole campaign.
-  ...(['world', 'seed', 'keep'] as const),
-  // These also apply to the whole campaign. Thresholds are meaningless for metrics in virtual time.
-  ...(['failFast', 'threshold', 'store'] as const),
-  ...(['system', 'nemesis', 'nemesisFile', 'upgradeTo', 'set'] as const),
-  // Campaigns do not run in Kubernetes.
-  ...(['context', 'helperImage'] as const),
-  // Checker options that a comma cannot separate into several values; a system file can set them.
-  ...(['assume', 'accounts', 'readings', 'init', 'reentrant'] as const),
-];
-
-type Varied = Exclude<keyof typeof runOptions, (typeof elsewhere)[number]>;
+type Varied = {
+  [Name in keyof typeof runOptions]: (typeof runOptions)[Name]['campaign'] extends 'varied'
+    ? Name
+    : never;
+}[keyof typeof runOptions];
 
 const campaignDefaults: Partial<Record<Varied, string>> = { swarm: 'wide' };
 
-/** All other run options, which accept one value or several. */
-export const variedNames = Object.keys(runOptions).filter(
-  (name): name is Varied => !elsewhere.some((each) => each === name),
+/** The run options of which a campaign accepts one value or several. */
+export const variedNames = Object.entries(runOptions).flatMap(([name, { campaign }]) =>
+  campaign === 'varied' ? (name as Varied) : [],
 );
 
 function varied(name: Varied): SeveralOption {
@@ -31,7 +22,7 @@ function varied(name: Varied): SeveralOption {
   const values = option.kind === 'text' ? option.values : undefined;
   const description = [
     // The default of a run does not apply if the campaign has another.
-    defaultValue === undefined
+    defaultValue === undefined && name !== 'time'
       ? option.description
       : option.description.replace(/ Default: .*/, ''),
     ...(name === 'time' ? ['Default: 10s if simulated seeds choose the load, otherwise 60s.'] : []),

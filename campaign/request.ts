@@ -5,7 +5,7 @@ import { UsageError } from '../api/failure.ts';
 import { toFlagName } from '../api/options/accept.ts';
 import { formatArguments } from '../api/options/arguments.ts';
 import { readPackageJson } from '../api/package-root.ts';
-import { shellQuote } from '../api/run/command-line.ts';
+import { shellQuote } from '../api/shell-quote.ts';
 import { type SavedLine, createCampaignDirectory, openCampaign } from './campaign-directory.ts';
 import type { CampaignPlan } from './campaign-plan.ts';
 import { planCombinations } from './axes.ts';

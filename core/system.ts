@@ -442,3 +442,10 @@ export interface WorldOptions extends FaultNeeds {
   /** Called for every invariant violation, by worlds that can inspect nodes. */
   readonly onInvariantViolation?: (violation: ReportedViolation) => void;
 }
+
+/** Returns the default cluster size of a system. */
+export function getDefaultNodes({
+  traits: { defaultNodes = 5, maxNodes = Infinity } = {},
+}: System): number {
+  return Math.min(defaultNodes, maxNodes);
+}

@@ -90,7 +90,8 @@ function defaultOf(option: Option): unknown {
 
 /** Parses a valid value into the type that the rest of the program uses. */
 function parseValue(option: Option, value: unknown): unknown {
-  if (option.kind === 'ratio') return Number(value);
+  if (option.kind === 'ratio') return parseRatio(value);
+  if (option.kind === 'percentage') return parsePercentage(value);
   if (option.kind !== 'several') return value;
   const { separator = ',' } = option;
   const all: readonly unknown[] = Array.isArray(value) ? value : String(value).split(separator);
@@ -105,11 +106,10 @@ function isValid(option: Option, value: unknown): boolean {
       const { min = -Infinity, max = Infinity } = option;
       return Number.isInteger(value) && Number(value) >= min && Number(value) <= max;
     }
-    case 'ratio': {
-      const isNumber =
-        typeof value === 'number' || (typeof value === 'string' && value.trim() !== '');
-      return isNumber && Number(value) >= 0 && Number(value) <= 1;
-    }
+    case 'ratio':
+      return parseRatio(value) >= 0 && parseRatio(value) <= 1;
+    case 'percentage':
+      return parsePercentage(value) > 0 && parsePercentage(value) <= 100;
     case 'switch':
       return typeof value === 'boolean';
     case 'list':
@@ -117,6 +117,19 @@ function isValid(option: Option, value: unknown): boolean {
     case 'several':
       return (Array.isArray(value) ? value : [value]).every(isStringOrNumber);
   }
+}
+
+/** Parses `0.9` or `90%`. Returns NaN for anything that is not a number. */
+export function parseRatio(value: unknown): number {
+  const isPercentage = typeof value === 'string' && value.trimEnd().endsWith('%');
+  return parsePercentage(value) / (isPercentage ? 100 : 1);
+}
+
+/** Parses `5` or `5%`. Returns NaN for anything that is not a number. */
+function parsePercentage(value: unknown): number {
+  if (typeof value === 'number') return value;
+  const digits = typeof value === 'string' ? value.trim().replace(/%$/, '') : '';
+  return digits === '' ? NaN : Number(digits);
 }
 
 function isStringOrNumber(value: unknown): boolean {
@@ -133,7 +146,9 @@ function describeExpected(option: Option): string {
       return `an integer${minimum}${max === undefined ? '' : ` and at most ${max}`}`;
     }
     case 'ratio':
-      return 'from 0 to 1';
+      return 'from 0 to 1, or a percentage such as 90%';
+    case 'percentage':
+      return 'a percentage above 0 and at most 100, such as 5 or 5%';
     case 'switch':
       return 'true or false';
     case 'list':

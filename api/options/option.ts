@@ -3,7 +3,13 @@
  * is the source of the types, defaults, validation, flags, help and CLI reference.
  */
 export type Option =
-  TextOption | NumberOption | RatioOption | SwitchOption | ListOption | SeveralOption;
+  | TextOption
+  | NumberOption
+  | RatioOption
+  | PercentageOption
+  | SwitchOption
+  | ListOption
+  | SeveralOption;
 
 /** The headings under which the help groups flags, in order. */
 export const optionGroups = [
@@ -54,9 +60,15 @@ export interface NumberOption extends BaseOption {
   readonly max?: number;
 }
 
-/** A number from 0 to 1. Flags and older configuration files give it as a string. */
+/** A number from 0 to 1, which a string may give as a percentage: `0.9` or `90%`. */
 export interface RatioOption extends BaseOption {
   readonly kind: 'ratio';
+  readonly default?: number;
+}
+
+/** A number above 0 and at most 100, with or without the percent sign. */
+export interface PercentageOption extends BaseOption {
+  readonly kind: 'percentage';
   readonly default?: number;
 }
 
@@ -86,6 +98,7 @@ interface ParsedTypes {
   readonly text: string;
   readonly number: number;
   readonly ratio: number;
+  readonly percentage: number;
   readonly switch: boolean;
   readonly list: readonly string[];
   readonly several: readonly string[];
@@ -94,6 +107,7 @@ interface ParsedTypes {
 /** Further input types, by an option's `kind` or `accepts`. */
 interface InputTypes {
   readonly ratio: string;
+  readonly percentage: string;
   readonly list: string;
   readonly several: string | number | readonly (string | number)[];
   readonly json: number | boolean | null | object;

@@ -5,48 +5,63 @@ import type { Settings } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
 import type { PlannedCheckerOptions, Workload } from '../../core/workload.ts';
 import { checkerOptions, describeCheckerFlag, forbidOrAllow } from '../check/checker-options.ts';
-import { parseCheckerFlags } from '../check/option-values.ts';
+import { formatCheckerFlags, parseCheckerFlags } from '../check/option-values.ts';
 import { parseDuration } from '../durations.ts';
 import { UsageError, messageOf } from '../failure.ts';
 import { validateOptions, toFlagName } from '../options/accept.ts';
-import type { Completed, Options } from '../options/option.ts';
+import type { Completed } from '../options/option.ts';
+import type { RunOption, RunOptionTable } from './run-option.ts';
 
-/** The options of `dtest check` that state a guarantee, as options of a run. */
+/**
+ * The options of `dtest check` that state a guarantee, as options of a run. Campaigns do not vary
+ * those whose values can contain commas; a system file can set them.
+ */
 export const runCheckerOptions = {
   staleReads: {
-    kind: 'text',
+    ...describeRunFlag('stale-reads'),
     ...forbidOrAllow,
-    group: 'Checker',
     description:
       'With allow, reads of registers and sets may be stale, but a lost write or a value that was never written is still a violation. Default: forbid.',
   },
   settle: {
-    kind: 'text',
-    group: 'Checker',
-    valueName: 'DURATION',
+    ...describeRunFlag('settle'),
     description:
       'Time that replicas have to converge before the final reads, such as 10s. Default: 5s with --stale-reads allow.',
   },
-  consistency: describeCheckerFlag('consistency'),
-  assume: { ...describeCheckerFlag('assume'), kind: 'several' },
-  delivery: describeCheckerFlag('delivery'),
-  negativeBalances: describeCheckerFlag('negative-balances'),
-  total: { ...describeCheckerFlag('total'), kind: 'number' },
-  accounts: { ...describeCheckerFlag('accounts'), kind: 'several' },
-  lease: describeCheckerFlag('lease'),
+  consistency: describeRunFlag('consistency'),
+  assume: { ...describeRunFlag('assume'), kind: 'several', campaign: 'none' },
+  delivery: describeRunFlag('delivery'),
+  negativeBalances: describeRunFlag('negative-balances'),
+  total: { ...describeRunFlag('total'), kind: 'number' },
+  accounts: { ...describeRunFlag('accounts'), kind: 'several', campaign: 'none' },
+  lease: describeRunFlag('lease'),
   reentrant: {
     kind: 'switch',
     group: 'Checker',
     description: 'Allow the holder of a lock to acquire it again. Checkers: lock.',
+    campaign: 'none',
+    format: (plan) => plan.checkerOptions?.reentrant === true,
   },
-  realTime: describeCheckerFlag('real-time'),
-  growth: describeCheckerFlag('growth'),
-  reading: describeCheckerFlag('reading'),
-  readings: { ...describeCheckerFlag('readings'), kind: 'several' },
-  order: describeCheckerFlag('order'),
-  failedCas: describeCheckerFlag('failed-cas'),
-  init: { ...describeCheckerFlag('init'), accepts: 'json' },
-} as const satisfies Options;
+  realTime: describeRunFlag('real-time'),
+  growth: describeRunFlag('growth'),
+  reading: describeRunFlag('reading'),
+  readings: { ...describeRunFlag('readings'), kind: 'several', campaign: 'none' },
+  order: describeRunFlag('order'),
+  failedCas: describeRunFlag('failed-cas'),
+  init: { ...describeRunFlag('init'), accepts: 'json', campaign: 'none' },
+} as const satisfies RunOptionTable;
+
+/** Describes a flag of `dtest check` as an option of a run. */
+function describeRunFlag(flag: string): ReturnType<typeof describeCheckerFlag> & {
+  readonly campaign: 'varied';
+  readonly format: RunOption['format'];
+} {
+  return {
+    ...describeCheckerFlag(flag),
+    campaign: 'varied',
+    format: (plan) => new Map(formatCheckerFlags(plan.checkerOptions ?? {})).get(flag),
+  };
+}
 
 type Choices = Completed<typeof runCheckerOptions>;
 

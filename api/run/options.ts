@@ -1,16 +1,29 @@
+import { formatWorld } from '../../core/cluster.ts';
 import { intensities } from '../../core/nemesis.ts';
+import { getDefaultNodes } from '../../core/system.ts';
 import { transportSetting, defaultTransport } from '../../core/transport.ts';
 import { policies } from '../../bundled/protocols/balancer/pool.ts';
 import { balancerPrograms } from '../load-balancer/programs.ts';
 import { forwardSetting } from '../../bundled/protocols/replica/settings.ts';
 import { readsSetting } from '../../bundled/protocols/settings.ts';
+import { formatDuration } from '../durations.ts';
 import { validateOptions } from '../options/accept.ts';
 import { kubernetesOptions } from '../options/kubernetes.ts';
-import type { Completed, Given, Options } from '../options/option.ts';
+import type { Completed, Given } from '../options/option.ts';
 import { runCheckerOptions } from './checker-options.ts';
+import {
+  formatNemesisFileFlag,
+  formatNemesisFlag,
+  formatNemesisIntervalFlag,
+  formatSetFlag,
+  formatSystemFlag,
+  formatUpgradeFlag,
+} from './plan-flags.ts';
+import { describeFallbacks } from './run-option.ts';
+import { defaultLoad } from './swarm-ranges.ts';
 
-/** The options of a run. Their order determines the order of a campaign's combinations. */
-export const runOptions = {
+/** The options of a run. Their order is that of a campaign's combinations and of the `reproduce` line. */
+export const runOptions = describeFallbacks({
   system: {
     kind: 'text',
     char: 's',
@@ -19,6 +32,8 @@ export const runOptions = {
     valueName: 'NAME',
     description:
       'System under test: a name from `dtest list systems`, a system file, or maelstrom:COMMAND.',
+    campaign: 'none',
+    format: formatSystemFlag,
   },
   bug: {
     kind: 'text',
@@ -26,6 +41,8 @@ export const runOptions = {
     valueName: 'NAME',
     description:
       'Plant a known bug in the system, to see whether dtest detects it. See `dtest list bugs`.',
+    campaign: 'varied',
+    format: ({ settings: { bug } }) => (bug === 'none' ? undefined : bug),
   },
   world: {
     kind: 'text',
@@ -36,8 +53,12 @@ export const runOptions = {
     valueAliases: { existing: 'there' },
     description:
       'Where the nodes run: docker, local (processes), sim (deterministic simulation), kubernetes (with --context), existing (a running cluster), or auto (Docker if available, otherwise local).',
+    campaign: 'none',
+    format: ({ world }) => formatWorld(world),
   },
-  ...kubernetesOptions,
+  // The world adds these two to the `reproduce` line, since a plan is not tied to one cluster.
+  context: { ...kubernetesOptions.context, campaign: 'none', format: null },
+  helperImage: { ...kubernetesOptions.helperImage, campaign: 'none', format: null },
   nodes: {
     kind: 'number',
     char: 'n',
@@ -46,6 +67,8 @@ export const runOptions = {
     group: 'System',
     description:
       'Number of nodes; at most 49 outside the simulator. Default: 5, unless the system specifies another number.',
+    campaign: 'varied',
+    format: ({ nodes }, system) => (nodes === getDefaultNodes(system) ? undefined : nodes),
   },
   concurrency: {
     kind: 'number',
@@ -53,53 +76,76 @@ export const runOptions = {
     min: 1,
     max: 10_000,
     group: 'Workload',
-    description: 'Number of clients, each with one operation in flight. Default: 10.',
+    description: 'Number of clients, each with one operation in flight.',
+    fallback: defaultLoad.concurrency,
+    campaign: 'varied',
+    format: ({ concurrency }) => concurrency,
   },
   rate: {
     kind: 'number',
     min: 0,
     group: 'Workload',
     description:
-      'Operations per second, sent on schedule even if responses are late (open loop). With 0, each client waits for its previous response (closed loop). Default: 0.',
+      'Operations per second, sent on schedule even if responses are late (open loop). With 0, each client waits for its previous response (closed loop).',
+    fallback: defaultLoad.rate,
+    campaign: 'varied',
+    format: ({ rate }) => rate,
   },
   time: {
     kind: 'text',
     char: 't',
-    default: '30s',
     group: 'Workload',
     valueName: 'DURATION',
     description: 'Duration of the workload and the fault injection, such as 30s or 2m.',
+    fallback: '30s',
+    campaign: 'varied',
+    format: ({ timeMs }) => formatDuration(timeMs),
   },
   ops: {
     kind: 'number',
     min: 0,
     group: 'Workload',
-    description: 'Stop after this many operations. Default: 0, which means no limit.',
+    description: 'Stop after this many operations; 0 means no limit.',
+    fallback: 0,
+    campaign: 'varied',
+    format: ({ ops }) => ops,
   },
   keys: {
     kind: 'number',
     min: 1,
     max: 10_000,
     group: 'Workload',
-    description: 'Number of keys in use at a time. Default: 5.',
+    description: 'Number of keys in use at a time.',
+    fallback: defaultLoad.keys,
+    campaign: 'varied',
+    format: ({ keys }) => keys,
   },
   opsPerKey: {
     kind: 'number',
     min: 1,
     group: 'Workload',
-    description: 'Operations on a key before a new key replaces it. Default: 200.',
+    description: 'Operations on a key before a new key replaces it.',
+    fallback: 200,
+    campaign: 'varied',
+    format: ({ opsPerKey }) => opsPerKey,
   },
   readRatio: {
     kind: 'ratio',
     group: 'Workload',
     valueName: 'RATIO',
-    description: 'Fraction of operations that are reads, from 0 to 1. Default: 0.5.',
+    description: 'Fraction of operations that are reads, such as 0.9 or 90%.',
+    fallback: defaultLoad.readRatio,
+    campaign: 'varied',
+    format: ({ readRatio }) => readRatio,
   },
   timeout: {
     kind: 'text',
     group: 'Workload',
     valueName: 'DURATION',
-    description: 'Client timeout. An operation that times out is indeterminate. Default: 2s.',
+    description: 'Client timeout. An operation that times out is indeterminate.',
+    fallback: '2s',
+    campaign: 'varied',
+    format: ({ timeoutMs }) => formatDuration(timeoutMs),
   },
   viaBalancer: {
     kind: 'text',
@@ -108,6 +154,8 @@ export const runOptions = {
     valueName: 'POLICY',
     description:
       'Send requests through a load balancer: the bundled one with this policy, or an installed HAProxy or nginx. Only in the local and docker worlds.',
+    campaign: 'varied',
+    format: ({ viaBalancer }) => viaBalancer,
   },
   nemesis: {
     kind: 'text',
@@ -115,6 +163,8 @@ export const runOptions = {
     valueName: 'FAULTS',
     description:
       'Faults to inject, comma-separated: names (partition, latency), variants (kill:leader), all, none or default. See `dtest list faults`. The default isolates the node that accepts writes until another takes over (at most 25s), injects partition,kill at random, and finally restarts all nodes if they store data. With --world sim or --nemesis-interval it is partition,kill.',
+    campaign: 'none',
+    format: formatNemesisFlag,
   },
   nemesisInterval: {
     kind: 'text',
@@ -122,6 +172,8 @@ export const runOptions = {
     valueName: 'DURATION',
     description:
       'Mean time between the starts of two faults. Default: 5s; 10s in Kubernetes, and longer with --mode liveness.',
+    campaign: 'varied',
+    format: formatNemesisIntervalFlag,
   },
   nemesisIntensity: {
     kind: 'text',
@@ -130,6 +182,8 @@ export const runOptions = {
     valueName: 'LEVEL',
     description:
       'Severity of delays, clock errors and resource limits. Default: random for each fault.',
+    campaign: 'varied',
+    format: ({ nemesisIntensity }) => nemesisIntensity,
   },
   upgradeTo: {
     kind: 'list',
@@ -138,6 +192,8 @@ export const runOptions = {
     accepts: 'record',
     description:
       'Target version of the upgrade fault: image=app:2 in Docker or Kubernetes, or a setting of the system. Repeatable.',
+    campaign: 'none',
+    format: formatUpgradeFlag,
   },
   nemesisFile: {
     kind: 'text',
@@ -146,27 +202,38 @@ export const runOptions = {
     valueName: 'FILE',
     description:
       'Fault schedule (.json, .ts or .js) with the faults, times and target nodes. Replaces --nemesis.',
+    campaign: 'none',
+    format: formatNemesisFileFlag,
   },
   mode: {
     kind: 'text',
     values: ['safety', 'liveness'],
     group: 'Simulation',
     description:
-      'safety: faults may affect any node, and no response may be wrong. liveness (simulator only): faults spare a majority, which must keep making progress. Default: safety.',
+      'safety: faults may affect any node, and no response may be wrong. liveness (simulator only): faults spare a majority, which must keep making progress.',
+    fallback: 'safety',
+    campaign: 'varied',
+    format: ({ mode }) => mode,
   },
   invariants: {
     kind: 'text',
     values: ['on', 'off'],
     group: 'Simulation',
     description:
-      'Check internal node invariants, and fail at the first violation. With off, check only externally visible behaviour. Simulator only. Default: on.',
+      'Check internal node invariants, and fail at the first violation. With off, check only externally visible behaviour. Simulator only.',
+    fallback: 'on',
+    campaign: 'varied',
+    format: ({ invariants }) => invariants,
   },
   swarm: {
     kind: 'text',
     values: ['on', 'wide', 'off'],
     group: 'Simulation',
     description:
-      'Swarm testing. on: the seed also chooses the node count, timeouts and settings that you do not set and, with --nemesis all, a subset of the faults. wide: it also chooses the client load. Default: off.',
+      'Swarm testing. on: the seed also chooses the node count, timeouts and settings that you do not set and, with --nemesis all, a subset of the faults. wide: it also chooses the client load.',
+    fallback: 'off',
+    campaign: 'varied',
+    format: null,
   },
   reads: {
     kind: 'text',
@@ -174,18 +241,24 @@ export const runOptions = {
     group: 'System',
     valueName: 'MODE',
     description: readsSetting.summary,
+    campaign: 'varied',
+    format: null,
   },
   forward: {
     kind: 'text',
     values: forwardSetting.values,
     group: 'System',
     description: forwardSetting.summary,
+    campaign: 'varied',
+    format: null,
   },
   transport: {
     kind: 'text',
     values: transportSetting.values,
     group: 'System',
     description: `${transportSetting.summary} Only in the local and docker worlds. Default: ${defaultTransport}.`,
+    campaign: 'varied',
+    format: null,
   },
   set: {
     kind: 'list',
@@ -194,13 +267,8 @@ export const runOptions = {
     accepts: 'record',
     description:
       'Change a setting of the system. `dtest list SYSTEM` shows its settings. Repeatable.',
-  },
-  seed: {
-    kind: 'number',
-    min: 0,
-    group: 'Execution',
-    description:
-      'Random seed for operations and faults. In the simulator, the same seed reproduces the same run. Default: random.',
+    campaign: 'none',
+    format: formatSetFlag,
   },
   ...runCheckerOptions,
   threshold: {
@@ -209,6 +277,8 @@ export const runOptions = {
     valueName: 'LIMIT',
     description:
       "Performance limit, such as 'p99<50ms', 'throughput>500' or 'errors<1%'. If it is missed, dtest exits with code 3. Repeatable.",
+    campaign: 'none',
+    format: ({ thresholds }) => thresholds,
   },
   expectedExit: {
     kind: 'list',
@@ -216,11 +286,24 @@ export const runOptions = {
     valueName: 'EXIT',
     description:
       "A node exit that does not make the run invalid: an exit code (3), a signal (SIGABRT), text in the last log lines ('lost leadership'), or any. Repeatable.",
+    campaign: 'varied',
+    format: ({ expectedExits }) => expectedExits,
   },
   failFast: {
     kind: 'switch',
     group: 'Execution',
     description: 'Check the history during the run, and stop at the first violation.',
+    campaign: 'none',
+    format: ({ failFast }) => failFast,
+  },
+  seed: {
+    kind: 'number',
+    min: 0,
+    group: 'Execution',
+    description:
+      'Random seed for operations and faults. In the simulator, the same seed reproduces the same run. Default: random.',
+    campaign: 'none',
+    format: ({ seed }) => seed,
   },
   store: {
     kind: 'text',
@@ -228,13 +311,17 @@ export const runOptions = {
     group: 'Output',
     valueName: 'DIR',
     description: 'Results directory.',
+    campaign: 'none',
+    format: null,
   },
   keep: {
     kind: 'switch',
     group: 'Execution',
     description: 'Leave the cluster running afterwards. `dtest clean` removes it.',
+    campaign: 'none',
+    format: null,
   },
-} as const satisfies Options;
+});
 
 /** The run options as a caller passes them. */
 export type RunFlags = Given<typeof runOptions>;

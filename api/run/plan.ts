@@ -4,7 +4,7 @@ import { type WorldName, formatWorld } from '../../core/cluster.ts';
 import { currentRevision, isFirstRevision } from '../../core/revision.ts';
 import type { Mode, Plan } from '../../core/run.ts';
 import type { Settings } from '../../core/settings.ts';
-import type { System } from '../../core/system.ts';
+import { type System, getDefaultNodes } from '../../core/system.ts';
 import type { Workload } from '../../core/workload.ts';
 import { progressBoundMs } from '../../runner/verdict/liveness.ts';
 import { parseThreshold } from '../../runner/verdict/thresholds.ts';
@@ -13,15 +13,14 @@ import { randomConditions, steadyConditions } from '../../worlds/simulator/condi
 import { findBug } from './bug.ts';
 import { createChecker, planCheckerOptions } from './checker-options.ts';
 import { type FaultOptions, chooseFaults } from './choose-faults.ts';
-import { getDefaultNodes } from './command-line.ts';
 import { parseDuration } from '../durations.ts';
 import { UsageError, messageOf } from '../failure.ts';
 import { assertLoadBalancerSupported } from '../load-balancer/compatibility.ts';
 import { hasSameDialect } from '../registry/workload-support.ts';
 import { type Parts, listSupportedWorkloads } from '../registry/parts.ts';
-import type { RunChoices } from './options.ts';
+import { type RunChoices, runOptions } from './options.ts';
 import { parseSetting, resolveSettings } from './settings.ts';
-import { type Load, defaultLoad, defaultOpsPerKey } from './swarm-ranges.ts';
+import { type Load, defaultLoad } from './swarm-ranges.ts';
 import { type Swarm, createSwarm } from './swarm.ts';
 import {
   assertSettingsEffective,
@@ -45,7 +44,7 @@ type Choices = Omit<RunChoices, 'system'> &
 export function createPlan({ workload, system }: Parts, world: WorldName, options: Choices): Plan {
   assertWorkloadSupported(workload, system, options.bug);
   assertWorldSupported(system, world);
-  const timeMs = parseDuration(options.time, '--time');
+  const timeMs = parseDuration(options.time ?? runOptions.time.fallback, '--time');
   const seed = options.seed ?? randomInt(2 ** 32);
   const mode = parseMode(options, world);
   const swarm = chooseSwarm({ ...options, seed }, { workload, system }, world);
@@ -83,8 +82,11 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     nodes,
     ...planLoad(options, pace, system.driver.dialect === 'maelstrom' ? nodes : 1),
     timeMs,
-    ops: options.ops ?? (options.rate === undefined ? pace?.ops : undefined) ?? 0,
-    opsPerKey: options.opsPerKey ?? pace?.opsPerKey ?? defaultOpsPerKey,
+    ops:
+      options.ops ??
+      (options.rate === undefined ? pace?.ops : undefined) ??
+      runOptions.ops.fallback,
+    opsPerKey: options.opsPerKey ?? pace?.opsPerKey ?? runOptions.opsPerKey.fallback,
     timeoutMs,
     ...planLoadBalancer(options, system, world),
     ...named,
@@ -221,7 +223,8 @@ function parseInterval(options: Choices): number | undefined {
 }
 
 function chooseTimeout({ timeout }: Choices, swarm: Swarm | null): number {
-  return timeout === undefined ? (swarm?.timeoutMs ?? 2000) : parseDuration(timeout, '--timeout');
+  const drawnMs = timeout === undefined ? swarm?.timeoutMs : undefined;
+  return drawnMs ?? parseDuration(timeout ?? runOptions.timeout.fallback, '--timeout');
 }
 
 /** Returns the system's settings, and the isolation level to check with them. */

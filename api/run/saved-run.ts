@@ -19,7 +19,8 @@ import {
   tryWriteArtifacts,
 } from '../../results/run-directory.ts';
 import { getPlantedBug } from './bug.ts';
-import { formatRunCommand, shellQuote } from './command-line.ts';
+import { formatRunCommand } from './command-line.ts';
+import { shellQuote } from '../shell-quote.ts';
 import { executeIntoDirectory } from './execute-into-directory.ts';
 import { createLogCheckers } from './log-checkers.ts';
 import { describeMachine } from '../machine-facts.ts';

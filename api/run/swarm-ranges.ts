@@ -8,8 +8,6 @@ export type Load = Pick<Plan, 'concurrency' | 'rate' | 'keys' | 'readRatio'>;
 
 export const defaultLoad: Load = { concurrency: 10, rate: 0, keys: 5, readRatio: 0.5 };
 
-export const defaultOpsPerKey = 200;
-
 /** The ranges from which a swarm seed chooses. */
 export interface SwarmRange {
   readonly nodes: readonly number[];

@@ -1,7 +1,7 @@
 import type { Plan } from '../../core/run.ts';
 import { plural } from '../../reports/format.ts';
 import { createExplicitPlan } from '../../runner/explicit-plan.ts';
-import { shellQuote } from '../run/command-line.ts';
+import { shellQuote } from '../shell-quote.ts';
 import { UsageError } from '../failure.ts';
 import { loadParts } from '../registry/parts.ts';
 import { toRecordedRun } from '../replay/repetition.ts';

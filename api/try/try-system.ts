@@ -11,7 +11,7 @@ import { validateOptions } from '../options/accept.ts';
 import { findSystem } from '../registry/find-system.ts';
 import { listSupportedWorkloads } from '../registry/parts.ts';
 import { plural } from '../../reports/format.ts';
-import { getDefaultNodes } from '../run/command-line.ts';
+import { getDefaultNodes } from '../../core/system.ts';
 import { parseSetting, resolveSettings } from '../run/settings.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { removeLeftovers } from '../worlds/clean-worlds.ts';

@@ -1,8 +1,10 @@
 import { UsageError } from '../../api/failure.ts';
 
-interface Bounds {
+interface NumberFormat {
   readonly min: number;
   readonly max: number;
+  /** Default: `Number`. */
+  readonly parse?: (text: string) => number;
 }
 
 /** Removes empty values, such as the one after the comma in `raft,`. */
@@ -14,9 +16,9 @@ export function omitEmpty(values: readonly string[] = []): readonly string[] {
 export function parseNumbers(
   texts: readonly string[],
   flag: string,
-  { min, max }: Bounds,
+  { min, max, parse = Number }: NumberFormat,
 ): readonly number[] {
-  const values = omitEmpty(texts).map(Number);
+  const values = omitEmpty(texts).map((text) => parse(text));
   if (values.length > 0 && values.every((each) => each >= min && each <= max)) {
     return [...new Set(values)];
   }
@@ -28,9 +30,9 @@ export function parseNumbers(
 export function parseIntegers(
   texts: readonly string[],
   flag: string,
-  bounds: Bounds,
+  format: NumberFormat,
 ): readonly number[] {
-  const values = parseNumbers(texts, flag, bounds);
+  const values = parseNumbers(texts, flag, format);
   if (values.every(Number.isInteger)) return values;
   throw new UsageError(`expected ${flag} to be integers, got "${texts.join(',')}"`);
 }

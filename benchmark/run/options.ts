@@ -66,7 +66,7 @@ export const benchOptions = {
     kind: 'several',
     group: 'Workload',
     valueName: 'RATIO,...',
-    description: 'Fractions of reads, from 0 to 1. Default: 0.5.',
+    description: 'Fractions of reads, such as 0.9 or 90%. Default: 0.5.',
   },
   workload: {
     kind: 'several',

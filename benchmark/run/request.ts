@@ -1,4 +1,5 @@
 import { randomInt } from 'node:crypto';
+import { parseRatio } from '../../api/options/accept.ts';
 import type { WorldName } from '../../core/cluster.ts';
 import type { System } from '../../core/system.ts';
 import type { Distribution } from '../load/keys/key-source.ts';
@@ -150,7 +151,8 @@ function parseMixes(
   entries: readonly MixEntry[],
 ): BenchRequest['mixes'] {
   if (entries.length > 0) return entries.map(({ name, shares }) => ({ name, shares }));
-  return parseNumbers(readRatio, '--read-ratio', { min: 0, max: 1 }).map(createReadWriteMix);
+  const ratios = parseNumbers(readRatio, '--read-ratio', { min: 0, max: 1, parse: parseRatio });
+  return ratios.map(createReadWriteMix);
 }
 
 /**

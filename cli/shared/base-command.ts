@@ -1,5 +1,5 @@
 import { Command, ux } from '@oclif/core';
-import { shellQuote } from '../../api/run/command-line.ts';
+import { shellQuote } from '../../api/shell-quote.ts';
 import { escapeJson, escapeOutput } from '../../reports/markup/terminal.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
 import { wantsColor } from './color.ts';

@@ -87,7 +87,8 @@ function flagFor(option: Option): Interfaces.FlagInput[string] {
         ...(max === undefined ? {} : { max }),
       });
     }
-    case 'ratio': {
+    case 'ratio':
+    case 'percentage': {
       const { default: defaultValue } = option;
       return Flags.string({
         ...common,

@@ -1,4 +1,4 @@
-import { shellQuote } from '../../api/run/command-line.ts';
+import { shellQuote } from '../../api/shell-quote.ts';
 import type { ShrunkHistory } from '../../api/shrink/shrink-history.ts';
 import type { ShrunkRun } from '../../api/shrink/shrink-plan.ts';
 import type { Plan } from '../../core/run.ts';

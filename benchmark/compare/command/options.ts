@@ -8,12 +8,10 @@ export const conclusionOptions = {
     description: 'Exit with code 2 unless the intervals rule out the regressions of --fail-on.',
   },
   margin: {
-    kind: 'number',
-    min: 1,
-    max: 100,
+    kind: 'percentage',
     group: 'Measurement',
     valueName: 'PERCENT',
-    description: 'Largest difference at which two systems count as equivalent. Default: 5.',
+    description: 'Largest difference at which two systems count as equivalent. Default: 5%.',
   },
 } as const satisfies Options;
 

@@ -1,0 +1,108 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { bank } from '../../workloads/bank.ts';
+import { checkerOptions } from '../check/checker-options.ts';
+import { toFlagName } from '../options/accept.ts';
+import { parseArguments } from '../options/arguments.ts';
+import { getBundledParts } from '../registry/parts.ts';
+import { formatRunCommand, listRunArguments } from './command-line.ts';
+import { readFaultSchedule } from './fault-schedule.ts';
+import { runOptions } from './options.ts';
+import { createPlan } from './plan.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'dtest-command-'));
+const schedule = join(directory, 'faults.json');
+writeFileSync(schedule, JSON.stringify([{ at: '1s', for: '2s', fault: 'kill' }]));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+/** The options that do not affect the plan. */
+const unplanned = ['context', 'helperImage', 'store', 'keep'];
+
+/** For every other option: a value that is not its default, and the arguments that it needs. */
+const samples: Record<string, readonly [value: string | null, context?: string]> = {
+  system: ['paxos'],
+  bug: ['raft-stale-leader-read'],
+  world: ['local'],
+  nodes: ['7'],
+  concurrency: ['3'],
+  rate: ['40'],
+  time: ['1500ms'],
+  ops: ['90'],
+  keys: ['2'],
+  opsPerKey: ['30'],
+  readRatio: ['90%'],
+  timeout: ['750ms'],
+  viaBalancer: ['haproxy', 'register --world local'],
+  nemesis: ['pause:leader,flaky'],
+  nemesisInterval: ['5s', 'register --mode liveness'],
+  nemesisIntensity: ['high'],
+  upgradeTo: ['reads=lease', 'register --world local --nemesis upgrade --upgrade-to maxBatch=4'],
+  nemesisFile: [schedule],
+  mode: ['liveness'],
+  invariants: ['off'],
+  swarm: ['wide'],
+  reads: ['local'],
+  forward: ['off'],
+  transport: ['grpc', 'register --world local'],
+  set: ['maxBatch=8'],
+  staleReads: ['allow'],
+  settle: ['1500ms', 'register --stale-reads allow'],
+  consistency: ['serializable', 'txn-list-append'],
+  assume: ['linearizable-keys,sequential-keys', 'txn-rw-register'],
+  delivery: ['at-least-once', 'any'],
+  negativeBalances: ['allow', 'bank'],
+  total: ['-7', 'bank'],
+  accounts: ['a,b', 'bank'],
+  lease: ['none', 'lock'],
+  reentrant: [null, 'lock'],
+  realTime: ['allow', 'monotonic'],
+  growth: ['strict', 'monotonic'],
+  reading: ['get', 'monotonic'],
+  readings: ['get,list', 'any'],
+  order: ['ignored', 'any'],
+  failedCas: ['assert'],
+  init: ['"it\'s"'],
+  threshold: ['p99<50ms'],
+  expectedExit: ['--verbose is unknown'],
+  failFast: [null],
+  seed: ['8'],
+};
+
+async function plan([workload = '', ...args]: readonly string[]) {
+  const options = parseArguments(runOptions, ['--world', 'sim', '--seed', '1', ...args]);
+  const parts = findParts(workload, options.system);
+  const { nemesisFile, world } = options;
+  const schedule = nemesisFile === undefined ? undefined : await readFaultSchedule(nemesisFile);
+  const created = createPlan(parts, world as 'sim', { ...options, schedule });
+  return { plan: created, system: parts.system };
+}
+
+/** The workload `any` accepts every checker option, since those that Raft supports lack some. */
+function findParts(name: string, system: string) {
+  if (name !== 'any') return getBundledParts(name, system);
+  const extraOptions = Object.values(checkerOptions).map(({ option }) => option);
+  const workload = { ...bank, name, checkerSpec: { ...bank.checkerSpec!, extraOptions } };
+  return { ...getBundledParts('bank', system), workload };
+}
+
+describe('the command that reproduces a run', () => {
+  const names = Object.keys(runOptions).filter((name) => !unplanned.includes(name));
+
+  it.each(names)('gives the same plan if %s is set', async (name) => {
+    expect(samples, 'a new option needs a sample').toHaveProperty(name);
+    const [value, context = 'register'] = samples[name]!;
+    const flag = `--${toFlagName(name)}${value === null ? '' : `=${value}`}`;
+    const given = await plan([...context.split(' '), flag]);
+    expect(given.plan).not.toEqual((await plan(context.split(' '))).plan);
+    expect((await plan(listRunArguments(given.plan, given.system))).plan).toEqual(given.plan);
+  });
+
+  it('names the system, world, faults and seed, and otherwise only what differs from the defaults', async () => {
+    const given = await plan(['register', '--timeout', '2000ms', '--threshold', 'p99<50ms']);
+    expect(formatRunCommand(given.plan, given.system)).toBe(
+      "dtest run register --system raft --world sim --nemesis partition,kill --threshold 'p99<50ms' --seed 1",
+    );
+  });
+});

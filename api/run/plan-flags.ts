@@ -1,0 +1,55 @@
+import { relative } from 'node:path';
+import type { Plan } from '../../core/run.ts';
+import { defaultOf } from '../../core/settings.ts';
+import type { System } from '../../core/system.ts';
+import { worldTraits } from '../../runner/world-traits.ts';
+import { formatDuration } from '../durations.ts';
+import type { FlagValue } from './run-option.ts';
+
+// The values of the flags that do not correspond to one field of a plan.
+
+export function formatSystemFlag({ system, systemFile }: Plan): FlagValue {
+  return systemFile === undefined ? system : formatPath(systemFile.path);
+}
+
+export function formatNemesisFlag(plan: Plan): FlagValue {
+  if (hasDefaultFaults(plan)) return 'default';
+  return plan.nemesisFile === undefined ? plan.nemesis.join(',') || 'none' : undefined;
+}
+
+export function formatNemesisIntervalFlag(plan: Plan): FlagValue {
+  if (hasDefaultFaults(plan) || plan.nemesisFile !== undefined) return undefined;
+  const isDefault = plan.nemesisIntervalMs === worldTraits[plan.world].faultIntervalMs;
+  return isDefault && plan.mode !== 'liveness' ? undefined : formatDuration(plan.nemesisIntervalMs);
+}
+
+export function formatNemesisFileFlag({ nemesisFile }: Plan): FlagValue {
+  return nemesisFile === undefined ? undefined : formatPath(nemesisFile);
+}
+
+export function formatUpgradeFlag({ upgrade }: Plan): FlagValue {
+  if (upgrade === undefined) return undefined;
+  const { image, settings } = upgrade;
+  const changes = image === undefined ? settings : { image, ...settings };
+  return Object.entries(changes).map((change) => change.join('='));
+}
+
+/** Lists the settings that differ from the system's defaults. The planted bug has its own flag. */
+export function formatSetFlag({ settings }: Plan, system: System): FlagValue {
+  return Object.entries(settings).flatMap(([name, value]) => {
+    const spec = system.settings.find((each) => each.name === name);
+    const isDefault = spec !== undefined && value === defaultOf(spec, settings);
+    return name === 'bug' || isDefault ? [] : `${name}=${value}`;
+  });
+}
+
+/** Only the default faults force a failover or restart all nodes. */
+function hasDefaultFaults({ fullRestart, faults }: Plan): boolean {
+  return fullRestart === true || faults.some(({ until }) => until === 'failover');
+}
+
+/** Returns a path relative to the working directory, if it is inside it. */
+function formatPath(path: string): string {
+  const typed = relative('.', path);
+  return typed.startsWith('..') ? path : `./${typed}`;
+}
