@@ -19,7 +19,7 @@ export function findDeviation(
 ): Deviation | null {
   const came = `${formatRequest(op, value)} → ${formatOutcome(outcome)}`;
   if (wanted.kind === 'refused' && !('needsCondition' in outcome)) {
-    if (outcome.phase === 'fail') return null;
+    if (outcome.phase === 'fail' || 'failedAfterRedirect' in outcome) return null;
     return { came, expected: 'failure', next: adviceOnRefusal(outcome) };
   }
   const expected = formatExpected(wanted);

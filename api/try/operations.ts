@@ -41,6 +41,7 @@ async function tryCase(
   const exchanges: Exchange[] = [];
   let came = '';
   let expected = '';
+  let advice: Pick<Finding, 'next'> = {};
   for (const each of steps) {
     const isExpected = (read: Outcome): boolean => findDeviation(each, read) === null;
     const { node, outcome } = await invokeServing(trial, serving, {
@@ -49,6 +50,7 @@ async function tryCase(
       value: each.value,
     });
     exchanges.push(...toExchanges(node, outcome));
+    if ('advice' in outcome) advice = { next: String(outcome.advice) };
     expected = formatExpected(each.wanted);
     came = formatOutcome(outcome);
     const deviation = findDeviation(each, outcome);
@@ -75,7 +77,7 @@ async function tryCase(
       exchanges,
     };
   }
-  return { did, came, expected, result: 'good' };
+  return { did, came, expected, result: 'good', ...advice };
 }
 
 /** The leader may have changed, or another node may serve the reads. */

@@ -12,6 +12,7 @@ export interface RawResponse {
   readonly body: string;
 }
 
+const followedRedirects = /^(?:(?:30[78] to|1 (?:ERR )?(?:MOVED(?: \d+)?|TRY)) \S+, then )+/;
 const maxContextLength = 30;
 /** The parts of escaped text that differ between responses, each with the pattern that replaces it. */
 const varyingParts: readonly (readonly [RegExp, string | null])[] = [
@@ -30,7 +31,7 @@ const absencePhrase =
 
 /** Returns undefined if there was no response, or the client does not record it. */
 export function parseResponse(outcome: Outcome): RawResponse | undefined {
-  const last = getLongResponse(outcome)?.replace(/^(?:30[78] to \S+, then )+/, '');
+  const last = getLongResponse(outcome)?.replace(followedRedirects, '');
   if (last === undefined) return undefined;
   const [, digits, body = ''] = /^(?:(\d+)|[A-Z_]+:?)?(?: |$)(.*)$/s.exec(last) ?? [
     '',

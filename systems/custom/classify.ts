@@ -87,12 +87,15 @@ function askForCondition({ op, response, summarize }: Classification, advice: st
   return Object.assign(outcome, { needsCondition: true });
 }
 
-function applyConditions(exchange: Classification): Outcome | null {
-  const { op, request, client, response, json, summarize } = exchange;
+/** Finds the first of these conditions that matches: among the operation's, then the client's. */
+export function findCondition<Name extends keyof Conditions>(
+  { op, request, client, response, json, isKeyLost }: Omit<Classification, 'summarize'>,
+  names: readonly Name[],
+): { readonly name: Name; readonly isForClient: boolean } | undefined {
   for (const conditions of [request.conditions, client]) {
     const isForClient = conditions === client;
-    const canBeAbsent = exchange.isKeyLost !== true && (!isForClient || lookups.has(op.op));
-    const matched = conditionNames.find((name) => {
+    const canBeAbsent = isKeyLost !== true && (!isForClient || lookups.has(op.op));
+    const matched = names.find((name) => {
       const condition = conditions[name];
       if (condition === undefined || (name === 'absent' && !canBeAbsent)) return false;
       try {
@@ -101,21 +104,29 @@ function applyConditions(exchange: Classification): Outcome | null {
         throw new Error(`the \`${name}\` condition threw an error`, { cause });
       }
     });
-    switch (matched) {
-      case 'indeterminate':
-        return indeterminateOutcome(op, 'unclear', summarize());
-      case 'absent':
-        return hasResult(op) && !isConditional(op)
-          ? okOutcome(op, null)
-          : rejectedOutcome(op, summarize());
-      case 'fail':
-        return isForClient ? failOutcome('refused', summarize()) : rejectedOutcome(op, summarize());
-      case 'ok':
-        return createResult(exchange, readValue(exchange));
-      case undefined:
-    }
+    if (matched !== undefined) return { name: matched, isForClient };
   }
-  return null;
+  return undefined;
+}
+
+function applyConditions(exchange: Classification): Outcome | null {
+  const { op, summarize } = exchange;
+  const matched = findCondition(exchange, conditionNames);
+  if (matched === undefined) return null;
+  switch (matched.name) {
+    case 'indeterminate':
+      return indeterminateOutcome(op, 'unclear', summarize());
+    case 'absent':
+      return hasResult(op) && !isConditional(op)
+        ? okOutcome(op, null)
+        : rejectedOutcome(op, summarize());
+    case 'fail':
+      return matched.isForClient
+        ? failOutcome('refused', summarize())
+        : rejectedOutcome(op, summarize());
+    case 'ok':
+      return createResult(exchange, readValue(exchange));
+  }
 }
 
 function applyDefaults(exchange: Classification): Outcome {

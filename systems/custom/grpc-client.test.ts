@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { createServer as createHttp2Server } from 'node:http2';
 import { createRequire } from 'node:module';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
@@ -267,4 +268,32 @@ describe('validation against the proto file before the run', () => {
   ])('%j %j', (changed, options, message) => {
     expect(obstacle(changed, options)).toMatch(message);
   });
+});
+
+it.each([
+  ['OK without a message', '0', 'info'],
+  ['UNIMPLEMENTED after the call was accepted', '12', 'info'],
+  ['UNIMPLEMENTED at once', '12', 'fail'],
+])('a write that is answered by %s', async (answer, status, phase) => {
+  await using raw = createHttp2Server().listen(0, '127.0.0.1');
+  raw.on('stream', (stream) => {
+    const headers = { ':status': 200, 'content-type': 'application/grpc' };
+    const trailers = { 'grpc-status': status };
+    stream.on('error', () => undefined).resume();
+    if (!answer.includes('accepted')) {
+      stream.respond({ ...headers, ...trailers }, { endStream: true });
+      return;
+    }
+    // Like the status that the library creates for a second message, it has no other trailer.
+    stream.respond(headers, { waitForTrailers: true });
+    stream.on('wantTrailers', () => stream.sendTrailers(trailers)).end();
+  });
+  await once(raw, 'listening');
+  const node = toPeer('n1', nodeAt((raw.address() as AddressInfo).port).addresses);
+  const asked = grpc(calls, { proto: 'testing/kv.proto', service: 'kv.v1.Store' });
+  const options = { node, timeoutMs: 20_000, clock: systemClock };
+  await using client = createGrpcConnector(asked, folder).connect(options);
+  const outcome = await client.invoke(op('write', 'k', 1));
+  expect(outcome.phase).toBe(phase);
+  expect(outcome).not.toMatchObject({ reason: 'timeout' });
 });

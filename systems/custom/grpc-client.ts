@@ -174,20 +174,22 @@ interface OutgoingCall {
   readonly metadata: unknown;
 }
 
-/** Resolves with an error if the server sent no status. */
+/** Resolves with an error if the server sent no status, or `OK` without a message. */
 function sendCall(
   stub: Stub,
   { method, message, metadata }: OutgoingCall,
   signal: AbortSignal,
 ): Promise<ServiceResponse<string> | Error> {
   return new Promise((resolve) => {
+    let failure: CallError | null = null;
     const pending = stub[method]?.(message, metadata, (error, answer) => {
-      if (error !== null) {
-        resolve(decodeError(error));
-        return;
-      }
+      failure = error;
+      if (error !== null) return;
       const body = decodeMessage(answer) as JsonObject;
       resolve({ status: 'OK', body, text: JSON.stringify(body), headers: {} });
+    });
+    pending?.on('status', ({ code }) => {
+      if (failure !== null) resolve(code === failure.code ? decodeError(failure) : failure);
     });
     const abort = (): void => {
       resolve(signal.reason as Error);
@@ -203,6 +205,7 @@ const libraryStatuses = [
   'UNKNOWN',
   'DEADLINE_EXCEEDED',
   'RESOURCE_EXHAUSTED',
+  'UNIMPLEMENTED',
   'INTERNAL',
   'UNAVAILABLE',
 ];

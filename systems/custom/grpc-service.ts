@@ -10,7 +10,11 @@ type Method = (
   request: unknown,
   metadata: unknown,
   callback: (error: CallError | null, answer: unknown) => void,
-) => { cancel(): void };
+) => {
+  cancel(): void;
+  /** Follows the callback, with the status as it was before the library interpreted it. */
+  on(event: 'status', listener: (status: { readonly code: number }) => void): void;
+};
 
 export interface CallError extends Error {
   readonly code: number;

@@ -87,6 +87,30 @@ describe('an HTTP response', () => {
   });
 });
 
+describe('a response without Content-Length', () => {
+  it.each<[string, string, 'lives' | 'dies', Partial<Outcome>]>([
+    ['read', '12', 'lives', { phase: 'ok', value: 12 }],
+    ['read', '', 'lives', { phase: 'ok', value: null }],
+    ['write', '', 'lives', { phase: 'ok' }],
+    ['read', '{"a":1}', 'dies', { phase: 'ok', value: { a: 1 } }],
+    ['read', '12', 'dies', { phase: 'fail', reason: 'disconnected' }],
+    ['read', '', 'dies', { phase: 'fail', reason: 'disconnected' }],
+    ['cas', '', 'dies', { phase: 'info', reason: 'disconnected' }],
+    ['cas', 'fal', 'dies', { phase: 'info', reason: 'disconnected' }],
+    ['add-and-get', '1', 'dies', { phase: 'info', reason: 'disconnected' }],
+  ])('to %s with the body %j, from a node that %s, is %j', async (op, body, fate, outcome) => {
+    let count = 0;
+    // Like a proxy, it still accepts connections after the node has died.
+    await using listener = createServer((socket) => {
+      const isDead = fate === 'dies' && count++ > 0;
+      socket.once('data', () => socket.end(isDead ? '' : `HTTP/1.0 200 OK\r\n\r\n${body}`));
+    }).listen(0, '127.0.0.1');
+    await once(listener, 'listening');
+    const node = nodeAt((listener.address() as AddressInfo).port);
+    expect(await outcomeOf(op, 'GET /k', { node })).toMatchObject(outcome);
+  });
+});
+
 describe('a missing HTTP response', () => {
   it('makes a sent write indeterminate and a read failed', async () => {
     const write = await outcomeOf('write', 'PUT /drop');

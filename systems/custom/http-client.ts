@@ -7,7 +7,7 @@ import type { ClientOptions } from './client-options.ts';
 import { createDeadline } from './deadline.ts';
 import { isRouterPage } from './failure-signals.ts';
 import { grpcStatusNames, interpretGrpcStatus } from './grpc-status.ts';
-import { type HttpResponse, createAgent } from './http-exchange.ts';
+import { type Exchange, type HttpResponse, createAgent } from './http-exchange.ts';
 import { type FollowedExchange, followRedirects } from './http-redirects.ts';
 import {
   type HttpClient,
@@ -18,6 +18,7 @@ import {
 import { formatAddress } from './nodes.ts';
 import { indeterminateOutcome, failOutcome } from './outcomes.ts';
 import { attachExchange, excerpt } from './raw-exchange.ts';
+import { classifyRedirect, doubtFailure } from './redirect-outcomes.ts';
 import { explainConnectionError } from './tls.ts';
 import { toClientCall } from './client-call.ts';
 
@@ -44,10 +45,17 @@ export function createHttpClient(
       const unique = createUniqueNumber();
       const { path, body } = renderRequest(request, { ...words, unique });
       const headers = hasUniqueHeader ? substituteUnique(declared, unique) : declared;
+      const sent = { op, request, path, client };
+      let undeclaredStatus: number | undefined;
       const followed = await followRedirects(
         node,
         { method, path, body, headers, agent, signal: deadline.signal },
         transport,
+        (redirect) => {
+          const effect = classifyRedirect(describeResponse(sent, redirect));
+          if (effect === 'undeclared') undeclaredStatus ??= redirect.status;
+          return effect !== 'indeterminate';
+        },
       );
       const { reply, redirects } = followed;
       const last = reply.kind === 'answer' ? redirects.at(-1) : undefined;
@@ -58,7 +66,12 @@ export function createHttpClient(
         ...(response === '' ? {} : { response }),
         ...(isElsewhere ? { answeredBy: last.node?.id ?? formatAddress(last.address) } : {}),
       };
-      const outcome = classifyReply({ ...followed, op, request, path, client });
+      const completed = { ...followed, ...sent };
+      let outcome = mayBeTruncated(completed)
+        ? await classifyIfComplete(completed)
+        : classifyReply(completed);
+      if (undeclaredStatus !== undefined)
+        outcome = doubtFailure(op, outcome, `${undeclaredStatus}`);
       return attachExchange(outcome, raw, client.mask);
     },
     [Symbol.asyncDispose]() {
@@ -77,13 +90,15 @@ function substituteUnique(
   );
 }
 
-interface CompletedRequest extends FollowedExchange {
+interface SentRequest {
   readonly op: Op;
   readonly request: ParsedRequest;
   /** The path of the first request, with its placeholders substituted. */
   readonly path: string;
   readonly client: HttpClient;
 }
+
+type CompletedRequest = SentRequest & FollowedExchange;
 
 /** For example `307 to 10.0.0.2:8080/kv/3, then 200 {"value":5}`. Empty if nothing arrived. */
 function formatResponse({ reply, redirects }: FollowedExchange): string {
@@ -92,6 +107,44 @@ function formatResponse({ reply, redirects }: FollowedExchange): string {
   );
   if (reply.kind === 'answer') steps.push(`${reply.status} ${reply.text}`);
   return steps.join(', then ');
+}
+
+/** A JSON object, array or string shows its own end. An empty body, a number or text does not. */
+function mayBeTruncated({ reply, request }: CompletedRequest): boolean {
+  if (reply.kind !== 'answer' || !reply.isCloseDelimited) return false;
+  const json = request.codec.parse(reply.text);
+  return json === undefined || !/^\s*[[{"tfn]/.test(reply.text);
+}
+
+const lengthAdvice =
+  'the response has no Content-Length, so dtest sends one more request to confirm that it is complete. Add that header to the responses of the service';
+
+/**
+ * A server that dies closes its connections as if it had finished. If it still responds afterwards,
+ * it closed this one deliberately. A mere connection would prove nothing, since a proxy accepts it.
+ */
+async function classifyIfComplete(completed: CompletedRequest): Promise<Outcome> {
+  const reply = await completed.sendAnother(createPing(completed));
+  if (reply.kind === 'answer' && ![502, 504].includes(reply.status)) {
+    return Object.assign(classifyReply(completed), { advice: lengthAdvice });
+  }
+  const why =
+    'the response may be truncated: it has no Content-Length, and the node stopped responding';
+  return indeterminateOutcome(completed.op, 'disconnected', why);
+}
+
+/** Prefers the client's read, because a minimal server may not survive an unexpected request. */
+function createPing({
+  op,
+  client: { requests },
+  redirects,
+}: CompletedRequest): Pick<Exchange, 'method' | 'path' | 'body'> {
+  const { read } = requests;
+  const isOutside = redirects.length > 0 && redirects.at(-1)?.node === undefined;
+  // RFC 9110, 9.3.7.
+  if (read === undefined || isOutside) return { method: 'OPTIONS', path: '*', body: undefined };
+  const words = { ...toClientCall(op).words, unique: createUniqueNumber() };
+  return { method: read.method, ...renderRequest(read, words) };
 }
 
 function classifyReply(completed: CompletedRequest): Outcome {
@@ -109,26 +162,35 @@ function classifyReply(completed: CompletedRequest): Outcome {
 }
 
 function classifyAnswer(completed: CompletedRequest, answer: HttpResponse): Outcome {
-  const { op, request, path, client } = completed;
-  const { status, text } = answer;
-  const json = request.codec.parse(text);
-  const body = isJsonObject(json) ? json : {};
-  const headers = Object.entries(answer.headers).map(
-    ([name, value]) => [name, String(value)] as const,
-  );
+  const { request, path, client } = completed;
   return classifyResponse({
-    op,
-    request,
-    client: client.options,
-    response: { status, body, text, headers: Object.fromEntries(headers) },
-    json,
-    meaning: interpretStatus(status, body),
+    ...describeResponse(completed, answer),
     ...findCaveat(completed, answer),
     summarize() {
       const summary = `${request.method} ${path}: ${excerpt(formatResponse(completed), client.mask)}`;
       return addNote(summary, completed);
     },
   });
+}
+
+function describeResponse(
+  { op, request, client }: SentRequest,
+  answer: HttpResponse,
+): Omit<Classification, 'summarize'> {
+  const { status, text } = answer;
+  const json = request.codec.parse(text);
+  const body = isJsonObject(json) ? json : {};
+  const headers = Object.entries(answer.headers).map(
+    ([name, value]) => [name, String(value)] as const,
+  );
+  return {
+    op,
+    request,
+    client: client.options,
+    response: { status, body, text, headers: Object.fromEntries(headers) },
+    json,
+    meaning: interpretStatus(status, body),
+  };
 }
 
 function addNote(message: string, { note }: FollowedExchange): string {
@@ -153,7 +215,7 @@ function interpretStatus(status: number, { code, message }: JsonObject): StatusM
   if ([409, 412, 422].includes(status)) return { kind: 'mismatch' };
   // Proxies use unregistered statuses such as 444, 460 and 499 for requests that they gave up on.
   const isRejected = (status >= 400 && status <= 431) || status === 451;
-  if (isRejected || status === 307 || status === 308) return { kind: 'refused' };
+  if (isRejected) return { kind: 'refused' };
   // This includes 202: the request was accepted, but may never be carried out (RFC 9110, 15.3.3).
   return { kind: 'indeterminate', reason: 'unclear' };
 }

@@ -23,6 +23,8 @@ export interface HttpResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly text: string;
+  /** Whether only the end of the connection marks the end of the body (RFC 9112, 6.3). */
+  readonly isCloseDelimited: boolean;
 }
 
 /** Creates a pool of persistent connections. */
@@ -65,11 +67,15 @@ export function sendRequest(
     sent.on('error', fail);
     sent.on('response', (response) => {
       const { statusCode: status = 0, headers: answered } = response;
+      const isCloseDelimited =
+        ![204, 304].includes(status) &&
+        answered['content-length'] === undefined &&
+        !/chunked$/i.test(answered['transfer-encoding'] ?? '');
       let text = '';
       response.setEncoding('utf8');
       response.on('data', (part: string) => (text += part));
       response.on('end', () => {
-        resolve({ kind: 'answer', status, headers: answered, text });
+        resolve({ kind: 'answer', status, headers: answered, text, isCloseDelimited });
       });
       response.on('error', fail);
     });

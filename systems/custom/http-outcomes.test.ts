@@ -210,6 +210,24 @@ describe('redirects', () => {
     expect((await invoke('read', redirectTo('/say/404/42'), { absent: 404 })).phase).toBe('ok');
   });
 
+  it.each<[string, string, HttpOptions, string]>([
+    ['write', '400', {}, 'info unclear'],
+    ['cas', '409', {}, 'info unclear'],
+    ['cas', '409', { fail: 307 }, 'fail mismatch'],
+    ['write', '400', { notDone: [307] }, 'fail refused'],
+    ['write', '200', { indeterminate: 307 }, 'info unclear'],
+    ['write', '500', { ok: ({ status }) => status < 400 }, 'info unclear'],
+    ['read', '200', { indeterminate: 307, absent: { body: '' } }, 'ok 5'],
+  ])('%s that is redirected to a %s with %o is %s', async (op, status, options, expected) => {
+    const outcome = await invoke(op, redirectTo(`/say/${status}/42?5`), options);
+    expect(describeOutcome(outcome)).toBe(expected);
+  });
+
+  it('an update is not sent again after a redirect that is declared indeterminate', async () => {
+    await invoke('write', redirectTo('/say/200/42/again'), { indeterminate: 307 });
+    expect(first.asked).not.toContain('POST /say/200/42/again');
+  });
+
   it('headers are sent to other nodes, but not to other servers', async () => {
     const readHeaders = (server: OddServer): Promise<Outcome> =>
       invoke('read', redirectTo(`http://${getAddress(server)}/echo/200/42`), { headers });
@@ -227,7 +245,7 @@ describe('redirects', () => {
   ])('a redirect to %s with the body %s is not followed', async (scheme, body, error) => {
     const target = redirectTo(`${scheme}://${getAddress(outsider)}/say/200/42/never`);
     expect(await invoke('write', `${target} ${body}`, { headers })).toMatchObject({
-      phase: 'fail',
+      phase: 'info',
       error: expect.stringContaining(error) as string,
     });
     expect(outsider.asked.join()).not.toContain('never');

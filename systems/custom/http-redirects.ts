@@ -1,5 +1,5 @@
 import type { Address } from '../../core/cluster.ts';
-import { type Exchange, type Reply, sendRequest } from './http-exchange.ts';
+import { type Exchange, type HttpResponse, type Reply, sendRequest } from './http-exchange.ts';
 import { formatAddress, toAddress } from './nodes.ts';
 import type { Peer } from './peer.ts';
 import { findSecretFields, isContentHeader } from './raw-exchange.ts';
@@ -14,6 +14,8 @@ export interface FollowedExchange {
   readonly redirects: readonly Redirect[];
   /** Why the last redirect was not followed, or led nowhere. */
   readonly note?: string;
+  /** Sends another request to the server that replied last, with the headers that it received. */
+  readonly sendAnother: (request: Pick<Exchange, 'method' | 'path' | 'body'>) => Promise<Reply>;
 }
 
 export interface Redirect {
@@ -27,13 +29,14 @@ export interface Redirect {
 }
 
 /**
- * Follows 307 and 308, the only redirects which state that the server did not act on the request.
+ * Follows 307 and 308, the only redirects that ask for the same request, if `mayFollow` agrees.
  * Credentials go only to the first server and to nodes of the cluster (RFC 9110, 15.4).
  */
 export async function followRedirects(
   first: Peer,
   request: Exchange,
   { tls, findNode }: Transport,
+  mayFollow: (redirect: HttpResponse) => boolean = () => true,
 ): Promise<FollowedExchange> {
   const scheme = tls === undefined ? 'http:' : 'https:';
   const redirects: Redirect[] = [];
@@ -42,16 +45,23 @@ export async function followRedirects(
   let { path, headers } = request;
   for (;;) {
     const tlsOptions = node === undefined ? tls?.outsideOptions : tls?.optionsFor(node);
-    const reply = await sendRequest(node ?? address, { ...request, path, headers }, tlsOptions);
-    if (reply.kind === 'unsent' && node === undefined) {
-      const note = `the redirect led to ${formatAddress(address)}, which is not a known name or address of a node`;
-      return { reply, redirects, note };
-    }
-    if (reply.kind !== 'answer' || ![307, 308].includes(reply.status)) return { reply, redirects };
-    const { location = '' } = reply.headers;
-    const stop = (why: string): FollowedExchange => ({
+    const to = node ?? address;
+    const sent = { ...request, path, headers };
+    const reply = await sendRequest(to, sent, tlsOptions);
+    const followed: FollowedExchange = {
       reply,
       redirects,
+      sendAnother: (other) => sendRequest(to, { ...sent, ...other }, tlsOptions),
+    };
+    if (reply.kind === 'unsent' && node === undefined) {
+      const note = `the redirect led to ${formatAddress(address)}, which is not a known name or address of a node`;
+      return { ...followed, note };
+    }
+    if (reply.kind !== 'answer' || ![307, 308].includes(reply.status)) return followed;
+    if (!mayFollow(reply)) return followed;
+    const { location = '' } = reply.headers;
+    const stop = (why: string): FollowedExchange => ({
+      ...followed,
       note: `the redirect to "${location}" was not followed: ${why}`,
     });
     const base = `${scheme}//${formatAddress(address)}${path}`;

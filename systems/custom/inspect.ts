@@ -13,6 +13,7 @@ import type { CreateTarget } from './node-requests.ts';
 import type { QueryTarget } from './peer.ts';
 import { probeNode } from './reachable.ts';
 import { systemClock } from './system-clock.ts';
+import { explainConnectionError, isOutOfPorts } from './tls.ts';
 
 /** A node that does not report its status within this time counts as unresponsive. */
 const deadlineMs = 500;
@@ -44,7 +45,7 @@ export function createInspector({
     ]),
   );
   const probeRead = createReadProbe(reader, definition.commands !== undefined);
-  return async (node) => {
+  const inspect = async (node: Node): Promise<NodeStatus> => {
     using deadline = createDeadline(systemClock, deadlineMs);
     const { signal } = deadline;
     const target = createTarget(node, signal);
@@ -66,6 +67,12 @@ export function createInspector({
     }
     return { id: node.id, role: 'equal', term: 0 };
   };
+  return (node) =>
+    inspect(node).catch((error: unknown) => {
+      // A rejection would be reported as a node that does not respond.
+      if (!isOutOfPorts(error)) throw error;
+      return { id: node.id, role: 'other', term: 0, obstacle: explainConnectionError(error) };
+    });
 }
 
 type NodeQuery = (node: QueryTarget) => unknown;

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
+import { type AddressInfo, type Socket, createServer } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { isAcknowledgment } from './failure-signals.ts';
 import type { Op, Outcome } from '../../core/event.ts';
@@ -14,19 +14,22 @@ const read: Op = { op: 'read', key: 'k', value: null };
 const write: Op = { op: 'write', key: 'k', value: 5 };
 
 /** Starts a server that sends one reply to every request, and then closes the connection. */
-async function listen(id: string, reply: string): Promise<Peer> {
-  const server = createServer((socket) => {
-    socket.on('error', () => undefined).once('data', () => socket.end(reply));
-  }).listen(0, '127.0.0.1');
+function listen(id: string, reply: string): Promise<Peer> {
+  return serve(id, (socket) => socket.once('data', () => socket.end(reply)));
+}
+
+async function serve(id: string, onConnection: (socket: Socket) => void): Promise<Peer> {
+  const server = createServer(onConnection).listen(0, '127.0.0.1');
   await once(server, 'listening');
   onTestFinished(() => void server.close());
   return toPeer(id, { port: { host: '127.0.0.1', port: (server.address() as AddressInfo).port } });
 }
 
-function invoke(client: TextClient, op: Op, node: Peer, other?: Peer): Promise<Outcome> {
+async function invoke(client: TextClient, op: Op, node: Peer, other?: Peer): Promise<Outcome> {
   const findNode = ({ port }: { port: number }) => (port === other?.port ? other : undefined);
   const options = { node, timeoutMs: 10_000, clock: systemClock, transport: { findNode } };
-  return createTextClient(client, options, '.').invoke(op);
+  await using connected = createTextClient(client, options, '.');
+  return await connected.invoke(op);
 }
 
 describe('a line protocol', () => {
@@ -36,6 +39,24 @@ describe('a line protocol', () => {
       expect((await invoke(tcp(requests), write, await listen('n1', reply))).phase).toBe('info');
     },
   );
+
+  it('does not accept half a line from a node that then stops responding', async () => {
+    const replies = ['12', '12', '1', ''];
+    const node = await serve('n1', (socket) => {
+      socket.once('data', () => socket.end(replies.shift() ?? ''));
+    });
+    expect(await invoke(tcp(requests), read, node)).toMatchObject({ phase: 'ok', value: 12 });
+    expect(await invoke(tcp(requests), read, node)).toMatchObject({ reason: 'disconnected' });
+  });
+
+  it('ends its connection without an error on the server', async () => {
+    const closed = Promise.withResolvers<boolean>();
+    const node = await serve('n1', (socket) => {
+      socket.on('data', () => socket.write('OK\n')).on('close', closed.resolve);
+    });
+    expect((await invoke(tcp(requests), write, node)).phase).toBe('ok');
+    expect(await closed.promise).toBe(false);
+  });
 
   it.each([
     ['Value: 5 (term 2)\n', { phase: 'ok', value: 5 }],
@@ -52,7 +73,32 @@ describe('the Redis protocol', () => {
     const node = await listen('n1', `-${word} ${leader.address}\r\n`);
     const outcome = await invoke(resp(requests), write, node, leader);
     expect(outcome).toMatchObject({ phase: 'ok', raw: { answeredBy: 'n2' } });
+    expect(outcome.raw?.response).toBe(`1 ${word} ${leader.address}, then 0 OK`);
     expect((await invoke(resp(requests), write, node)).phase).toBe('info');
+  });
+
+  it.each([
+    [{ fail: { body: /READONLY/ } }, 'info', 'n2'],
+    [{ fail: { body: /READONLY|MOVED/ } }, 'fail', 'n2'],
+    [{ indeterminate: { body: /MOVED/ } }, 'info', undefined],
+  ])('applies %o to each reply', async (conditions, phase, answeredBy) => {
+    const other = await listen('n2', '-READONLY\r\n');
+    const node = await listen('n1', `-MOVED 0 ${other.address}\r\n`);
+    const outcome = await invoke(resp(requests, conditions), write, node, other);
+    expect([outcome.phase, outcome.raw?.answeredBy]).toEqual([phase, answeredBy]);
+  });
+
+  it('keeps its connection, unless the node sends more than one reply', async () => {
+    const replies = [':1\r\n', ':2\r\n:9\r\n', ':3\r\n'];
+    let connections = 0;
+    const node = await serve('n1', (socket) => {
+      connections++;
+      socket.on('data', () => socket.write(replies.shift() ?? ''));
+    });
+    const options = { node, timeoutMs: 10_000, clock: systemClock };
+    await using client = createTextClient(resp(requests), options, '.');
+    for (const value of [1, 2, 3]) expect(await client.invoke(read)).toMatchObject({ value });
+    expect(connections).toBe(2);
   });
 });
 

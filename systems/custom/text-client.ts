@@ -1,29 +1,33 @@
 import { stripVTControlCharacters } from 'node:util';
-import type { Op, Outcome } from '../../core/event.ts';
+import type { Address } from '../../core/cluster.ts';
+import type { Op, Outcome, RawExchange } from '../../core/event.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import type { Client } from '../../core/system.ts';
-import { classifyResponse } from './classify.ts';
+import { type Classification, classifyResponse } from './classify.ts';
 import { toClientCall } from './client-call.ts';
 import type { ClientOptions } from './client-options.ts';
 import { parseCommand } from './commands.ts';
 import { createDeadline } from './deadline.ts';
 import { isAcknowledgment, isMissingKeyText, isNotLeaderText } from './failure-signals.ts';
 import { type ParsedRequest, createUniqueNumber, renderRequest } from './http-requests.ts';
-import { failOutcome, formatError, hasResult, indeterminateOutcome } from './outcomes.ts';
+import { failOutcome, hasResult, indeterminateOutcome } from './outcomes.ts';
 import type { Peer } from './peer.ts';
 import { attachExchange, excerpt } from './raw-exchange.ts';
+import { classifyRedirect, doubtFailure } from './redirect-outcomes.ts';
 import type { TextClient } from './text-requests.ts';
 import {
   type Greeting,
+  type RespConnections,
   type TextReply,
   type TextResponse,
+  createRespConnections,
   runClient,
-  sendCommand,
   sendLine,
 } from './text-transports.ts';
+import { explainConnectionError } from './tls.ts';
 
 const maxRedirects = 5;
-/** These errors state that the node did not execute the command. */
+/** The errors with which a node names another one. */
 const redirect = /^(?:ERR )?(?:MOVED(?: \d+)?|TRY) (\S*):(\d+)$/;
 /** How most line protocols introduce a value. */
 const valueLabel = /^(?:OK|VALUE):? (?=\S+\s*$)/i;
@@ -37,6 +41,7 @@ export function createTextClient(
 ): Client {
   const { node, timeoutMs, clock } = options;
   const greeting: Greeting = {};
+  const connections = createRespConnections();
   return {
     async invoke(op) {
       const { name, words } = toClientCall(op);
@@ -52,34 +57,26 @@ export function createTextClient(
         return failOutcome('refused', `expected a number or a word for the shell, got ${unsafe}`);
       }
       const text = render(client, request, values);
-      const classify = (reply: TextReply): Outcome => classifyReply(reply, { op, request, client });
-      const isComplete = (part: string): boolean =>
-        isNotLeaderText(part) || classify({ kind: 'answer', status: 0, text: part }).phase === 'ok';
-      let reply: TextReply;
-      let last = node;
-      if (client.protocol === 'shell') {
-        reply = await runClient(text, folder, signal);
-      } else if (client.protocol === 'tcp') {
-        const { terminator = '\n', halfClose = false } = client.options;
-        reply = await sendLine(node, {
-          text: text + terminator,
-          halfClose,
-          greeting,
-          isComplete,
-          signal,
-        });
-      } else {
-        const command = parseCommand(request.body ?? '').map((word) => substitute(word, values));
-        ({ reply, last } = await followRedirects(command, options, signal));
+      const sent = { op, request, client, values, signal };
+      if (client.protocol === 'resp') {
+        const { outcome, ...raw } = await invokeCommand(sent, options, connections);
+        return attachExchange(outcome, { request: text, ...raw }, client.mask);
       }
-      const raw = {
-        request: text,
-        ...(reply.kind === 'answer' ? { response: formatResponse(reply) } : {}),
-        ...(last.id === node.id ? {} : { answeredBy: last.id }),
-      };
-      return attachExchange(classify(reply), raw, client.mask);
+      const reply =
+        client.protocol === 'shell'
+          ? await runClient(text, folder, signal)
+          : await exchangeLine(sent, node, greeting);
+      const response = reply.kind === 'answer' ? { response: formatResponse(reply) } : {};
+      return attachExchange(
+        classifyReply(reply, sent),
+        { request: text, ...response },
+        client.mask,
+      );
     },
-    [Symbol.asyncDispose]: () => Promise.resolve(),
+    [Symbol.asyncDispose]() {
+      connections.close();
+      return Promise.resolve();
+    },
   };
 }
 
@@ -106,23 +103,72 @@ function substitute(template: string, values: Values): string {
   });
 }
 
-/** Follows redirects to nodes of the cluster, and to no other address. */
-async function followRedirects(
-  command: readonly string[],
+/**
+ * A node that dies in the middle of a line closes the connection as if it had finished. If it
+ * still responds to a read afterwards, it closed the connection deliberately.
+ */
+async function exchangeLine(sent: Sent, node: Peer, greeting: Greeting): Promise<TextReply> {
+  const { client, request, values, signal } = sent;
+  const { terminator = '\n', halfClose = false } = client.options;
+  const send = (each: ParsedRequest, isComplete: (text: string) => boolean): Promise<TextReply> => {
+    const text = render(client, each, values) + terminator;
+    return sendLine(node, { text, halfClose, greeting, isComplete, signal });
+  };
+  const reply = await send(
+    request,
+    (text) =>
+      isNotLeaderText(text) ||
+      classifyReply({ kind: 'answer', status: 0, text }, sent).phase === 'ok',
+  );
+  const { read } = client.requests;
+  if (reply.kind !== 'answer' || reply.isCloseDelimited !== true || read === undefined)
+    return reply;
+  if ((await send(read, () => true)).kind === 'answer') return reply;
+  const error = `the response may be truncated: ${reply.text} has no newline, and the node stopped responding`;
+  return { kind: 'lost', error };
+}
+
+/** Sends a Redis command. Follows redirects to nodes of the cluster, and to no other address. */
+async function invokeCommand(
+  sent: Sent,
   { node, transport }: ClientOptions,
-  signal: AbortSignal,
-): Promise<{ readonly reply: TextReply; readonly last: Peer }> {
+  connections: RespConnections,
+): Promise<Omit<RawExchange, 'request'> & { readonly outcome: Outcome }> {
+  const { op, request, values, signal } = sent;
+  const command = parseCommand(request.body ?? '').map((word) => substitute(word, values));
+  const responses: string[] = [];
+  let undeclared: string | undefined;
   let last = node;
-  for (let count = 0; ; count++) {
-    const reply = await sendCommand(last, command, signal);
-    const match = reply.kind === 'answer' && reply.status === 1 ? redirect.exec(reply.text) : null;
-    if (match === null || count === maxRedirects) return { reply, last };
-    const [, named = '', port] = match;
-    const host = ['', '0.0.0.0', '[::]'].includes(named) ? last.host : named;
-    const next = transport?.findNode?.({ host, port: Number(port) });
-    if (next === undefined) return { reply, last };
-    last = next;
+  for (;;) {
+    const reply = await connections.send(last, command, signal);
+    if (reply.kind === 'answer') {
+      responses.push(formatResponse(reply));
+      const target = findRedirectTarget(reply, last);
+      const next = target && transport?.findNode?.(target);
+      if (next !== undefined && responses.length <= maxRedirects) {
+        const effect = classifyRedirect(describeResponse(reply, sent));
+        if (effect === 'undeclared')
+          undeclared ??= `{ body: /${/MOVED|TRY/.exec(reply.text)?.[0] ?? ''} / }`;
+        if (effect !== 'indeterminate') {
+          last = next;
+          continue;
+        }
+      }
+    }
+    const outcome = classifyReply(reply, sent);
+    return {
+      outcome: undeclared === undefined ? outcome : doubtFailure(op, outcome, undeclared),
+      ...(responses.length === 0 ? {} : { response: responses.join(', then ') }),
+      ...(last.id === node.id ? {} : { answeredBy: last.id }),
+    };
   }
+}
+
+function findRedirectTarget({ status, text }: TextResponse, from: Peer): Address | undefined {
+  const match = status === 1 ? redirect.exec(text) : null;
+  if (match === null) return undefined;
+  const [, named = '', port] = match;
+  return { host: ['', '0.0.0.0', '[::]'].includes(named) ? from.host : named, port: Number(port) };
 }
 
 /** The status comes first, as in the exchanges of HTTP. */
@@ -134,14 +180,18 @@ interface Sent {
   readonly op: Op;
   readonly request: ParsedRequest;
   readonly client: TextClient;
+  readonly values: Values;
+  readonly signal: AbortSignal;
 }
 
-function classifyReply(reply: TextReply, { op, request, client }: Sent): Outcome {
-  if (reply.kind !== 'answer') {
-    const why = formatError(reply.error);
-    if (reply.kind === 'unsent') return failOutcome('unreachable', why);
-    return indeterminateOutcome(op, reply.kind === 'late' ? 'timeout' : 'disconnected', why);
-  }
+function classifyReply(reply: TextReply, sent: Sent): Outcome {
+  if (reply.kind === 'answer') return classifyResponse(describeResponse(reply, sent));
+  const why = explainConnectionError(reply.error);
+  if (reply.kind === 'unsent') return failOutcome('unreachable', why);
+  return indeterminateOutcome(sent.op, reply.kind === 'late' ? 'timeout' : 'disconnected', why);
+}
+
+function describeResponse(reply: TextResponse, { op, request, client }: Sent): Classification {
   const { status } = reply;
   const text = stripVTControlCharacters(reply.text).trim();
   const json = request.codec.parse((reply.payload ?? text).replace(valueLabel, ''));
@@ -152,7 +202,7 @@ function classifyReply(reply: TextReply, { op, request, client }: Sent): Outcome
     ? text === ''
     : request.answers.length === 0 && !isAcknowledgment(text);
   const meaning = status === 0 ? { kind: 'success' as const } : unclear;
-  return classifyResponse({
+  return {
     op,
     request,
     client: client.options,
@@ -161,7 +211,7 @@ function classifyReply(reply: TextReply, { op, request, client }: Sent): Outcome
     meaning: isAbsent ? { kind: 'not-found' } : meaning,
     isUnacknowledged: isDoubtful,
     summarize: () => excerpt(status === 0 ? text : formatResponse(reply), client.mask),
-  });
+  };
 }
 
 const unclear = { kind: 'indeterminate', reason: 'unclear' } as const;

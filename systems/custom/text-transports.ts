@@ -16,6 +16,8 @@ export interface TextResponse {
   readonly text: string;
   /** The part that may be JSON, if it is not the whole text. */
   readonly payload?: string;
+  /** Set if the connection ended in the middle of a line. */
+  readonly isCloseDelimited?: boolean;
 }
 
 /** What a node sends before the first request, once that is known. */
@@ -37,31 +39,54 @@ const greetingMs = 100;
 /** A response that is not recognized as complete ends after this much silence. */
 const silenceMs = 100;
 const maxResponseLength = 100_000;
+const closedEarly = 'the node closed the connection without a response';
 
-/** Opens a connection for one exchange, and converts its errors to replies. */
-async function withConnection(
-  { host, port }: Address,
+function openSocket({ host, port }: Address): Socket {
+  return connect({ host, port, noDelay: true }).on('error', () => undefined);
+}
+
+/** Runs one exchange, and converts its errors to replies. An error destroys the socket. */
+async function exchangeOn(
+  socket: Socket,
   signal: AbortSignal,
-  exchange: (socket: Socket) => Promise<TextResponse>,
+  exchange: () => Promise<TextResponse>,
 ): Promise<TextReply> {
-  const socket = connect({ host, port, signal, noDelay: true }).on('error', () => undefined);
+  const abort = (): void => void socket.destroy(signal.reason as Error);
+  signal.addEventListener('abort', abort);
   let isConnected = false;
   try {
-    await once(socket, 'connect');
+    signal.throwIfAborted();
+    if (socket.connecting) await once(socket, 'connect');
     isConnected = true;
-    return await exchange(socket);
+    const response = await exchange();
+    signal.throwIfAborted();
+    return response;
   } catch (error) {
+    socket.destroy();
     const lost = signal.aborted ? 'late' : 'lost';
     return { kind: isConnected ? lost : 'unsent', error: signal.aborted ? signal.reason : error };
   } finally {
-    socket.destroy();
+    signal.removeEventListener('abort', abort);
   }
 }
 
+/**
+ * The side that closes first holds its port in TIME_WAIT, unless it resets the connection. The
+ * reset follows a FIN, so that the server sees an ordinary end and not an error that may crash it.
+ */
+function closeSocket(socket: Socket): void {
+  const reset = (): void => {
+    if (!socket.destroyed) socket.resetAndDestroy();
+  };
+  if (socket.writableFinished || socket.destroyed) reset();
+  else socket.once('finish', reset).end();
+}
+
 /** Sends a request of a line protocol, after the node's greeting if it has one. */
-export function sendLine(to: Address, request: LineRequest): Promise<TextReply> {
+export async function sendLine(to: Address, request: LineRequest): Promise<TextReply> {
   const { text, greeting, isComplete, signal } = request;
-  return withConnection(to, signal, async (socket) => {
+  const socket = openSocket(to);
+  const reply = await exchangeOn(socket, signal, async () => {
     socket.setEncoding('utf8');
     if (greeting.isSent === undefined) {
       await sleep(greetingMs, undefined, { signal });
@@ -74,8 +99,11 @@ export function sendLine(to: Address, request: LineRequest): Promise<TextReply> 
     if (request.halfClose) socket.end(text);
     else socket.write(text);
     const received = await receive(socket, (part) => part.endsWith('\n') && isComplete(part));
-    return { kind: 'answer', status: 0, text: received };
+    const isCloseDelimited = socket.destroyed && !received.endsWith('\n');
+    return { kind: 'answer', status: 0, text: received, isCloseDelimited };
   });
+  closeSocket(socket);
+  return reply;
 }
 
 function countLines(text: string): number {
@@ -90,8 +118,8 @@ function receive(socket: Socket, isComplete: (text: string) => boolean): Promise
     const finish = (): void => {
       clearTimeout(timer);
       socket.off('data', onData).off('close', finish);
-      if (text !== '' && socket.errored?.name !== 'AbortError') resolve(text);
-      else reject(socket.errored ?? new Error('the node closed the connection without a response'));
+      if (text !== '') resolve(text);
+      else reject(socket.errored ?? new Error(closedEarly));
     };
     const onData = (part: string): void => {
       text += part;
@@ -104,25 +132,56 @@ function receive(socket: Socket, isComplete: (text: string) => boolean): Promise
   });
 }
 
-/** Sends a command of the Redis protocol. A nil reply has the text `(nil)`, as in `redis-cli`. */
-export function sendCommand(
-  to: Address,
-  words: readonly string[],
-  signal: AbortSignal,
-): Promise<TextReply> {
-  return withConnection(to, signal, async (socket) => {
+/** Persistent connections of the Redis protocol, one for each address. */
+export interface RespConnections {
+  /** Sends a command. A nil reply has the text `(nil)`, as in `redis-cli`. */
+  send(to: Address, words: readonly string[], signal: AbortSignal): Promise<TextReply>;
+  close(): void;
+}
+
+/** Creates the connections of one client, which sends one command at a time. */
+export function createRespConnections(): RespConnections {
+  const sockets = new Map<string, Socket>();
+  return {
+    send(to, words, signal) {
+      const address = `${to.host}:${to.port}`;
+      const kept = sockets.get(address);
+      const socket = kept?.readyState === 'open' ? kept : openSocket(to);
+      sockets.set(address, socket);
+      return exchangeOn(socket, signal, () => sendCommand(socket, words));
+    },
+    close() {
+      for (const socket of sockets.values()) socket.destroy();
+    },
+  };
+}
+
+function sendCommand(socket: Socket, words: readonly string[]): Promise<TextResponse> {
+  return new Promise((resolve, reject) => {
     const parser = createReplyParser((bytes, start, end) =>
       Buffer.from(bytes.subarray(start, end)).toString(),
     );
+    const onClose = (): void => reject(socket.errored ?? new Error(closedEarly));
+    const onData = (chunk: Buffer): void => {
+      parser.push(chunk);
+      const reply = parser.next();
+      if (reply === null) return;
+      socket.off('close', onClose).removeAllListeners('data');
+      // Any further data would be mistaken for the reply to the next command.
+      if (parser.isIdle()) socket.on('data', () => socket.destroy());
+      else socket.destroy();
+      resolve({ kind: 'answer', status: reply.kind === 'error' ? 1 : 0, text: formatReply(reply) });
+    };
+    socket.removeAllListeners('data').on('close', onClose);
+    socket.on('data', (chunk: Buffer) => {
+      try {
+        onData(chunk);
+      } catch (error) {
+        socket.destroy(error as Error);
+      }
+    });
     const parts = words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`);
     socket.write(`*${words.length}\r\n${parts.join('')}`);
-    for await (const chunk of socket) {
-      parser.push(chunk as Buffer);
-      const reply = parser.next();
-      if (reply === null) continue;
-      return { kind: 'answer', status: reply.kind === 'error' ? 1 : 0, text: formatReply(reply) };
-    }
-    throw new Error('the node closed the connection without a response');
   });
 }
 

@@ -123,9 +123,17 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** Formats a connection error. If TLS caused it, the message says what to change. */
+/** Whether a connection failed because of the machine on which dtest runs. */
+export function isOutOfPorts(error: unknown): boolean {
+  return formatError(error).includes('EADDRNOTAVAIL');
+}
+
+/** Formats a connection error. If TLS or this machine caused it, the message says what to change. */
 export function explainConnectionError(error: unknown): string {
   const message = formatError(error);
+  if (isOutOfPorts(error)) {
+    return "dtest's own machine has no free local port or address (EADDRNOTAVAIL); lower --rate";
+  }
   const [, remedy] = remedies.find(([pattern]) => pattern.test(message)) ?? [];
   if (remedy === undefined) return message;
   // OpenSSL surrounds its reason with codes and a source location.
