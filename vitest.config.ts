@@ -3,9 +3,11 @@ import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 
 // The suites, by file name suffix. Other tests take about a second each and need only Node.js.
-const endings = {
+const endings: Readonly<Record<string, string>> = {
   // Real clusters, browsers, many processes, and seed searches.
   long: '**/*.long.test.ts',
+  // Database servers.
+  databases: '**/*.databases.test.ts',
   // A Docker daemon.
   docker: '**/*.docker.test.ts',
   // The cluster of `.ci/kube`.
@@ -17,15 +19,15 @@ const every = '**/*.test.ts';
 
 // `npm test` runs the plain suite, and `npm run test:NAME` another. DTEST_SUITE may name several, with
 // commas between them.
-const suites = {
-  plain: { include: [every], exclude: Object.values(endings) },
-  long: { include: [endings.long], exclude: [] },
-  docker: { include: [endings.docker], exclude: [] },
-  kubernetes: { include: [endings.kubernetes], exclude: [] },
-  package: { include: [endings.package], exclude: [] },
-};
-const names = (process.env['DTEST_SUITE'] ?? 'plain').split(',') as (keyof typeof suites)[];
-const chosen = names.map((name) => suites[name]);
+const names = (process.env['DTEST_SUITE'] ?? 'plain').split(',');
+const chosen = names.map((name) => {
+  if (name === 'plain') return { include: [every], exclude: Object.values(endings) };
+  const ending = endings[name];
+  if (ending !== undefined) return { include: [ending], exclude: [] };
+  throw new Error(
+    `expected DTEST_SUITE to be plain, ${Object.keys(endings).join(', ')} or several, got ${name}`,
+  );
+});
 const cores = availableParallelism();
 
 export default defineConfig({

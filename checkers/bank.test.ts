@@ -8,6 +8,7 @@ import { type BankOptions, bank } from './bank.ts';
 import { getFormat } from './formats/index.ts';
 import { anyHistory } from './testing/any-history.ts';
 import { brief } from './testing/brief.ts';
+import { corpus } from './testing/corpus.ts';
 
 const check = (text: string, options: BankOptions = {}) =>
   bank(options).check(historyOf(brief(text))) as Verdict;
@@ -116,14 +117,14 @@ it('agrees with comparing every pair of reads', () => {
   );
 });
 
-const corpus = join(import.meta.dirname, '../../shared/corpus/elle-cli');
+const published = join(corpus, 'elle-cli');
 
-describe.skipIf(!existsSync(corpus))('published runs (skipped without ../shared/corpus)', () => {
+describe.skipIf(!existsSync(published))('published runs (skipped without the corpus)', () => {
   it.each([
     ['bank.edn', 'jepsen-edn', 'valid'],
     ['bank-negative-balances.json', 'jepsen-json', 'invalid'],
   ] as const)('%s in %s is %s', (file, format, expected) => {
-    const text = readFileSync(join(corpus, file), 'utf8');
+    const text = readFileSync(join(published, file), 'utf8');
     const events = [...getFormat(format).read([text], { file })];
     expect(bank({ total: 100 }).check(historyOf(events))).toMatchObject({ valid: expected });
   });

@@ -12,6 +12,7 @@ import { anyHistory } from './testing/any-history.ts';
 import { brief } from './testing/brief.ts';
 import { type QueueOptions, totalQueue } from './total-queue.ts';
 import { unorderedQueue } from './unordered-queue.ts';
+import { corpus } from './testing/corpus.ts';
 
 const total = (events: readonly OpEvent[], options: QueueOptions = {}) =>
   totalQueue(options).check(historyOf(events)) as Verdict;
@@ -167,9 +168,7 @@ it('accepts every linearizable history', () => {
   expect(violations).toBeGreaterThan(10);
 });
 
-const corpus = join(import.meta.dirname, '../../shared/corpus');
-
-describe.skipIf(!existsSync(corpus))('recorded queues (skipped without ../shared/corpus)', () => {
+describe.skipIf(!existsSync(corpus))('recorded queues (skipped without the corpus)', () => {
   it.each([
     ['adversarial/queue-crashed-dequeue-once.jsonl', 'invalid'],
     ['adversarial/queue-empty-lie.jsonl', 'valid'],

@@ -14,6 +14,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { startTestRedis } from '../campaign/queue/testing/redis.ts';
 import { findEntryPoints } from '../scripts/build/entry-points.js';
 import type { Results } from '../core/run.ts';
+import { isThorough } from '../core/testing/tries.ts';
 import { commands } from './commands.ts';
 import { type OrdinaryUser, ordinaryUser } from './testing/ordinary-user.ts';
 import { repositoryIn, tarballIn } from './testing/packed.ts';
@@ -77,76 +78,79 @@ const ways: Readonly<Record<string, () => Promise<readonly string[]>>> = {
   },
 };
 
-describe.each(Object.entries(ways))('installed from %s', (way, words) => {
-  let folder = '';
-  beforeAll(async () => {
-    folder = await emptyFolder(way);
-    await install(folder, ...(await words()));
-  });
+describe.each(Object.entries(ways).slice(0, isThorough ? undefined : 1))(
+  'installed from %s',
+  (way, words) => {
+    let folder = '';
+    beforeAll(async () => {
+      folder = await emptyFolder(way);
+      await install(folder, ...(await words()));
+    });
 
-  it('dtest is three packages without install scripts, and less than 50 MB', async () => {
-    const lockfile = readFileSync(join(folder, 'node_modules/.package-lock.json'), 'utf8');
-    const { packages } = JSON.parse(lockfile) as Lockfile;
-    expect(Object.keys(packages).length).toBe(3);
-    expect(Object.values(packages).filter((each) => each.hasInstallScript === true)).toEqual([]);
-    const { stdout } = await execa('du', ['-sk', join(folder, 'node_modules')]);
-    expect(Number.parseInt(stdout, 10)).toBeLessThan(50_000);
-  });
+    it('dtest is three packages without install scripts, and less than 50 MB', async () => {
+      const lockfile = readFileSync(join(folder, 'node_modules/.package-lock.json'), 'utf8');
+      const { packages } = JSON.parse(lockfile) as Lockfile;
+      expect(Object.keys(packages).length).toBe(3);
+      expect(Object.values(packages).filter((each) => each.hasInstallScript === true)).toEqual([]);
+      const { stdout } = await execa('du', ['-sk', join(folder, 'node_modules')]);
+      expect(Number.parseInt(stdout, 10)).toBeLessThan(50_000);
+    });
 
-  it('dtest lists its bundled dependencies with their versions and licences', () => {
-    const dist = join(folder, 'node_modules/dtest/dist');
-    const text = readFileSync(join(dist, 'bundled-dependencies.json'), 'utf8');
-    const listed = JSON.parse(text) as { name: string; version: string; license: string }[];
-    // pg-protocol is a transitive dependency, and Chart.js is copied instead of bundled.
-    expect(listed.map(({ name }) => name)).toEqual(
-      expect.arrayContaining(['@oclif/core', 'chart.js', 'pg', 'pg-protocol']),
-    );
-    for (const { name, version, license } of listed) {
-      expect(version, name).toMatch(/^\d+\.\d+\.\d+/);
-      expect(license, name).toMatch(/^\(?\w/);
-    }
-  });
+    it('dtest lists its bundled dependencies with their versions and licences', () => {
+      const dist = join(folder, 'node_modules/dtest/dist');
+      const text = readFileSync(join(dist, 'bundled-dependencies.json'), 'utf8');
+      const listed = JSON.parse(text) as { name: string; version: string; license: string }[];
+      // pg-protocol is a transitive dependency, and Chart.js is copied instead of bundled.
+      expect(listed.map(({ name }) => name)).toEqual(
+        expect.arrayContaining(['@oclif/core', 'chart.js', 'pg', 'pg-protocol']),
+      );
+      for (const { name, version, license } of listed) {
+        expect(version, name).toMatch(/^\d+\.\d+\.\d+/);
+        expect(license, name).toMatch(/^\(?\w/);
+      }
+    });
 
-  it('dtest runs a cluster, checks it and renders charts with text', async () => {
-    const words = [
-      '-w',
-      'local',
-      '-n',
-      '3',
-      '-t',
-      '5s',
-      '--nemesis',
-      'partition:isolate-leader',
-      '--json',
-    ];
-    const { stdout } = await npx(folder, 'run', 'register', ...words, '--nemesis-interval', '2s');
-    const json = JSON.parse(stdout) as Results & { path: string };
-    expect(json.valid, json.reason).toBe('valid');
-    const charts = join(folder, json.path, 'charts');
-    expect(await inkInTitle(join(charts, 'latency-raw.png'))).toBeGreaterThan(1000);
-    // Checks in worker threads, which must find their own file.
-    const check = await npx(folder, 'check', json.path, '--threads', '2');
-    expect(check.stdout).toMatch(/^VALID/);
-    const bin = join(folder, 'node_modules/dtest/bin/dtest.js');
-    const hardened = ['--disallow-code-generation-from-strings', bin, 'check', json.path];
-    expect((await execa(process.execPath, hardened, { cwd: folder })).stdout).toMatch(/^VALID/);
-  });
+    it('dtest runs a cluster, checks it and renders charts with text', async () => {
+      const words = [
+        '-w',
+        'local',
+        '-n',
+        '3',
+        '-t',
+        '5s',
+        '--nemesis',
+        'partition:isolate-leader',
+        '--json',
+      ];
+      const { stdout } = await npx(folder, 'run', 'register', ...words, '--nemesis-interval', '2s');
+      const json = JSON.parse(stdout) as Results & { path: string };
+      expect(json.valid, json.reason).toBe('valid');
+      const charts = join(folder, json.path, 'charts');
+      expect(await inkInTitle(join(charts, 'latency-raw.png'))).toBeGreaterThan(1000);
+      // Checks in worker threads, which must find their own file.
+      const check = await npx(folder, 'check', json.path, '--threads', '2');
+      expect(check.stdout).toMatch(/^VALID/);
+      const bin = join(folder, 'node_modules/dtest/bin/dtest.js');
+      const hardened = ['--disallow-code-generation-from-strings', bin, 'check', json.path];
+      expect((await execa(process.execPath, hardened, { cwd: folder })).stdout).toMatch(/^VALID/);
+    });
 
-  it('a program gets the types, and wrong types are compile errors', async () => {
-    const program = `import { defineConfig, defineModel } from 'dtest';
+    it('a program gets the types, and wrong types are compile errors', async () => {
+      const program = `import { defineConfig, defineModel } from 'dtest';
 export const config = defineConfig({ nodes: 3 });
 // @ts-expect-error There is no such flag.
 export const wrong = defineConfig({ nodse: 3 });
 export const model: ReturnType<typeof defineModel> | undefined = undefined;
 `;
-    writeFileSync(join(folder, 'program.ts'), program);
-    const flags = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2024'];
-    const tsc = join(root, 'node_modules/typescript/bin/tsc');
-    const compile = [tsc, ...flags, 'program.ts'];
-    const { stdout } = await execa(process.execPath, compile, { cwd: folder, reject: false });
-    expect(stdout).toBe('');
-  });
-});
+      writeFileSync(join(folder, 'program.ts'), program);
+      const flags = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2024'];
+      const tsc = join(root, 'node_modules/typescript/bin/tsc');
+      const compile = [tsc, ...flags, 'program.ts'];
+      const { stdout } = await execa(process.execPath, compile, { cwd: folder, reject: false });
+      expect(stdout).toBe('');
+    });
+  },
+);
 
 describe('every command and entry point of the tarball', () => {
   let cwd = '';
@@ -329,7 +333,7 @@ describe('installed without what is optional', () => {
   });
 });
 
-describe('with an unsupported Node.js version', () => {
+describe.runIf(isThorough)('with an unsupported Node.js version', () => {
   const platform = `${process.platform}-${process.arch}`;
 
   it.runIf(platform === 'linux-x64').each(['0.12.18', '8.16.2', '20.20.2'])(

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import type { Plan } from '../../core/run.ts';
+import { tries } from '../../core/testing/tries.ts';
 import { bundledSystems as systems } from '../../systems/index.ts';
 import { formatDifference, runTwice } from '../../worlds/simulator/run-twice.ts';
 import { getBundledSystem } from '../registry/find-system.ts';
@@ -23,7 +24,7 @@ async function fingerprintOf(plan: Plan): Promise<string> {
   return hash.digest('hex').slice(0, 16);
 }
 
-const seeds = 25;
+const seeds = tries(25);
 
 describe.each(Object.keys(systems))('%s', (system) => {
   it(`repeats every event and draw of ${seeds} seeds`, async () => {
@@ -47,7 +48,7 @@ async function differenceOfWary(plan: Plan): Promise<string | null> {
 
 describe('quiet events and shared messages', () => {
   it.each(Object.keys(systems))('of %s do not change the run', async (system) => {
-    for (let seed = 1; seed <= 10; seed++) {
+    for (let seed = 1; seed <= tries(10); seed++) {
       const planned = planFor(system, seed, { nemesisInterval: '500ms' });
       expect(await differenceOfWary(planned), `seed ${seed}`).toBeNull();
     }
@@ -94,9 +95,11 @@ describe('seed 42', () => {
     expect(found, advice).toBe(recorded[system]);
   });
 
-  it.each(Object.keys(recorded))('of %s is the same after other runs', async (system) => {
+  it('is the same after runs of every system', async () => {
     for (const other of Object.keys(systems)) await simulate(planFor(other, 1));
-    expect(await fingerprintOf(planFor(system, 42, recordedPlan))).toBe(recorded[system]);
+    for (const [system, hash] of Object.entries(recorded)) {
+      expect(await fingerprintOf(planFor(system, 42, recordedPlan)), system).toBe(hash);
+    }
   });
 
   it.each(Object.keys(legacy))(

@@ -8,9 +8,9 @@ import { getFormat } from '../formats/index.ts';
 import { guessFormat } from '../formats/guess.ts';
 import { createBundledModel, models } from '../models/index.ts';
 import { linearizable } from './index.ts';
+import { corpus } from '../testing/corpus.ts';
 
 /** Published and generated histories with known verdicts, which are not part of this repository. */
-const corpus = join(import.meta.dirname, '../../../shared/corpus');
 
 interface Entry {
   readonly file: string;
@@ -46,39 +46,36 @@ async function verdictOn(entry: Entry, init: Json | undefined): Promise<Validity
 
 const families = [...new Set(entries().map(({ family }) => family))];
 
-describe.skipIf(families.length === 0)(
-  'the corpus in ../shared/corpus (skipped when absent)',
-  () => {
-    it.each(families)('returns the expected verdict for every history in %s', async (family) => {
-      const wrong: string[] = [];
-      const unknown: string[] = [];
-      for (const entry of entries().filter((each) => each.family === family)) {
-        const verdict = await verdictOn(entry, entry.init);
-        if (verdict === 'unknown') unknown.push(entry.file);
-        else if (verdict !== entry.expected) wrong.push(`${entry.file} is ${entry.expected}`);
-      }
-      expect(wrong).toEqual([]);
-      expect(unknown).toEqual([]);
-    });
+describe.skipIf(families.length === 0)('the corpus (skipped when absent)', () => {
+  it.each(families)('returns the expected verdict for every history in %s', async (family) => {
+    const wrong: string[] = [];
+    const unknown: string[] = [];
+    for (const entry of entries().filter((each) => each.family === family)) {
+      const verdict = await verdictOn(entry, entry.init);
+      if (verdict === 'unknown') unknown.push(entry.file);
+      else if (verdict !== entry.expected) wrong.push(`${entry.file} is ${entry.expected}`);
+    }
+    expect(wrong).toEqual([]);
+    expect(unknown).toEqual([]);
+  });
 
-    it('depends on the initial value if the manifest says so', async () => {
-      let tried = 0;
-      for (const entry of entries()) {
-        for (const [init, expected] of entry.expectedWithInit ?? []) {
-          tried++;
-          expect([entry.file, await verdictOn(entry, init)]).toEqual([entry.file, expected]);
-        }
+  it('depends on the initial value if the manifest says so', async () => {
+    let tried = 0;
+    for (const entry of entries()) {
+      for (const [init, expected] of entry.expectedWithInit ?? []) {
+        tried++;
+        expect([entry.file, await verdictOn(entry, init)]).toEqual([entry.file, expected]);
       }
-      expect(tried).toBeGreaterThan(0);
-    });
+    }
+    expect(tried).toBeGreaterThan(0);
+  });
 
-    it('is in formats that dtest recognises', () => {
-      const wrong = entries().filter(({ file, format }) => {
-        const text = readFileSync(join(corpus, file), 'utf8');
-        const guess = guessFormat(file, text.slice(0, 4096));
-        return text !== '' && (guess.kind !== 'known' || guess.name !== format);
-      });
-      expect(wrong.map(({ file }) => file)).toEqual([]);
+  it('is in formats that dtest recognises', () => {
+    const wrong = entries().filter(({ file, format }) => {
+      const text = readFileSync(join(corpus, file), 'utf8');
+      const guess = guessFormat(file, text.slice(0, 4096));
+      return text !== '' && (guess.kind !== 'known' || guess.name !== format);
     });
-  },
-);
+    expect(wrong.map(({ file }) => file)).toEqual([]);
+  });
+});

@@ -6,9 +6,9 @@ import type { JsonObject } from '../../core/json.ts';
 import type { Validity } from '../../core/verdict.ts';
 import { getFormat } from '../formats/index.ts';
 import { listAppend } from './list-append.ts';
+import { corpus } from '../testing/corpus.ts';
 
 /** Published and generated histories with known verdicts, which are not part of this repository. */
-const corpus = join(import.meta.dirname, '../../../shared/corpus');
 
 interface Entry {
   readonly file: string;
@@ -36,7 +36,7 @@ const shapes: readonly string[] = ['long-fork'];
 
 const all = entries();
 
-describe.skipIf(all.length === 0)('the corpus in ../shared/corpus (skipped when absent)', () => {
+describe.skipIf(all.length === 0)('the corpus (skipped when absent)', () => {
   it.each(all)(
     'has the expected verdict, levels and anomalies of $file ($expected)',
     async (entry) => {

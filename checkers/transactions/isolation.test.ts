@@ -8,6 +8,7 @@ import { brief } from '../testing/brief.ts';
 import { isolation } from './isolation.ts';
 import { briefTransactions } from './testing/brief-transactions.ts';
 import { type WeakLevel, weakLevels } from './weak-levels.ts';
+import { corpus } from '../testing/corpus.ts';
 
 const checkHistory = (text: string, consistency: WeakLevel = 'causal') =>
   isolation({ consistency }).check(briefTransactions(text)) as Verdict;
@@ -109,7 +110,6 @@ it('lists the known levels when asked for an unknown one', () => {
 });
 
 /** Published cases, which are not part of this repository. */
-const corpus = join(import.meta.dirname, '../../../shared/corpus');
 
 interface Entry {
   readonly file: string;
@@ -118,22 +118,19 @@ interface Entry {
   readonly levels: Readonly<Record<WeakLevel, boolean>>;
 }
 
-describe.skipIf(!existsSync(corpus))(
-  'the AWDIT cases in ../shared/corpus (skipped when absent)',
-  () => {
-    it('have the levels listed in the manifest', () => {
-      const text = readFileSync(join(corpus, 'manifest.json'), 'utf8');
-      const { histories } = JSON.parse(text) as { histories: readonly Entry[] };
-      const entries = histories.filter(({ family }) => family === 'awdit');
-      const found = entries.map(({ file, format }) => {
-        const events = getFormat(format).read([readFileSync(join(corpus, file), 'utf8')], {
-          file,
-        });
-        const verdict = isolation().check(historyOf([...events])) as Verdict;
-        return { file, levels: verdict.details?.levels };
+describe.skipIf(!existsSync(corpus))('the AWDIT cases in the corpus (skipped when absent)', () => {
+  it('have the levels listed in the manifest', () => {
+    const text = readFileSync(join(corpus, 'manifest.json'), 'utf8');
+    const { histories } = JSON.parse(text) as { histories: readonly Entry[] };
+    const entries = histories.filter(({ family }) => family === 'awdit');
+    const found = entries.map(({ file, format }) => {
+      const events = getFormat(format).read([readFileSync(join(corpus, file), 'utf8')], {
+        file,
       });
-      expect(found).toEqual(entries.map(({ file, levels }) => ({ file, levels })));
-      expect(found.length).toBeGreaterThan(8);
+      const verdict = isolation().check(historyOf([...events])) as Verdict;
+      return { file, levels: verdict.details?.levels };
     });
-  },
-);
+    expect(found).toEqual(entries.map(({ file, levels }) => ({ file, levels })));
+    expect(found.length).toBeGreaterThan(8);
+  });
+});

@@ -10,6 +10,7 @@ import { brief } from '../testing/brief.ts';
 import { longFork } from './long-fork.ts';
 import { rwRegister } from './rw-register.ts';
 import { briefTransactions } from './testing/brief-transactions.ts';
+import { corpus } from '../testing/corpus.ts';
 
 const checkHistory = (text: string) => longFork.check(briefTransactions(text)) as Verdict;
 
@@ -82,21 +83,17 @@ it('agrees with comparing all pairs, and accepts every snapshot isolation histor
 });
 
 /** Published cases, which are not part of this repository. */
-const corpus = join(import.meta.dirname, '../../../shared/corpus');
 
-describe.skipIf(!existsSync(corpus))(
-  "Elle's cases in ../shared/corpus (skipped when absent)",
-  () => {
-    it.each([
-      ['elle-cli/long-fork.edn', 'jepsen-edn', longFork, 'invalid'],
-      ['elle-cli/bank.edn', 'jepsen-edn', bank({ total: 100 }), 'valid'],
-      ['elle-cli/bank-negative-balances.json', 'jepsen-json', bank({ total: 100 }), 'invalid'],
-    ] as const)(
-      '%s has the verdict listed in the manifest',
-      async (file, format, checker, expected) => {
-        const read = getFormat(format).read([readFileSync(join(corpus, file), 'utf8')], { file });
-        expect((await checker.check(historyOf([...read]))).valid).toBe(expected);
-      },
-    );
-  },
-);
+describe.skipIf(!existsSync(corpus))("Elle's cases in the corpus (skipped when absent)", () => {
+  it.each([
+    ['elle-cli/long-fork.edn', 'jepsen-edn', longFork, 'invalid'],
+    ['elle-cli/bank.edn', 'jepsen-edn', bank({ total: 100 }), 'valid'],
+    ['elle-cli/bank-negative-balances.json', 'jepsen-json', bank({ total: 100 }), 'invalid'],
+  ] as const)(
+    '%s has the verdict listed in the manifest',
+    async (file, format, checker, expected) => {
+      const read = getFormat(format).read([readFileSync(join(corpus, file), 'utf8')], { file });
+      expect((await checker.check(historyOf([...read]))).valid).toBe(expected);
+    },
+  );
+});

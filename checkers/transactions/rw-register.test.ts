@@ -8,6 +8,7 @@ import { brief } from '../testing/brief.ts';
 import { assumptions, rwRegister } from './rw-register.ts';
 import { briefTransactions } from './testing/brief-transactions.ts';
 import { randomTransactions } from './testing/random-transactions.ts';
+import { corpus } from '../testing/corpus.ts';
 
 const checkHistory = (text: string, consistency = 'strict-serializable', assume: string[] = []) =>
   rwRegister({ consistency, assume }).check(briefTransactions(text)) as Verdict;
@@ -203,7 +204,6 @@ it('accepts another initial value', () => {
 });
 
 /** Recorded and generated histories, which are not part of this repository. */
-const corpus = join(import.meta.dirname, '../../../shared/corpus');
 
 interface Entry {
   readonly file: string;
@@ -214,7 +214,7 @@ interface Entry {
   readonly anomalies?: readonly string[];
 }
 
-describe.skipIf(!existsSync(corpus))('in ../shared/corpus (skipped when absent)', () => {
+describe.skipIf(!existsSync(corpus))('in the corpus (skipped when absent)', () => {
   const text = existsSync(corpus) ? readFileSync(join(corpus, 'manifest.json'), 'utf8') : '{}';
   const { histories = [] } = JSON.parse(text) as { histories?: readonly Entry[] };
   const named = (model: string) =>

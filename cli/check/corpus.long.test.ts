@@ -5,9 +5,9 @@ import { checkers } from '../../checkers/index.ts';
 import type { Validity } from '../../core/verdict.ts';
 import { checkFiles } from './check-files.ts';
 import { checkFlagsFor, filesOf } from '../testing/check-flags-for.ts';
+import { corpus } from '../../checkers/testing/corpus.ts';
 
 /** Published and generated histories with known verdicts; they are not part of this repository. */
-const corpus = join(import.meta.dirname, '../../../shared/corpus');
 
 interface Entry {
   readonly file: string;
@@ -50,35 +50,29 @@ function entries(): readonly Entry[] {
 
 const families = [...new Set(entries().map(({ family }) => family))];
 
-describe.skipIf(families.length === 0)(
-  'dtest check on the corpus in ../shared/corpus (skipped when absent)',
-  () => {
-    it.each(families)(
-      'guesses format, checker and model of %s and gives the right verdicts',
-      async (family) => {
-        const wrong: unknown[] = [];
-        for (const { file, expected } of entries().filter((each) => each.family === family)) {
-          const flags = checkFlagsFor({ maxSteps: 20_000_000, ...needsFlags[file] });
-          const [checked] = filesOf(await checkFiles([join(corpus, file)], flags));
-          const { valid, summary } = checked?.verdict ?? {};
-          if (valid !== expected) wrong.push([file, expected, summary]);
-        }
-        expect(wrong).toEqual([]);
-      },
-    );
+describe.skipIf(families.length === 0)('dtest check on the corpus (skipped when absent)', () => {
+  it.each(families)(
+    'guesses format, checker and model of %s and gives the right verdicts',
+    async (family) => {
+      const wrong: unknown[] = [];
+      for (const { file, expected } of entries().filter((each) => each.family === family)) {
+        const flags = checkFlagsFor({ maxSteps: 20_000_000, ...needsFlags[file] });
+        const [checked] = filesOf(await checkFiles([join(corpus, file)], flags));
+        const { valid, summary } = checked?.verdict ?? {};
+        if (valid !== expected) wrong.push([file, expected, summary]);
+      }
+      expect(wrong).toEqual([]);
+    },
+  );
 
-    it.each(families)(
-      'gives the same verdict for %s when streaming, or gives up',
-      async (family) => {
-        const wrong: unknown[] = [];
-        for (const { file, expected } of entries().filter((each) => each.family === family)) {
-          const flags = { maxSteps: 1_000_000, stream: true, ...needsFlags[file] };
-          const [checked] = filesOf(await checkFiles([join(corpus, file)], checkFlagsFor(flags)));
-          const { valid, summary } = checked?.verdict ?? {};
-          if (valid !== expected && valid !== 'unknown') wrong.push([file, expected, summary]);
-        }
-        expect(wrong).toEqual([]);
-      },
-    );
-  },
-);
+  it.each(families)('gives the same verdict for %s when streaming, or gives up', async (family) => {
+    const wrong: unknown[] = [];
+    for (const { file, expected } of entries().filter((each) => each.family === family)) {
+      const flags = { maxSteps: 1_000_000, stream: true, ...needsFlags[file] };
+      const [checked] = filesOf(await checkFiles([join(corpus, file)], checkFlagsFor(flags)));
+      const { valid, summary } = checked?.verdict ?? {};
+      if (valid !== expected && valid !== 'unknown') wrong.push([file, expected, summary]);
+    }
+    expect(wrong).toEqual([]);
+  });
+});

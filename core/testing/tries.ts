@@ -1,5 +1,7 @@
-/** `npm run test:all` runs all cases. */
-const share = process.env.DTEST_TRIES === 'all' ? 1 : 0.1;
+/** Whether to run all random cases and the slowest tests, as `npm run test:all` and a full CI run do. */
+export const isThorough = process.env.DTEST_TRIES === 'all';
+
+const share = isThorough ? 1 : 0.1;
 
 /**
  * Scales a full count of random test cases to the number to run now. `npm test` runs a tenth, which

@@ -14,7 +14,7 @@ How:
   --other 'CMD {file}'     another checker, in alternation; {model}, {failed-cas} and {passes} are
                            filled in too. docs/appendix/checker-speed.md says what it must print
   --porcupine DIR          a checkout of Porcupine: goals 1 to 4 then use all of its test data
-  --corpus-folder DIR      the open corpus; default ../shared/corpus
+  --corpus-folder DIR      the open corpus; default $DTEST_CORPUS
   --histories DIR          keep generated files there and use them again
   --runs N                 measurements per row, of which the median is reported; default 5, and 1 for rows
                            that take over 8 s

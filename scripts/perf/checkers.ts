@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { corpus as defaultCorpus } from '../../checkers/testing/corpus.ts';
 import { messageOf } from '../../core/message-of.ts';
 import { type Arguments, parseArguments, usage } from './arguments.ts';
 import { listHistories } from './goals/directory.ts';
@@ -39,7 +39,7 @@ async function main(args: readonly string[]): Promise<void> {
 }
 
 function rowsFor({ what, porcupine, corpusFolder }: Arguments): readonly Row[] {
-  const corpus = corpusFolder ?? join(import.meta.dirname, '../../../shared/corpus');
+  const corpus = corpusFolder ?? defaultCorpus;
   switch (what.kind) {
     case 'folder':
       return fileRows(listHistories(what.folder), null);

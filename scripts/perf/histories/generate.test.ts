@@ -7,6 +7,7 @@ import { historyOf } from '../../../core/history.ts';
 import { checkSpecFor } from '../goals/generated-rows.ts';
 import { generateEvents, generateLines } from './generate.ts';
 import { type HistoryOptions, type Mutation, kinds, historyName } from './history-options.ts';
+import { corpus } from '../../../checkers/testing/corpus.ts';
 
 const small = { operations: 60, clients: 4, keys: 3, crashed: 3 } as const;
 
@@ -92,7 +93,6 @@ it('different options give different names', () => {
 });
 
 /** Histories from the baseline's generator, which are not part of this repository. */
-const corpus = join(import.meta.dirname, '../../../../shared/corpus');
 
 interface Entry {
   readonly file: string;
@@ -112,7 +112,7 @@ interface Entry {
 }
 
 it.skipIf(!existsSync(corpus))(
-  'reproduces every generated history of ../shared/corpus byte for byte (skipped when absent)',
+  'reproduces every generated history of the corpus byte for byte (skipped when absent)',
   () => {
     const { histories } = JSON.parse(readFileSync(join(corpus, 'manifest.json'), 'utf8')) as {
       readonly histories: readonly Entry[];
