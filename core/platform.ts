@@ -10,13 +10,21 @@ import { homedir, hostname, tmpdir } from 'node:os';
 interface Emulation {
   readonly os?: NodeJS.Platform;
   readonly arch?: NodeJS.Architecture;
+  /** What `unshare` prints where user namespaces are denied. */
+  readonly namespaceError?: string;
   readonly sysctls?: Readonly<Record<string, string>>;
 }
 
 const emulations = new Map<string, Emulation>([
   ['', {}],
   ['macos', { os: 'darwin', arch: 'arm64' }],
-  ['ubuntu', { sysctls: { 'kernel.apparmor_restrict_unprivileged_userns': '1' } }],
+  [
+    'ubuntu',
+    {
+      namespaceError: 'unshare: write failed /proc/self/uid_map: Operation not permitted',
+      sysctls: { 'kernel.apparmor_restrict_unprivileged_userns': '1' },
+    },
+  ],
 ]);
 
 function getEmulation(): Emulation {
@@ -61,6 +69,11 @@ export function readSysctl(name: string): string | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** The error with which the emulated platform denies user namespaces, whatever the kernel allows. */
+export function getEmulatedNamespaceError(): string | undefined {
+  return getEmulation().namespaceError;
 }
 
 /** The inode number of this process's PID namespace; undefined on systems without them. */

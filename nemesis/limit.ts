@@ -26,7 +26,7 @@ export const limit: Nemesis = {
   unsupportedReason: ({ nodes }) =>
     nodes.every(supportsResourceLimits)
       ? null
-      : 'limits of running processes can be set only on Linux; use --world docker',
+      : 'limits of running processes can be set only on Linux; run dtest in a Linux container (`dtest doctor` prints the command), or for limit:memory use an image and --world docker',
   preflight: (cluster, variant) => tryMechanism(cluster, `${variant as Resource}-limit`),
   choose(variant, context) {
     const targets = chooseOne(context);

@@ -34,7 +34,7 @@ export const wallClock: Nemesis = {
   unsupportedReason: ({ nodes }) =>
     nodes.every(hasWallClockControl)
       ? null
-      : 'wall clocks can be set only on Linux; use --world docker',
+      : 'wall clocks can be set only on Linux; run dtest in a Linux container (`dtest doctor` prints the command), or use an image with libfaketime and --world docker',
   preflight: (cluster) => tryMechanism(cluster, 'wall-clock'),
   choose(variant, context) {
     const nodes = context.named ?? chooseTargets(variant, context);

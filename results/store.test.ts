@@ -1,10 +1,11 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import {
   existsSync,
   mkdtempSync,
   readFileSync,
   readdirSync,
   readlinkSync,
+  realpathSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
@@ -113,7 +114,7 @@ describe('run directories', () => {
     const texts = ['latest', 'register-raft', testDirectory, run.path, join(run.path, planFile)];
     for (const text of texts) {
       const found = await findRunDirectory(directory, text);
-      expect(execFileSync('realpath', [found.path], { encoding: 'utf8' }).trim()).toBe(run.path);
+      expect(realpathSync(found.path)).toBe(realpathSync(run.path));
     }
     await expect(findRunDirectory(directory, 'nothing')).rejects.toThrow('expected a run');
   });

@@ -18,10 +18,11 @@ export function listUnsupported(
       plan.nemesis.length > 0 && !plan.nemesis.some((name) => name.startsWith(fault));
     return fault === 'partition' && isOmitted ? 'partition (not requested)' : [];
   });
-  const { networkFallback, sharedMounts } = facts;
+  const { networkFallback, networkRemedy, sharedMounts } = facts;
   if (typeof networkFallback === 'string' && plan.faults.some(({ kind }) => kind === 'partition')) {
+    const remedy = typeof networkRemedy === 'string' ? `; ${networkRemedy}` : '';
     faults.push(
-      `faults on UDP and on advertised addresses (links go through proxies, because ${networkFallback}; use --world docker)`,
+      `faults on UDP and on advertised addresses (links go through proxies, because ${networkFallback}${remedy})`,
     );
   }
   if (Array.isArray(sharedMounts)) {

@@ -109,7 +109,7 @@ function isUnknownRoute({ outcome }: Attempt): boolean {
 
 function describeUnreadable(trial: Trial, write: Attempt, reads: readonly Attempt[]): Finding {
   const proxies =
-    'The nodes see the addresses of the link proxies here. If they recognize each other by address, use --world docker, or Linux with user namespaces';
+    'The nodes see the addresses of the link proxies here. If they recognize each other by address, give them network namespaces (`dtest doctor` says how), or an image and --world docker';
   const outcomes = new Set(reads.map(({ outcome }) => formatOutcome(outcome)));
   return {
     did: `write ${marker}, then read through every node`,

@@ -57,7 +57,7 @@ async function tryReads(
   const missed = responses.filter(({ outcome }) => outcome.phase === 'ok' && !isWritten(outcome));
   if (missed.length === 0) return [{ ...common, ...judgeRefusals('read', responses) }];
   const proxies = trial.usesProxies
-    ? '. The nodes see the addresses of the link proxies; if they identify each other by address, use --world docker'
+    ? '. The nodes see the addresses of the link proxies; if they identify each other by address, give them network namespaces (`dtest doctor` says how), or an image and --world docker'
     : '';
   return [
     {

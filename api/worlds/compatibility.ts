@@ -3,7 +3,7 @@ import { nodeIds } from '../../core/node-id.ts';
 import { type SettingSpec, type Settings, defaultOf } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
 import { explainUnsupportedFault } from '../../worlds/existing/fault-actions.ts';
-import { findNamespaceSupport } from '../../worlds/local/network-mode.ts';
+import { adviseOnObstacle, findNamespaceSupport } from '../../worlds/local/network-mode.ts';
 import { UsageError } from '../failure.ts';
 
 /** Why a system cannot run in a world, as a clause; null if it can. */
@@ -93,9 +93,9 @@ export function whyFaultUnsupported(
     return 'its nodes have no connections: their messages go through dtest, which can cut links';
   }
   if (linkFaults.has(fault) && world === 'local' && sharesAddresses === true) {
-    const { reason } = findNamespaceSupport();
-    if (reason !== undefined) {
-      return `its nodes advertise their addresses and ${reason}, so only --world docker can cut links`;
+    const { obstacle } = findNamespaceSupport();
+    if (obstacle !== undefined) {
+      return `its nodes advertise their addresses and ${obstacle.reason}; to cut links, ${adviseOnObstacle(system, obstacle)}`;
     }
   }
   const isSilent = isConnected && ports.every(({ reachedBy }) => reachedBy === 'clients');

@@ -1,6 +1,7 @@
 import { availableParallelism, totalmem } from 'node:os';
 import type { KubernetesOptions } from '../../core/kubernetes.ts';
 import { getArch, getOs } from '../../core/platform.ts';
+import type { NamespaceObstacle } from '../../worlds/local/namespaces/support.ts';
 import { messageOf } from '../failure.ts';
 import { ownerMark } from '../owner.ts';
 import { readPackageJson } from '../package-root.ts';
@@ -48,14 +49,18 @@ async function localFindings(): Promise<Finding[]> {
   ];
 }
 
-function describeLocalLinks(noNamespaces: string | null): Finding {
+function describeLocalLinks(obstacle: NamespaceObstacle | null): Finding {
   const what = 'local links';
-  if (noNamespaces === null) return { what, state: 'good', found: 'a network namespace per node' };
+  if (obstacle === null) return { what, state: 'good', found: 'a network namespace per node' };
+  const { reason, remedy, command } = obstacle;
+  const limits = 'proxies miss UDP, `nodePorts` and addresses that nodes advertise';
+  const advice = command === undefined ? remedy : 'run dtest in the shell that this command opens:';
   return {
     what,
     state: 'info',
-    found: `TCP proxies, because ${noNamespaces}`,
-    help: 'proxies miss UDP and addresses that nodes advertise; use --world docker for such systems',
+    found: `TCP proxies, because ${reason}`,
+    help: advice === undefined ? limits : `${limits}; for such systems, ${advice}`,
+    ...(command === undefined ? {} : { command }),
   };
 }
 

@@ -4,4 +4,6 @@ export interface Finding {
   readonly state: 'good' | 'missing' | 'info';
   readonly found: string;
   readonly help?: string;
+  /** A command line that `help` refers to. It is printed without wrapping. */
+  readonly command?: string;
 }

@@ -1,6 +1,6 @@
 import type { Finding } from '../../api/worlds/finding.ts';
 import { terminalWidth } from '../../reports/text-table.ts';
-import { wrapIndented } from '../../reports/wrap.ts';
+import { wrapText } from '../../reports/wrap.ts';
 
 /**
  * Lists the worlds (environments in which a test cluster can run) that `dtest doctor` found usable
@@ -17,9 +17,9 @@ export function listAvailableWorlds(findings: readonly Finding[]): readonly stri
  * tests can run.
  */
 export function formatFindings(findings: readonly Finding[]): string {
-  return [...findings.map(formatFinding), '', formatAdvice(listAvailableWorlds(findings))].join(
-    '\n',
-  );
+  const nameWidth = Math.max(0, ...findings.map(({ what }) => what.length));
+  const rows = findings.map((finding) => formatFinding(finding, nameWidth));
+  return [...rows, '', formatAdvice(listAvailableWorlds(findings))].join('\n');
 }
 
 function formatAdvice(worlds: readonly string[]): string {
@@ -30,11 +30,15 @@ function formatAdvice(worlds: readonly string[]): string {
 
 const marks = { good: 'ok  ', missing: 'none', info: '    ' } as const;
 
-/** The column at which the findings start. */
-const margin = 36;
+/** Keeps the last column readable beside a long name, at the price of a wider line. */
+const minTextWidth = 40;
 
-function formatFinding({ what, state, found, help }: Finding): string {
-  const indent = (words: string): string => wrapIndented(words, margin, terminalWidth);
-  const text = `${marks[state]} ${what.padEnd(30)} ${indent(found)}`;
-  return help === undefined ? text : `${text}\n${' '.repeat(margin)}${indent(help)}`;
+function formatFinding({ what, state, found, help, command }: Finding, nameWidth: number): string {
+  const name = `${marks[state]} ${what.padEnd(nameWidth)}  `;
+  const width = Math.max(terminalWidth - name.length, minTextWidth);
+  const text = [found, ...(help === undefined ? [] : [help])]
+    .flatMap((paragraph) => paragraph.split('\n'))
+    .flatMap((line) => wrapText(line, width))
+    .join(`\n${' '.repeat(name.length)}`);
+  return command === undefined ? `${name}${text}` : `${name}${text}\n\n${command}\n`;
 }

@@ -12,7 +12,7 @@ export const writeDeadlineMs = 30_000;
 export const readDeadlineMs = 15_000;
 
 const sharedAddressesAdvice =
-  'If nodes identify each other by address, and `dtest doctor` finds no network namespaces, the proxies of the local world prevent that: use --world docker';
+  'If nodes identify each other by address, and `dtest doctor` finds no network namespaces, the proxies of the local world prevent that: follow its advice, or use an image and --world docker';
 
 /** One operation of the baseline, with its outcome. */
 export interface Exchange {

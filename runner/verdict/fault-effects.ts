@@ -106,7 +106,7 @@ function assessFault(window: FaultWindow, run: RunRecord): Finding {
 }
 
 const otherAddresses =
-  'If the nodes use UDP or advertise their own addresses, and `dtest doctor` finds no network namespaces, use --world docker';
+  'If the nodes use UDP or advertise their own addresses, and `dtest doctor` finds no network namespaces, follow its advice, or use an image and --world docker';
 
 /** An operation this slow was held up by the cut, and not by a busy machine. */
 const minStallNs = 0.5e9;
@@ -117,7 +117,7 @@ function assessPartition(window: FaultWindow, run: RunRecord): Finding {
     const blocked = classifyBlockedTraffic(window, { samples, lifetimes, windows });
     if (blocked === 'flowing') return true;
     if (blocked === 'bypassed') {
-      return 'nodes connected to each other directly, bypassing the proxies that cut links. Use --world docker, or a machine where `dtest doctor` finds network namespaces';
+      return 'nodes connected to each other directly, bypassing the proxies that cut links. Give them network namespaces (`dtest doctor` says how), or an image and --world docker';
     }
     const what =
       blocked === 'nothing'

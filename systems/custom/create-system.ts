@@ -119,11 +119,11 @@ function findUnsupportedReason(
   world: WorldName,
 ): string | null {
   if (world === 'docker' && nodePorts !== undefined && (image ?? compose) === undefined)
-    return 'its nodes expect each other on one host (`nodePorts`)';
+    return 'its nodes expect each other on one host (`nodePorts`); use --world local';
   if (world === 'docker' && (image ?? packages ?? compose) === undefined) {
     if (command === undefined) return 'its definition has neither `image` nor `compose`';
     if (!isLinux()) {
-      return "its definition has neither `image` nor `compose`, and only on Linux can a container run this machine's programs";
+      return "its definition has neither `image` nor `compose`, and only on Linux can a container run this machine's programs; add `image`, or use --world local";
     }
   }
   if (world === 'local' && command === undefined) return 'its definition has no `command`';

@@ -1,12 +1,15 @@
 /* `commands`: the command line of each node, run as the user would type it. */
-import { isLinux } from '../../core/platform.ts';
 import type { SystemDefinition } from './definition.ts';
 import { quoteWord } from './shell-command.ts';
 
 type Definition = SystemDefinition<unknown>;
 
-/** A server with a console exits at the end of its input, so it gets a pipe that never ends. */
-const keepInputOpen = isLinux() ? 'exec 0<> <(:); ' : '';
+/**
+ * A server with a console exits at the end of its input, so it gets a pipe that never ends: one that
+ * it also holds open for writing. Only a named pipe can be opened that way on macOS.
+ */
+const keepInputOpen =
+  'set -- "$(command -p mktemp -u)"; command -p mkfifo "$1" && exec 0<> "$1" && command -p rm "$1"; set --; ';
 /** Python would hold back its log, since that is not a terminal. */
 const prelude = `${keepInputOpen}export PYTHONUNBUFFERED=1; `;
 

@@ -236,7 +236,7 @@ describe('a client', () => {
     expect(await client.invoke(read)).toEqual({
       phase: 'fail',
       reason: 'timeout',
-      error: 'no reply within 100 ms',
+      error: expect.stringMatching(/^no reply within \d+ ms$/) as string,
     });
     expect(await client.invoke(read)).toEqual({ phase: 'ok', value: 2 });
     expect(script.connections).toBe(2);

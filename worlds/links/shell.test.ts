@@ -39,7 +39,7 @@ describe('a framed script', () => {
   };
 
   it('returns the exit code of its last command, with stderr in the output', async () => {
-    expect(await runAll(['echo one; ls /dev/null/below'])).toEqual([
+    expect(await runAll(['echo one; echo below >&2; (exit 2)'])).toEqual([
       { output: expect.stringMatching(/^one\n.*below/) as string, code: 2 },
     ]);
   });

@@ -4,11 +4,12 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../../core/cluster.ts';
 import { getOs } from '../../core/platform.ts';
+import { messageOf } from '../../core/message-of.ts';
 import type { WorldOptions } from '../../core/system.ts';
 import { atExit } from './at-exit.ts';
 import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';
 import { openDirectNetwork, startProxiedNetwork } from './links.ts';
-import { chooseNetworkMode } from './network-mode.ts';
+import { type NetworkMode, chooseNetworkMode } from './network-mode.ts';
 import { createNode } from './create-node.ts';
 import type { LocalNode } from './node.ts';
 import { dataDirOf, assignPorts } from './node-config.ts';
@@ -71,9 +72,13 @@ async function attemptStart(
     onInvariantViolation: (brokenInvariant) => options.onInvariantViolation?.(brokenInvariant),
   });
   const folder = join(workDir, proxiesDirectory);
-  const links = undo.use(
-    await startNetwork({ options, mark, folder, runFile, reserved }, fallbackReason),
-  );
+  const mode: NetworkMode =
+    fallbackReason === undefined
+      ? chooseNetworkMode(options, reserved)
+      : { kind: 'proxies', fallback: { reason: fallbackReason } };
+  const warning = mode.kind === 'namespaces' ? undefined : mode.warning;
+  if (warning !== undefined) options.onProgress?.(warning);
+  const links = undo.use(await startNetwork({ options, mark, folder, runFile, reserved }, mode));
 
   const nodes = ids.map((id, at) =>
     createNode(id, { options, mark, links, runFile, exchange, data: data[at] }),
@@ -85,7 +90,10 @@ async function attemptStart(
     }),
   );
   options.onProgress?.(`starting ${ids.join(', ')}`);
-  await startNodes(nodes, links, options);
+  await startNodes(nodes, links, options).catch((cause: unknown) => {
+    if (warning === undefined) throw cause;
+    throw new Error(`${warning}\n${messageOf(cause)}`, { cause });
+  });
 
   const mayBypass = links.dial.length > 0 && system.launch.mayBypassProxies === true;
   const rest = undo.move();
@@ -148,20 +156,13 @@ async function startNodes(
   throw new ProxiesNeeded(obstacle);
 }
 
-async function startNetwork(
-  context: NetworkContext,
-  fallbackReason: string | undefined,
-): Promise<ClusterNetwork> {
-  const mode =
-    fallbackReason === undefined
-      ? chooseNetworkMode(context.options, context.reserved)
-      : ({ kind: 'proxies', fallbackReason } as const);
+async function startNetwork(context: NetworkContext, mode: NetworkMode): Promise<ClusterNetwork> {
   if (mode.kind !== 'direct') await createMarkedDirectory(context.folder, context.mark);
   switch (mode.kind) {
     case 'direct':
       return openDirectNetwork(context);
     case 'proxies':
-      return startProxiedNetwork(context, mode.fallbackReason);
+      return startProxiedNetwork(context, mode.fallback);
     case 'namespaces': {
       const { startNamespaces } = await import('./namespaces/network.ts');
       return startNamespaces(context, mode.tools, mode.addressing);

@@ -114,7 +114,7 @@ function createBaseNode(id: NodeId, folder: string, context: NodeContext): Local
     listens: namespace === undefined ? Object.values(place.listen) : [],
     awaited: Object.values(selectPorts(namespace?.addresses ?? place.listen, forClients)),
     // A server that was only ever called by hand may not survive a connection without a request.
-    avoidsConnections: launch.copiesFolder === true && isLinux(),
+    avoidsConnections: launch.copiesFolder === true,
     refreshPorts: namespace?.refresh,
     exchange,
     onSpawn: (process) => runFile.add(id, process),

@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { faketimeLibrary } from './faketime.ts';
+import type { NamespaceObstacle } from './namespaces/support.ts';
 import { findNamespaceSupport } from './network-mode.ts';
 import { explainNoVolumes } from './storage/disk-tool.ts';
 import { openData, unmountVolume } from './storage/volume.ts';
@@ -15,7 +16,7 @@ type MechanismSupport = Readonly<Record<string, string | null>>;
 /** Probes which link, disk and clock faults work on local processes. */
 export async function inspectLocal(): Promise<{
   /** Why nodes cannot have network namespaces, or null if they can. */
-  readonly namespaces: string | null;
+  readonly namespaces: NamespaceObstacle | null;
   readonly disks: MechanismSupport;
   readonly clocks: MechanismSupport;
 }> {
@@ -29,7 +30,7 @@ export async function inspectLocal(): Promise<{
   await rm(folder, { recursive: true });
   const hasLibrary = globSync(faketimeLibrary.replace('$LIB', '{lib,lib64,lib/*}')).length > 0;
   return {
-    namespaces: findNamespaceSupport().reason ?? null,
+    namespaces: findNamespaceSupport().obstacle ?? null,
     disks: { 'a loop device': noVolume },
     clocks: {
       vDSO: canSetWallClocks ? null : 'needs Linux on x86-64',

@@ -9,24 +9,31 @@ import {
   assertSupportedImpairments,
 } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import type { System } from '../../core/system.ts';
 import { createSerializer } from '../links/serializer.ts';
 import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';
+import type { NamespaceObstacle } from './namespaces/support.ts';
+import { adviseOnObstacle } from './network-mode.ts';
 import { clientsEndpoint, listClientRoutes, listPeerRoutes } from './node-config.ts';
 import { type Proxies, startProxies } from './proxies.ts';
 
 /**
- * Opens a proxy for every link. `fallbackReason` says why the nodes have no network namespaces,
+ * Opens a proxy for every link. `fallback` says why the nodes have no network namespaces,
  * if they should have.
  */
 export async function startProxiedNetwork(
   { options, mark, folder, runFile, reserved }: NetworkContext,
-  fallbackReason: string | undefined,
+  fallback: NamespaceObstacle | undefined,
 ): Promise<ClusterNetwork> {
   const { nodes, keep, system, clientFaults } = options;
   await using undo = new AsyncDisposableStack();
   const proxies = undo.use(await startProxies({ mark, keep, folder }));
   options.onProgress?.('opening a proxy for every link');
-  if (fallbackReason !== undefined) options.onProgress?.(describeFallback(fallbackReason));
+  const fallbackFacts = fallback && {
+    networkFallback: fallback.reason,
+    networkRemedy: adviseOnObstacle(system, fallback),
+  };
+  if (fallback !== undefined) options.onProgress?.(describeFallback(system, fallback));
   await runFile.add('proxies', proxies.process);
   const dial = await proxies.open([
     ...listPeerRoutes(nodes, system.launch.ports, reserved),
@@ -38,7 +45,7 @@ export async function startProxiedNetwork(
     facts: {
       network: 'proxies',
       links: 'proxy',
-      ...(fallbackReason === undefined ? {} : { networkFallback: fallbackReason }),
+      ...fallbackFacts,
     },
     listens: reserved,
     dial,
@@ -50,10 +57,10 @@ export async function startProxiedNetwork(
   };
 }
 
-function describeFallback(reason: string): string {
+function describeFallback(system: System, obstacle: NamespaceObstacle): string {
   return (
-    `links go through TCP proxies, because ${reason}. Faults miss UDP and addresses that nodes ` +
-    'advertise to each other; if the nodes use either, use --world docker'
+    `links go through TCP proxies, because ${obstacle.reason}. Faults miss UDP and addresses that nodes ` +
+    `advertise to each other; if the nodes use either, ${adviseOnObstacle(system, obstacle)}`
   );
 }
 

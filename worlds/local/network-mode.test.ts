@@ -31,7 +31,7 @@ describe.skipIf(detectNamespaces().tools === undefined)('with network namespaces
       'a node in a container of its own gets proxies',
       { ...custom, command: () => ['sh', '-c', 'exec docker run -p 23456:80 app'] },
       {},
-      { kind: 'proxies', fallbackReason: expect.stringContaining('docker') as string },
+      { kind: 'proxies', fallback: { reason: expect.stringContaining('docker') as string } },
     ],
   ])('%s', (_claim, launch, options, expected) => {
     expect(choose(launch, options)).toMatchObject(expected);
@@ -41,8 +41,11 @@ describe.skipIf(detectNamespaces().tools === undefined)('with network namespaces
 describe('without network namespaces', () => {
   it('a custom system falls back to proxies, with the reason', () => {
     vi.stubEnv('DTEST_LOCAL_NETWORK', 'proxies');
-    const fallbackReason = 'DTEST_LOCAL_NETWORK is "proxies"';
-    expect(choose(custom)).toEqual({ kind: 'proxies', fallbackReason });
+    const fallback = {
+      reason: 'DTEST_LOCAL_NETWORK is "proxies"',
+      remedy: 'unset DTEST_LOCAL_NETWORK',
+    };
+    expect(choose(custom)).toEqual({ kind: 'proxies', fallback });
   });
 
   it.each([{ sharesAddresses: true }, { ...custom, fixedPorts: true }])(
@@ -52,6 +55,14 @@ describe('without network namespaces', () => {
       expect(() => choose(launch)).toThrow('use --world docker');
     },
   );
+
+  it.each([true, false])('inferred fixed ports get a warning (link faults: %s)', (linkFaults) => {
+    vi.stubEnv('DTEST_PLATFORM', 'macos');
+    const warning = expect.stringMatching(
+      /fixed one, but .* need Linux; .*pass each node its/,
+    ) as string;
+    expect(choose(withoutPort, { linkFaults })).toMatchObject({ warning });
+  });
 });
 
 it('an unknown value of DTEST_LOCAL_NETWORK is rejected', () => {

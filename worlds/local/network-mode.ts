@@ -3,6 +3,7 @@ import type { Launch, System, WorldOptions } from '../../core/system.ts';
 import { findLauncher } from './launchers.ts';
 import type { Addressing } from './namespaces/layout.ts';
 import {
+  type NamespaceObstacle,
   type NamespaceSupport,
   type NamespaceTools,
   detectNamespaces,
@@ -10,12 +11,17 @@ import {
 import { type PortsByNode, createNodeConfig } from './node-config.ts';
 
 /** How the nodes of one cluster are connected. */
-type NetworkMode =
-  | { readonly kind: 'direct' }
+export type NetworkMode =
+  | {
+      readonly kind: 'direct';
+      /** Why the nodes probably cannot share the host's address, and what to do, as a clause. */
+      readonly warning?: string;
+    }
   | {
       readonly kind: 'proxies';
-      /** Why the system does not get the namespaces that it should have, as a clause. */
-      readonly fallbackReason?: string;
+      /** Why the system does not get the namespaces that it should have. */
+      readonly fallback?: NamespaceObstacle;
+      readonly warning?: string;
     }
   | {
       readonly kind: 'namespaces';
@@ -28,8 +34,18 @@ const variable = 'DTEST_LOCAL_NETWORK';
 /** Returns whether network namespaces work on this machine and the user has not turned them off. */
 export function findNamespaceSupport(): NamespaceSupport {
   return readPreference() === 'proxies'
-    ? { reason: `${variable} is "proxies"` }
+    ? { obstacle: { reason: `${variable} is "proxies"`, remedy: `unset ${variable}` } }
     : detectNamespaces();
+}
+
+/**
+ * Says how the nodes of a system can get a network of their own, as an imperative clause. It names
+ * Docker only if the system can run there.
+ */
+export function adviseOnObstacle({ constraints }: System, { remedy }: NamespaceObstacle): string {
+  const runsInDocker = (constraints?.checkWorld?.('docker') ?? null) === null;
+  if (remedy !== undefined) return runsInDocker ? `${remedy}, or use --world docker` : remedy;
+  return runsInDocker ? 'use --world docker' : 'give the system an `image` for --world docker';
 }
 
 /** Whether link faults put the nodes of this system into network namespaces on this machine. */
@@ -57,24 +73,24 @@ export function chooseNetworkMode(options: WorldOptions, reserved: PortsByNode):
   const hasFixedPorts =
     launch.fixedPorts === 'auto' ? !start.passesPort : launch.fixedPorts === true;
   if (!hasFixedPorts && !options.linkFaults) return { kind: 'direct' };
-  const obstacle = findObstacle(options, start.command);
-  const { tools, reason } = obstacle === null ? findNamespaceSupport() : { reason: obstacle };
+  const { tools, obstacle } = findObstacle(options, start.command) ?? findNamespaceSupport();
   if (tools !== undefined) {
     return { kind: 'namespaces', tools, addressing: hasFixedPorts ? 'per-node' : 'loopback' };
   }
-  if (launch.fixedPorts === true) {
-    throw new Error(
-      `expected a network namespace for each node, because the nodes of ${name} listen on fixed ports, but ${reason}; use --world docker`,
-    );
-  }
-  if (!options.linkFaults) return { kind: 'direct' };
+  const explain = (need: string): string =>
+    `expected a network namespace for each node, because the nodes of ${name} ${need}, but ${obstacle.reason}; ` +
+    adviseOnObstacle(options.system, obstacle);
+  if (launch.fixedPorts === true) throw new Error(explain('listen on fixed ports'));
+  // Fixed ports that are only inferred do not justify a refusal.
+  const need = 'are given no port and so probably listen on a fixed one';
+  const warning = hasFixedPorts && {
+    warning: `${explain(need)}, or pass each node its \`port\` in \`command\` or \`env\``,
+  };
+  if (!options.linkFaults) return { kind: 'direct', ...warning };
   if (launch.sharesAddresses === true) {
-    throw new Error(
-      `expected a network namespace for each node, because the nodes of ${name} advertise their addresses, but ${reason}; ` +
-        'use --world docker, or faults that do not affect links',
-    );
+    throw new Error(`${explain('advertise their addresses')}, or choose faults that spare links`);
   }
-  return { kind: 'proxies', fallbackReason: reason };
+  return { kind: 'proxies', fallback: obstacle, ...warning };
 }
 
 function readPreference(): string {
@@ -92,11 +108,15 @@ function prefersNamespaces(launch: Launch): boolean {
 function findObstacle(
   { needsStreams, system, workDir }: WorldOptions,
   command: string,
-): string | null {
-  if (needsStreams === true) return 'the fault congestion:drip needs proxies';
+): NamespaceSupport | null {
+  if (needsStreams === true) {
+    const reason = 'the fault congestion:drip needs proxies';
+    return { obstacle: { reason, remedy: 'leave out congestion:drip' } };
+  }
   const launcher = findLauncher(command, system.launch.folder ?? workDir);
   if (launcher === undefined || readPreference() === 'namespaces') return null;
-  return `${launcher} would start the nodes outside their network namespaces`;
+  const reason = `${launcher} would start the nodes outside their network namespaces`;
+  return { obstacle: { reason, remedy: `start the nodes without ${launcher}` } };
 }
 
 /** Finds out how the first node would be started, and whether it would learn its reserved port. */

@@ -1,5 +1,7 @@
+import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
-import { describe, expect, it } from 'vitest';
+import { Server, createServer } from 'node:net';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { isLinux } from '../../core/platform.ts';
 import { isPortFree, reservePorts } from './ports.ts';
 
@@ -23,4 +25,19 @@ describe('reserved ports', () => {
     await using block = await reservePorts(60);
     expect(block.ports.filter((port) => port >= low && port <= high)).toEqual([]);
   });
+});
+
+it('on macOS, a port that accepts connections is in use even if dtest can listen on it', async () => {
+  await using block = await reservePorts(2);
+  const [used = 0, free = 0] = block.ports;
+  await using other = createServer((socket) => socket.destroy()).listen(used, '127.0.0.1');
+  await once(other, 'listening');
+  // Linux refuses the second listener, so it moves to another port.
+  const listen = vi.spyOn(Server.prototype, 'listen').mockImplementation(function (this: Server) {
+    listen.mockRestore();
+    return this.listen(0, '127.0.0.1');
+  });
+  vi.stubEnv('DTEST_PLATFORM', 'macos');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect([await isPortFree(used), await isPortFree(free)]).toEqual([false, true]);
 });

@@ -1,11 +1,10 @@
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
-import { readFile } from 'node:fs/promises';
 import { type Server, connect, createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
-import { procPath } from '../../core/platform.ts';
+import { isLinux, readSysctl } from '../../core/platform.ts';
 import type { Launch } from '../../core/system.ts';
 
 export const loopback = '127.0.0.1';
@@ -32,13 +31,13 @@ const maxTries = 200;
  * any user do not collide even while nodes are down.
  */
 export async function reservePorts(count: number): Promise<PortBlock> {
-  const range = await findUsableRange();
+  const range = findUsableRange();
   const claims: Server[] = [];
   const ports: number[] = [];
   for (let tries = 0; tries < maxTries && ports.length < count; tries++) {
     const blocks = Math.floor((range.high - range.low + 1) / blockSize);
     const first = range.low + randomInt(blocks) * blockSize;
-    const claim = await listenOn(first);
+    const claim = (await isPortFree(first)) ? await listenOn(first) : null;
     if (claim === null) continue;
     claims.push(claim);
     for (let port = first + 1; port < first + blockSize && ports.length < count; port++) {
@@ -86,8 +85,8 @@ export async function applyNodePorts(
 const ianaEphemeral: PortRange = { low: 49152, high: 65535 };
 const lowest = 10_000;
 
-async function findUsableRange(): Promise<PortRange> {
-  const text = await readFile(procPath('sys/net/ipv4/ip_local_port_range'), 'utf8').catch(() => '');
+function findUsableRange(): PortRange {
+  const text = readSysctl('net.ipv4.ip_local_port_range') ?? '';
   const [low = ianaEphemeral.low, high = ianaEphemeral.high] = (text.match(/\d+/g) ?? []).map(
     Number,
   );
@@ -151,12 +150,15 @@ async function accepts(address: Address): Promise<boolean> {
   }
 }
 
-/** Returns whether a port is free, by briefly listening on it. */
+/**
+ * Returns whether a port is free, by briefly listening on it. On macOS that succeeds beside a
+ * listener on all addresses, because Node.js sets SO_REUSEADDR, so a connection must fail too.
+ */
 export async function isPortFree(port: number): Promise<boolean> {
   const server = await listenOn(port);
   if (server === null) return false;
   await close(server);
-  return true;
+  return isLinux() || !(await accepts({ host: loopback, port }));
 }
 
 /** Listens without keeping the process alive. Returns null if the port is in use. */

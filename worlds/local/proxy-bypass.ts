@@ -1,8 +1,7 @@
 import { readFile } from 'node:fs/promises';
-import { execa } from 'execa';
 import type { Link, LinkTraffic, Network } from '../../core/cluster.ts';
 import { isLinux, procPath } from '../../core/platform.ts';
-import { listOpenFiles } from './listening-ports.ts';
+import { askLsofForSockets, listOpenFiles } from './listening-ports.ts';
 import type { LocalNode } from './node.ts';
 import type { PortsByNode } from './node-config.ts';
 
@@ -71,8 +70,8 @@ async function readRemotePorts(pids: readonly number[]): Promise<ReadonlySet<num
 
 /** The same for systems without /proc. */
 export async function askLsofForRemotePorts(pids: readonly number[]): Promise<ReadonlySet<number>> {
-  const args = ['-nP', '-a', '-p', pids.join(','), '-iTCP', '-Fn'];
-  const { stdout } = await execa('lsof', args, { reject: false });
-  const remotes = stdout.matchAll(/->\S*127\.0\.0\.1\]?:(\d+)$/gm);
-  return new Set([...remotes].map(([, port]) => Number(port)));
+  const sockets = await askLsofForSockets(pids);
+  return new Set(
+    sockets.flatMap((name) => /->\S*127\.0\.0\.1\]?:(\d+)$/.exec(name)?.[1] ?? []).map(Number),
+  );
 }

@@ -5,7 +5,7 @@ import { isLinux } from '../../../core/platform.ts';
 import { detectNamespaces } from './support.ts';
 
 const module = JSON.stringify(join(import.meta.dirname, 'support.ts'));
-const printReason = ['-p', `require(${module}).detectNamespaces().reason`];
+const printReason = ['-p', `require(${module}).detectNamespaces().obstacle.reason`];
 
 it.skipIf(detectNamespaces().tools === undefined)(
   'a user who may not create namespaces gets the reason',
@@ -21,6 +21,8 @@ it.skipIf(detectNamespaces().tools === undefined)(
 );
 
 it.runIf(isLinux())('missing programs are named', async () => {
-  const { stdout } = await execa(process.execPath, printReason, { env: { PATH: '' } });
-  expect(stdout).toMatch(/^network namespaces need .*\bperl \(from the packages/);
+  const { stdout } = await execa(process.execPath, printReason, {
+    env: { PATH: '', DTEST_PLATFORM: '' },
+  });
+  expect(stdout).toMatch(/^network namespaces need .*\bperl$/);
 });

@@ -1,7 +1,15 @@
 import { spawnSync } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { getGroupId, getUserId, isLinux, isRootUser, procPath } from '../../../core/platform.ts';
+import {
+  getEmulatedNamespaceError,
+  getGroupId,
+  getUserId,
+  isLinux,
+  isRootUser,
+  procPath,
+  readSysctl,
+} from '../../../core/platform.ts';
 
 /** How this machine creates and enters network namespaces. */
 export interface NamespaceTools {
@@ -14,10 +22,31 @@ export interface NamespaceTools {
   readonly needsUserNamespace: boolean;
 }
 
-/** The tools, or the reason why network namespaces are unavailable, as a clause. */
+/** Why nodes cannot have network namespaces. */
+export interface NamespaceObstacle {
+  /** A clause. */
+  readonly reason: string;
+  /** How to remove the obstacle, as an imperative clause. Absent if dtest knows no way. */
+  readonly remedy?: string;
+  /** A command line for the remedy that is too long for a message. `dtest doctor` prints it. */
+  readonly command?: string;
+}
+
 export type NamespaceSupport =
-  | { readonly tools: NamespaceTools; readonly reason?: undefined }
-  | { readonly tools?: undefined; readonly reason: string };
+  | { readonly tools: NamespaceTools; readonly obstacle?: undefined }
+  | { readonly tools?: undefined; readonly obstacle: NamespaceObstacle };
+
+const notLinux: NamespaceObstacle = {
+  reason: 'network namespaces need Linux',
+  remedy: 'run dtest in a Linux container (`dtest doctor` prints the command)',
+  command: [
+    'docker run --rm -it --init --privileged -v "$PWD:/work" -w /work node:24 \\',
+    "  sh -c 'apt-get update && apt-get install -y iproute2 iptables && bash'",
+  ].join('\n'),
+};
+
+/** Ubuntu sets it to 1 since 24.04, also on GitHub's runners. */
+const appArmorSysctl = 'kernel.apparmor_restrict_unprivileged_userns';
 
 const programs = ['unshare', 'nsenter', 'bash', 'ip', 'ss', 'iptables', 'perl'];
 const probeTimeoutMs = 30_000;
@@ -47,6 +76,9 @@ let cached: NamespaceSupport | undefined;
  * because planning depends on it, and runs once per process.
  */
 export function detectNamespaces(): NamespaceSupport {
+  if (!isLinux()) return { obstacle: notLinux };
+  const emulatedError = getEmulatedNamespaceError();
+  if (emulatedError !== undefined) return { obstacle: describeDenial(emulatedError) };
   cached ??= probeNamespaces();
   return cached;
 }
@@ -74,14 +106,13 @@ export function createUserCommand(tools: Omit<NamespaceTools, 'iptables'>): stri
 }
 
 function probeNamespaces(): NamespaceSupport {
-  if (!isLinux()) return { reason: 'network namespaces need Linux' };
   const env = createToolEnvironment();
   const paths = new Map(programs.map((name) => [name, findProgram(name, env.PATH ?? '')]));
   const missing = programs.filter((name) => paths.get(name) === undefined);
   if (missing.length > 0) {
-    return {
-      reason: `network namespaces need ${missing.join(', ')} (from the packages util-linux, iproute2, iptables, bash and perl)`,
-    };
+    const reason = `network namespaces need ${missing.join(', ')}`;
+    const remedy = 'install the packages util-linux, iproute2, iptables, bash and perl';
+    return { obstacle: { reason, remedy } };
   }
   const tools = {
     unshare: paths.get('unshare') ?? '',
@@ -102,7 +133,18 @@ function probeNamespaces(): NamespaceSupport {
   );
   if (result.status === 0) return { tools: { ...tools, iptables: result.stdout.trim() } };
   const detail = result.error?.message ?? result.stderr.trim().split('\n')[0] ?? '';
-  return { reason: `this user cannot set up network namespaces (${detail})` };
+  return { obstacle: describeDenial(detail) };
+}
+
+function describeDenial(detail: string): NamespaceObstacle {
+  const allow = `\`sudo sysctl -w ${appArmorSysctl}=0\``;
+  return {
+    reason: `this user cannot set up network namespaces (${detail})`,
+    remedy:
+      readSysctl(appArmorSysctl) === '1' && !isRootUser()
+        ? `allow user namespaces with ${allow}`
+        : `allow user namespaces (on Ubuntu 24.04: ${allow}; in a container: start it with --privileged)`,
+  };
 }
 
 function findProgram(name: string, path: string): string | undefined {
