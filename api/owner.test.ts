@@ -2,7 +2,7 @@ import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
-import { isOwnerAlive, ownerMark, readStartFromPs } from './owner.ts';
+import { checkOwner, isOwnerAlive, ownerMark, readStartFromPs } from './owner.ts';
 
 afterEach(() => {
   vi.unstubAllEnvs();
@@ -30,6 +30,25 @@ it('an owner is alive until it exits, also if its mark has no PID namespace', ()
   const marks = [ownerMark(), exited];
   expect(marks.map(isOwnerAlive)).toEqual([true, false]);
   expect(marks.map(withoutNamespace).map(isOwnerAlive)).toEqual([true, false]);
+});
+
+it.each(['', 'macos'])(
+  'an owner is checked under a former host name (platform "%s")',
+  (platform) => {
+    vi.stubEnv('DTEST_PLATFORM', platform);
+    const exited = execFileSync(process.execPath, ['-e', script], { encoding: 'utf8', input: '' });
+    const renamed = [ownerMark(), exited].map((mark) => mark.replace(/^[^:]*/, 'former-name'));
+    expect(renamed.map(checkOwner)).toEqual(['running', 'exited']);
+    const foreign = renamed.map((mark) => mark.replace(/[^:]*$/, 'another-machine'));
+    expect(foreign.map(checkOwner)).toEqual(['unknown', 'unknown']);
+  },
+);
+
+it('a mark without a machine ID is checked by its host name', () => {
+  const exited = execFileSync(process.execPath, ['-e', script], { encoding: 'utf8', input: '' });
+  const marks = [ownerMark(), exited].map((mark) => mark.replace(/:+[^:]*$/, ''));
+  expect(marks.map(checkOwner)).toEqual(['running', 'exited']);
+  expect(marks.map((mark) => checkOwner(`other-${mark}`))).toEqual(['unknown', 'unknown']);
 });
 
 it.runIf(spawnSync('unshare', [...inNewNamespace, 'true']).status === 0)(

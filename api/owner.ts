@@ -1,29 +1,41 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { getHostname, isLinux, procPath, readPidNamespace } from '../core/platform.ts';
+import {
+  getHostname,
+  getMachineId,
+  isLinux,
+  procPath,
+  readPidNamespace,
+} from '../core/platform.ts';
+import { defaultStateDir } from '../worlds/local/state-directory.ts';
 
 /**
- * Identifies this process as the owner of resources: host name, process ID, start time and, on Linux,
- * PID namespace. Process IDs are reused, and containers with one host name each have their own.
+ * Identifies this process as the owner of resources: `HOST:PID:START:PID_NAMESPACE:MACHINE_ID`. Process
+ * IDs are reused, containers with one host name each have their own, and a host name may change. The
+ * last two fields may be empty, and older versions of dtest omit them.
  */
 export function ownerMark(): string {
   const start = readStartTime(process.pid) ?? 'unknown';
-  const namespace = readPidNamespace();
-  return [getHostname(), process.pid, start, ...(namespace === undefined ? [] : [namespace])].join(
-    ':',
-  );
+  const machine = getMachineId(defaultStateDir());
+  return [getHostname(), process.pid, start, readPidNamespace(), machine].join(':');
 }
 
-/**
- * Whether the owning process is still running. One on another host or in another PID namespace cannot
- * be checked and counts as running. A mark without a namespace is checked in this one.
- */
-export function isOwnerAlive(owner: string): boolean {
-  const [host, pid, start, namespace] = owner.split(':');
-  if (host !== getHostname()) return true;
-  if (namespace !== undefined && namespace !== readPidNamespace()) return true;
+/** `unknown` means that the owner is on another machine or in another PID namespace. */
+export type OwnerState = 'running' | 'exited' | 'unknown';
+
+/** Looks for the owning process. A mark without a PID namespace is checked in this one. */
+export function checkOwner(owner: string): OwnerState {
+  const [host, pid, start, namespace = '', machine = ''] = owner.split(':');
+  const isThisMachine = host === getHostname() || machine === getMachineId(defaultStateDir());
+  if (!isThisMachine || (namespace !== '' && namespace !== readPidNamespace())) return 'unknown';
   const number = Number(pid);
-  return Number.isInteger(number) && number > 0 && readStartTime(number) === start;
+  const isRunning = Number.isInteger(number) && number > 0 && readStartTime(number) === start;
+  return isRunning ? 'running' : 'exited';
+}
+
+/** Whether the owning process is still running. One that cannot be checked counts as running. */
+export function isOwnerAlive(owner: string): boolean {
+  return checkOwner(owner) !== 'exited';
 }
 
 /**

@@ -10,7 +10,6 @@ const root = join(__dirname, '..');
 const source = join(root, 'cli/main.ts');
 const inCheckout = existsSync(source);
 
-keepCompiled();
 start();
 
 /** Until the program handles its own errors, any error prints one line and exits with code 255. */
@@ -18,9 +17,24 @@ async function start() {
   process.on('uncaughtException', fail);
   // With an empty event loop, Node.js would exit with code 0, which means success.
   process.on('beforeExit', () => fail(new Error('expected a result, got none; please report it')));
+  completeEnvironment();
+  keepCompiled();
   const { main } = await import(pathToFileURL(inCheckout ? source : builtProgram()).href);
   process.off('uncaughtException', fail);
   await main(process.argv.slice(2)).catch(fail);
+}
+
+/**
+ * A container's user may have no entry in /etc/passwd, where oclif looks if these variables are missing.
+ * Docker gives such a user the same `HOME`.
+ */
+function completeEnvironment() {
+  process.env.SHELL ??= '/bin/sh';
+  try {
+    process.env.HOME ||= homedir() || '/';
+  } catch {
+    process.env.HOME = '/';
+  }
 }
 
 function builtProgram() {

@@ -3,8 +3,9 @@
  * /proc and /sys (`eslint.config.js`), so `DTEST_PLATFORM` can replace them in tests and in
  * `.ci/emulate`. Every call reads the variable again.
  */
-import { readFileSync, readlinkSync } from 'node:fs';
-import { homedir, hostname, tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, readlinkSync, symlinkSync } from 'node:fs';
+import { homedir, hostname } from 'node:os';
+import { join } from 'node:path';
 
 /** The facts in which an emulated platform differs from the real one. */
 interface Emulation {
@@ -104,11 +105,33 @@ export function getHostname(): string {
   return hostname();
 }
 
-/** A container's user may have neither `HOME` nor an entry in /etc/passwd. */
+/**
+ * Identifies this machine under any host name, at least until it restarts. Linux has a boot ID, which
+ * copies of a disk image do not share. Elsewhere, a random ID is kept in `stateDir`. Undefined if
+ * that fails.
+ */
+export function getMachineId(stateDir: string): string | undefined {
+  if (isLinux()) return readSysctl('kernel.random.boot_id');
+  // A symbolic link is created together with its content, so concurrent runs agree on one ID.
+  const path = join(stateDir, 'machine-id');
+  try {
+    mkdirSync(stateDir, { recursive: true, mode: 0o700 });
+    symlinkSync(crypto.randomUUID(), path);
+  } catch {
+    // It usually exists already.
+  }
+  try {
+    return readlinkSync(path);
+  } catch {
+    return undefined;
+  }
+}
+
+/** A container's user may have neither `HOME` nor an entry in /etc/passwd. Docker then uses `/`. */
 export function getHomeDirectory(): string {
   try {
     return homedir();
   } catch {
-    return tmpdir();
+    return '/';
   }
 }

@@ -401,8 +401,8 @@ export interface World {
 }
 
 export interface CleanOptions {
-  /** Whether the dtest process that this mark names (`WorldOptions.owner`) still runs. */
-  isAlive(owner: string): boolean;
+  /** Whether the dtest process that owns this run (`WorldOptions.owner`) still runs. */
+  isAlive(owner: string, runId: string): boolean;
   /** Also removes clusters that were kept on purpose. */
   readonly includeKept: boolean;
   /** Loads the system of a file, whose hooks heal the faults of an existing cluster. */

@@ -23,7 +23,7 @@ export async function cleanEngine(docker: Docker, options: CleanOptions): Promis
  */
 export function isOrphaned(mark: Mark, options: CleanOptions): boolean {
   if (mark.keep && !options.includeKept) return false;
-  return !options.isAlive(mark.owner);
+  return !options.isAlive(mark.owner, mark.runId);
 }
 
 /** Formats how many containers, volumes and networks of a run were removed. */

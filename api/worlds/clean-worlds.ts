@@ -1,4 +1,4 @@
-import type { World } from '../../core/system.ts';
+import type { CleanOptions, World } from '../../core/system.ts';
 import { UsageError, messageOf } from '../failure.ts';
 import { isOwnerAlive } from '../owner.ts';
 import { findSystem } from '../registry/find-system.ts';
@@ -17,14 +17,16 @@ export interface CleanResult {
 export async function cleanWorlds({
   includeKept,
   context,
+  isAlive = isOwnerAlive,
 }: {
   readonly includeKept: boolean;
   /** The kubectl context of a Kubernetes cluster to clean as well. */
   readonly context?: string | undefined;
+  readonly isAlive?: CleanOptions['isAlive'];
 }): Promise<CleanResult> {
   if (context === '')
     throw new UsageError('expected --context to name a kubectl context, got an empty string');
-  const options = { isAlive: isOwnerAlive, includeKept, findSystem };
+  const options = { isAlive, includeKept, findSystem };
   const removed: string[] = [];
   const failed: string[] = [];
   for (const name of worldNames) {

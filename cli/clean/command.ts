@@ -2,12 +2,13 @@ import { Flags } from '@oclif/core';
 import type { CleanResult } from '../../api/worlds/clean-worlds.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';
+import { type SkippedRun, createOwnerCheck, formatSkippedRun } from './skipped-runs.ts';
 
 export default class Clean extends BaseCommand {
   static override readonly summary = 'Remove clusters that interrupted runs or --keep left behind.';
 
   static override readonly description =
-    'Removes the containers, networks, volumes, processes and temporary directories of runs whose dtest process has exited, and with --context their Kubernetes namespaces. Active runs, histories and reports are not affected.';
+    'Removes the containers, networks, volumes, processes and temporary directories of runs whose dtest process has exited, and with --context their Kubernetes namespaces. Active runs, histories and reports are not affected. It lists the runs that it skips.';
 
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %>',
@@ -20,6 +21,12 @@ export default class Clean extends BaseCommand {
       default: false,
       description: 'Do not remove clusters that were kept with `dtest run --keep`.',
     }),
+    owner: Flags.string({
+      helpValue: 'OWNER',
+      multiple: true,
+      description:
+        'Also clean the runs of this dtest process, which cannot be checked from here and which you know to have exited. The list of skipped runs has the value.',
+    }),
     context: Flags.string({
       helpValue: 'NAME',
       description:
@@ -30,17 +37,27 @@ export default class Clean extends BaseCommand {
   async run(): Promise<unknown> {
     const { flags } = await this.parse(Clean);
     const { cleanWorlds } = await import('../../api/worlds/clean-worlds.ts');
+    const { isAlive, listSkipped } = createOwnerCheck(flags.owner ?? []);
     const cleaned = await cleanWorlds({
       includeKept: !flags['leave-kept'],
       context: flags.context,
+      isAlive,
     });
-    this.say(formatCleanResult(cleaned));
+    const skippedRuns = listSkipped();
+    this.say(formatCleanResult(cleaned, skippedRuns));
     process.exitCode = cleaned.failed.length === 0 ? exitCodes.valid : exitCodes.error;
-    return cleaned;
+    return { ...cleaned, skippedRuns };
   }
 }
 
-function formatCleanResult({ removed, failed }: CleanResult): string {
+function formatCleanResult(
+  { removed, failed }: CleanResult,
+  skippedRuns: readonly SkippedRun[],
+): string {
   const lines = [...removed, ...failed.map((line) => `not cleaned: ${line}`)];
-  return lines.length === 0 ? 'nothing was left behind' : lines.join('\n');
+  const isClean = lines.length === 0 && skippedRuns.every(({ state }) => state === 'running');
+  return [
+    ...(isClean ? ['nothing was left behind'] : lines),
+    ...skippedRuns.map(formatSkippedRun),
+  ].join('\n');
 }

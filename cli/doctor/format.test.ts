@@ -13,6 +13,9 @@ it('all text starts in one column, whatever the length of a name', () => {
 
 it('a command is not wrapped, so that it can be copied', () => {
   const command = `run ${'--flag '.repeat(20)}`.trim();
-  const text = formatFindings([{ what: 'links', state: 'info', found: 'proxies', command }]);
+  const text = formatFindings([
+    { what: 'links', state: 'info', found: `use \`${command}\``, command },
+  ]);
   expect(text.split('\n')).toContain(command);
+  expect(text).toContain(`\`${command}\``);
 });

@@ -38,7 +38,13 @@ function formatFinding({ what, state, found, help, command }: Finding, nameWidth
   const width = Math.max(terminalWidth - name.length, minTextWidth);
   const text = [found, ...(help === undefined ? [] : [help])]
     .flatMap((paragraph) => paragraph.split('\n'))
-    .flatMap((line) => wrapText(line, width))
+    .flatMap((line) => wrapAroundCode(line, width))
     .join(`\n${' '.repeat(name.length)}`);
   return command === undefined ? `${name}${text}` : `${name}${text}\n\n${command}\n`;
+}
+
+/** Never breaks text in backticks, so that a command can be copied. */
+function wrapAroundCode(text: string, width: number): readonly string[] {
+  const joined = text.replaceAll(/`[^`]*`/g, (code) => code.replaceAll(' ', '\0'));
+  return wrapText(joined, width).map((line) => line.replaceAll('\0', ' '));
 }

@@ -17,7 +17,7 @@ export async function cleanExisting(
 ): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const record of await readFaultRecords(stateDir)) {
-    if (options.isAlive(record.owner)) continue;
+    if (options.isAlive(record.owner, record.runId)) continue;
     try {
       lines.push(await healRecord(record, options, stateDir));
     } catch (error) {

@@ -44,5 +44,7 @@ async function listOrphans(
   options: CleanOptions,
 ): Promise<readonly RunNamespace[]> {
   const all = await listRunNamespaces(createKubectl(context, 'default'));
-  return all.filter(({ keep, owner }) => (options.includeKept || !keep) && !options.isAlive(owner));
+  return all.filter(
+    ({ keep, owner, runId }) => (options.includeKept || !keep) && !options.isAlive(owner, runId),
+  );
 }

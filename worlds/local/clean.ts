@@ -28,7 +28,8 @@ async function cleanRun(run: FoundRun, options: CleanOptions): Promise<readonly 
     ];
   }
   const { path, record } = run;
-  if (options.isAlive(record.owner) || (record.keep && !options.includeKept)) return [];
+  if ((record.keep && !options.includeKept) || options.isAlive(record.owner, record.runId))
+    return [];
   try {
     const lines = [...(await killProcesses(record)), ...(await removeDirectories(record))];
     await removeRunFile(path);

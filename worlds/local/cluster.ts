@@ -92,7 +92,7 @@ async function attemptStart(
   options.onProgress?.(`starting ${ids.join(', ')}`);
   await startNodes(nodes, links, options).catch((cause: unknown) => {
     if (warning === undefined) throw cause;
-    throw new Error(`${warning}\n${messageOf(cause)}`, { cause });
+    throw new Error(`${warning}.\n${messageOf(cause)}`, { cause });
   });
 
   const mayBypass = links.dial.length > 0 && system.launch.mayBypassProxies === true;

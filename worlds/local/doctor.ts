@@ -3,6 +3,7 @@ import { globSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isLinux } from '../../core/platform.ts';
 import { faketimeLibrary } from './faketime.ts';
 import type { NamespaceObstacle } from './namespaces/support.ts';
 import { findNamespaceSupport } from './network-mode.ts';
@@ -34,7 +35,7 @@ export async function inspectLocal(): Promise<{
     disks: { 'a loop device': noVolume },
     clocks: {
       vDSO: canSetWallClocks ? null : 'needs Linux on x86-64',
-      libfaketime: hasLibrary ? null : 'not installed',
+      libfaketime: isLinux() ? (hasLibrary ? null : 'not installed') : 'needs Linux',
     },
   };
 }

@@ -1,0 +1,21 @@
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, it } from 'vitest';
+
+const bin = join(import.meta.dirname, '../bin/dtest.js');
+
+/** What Node.js does for a user without an entry in /etc/passwd. Only root could become one. */
+const withoutPasswdEntry = `
+import os from 'node:os';
+import { syncBuiltinESMExports } from 'node:module';
+const fail = () => { throw new Error('uv_os_get_passwd returned ENOENT'); };
+Object.assign(os, { userInfo: fail, homedir: () => process.env.HOME ?? fail() });
+syncBuiltinESMExports();`;
+
+it('dtest starts for a user without HOME, SHELL and an entry in /etc/passwd', async () => {
+  const preload = `data:text/javascript,${encodeURIComponent(withoutPasswdEntry)}`;
+  const { stdout } = await execa(process.execPath, ['--import', preload, bin, '--version'], {
+    env: { HOME: undefined, SHELL: undefined, XDG_CACHE_HOME: undefined },
+  });
+  expect(stdout).toMatch(/^dtest\/\d/);
+});
