@@ -1,3 +1,4 @@
+import { exitCodeAfterFailedWrite } from '../core/exit-codes.ts';
 import type { CampaignSummary } from '../reports/campaign/campaign-summary.ts';
 import { renderCampaignMarkdown } from '../reports/campaign/markdown.ts';
 import { renderCampaignPage } from '../reports/campaign/page.ts';
@@ -8,10 +9,15 @@ import { jsonArtifact, tryWriteArtifacts } from '../results/run-directory.ts';
  * not be written.
  */
 export async function writeSummary(summary: CampaignSummary): Promise<CampaignSummary> {
-  const writeErrors = await tryWriteArtifacts(summary, [
-    jsonArtifact('summary.json', summary),
+  const verdictErrors = await tryWriteArtifacts(summary, [jsonArtifact('summary.json', summary)]);
+  const reportErrors = await tryWriteArtifacts(summary, [
     { path: 'summary.md', content: renderCampaignMarkdown(summary) },
     { path: 'summary.html', content: await renderCampaignPage(summary) },
   ]);
-  return { ...summary, problems: [...summary.problems, ...writeErrors] };
+  const { exitCode, problems } = summary;
+  return {
+    ...summary,
+    exitCode: verdictErrors.length === 0 ? exitCode : exitCodeAfterFailedWrite(exitCode),
+    problems: [...problems, ...verdictErrors, ...reportErrors],
+  };
 }

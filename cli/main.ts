@@ -2,7 +2,7 @@ import type { Errors } from '@oclif/core';
 import { BadInput } from '../checkers/formats/bad-input.ts';
 import { NotKeyed } from '../checkers/formats/keyed.ts';
 import { escapeOutput } from '../reports/markup/terminal.ts';
-import { exitCodes } from '../core/exit-codes.ts';
+import { exitCodeAfterFailedWrite, exitCodes } from '../core/exit-codes.ts';
 import { NotText } from '../results/lines.ts';
 import { formatParseError } from './shared/parse-errors.ts';
 import { fixTerminalWidth } from './shared/terminal.ts';
@@ -14,13 +14,22 @@ import { checkWithoutFlags, isCheckWithoutFlags } from './check/without-flags.ts
 export async function main(args: readonly string[]): Promise<void> {
   fixTerminalWidth();
   // The reader of the output may have exited (`dtest run | head`). The run must continue.
-  for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
+  process.stderr.on('error', () => undefined);
+  const outputErrors: Error[] = [];
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EPIPE' && error.code !== 'ECONNRESET') outputErrors.push(error);
+  });
   // Node.js would exit with code 1, which means an invalid run.
   process.on('uncaughtException', (error) => {
     reportError(error, null);
     exitAfterHealing(exitCodes.error);
   });
   await runCommandLine(args);
+  const [outputError] = outputErrors;
+  if (outputError !== undefined) {
+    process.stderr.write(`dtest: standard output could not be written: ${outputError.message}\n`);
+    process.exitCode = exitCodeAfterFailedWrite(Number(process.exitCode ?? 0));
+  }
   // An open socket must not delay the exit.
   exitAfterHealing(Number(process.exitCode ?? 0));
 }

@@ -15,6 +15,11 @@ export const exitCodes = {
   error: 255,
 } as const;
 
+/** The exit code of a command whose verdict or requested output could not be written. It is never 0. */
+export function exitCodeAfterFailedWrite(exitCode: number): number {
+  return exitCode === exitCodes.valid ? exitCodes.error : exitCode;
+}
+
 /**
  * Returns the process exit code. A verdict other than valid takes precedence over missed
  * thresholds.

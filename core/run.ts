@@ -246,6 +246,8 @@ export interface Results {
   readonly stats: RunStats;
   readonly thresholds: readonly ThresholdResult[];
   readonly exitCode: number;
+  /** The run was killed or failed before its verdict, and `report` derived this from its history. */
+  readonly isAborted?: true;
 }
 
 /** A finished run, as checkers and reporters see it. */

@@ -36,6 +36,14 @@ import { findUnusedKeys } from './clients/unused-keys.ts';
 import { createWorkers } from './clients/workers.ts';
 import { runFinalChecks } from './phases/final-checks/final-checks.ts';
 import { runMainPhase } from './phases/main-phase.ts';
+import {
+  type PhaseOutcome,
+  type PhaseOutcomes,
+  finishPhase,
+  inapplicable,
+  noPhaseFinished,
+  unfinished,
+} from './phases/outcomes.ts';
 
 /** Everything that a test recorded, before it is checked. */
 export interface Execution extends Monitoring {
@@ -53,19 +61,12 @@ export interface Execution extends Monitoring {
   /** How often Kubernetes restarted a container of a node. */
   readonly kubeletRestarts?: number | undefined;
   readonly facts: Readonly<Record<string, Json>>;
-  /** Why the cluster did not recover after all faults were healed; null if it did. */
-  readonly notRecovered: string | null;
+  /** How each phase after the workload ended. A valid run has none that is unfinished. */
+  readonly phases: PhaseOutcomes;
   /** The result of the baseline, if the system has one. */
   readonly baseline?: Verdict | undefined;
   /** Whether every kind of operation succeeded again after the faults. */
-  readonly recovery?: Verdict;
-  /** Which keys no node returned in the final reads, as a sentence. */
-  readonly unread?: string | null;
-  /**
-   * Why replicas did not reach the same state after that; null if they did, or if the world cannot
-   * compare them.
-   */
-  readonly notAtRest: string | null;
+  readonly recovery?: Verdict | undefined;
   /** The assumptions of the system that the faults violated. */
   readonly outside: readonly string[];
   /**
@@ -164,10 +165,10 @@ async function runPhases(
   const { mainEndNs, unissued, unhealed, driver } = await runMainPhase(context);
   const healing = await verifyHealingIfPossible(context, unhealed);
   const notRecovered = await waitUntilHealthy(context, unhealed);
-  const recovery = await checkRecovery(context, { driver, mainEndNs, notRecovered });
-  const notAtRest = stopConditions.violated()
-    ? null
-    : await waitForReplicas(test, cluster, observer);
+  const { phases, recovery } = await checkRecovery(context, { driver, mainEndNs, notRecovered });
+  const catchUp = stopConditions.violated()
+    ? unfinished
+    : finishPhase(await waitForReplicas(test, cluster, observer));
 
   await recorder.flush();
   const shares = await (balancer?.shares() ?? countRequestsByNode(observer));
@@ -175,8 +176,8 @@ async function runPhases(
   const messages = await cluster.network.messages?.();
   const areLinksIdle = !(await areLinksUsed(cluster.network));
   const monitoring = await monitor.finish();
-  const isHealthy = recovery.recovery?.valid === 'valid' && (recovery.unread ?? notAtRest) === null;
-  const stuck = isHealthy && mustServeEverything(test) ? await runFinalChecks(context) : null;
+  const { finalChecks, stuck } = await checkHealedCluster(context, { ...phases, catchUp });
+  const lostControl = stopConditions.explainLostControl();
   meter.enter('stopping');
   return {
     history: recorder.history(),
@@ -187,11 +188,14 @@ async function runPhases(
     shares,
     inDoubt,
     facts: { ...collectFacts(test, cluster), ...healing },
-    ...recovery,
-    ...(stuck === null ? {} : { recovery: stuck }),
-    notRecovered: stopConditions.explainLostControl() ?? recovery.notRecovered,
+    phases: {
+      ...phases,
+      ...(lostControl === null ? {} : { healing: finishPhase(lostControl) }),
+      catchUp,
+      finalChecks,
+    },
+    recovery: stuck ?? recovery,
     kubeletRestarts: cluster.listKubeletRestarts?.().length,
-    notAtRest,
     outside: listViolatedAssumptions(test),
     areLinksIdle,
     cutShort: stopConditions.why(),
@@ -199,6 +203,21 @@ async function runPhases(
     thrown: cluster.thrown,
     ...monitoring,
   };
+}
+
+/** Runs the final checks, if the system has them and the earlier phases passed. */
+async function checkHealedCluster(
+  context: RunContext,
+  { resume, finalReads, catchUp }: Omit<PhaseOutcomes, 'finalChecks'>,
+): Promise<{ readonly finalChecks: PhaseOutcome; readonly stuck?: Verdict }> {
+  if (!mustServeEverything(context.test) || resume === inapplicable) {
+    return { finalChecks: inapplicable };
+  }
+  const isHealthy = [resume, finalReads, catchUp].every(({ status }) => status === 'passed');
+  if (!isHealthy) return { finalChecks: unfinished };
+  const stuck = await runFinalChecks(context);
+  if (stuck !== null) return { finalChecks: finishPhase(stuck.summary), stuck };
+  return { finalChecks: context.stopConditions.signal.aborted ? unfinished : finishPhase(null) };
 }
 
 async function verifyHealingIfPossible(
@@ -238,8 +257,7 @@ function createEmptyExecution(
   return {
     ...nothing,
     facts,
-    notRecovered: why,
-    notAtRest: null,
+    phases: { ...noPhaseFinished, healing: finishPhase(why) },
     cutShort,
     invariantViolations,
     thrown,

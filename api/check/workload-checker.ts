@@ -3,6 +3,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import type { Results } from '../../core/run.ts';
 import { type Verdict, mergeValidity } from '../../core/verdict.ts';
 import { historyFile, planFile, readJson, resultsFile } from '../../results/run-directory.ts';
+import { isOfFinishedRun, isUnfoundedVerdict } from '../../results/saved-results.ts';
 import type { PortablePlan } from '../run/saved-paths.ts';
 import type { CheckerSelection } from './choose-checker.ts';
 
@@ -32,28 +33,33 @@ export async function withSavedRunChecker(
 
 /**
  * Adds the verdict of the run that recorded a history. If it is worse than the history's own, the summary says so,
- * which every output shows.
+ * which every output shows. The history of an aborted run is incomplete, so it is never valid.
  */
 export async function withRunOutcome<
   File extends { readonly file: string; readonly verdict: Verdict },
 >(checked: File): Promise<File & { readonly run?: RunOutcome }> {
-  const run = await readRunOutcome(checked.file);
-  if (run === null) return checked;
-  const { verdict } = checked;
+  const { file, verdict } = checked;
+  if (getUncompressedName(file) !== historyFile) return checked;
+  if ((await readPlanBeside(file)) === null) return checked;
+  const results = await readBeside<Results>(file, resultsFile);
+  const savedOutcome = toRunOutcome(results);
+  const run = savedOutcome ?? noOutcome;
   if (mergeValidity([verdict.valid, run.valid]) === verdict.valid) return { ...checked, run };
   const summary = `${verdict.summary}; but the run itself was ${run.valid.toUpperCase()}: ${run.reason}`;
-  return { ...checked, run, verdict: { ...verdict, summary } };
+  const isFinished = savedOutcome !== null && isOfFinishedRun(results);
+  const valid = isFinished ? verdict.valid : 'unknown';
+  return { ...checked, run, verdict: { ...verdict, valid, summary } };
 }
 
-async function readRunOutcome(historyPath: string): Promise<RunOutcome | null> {
-  if (getUncompressedName(historyPath) !== historyFile) return null;
-  if ((await readPlanBeside(historyPath)) === null) return null;
-  const { valid, reason } = await readBeside<Results>(historyPath, resultsFile);
-  if (valid !== undefined && reason !== undefined) return { valid, reason };
-  return {
-    valid: 'unknown',
-    reason: `it ended without a verdict, or its ${resultsFile} is unreadable`,
-  };
+const noOutcome: RunOutcome = {
+  valid: 'unknown',
+  reason: `it ended without a verdict, or its ${resultsFile} is unreadable`,
+};
+
+function toRunOutcome(results: Partial<Results>): RunOutcome | null {
+  const { valid, reason } = results;
+  if (valid === undefined || reason === undefined || isUnfoundedVerdict(results)) return null;
+  return { valid, reason };
 }
 
 async function readPlanBeside(historyPath: string): Promise<PortablePlan | null> {

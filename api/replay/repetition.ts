@@ -2,7 +2,7 @@ import type { World } from '../../core/system.ts';
 import { type RecordedRun, createExplicitPlan } from '../../runner/explicit-plan.ts';
 import { UsageError } from '../failure.ts';
 import type { Parts } from '../registry/parts.ts';
-import type { SavedRun } from '../run/open-run.ts';
+import { type SavedRun, isFinished } from '../run/open-run.ts';
 import { type ConvertedPlan, convertPlan } from './convert-plan.ts';
 
 /** The plan for one repetition of a replay. */
@@ -22,7 +22,7 @@ export function planRepetition(
 ): Repetition {
   const { plan } = saved.test;
   const isSimulated = world.name === 'sim' && plan.world === 'sim';
-  if (isSimulated && turn === 1) return { plan, left: [], isExact: saved.results !== undefined };
+  if (isSimulated && turn === 1) return { plan, left: [], isExact: isFinished(saved) };
   const recorded = toRecordedRun(saved);
   const explicit = createExplicitPlan(recorded);
   if (explicit.operations?.length === 0) {

@@ -7,7 +7,7 @@ import { validateOptions } from '../options/accept.ts';
 import type { Completed, Given } from '../options/option.ts';
 import { type Parts, loadParts } from '../registry/parts.ts';
 import { type RunResult, cleanAndRun } from '../run/run-result.ts';
-import { type SavedRun, openRun } from '../run/open-run.ts';
+import { type SavedRun, isFinished, openRun } from '../run/open-run.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { chooseWorld } from '../worlds/worlds.ts';
 import { compareHistories } from './compare-histories.ts';
@@ -43,6 +43,8 @@ export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
   const parts = await loadParts(saved.test.plan);
   const runs: RunResult[] = [];
   const notes: string[] = describeFileChange(saved.test.plan, parts);
+  if (!isFinished(saved))
+    notes.push('the saved run was aborted; this verdict is only that of the replay');
   for (let turn = 1; turn <= options.times && signal?.aborted !== true; turn++) {
     // A simulated world cannot be reused.
     const { world } = await chooseWorld(

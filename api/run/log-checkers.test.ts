@@ -6,6 +6,7 @@ import type { OpEvent } from '../../core/event.ts';
 import { historyOf } from '../../core/history.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import type { Execution } from '../../runner/execute.ts';
+import { everyPhasePassed } from '../../runner/testing/phase-outcomes.ts';
 import { checkRun } from './saved-run.ts';
 
 const plan: Plan = {
@@ -40,8 +41,7 @@ const execution: Execution = {
   statusSamples: [],
   mainEndNs: 1e9,
   facts: {},
-  notRecovered: null,
-  notAtRest: null,
+  phases: everyPhasePassed,
   outside: [],
   cutShort: null,
   unissued: 0,

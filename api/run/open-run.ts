@@ -16,6 +16,7 @@ import {
   resultsFile,
   statusSamplesFile,
 } from '../../results/run-directory.ts';
+import { isOfFinishedRun, isUnfoundedVerdict } from '../../results/saved-results.ts';
 import { replaceSystem } from './replace-system.ts';
 import { resolvePaths } from './saved-paths.ts';
 import type { SavedTest } from './saved-run.ts';
@@ -43,16 +44,24 @@ export async function openRun(store: string, text: string, system?: string): Pro
     { ...read, plan: migrated },
     join(directory.path, operationsFile),
   );
-  const resultsPath = join(directory.path, resultsFile);
-  const results = existsSync(resultsPath)
-    ? ((await readJson(resultsPath).catch(throwUsageError)) as Results)
-    : undefined;
+  const results = await readResults(join(directory.path, resultsFile));
   const historyPath = join(directory.path, historyFile);
   if (!existsSync(historyPath)) {
     throw new UsageError(`expected the run's ${historyFile} in ${directory.path}, found none`);
   }
   const history = openHistoryFile(historyPath);
   return { directory, test, history, ...(results === undefined ? {} : { results }) };
+}
+
+/** Whether a saved run reached its own verdict. */
+export function isFinished({ results }: SavedRun): boolean {
+  return results !== undefined && isOfFinishedRun(results);
+}
+
+async function readResults(path: string): Promise<Results | undefined> {
+  if (!existsSync(path)) return undefined;
+  const results = (await readJson(path).catch(throwUsageError)) as Results;
+  return isUnfoundedVerdict(results) ? undefined : results;
 }
 
 async function withOperations(test: SavedTest, path: string): Promise<SavedTest> {

@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { CheckContext } from '../../core/checker.ts';
+import { exitCodeAfterFailedWrite } from '../../core/exit-codes.ts';
 import type { Json } from '../../core/json.ts';
 import type { Artifact } from '../../core/reporter.ts';
 import type { Plan, PlannedOperation, Results, Run } from '../../core/run.ts';
@@ -140,10 +141,15 @@ export async function recordRun(
   // Ctrl-C during the workload asks for a verdict on the partial history; only a second one cancels
   // the check.
   const signal = execution.cutShort === null ? listener.signal : undefined;
-  const results = await checkRun(plan, execution, { directory, parts, ...(signal && { signal }) });
-  problems.push(
-    ...(await tryWriteArtifacts(directory, [jsonArtifact(resultsFile, { schema: 1, ...results })])),
-  );
+  const checked = await checkRun(plan, execution, { directory, parts, ...(signal && { signal }) });
+  const unwritten = await tryWriteArtifacts(directory, [
+    jsonArtifact(resultsFile, { schema: 1, ...checked }),
+  ]);
+  problems.push(...unwritten);
+  const results =
+    unwritten.length === 0
+      ? checked
+      : { ...checked, exitCode: exitCodeAfterFailedWrite(checked.exitCode) };
   const run: Run & WithStatusSamples = {
     name,
     path: directory.path,

@@ -57,18 +57,22 @@ export function pickHistoryFileOptions(
   };
 }
 
+/** These reports need a verdict, so the flags that skip the check exclude them. */
+const reportFlags = ['html', 'junit', 'markdown'];
+
 export const checkFlags = {
   ...checkerFlags,
   ...flagsFor(checkOptions),
   ...repeatableFlags,
   'explain-input': Flags.boolean({
-    exclusive: ['export', 'output'],
+    exclusive: ['export', 'output', ...reportFlags],
     helpGroup: 'Input',
     description:
       'Print the role of each field and how the first records are parsed, without checking the history.',
   }),
   export: Flags.string({
     options: ['edn', 'jsonl'],
+    exclusive: reportFlags,
     helpGroup: 'Output',
     helpValue: 'edn|jsonl',
     description:

@@ -1,6 +1,6 @@
 import type { ReplayResult } from '../../api/replay/replay.ts';
 import { formatSummary } from '../../reports/summary.ts';
-import { exitCodeOf } from '../../core/exit-codes.ts';
+import { exitCodeAfterFailedWrite, exitCodeOf, exitCodes } from '../../core/exit-codes.ts';
 import { runJson } from '../run/run-json.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
 
@@ -16,8 +16,11 @@ export function outputReplay(
       ? [formatSummary(only.run, { brief: !verbose })]
       : formatRepetitions(replayed);
   const met = runs.every(({ thresholds }) => thresholds.every((each) => each.met));
+  const unwritten = runs.flatMap(({ problems }) => problems);
+  const isSaved = runs.every(({ exitCode }) => exitCode !== exitCodes.error);
+  const exitCode = exitCodeOf(valid, met);
   return {
-    text: [...lines, ...notes].join('\n'),
+    text: [...lines, ...notes, ...unwritten].join('\n'),
     json: {
       schema: 1,
       times,
@@ -27,7 +30,7 @@ export function outputReplay(
       notes,
       runs: runs.map(({ run }) => runJson(run)),
     },
-    exitCode: exitCodeOf(valid, met),
+    exitCode: isSaved ? exitCode : exitCodeAfterFailedWrite(exitCode),
   };
 }
 

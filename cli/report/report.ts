@@ -2,6 +2,8 @@ import { join } from 'node:path';
 import type { Results } from '../../core/run.ts';
 import { formatSummary } from '../../reports/summary.ts';
 import type { Execution } from '../../runner/execute.ts';
+import { noPhaseFinished } from '../../runner/phases/outcomes.ts';
+import { abortedReason } from '../../results/saved-results.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
 import { resultsFile, writeJson } from '../../results/run-directory.ts';
 import { rejectHistoryFileOptions } from '../../api/check/settings.ts';
@@ -61,14 +63,14 @@ export async function checkAbortedRun(saved: SavedRun): Promise<Results> {
     statusSamples: await readStatusSamples(saved.directory),
     mainEndNs: Math.min(lastNs, plan.timeMs * 1e6),
     facts: saved.test.facts,
-    notRecovered: null,
-    notAtRest: null,
+    phases: noPhaseFinished,
     outside: [],
     unissued: 0,
-    cutShort: 'dtest itself was killed before the end',
+    cutShort: abortedReason,
     invariantViolations: [],
   };
-  const results = await checkRun(plan, execution, { directory: saved.directory });
+  const checked = await checkRun(plan, execution, { directory: saved.directory });
+  const results = { ...checked, isAborted: true } as const;
   await writeJson(join(saved.directory.path, resultsFile), { schema: 1, ...results });
   return results;
 }

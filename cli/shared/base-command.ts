@@ -1,7 +1,7 @@
 import { Command, ux } from '@oclif/core';
 import { shellQuote } from '../../api/shell-quote.ts';
 import { escapeJson, escapeOutput } from '../../reports/markup/terminal.ts';
-import { exitCodes } from '../../core/exit-codes.ts';
+import { exitCodeAfterFailedWrite } from '../../core/exit-codes.ts';
 import { wantsColor } from './color.ts';
 import type { CommandOutcome } from './outcome.ts';
 
@@ -33,8 +33,7 @@ export abstract class BaseCommand extends Command {
   protected finish({ text, json, exitCode, unwritten = [] }: CommandOutcome): unknown {
     this.say(text);
     for (const line of unwritten) this.logToStderr(line);
-    process.exitCode =
-      unwritten.length > 0 && exitCode === exitCodes.valid ? exitCodes.error : exitCode;
+    process.exitCode = unwritten.length > 0 ? exitCodeAfterFailedWrite(exitCode) : exitCode;
     return json;
   }
 

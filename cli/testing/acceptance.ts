@@ -131,7 +131,7 @@ export function acceptance(
       expect(await leftBehind(join(folder, 'store/latest'))).toEqual([]);
       const report = await dtest('report', 'latest', '--json');
       const { valid, stats } = JSON.parse(report.stdout) as RunJson;
-      expect([valid, stats.counts.ok > 0]).toEqual(['valid', true]);
+      expect([valid, stats.counts.ok > 0]).toEqual(['unknown', true]);
     });
   });
 }

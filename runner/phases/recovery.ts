@@ -6,6 +6,13 @@ import { runFinalOperations } from './final-operations.ts';
 import { type KeyReadResult, readKeysOnEveryNode } from './key-reads.ts';
 import { runLegacyFinalReads } from './legacy-final-reads.ts';
 import { listViolatedAssumptions } from '../faults/violated-assumptions.ts';
+import {
+  type PhaseOutcome,
+  type PhaseOutcomes,
+  finishPhase,
+  inapplicable,
+  unfinished,
+} from './outcomes.ts';
 import { waitForRecovery } from './readiness.ts';
 import { withRestarts } from '../faults/restarts.ts';
 import { type ResumeResult, resumeDeadlineMs, resumeWorkload } from './resume.ts';
@@ -14,10 +21,7 @@ import type { WorkloadDriver } from '../clients/workload-driver.ts';
 
 /** The result of the recovery check. */
 export interface Recovery {
-  /** Why the nodes did not become ready again, or null if they did. */
-  readonly notRecovered: string | null;
-  /** Which keys no node returned, as a sentence, or null. */
-  readonly unread: string | null;
+  readonly phases: Pick<PhaseOutcomes, 'healing' | 'resume' | 'finalReads'>;
   /** Whether every kind of operation succeeded again. Absent if the check did not get that far. */
   readonly recovery?: Verdict;
 }
@@ -45,25 +49,33 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
   let { notRecovered } = main;
   let resumed: ResumeResult | undefined;
   let restart: Restart | undefined;
-  const canWrite = (): boolean => notRecovered === null && !stopConditions.signal.aborted;
+  const isReady = (): boolean => notRecovered === null && !stopConditions.violated();
+  const listPhases = (finished: Partial<Recovery['phases']>): Recovery['phases'] => ({
+    // After a violation, nobody waits for the nodes to become ready.
+    healing: isReady() || notRecovered !== null ? finishPhase(notRecovered) : unfinished,
+    resume: unfinished,
+    finalReads: unfinished,
+    ...finished,
+  });
   meter.enter('final', { recorder, observer });
   if (test.plan.legacyFinalReads === true) {
-    const unread = stopConditions.violated()
-      ? []
-      : await runLegacyFinalReads(context, notRecovered === null);
-    return { notRecovered, unread: describeUnread({ unread }) };
+    if (stopConditions.violated()) return { phases: listPhases({}) };
+    const unread = await runLegacyFinalReads(context, notRecovered === null);
+    const finalReads = finishPhase(describeUnread({ unread }));
+    return { phases: listPhases({ resume: inapplicable, finalReads }) };
   }
 
-  if (canWrite() && (await shouldRestart(context))) {
+  if (isReady() && !stopConditions.signal.aborted && (await shouldRestart(context))) {
     restart = await restartAllNodes(context, driver);
     notRecovered = restart.notRecovered;
     if (!restart.isDone) resumed = restart.load;
   }
-  if (canWrite() && resumed === undefined) {
+  // After an interrupt this sends nothing, but the end of the main phase may be evidence enough.
+  if (isReady() && resumed === undefined) {
     const sinceNs = Math.max(findLastFault(context).timeNs, mainEndNs - recentNs);
     resumed = await resumeWorkload(context, driver, { stage: 'resume', sinceNs });
   }
-  if (stopConditions.violated()) return { notRecovered, unread: null };
+  if (stopConditions.violated()) return { phases: listPhases({}) };
 
   const settleMs = test.plan.checkerOptions?.settleMs;
   if (settleMs !== undefined) {
@@ -75,10 +87,17 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
   const retry = notRecovered === null;
   await runFinalOperations(context, retry);
   const reads = await readKeysOnEveryNode(context, { stage: 'recovery', retry });
-  const unread = retry && !stopConditions.violated() ? describeUnread(reads) : null;
-  if (resumed === undefined || stopConditions.signal.aborted) return { notRecovered, unread };
+  if (!isReady() || resumed === undefined) return { phases: listPhases({}) };
+  const finalReads = finishPhase(describeUnread(reads));
   const restarted = restart?.isDone === true;
-  return { notRecovered, unread, recovery: createVerdict(context, { resumed, reads, restarted }) };
+  const isComplete = resumed.isComplete && (restarted || test.plan.fullRestart !== true);
+  if (stopConditions.signal.aborted && !isComplete) return { phases: listPhases({ finalReads }) };
+  const recovery = createVerdict(context, { resumed, reads, restarted });
+  return { phases: listPhases({ resume: toPhaseOutcome(recovery), finalReads }), recovery };
+}
+
+function toPhaseOutcome({ valid, summary }: Verdict): PhaseOutcome {
+  return finishPhase(valid === 'valid' ? null : summary);
 }
 
 /** Nodes that keep their data in memory are expected to lose it if all of them stop. */

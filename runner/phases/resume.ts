@@ -28,6 +28,8 @@ export interface FailingOperation {
 export interface ResumeResult {
   readonly succeeded: readonly OpName[];
   readonly failing: readonly FailingOperation[];
+  /** Whether every kind of operation that succeeded earlier succeeded again. */
+  readonly isComplete: boolean;
 }
 
 export const resumeDeadlineMs = 30_000;
@@ -142,6 +144,6 @@ class Tally {
         lastError: `${last.node ?? 'the client'}: ${last.error ?? last.phase}`,
         isPersistent: tried.size >= nodes.length && last.timeNs - firstNs >= persistentAfterNs,
       }));
-    return { succeeded: [...this.#succeeded].sort(), failing };
+    return { succeeded: [...this.#succeeded].sort(), failing, isComplete: this.isComplete() };
   }
 }

@@ -3,6 +3,7 @@ import type { Verdict } from '../../core/verdict.ts';
 import { detectBlindReads } from './blind-reads.ts';
 import { findMostCommonError } from './most-common-error.ts';
 import type { Execution } from '../execute.ts';
+import { type PhaseOutcome, describeUnfinishedPhases, listFailure } from '../phases/outcomes.ts';
 import { checkCrashes } from './crashes.ts';
 import { checkExceptions } from './exceptions.ts';
 import { explainIneffectiveFaults, summarizeEffectiveFaults } from './ineffective-faults.ts';
@@ -61,8 +62,12 @@ export const correctnessConditions: readonly CorrectnessCondition[] = [
 /** In the order in which the reason for UNKNOWN lists them. */
 export const evidenceConditions: readonly EvidenceCondition[] = [
   {
+    id: 'every-phase-finished',
+    findGaps: ({ execution }) => describeUnfinishedPhases(execution.phases),
+  },
+  {
     id: 'cluster-recovered',
-    findGaps: ({ plan, execution }) => unlessSimulated(plan, execution.notRecovered),
+    findGaps: ({ plan, execution }) => unlessSimulated(plan, execution.phases.healing),
   },
   { id: 'every-operation-succeeded', findGaps: findOperationsWithoutSuccess },
   { id: 'reads-saw-writes', findGaps: findBlindReads },
@@ -72,7 +77,7 @@ export const evidenceConditions: readonly EvidenceCondition[] = [
   },
   {
     id: 'written-keys-were-read',
-    findGaps: ({ plan, execution }) => unlessSimulated(plan, execution.unread),
+    findGaps: ({ plan, execution }) => unlessSimulated(plan, execution.phases.finalReads),
   },
 ];
 
@@ -113,8 +118,8 @@ function checkEvidence(facts: RunFacts): Verdict {
 }
 
 /** In the simulator a slow machine cannot be the cause, so `cluster-made-progress` reports the problem. */
-function unlessSimulated({ world }: Plan, problem: string | null = null): string[] {
-  return problem === null || world === 'sim' ? [] : [problem];
+function unlessSimulated({ world }: Plan, outcome: PhaseOutcome): string[] {
+  return world === 'sim' ? [] : listFailure(outcome);
 }
 
 function checkInvariants({ execution: { invariantViolations } }: RunFacts): Verdict | null {

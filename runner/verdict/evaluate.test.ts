@@ -4,6 +4,8 @@ import type { HistoryEvent, OpEvent } from '../../core/event.ts';
 import { historyOf } from '../../core/history.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import { type PhaseOutcomes, unfinished } from '../phases/outcomes.ts';
+import { everyPhasePassed } from '../testing/phase-outcomes.ts';
 import { evaluateRun } from './evaluate.ts';
 
 const plan: Plan = {
@@ -36,15 +38,14 @@ const content: Checker = {
 function evaluate(
   events: readonly HistoryEvent[],
   more: Partial<Plan> = {},
-  others: readonly Checker[] = [],
+  { others = [], phases = everyPhasePassed }: { others?: Checker[]; phases?: PhaseOutcomes } = {},
 ): Promise<Results> {
   const execution = {
     history: historyOf(events),
     statusSamples: [],
     mainEndNs: 1e9,
     facts: {},
-    notRecovered: null,
-    notAtRest: null,
+    phases,
     outside: [],
     cutShort: null,
     unissued: 0,
@@ -69,7 +70,7 @@ describe('a log checker', () => {
   });
 
   it('invalidates a run whose history is valid', async () => {
-    const results = await evaluate(operation('read', 'ok', 0), {}, [other('invalid')]);
+    const results = await evaluate(operation('read', 'ok', 0), {}, { others: [other('invalid')] });
     expect(results).toMatchObject({
       valid: 'invalid',
       exitCode: 1,
@@ -83,12 +84,21 @@ describe('a log checker', () => {
   });
 
   it('does not change the reason of a valid run', async () => {
-    const results = await evaluate(operation('read', 'ok', 0), {}, [other('valid')]);
+    const results = await evaluate(operation('read', 'ok', 0), {}, { others: [other('valid')] });
     expect(results).toMatchObject({ valid: 'valid', exitCode: 0, reason: 'all is well' });
   });
 });
 
 describe('a run is unknown', () => {
+  it.for(Object.keys(everyPhasePassed))('if the phase %s did not finish', async (phase) => {
+    const phases = { ...everyPhasePassed, [phase]: unfinished };
+    for (const world of ['local', 'sim'] as const) {
+      const results = await evaluate(operation('read', 'ok', 0), { world }, { phases });
+      expect([results.valid, results.exitCode]).toEqual(['unknown', 2]);
+      expect(results.reason).toContain('phase is not known to have finished');
+    }
+  });
+
   it('without any operation', async () => {
     expect(await evaluate([])).toMatchObject({ valid: 'unknown', exitCode: 2 });
   });

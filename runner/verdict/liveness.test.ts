@@ -4,6 +4,8 @@ import { historyOf } from '../../core/history.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import type { Plan } from '../../core/run.ts';
 import type { Execution } from '../execute.ts';
+import { type Phase, finishPhase } from '../phases/outcomes.ts';
+import { everyPhasePassed } from '../testing/phase-outcomes.ts';
 import { checkLiveness } from './liveness.ts';
 
 const plan: Plan = {
@@ -64,14 +66,17 @@ function evaluate(
     mainEndNs,
     facts: {},
     unissued: 0,
-    notRecovered: null,
-    notAtRest: null,
+    phases: everyPhasePassed,
     outside: [],
     cutShort: null,
     invariantViolations: [],
     ...more,
   };
   return checkLiveness({ ...plan, ...changed }, execution);
+}
+
+function failing(phase: Phase): Partial<Execution> {
+  return { phases: { ...everyPhasePassed, [phase]: finishPhase('nobody leads') } };
 }
 
 const every = (step: number, from: number, to: number): number[] =>
@@ -84,16 +89,17 @@ const leading = (at: number, term: number): StatusSample => ({
 
 describe('liveness', () => {
   it('is not checked in real time', () => {
-    expect(evaluate([], { notRecovered: 'nobody leads' }, { world: 'local' })).toBeNull();
+    expect(evaluate([], failing('healing'), { world: 'local' })).toBeNull();
   });
 
   it('is violated by a cluster that does not recover, unless its disks were damaged', () => {
-    const notRecovered = 'nobody leads';
     const safety = { mode: 'safety' } as const;
-    expect(evaluate([], { notRecovered }, safety)).toMatchObject({ valid: 'invalid' });
+    expect(evaluate([], failing('healing'), safety)).toMatchObject({ valid: 'invalid' });
     const outside = ['disks lose everything'];
-    expect(evaluate([], { notRecovered, outside }, safety)).toMatchObject({ valid: 'unknown' });
-    expect(evaluate([], { notAtRest: 'n1 lags' }, safety)?.valid).toBe('invalid');
+    expect(evaluate([], { ...failing('healing'), outside }, safety)).toMatchObject({
+      valid: 'unknown',
+    });
+    expect(evaluate([], failing('catchUp'), safety)?.valid).toBe('invalid');
   });
 
   it.each([

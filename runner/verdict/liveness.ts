@@ -4,6 +4,7 @@ import type { Plan } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Execution } from '../execute.ts';
 import { findLeader } from '../observer.ts';
+import { listFailure } from '../phases/outcomes.ts';
 
 /**
  * Checks that a simulated cluster made progress. Returns null in real time, where a slow machine
@@ -13,10 +14,13 @@ import { findLeader } from '../observer.ts';
  */
 export function checkLiveness(plan: Plan, execution: Execution): Verdict | null {
   if (plan.world !== 'sim') return null;
-  const { notRecovered, notAtRest, outside, unread = null } = execution;
-  const wrong = [notRecovered, notAtRest, findNoFinalSuccess(execution), unread].filter(
-    (each) => each !== null,
-  );
+  const { phases, outside } = execution;
+  const wrong = [
+    ...listFailure(phases.healing),
+    ...listFailure(phases.catchUp),
+    findNoFinalSuccess(execution),
+    ...listFailure(phases.finalReads),
+  ].filter((each) => each !== null);
   const periods = plan.mode === 'liveness' ? listPeriods(plan, execution) : [];
   wrong.push(
     ...periods.flatMap((period) => [
@@ -30,6 +34,8 @@ export function checkLiveness(plan: Plan, execution: Execution): Verdict | null 
     const valid = outside.length === 0 ? 'invalid' : 'unknown';
     return { checker: 'liveness', valid, summary: first, details: { wrong } };
   }
+  // `every-phase-finished` reports this.
+  if (phases.healing.status !== 'passed') return null;
   if (plan.mode === 'liveness' && periods.length === 0) {
     const summary = `no fault lasted longer than ${progressBoundMs(plan)} ms while enough clients were working, so the run does not show whether operations go on during faults; try a longer --time or --nemesis-interval, and at least as many clients (--concurrency) as nodes`;
     return { checker: 'liveness', valid: 'unknown', summary };

@@ -55,7 +55,10 @@ async function executeSoakRun(soakRun: SoakRequest): Promise<SoakOutcome> {
   );
   const hasServed = Object.values(stats.byOp).every(({ ok }) => ok > 0);
   const isVacuous =
-    hasServed && valid === 'unknown' && isRight === true && execution.notRecovered === null;
+    hasServed &&
+    valid === 'unknown' &&
+    isRight === true &&
+    execution.phases.healing.status === 'passed';
   return {
     verdict: isVacuous ? 'vacuous' : valid,
     reason,

@@ -17,7 +17,7 @@ import {
 } from '../../../results/run-directory.ts';
 import type { SavedTest } from '../../../api/run/saved-run.ts';
 import { UsageError, messageOf } from '../../../api/failure.ts';
-import { toRun, openRun } from '../../../api/run/open-run.ts';
+import { isFinished, toRun, openRun } from '../../../api/run/open-run.ts';
 
 /** The loaded results that the arguments refer to. */
 export type Sources =
@@ -204,9 +204,9 @@ async function readSiblingRuns(
 
 async function openFinished(store: string, path: string): Promise<Run> {
   const saved = await openRun(store, path);
-  if (saved.results !== undefined) return toRun(saved, saved.results);
+  if (saved.results !== undefined && isFinished(saved)) return toRun(saved, saved.results);
   throw new UsageError(
-    `expected a finished run in ${path}, got one without results; dtest report ${path} checks its recorded history`,
+    `expected a finished run in ${path}, got one that was aborted; dtest report ${path} checks its recorded history`,
   );
 }
 

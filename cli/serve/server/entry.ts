@@ -9,6 +9,7 @@ import type { Validity } from '../../../core/verdict.ts';
 import { plural } from '../../../reports/format.ts';
 import { benchFile, historyFile, planFile, resultsFile } from '../../../results/run-directory.ts';
 import { progressFile, progressStaleMs } from '../../../results/progress-file.ts';
+import { isUnfoundedVerdict } from '../../../results/saved-results.ts';
 import { type Related, findCampaign, listSavedRuns } from './related.ts';
 
 export type EntryKind = 'run' | 'bench' | 'campaign';
@@ -159,7 +160,7 @@ function describe(
         system: systemText(plan),
         workload: text(plan.workload),
         world: text(plan.world),
-        valid: validityOf(last.valid),
+        valid: isUnfoundedVerdict(last) ? 'unknown' : validityOf(last.valid),
         reason: text(last.reason),
         command: text(first?.command),
         metrics: finite(() => runMetrics(last.stats as RunStats)),
