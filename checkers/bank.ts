@@ -35,6 +35,8 @@ interface Analysis {
   readonly negative: Tally;
   readonly wrongAccounts: Tally;
   readonly unreadable: OpEvent[];
+  /** The total that each bank's reads were compared with. */
+  readonly totals: Set<number>;
 }
 
 /** The total that every read of one bank must show. */
@@ -76,6 +78,7 @@ export function bank(options: BankOptions = {}): Checker {
         at: createEventTimeFormatter(operations),
         ...tallies,
         unreadable: [],
+        totals: new Set(),
       };
       const inconclusiveReasons: string[] = [];
       let reads = 0;
@@ -97,7 +100,7 @@ export function bank(options: BankOptions = {}): Checker {
             : { wrongTotal, wrongAccounts },
         inconclusiveReasons: [...inconclusiveReasons, ...listInconclusiveReasons(reads, analysis)],
         validSummary: `${reads} reads: ${summary}`,
-        details: { reads, unreadable: analysis.unreadable.length },
+        details: { reads, unreadable: analysis.unreadable.length, totals: [...analysis.totals] },
       });
     },
   };
@@ -121,13 +124,17 @@ function checkReads(analysis: Analysis, reads: readonly OpEvent[], given: BankOp
   for (const read of reads.toSorted((one, other) => one.index - other.index)) {
     const balances = parseBalances(read.value);
     const total = balances?.reduce((sum, [, balance]) => sum + balance, 0) ?? NaN;
-    if (balances === null || !Number.isSafeInteger(total)) analysis.unreadable.push(read);
+    // Without a given total, a read of no accounts may have come before they were opened.
+    const isUnclear = balances?.length === 0 && given.total === undefined;
+    if (balances === null || isUnclear || !Number.isSafeInteger(total))
+      analysis.unreadable.push(read);
     else readable.push({ read, balances, total });
   }
   const expected =
     given.total === undefined
       ? inferTotal(readable.map(({ total }) => total))
       : { total: given.total, source: `${given.total} was expected` };
+  if (readable.length > 0) analysis.totals.add(expected.total);
   const accounts = given.accounts === undefined ? null : new Set(given.accounts);
   for (const { read, balances, total } of readable) {
     checkTotal(analysis, read, total, expected);
@@ -208,5 +215,5 @@ function parseBalances(value: Json): Balances | null {
   if (value === null || typeof value !== 'object') return null;
   const entries = Object.entries(value) as [string, Json][];
   const numbers = entries.every(([, balance]) => Number.isSafeInteger(balance));
-  return numbers && entries.length > 0 ? (entries as [string, number][]) : null;
+  return numbers ? (entries as [string, number][]) : null;
 }

@@ -144,7 +144,8 @@ describe('dtest check', () => {
   it('takes the initial value from --init', async () => {
     const read = line(1, 'invoke', 'read', null) + line(1, 'ok', 'read', 88);
     const write = line(1, 'invoke', 'write', 5) + line(1, 'ok', 'write', 5);
-    const path = file('init.jsonl', read + write);
+    const reread = line(1, 'invoke', 'read', null) + line(1, 'ok', 'read', 5);
+    const path = file('init.jsonl', read + write + reread);
     expect((await dtest('check', path)).exitCode).toBe(1);
     expect((await dtest('check', path, '--init', '88')).exitCode).toBe(0);
     expect((await dtest('check', path, '--init', 'eighty')).exitCode).toBe(254);

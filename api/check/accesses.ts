@@ -43,6 +43,11 @@ export function isBlindUpdate(op: string): boolean {
   return blindUpdates.has(op);
 }
 
+/** Whether an operation returns something about the state without adding to it. */
+export function isRead(op: string): boolean {
+  return reads.has(op);
+}
+
 /** Lists the values that an invocation tries to write. */
 export function listWrites(event: OpEvent): readonly Access[] {
   const { op, key, value } = event;

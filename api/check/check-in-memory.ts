@@ -1,15 +1,13 @@
 import { EventTable } from '../../checkers/event-table.ts';
-import { findTypeMismatch } from '../../checkers/formats/type-mismatch.ts';
 import { checkers } from '../../checkers/index.ts';
 import type { CheckContext, Checker } from '../../core/checker.ts';
-import { type HistoryEvent, type Key, isFaultEvent } from '../../core/event.ts';
-import type { LinearizabilityFailure } from '../../core/evidence.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import { mayDependOnAssumption } from './assumptions.ts';
+import type { InvalidHistory } from './alternatives.ts';
 import { BlockList } from './block-list.ts';
-import { type ChosenChecker, chooseChecker } from './choose-checker.ts';
+import { chooseChecker } from './choose-checker.ts';
 import { visitEvents } from './event-visit.ts';
-import { initProcess, inferFirstValues, insertInitialWrites } from './first-values.ts';
+import { initProcess } from './first-values.ts';
 import {
   type CheckRequest,
   type CheckOutcome,
@@ -23,6 +21,7 @@ import {
 import type { OpenedHistory } from './opened-history.ts';
 import { rejectUnrecognized } from './unrecognized.ts';
 import { createErrorVerdict, qualifyVerdict } from './qualify-verdict.ts';
+import { applyAlternatives, tryAlternatives } from './try-alternatives.ts';
 import { createWitness } from './witness.ts';
 
 /** Below this size, the memory that a table saves is not worth its time. */
@@ -34,7 +33,7 @@ export async function checkInMemory(
   request: CheckRequest,
 ): Promise<CheckOutcome> {
   const diagnostics = collectDiagnostics();
-  const witness = createWitness();
+  const witness = createWitness(request.selection.options.init);
   // dtest's own events often have fields for which the table has no column.
   const usesTable = history.bytes >= minTableBytes && history.format !== 'dtest-jsonl';
   const collected = usesTable ? new EventTable() : new BlockList<HistoryEvent>();
@@ -68,15 +67,28 @@ export async function checkInMemory(
   const onProgress = (share: number): void => request.onProgress({ ...step, share });
   onProgress(0);
   const found = await check(chosen.checker, events, { ...context, onProgress });
-  const verdict = await explainVerdict(found, events, { chosen, request, context });
+  const { selection } = request;
+  const { verdict, notes: advice } = await explainVerdict(
+    found,
+    { events, operations, format: history.format, chosen, options: selection.options },
+    request,
+  );
+  const qualified = qualifyVerdict(verdict, {
+    chosen,
+    selection,
+    witness,
+    doubts: diagnostics.doubts,
+  });
   return {
     chosen,
-    verdict: qualifyVerdict(verdict, { chosen, witness, doubts: diagnostics.doubts }),
+    verdict: qualified,
     operations,
+    counts: witness.countOperations(),
     notes: [
       ...chosen.notes,
       ...notes,
-      ...(verdict.valid === 'valid' ? witness.describeGaps() : []),
+      ...advice,
+      ...(qualified.valid === 'valid' ? witness.describeGaps() : []),
       ...(request.stream ? [describeStreamFallback(chosen.names)] : []),
       ...(verdict.valid === 'invalid' && chosen.model !== null && clients.size === 1
         ? [singleClientNote]
@@ -88,79 +100,26 @@ export async function checkInMemory(
 const singleClientNote =
   'all operations are by one client; if other clients have their own files, check them together: cat FILES | dtest check -';
 
-/** Finds the evidence and its hints, unless the request omits them and no hint can apply. */
+/** Tries the alternatives to an invalid verdict, and finds the evidence unless the request omits it. */
 async function explainVerdict(
   verdict: Verdict,
-  events: Iterable<HistoryEvent>,
-  hintContext: HintContext,
-): Promise<Verdict> {
+  history: InvalidHistory,
+  { selection, budget, signal, omitsEvidence = false, onVerdict }: CheckRequest,
+): Promise<{ readonly verdict: Verdict; readonly notes: readonly string[] }> {
   const { checker, valid } = verdict;
-  const { omitsEvidence = false, onVerdict, selection } = hintContext.request;
-  const mayOmit = omitsEvidence && checker === 'linearizable' && valid === 'invalid';
-  const mayHaveHint = (): boolean =>
-    singleValueModels.has(hintContext.chosen.model) &&
-    mayDependOnAssumption(events, selection.options.init);
-  if (mayOmit && !mayHaveHint()) {
-    return { checker, valid, summary: 'not linearizable; check this file alone to see why' };
+  if (valid !== 'invalid') return { verdict, notes: [] };
+  // The client and the initial state of a saved run are known.
+  const results =
+    selection.savedRun === undefined
+      ? await tryAlternatives(history, { ...budget, signal })
+      : { explanation: null, refuted: null };
+  if (omitsEvidence && checker === 'linearizable' && results.explanation === null) {
+    const summary = 'not linearizable; check this file alone to see why';
+    return { verdict: { checker, valid, summary }, notes: [] };
   }
   onVerdict?.(verdict);
-  return addInitialValueHint(verdict, events, hintContext);
-}
-
-/** Models whose objects hold one value. */
-const singleValueModels: ReadonlySet<string | null> = new Set([
-  'register',
-  'cas-register',
-  'kv',
-  'kv-string',
-  'multi-register',
-]);
-
-/**
- * A value that is read before any write may be the initial value. If that explains every violation,
- * the summary names the flag that sets it.
- */
-async function addInitialValueHint(
-  verdict: Verdict,
-  events: Iterable<HistoryEvent>,
-  { chosen, request, context }: HintContext,
-): Promise<Verdict> {
-  const needsHint = verdict.valid === 'invalid' && singleValueModels.has(chosen.model);
-  const mismatch = needsHint ? findTypeMismatch(events) : null;
-  if (mismatch !== null) return { ...verdict, summary: `${mismatch}; ${verdict.summary}` };
-  if (!needsHint || request.selection.options.init !== undefined) return verdict;
-  const first = inferFirstValues({ events: () => events });
-  if (first.values.length === 0) return verdict;
-  const isExplained = async (some: Iterable<HistoryEvent>): Promise<boolean> =>
-    (await check(chosen.checker, [...insertInitialWrites(some, first)], context)).valid === 'valid';
-  // One key usually refutes it, without a second check of the whole history.
-  const key = findFailedKey(verdict);
-  if (key !== null && !(await isExplained(selectKey(events, key)))) return verdict;
-  if (!(await isExplained(events))) return verdict;
-  const [value = null, ...more] = first.values;
-  const text = JSON.stringify(value);
-  const hint =
-    more.length === 0 && !first.hasEmptyKey && first.transaction === null
-      ? `if the initial value was ${text}, use --init ${typeof value === 'number' ? text : `'${text}'`}`
-      : 'if the first value read from each key was its initial value, use --first-values unknown';
-  const { checker, valid, summary, details } = verdict;
-  return { checker, valid, summary: `${hint}; otherwise ${summary}`, ...(details && { details }) };
-}
-
-function* selectKey(events: Iterable<HistoryEvent>, key: Key): Generator<HistoryEvent> {
-  for (const event of events) if (!isFaultEvent(event) && event.key === key) yield event;
-}
-
-function findFailedKey({ checker, details }: Verdict): Key | null {
-  if (checker !== 'linearizable') return null;
-  const failures = (details?.failures ?? []) as unknown as readonly LinearizabilityFailure[];
-  return failures[0]?.operations[0]?.key ?? null;
-}
-
-interface HintContext {
-  readonly chosen: ChosenChecker;
-  readonly request: CheckRequest;
-  readonly context: CheckContext;
+  if (results.refuted !== null) onVerdict?.(results.refuted.verdict);
+  return applyAlternatives(verdict, results);
 }
 
 function describeStreamFallback(names: readonly string[]): string {

@@ -7,6 +7,7 @@ import type { CheckerSelection, ChosenChecker } from './choose-checker.ts';
 import type { VisitResult, VisitOptions } from './event-visit.ts';
 import type { ReadListeners, OpenedHistory } from './opened-history.ts';
 import { readNodeLogs } from './run-logs.ts';
+import type { OperationCounts } from './witness.ts';
 
 /** The progress of checking one file. */
 export interface CheckStep {
@@ -41,6 +42,8 @@ export interface CheckOutcome {
   readonly verdict: Verdict;
   /** The number of client invocations. */
   readonly operations: number;
+  /** Present if a checker ran. */
+  readonly counts?: OperationCounts;
   readonly notes: readonly string[];
   /** Whether the signal or a lack of memory stopped it before a checker ran. */
   readonly isIncomplete?: boolean;

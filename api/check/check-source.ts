@@ -10,6 +10,7 @@ import { NotText } from '../../results/lines.ts';
 import { UsageError } from '../failure.ts';
 import { loadModel } from '../load-model.ts';
 import type { Completed } from '../options/option.ts';
+import { type AssumedValues, listAssumedValues } from './assumed-values.ts';
 import type { CheckerSelection } from './choose-checker.ts';
 import type { PlainSource } from './history-source.ts';
 import { checkHistory } from './check-history.ts';
@@ -18,6 +19,7 @@ import { type OpenedHistory, openHistory } from './opened-history.ts';
 import type { checkOptions } from './options.ts';
 import { describeSkippedFiles } from './skipped-files.ts';
 import { explainMissingLinearization, listVerdictNotes } from './verdict-notes.ts';
+import type { OperationCounts } from './witness.ts';
 import { type RunOutcome, withSavedRunChecker } from './workload-checker.ts';
 
 /** The result of checking one history. */
@@ -30,6 +32,16 @@ export interface CheckedFile {
   /** Whether the checkers were inferred from the operations. */
   readonly guessed: boolean;
   readonly operations: number;
+  /**
+   * By operation name, the numbers of successful (`ok`), failed (`fail`) and indeterminate (`info`)
+   * operations. Absent if no checker ran.
+   */
+  readonly counts?: OperationCounts;
+  /**
+   * For a valid history, the values that the check used without being told, by the name of their
+   * flag: `{ total: '100' }`.
+   */
+  readonly assumed?: AssumedValues;
   readonly tookMs: number;
   readonly verdict: Verdict;
   readonly notes: readonly string[];
@@ -70,7 +82,7 @@ export async function checkSource(
   const selection = await resolveCheckerRequest(source, settings);
   const history = await openSourceHistory(source, settings, selection);
   const startMs = performance.now();
-  const { chosen, verdict, operations, notes, isIncomplete } = await checkHistory(history, {
+  const { chosen, verdict, operations, counts, notes, isIncomplete } = await checkHistory(history, {
     ...callbacks,
     selection,
     budget: settings.budget,
@@ -83,6 +95,12 @@ export async function checkSource(
     model: chosen?.model ?? null,
     guessed: chosen?.guessed ?? false,
     operations,
+    ...(counts && { counts }),
+    ...(chosen &&
+      counts &&
+      verdict.valid === 'valid' && {
+        assumed: listAssumedValues(verdict, chosen, { selection, counts }),
+      }),
     tookMs: Math.round(performance.now() - startMs),
     verdict,
     notes,

@@ -26,8 +26,8 @@ export async function checkStream(
   request: CheckRequest,
 ): Promise<CheckOutcome> {
   const diagnostics = collectDiagnostics();
-  const witness = createWitness();
-  const { budget, signal } = request;
+  const witness = createWitness(request.selection.options.init);
+  const { budget, selection, signal } = request;
   const watch = createReadWatch(history, request);
   const stream = chosen.checker.stream?.({ ...budget, signal });
   if (stream === undefined) throw new Error(`expected ${chosen.checker.name} to stream`);
@@ -67,8 +67,9 @@ export async function checkStream(
   const gaps = verdict.valid === 'valid' ? witness.describeGaps() : [];
   return {
     chosen,
-    verdict: qualifyVerdict(verdict, { chosen, witness, doubts: diagnostics.doubts }),
+    verdict: qualifyVerdict(verdict, { chosen, selection, witness, doubts: diagnostics.doubts }),
     operations,
+    counts: witness.countOperations(),
     notes: [...new Set([...chosen.notes, ...diagnostics.notes, ...gaps])],
   };
 }

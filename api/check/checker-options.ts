@@ -29,9 +29,9 @@ type WithForbid<Value> = Value extends typeof storedForbid ? Value | 'forbid' : 
 
 /** The checker options as a caller of `check` or `shrink` passes them. */
 export type CheckerOptionsInput = {
-  readonly [Name in keyof CheckerOptions as Exclude<Name, 'model' | 'logs'>]: WithForbid<
-    CheckerOptions[Name]
-  >;
+  readonly [
+    Name in keyof CheckerOptions as Exclude<Name, 'model' | 'logs' | 'lacksRealTime'>
+  ]: WithForbid<CheckerOptions[Name]>;
 };
 
 /**

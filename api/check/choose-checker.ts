@@ -4,8 +4,11 @@ import {
   guessChecker,
   guessModel,
 } from '../../checkers/formats/guess-checker.ts';
+import { formats } from '../../checkers/formats/index.ts';
 import { type CheckerOptions, checkers } from '../../checkers/index.ts';
 import type { ModelEntry } from '../../checkers/models/model.ts';
+import { needsRealTime } from '../../checkers/transactions/levels.ts';
+import { weakLevels } from '../../checkers/transactions/weak-levels.ts';
 import type { Checker } from '../../core/checker.ts';
 import type { HistoryEvent } from '../../core/event.ts';
 import { UsageError, messageOf } from '../failure.ts';
@@ -55,14 +58,39 @@ export function chooseChecker(
   const notes: string[] = [];
   const options = {
     ...about.more,
+    ...(lacksRealTime(about) ? excludeRealTime(names, flags.options, about) : {}),
     ...filterOptions(flags, names, notes),
     ...(model === null ? {} : { model: flags.model ?? model }),
   };
   if (model === null && flags.model !== undefined) notes.push(`--model ${describeNoEffect(names)}`);
+  return { checker: createAll(names, options), names, model, guessed, notes };
+}
+
+/** Creates a checker like the chosen one, with another name, model or options. */
+export function createVariant(
+  chosen: ChosenChecker,
+  options: CheckerOptions,
+  changes: {
+    readonly checker?: string;
+    readonly model?: string;
+    readonly options?: CheckerOptions;
+  },
+): Checker {
+  const { checker, model } = changes;
+  if (checker === undefined && model === undefined && changes.options === undefined)
+    return chosen.checker;
+  const modelName = model ?? chosen.model;
+  return createAll(checker === undefined ? chosen.names : [checker], {
+    ...options,
+    ...changes.options,
+    ...(modelName === null ? {} : { model: modelName }),
+  });
+}
+
+function createAll(names: readonly string[], options: CheckerOptions): Checker {
   const made = Object.fromEntries(names.map((name) => [name, create(name, options)]));
   const [only, ...others] = Object.values(made);
-  const checker = only === undefined || others.length > 0 ? compose(made) : only;
-  return { checker, names, model, guessed, notes };
+  return only === undefined || others.length > 0 ? compose(made) : only;
 }
 
 function create(name: string, options: CheckerOptions): Checker {
@@ -95,10 +123,47 @@ function resolveNames(
     return { names, model: requireGuess(guessModel(events), about.name).model, guessed: true };
   }
   if (named !== undefined) return { names: ['linearizable'], model: named, guessed: false };
-  // Sessions have no common clock, and the other checkers depend on real time.
-  if (about.format === 'session-txt') return { names: ['isolation'], model: null, guessed: true };
+  if (lacksRealTime(about)) {
+    const { consistency = 'causal' } = flags.options;
+    const isWeak = weakLevels.some((level) => level === consistency);
+    return { names: [isWeak ? 'isolation' : 'rw-register'], model: null, guessed: true };
+  }
   const guess = requireGuess(guessChecker(events), about.name);
   return { names: [guess.checker], model: guess.model, guessed: true };
+}
+
+function lacksRealTime({ format }: HistoryInfo): boolean {
+  return formats[format]?.lacksRealTime === true;
+}
+
+/** The checkers of register transactions that can do without the order of different processes. */
+const timelessCheckers = ['isolation', 'rw-register', 'sequential', 'stats'];
+
+/**
+ * Returns the default options for a history without real-time order. Throws `UsageError` if a
+ * checker or an option depends on that order.
+ */
+function excludeRealTime(
+  names: readonly string[],
+  { consistency, assume = [] }: CheckerOptions,
+  { name, format }: HistoryInfo,
+): CheckerOptions {
+  const reject = (what: string, instead: string): never => {
+    throw new UsageError(
+      `${name}: ${what} needs the real-time order, which the format ${format} does not record; use ${instead}`,
+    );
+  };
+  const checker = names.find((each) => !timelessCheckers.includes(each));
+  if (checker !== undefined)
+    reject(`the checker ${checker}`, '--consistency LEVEL without --checker or --model');
+  if (assume.includes('linearizable-keys')) reject('--assume linearizable-keys', 'sequential-keys');
+  const strongest = 'strong-session-serializable';
+  if (consistency !== undefined && needsRealTime(consistency))
+    reject(`--consistency ${consistency}`, `${strongest} or a weaker level`);
+  return {
+    lacksRealTime: true,
+    ...(names.includes('isolation') ? {} : { consistency: strongest }),
+  };
 }
 
 function requireGuess(guess: CheckerGuess, about: string) {

@@ -61,7 +61,7 @@ describe.each(['edn', 'jsonl'])('the output of --export %s', (form) => {
       expect(other?.operations).toBe(one?.operations);
       seen.add(String(one?.verdict.valid));
     }
-    expect([...seen].sort()).toEqual(['invalid', 'valid']);
+    expect([...seen]).toEqual(expect.arrayContaining(['invalid', 'valid']));
   });
 });
 

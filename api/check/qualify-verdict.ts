@@ -1,13 +1,15 @@
+import { models } from '../../checkers/models/index.ts';
 import type { Checker } from '../../core/checker.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { messageOf } from '../failure.ts';
-import type { ChosenChecker } from './choose-checker.ts';
+import type { CheckerSelection, ChosenChecker } from './choose-checker.ts';
 import { unknown } from './check-request.ts';
 import type { Witness } from './witness.ts';
 
 /** The facts about a history that can make its verdict inconclusive. */
 export interface VerdictContext {
   readonly chosen: ChosenChecker;
+  readonly selection: CheckerSelection;
   readonly witness: Witness;
   readonly doubts: readonly string[];
 }
@@ -22,10 +24,8 @@ const needNoWrites: ReadonlySet<string> = new Set([...needNoResponses, 'monotoni
  * Changes a verdict to `unknown` if the history proves nothing, or if missing information could
  * explain the violation.
  */
-export function qualifyVerdict(
-  verdict: Verdict,
-  { chosen, witness, doubts }: VerdictContext,
-): Verdict {
+export function qualifyVerdict(verdict: Verdict, context: VerdictContext): Verdict {
+  const { chosen, witness, doubts } = context;
   const [doubt] = doubts;
   if (verdict.valid === 'invalid' && doubt !== undefined) {
     return { ...verdict, valid: 'unknown', summary: `${doubt}; otherwise ${verdict.summary}` };
@@ -33,11 +33,18 @@ export function qualifyVerdict(
   if (verdict.valid !== 'valid' || chosen.names.every((name) => needNoResponses.has(name))) {
     return verdict;
   }
-  const needsWrite = !chosen.names.every((name) => needNoWrites.has(name));
-  const summary =
-    witness.nothingProved() ??
-    (needsWrite && !witness.hasWrite() ? 'no write succeeded, so the reads prove nothing' : null);
+  const summary = witness.nothingProved() ?? describeMissingWrite(context);
   return summary === null ? verdict : { ...verdict, valid: 'unknown', summary };
+}
+
+function describeMissingWrite({ chosen, selection, witness }: VerdictContext): string | null {
+  if (chosen.names.every((name) => needNoWrites.has(name))) return null;
+  if (!witness.hasWrite()) return 'no write succeeded, so the reads prove nothing';
+  // A custom model or workload may give other meanings to the names of operations.
+  const { savedRun, model } = selection;
+  if (savedRun !== undefined || (model !== undefined && models[model.name] !== model)) return null;
+  if (witness.hasSeenWrite(chosen.names.includes('linearizable'))) return null;
+  return 'no successful read saw a write, so the history proves nothing';
 }
 
 /**

@@ -208,7 +208,11 @@ describe('input that could change the verdict', () => {
   });
 
   it('includes a placeholder for "not found", if there is a violation', async () => {
-    const records = sequence({ op: 'dequeue', value: '<empty>' }, { op: 'enqueue', value: 'a' });
+    const records = sequence(
+      { op: 'dequeue', value: '<empty>' },
+      { op: 'enqueue', value: 'a' },
+      { op: 'dequeue', value: 'a' },
+    );
     const { verdict } = await checkRecords(records);
     expect(verdict.valid).toBe('unknown');
     expect(verdict.summary).toContain("--map-value 'value:<empty>=null'");

@@ -1,4 +1,3 @@
-import type { LinearizabilityFailure } from '../../core/evidence.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { listLinearizations } from '../../reports/evidence/linearizations.ts';
@@ -7,8 +6,6 @@ import { listLinearizations } from '../../reports/evidence/linearizations.ts';
 export interface NotedVerdict {
   readonly verdict: Verdict;
   readonly format: string;
-  readonly model: string | null;
-  readonly guessed: boolean;
 }
 
 /** A reason for `invalid` that Jepsen's or Maelstrom's checker of the same workload does not apply. */
@@ -17,7 +14,7 @@ interface StricterRule {
   readonly note: string;
 }
 
-/** docs/reference/checkers.md lists the same rules under "Differences from Jepsen and Maelstrom". */
+/** docs/reference/checkers.md lists these rules under "Differences from Jepsen and Maelstrom". */
 const stricterRules: readonly StricterRule[] = [
   {
     applies: ({ verdict }) => hasFinding(verdict, 'set-full', 'duplicated'),
@@ -39,18 +36,6 @@ const stricterRules: readonly StricterRule[] = [
   {
     applies: ({ verdict }) => hasFinding(verdict, 'total-queue', 'duplicated'),
     note: 'an element must not be dequeued twice; --delivery at-least-once accepts it',
-  },
-  {
-    applies: ({ model, guessed }) => guessed && model === 'fifo-queue',
-    note: 'the queue must be FIFO; --checker unordered-queue ignores the order',
-  },
-  {
-    applies: ({ model, guessed }) => guessed && model === 'counter',
-    note: "the counter must be linearizable; --checker counter-bounds applies Jepsen's rule, and with --stale-reads allow Maelstrom's",
-  },
-  {
-    applies: failsAtNilRead,
-    note: 'a read of nil means that the register was empty, whereas Knossos ignores such reads; --nil-reads unknown does the same',
   },
   {
     applies: ({ verdict }) => hasFinding(verdict, 'rw-register', 'garbage-read'),
@@ -96,13 +81,4 @@ function describeLevels({ checker, details }: Verdict): readonly string[] {
 
 function hasFinding({ checker, details }: Verdict, wanted: string, kind: string): boolean {
   return checker === wanted && Number((details?.[kind] as JsonObject | undefined)?.count) > 0;
-}
-
-function failsAtNilRead({ verdict, model }: NotedVerdict): boolean {
-  if (model !== 'register' && model !== 'cas-register') return false;
-  const failures = (verdict.details?.failures ??
-    []) as unknown as readonly LinearizabilityFailure[];
-  return failures.some(({ operations }) =>
-    operations.some(({ op, phase, output }) => op === 'read' && phase === 'ok' && output === null),
-  );
 }

@@ -1,54 +1,77 @@
 import type { Key, OpEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
-import { valueKey } from '../../checkers/models/value.ts';
-import { type Access, isBlindUpdate, listReads, listWrites } from './accesses.ts';
+import { sameValue, valueKey } from '../../checkers/models/value.ts';
+import {
+  type Access,
+  hasMicroOperations,
+  isBlindUpdate,
+  isRead,
+  listReads,
+  listWrites,
+} from './accesses.ts';
 import { initProcess } from './first-values.ts';
 import { trackUnreadKeys } from './unread-keys.ts';
+
+/** The numbers of operations by name and outcome. One without a completion is indeterminate. */
+export type OperationCounts = Readonly<
+  Record<string, { readonly ok: number; readonly fail: number; readonly info: number }>
+>;
 
 /** Finds out whether a history could have shown a violation at all. */
 export interface Witness {
   take(event: OpEvent): void;
+  countOperations(): OperationCounts;
   /** Why a history that seems valid proves nothing; null if it proves something. */
   nothingProved(): string | null;
   /** Whether a write succeeded, or a read shows that a write of unknown outcome took effect. */
   readonly hasWrite: () => boolean;
+  /**
+   * Whether a successful operation returned something other than the initial state. If the checker
+   * `usesRealTime`, so does any read that began after a write to its key was acknowledged.
+   */
+  readonly hasSeenWrite: (usesRealTime: boolean) => boolean;
   /** Notes on what a valid verdict does not cover. */
   describeGaps(): readonly string[];
 }
 
 /**
  * Creates a tracker that is fed a history's events and reports whether they can prove anything:
- * whether a read and a write succeeded, which operations never did, and which keys were never read.
- * A history without a successful read proves nothing.
+ * whether a read saw a write, which operations never succeeded, and which keys were never read.
+ * `init` is the initial value that the user gave.
  */
-export function createWitness(): Witness {
-  const attempted = new Set<string>();
+export function createWitness(init: Json = null): Witness {
+  const counts = new Map<string, { ok: number; fail: number; info: number }>();
   const writes = createWriteDetector();
+  const observations = createObservationDetector(init);
   const unreadKeys = trackUnreadKeys();
-  const succeeded = new Set<string>();
-  const unsuccessful = new Set<string>();
-  let hasObservation = false;
+  const listOps = (haveSucceeded: boolean): readonly string[] =>
+    [...counts].filter(([, { ok }]) => ok > 0 === haveSucceeded).map(([op]) => op);
   return {
     take(event) {
       const { process, phase, op } = event;
       if (process === initProcess) return;
       writes.take(event);
+      observations.take(event);
       unreadKeys.take(event);
-      if (phase !== 'invoke') (phase === 'ok' ? succeeded : unsuccessful).add(op);
-      if (hasObservation) return;
-      if (phase === 'ok') hasObservation = !isBlindUpdate(op);
-      else if (phase === 'invoke' && !isBlindUpdate(op)) attempted.add(op);
+      let count = counts.get(op);
+      if (count === undefined) counts.set(op, (count = { ok: 0, fail: 0, info: 0 }));
+      if (phase === 'invoke') count.info++;
+      else if (phase !== 'info') {
+        count.info--;
+        count[phase]++;
+      }
     },
+    countOperations: () => Object.fromEntries(counts),
     nothingProved() {
-      if (succeeded.size === 0) return 'no operation succeeded, so the history proves nothing';
-      if (hasObservation || attempted.size === 0) return null;
-      return `no ${[...attempted].join(' and no ')} succeeded, so nothing shows the effect of the other operations`;
+      const succeeded = listOps(true);
+      if (succeeded.length === 0) return 'no operation succeeded, so the history proves nothing';
+      const attempted = listOps(false).filter((op) => !isBlindUpdate(op));
+      if (attempted.length === 0 || !succeeded.every(isBlindUpdate)) return null;
+      return `no ${attempted.join(' and no ')} succeeded, so nothing shows the effect of the other operations`;
     },
     hasWrite: writes.hasWrite,
-    describeGaps: () => [
-      ...describeUntested(unsuccessful.difference(succeeded)),
-      ...unreadKeys.describe(),
-    ],
+    hasSeenWrite: observations.hasSeenWrite,
+    describeGaps: () => [...describeUntested(new Set(listOps(false))), ...unreadKeys.describe()],
   };
 }
 
@@ -106,6 +129,44 @@ function createWriteDetector(): Pick<Witness, 'take' | 'hasWrite'> {
     },
   };
 }
+
+function createObservationDetector(init: Json): Pick<Witness, 'take' | 'hasSeenWrite'> {
+  const writtenKeys = new Set<Key | undefined>();
+  /** The processes whose open operation began after a write to its key was acknowledged. */
+  const lateProcesses = new Set<number>();
+  let hasLateRead = false;
+  let hasResult = false;
+
+  const isInitial = (value: Json): boolean =>
+    sameValue(value, init) || emptyResults.some((empty) => sameValue(value, empty));
+  const showsState = (event: OpEvent): boolean => {
+    const { op, value } = event;
+    if (op === 'contains') return (Array.isArray(value) ? value[1] : value) !== false;
+    if (isRead(op) || hasMicroOperations(event))
+      return listReads(event).some((read) => !isInitial(read.value));
+    // An update that depends on the state, such as cas, both reads and writes.
+    return !isBlindUpdate(op) || ((op === 'add' || op === 'remove') && typeof value === 'boolean');
+  };
+
+  return {
+    hasSeenWrite: (usesRealTime) => hasResult || (usesRealTime && hasLateRead),
+    take(event) {
+      if (hasResult) return;
+      const { process, phase, op, key } = event;
+      if (phase === 'invoke') {
+        if (writtenKeys.has(key)) lateProcesses.add(process);
+        return;
+      }
+      const isLate = lateProcesses.delete(process);
+      if (phase !== 'ok') return;
+      hasResult = showsState(event);
+      if (isRead(op)) hasLateRead ||= isLate;
+      else if (writtenKeys.size < maxTracked) writtenKeys.add(key);
+    },
+  };
+}
+
+const emptyResults: readonly Json[] = [null, '', [], {}];
 
 function identify(key: Key | undefined, value: Json): string {
   return JSON.stringify([key, value]);

@@ -12,6 +12,8 @@ export interface HistoryFormat {
   readonly name: string;
   /** One sentence for help texts. */
   readonly summary: string;
+  /** Whether the order of events of different processes is arbitrary. Default: false. */
+  readonly lacksRealTime?: boolean;
   /** Loads the libraries that `read` needs, so that other formats do not wait for them. */
   readonly load?: () => Promise<void>;
   /**

@@ -22,6 +22,7 @@ export function guessChecker(events: Iterable<HistoryEvent>): CheckerGuess {
   const traits = collectTraits(events);
   return (
     byTransactions(traits) ??
+    byBooleanResults(traits) ??
     bySpecialReads(traits) ??
     byCheckers(traits) ??
     byModels(traits) ??
@@ -39,6 +40,7 @@ export function guessModel(events: Iterable<HistoryEvent>): CheckerGuess {
     return noGuess('no model has transactions that append');
   }
   return (
+    byBooleanResults(traits) ??
     byModels(traits) ??
     noGuess(`no model has all of these operations: ${[...traits.names].sort().join(', ')}`)
   );
@@ -54,6 +56,12 @@ interface Traits {
   readonly microOperations: ReadonlySet<string>;
   /** Whether acquiring a lock returned a fencing token. */
   readonly hasTokens: boolean;
+  /** The booleans that `add` and `remove` returned, unless the elements themselves are booleans. */
+  readonly updateResults: ReadonlySet<boolean>;
+  /** Whether a cas expected null, which stands for an absent key. */
+  readonly expectsNull: boolean;
+  /** Whether a read in a transaction returned a list. */
+  readonly readsListsInTransactions: boolean;
   /** Whether a read is marked as final, as in Maelstrom's workloads of eventual consistency. */
   readonly hasFinalReads: boolean;
   /** Whether any written value is an array. */
@@ -71,6 +79,10 @@ function collectTraits(events: Iterable<HistoryEvent>): Traits {
   const microOperations = new Set<string>();
   const written = new Set<string>();
   let hasTokens = false;
+  const updateResults = new Set<boolean>();
+  let hasBooleanElements = false;
+  let expectsNull = false;
+  let readsListsInTransactions = false;
   let hasFinalReads = false;
   let [hasUniqueWrites, hasListsWritten] = [true, false];
   const write = (key: Json, value: Json): void => {
@@ -84,10 +96,22 @@ function collectTraits(events: Iterable<HistoryEvent>): Traits {
     names.add(event.op);
     if (event.phase === 'ok' && readOps.has(event.op)) reads.add(classifyValue(event.value));
     if (event.phase === 'ok' && event.op === 'acquire' && event.value !== null) hasTokens = true;
+    if (event.op === 'add' || event.op === 'remove') {
+      const result = Array.isArray(event.value) ? (event.value[1] as Json) : event.value;
+      if (typeof result === 'boolean' && event.phase === 'ok') updateResults.add(result);
+      if (typeof result === 'boolean' && event.phase === 'invoke') hasBooleanElements = true;
+    }
+    // This matters only in a history without writes.
+    if (event.phase === 'ok' && event.op === 'txn' && microOperations.size <= 1) {
+      readsListsInTransactions ||= listMicroOperations(event).some(([, , value]) =>
+        Array.isArray(value),
+      );
+    }
     if (event.phase !== 'invoke') continue;
     if (event.final === true) hasFinalReads = true;
     if (event.op === 'add') write(event.key ?? null, event.value);
     if (!Array.isArray(event.value)) continue;
+    if (event.op === 'cas' && event.value[0] === null) expectsNull = true;
     if (event.op === 'write') hasListsWritten = true;
     for (const [kind, key, value] of listMicroOperations(event)) {
       microOperations.add(kind);
@@ -99,6 +123,9 @@ function collectTraits(events: Iterable<HistoryEvent>): Traits {
     reads,
     microOperations,
     hasTokens,
+    updateResults: hasBooleanElements ? new Set() : updateResults,
+    expectsNull,
+    readsListsInTransactions,
     hasFinalReads,
     hasListsWritten,
     hasUniqueWrites,
@@ -121,12 +148,24 @@ function listMicroOperations({ op, value }: OpEvent): readonly MicroOperation[] 
     : [];
 }
 
-function byTransactions({ names, microOperations, hasUniqueWrites }: Traits): CheckerGuess | null {
+function byTransactions(traits: Traits): CheckerGuess | null {
+  const { names, microOperations, readsListsInTransactions, hasUniqueWrites } = traits;
   if (!names.has('txn')) return null;
   if (names.size > 1) return null;
   if (microOperations.has('append')) return known('list-append');
+  if (readsListsInTransactions && microOperations.size === 1) return known('list-append');
   // Dependencies between transactions can only be inferred if each value is written once.
   return hasUniqueWrites ? known('rw-register') : linearizableAs('multi-register');
+}
+
+/** Recognizes a set whose updates report whether they changed it. */
+function byBooleanResults({ names, reads, updateResults }: Traits): CheckerGuess | null {
+  if (updateResults.size === 0 || reads.has('one')) return null;
+  if (!names.isSubsetOf(new Set(['add', 'remove', 'contains', 'read']))) return null;
+  if (!names.has('read')) return linearizableAs('boolean-set');
+  // If all that is known is that every add returned true, `set-full` is much faster.
+  const isGrowOnly = !names.has('remove') && !names.has('contains') && !updateResults.has(false);
+  return isGrowOnly ? null : linearizableAs('boolean-whole-set');
 }
 
 /** Infers the checker from reads that return several values. */
@@ -183,7 +222,7 @@ const modelRules: readonly {
     operations: ['get', 'put', 'append', 'delete', 'cas'],
     // A key-value store returns null for a missing key; in Porcupine's logs, keys start as empty
     // strings.
-    model: ({ reads }) => (reads.has('nothing') ? 'kv' : 'kv-string'),
+    model: ({ reads, expectsNull }) => (reads.has('nothing') || expectsNull ? 'kv' : 'kv-string'),
   },
   {
     operations: ['append', 'read'],

@@ -34,6 +34,12 @@ const signatures: readonly (readonly [string, RegExp])[] = [
   ['jepsen-text', /^:?[^\s:]+[\t ]+:(?:invoke|ok|fail|info)[\t ]/],
   ['jepsen-edn', /^(?:[[(]|;[^\n]*\n|\s)*(?:#[\w.]+\s*)?\{\s*:/],
   ['session-txt', /^[rw] \S+ \S+\s*(?:\n|$)/],
+  ['plume-txt', /^[rw]\(\d+,/],
+  // An array of arrays of transactions, alone or after the metadata of the history.
+  [
+    'dbcop-json',
+    /^(?:\{\s*"(?:params|info)"[^[]*"data"\s*:\s*)?\[\s*(?:\[\s*\]\s*,\s*)*\[\s*\{\s*(?:"committed"[^"]*)?"events"\s*:/,
+  ],
 ];
 
 /** Distinguishes the JSON formats. The first line may be truncated. */

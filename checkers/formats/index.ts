@@ -1,9 +1,11 @@
 import { csv } from './csv.ts';
+import { dbcopJson } from './dbcop-json.ts';
 import { dtestJsonl } from './dtest-jsonl.ts';
 import type { HistoryFormat } from './format.ts';
 import { jepsenJson, jsonl, upperJsonl } from './jepsen-jsonl.ts';
 import { jepsenEdn } from './jepsen-maps.ts';
 import { jepsenLog, jepsenText } from './jepsen-text.ts';
+import { plumeTxt } from './plume-txt.ts';
 import { sessionTxt } from './session-txt.ts';
 
 /** Every format by name. */
@@ -17,6 +19,8 @@ export const formats: Readonly<Record<string, HistoryFormat>> = Object.fromEntri
     jepsenText,
     jepsenLog,
     sessionTxt,
+    plumeTxt,
+    dbcopJson,
     csv,
   ].map((each) => [each.name, each]),
 );

@@ -1,4 +1,5 @@
 import { appendListModel } from './append-list.ts';
+import { booleanSetModel, booleanWholeSetModel } from './boolean-set.ts';
 import { counterModel } from './counter.ts';
 import { etcdModel } from './etcd.ts';
 import { fencedMutexModel } from './fenced-mutex.ts';
@@ -14,11 +15,13 @@ import { casRegisterModel, registerModel } from './register.ts';
 import { setModel } from './set.ts';
 import { stackModel } from './stack.ts';
 import { unorderedQueueModel } from './unordered-queue.ts';
+import { versionedRegisterModel } from './versioned-register.ts';
 import { wholeSetModel } from './whole-set.ts';
 
 const entries = [
   modelEntry('register', registerModel),
   modelEntry('cas-register', casRegisterModel),
+  modelEntry('versioned-register', versionedRegisterModel),
   modelEntry('kv', kvModel),
   modelEntry('kv-string', kvStringModel),
   modelEntry('append-list', appendListModel),
@@ -32,6 +35,8 @@ const entries = [
   modelEntry('priority-queue', priorityQueueModel),
   modelEntry('set', setModel),
   modelEntry('whole-set', wholeSetModel),
+  modelEntry('boolean-set', booleanSetModel),
+  modelEntry('boolean-whole-set', booleanWholeSetModel),
   modelEntry('counter', counterModel),
   modelEntry('multi-register', multiRegisterModel),
   modelEntry('etcd', etcdModel),

@@ -109,6 +109,32 @@ describe('models', () => {
     ['priority-queue', [enqueue(10), enqueue(9), dequeue(10)], null],
     ['set', [operation('add', 1), operation('contains', 1, [1, true])], 'present'],
     ['set', [operation('contains', 1, [1, true])], null],
+    ['boolean-set', [operation('add', 1, true), operation('add', 1, [1, false])], 'present'],
+    ['boolean-set', [operation('add', 1, true), operation('add', 1, true)], null],
+    ['boolean-set', [operation('remove', 1, true)], null],
+    ['boolean-set', [lost('add', 1), operation('remove', 1, true)], 'absent'],
+    ['boolean-whole-set', [operation('add', 1, true), operation('read', null, [1])], '{1}'],
+    ['boolean-whole-set', [operation('add', 1, false)], null],
+    [
+      'versioned-register',
+      [operation('get', null, { value: '', version: 0 }), cas(0, 'a')],
+      '"a" at version 1',
+    ],
+    ['versioned-register', [cas(0, 'a'), cas(0, 'b')], null],
+    ['versioned-register', [cas(0, 'a'), lost('cas', [0, 'b'])], '"a" at version 1'],
+    ['versioned-register', [{ ...cas(0, 'a'), phase: 'fail' }], null],
+    ['versioned-register', [operation('write', 'a', { version: 2 })], null],
+    ['versioned-register', [operation('write', { version: 2 })], '{"version":2} at version 1'],
+    [
+      'versioned-register',
+      [cas(0, 'a'), cas(1, 'a'), operation('read', null, { value: 'a', version: 1 })],
+      null,
+    ],
+    [
+      'versioned-register',
+      [cas(0, 'a'), operation('delete', null), cas(0, 'b')],
+      '"b" at version 1',
+    ],
     ['counter', [operation('add', 2), operation('add', -3), operation('read', null, -1)], '-1'],
     ['counter', [operation('decrement', 2), operation('add-and-get', 5, 3)], '3'],
     ['counter', [operation('add-and-get', 5, 4)], null],
@@ -120,6 +146,7 @@ describe('models', () => {
 
   it.each<[string, Json, ModelOperation]>([
     ['cas-register', 88, operation('read', null, 88)],
+    ['versioned-register', { value: 'a', version: 3 }, cas(3, 'b')],
     ['kv', 'a', operation('get', null, 'a')],
     ['mutex', true, operation('release', null)],
     ['owned-mutex', 4, by(4, 'release')],
@@ -139,6 +166,9 @@ describe('models', () => {
 
   it.each<[string, ModelOperation, string]>([
     ['cas-register', operation('cas', 3), 'a pair such as [1, 2], got 3'],
+    ['boolean-set', operation('add', 1), 'add to return true or false, got 1'],
+    ['versioned-register', operation('read', null, 7), 'such as {"value": 7, "version": 1}, got 7'],
+    ['versioned-register', cas('a', 'b'), 'cas [version, value] to be an integer, got "a"'],
     ['counter', operation('add', 'x'), 'a number, got "x"'],
     ['priority-queue', enqueue(null), 'a number, got null'],
     ['multi-register', txn('x'), 'a list such as [["r", "x", null], ["w", "y", 1]]'],

@@ -5,6 +5,7 @@ import { createBundledModel, models } from '../models/index.ts';
 import { decodeSequence } from '../models/sequence.ts';
 import type { SortedElements } from '../models/sorted.ts';
 import { type Text, joinPieces } from '../models/texts.ts';
+import type { Versioned } from '../models/versioned-register.ts';
 import { createGenericGenerator } from './any-operations.ts';
 import type { GeneratedOperation, OperationGenerator } from './generated-operation.ts';
 
@@ -129,6 +130,36 @@ const wholeSetOps: OperationGenerator = (draw, rng) => {
   );
 };
 
+/** Makes the updates of a set return whether they changed it. */
+const withBooleanResults =
+  (
+    generate: OperationGenerator,
+    has: (state: unknown, element: Json) => boolean,
+  ): OperationGenerator =>
+  (draw, rng) => {
+    const operation = generate(draw, rng);
+    const { op, value } = operation;
+    if (op !== 'add' && op !== 'remove') return operation;
+    const answer = (state: unknown): Json => has(state, value) === (op === 'remove');
+    return query(op, answer, { value, other: (right) => right !== true });
+  };
+
+const versionedRegisterOps: OperationGenerator = (draw, rng) => {
+  const kind = rng.float();
+  if (kind < 0.4)
+    return query('read', (state) => ({ ...(state as Versioned) }), { other: anyVersion });
+  if (kind < 0.5) return command('write', draw());
+  if (kind < 0.55) return command('delete', null);
+  if (kind < 0.8) return command('cas', [rng.int(0, 3), draw()]);
+  const answer = (state: unknown): Json => ({ version: (state as Versioned).version + 1 });
+  return query('write', answer, { value: draw(), other: anyVersion });
+};
+
+function anyVersion(right: Json, rng: Rng): Json {
+  const result = right as JsonObject;
+  return { ...result, version: anyNumber(result.version ?? 0, rng) };
+}
+
 function elementsIn(state: unknown): Json {
   return (state as SortedElements).map((each) => JSON.parse(each) as Json).reverse();
 }
@@ -210,6 +241,7 @@ const fencedLockOps: OperationGenerator = (_draw, rng) => {
 const dedicatedGenerators: Readonly<Record<string, OperationGenerator>> = {
   register: registerOps,
   'cas-register': casRegisterOps,
+  'versioned-register': versionedRegisterOps,
   kv: kvOps,
   'kv-string': kvOps,
   'append-list': appendListOps,
@@ -223,6 +255,10 @@ const dedicatedGenerators: Readonly<Record<string, OperationGenerator>> = {
   'priority-queue': collectionOps('enqueue', 'dequeue', leastOf),
   set: containsOps,
   'whole-set': wholeSetOps,
+  'boolean-set': withBooleanResults(containsOps, (present) => present === true),
+  'boolean-whole-set': withBooleanResults(wholeSetOps, (state, element) =>
+    (state as SortedElements).includes(JSON.stringify(element)),
+  ),
   counter: counterOps,
   'multi-register': transactions,
   etcd: etcdOps,

@@ -130,6 +130,12 @@ export function parseLevel(name: string): Level {
   throw new Error(`expected a consistency level, one of ${levels.join(', ')}, got "${name}"`);
 }
 
+/** Whether a name is that of a level that respects real time. */
+export function needsRealTime(name: string): boolean {
+  const level = levels.find((each) => each === name);
+  return level !== undefined && listImpliedLevels(level).includes('strong-read-uncommitted');
+}
+
 /** The levels that these anomalies rule out. */
 export function findRuledOutLevels(anomalies: Iterable<Anomaly>): ReadonlySet<Level> {
   const shown = new Set<Anomaly>();

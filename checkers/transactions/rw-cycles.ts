@@ -84,7 +84,7 @@ export interface FoundCycles {
 export function* findCycles(
   accesses: Accesses,
   known: KnownVersions,
-  budget: Budget,
+  { lacksRealTime, ...budget }: Budget & { readonly lacksRealTime: boolean },
 ): Work<FoundCycles> {
   const found = new Map<CycleAnomaly, CyclesOfKind>();
   const shown = new Map<PlainAnomaly, CyclesOfKind>();
@@ -93,6 +93,7 @@ export function* findCycles(
   const before: DependencyGraph[] = [];
   const isNew = (cycle: Cycle): boolean => !before.some((earlier) => containsCycle(earlier, cycle));
   for (const order of orders) {
+    if (lacksRealTime && order === '-realtime') continue;
     const more = { process: order !== '', realtime: order === '-realtime' };
     for (const reasons of listStages(known.certain, reasonsAt(order, known))) {
       const certain = reasons.forReaders === known.certain;
@@ -116,7 +117,7 @@ export function* findCycles(
   }
   const writeCycles = yield* findWriteCycles(
     accesses,
-    { edges: known.edges, reasons: known.certain, order: '-realtime' },
+    { edges: known.edges, reasons: known.certain, order: lacksRealTime ? '-process' : '-realtime' },
     budget,
   );
   // The graphs above show only those write cycles that need no read-modify-write.

@@ -11,7 +11,14 @@ import { estimateGraphCost } from './dependency-graph.ts';
 import { type Explainer, cycleEvidence, describeTransaction } from './evidence.ts';
 import { type Anomalies, createAnomalyCollector, createTransactionVerdict } from './verdict.ts';
 import { indexLastWrites } from './last-writes.ts';
-import { type Level, findLevelsLeft, parseLevel, levels, listImpliedLevels } from './levels.ts';
+import {
+  type Level,
+  findLevelsLeft,
+  parseLevel,
+  levels,
+  listImpliedLevels,
+  needsRealTime,
+} from './levels.ts';
 import { forEachUpdate } from './register-access.ts';
 import { versionSources } from './register-order.ts';
 import { type FaultyRead, classifyReads } from './register-reads.ts';
@@ -53,6 +60,11 @@ export interface RwRegisterOptions {
   readonly init?: Json;
   /** Per-key guarantees to assume: `linearizable-keys`, `sequential-keys`. Default: none. */
   readonly assume?: readonly string[];
+  /**
+   * Whether the order of different processes' events is arbitrary. No anomaly or level that
+   * depends on real time is then reported. Default: false.
+   */
+  readonly lacksRealTime?: boolean;
 }
 
 const defaultLevel: Level = 'strict-serializable';
@@ -66,7 +78,7 @@ const defaultLevel: Level = 'strict-serializable';
  * there is one.
  */
 export function rwRegister(options: RwRegisterOptions = {}): Checker {
-  const { consistency = defaultLevel, init = null, assume = [] } = options;
+  const { consistency = defaultLevel, init = null, assume = [], lacksRealTime = false } = options;
   const level = parseLevel(consistency);
   const assumed = assume.map(parseAssumption);
   return {
@@ -74,7 +86,7 @@ export function rwRegister(options: RwRegisterOptions = {}): Checker {
     summary: `one order of the transactions explains every read of the registers as ${level} demands`,
     check(history, context = {}) {
       const { maxSteps: steps = defaultCycleSteps } = context;
-      const work = checkRwRegister(history, { level, init, assumed, steps });
+      const work = checkRwRegister(history, { level, init, assumed, steps, lacksRealTime });
       return runWithinLimits('rw-register', context, work);
     },
   };
@@ -92,11 +104,12 @@ interface CheckSettings {
   readonly init: Json;
   readonly assumed: readonly VersionReason[];
   readonly steps: number;
+  readonly lacksRealTime: boolean;
 }
 
 function* checkRwRegister(
   history: History,
-  { level, init, assumed, steps }: CheckSettings,
+  { level, init, assumed, steps, lacksRealTime }: CheckSettings,
 ): Work<Verdict> {
   const registers = yield* readRegisters(history, init);
   if (registers.problem !== null) return inconclusive('rw-register', registers.problem);
@@ -111,7 +124,7 @@ function* checkRwRegister(
   const fullGraph = buildFullGraph(accesses, quick);
   yield estimateGraphCost(fullGraph);
   let found = isCyclic(fullGraph)
-    ? yield* findCycles(accesses, knownVersions(accesses, assumed), { steps })
+    ? yield* findCycles(accesses, knownVersions(accesses, assumed), { steps, lacksRealTime })
     : noCycles(quick);
   const open = levelsLeft(anomalies, found);
   let proof: Proof = { kind: 'open', how: 'the reads of one transaction contradict each other' };
@@ -120,7 +133,10 @@ function* checkRwRegister(
     // Causal order may explain the violation where the search could not, but it takes longer to
     // follow.
     if (proof.kind !== 'proven' && found.known === quick) {
-      found = yield* findCycles(accesses, knownVersions(accesses, assumed), { steps });
+      found = yield* findCycles(accesses, knownVersions(accesses, assumed), {
+        steps,
+        lacksRealTime,
+      });
     }
   }
   const hasReads = registers.transactions.microKind.includes(micro.read);
@@ -137,12 +153,12 @@ function* checkRwRegister(
     details: { keys: registers.transactions.keys.length, proof: { ...proof } },
   });
   const result = withProof(withInferred(verdict, registers, { found, explainer }), level, proof);
-  if (result.valid === 'valid' && isBasic(level) && found.known !== quick) {
+  if (result.valid === 'valid' && isBasic(level) && found.known !== quick && !lacksRealTime) {
     return yield* addPossibleWriteCycle(result, accesses, { known: found.known, steps });
   }
   if (result.valid !== 'invalid') return result;
   const candidates = [...findLevelsLeft([...anomalies.found().keys(), ...found.findings.undecided])]
-    .filter((each) => hasReads && each !== level)
+    .filter((each) => hasReads && each !== level && !(lacksRealTime && needsRealTime(each)))
     .filter((each) => faulty.length === 0 || isBasic(each));
   const holding = yield* proveLevels(accesses, new Set(candidates), { known: found.known, steps });
   return addLevelsThatHold(result, holding);

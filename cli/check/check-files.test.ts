@@ -27,10 +27,11 @@ function file(name: string, content: string | Uint8Array): string {
 const line = (process: number, type: string, f: string, value: unknown): string =>
   `${JSON.stringify({ process, type, f, value })}\n`;
 
-const valid = line(0, 'invoke', 'write', 1) + line(0, 'ok', 'write', 1);
+const write = line(0, 'invoke', 'write', 1) + line(0, 'ok', 'write', 1);
 const readOf = (value: unknown): string =>
   line(1, 'invoke', 'read', null) + line(1, 'ok', 'read', value);
-const stale = valid + readOf(null);
+const valid = write + readOf(1);
+const stale = write + readOf(null);
 const ednOf = (text: string): string =>
   text
     .replaceAll(/"(\w+)":/g, ':$1 ')
@@ -50,14 +51,17 @@ describe('the input', () => {
     ['as EDN', ednOf(valid)],
     ['as EDN with a byte order mark', `\uFEFF${ednOf(valid)}`],
     ['as a JSON array', `[${valid.trimEnd().replaceAll('\n', ',')}]`],
-    ['as text with tabs', '0\t:invoke\t:write\t1\r\n0\t:ok\t:write\t1\r\n'],
+    [
+      'as text with tabs',
+      '0\t:invoke\t:write\t1\r\n0\t:ok\t:write\t1\r\n0\t:invoke\t:read\tnil\r\n0\t:ok\t:read\t1\r\n',
+    ],
   ])('may be %s', async (_, content) => {
     const [checked] = filesOf(await checkFiles([file('history', content)], checkFlagsFor()));
     expect(checked).toMatchObject({
       checkers: ['linearizable'],
       model: 'register',
       guessed: true,
-      operations: 1,
+      operations: 2,
       verdict: { valid: 'valid' },
     });
   });
@@ -79,7 +83,9 @@ describe('the input', () => {
       line(0, 'invoke', 'write', [7, 1]) +
       line(0, 'ok', 'write', [7, 1]) +
       line(1, 'invoke', 'read', [8, null]) +
-      line(1, 'ok', 'read', [8, null]);
+      line(1, 'ok', 'read', [8, null]) +
+      line(1, 'invoke', 'read', [7, null]) +
+      line(1, 'ok', 'read', [7, 1]);
     const path = file('pairs.jsonl', pairs);
     const [auto, no] = [
       filesOf(await checkFiles([path], checkFlagsFor())),
@@ -201,7 +207,7 @@ describe('unreadable input', () => {
     ],
     [
       'a line of 20 MB',
-      `${valid}{"a":"${'x'.repeat(20_000_000)}"}\n`,
+      `${write}{"a":"${'x'.repeat(20_000_000)}"}\n`,
       BadInput,
       'damaged:3: expected a line of at most',
     ],
@@ -272,7 +278,10 @@ describe('choice of checker', () => {
 
   it('uses the given model and options', async () => {
     const read = line(0, 'invoke', 'read', null) + line(0, 'ok', 'read', 88);
-    const path = file('init', read + line(0, 'invoke', 'write', 5) + line(0, 'ok', 'write', 5));
+    const path = file(
+      'init',
+      read + line(0, 'invoke', 'write', 5) + line(0, 'ok', 'write', 5) + readOf(5),
+    );
     const judged = async (given: Parameters<typeof checkFlagsFor>[0]) =>
       filesOf(await checkFiles([path], checkFlagsFor(given)))[0]?.verdict.valid;
     expect(await judged({ model: 'cas-register' })).toBe('invalid');
@@ -315,7 +324,7 @@ describe('choice of checker', () => {
     const { text } = await checkFiles(paths, checkFlagsFor({ quiet: true }));
     expect(text.split('\n')).toEqual([
       expect.stringMatching(/^INVALID .*q1: not linearizable: /),
-      expect.stringMatching(/^VALID .*q2: all 1 operations/),
+      expect.stringMatching(/^VALID .*q2: all 2 operations/),
       '2 files: 1 valid, 1 invalid',
     ]);
   });
@@ -332,7 +341,7 @@ describe('choice of checker', () => {
       '{"process":0,"type":"invoke","f":"read","value":null}\n{"process":0,"type":"ok","f":"read","value":"a"}\n',
     );
     const { text } = await checkFiles([path], checkFlagsFor());
-    expect(text).toContain(`next: if the initial value was "a", use --init '"a"'`);
+    expect(text).toContain(`: if the initial value was "a", use --init '"a"'`);
   });
 
   it('shows evidence that is neither a linearizability failure nor a cycle', async () => {

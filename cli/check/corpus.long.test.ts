@@ -26,9 +26,10 @@ const needsFlags: Readonly<Record<string, Parameters<typeof checkFlagsFor>[0]>> 
 };
 
 /**
- * No operation succeeded in these, so they prove nothing although the algorithms find no violation.
+ * No read saw a write in these, so they prove nothing although the algorithms find no violation.
  */
 const provesNothing = new Set([
+  'adversarial/reg-initial-read.jsonl',
   'adversarial/reg-only-invocations.jsonl',
   'knossos/cas-register/good/mongodb-v0-ack-rollback-11.edn',
   'knossos/cas-register/good/mongodb-v0-ack-rollback-9.edn',

@@ -11,9 +11,16 @@ let file = '';
 beforeAll(() => {
   file = join(mkdtempSync(join(tmpdir(), 'dtest-memory-')), 'history.jsonl');
   // Without a due time, the events would fit into an `EventTable`, outside the heap.
-  const lines = Array.from({ length: operations }, (_, value) =>
+  const lines = Array.from({ length: operations }, (_, at) =>
     ['invoke', 'ok'].map((type) =>
-      JSON.stringify({ process: 0, type, f: 'write', key: 7, value, due: 0 }),
+      JSON.stringify({
+        process: 0,
+        type,
+        f: at % 2 === 0 ? 'write' : 'read',
+        key: 7,
+        value: at - (at % 2),
+        due: 0,
+      }),
     ),
   );
   writeFileSync(file, lines.flat().join('\n'));

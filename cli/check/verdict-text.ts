@@ -1,6 +1,3 @@
-import { unwritten } from '../../checkers/linearizability/explain/contradiction.ts';
-import type { LinearizabilityFailure } from '../../core/evidence.ts';
-import type { Verdict } from '../../core/verdict.ts';
 import type { Validity } from '../../core/verdict.ts';
 import { count, plural } from '../../reports/format.ts';
 import type { CheckedFile } from '../../api/check/check-source.ts';
@@ -30,6 +27,7 @@ export function formatFileResult(
   return [
     title,
     `  ${describeCheck(checked)}, ${count(checked.tookMs)} ms`,
+    ...(verdict.valid === 'invalid' ? [] : describeCoverage(checked)),
     ...notes.map((note) => `  note: ${note}`),
     ...(evidence.length === 0 ? [] : ['', ...evidence, '']),
     ...(linearization === true ? formatLinearizations(verdict) : []),
@@ -50,7 +48,7 @@ function suggestNextSteps(checked: CheckedFile): string[] {
       : '--model NAME and --init JSON choose another model (dtest list models)';
   if (verdict.valid === 'invalid') {
     return [
-      ...(model === 'multi-register' ? [initialRegistersHint] : suggestInitialValue(verdict)),
+      ...(model === 'multi-register' ? [initialRegistersHint] : []),
       all,
       ...(guessed ? [other] : []),
     ];
@@ -70,24 +68,21 @@ function suggestNextSteps(checked: CheckedFile): string[] {
 
 const initialRegistersHint = `if the registers had initial values, use --init '{"x": 0, "y": 0}'`;
 
-/**
- * A history does not record the initial value, so a value that was never written may be the initial
- * one.
- */
-function suggestInitialValue({ summary, details }: Verdict): string[] {
-  // The summary may have a better explanation.
-  if (/ was written as a (?:number|string) and read as |use --first-values /.test(summary))
-    return [];
-  const failures = (details?.failures ?? []) as unknown as readonly LinearizabilityFailure[];
-  const found = failures.find(
-    ({ model, violation }) => violation === unwritten && model !== 'append-list',
-  );
-  const read = found?.operations[found.stuck.at(-1) ?? -1];
-  if (read === undefined) return [];
-  const value = JSON.stringify(read.output);
-  return value.length > 40
-    ? []
-    : [`if the initial value was ${value}, use --init ${quoteForShell(value)}`];
+/** Formats the numbers of operations by outcome, and the assumed values. */
+function describeCoverage({ counts = {}, assumed = {} }: CheckedFile): readonly string[] {
+  const operations = Object.entries(counts).map(([op, { ok, fail, info }]) => {
+    const failed = fail > 0 ? `, ${count(fail)} failed` : '';
+    const indeterminate = info > 0 ? `, ${count(info)} indeterminate` : '';
+    return `${op} ${count(ok)} ok${failed}${indeterminate}`;
+  });
+  const values = Object.entries(assumed).map(([flag, value]) => `${flag} ${value}`);
+  const flags = Object.keys(assumed).map((flag) => `--${flag}`);
+  return [
+    ...(operations.length > 0 ? [`  operations: ${operations.join('; ')}`] : []),
+    ...(values.length > 0
+      ? [`  assumed: ${values.join(', ')} (change with ${flags.join(', ')})`]
+      : []),
+  ];
 }
 
 /** Formats the totals of several files: `3 files: 1 valid, 2 invalid`. */

@@ -12,6 +12,7 @@ function writeHistory(name: string, values: readonly (number | null)[]): void {
   const rows = values.flatMap((value, key) => [
     { op: 'get', key, value, start: 0, end: 1 },
     { op: 'put', key, value: 9, start: 2, end: 3 },
+    { op: 'get', key, value: 9, start: 4, end: 5 },
   ]);
   writeFileSync(join(directory, name), JSON.stringify(rows));
 }

@@ -27,6 +27,16 @@ export function contradictAppendable(
 
   const calledAt = operations.calls[culprit.at] ?? 0;
   const returnedAt = operations.returns[culprit.at] ?? 0;
+  const { value } = read;
+  // A string starts with a piece that was written, or with the value of an operation without a view.
+  const mayStartIt = (view: AppendableView | null, at: number): boolean =>
+    view?.kind !== 'read' &&
+    wasInvokedBy(operations, at, returnedAt) &&
+    (typeof view?.piece !== 'string' || (value as string).startsWith(view.piece));
+  if (typeof value === 'string' && !views.some(mayStartIt)) {
+    const reason = `no write of ${formatValue(value)} had begun`;
+    return { violation: unwritten, moment: 'ended', reason, witness: null, unwritten: value };
+  }
   // An operation without a view, such as a delete, may replace the value too.
   const replacements = [...views.keys()].filter(
     (at) =>

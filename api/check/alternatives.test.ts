@@ -1,0 +1,223 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { Json } from '../../core/json.ts';
+import type { CheckedFile } from './check-source.ts';
+import { type CheckOptions, check } from './check.ts';
+
+type Row = readonly [f: string, input: Json, output?: Json, type?: string];
+
+/** Checks operations that run one after the other. */
+async function checkRows(rows: readonly Row[], options: CheckOptions = {}): Promise<CheckedFile> {
+  const events = rows.flatMap(([f, input, output = input, type = 'ok'], at) => [
+    { process: at % 2, type: 'invoke', f, value: input },
+    { process: at % 2, type, f, value: output },
+  ]);
+  return (await check({ ...options, events })).files[0] as CheckedFile;
+}
+
+const read = (output: Json): Row => ['read', null, output];
+const tenToOne = Array.from({ length: 10 }, (_, at) => 10 - at);
+
+describe('a violation that another interpretation explains', () => {
+  it.each<[string, readonly Row[], string, string, CheckOptions?]>([
+    ['an initial zero', [read(0), ['write', 4], read(4)], 'unknown', '--init 0', { init: 0 }],
+    [
+      'an initial ""',
+      [read(''), ['write', 'a'], read('a')],
+      'unknown',
+      `--init '""'`,
+      { init: '' },
+    ],
+    ['another initial value', [read(9), ['write', 4], read(4)], 'invalid', '--init 9', { init: 9 }],
+    [
+      'a priority queue',
+      [
+        ...tenToOne.map((n): Row => ['enqueue', n]),
+        ...tenToOne.map((n): Row => ['dequeue', null, 11 - n]),
+      ],
+      'unknown',
+      '--model priority-queue',
+      { model: 'priority-queue' },
+    ],
+    [
+      'a queue with push and pop',
+      [...tenToOne.map((n): Row => ['push', n]), ...tenToOne.map((n): Row => ['pop', null, n])],
+      'unknown',
+      '--rename push=enqueue,pop=dequeue',
+      { rename: 'push=enqueue,pop=dequeue' },
+    ],
+    [
+      'a short history of a stack',
+      [
+        ['push', 1],
+        ['push', 2],
+        ['pop', null, 1],
+      ],
+      'invalid',
+      '--rename',
+    ],
+    [
+      'adds that return true as an acknowledgement',
+      [
+        ['add', 5, true],
+        ['add', 5, true],
+        ['contains', 5, true],
+      ],
+      'unknown',
+      '--model set',
+      { model: 'set' },
+    ],
+    ['a number read as a string', [['write', 4], read('4')], 'invalid', 'as the string "4"'],
+    ['a string read as a number', [['write', '4'], read(4)], 'invalid', 'as the number 4'],
+    ['a string read in quotes', [['write', 'a'], read('"a"')], 'invalid', 'read as the string'],
+    ['elements read as strings', [['add', 4], read(['4'])], 'invalid', 'as the string "4"'],
+    [
+      'a transaction that reads strings',
+      [
+        ['txn', [['append', 'x', 4]]],
+        ['txn', [['r', 'x', null]], [['r', 'x', ['4']]]],
+      ],
+      'invalid',
+      'as the string "4"',
+    ],
+    ['a nested result', [['write', 4], read({ n: 1, body: 4 })], 'unknown', 'part of a result'],
+    ['a nested input', [['write', { body: 4 }], read(4)], 'unknown', 'part of an input'],
+  ])('is never valid, and names it: %s', async (_, rows, valid, advice, options) => {
+    const { verdict } = await checkRows(rows, { format: 'jepsen-json' });
+    expect(verdict.valid).toBe(valid);
+    expect(verdict.summary.split('; otherwise ')[0]).toContain(advice);
+    if (options !== undefined) expect((await checkRows(rows, options)).verdict.valid).toBe('valid');
+  });
+
+  it('stays invalid if the user chose the model', async () => {
+    const rows: readonly Row[] = [
+      ['add', 5, true],
+      ['add', 5, true],
+    ];
+    expect((await checkRows(rows, { model: 'boolean-set' })).verdict.valid).toBe('invalid');
+  });
+});
+
+it('gives no advice that would leave the history invalid', async () => {
+  const { verdict, notes } = await checkRows([['write', 4], ['write', 5], read('4')]);
+  expect(verdict.summary).toMatch(/^not linearizable/);
+  expect(notes).toEqual([]);
+});
+
+it('shows the violation that remains if the registers start as zero', async () => {
+  const { verdict, notes } = await checkRows([read(0), ['write', 4], ['write', 5], read(4)]);
+  expect(verdict.valid).toBe('invalid');
+  expect(notes).toEqual([
+    expect.stringMatching(/--init 0; it is then still invalid: .*stale read/),
+  ]);
+});
+
+it.each<[string, readonly Row[], string, string | null]>([
+  [
+    'a cas from null',
+    [
+      ['cas', [null, 'a']],
+      ['get', null, 'a'],
+    ],
+    'valid',
+    'kv',
+  ],
+  [
+    'boolean results',
+    [
+      ['add', 5, true],
+      ['add', 5, false],
+      ['remove', 5, true],
+    ],
+    'valid',
+    'boolean-set',
+  ],
+  [
+    'a wrong boolean result',
+    [
+      ['add', 5, true],
+      ['remove', 5, false],
+    ],
+    'invalid',
+    'boolean-set',
+  ],
+  ['boolean results and a read', [['add', 5, false], read([5])], 'invalid', 'boolean-whole-set'],
+  [
+    'boolean elements',
+    [
+      ['add', false],
+      ['contains', false, [false, true]],
+    ],
+    'valid',
+    'set',
+  ],
+  ['reads of empty lists', [['txn', [['r', 1, null]], [['r', 1, []]]]], 'unknown', null],
+])('guesses the model of a history with %s', async (_, rows, valid, model) => {
+  expect(await checkRows(rows)).toMatchObject({ model, verdict: { valid } });
+});
+
+it('gives a history of a key-value store the verdict of the model kv', async () => {
+  const value = fc.constantFrom('a', 'b');
+  const row = fc.oneof(
+    fc.tuple(fc.constant('put'), value),
+    fc.tuple(fc.constant('cas'), fc.tuple(fc.option(value, { freq: 2 }), value)),
+    fc.tuple(fc.constant('get'), fc.constant(null), fc.option(value)),
+  );
+  await fc.assert(
+    fc.asyncProperty(fc.array(row, { minLength: 2, maxLength: 4 }), async (rows) => {
+      const { verdict } = await checkRows(rows, { model: 'kv' });
+      expect((await checkRows(rows)).verdict.valid).toBe(verdict.valid);
+    }),
+    { numRuns: 60 },
+  );
+});
+
+describe('a valid verdict', () => {
+  it.each([false, true])('counts the operations by outcome, with stream: %s', async (stream) => {
+    const rows: readonly Row[] = [
+      ['write', 4],
+      ['cas', [1, 2], null, 'fail'],
+      read(4),
+      ['write', 5, 5, 'info'],
+    ];
+    const { counts, assumed } = await checkRows(rows, { stream });
+    expect(counts).toEqual({
+      write: { ok: 1, fail: 0, info: 1 },
+      cas: { ok: 0, fail: 1, info: 0 },
+      read: { ok: 1, fail: 0, info: 0 },
+    });
+    expect(assumed).toEqual({ init: 'null', 'failed-cas': 'drop' });
+  });
+
+  it('names the total of a bank, unless it was given', async () => {
+    const rows: readonly Row[] = [
+      ['transfer', { from: 'a', to: 'b', amount: 1 }],
+      read({ a: 3, b: 4 }),
+      read({ a: 3, b: 4 }),
+    ];
+    expect((await checkRows(rows)).assumed).toEqual({ total: '7', 'negative-balances': 'forbid' });
+    expect((await checkRows(rows, { total: 7 })).assumed).not.toHaveProperty('total');
+    expect((await checkRows([...rows, read({})], { total: 7 })).verdict.valid).toBe('invalid');
+  });
+
+  it.each<[string, readonly Row[], string]>([
+    ['there are only writes', [['write', 4]], 'unknown'],
+    ['the only read came first', [read(null), ['write', 4]], 'unknown'],
+    [
+      'the later read timed out',
+      [read(null), ['write', 4], ['read', null, null, 'info']],
+      'unknown',
+    ],
+    [
+      'a read saw a deletion',
+      [
+        ['put', 4],
+        ['delete', null],
+        ['get', null],
+      ],
+      'valid',
+    ],
+  ])('needs a read that saw a write: %s', async (_, rows, valid) => {
+    expect((await checkRows(rows)).verdict.valid).toBe(valid);
+  });
+});

@@ -1,0 +1,177 @@
+// A violation is only as certain as the assumptions behind it. This file lists the other ways to
+// understand a history; `try-alternatives.ts` checks them.
+import type { CheckerOptions } from '../../checkers/index.ts';
+import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
+import type { Json } from '../../core/json.ts';
+import type { ChosenChecker } from './choose-checker.ts';
+import { inferFirstValues, insertInitialWrites } from './first-values.ts';
+import { reinterpretEvents } from './reinterpreted-events.ts';
+import { listValueConversions } from './value-conversions.ts';
+
+/** Another way to understand a history that is invalid as it was checked. */
+export interface Alternative {
+  /**
+   * What follows if the history is valid this way. The verdict never becomes valid.
+   * - `doubt`: the history gives no reason to prefer the first way, so the verdict is unknown.
+   * - `hint`: the violation stands, and its summary begins with the advice.
+   * - `note`: this is a weaker guarantee. The violation stands, and a note has the advice.
+   */
+  readonly effect: 'doubt' | 'hint' | 'note';
+  /** A condition and what to do if it holds: `if the initial value was 0, use --init 0`. */
+  readonly advice: string;
+  /** Replaces the checker, the model or some options. */
+  readonly checker?: string;
+  readonly model?: string;
+  readonly options?: CheckerOptions;
+  /** Replaces the events. */
+  readonly rewrite?: (events: Iterable<HistoryEvent>) => Iterable<HistoryEvent>;
+}
+
+/** A history that is invalid, and how it was checked. */
+export interface InvalidHistory {
+  readonly events: Iterable<HistoryEvent>;
+  readonly operations: number;
+  readonly format: string;
+  readonly chosen: ChosenChecker;
+  /** The checker options that the user gave. */
+  readonly options: CheckerOptions;
+}
+
+/** Lists the alternatives that the history suggests, the most likely first. Each is found on demand. */
+export function* listAlternatives(history: InvalidHistory): Generator<Alternative> {
+  const { chosen, events, format, options } = history;
+  yield* listValueConversions(events);
+  if (singleValueModels.has(chosen.model) && options.init === undefined) {
+    yield* listInitialValues(history);
+  }
+  if (chosen.guessed) yield* listSiblings(history);
+  const isRegister = chosen.model === 'register' || chosen.model === 'cas-register';
+  if (isRegister && format.startsWith('jepsen') && hasLateNilRead(events, options.init)) {
+    yield {
+      effect: 'note',
+      advice:
+        'stricter than Jepsen: a read of nil means that the register was empty, whereas Knossos ignores such reads; --nil-reads unknown does the same',
+      rewrite: (some) => reinterpretEvents(some, {}, 'unknown'),
+    };
+  }
+}
+
+/** Models whose objects hold one value. */
+const singleValueModels: ReadonlySet<string | null> = new Set([
+  'register',
+  'cas-register',
+  'kv',
+  'kv-string',
+  'multi-register',
+]);
+
+/** What clients in typed languages return for an absent key. */
+const zeroValues: readonly Json[] = [0, '', false];
+
+/** A value that is read before any write may be the initial value. */
+function* listInitialValues({ events, chosen }: InvalidHistory): Generator<Alternative> {
+  const first = inferFirstValues({ events: () => events });
+  const [value, ...others] = first.values;
+  if (value === undefined) return;
+  const rewrite: Alternative['rewrite'] = (some) => insertInitialWrites(some, first);
+  if (others.length > 0 || first.hasEmptyKey || first.transaction !== null) {
+    const advice =
+      'if the first value read from each key was its initial value, use --first-values unknown';
+    yield { effect: 'hint', advice, rewrite };
+    return;
+  }
+  const text = JSON.stringify(value);
+  const argument = /^[\w.]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
+  yield {
+    effect: chosen.guessed && zeroValues.includes(value) ? 'doubt' : 'hint',
+    advice: `if the initial value was ${text}, use --init ${argument}`,
+    options: { init: value },
+  };
+}
+
+/**
+ * A short history with a violation often fits a different model by chance: any two elements that
+ * leave a stack in the wrong order are a valid queue.
+ */
+const minOperationsForOtherModel = 20;
+
+/** Lists the models and checkers that have the same operations as the guessed one. */
+function* listSiblings({ chosen, events, operations }: InvalidHistory): Generator<Alternative> {
+  const effect = operations >= minOperationsForOtherModel ? 'doubt' : 'hint';
+  const useModel = (model: string, condition: string) => ({
+    model,
+    advice: `if ${condition}, use --model ${model}`,
+  });
+  switch (chosen.model) {
+    case 'kv-string':
+      if (!someEvent(events, ({ op }) => op === 'cas')) break;
+      yield { effect: 'doubt', ...useModel('kv', 'an absent key is null and not ""') };
+      break;
+    case 'fifo-queue':
+      yield { effect, ...useModel('priority-queue', 'dequeue returns the smallest element') };
+      yield {
+        effect: 'note',
+        checker: 'unordered-queue',
+        advice: 'if the queue need not be FIFO, use --checker unordered-queue',
+      };
+      break;
+    case 'stack':
+      yield {
+        effect,
+        model: 'fifo-queue',
+        rewrite: (some) => reinterpretEvents(some, { push: 'enqueue', pop: 'dequeue' }, 'nothing'),
+        advice: 'if this is a queue, use --rename push=enqueue,pop=dequeue',
+      };
+      break;
+    case 'mutex':
+      yield { effect, ...useModel('reentrant-mutex', 'the holder may acquire the lock again') };
+      break;
+    case 'fenced-mutex':
+      yield { effect: 'note', ...useModel('mutex', 'acquire does not return a fencing token') };
+      break;
+    case 'boolean-set':
+    case 'boolean-whole-set':
+      if (someEvent(events, isUpdateWithoutEffect)) break;
+      yield {
+        effect: 'doubt',
+        ...useModel(chosen.model.replace('boolean-', ''), 'true only acknowledges an update'),
+      };
+      break;
+    case 'counter':
+      yield {
+        effect: 'note',
+        checker: 'counter-bounds',
+        options: { staleReads: 'allow' },
+        advice:
+          "if the counter need not be linearizable, --checker counter-bounds applies Jepsen's rule, and with --stale-reads allow Maelstrom's",
+      };
+      break;
+    default:
+  }
+}
+
+function isUpdateWithoutEffect({ op, phase, value }: OpEvent): boolean {
+  const result = Array.isArray(value) ? (value[1] as Json) : value;
+  return phase === 'ok' && (op === 'add' || op === 'remove') && result === false;
+}
+
+function someEvent(events: Iterable<HistoryEvent>, test: (event: OpEvent) => boolean): boolean {
+  for (const event of events) if (!isFaultEvent(event) && test(event)) return true;
+  return false;
+}
+
+/**
+ * Whether a read of nil may be part of a violation. If the registers start empty, a read that began
+ * before any operation returned a value can be linearized first.
+ */
+function hasLateNilRead(events: Iterable<HistoryEvent>, init: Json = null): boolean {
+  const lateProcesses = new Set<number>();
+  let hasValue = init !== null;
+  return someEvent(events, ({ process, phase, op, value }) => {
+    if (phase === 'invoke' && hasValue) lateProcesses.add(process);
+    if (phase !== 'ok') return false;
+    if (op === 'read' && value === null) return lateProcesses.has(process);
+    hasValue = true;
+    return false;
+  });
+}

@@ -1,0 +1,67 @@
+import type { CheckContext } from '../../core/checker.ts';
+import type { HistoryEvent } from '../../core/event.ts';
+import type { Verdict } from '../../core/verdict.ts';
+import { type Alternative, type InvalidHistory, listAlternatives } from './alternatives.ts';
+import { createVariant } from './choose-checker.ts';
+
+/** An alternative is only advice, so its search gets a fraction of the default limit. */
+const maxAlternativeSteps = 2_000_000;
+
+/** The outcome of checking an invalid history in other ways. */
+export interface AlternativeResults {
+  /** The first alternative under which the history is valid. */
+  readonly explanation: Alternative | null;
+  /** The first alternative that was as likely as the original, with its own invalid verdict. */
+  readonly refuted: { readonly alternative: Alternative; readonly verdict: Verdict } | null;
+}
+
+/** Checks the alternatives to the way in which an invalid history was checked. */
+export async function tryAlternatives(
+  history: InvalidHistory,
+  context: CheckContext,
+): Promise<AlternativeResults> {
+  const { linearization: _, maxSteps = maxAlternativeSteps, ...limits } = context;
+  let refuted: AlternativeResults['refuted'] = null;
+  for (const alternative of listAlternatives(history)) {
+    if (context.signal?.aborted === true) break;
+    const verdict = await checkAlternative(history, alternative, { ...limits, maxSteps });
+    if (verdict?.valid === 'valid') return { explanation: alternative, refuted: null };
+    // If the values were misunderstood, the original evidence shows only that.
+    const changesValues = alternative.model === undefined && alternative.effect === 'doubt';
+    if (verdict?.valid === 'invalid' && changesValues) refuted ??= { alternative, verdict };
+  }
+  return { explanation: null, refuted };
+}
+
+/** Returns null if the alternative does not apply, for example because its model rejects `--init`. */
+async function checkAlternative(
+  { events, chosen, options }: InvalidHistory,
+  alternative: Alternative,
+  context: CheckContext,
+): Promise<Verdict | null> {
+  const { rewrite } = alternative;
+  const rewritten: Iterable<HistoryEvent> = rewrite === undefined ? events : [...rewrite(events)];
+  try {
+    const checker = createVariant(chosen, options, alternative);
+    return await checker.check({ events: () => rewritten }, context);
+  } catch {
+    return null;
+  }
+}
+
+/** Adds the results to an invalid verdict, whose evidence this computes. */
+export function applyAlternatives(
+  verdict: Verdict,
+  { explanation, refuted }: AlternativeResults,
+): { readonly verdict: Verdict; readonly notes: readonly string[] } {
+  if (explanation === null) {
+    if (refuted === null) return { verdict, notes: [] };
+    const { advice } = refuted.alternative;
+    return { verdict, notes: [`${advice}; it is then still invalid: ${refuted.verdict.summary}`] };
+  }
+  const { effect, advice } = explanation;
+  if (effect === 'note') return { verdict, notes: [advice] };
+  const valid = effect === 'doubt' ? 'unknown' : 'invalid';
+  const summary = `${advice}; otherwise ${verdict.summary}`;
+  return { verdict: { ...verdict, valid, summary }, notes: [] };
+}
