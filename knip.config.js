@@ -15,6 +15,13 @@ export default {
   ignoreFiles: ['**/testing/**'],
   ignoreExportsUsedInFile: true,
   // Loaded by name, or imported only by the programs in which they are bundled.
-  ignoreDependencies: ['@nats-io/transport-node', 'amqplib', 'iovalkey', 'mongodb', 'tslib'],
+  ignoreDependencies: [
+    '@nats-io/transport-node',
+    'amqplib',
+    'iovalkey',
+    'mongodb',
+    'socks',
+    'tslib',
+  ],
   rules: { binaries: 'off' },
 };

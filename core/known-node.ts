@@ -5,6 +5,8 @@ import type { NodeId } from './node-id.ts';
 export interface KnownNode {
   readonly id: NodeId;
   readonly addresses?: Readonly<Record<string, Address>>;
+  /** `addresses` are those at which the other nodes reach it. */
+  readonly isInternal?: boolean;
   /** Another name of the node, or its `host:port`. */
   readonly address?: string;
   /** The ports behind that name are unknown, as those of an existing cluster are. */

@@ -1,7 +1,7 @@
 import type { Clock } from '../../core/clock.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { ConnectOptions } from '../../core/system.ts';
-import type { Peer } from './peer.ts';
+import type { ClusterPeer, Peer } from './peer.ts';
 import type { Transport } from './transport.ts';
 
 /** Options for creating a client of a custom system. */
@@ -13,7 +13,7 @@ export interface ClientOptions extends Pick<ConnectOptions, 'timeoutMs'> {
   /** Default: no TLS, and no redirect leads to a known node. */
   readonly transport?: Transport;
   /** All nodes of the cluster. Default: only `node`. */
-  readonly nodes?: readonly Peer[];
+  readonly nodes?: readonly ClusterPeer[];
   /** The client chooses the nodes itself, so it can work while `node` is down. Default: false. */
   readonly asksAllNodes?: boolean;
 }

@@ -1,11 +1,12 @@
 import type { Address, Node } from '../../core/cluster.ts';
+import type { KnownNode } from '../../core/known-node.ts';
 import type { PodIdentity } from '../../core/kubernetes.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { Role } from '../../core/roles.ts';
 import type { NodeConfig } from '../../core/system.ts';
 import type { NodeNames } from './node-names.ts';
 import { toPeer } from './nodes.ts';
-import type { Endpoint, NamedNode, Peer } from './peer.ts';
+import type { ClusterPeer, Endpoint, NamedNode, Peer } from './peer.ts';
 import type { Tls } from './tls.ts';
 import type { Transport } from './transport.ts';
 
@@ -17,12 +18,16 @@ export interface Directory {
   learnPod(pod: PodIdentity): void;
   /** Records the nodes of a cluster that has started. */
   learnCluster(nodes: readonly Node[]): void;
+  /** Lists the names and addresses that it has learned, for the directory of another thread. */
+  listKnownNodes(): readonly KnownNode[];
+  /** Records the result of another directory's `listKnownNodes`. */
+  learnKnownNodes(known: readonly KnownNode[]): void;
   /** Adds what the definition says about a node: its name, its role and the scheme of its URL. */
   readonly complete: <Given extends Peer>(peer: Given) => Given & NamedNode;
   /** Describes a node by the address at which dtest reaches it. */
   readonly describe: (node: Node) => NamedNode;
   /** Describes all nodes of a node's cluster. */
-  describeCluster(node: Node): readonly NamedNode[];
+  describeCluster(node: Node): readonly (NamedNode & ClusterPeer)[];
   /** Returns the address at which the other nodes reach a node. */
   getInternalEndpoint(node: Node): Endpoint;
   /** Returns the transport for requests that start at a node. */
@@ -65,6 +70,11 @@ export function createDirectory({
     const ids = (clusters.get(node) ?? [node]).map(({ id }) => id);
     return complete(toPeer(node.id, node.addresses, ids));
   };
+  const getInternalEndpoint = ({ id, addresses }: Node): Endpoint => {
+    const peer = complete(toPeer(id, internalAddresses.get(id) ?? addresses));
+    const { host, port, ports, address, url } = peer;
+    return { host, port, ports, address, url };
+  };
   const findNode = (cluster: readonly Node[], address: Address): Peer | undefined => {
     const found = names.findByAddress(address);
     const node = cluster.find(({ id }) => id === found?.id);
@@ -94,14 +104,21 @@ export function createDirectory({
       latestCluster = nodes;
       names.learn(nodes);
     },
+    listKnownNodes: () => [
+      ...names.list(),
+      ...[...internalAddresses].map(([id, addresses]) => ({ id, addresses, isInternal: true })),
+    ],
+    learnKnownNodes(known) {
+      for (const node of known) {
+        if (node.isInternal === true) internalAddresses.set(node.id, node.addresses ?? {});
+        else names.learn([node]);
+      }
+    },
     complete,
     describe,
-    describeCluster: (node) => getCluster(node).map(describe),
-    getInternalEndpoint({ id, addresses }) {
-      const peer = complete(toPeer(id, internalAddresses.get(id) ?? addresses));
-      const { host, port, ports, address, url } = peer;
-      return { host, port, ports, address, url };
-    },
+    describeCluster: (node) =>
+      getCluster(node).map((each) => ({ ...describe(each), internal: getInternalEndpoint(each) })),
+    getInternalEndpoint,
     getTransport: (node) => ({
       tls: getTls?.(),
       findNode: (address) => findNode(getCluster(node), address),

@@ -11,7 +11,7 @@ import type { HttpClient } from './http-requests.ts';
 import { createInspector } from './inspect.ts';
 import type { NodeNames } from './node-names.ts';
 import { createTargetFactory } from './node-requests.ts';
-import type { Peer } from './peer.ts';
+import type { ClusterPeer } from './peer.ts';
 import { createProgramPool } from './program-client.ts';
 import { runSetup } from './setup.ts';
 import { systemClock } from './system-clock.ts';
@@ -64,9 +64,9 @@ export function createDriver(
         }),
       });
     },
-    listKnownNodes: () => names.list(),
+    listKnownNodes: () => directory.listKnownNodes(),
     adoptCluster(nodes, known) {
-      names.learn(known);
+      directory.learnKnownNodes(known);
       directory.learnCluster(nodes);
     },
     close() {
@@ -85,7 +85,7 @@ export function findHttpClient({ client }: SystemDefinition<unknown>): HttpClien
  * Stands in for `nodes` behind a load balancer, and throws on access: a client that bypassed the
  * balancer would invalidate the test.
  */
-const hiddenPeers = new Proxy<readonly Peer[]>([], {
+const hiddenPeers = new Proxy<readonly ClusterPeer[]>([], {
   get() {
     throw new Error(
       'the client uses `nodes`, which a load balancer hides; set `asksAllNodes: true` in the definition, or omit --via-balancer',

@@ -87,7 +87,7 @@ function interpretResult(operations: Operations<unknown>, op: Op, result: unknow
 }
 
 function createOpenTarget(
-  { node, nodes = [node], settings = {} }: ClientOptions,
+  { node, nodes = [{ ...node, internal: node }], settings = {} }: ClientOptions,
   signal: AbortSignal,
 ): OpenTarget {
   return { ...node, nodes, settings, signal };

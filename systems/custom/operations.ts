@@ -1,10 +1,13 @@
 import type { Json } from '../../core/json.ts';
-import type { Peer, Target } from './peer.ts';
+import type { Peer, SetupTarget, Target } from './peer.ts';
 
 /** The node to which a client connects. */
 export interface OpenTarget extends Target {
-  /** All nodes in order, for a client that contacts several of them. */
-  readonly nodes: readonly Peer[];
+  /**
+   * All nodes in order, for a client that contacts several of them. A redirect names a node by its
+   * `internal` address, which the client may not be able to reach.
+   */
+  readonly nodes: readonly (Peer & Pick<SetupTarget, 'internal'>)[];
   /** The values of the system's settings. */
   readonly settings: Readonly<Record<string, string>>;
 }

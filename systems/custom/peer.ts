@@ -66,3 +66,6 @@ export interface SetupTarget extends QueryTarget {
   /** The address at which the other nodes reach it. Use this one to form the cluster. */
   readonly internal: Endpoint;
 }
+
+/** A node with the address at which dtest reaches it, and the one that its peers use. */
+export type ClusterPeer = Peer & Pick<SetupTarget, 'internal'>;

@@ -11,5 +11,5 @@ it('a system whose library is installed is accepted', () => {
 it('a system whose library is missing says how to install it', () => {
   const refusal = withRequiredLibrary(nats, 'no-such-library').constraints?.checkSettings?.({}, []);
   expect(refusal).toContain('npm install --save-dev no-such-library');
-  expect(() => loadLibrary('no-such-library')).toThrow('it is not installed');
+  expect(() => loadLibrary('no-such-library')).toThrow('npm install --save-dev no-such-library');
 });

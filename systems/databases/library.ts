@@ -3,15 +3,15 @@ import { resolve } from 'node:path';
 import type { System } from '../../core/system.ts';
 
 /** Loads a client library from the user's project. Throws if it is not installed. */
-export function loadLibrary(name: string): unknown {
+export function loadLibrary(name: string, purpose = 'connect to the database'): unknown {
   const load = findLoader(name);
-  if (load === undefined) throw new Error(`expected the package ${name}, but it is not installed`);
+  if (load === undefined) throw new Error(explainMissingLibrary(name, purpose));
   return load(name);
 }
 
 /** Makes a system refuse to run if its client library is not installed. */
 export function withRequiredLibrary(system: System, name: string): System {
-  const message = `expected ${name} in your project, which dtest uses to connect to ${system.name}; npm install --save-dev ${name}`;
+  const message = explainMissingLibrary(name, `connect to ${system.name}`);
   return {
     ...system,
     constraints: {
@@ -19,6 +19,10 @@ export function withRequiredLibrary(system: System, name: string): System {
       checkSettings: () => (findLoader(name) === undefined ? message : null),
     },
   };
+}
+
+function explainMissingLibrary(name: string, purpose: string): string {
+  return `expected ${name} in your project, which dtest uses to ${purpose}; npm install --save-dev ${name}`;
 }
 
 /**

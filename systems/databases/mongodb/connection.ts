@@ -1,7 +1,8 @@
 import type { Json } from '../../../core/json.ts';
 import type { OpenTarget } from '../../custom/operations.ts';
-import type { Peer } from '../../custom/peer.ts';
+import type { ClusterPeer, Peer } from '../../custom/peer.ts';
 import { loadLibrary } from '../library.ts';
+import { startMemberProxy } from './member-proxy.ts';
 
 /** MongoDB's official driver. */
 export const mongodbLibrary = 'mongodb';
@@ -55,23 +56,44 @@ export interface Mongodb {
   readonly objects: Collection;
   /** The session of the transaction in progress. */
   session: Session | undefined;
+  close(): Promise<void>;
 }
 
 /** Connects to the replica set, with the write concern of the `w` setting and without retries. */
 export async function openMongodb({ nodes, settings }: OpenTarget): Promise<Mongodb> {
-  const client = await connect(nodes, {
+  const proxy = needsProxy(nodes) ? await startMemberProxy(nodes) : undefined;
+  const members = nodes.map(({ internal }) => internal.address);
+  const client = await connect(members, {
+    ...(proxy && { proxyHost: proxy.host, proxyPort: proxy.port }),
     replicaSet,
     w: settings.w === '1' ? 1 : 'majority',
     retryWrites: false,
     retryReads: false,
     heartbeatFrequencyMS: 1000,
+  }).catch((error: unknown) => {
+    proxy?.close();
+    throw error;
   });
-  return { client, objects: client.db(database).collection(collection), session: undefined };
+  return {
+    client,
+    objects: client.db(database).collection(collection),
+    session: undefined,
+    close: () => client.close().finally(() => proxy?.close()),
+  };
+}
+
+/** Throws unless the driver has what it needs to reach these members. */
+export function assertCanConnect(nodes: readonly ClusterPeer[]): void {
+  if (needsProxy(nodes)) loadLibrary('socks', 'reach MongoDB through published ports');
+}
+
+function needsProxy(nodes: readonly ClusterPeer[]): boolean {
+  return nodes.some(({ address, internal }) => address !== internal.address);
 }
 
 /** Runs one command on a member, whether or not it is the primary. */
 export async function runCommand(node: Peer, command: object, on = 'admin'): Promise<unknown> {
-  const client = await connect([node], { directConnection: true, socketTimeoutMS: 30_000 });
+  const client = await connect([node.address], { directConnection: true, socketTimeoutMS: 30_000 });
   try {
     return await client.db(on).command(command);
   } finally {
@@ -79,9 +101,9 @@ export async function runCommand(node: Peer, command: object, on = 'admin'): Pro
   }
 }
 
-async function connect(nodes: readonly Peer[], options: object): Promise<MongoClient> {
+async function connect(addresses: readonly string[], options: object): Promise<MongoClient> {
   const { MongoClient } = loadLibrary(mongodbLibrary) as Library;
-  const url = `mongodb://${nodes.map(({ address }) => address).join()}`;
+  const url = `mongodb://${addresses.join()}`;
   // Selection must time out before the operation does, because only that failure is definite.
   const timeouts = { serverSelectionTimeoutMS: 1000, connectTimeoutMS: 2000 };
   const client = new MongoClient(url, { ...timeouts, ...options });

@@ -1,4 +1,4 @@
-// cspell:ignore nounixsocket dbpath
+// cspell:ignore nounixsocket dbpath rseq
 import { defineSystem } from '../../custom/definition.ts';
 import { consistency } from '../consistency.ts';
 import { defineLaggingFailover } from '../lagging-failover.ts';
@@ -9,7 +9,7 @@ import { findPrimary, initiateReplicaSet, oplogReplication } from './replica-set
 export const mongodb = defineSystem<Mongodb>({
   name: 'mongodb',
   summary: 'A MongoDB 8 replica set: documents and multi-document transactions.',
-  image: 'mongo:8',
+  image: 'mongo:8.3',
   packages: [],
   sharesAddresses: true,
   asksAllNodes: true,
@@ -50,6 +50,8 @@ export const mongodb = defineSystem<Mongodb>({
     // The transaction of a disconnected client holds its locks this long. The default is 60 s.
     '--setParameter=transactionLifetimeLimitSeconds=5',
   ],
+  // The image sets it to 0, with which mongod refuses to start on Linux 6.19 or newer.
+  env: { GLIBC_TUNABLES: 'glibc.pthread.rseq=1' },
   setup: initiateReplicaSet,
   leader: findPrimary,
   nemeses: [defineLaggingFailover(oplogReplication)],

@@ -16,7 +16,7 @@ const nextVersion = { $inc: { version: 1 } };
 /** Stores each object as a document, with the key as its `_id`. */
 export const mongodbClient: Operations<Mongodb> = {
   open: openMongodb,
-  close: ({ client }) => client.close(),
+  close: (connection) => connection.close(),
   async read({ key }, { connection: { objects, session }, settings }) {
     const options =
       session === undefined

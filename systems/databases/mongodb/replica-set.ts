@@ -1,13 +1,15 @@
 import type { Leadership } from '../../custom/definition.ts';
-import type { Peer } from '../../custom/peer.ts';
+import type { ClusterPeer, Peer } from '../../custom/peer.ts';
 import type { Replication } from '../lagging-failover.ts';
 import { waitFor } from '../procedure.ts';
-import { collection, database, replicaSet, runCommand } from './connection.ts';
+import { assertCanConnect, collection, database, replicaSet, runCommand } from './connection.ts';
 
 interface Hello {
   readonly isWritablePrimary: boolean;
   readonly secondary: boolean;
+  /** The internal addresses of the primary and of this member. */
   readonly primary?: string;
+  readonly me?: string;
   readonly lastWrite?: { readonly opTime: { readonly t: number } };
 }
 
@@ -18,15 +20,16 @@ interface OplogCursors {
 }
 
 /** Forms the replica set and creates the collection. */
-export async function initiateReplicaSet(nodes: readonly Peer[]): Promise<void> {
-  const [first] = nodes as readonly [Peer];
+export async function initiateReplicaSet(nodes: readonly ClusterPeer[]): Promise<void> {
+  assertCanConnect(nodes);
+  const [first] = nodes as readonly [ClusterPeer];
   for (const node of nodes) {
     await waitFor(`${node.id} to respond`, () => sayHello(node).then(() => true));
   }
   await runCommand(first, {
     replSetInitiate: {
       _id: replicaSet,
-      members: nodes.map(({ index, address }) => ({ _id: index, host: address })),
+      members: nodes.map(({ index, internal }) => ({ _id: index, host: internal.address })),
       // MongoDB's defaults are 10 s, 2 s and no limit.
       settings: {
         electionTimeoutMillis: 2000,
@@ -38,7 +41,7 @@ export async function initiateReplicaSet(nodes: readonly Peer[]): Promise<void> 
   // Transactions that create the collection implicitly would conflict with each other.
   await waitFor('a primary to create the collection', async () => {
     const { primary } = await sayHello(first);
-    const node = nodes.find(({ address }) => address === primary);
+    const node = nodes.find(({ internal }) => internal.address === primary);
     if (node === undefined) return false;
     await runCommand(node, { create: collection, writeConcern: { w: nodes.length } }, database);
     return true;
@@ -47,11 +50,11 @@ export async function initiateReplicaSet(nodes: readonly Peer[]): Promise<void> 
 
 /** Asks a member for the primary. A member that is starting or rolling back reports none. */
 export async function findPrimary(node: Peer): Promise<Leadership> {
-  const { isWritablePrimary, secondary, primary, lastWrite } = await sayHello(node);
+  const { isWritablePrimary, secondary, primary, me, lastWrite } = await sayHello(node);
   const term = lastWrite?.opTime.t ?? 0;
   if (isWritablePrimary) return { leader: true, term };
   // An elected member names itself before it accepts writes.
-  return { leader: secondary && primary !== node.address ? primary : null, term };
+  return { leader: secondary && primary !== me ? primary : null, term };
 }
 
 /** `$currentOp` can miss a cursor that changes between idle and active. */

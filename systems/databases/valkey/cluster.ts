@@ -1,6 +1,6 @@
 // cspell:ignore ADDSLOTSRANGE MYID
 import type { Leadership } from '../../custom/definition.ts';
-import type { Peer } from '../../custom/peer.ts';
+import type { ClusterPeer, Peer } from '../../custom/peer.ts';
 import type { Replication } from '../lagging-failover.ts';
 import { waitFor } from '../procedure.ts';
 import { runCommand } from './connection.ts';
@@ -14,7 +14,7 @@ type Role = readonly [role: string, host?: string, port?: number, link?: string]
 type SlotRange = readonly [first: number, last: number, primary: readonly [string, number]];
 
 /** Divides the slots among the first half of the nodes, and makes the others their replicas. */
-export async function formCluster(nodes: readonly Peer[]): Promise<void> {
+export async function formCluster(nodes: readonly ClusterPeer[]): Promise<void> {
   const shardCount = Math.ceil(nodes.length / 2);
   const primaries = nodes.slice(0, shardCount);
   const replicas = nodes.slice(shardCount);
@@ -26,7 +26,8 @@ export async function formCluster(nodes: readonly Peer[]): Promise<void> {
   }
   // Introducing every pair is faster than gossip.
   for (const node of nodes) {
-    for (const { host, port, ports } of nodes.slice(node.index + 1)) {
+    for (const { internal } of nodes.slice(node.index + 1)) {
+      const { host, port, ports } = internal;
       await runCommand(node, 'CLUSTER', 'MEET', host, port, ports.bus ?? 0);
     }
   }
@@ -66,12 +67,19 @@ export async function listPrimaries(node: Peer): Promise<Leadership> {
 /** The replication within one shard. */
 export const shardReplication: Replication = {
   async findReplicas(primary, others) {
-    const roles = await Promise.all(others.map(fetchRole));
-    return others.filter((_, at) => roles[at]?.slice(1, 3).join(':') === primary.address);
+    const primaryId = await runCommand(primary, 'CLUSTER', 'MYID');
+    const followed = await Promise.all(others.map(fetchPrimaryId));
+    return others.filter((_, at) => followed[at] === primaryId);
   },
   disconnectReplicas: (primary) => runCommand(primary, 'CLIENT', 'KILL', 'TYPE', 'replica'),
   isPrimary: async (node) => (await fetchRole(node))[0] === 'master',
 };
+
+/** Returns the cluster ID of the node's primary, or `-` if it is a primary itself. */
+async function fetchPrimaryId(node: Peer): Promise<string | undefined> {
+  const members = String(await runCommand(node, 'CLUSTER', 'NODES'));
+  return /^\S+ \S+ myself\S* (\S+)/m.exec(members)?.[1];
+}
 
 async function fetchRole(node: Peer): Promise<Role> {
   return (await runCommand(node, 'ROLE')) as unknown as Role;

@@ -33,8 +33,11 @@ const administrationTimeoutMs = 5000;
  * client is not used, because it sends `WAIT` to an arbitrary node.
  */
 export async function openValkeyCluster(node: OpenTarget): Promise<Redis> {
-  const home = await connect(node);
-  const connections = new Map([[node.address, home]]);
+  // Docker's proxy accepts connections for a dead node, which would make its writes indeterminate.
+  const isProxied = node.nodes.some(({ address, internal }) => address !== internal.address);
+  const options = { enableReadyCheck: isProxied };
+  const home = await connect(node, options);
+  const connections = new Map([[node.id, home]]);
   let latest = home;
   let isClosed = false;
 
@@ -43,10 +46,10 @@ export async function openValkeyCluster(node: OpenTarget): Promise<Redis> {
     for (const connection of connections.values()) connection.disconnect();
   };
   const followRedirect = async (address: string): Promise<Connection> => {
-    const owner = node.nodes.find((each) => each.address === address);
+    const owner = node.nodes.find(({ internal }) => internal.address === address);
     if (owner === undefined) throw new Error(`expected a redirect to a node, got ${address}`);
-    const connection = connections.get(address) ?? (await connect(owner));
-    connections.set(address, connection);
+    const connection = connections.get(owner.id) ?? (await connect(owner, options));
+    connections.set(owner.id, connection);
     // The operation may have timed out while connecting.
     if (isClosed) close();
     return connection;
