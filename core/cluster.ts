@@ -60,6 +60,11 @@ export interface Node {
   isRunning(): Promise<boolean>;
   /** Queries, without connecting to it, whether it listens for clients. Absent if dtest should connect. */
   isListening?(): Promise<boolean>;
+  /**
+   * Queries whether none of its client ports has a listener. Present only if a proxy accepts
+   * connections in its place, so that a client cannot tell that its request was never delivered.
+   */
+  refusesConnections?(): Promise<boolean>;
   /** Returns the last 1 MiB of the node's output, across restarts. */
   logs(): Promise<string>;
 }

@@ -1,6 +1,7 @@
 import Docker from 'dockerode';
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { System } from '../core/system.ts';
+import { detectReach } from './endpoint.ts';
 import { ensureImages } from './images/index.ts';
 import { docker } from './index.ts';
 import { askChatter, chatter, chatterOptions } from './testing/chatter.ts';
@@ -25,7 +26,10 @@ describe('a cluster', () => {
       await using cluster = await docker.start(chatterOptions(runId));
       expect(cluster.world).toBe('docker');
       expect(cluster.nodes.map((node) => node.id)).toEqual(['n1', 'n2', 'n3', 'n4', 'n5']);
-      expect(cluster.facts).toMatchObject({ reach: 'address', links: 'nft' });
+      expect(cluster.facts).toMatchObject({
+        reach: (await detectReach(engine)).kind,
+        links: 'nft',
+      });
       expect(await listLeftovers(runId)).toHaveLength(5 + 5 + 5 + 1);
       for (const node of cluster.nodes) {
         await until(
@@ -36,26 +40,6 @@ describe('a cluster', () => {
       }
     }
     expect(await listLeftovers(runId)).toEqual([]);
-  });
-
-  it('is reached through published ports if container addresses are unreachable', async () => {
-    vi.stubEnv('DTEST_DOCKER_REACH', 'published');
-    const options = { ...chatterOptions(freshRunId()), nodes: ['n1', 'n2'] };
-    await using cluster = await docker.start(options);
-    await cluster.network.apply({
-      cut: [
-        { from: 'n1', to: 'n2' },
-        { from: 'n2', to: 'n1' },
-      ],
-    });
-    for (const node of cluster.nodes) {
-      expect(node.addresses.client?.host).toBe('127.0.0.1');
-      await until(
-        `an answer of ${node.id}`,
-        () => askChatter(node).catch(() => undefined),
-        (said) => said?.id === node.id,
-      );
-    }
   });
 
   it('installs no rules if the plan has no link faults', async () => {

@@ -12,6 +12,7 @@ import { type ContainerNode, createContainerNode } from './container-node.ts';
 import { createCpuControl } from './cpu-control.ts';
 import { surveyContainer } from './faketime-survey.ts';
 import { limitMemory } from './limits.ts';
+import { createListeningQueries } from './listening.ts';
 import type { PreparedMounts } from './mounts.ts';
 import {
   type Holder,
@@ -74,7 +75,8 @@ export async function createNode(docker: Docker, spec: NodeSpec): Promise<Contai
     includesData(await listVolumeFiles(docker, pod), options, spec.place);
   const trials = createContainerTrials(docker, holder.container, node.container);
   const cpu = createCpuControl(node.container);
-  return addFaultControls({ ...node, ...cpu, limit, storesData, trials }, options, {
+  const queries = pod.reach.kind === 'published' ? createListeningQueries(holder) : {};
+  return addFaultControls({ ...node, ...cpu, ...queries, limit, storesData, trials }, options, {
     canPatch,
     isLinux: true,
     pids,

@@ -54,6 +54,8 @@ interface Worker {
   process: number;
   client: Client | undefined;
   failuresInRow: number;
+  /** Whether its last recorded operation was an error, which a mismatch is not. */
+  hadError: boolean;
 }
 
 const extendedTimeoutMs = 2000;
@@ -64,7 +66,14 @@ export function createWorkers(options: WorkersOptions): Workers {
   const nodes = listClientNodes(options.system, options.cluster.nodes);
   const nodeAt = (place: number): Node => nodes[place % nodes.length] as Node;
   const workers = Array.from({ length: options.concurrency }, (_, index): Worker => {
-    return { index, node: nodeAt(index), process: index, client: undefined, failuresInRow: 0 };
+    return {
+      index,
+      node: nodeAt(index),
+      process: index,
+      client: undefined,
+      failuresInRow: 0,
+      hadError: false,
+    };
   });
   const dropClients = async (): Promise<void> => {
     await Promise.all(workers.map((worker) => dropClient(worker)));
@@ -144,6 +153,7 @@ async function perform(
   const call = { process: worker.process, op: draw.op, node, stage };
   source.update(recorder.invocation(call, draw.dueNs));
   const outcome = await invoke(worker, draw, options);
+  worker.hadError = outcome.phase !== 'ok' && outcome.reason !== 'mismatch';
   if (outcome.phase === 'info') {
     worker.process += concurrency;
     await dropClient(worker);
@@ -162,6 +172,7 @@ function open(
 async function invoke(worker: Worker, { op }: Draw, options: WorkersOptions): Promise<Outcome> {
   const { timeoutMs, clock } = options;
   try {
+    if (mayBeDown(worker, options)) await assertAcceptsConnections(worker.node);
     worker.client ??= await open(worker, options);
   } catch (error) {
     return {
@@ -194,6 +205,18 @@ async function invoke(worker: Worker, { op }: Draw, options: WorkersOptions): Pr
   } finally {
     cancel();
   }
+}
+
+/** Whether a proxy may be hiding that the worker's node is down. */
+function mayBeDown({ node, client, hadError }: Worker, { system }: WorkersOptions): boolean {
+  if (node.refusesConnections === undefined || system.traits?.asksAllNodes === true) return false;
+  return client === undefined || hadError;
+}
+
+async function assertAcceptsConnections(node: Node): Promise<void> {
+  // If the query fails, the client's own outcome is still correct.
+  const isRefused = await node.refusesConnections?.().catch(() => false);
+  if (isRefused === true) throw new Error(`no process of ${node.id} listens`);
 }
 
 /** Maps an operation's key into the run's key range, if the cluster may hold other data. */

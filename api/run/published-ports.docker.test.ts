@@ -1,0 +1,158 @@
+/*
+ * Whole runs through published ports, which is how dtest reaches containers on macOS. They take
+ * minutes, so they run only with DTEST_DOCKER_REACH=published.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execaSync } from 'execa';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { operationsOf } from '../../core/history.ts';
+import type { ImageSpec } from '../../core/system.ts';
+import { buildImages } from '../../docker/index.ts';
+import { type RunOptions, type RunResult, defineSystem, http, run } from '../../index.ts';
+import { databases } from '../../systems/databases/index.ts';
+
+const isPublished = process.env.DTEST_DOCKER_REACH === 'published';
+
+let store = '';
+beforeAll(() => {
+  store = mkdtempSync(join(tmpdir(), 'dtest-published-'));
+});
+afterAll(() => {
+  rmSync(store, { recursive: true });
+});
+
+async function expectValidRun(options: RunOptions): Promise<RunResult> {
+  const result = await run({
+    world: 'docker',
+    store,
+    nemesis: 'none',
+    time: '2s',
+    rate: 30,
+    seed: 1,
+    ...options,
+  });
+  expect(result.valid, result.reason).toBe('valid');
+  expect(result.facts).toMatchObject({ reach: 'published' });
+  for (const { fault, injected, failed, bit } of result.faults) {
+    expect([fault, injected > 0, failed, bit > 0]).toEqual([fault, true, 0, true]);
+  }
+  return result;
+}
+
+describe.runIf(isPublished).concurrent('through published ports', () => {
+  /** Defines a service that listens only some seconds after each start. */
+  const defineSlowService = async (name: string) => {
+    const { system: image } = await buildImages({ kind: 'bundled' }, () => undefined);
+    const program = join(import.meta.dirname, '../../systems/custom/testing/kv-service.ts');
+    const slow = {
+      image: image.reference,
+      entrypoint: ['sh', '-c', 'sleep 3; exec node /kv-service.ts'],
+      environment: { DATA_DIR: '/var/lib/dtest' },
+      volumes: [`${program}:/kv-service.ts:ro`],
+    };
+    const file = join(store, `${name}.yaml`);
+    writeFileSync(file, JSON.stringify({ services: { slow } }));
+    return defineSystem({
+      name,
+      compose: { file, nodes: ['slow'] },
+      client: http({ read: 'GET /kv/{key} -> value', write: 'PUT /kv/{key} {"value": {value}}' }),
+    });
+  };
+
+  it('setup waits until the service listens', async () => {
+    const system = defineSystem({
+      ...(await defineSlowService('set-up')),
+      setup: ([node]) => node?.request('GET /status'),
+    });
+    await expectValidRun({ system, workload: 'rw' });
+  });
+
+  it("writes to a dead node fail definitely after a client's first one", async () => {
+    const nemesisFile = join(store, 'faults.json');
+    const kill = { fault: 'kill', nodes: ['n1'], at: '1s', for: '2s' };
+    writeFileSync(nemesisFile, JSON.stringify([kill]));
+    const system = await defineSlowService('killed');
+    const options = { workload: 'rw', concurrency: 1, readRatio: 0, time: '4s' };
+    const result = await expectValidRun({ ...options, system, nemesis: undefined, nemesisFile });
+    const writes = operationsOf(result.run.history).flatMap(({ complete }) =>
+      complete?.op === 'write' ? [complete] : [],
+    );
+    const reasons = writes.map((write) => ('reason' in write ? write.reason : undefined));
+    expect(reasons).toContain('unreachable');
+    expect(reasons.filter((reason) => reason === 'disconnected').length).toBeLessThanOrEqual(1);
+  });
+
+  it('raft survives partitions, kills and pauses', async () => {
+    const nemesis = 'partition:isolate-leader,kill,pause';
+    await expectValidRun({ system: 'raft', nodes: 3, nemesis, nemesisInterval: '2s', time: '8s' });
+  });
+});
+
+/** The options with which each database runs. The faults are those that depend on addresses. */
+const runs: Readonly<Record<string, RunOptions>> = {
+  galera: {},
+  rabbitmq: { workload: 'queue' },
+  patroni: {},
+  mongodb: { nemesis: 'failover', nemesisInterval: '2s', time: '3s' },
+  'valkey-cluster': {
+    workload: 'set',
+    readRatio: 0,
+    set: ['wait=1'],
+    nemesis: 'failover',
+    nemesisInterval: '2s',
+    time: '3s',
+  },
+  etcd: { nodes: 3, nemesis: 'partition:isolate-leader,kill', nemesisInterval: '2s', time: '7s' },
+  zookeeper: { nodes: 3 },
+  nats: {},
+  consul: {},
+  postgresql: {},
+  mariadb: {},
+  'redis-sentinel': {},
+  redlock: { workload: 'lock', nodes: 3 },
+  redis: {},
+};
+
+describe.runIf(isPublished).concurrent('a database with published ports', () => {
+  const launches = Object.values(databases).map(({ launch }) => launch);
+  const listPackages = (image: ImageSpec): readonly string[] =>
+    ('packages' in image ? image.packages : undefined) ?? [];
+
+  // An image for each database would take several times as long to build.
+  beforeAll(async () => {
+    const packaged = launches.filter(({ image }) => listPackages(image).length > 0);
+    const packages = [...new Set(packaged.flatMap(({ image }) => listPackages(image)))].sort();
+    const image = { kind: 'packages', packages } as const;
+    await buildImages(image, () => undefined);
+    for (const launch of packaged) vi.spyOn(launch, 'image', 'get').mockReturnValue(image);
+  });
+  afterAll(() => {
+    vi.restoreAllMocks();
+  });
+
+  it("is invalid with etcd's serializable reads", async () => {
+    const faults = { nemesis: 'partition:isolate-leader', nemesisInterval: '3s', time: '10s' };
+    const options = { system: 'etcd', nodes: 3, reads: 'local', failFast: true } as const;
+    const { valid } = await run({ ...options, ...faults, world: 'docker', store, rate: 200 });
+    expect(valid).toBe('invalid');
+  });
+
+  it('has a run here if it is bundled', () => {
+    expect(Object.keys(runs)).toEqual(expect.arrayContaining(Object.keys(databases)));
+  });
+
+  /** Debian has no package of these, so without a registry they run this machine's program. */
+  const programs: Readonly<Record<string, string>> = {
+    mongodb: 'mongod',
+    consul: 'consul',
+    'valkey-cluster': 'valkey-server',
+  };
+
+  it.for(Object.entries(runs))('%s is valid', async ([system, options], { skip }) => {
+    const program = programs[system];
+    skip(program !== undefined && execaSync('which', [program], { reject: false }).failed);
+    await expectValidRun({ system, ...options });
+  });
+});
