@@ -10,6 +10,7 @@ import {
   type HelperImage,
   type Version,
   allowHelperTraffic,
+  createHelperCheckPod,
   createRelayPod,
   instrumentStatefulSet,
 } from './instrument.ts';
@@ -45,11 +46,13 @@ export async function prepareDeployment(options: DeploymentOptions): Promise<Dep
   const manifests = { original: manifest, upgraded: await loadUpgrade(options, manifest) };
   const serialize = createSerializer();
   let current: Version = 'original';
+  let isUnconfined = false;
 
   const createNodes = (version: Version, replicas = run.nodes.length): KubernetesObject => {
     const statefulSet = instrumentStatefulSet(manifests[version].statefulSet, {
       helper,
       linkFaults: run.linkFaults,
+      isUnconfined,
       version: run.upgrade === undefined ? undefined : version,
     });
     return { ...statefulSet, spec: { ...statefulSet.spec, replicas } };
@@ -67,12 +70,14 @@ export async function prepareDeployment(options: DeploymentOptions): Promise<Dep
 
   return {
     manifest,
-    create: (replicas) =>
-      applyObjects(kubectl, [
+    async create(replicas) {
+      isUnconfined = await acceptsUnconfinedSidecar(kubectl, helper);
+      await applyObjects(kubectl, [
         ...listOthers('original'),
         createNodes('original', replicas),
         ...(run.directClients === true ? [] : [createRelayPod(manifest.statefulSet, helper)]),
-      ]),
+      ]);
+    },
     scale: (replicas) => applyObjects(kubectl, [createNodes('original', replicas)]),
     assertUpgradeAccepted: () =>
       applyObjects(kubectl, listChanges('upgraded'), ['--dry-run=server']),
@@ -82,6 +87,15 @@ export async function prepareDeployment(options: DeploymentOptions): Promise<Dep
         current = version;
       }),
   };
+}
+
+/** Kubernetes 1.29 lacks the field, and the Pod Security level or another policy may forbid it. */
+export function acceptsUnconfinedSidecar(kubectl: Kubectl, helper: HelperImage): Promise<boolean> {
+  const pod = createHelperCheckPod({ helper, linkFaults: false, isUnconfined: true });
+  return applyObjects(kubectl, [pod], ['--dry-run=server', '--validate=strict']).then(
+    () => true,
+    () => false,
+  );
 }
 
 async function loadManifest(

@@ -14,7 +14,7 @@ import {
   listRunNamespaces,
 } from './namespace.ts';
 import type { KubernetesObject } from './objects.ts';
-import { findPodProblem } from './problems.ts';
+import { findPodProblem, findSchedulingProblem } from './problems.ts';
 import type { Pod } from './resources.ts';
 
 export interface KubernetesFacts {
@@ -73,18 +73,20 @@ async function findDefaultStorageClass(kubectl: Kubectl): Promise<StorageClassFa
 }
 
 async function tryHelper(kubectl: Kubectl, helper: HelperImage): Promise<string | null> {
-  const manifest = createHelperCheckPod(helper);
+  const manifest = createHelperCheckPod({ helper, linkFaults: true, isUnconfined: false });
   const { name } = manifest.metadata;
   await createObject(kubectl, manifest);
   const deadline = performance.now() + helperTimeoutMs;
+  let unschedulable: string | null = null;
   while (performance.now() < deadline) {
     await sleep(pollIntervalMs);
     const pod = JSON.parse(await kubectl.run(['get', 'pod', name, '--output=json'])) as Pod;
+    unschedulable = findSchedulingProblem(pod);
     const problem = findPodProblem(pod, { mayCreateObjects: false });
     if (problem !== null || pod.status.phase === 'Succeeded') return problem;
     if (pod.status.phase === 'Failed') {
       return `it can use neither nftables nor iptables: ${await kubectl.run(['logs', name])}`;
     }
   }
-  return `expected its pod to run within ${helperTimeoutMs / 1000} s, but it is still pending`;
+  return `expected its pod to run within ${helperTimeoutMs / 1000} s, but ${unschedulable ?? 'it is still pending'}`;
 }

@@ -24,6 +24,8 @@ export interface InstrumentOptions {
   readonly helper: HelperImage;
   /** Whether the sidecar needs the capabilities for link faults. */
   readonly linkFaults: boolean;
+  /** Whether the sidecar runs without an AppArmor profile. */
+  readonly isUnconfined: boolean;
   /** Set only if the run upgrades nodes. */
   readonly version?: Version | undefined;
 }
@@ -34,7 +36,7 @@ const helperResources = {
   limits: { cpu: '1', memory: '256Mi' },
 };
 
-function createHelperContainer(helper: HelperImage, linkFaults: boolean): Container {
+function createHelperContainer({ helper, linkFaults, isUnconfined }: InstrumentOptions): Container {
   return {
     name: sidecarName,
     ...helper,
@@ -43,6 +45,9 @@ function createHelperContainer(helper: HelperImage, linkFaults: boolean): Contai
       runAsUser: 0,
       runAsNonRoot: false,
       allowPrivilegeEscalation: false,
+      // Since Linux 6.17, the default profile forbids signals from dtest's shell to probes and hooks
+      // (https://github.com/containerd/containerd/issues/12886).
+      ...(isUnconfined ? { appArmorProfile: { type: 'Unconfined' } } : {}),
       capabilities: {
         drop: ['ALL'],
         add: ['KILL', ...(linkFaults ? ['NET_ADMIN', 'NET_RAW'] : [])],
@@ -52,14 +57,14 @@ function createHelperContainer(helper: HelperImage, linkFaults: boolean): Contai
 }
 
 /** Creates a pod that succeeds if a sidecar can use the firewall of its pod. */
-export function createHelperCheckPod(helper: HelperImage): KubernetesObject {
+export function createHelperCheckPod(options: InstrumentOptions): KubernetesObject {
   const command = ['bash', '-c', 'nft list ruleset || iptables-legacy --list-rules'];
   return {
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { name: 'dtest-doctor' },
     spec: {
-      containers: [{ ...createHelperContainer(helper, true), command }],
+      containers: [{ ...createHelperContainer(options), command }],
       restartPolicy: 'Never',
     },
   };
@@ -68,11 +73,12 @@ export function createHelperCheckPod(helper: HelperImage): KubernetesObject {
 /** Adds the sidecar to the nodes' pods, and takes over the order in which they are replaced. */
 export function instrumentStatefulSet(
   statefulSet: StatefulSet,
-  { helper, linkFaults, version }: InstrumentOptions,
+  options: InstrumentOptions,
 ): StatefulSet {
+  const { version } = options;
   const { template } = statefulSet.spec;
   const sidecar: Container = {
-    ...createHelperContainer(helper, linkFaults),
+    ...createHelperContainer(options),
     command: ['sleep', 'infinity'],
     restartPolicy: 'Always',
     startupProbe: {

@@ -39,6 +39,8 @@ export class KubectlError extends Error {
 
 const defaultTimeoutMs = 60_000;
 const maxErrorLength = 4000;
+/** The user's kuberc file can add flags to every command, such as `--interactive` to `delete`. */
+const env = { KUBERC: 'off' };
 
 /**
  * Every call names the context and the namespace, so that `kubectl config use-context` in another
@@ -48,7 +50,7 @@ export function createKubectl(context: string, namespace: string): Kubectl {
   if (context === '') throw new Error('expected the name of a kubectl context, got an empty one');
   const scope = [`--context=${context}`, `--namespace=${namespace}`];
   // In its own process group, kubectl does not receive the Ctrl-C after which dtest still needs it.
-  const common = { reject: false, detached: getOs() !== 'win32' } as const;
+  const common = { reject: false, env, detached: getOs() !== 'win32' } as const;
   return {
     context,
     namespace,

@@ -78,6 +78,12 @@ it('a claim counts as storage only if a container mounts it', () => {
   expect(hasPersistentVolume(readManifest(unmounted, expected))).toBe(false);
 });
 
+it('what Helm prints about a pulled chart is skipped, but only before the objects', () => {
+  const notice = 'Pulled: charts.example/db:1.2.0\nDigest: sha256:0f3a\n';
+  expect(parseManifest(`${notice}---\n${manifest}`)).toEqual(parseManifest(manifest));
+  expect(() => parseManifest(`${manifest}\n---\n${notice}`)).toThrow('the fields Pulled, Digest');
+});
+
 it("an upgrade replaces the node's image wherever the pod uses it", () => {
   const { spec } = replaceImage(readManifest(manifest, expected), 'db:2').statefulSet.spec.template;
   const images = [...(spec.initContainers ?? []), ...spec.containers].map(({ image }) => image);

@@ -4,6 +4,7 @@ import { sidecarName } from './instrument.ts';
 import { createProblemContext, findEventProblem, findPodProblem, formatEvent } from './problems.ts';
 import { type NodeContext, type NodeState, updatePodState } from './reconciler.ts';
 import { type ClusterEvent, type Pod, listContainerStatuses } from './resources.ts';
+import { watchScheduling } from './scheduling.ts';
 import { watchResources } from './watch.ts';
 
 export interface WatchedNode {
@@ -30,6 +31,7 @@ export async function watchNamespace(
   const report = (problem: string | null): void => {
     if (problem !== null) context.lifecycle.fail(new Error(problem));
   };
+  const scheduling = watchScheduling(report);
   const onPod = (pod: Pod, isDeleted: boolean): void => {
     const { name } = pod.metadata;
     if (isDeleted) pods.delete(name);
@@ -37,12 +39,14 @@ export async function watchNamespace(
     const node = findNode(name);
     if (node !== undefined) updatePodState(node.state, pod, isDeleted);
     node?.history.observePod(pod, isDeleted);
+    scheduling.observePod(pod, isDeleted);
     if (!isDeleted) report(findPodProblem(pod, problemContext));
   };
   const onEvent = (event: ClusterEvent, isDeleted: boolean): void => {
     if (isDeleted) return;
     const { name, fieldPath = '' } = event.involvedObject;
     findNode(name)?.history.observeEvent(event);
+    scheduling.observeEvent(event);
     // The closed gate is a failing probe.
     if (event.type === 'Warning' && !fieldPath.includes(sidecarName)) warnings.push(event);
     warnings.splice(0, warnings.length - maxWarnings);

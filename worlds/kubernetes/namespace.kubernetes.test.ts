@@ -1,5 +1,9 @@
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { cleanNamespaces, waitForDeletions } from './clean.ts';
+import { acceptsUnconfinedSidecar } from './deployment.ts';
 import { type Kubectl, createKubectl } from './kubectl.ts';
 import {
   createNamespace,
@@ -65,6 +69,42 @@ spec: { policyName: no-label, validationActions: [Deny] }`;
       return !found.includes(label) && found;
     });
     expect(labels).toContain('managed-by=dtest');
+  });
+});
+
+describe('deleteNamespace', () => {
+  it("works although the user's kuberc makes deletions interactive", async () => {
+    const directory = mkdtempSync(join(tmpdir(), 'dtest-kuberc-'));
+    onTestFinished(() => {
+      vi.unstubAllEnvs();
+      rmSync(directory, { recursive: true });
+    });
+    const preferences = `
+apiVersion: kubectl.config.k8s.io/v1beta1
+kind: Preference
+defaults: [{ command: delete, options: [{ name: interactive, default: 'true' }] }]`;
+    writeFileSync(join(directory, 'kuberc'), preferences);
+    const kubectl = await createRunNamespace('kuberc', 'elsewhere:6:6');
+    vi.stubEnv('KUBERC', join(directory, 'kuberc'));
+    await deleteNamespace(kubectl);
+    const remaining = await listRunNamespaces(kubectl);
+    expect(remaining.filter((each) => each.runId === 'kuberc' && !each.isTerminating)).toEqual([]);
+  });
+});
+
+describe('the sidecar', () => {
+  it('is unconfined by AppArmor only if the Pod Security level allows that', async () => {
+    const helper = { image: 'never-run', imagePullPolicy: 'Never' } as const;
+    const kubectl = await createRunNamespace('unconfined', 'elsewhere:5:5');
+    expect(await acceptsUnconfinedSidecar(kubectl, helper)).toBe(true);
+
+    const level = 'pod-security.kubernetes.io/enforce=baseline';
+    const admin = createKubectl(adminContext, kubectl.namespace);
+    await admin.run(['label', '--overwrite', 'namespace', kubectl.namespace, level]);
+    await eventuallyInCluster(
+      'a refusal',
+      async () => !(await acceptsUnconfinedSidecar(kubectl, helper)),
+    );
   });
 });
 

@@ -22,13 +22,23 @@ export interface ObjectMetadata {
 export function parseManifest(text: string): KubernetesObject[] {
   // Kubernetes reads YAML 1.1, in which 0644 is an octal number and `yes` is a boolean.
   const options = { version: '1.1', uniqueKeys: false, customTags: withoutTimes } as const;
-  return parseAllDocuments(text, options).flatMap((document) => {
+  return parseAllDocuments(text, options).flatMap((document, index) => {
     const [error] = document.errors;
     if (error !== undefined) {
       throw new Error(`expected the manifest to be YAML, but it is not: ${error.message}`);
     }
-    return flatten(document.toJS());
+    const value: unknown = document.toJS();
+    return index === 0 && isPullNotice(value) ? [] : flatten(value);
   });
+}
+
+/** For a chart in an OCI registry, Helm 4 prints what it pulled before the objects. */
+function isPullNotice(value: unknown): boolean {
+  return (
+    Object.keys(value ?? {})
+      .sort()
+      .join() === 'Digest,Pulled'
+  );
 }
 
 /** Unlike YAML 1.1, Kubernetes leaves `2024-01-31` and `12:30` as strings. */

@@ -1,19 +1,8 @@
 import { expect, it } from 'vitest';
-import { findEventProblem, findPodProblem } from './problems.ts';
-import type { ClusterEvent, Pod } from './resources.ts';
+import { findEventProblem } from './problems.ts';
+import type { ClusterEvent } from './resources.ts';
 
 const context = { mayCreateObjects: false };
-
-it.each([
-  ['0/3 nodes are available: 3 Insufficient memory.', true],
-  ['0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims.', false],
-])('the scheduler says "%s": whether that is final', (message, isFinal) => {
-  const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }];
-  const pod = { metadata: { name: 'db-0' }, status: { conditions } } as unknown as Pod;
-  expect(findPodProblem(pod, context)).toBe(
-    isFinal ? `pod/db-0 cannot be scheduled: ${message}` : null,
-  );
-});
 
 it.each([
   ['FailedCreate', 'pods "db-0" is forbidden: violates PodSecurity "baseline:latest"', true],

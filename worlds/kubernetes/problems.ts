@@ -22,15 +22,19 @@ export function createProblemContext(objects: readonly KubernetesObject[]): Prob
   return { mayCreateObjects: objects.some((object) => object.kind === 'Job' || isCustom(object)) };
 }
 
+/** Returns why no existing node can take a pod, or null if one can or soon may. */
+export function findSchedulingProblem(pod: Pod): string | null {
+  const { conditions = [], nominatedNodeName } = pod.status;
+  const { message } = conditions.find(({ reason }) => reason === 'Unschedulable') ?? {};
+  if (message === undefined || pendingClaims.test(message)) return null;
+  if (isTerminating(pod) || nominatedNodeName !== undefined) return null;
+  return `pod/${pod.metadata.name} cannot be scheduled: ${message}`;
+}
+
 /** Returns why a pod will never start, or null if it still may. */
 export function findPodProblem(pod: Pod, { mayCreateObjects }: ProblemContext): string | null {
   if (isTerminating(pod)) return null;
   const name = `pod/${pod.metadata.name}`;
-  const { message: unschedulable } =
-    pod.status.conditions?.find(({ reason }) => reason === 'Unschedulable') ?? {};
-  if (unschedulable !== undefined && !pendingClaims.test(unschedulable)) {
-    return `${name} cannot be scheduled: ${unschedulable}`;
-  }
   const statuses = listContainerStatuses(pod);
   if (pod.status.phase === 'Failed' && statuses.length === 0) {
     return `${name} was rejected by its node: ${pod.status.message ?? ''}`;

@@ -38,6 +38,8 @@ export interface Pod extends KubernetesObject {
     readonly phase?: string;
     readonly message?: string;
     readonly podIP?: string;
+    /** The node on which other pods are being preempted for this one. */
+    readonly nominatedNodeName?: string;
     readonly conditions?: readonly PodCondition[];
     readonly initContainerStatuses?: readonly ContainerStatus[];
     readonly containerStatuses?: readonly ContainerStatus[];
