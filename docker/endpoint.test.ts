@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type ReachFacts, engineHost, chooseReach } from './endpoint.ts';
+import { type ReachFacts, engineHost, chooseReach, explainExposure } from './endpoint.ts';
 
 describe('the Docker endpoint', () => {
   let home: string;
@@ -91,5 +91,14 @@ describe('ports are reached', () => {
     ],
   ])('%s', (_, facts, expected) => {
     expect(chooseReach({ ...linux, ...facts })).toEqual(expected);
+  });
+
+  it('by everyone, with a warning, only on a remote engine', () => {
+    const warn = (facts: Partial<ReachFacts>) =>
+      explainExposure(chooseReach({ ...linux, ...facts }));
+    expect(warn({ host: 'tcp://builder:2376' })).toContain(
+      'open to everyone who can reach builder',
+    );
+    expect([warn({}), warn({ platform: 'darwin' })]).toEqual([null, null]);
   });
 });

@@ -24,6 +24,12 @@ export function engineHost(
   return getText(meta, 'Endpoints', 'docker', 'Host');
 }
 
+/** Returns the name or address of the daemon's machine, or undefined if it is this one. */
+export function findRemoteMachine(host: string | undefined): string | undefined {
+  const name = /^(?:tcp|https?|ssh):\/\/(?:[^@/]*@)?(\[[^\]]+\]|[^:/]+)/.exec(host ?? '')?.[1];
+  return /^(?:localhost|127\.[\d.]+|\[::1\])$/.test(name ?? '') ? undefined : name;
+}
+
 /** How this process reaches the ports of a container. */
 export type Reach =
   /** Directly at the container's address. */
@@ -49,10 +55,8 @@ export interface ReachFacts {
 
 /** Chooses how this process connects to the ports of containers. */
 export function chooseReach(facts: ReachFacts): Reach {
-  const remote = /^(?:tcp|https?|ssh):\/\/(?:[^@/]*@)?(\[[^\]]+\]|[^:/]+)/.exec(
-    facts.host ?? '',
-  )?.[1];
-  const isLocal = remote === undefined || /^(?:localhost|127\.[\d.]+|\[::1\])$/.test(remote);
+  const remote = findRemoteMachine(facts.host);
+  const isLocal = remote === undefined;
   const published: Reach = isLocal
     ? { kind: 'published', host: '127.0.0.1', bind: '127.0.0.1' }
     : { kind: 'published', host: remote, bind: '0.0.0.0' };
@@ -62,6 +66,15 @@ export function chooseReach(facts: ReachFacts): Reach {
     facts.platform !== 'linux' || facts.operatingSystem.includes('Docker Desktop');
   const rootless = facts.securityOptions.some((option) => option.includes('rootless'));
   return isLocal && !inVirtualMachine && !rootless ? { kind: 'address' } : published;
+}
+
+/** Returns a warning if other machines can reach the nodes too, or else null. */
+export function explainExposure(reach: Reach): string | null {
+  if (reach.kind === 'address' || reach.bind !== '0.0.0.0') return null;
+  return (
+    `the nodes' ports are open to everyone who can reach ${reach.host}, and the bundled systems and databases have no passwords; ` +
+    'unless that network is private, run dtest on that machine itself'
+  );
 }
 
 /** Queries the daemon, and decides how to reach its containers. */

@@ -4,7 +4,7 @@ import { type AddressInfo, type Server, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { versionProblem, explainConnectError } from './engine.ts';
+import { connectEngine, versionProblem, explainConnectError } from './engine.ts';
 import { docker } from './index.ts';
 
 describe('the docker world is unavailable', () => {
@@ -22,16 +22,16 @@ describe('the docker world is unavailable', () => {
     rmSync(folder, { recursive: true });
   });
 
-  const serve = async (answer: (request: string) => string | undefined) => {
+  const serve = async (answer: (request: string) => string | undefined, delayMs = 0) => {
     const listening = createServer((client) => {
       client.on('error', () => undefined);
       client.on('data', (request) => {
         const body = answer(request.toString());
         if (body === undefined) return;
-        client.end(
+        const response =
           `HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n` +
-            `Content-Length: ${String(body.length)}\r\nConnection: close\r\n\r\n${body}`,
-        );
+          `Content-Length: ${String(body.length)}\r\nConnection: close\r\n\r\n${body}`;
+        setTimeout(() => client.end(response), delayMs);
       });
     });
     server = listening;
@@ -44,9 +44,11 @@ describe('the docker world is unavailable', () => {
     expect(reason).toContain('--world local');
   });
 
-  it('within about two seconds if the daemon hangs', async () => {
+  it('if the daemon hangs', async () => {
     await serve(() => undefined);
-    expect(await docker.unavailable()).toContain('no answer within 1800 ms');
+    await expect(connectEngine({ local: 50, remote: 10 })).rejects.toThrow(
+      'no answer within 0.05 s',
+    );
   });
 
   it('if the daemon is too old, and names the minimum version', async () => {
@@ -54,8 +56,8 @@ describe('the docker world is unavailable', () => {
     expect(await docker.unavailable()).toContain('API 1.41 (Docker 20.10) or newer, got 1.39');
   });
 
-  it('unless the daemon meets the requirements', async () => {
-    await serve(() => JSON.stringify({ Version: '29.0.0', ApiVersion: '1.52', Os: 'linux' }));
+  it('unless the daemon meets the requirements, even if it has to wake up first', async () => {
+    await serve(() => JSON.stringify({ Version: '29.0.0', ApiVersion: '1.52', Os: 'linux' }), 2000);
     expect(await docker.unavailable()).toBeNull();
   });
 
@@ -84,13 +86,13 @@ describe('the docker world is unavailable', () => {
 describe('the reason', () => {
   it('names the group to join if permission is denied', () => {
     const denied = Object.assign(new Error('connect EACCES'), { code: 'EACCES' });
-    expect(explainConnectError(denied, 'unix:///var/run/docker.sock')).toContain(
+    expect(explainConnectError(denied, 'unix:///var/run/docker.sock', 1000)).toContain(
       'add yourself to the docker group',
     );
   });
 
   it('quotes an unrecognized error', () => {
-    expect(explainConnectError(new Error('certificate has expired'), 'tcp://x')).toContain(
+    expect(explainConnectError(new Error('certificate has expired'), 'tcp://x', 1000)).toContain(
       'certificate has expired',
     );
   });

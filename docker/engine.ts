@@ -1,9 +1,13 @@
 import Docker from 'dockerode';
-import { engineHost } from './endpoint.ts';
+import { engineHost, findRemoteMachine } from './endpoint.ts';
 
 /** Docker 20.10, the oldest version that dtest has been tested with. */
 const minApiVersion = '1.41';
-const connectTimeoutMs = 1800;
+/**
+ * A local socket refuses at once unless a daemon is behind it, but Docker Desktop needs up to 10 s to
+ * wake its virtual machine. A remote machine that is down never responds.
+ */
+const connectTimeoutsMs = { local: 15_000, remote: 1800 };
 
 /** Only a hung daemon takes this long for one request. */
 const requestTimeoutMs = 60_000;
@@ -20,15 +24,16 @@ export interface Engine {
   readonly apiVersion: string;
 }
 
-/** Connects to the Docker daemon. Rejects within two seconds, with advice, if it is unusable. */
-export async function connectEngine(): Promise<Engine> {
+/** Connects to the Docker daemon. Rejects, with advice, if it is unusable. */
+export async function connectEngine(timeoutsMs = connectTimeoutsMs): Promise<Engine> {
   const host = engineHost();
+  const timeoutMs = findRemoteMachine(host) === undefined ? timeoutsMs.local : timeoutsMs.remote;
   const name = host ?? 'the default socket';
   // The API version is not pinned: new daemons reject old versions, and old daemons do not know new
   // ones.
   try {
     const options = optionsFor(host);
-    const found = await new Docker({ ...options, timeout: connectTimeoutMs }).version();
+    const found = await new Docker({ ...options, timeout: timeoutMs }).version();
     const problem = versionProblem(found);
     if (problem !== null) throw new Error(problem);
     return {
@@ -38,7 +43,7 @@ export async function connectEngine(): Promise<Engine> {
       apiVersion: found.ApiVersion,
     };
   } catch (cause) {
-    throw new Error(explainConnectError(cause, name), { cause });
+    throw new Error(explainConnectError(cause, name, timeoutMs), { cause });
   }
 }
 
@@ -53,7 +58,7 @@ export function withAbortSignal({ modem }: Docker, signal: AbortSignal): Docker 
 }
 
 /** Explains a connection error to the user, with the remedy. */
-export function explainConnectError(error: unknown, host: string): string {
+export function explainConnectError(error: unknown, host: string, timeoutMs: number): string {
   const { code, message } = error as Partial<Record<'code' | 'message', string>>;
   switch (code) {
     case 'EACCES':
@@ -69,11 +74,11 @@ export function explainConnectError(error: unknown, host: string): string {
     case 'EHOSTUNREACH':
       return (
         `Cannot connect to the Docker daemon at ${host} (${code}): start it, or set DOCKER_HOST. ` +
-        'Without Docker, use --world local.'
+        'Tests can run without Docker, with --world local.'
       );
     case 'ECONNRESET':
       return (
-        `The Docker daemon at ${host} closed the connection, or gave no answer within ${String(connectTimeoutMs)} ms: ` +
+        `The Docker daemon at ${host} closed the connection, or gave no answer within ${String(timeoutMs / 1000)} s: ` +
         'check its log, or restart it.'
       );
     default:

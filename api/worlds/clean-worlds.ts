@@ -8,6 +8,8 @@ export interface CleanResult {
   /** One line for each thing that was or could not be removed, starting with its world. */
   readonly removed: readonly string[];
   readonly failed: readonly string[];
+  /** One line for each world that is unavailable and may still hold leftovers, with the reason. */
+  readonly skippedWorlds: readonly string[];
 }
 
 /**
@@ -29,9 +31,15 @@ export async function cleanWorlds({
   const options = { isAlive, includeKept, findSystem };
   const removed: string[] = [];
   const failed: string[] = [];
+  const skippedWorlds: string[] = [];
   for (const name of worldNames) {
+    if (name === 'kubernetes' && context === undefined) continue;
     const world = await loadWorld(name, { context });
-    if ((await world.unavailable()) !== null) continue;
+    const reason = await world.unavailable();
+    if (reason !== null) {
+      skippedWorlds.push(`${name}: ${reason}`);
+      continue;
+    }
     try {
       const lines = await world.clean(options);
       removed.push(...lines.map((line) => `${name}: ${line}`));
@@ -40,7 +48,7 @@ export async function cleanWorlds({
       failed.push(`${name}: ${messageOf(error)}`);
     }
   }
-  return { removed, failed };
+  return { removed, failed, skippedWorlds };
 }
 
 /**

@@ -8,7 +8,7 @@ export default class Clean extends BaseCommand {
   static override readonly summary = 'Remove clusters that interrupted runs or --keep left behind.';
 
   static override readonly description =
-    'Removes the containers, networks, volumes, processes and temporary directories of runs whose dtest process has exited, and with --context their Kubernetes namespaces. Active runs, histories and reports are not affected. It lists the runs that it skips.';
+    'Removes the containers, networks, volumes, processes and temporary directories of runs whose dtest process has exited, and with --context their Kubernetes namespaces. Active runs, histories and reports are not affected. It lists the runs and the worlds that it skips.';
 
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %>',
@@ -51,7 +51,7 @@ export default class Clean extends BaseCommand {
 }
 
 function formatCleanResult(
-  { removed, failed }: CleanResult,
+  { removed, failed, skippedWorlds }: CleanResult,
   skippedRuns: readonly SkippedRun[],
 ): string {
   const lines = [...removed, ...failed.map((line) => `not cleaned: ${line}`)];
@@ -59,5 +59,6 @@ function formatCleanResult(
   return [
     ...(isClean ? ['nothing was left behind'] : lines),
     ...skippedRuns.map(formatSkippedRun),
+    ...skippedWorlds.map((line) => `not checked: ${line}`),
   ].join('\n');
 }
