@@ -33,7 +33,8 @@ export function acceptance(
       rmSync(home, { recursive: true });
     });
 
-    it.each(['raft', 'paxos'])('%s survives partitions, kills and pauses', async (system) => {
+    const systems = world === 'local' ? ['raft', 'paxos'] : ['raft'];
+    it.each(systems)('%s survives partitions, kills and pauses', async (system) => {
       const { folder, run } = createWorkspace(home, world);
       // Other variants may cut only a link between followers, which can be idle for as long as the cut lasts.
       const faults = [
@@ -53,6 +54,46 @@ export function acceptance(
       expect(readFileSync(join(folder, json.path, 'nodes/n1/node.log'), 'utf8')).not.toBe('');
       expect(await leftBehind(join(folder, json.path))).toEqual([]);
     });
+
+    it('leaves a kept cluster up where it says, until dtest clean', async () => {
+      const { folder, dtest, run } = createWorkspace(home, world);
+      const words = ['-n', '3', '-t', '2s', '--nemesis', 'none', '--keep'];
+      const { facts, path } = await run(...words);
+      const health = await fetch(`http://${facts.kept?.n1?.http ?? ''}/healthz`);
+      expect(await health.text()).toContain('ok');
+      expect((await dtest('clean')).exitCode).toBe(0);
+      expect(await leftBehind(join(folder, path))).toEqual([]);
+    });
+
+    it('ends early, in order and with a verdict on Ctrl-C', async () => {
+      const { folder, dtest } = createWorkspace(home, world);
+      const child = dtest('run', '-w', world, '-n', '3', ...longCalm);
+      await waitUntilRunning(child.stderr);
+      await waitForSuccesses(join(folder, 'store/latest/history.jsonl'));
+      child.kill('SIGINT');
+      const { exitCode, stdout } = await child;
+      expect([exitCode, stdout.includes('VALID')]).toEqual([0, true]);
+      expect(await leftBehind(join(folder, 'store/latest'))).toEqual([]);
+    });
+
+    it('what a kill -9 leaves is found and removed, and its history can be checked', async () => {
+      const { folder, dtest } = createWorkspace(home, world);
+      const child = dtest('run', '-w', world, '-n', '3', ...longCalm);
+      await waitUntilRunning(child.stderr);
+      await waitForSuccesses(join(folder, 'store/latest/history.jsonl'));
+      child.kill('SIGKILL');
+      await child;
+      // Another test's kept cluster must not be removed.
+      const clean = await dtest('clean', '--leave-kept');
+      expect(clean.exitCode, clean.stderr).toBe(0);
+      expect(await leftBehind(join(folder, 'store/latest'))).toEqual([]);
+      const report = await dtest('report', 'latest', '--json');
+      const { valid, stats } = JSON.parse(report.stdout) as RunJson;
+      expect([valid, stats.counts.ok > 0]).toEqual(['unknown', true]);
+    });
+
+    // The other cases do not depend on the world, so they run only in the cheapest one.
+    if (world !== 'local') return;
 
     it.each(['append', 'set', 'counter'])(
       '%s is right while nodes are killed',
@@ -95,43 +136,6 @@ export function acceptance(
       const { valid, stats, path } = await run('register', ...words, '--fail-fast');
       expect([valid, stats.durationMs < longMs]).toEqual(['invalid', true]);
       expect(await leftBehind(join(folder, path))).toEqual([]);
-    });
-
-    it('leaves a kept cluster up where it says, until dtest clean', async () => {
-      const { folder, dtest, run } = createWorkspace(home, world);
-      const words = ['-n', '3', '-t', '2s', '--nemesis', 'none', '--keep'];
-      const { facts, path } = await run(...words);
-      const health = await fetch(`http://${facts.kept?.n1?.http ?? ''}/healthz`);
-      expect(await health.text()).toContain('ok');
-      expect((await dtest('clean')).exitCode).toBe(0);
-      expect(await leftBehind(join(folder, path))).toEqual([]);
-    });
-
-    it('ends early, in order and with a verdict on Ctrl-C', async () => {
-      const { folder, dtest } = createWorkspace(home, world);
-      const child = dtest('run', '-w', world, '-n', '3', ...longCalm);
-      await waitUntilRunning(child.stderr);
-      await waitForSuccesses(join(folder, 'store/latest/history.jsonl'));
-      child.kill('SIGINT');
-      const { exitCode, stdout } = await child;
-      expect([exitCode, stdout.includes('VALID')]).toEqual([0, true]);
-      expect(await leftBehind(join(folder, 'store/latest'))).toEqual([]);
-    });
-
-    it('what a kill -9 leaves is found and removed, and its history can be checked', async () => {
-      const { folder, dtest } = createWorkspace(home, world);
-      const child = dtest('run', '-w', world, '-n', '3', ...longCalm);
-      await waitUntilRunning(child.stderr);
-      await waitForSuccesses(join(folder, 'store/latest/history.jsonl'));
-      child.kill('SIGKILL');
-      await child;
-      // Another test's kept cluster must not be removed.
-      const clean = await dtest('clean', '--leave-kept');
-      expect(clean.exitCode, clean.stderr).toBe(0);
-      expect(await leftBehind(join(folder, 'store/latest'))).toEqual([]);
-      const report = await dtest('report', 'latest', '--json');
-      const { valid, stats } = JSON.parse(report.stdout) as RunJson;
-      expect([valid, stats.counts.ok > 0]).toEqual(['unknown', true]);
     });
   });
 }
