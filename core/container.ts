@@ -1,6 +1,8 @@
 /** The settings of a container that override or extend those of its image. */
 export interface Container {
   readonly image: string;
+  /** Such as `linux/amd64`. Default: that of the Docker host. */
+  readonly platform?: string;
   /** Replaces the image's entry point, and thereby also its command. */
   readonly entrypoint?: readonly string[];
   readonly command?: readonly string[];
@@ -41,7 +43,7 @@ export interface Build {
   readonly inline?: string;
   readonly args: Readonly<Record<string, string>>;
   readonly target?: string;
-  /** Whether an existing image of that name is used instead of a new build. */
+  /** Whether an existing image of that name is used instead of a new build, and a missing one created. */
   readonly reusesImage: boolean;
 }
 

@@ -13,6 +13,24 @@ export function findConfigDirectory(
   return named === undefined || named === '' ? join(home, '.docker') : named;
 }
 
+/**
+ * Returns the build arguments that the `docker` command derives from `proxies` in its configuration
+ * (https://docs.docker.com/engine/cli/proxy/). `host` is the daemon, if it is not the default one.
+ */
+export function readProxyArguments(
+  host = 'unix:///var/run/docker.sock',
+  directory: string = findConfigDirectory(),
+): Readonly<Record<string, string>> {
+  const all = getField(readJson(join(directory, 'config.json')), 'proxies');
+  const proxies = getField(all, host) ?? getField(all, 'default');
+  const entries = ['http', 'https', 'ftp', 'all', 'no'].flatMap((kind) => {
+    const value = getText(proxies, `${kind}Proxy`);
+    const names = [`${kind}_proxy`, `${kind.toUpperCase()}_PROXY`];
+    return value === undefined ? [] : names.map((name) => [name, value] as const);
+  });
+  return Object.fromEntries(entries);
+}
+
 /** Reads a JSON file. Returns undefined if it is missing or malformed. */
 export function readJson(path: string): unknown {
   try {

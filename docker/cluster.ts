@@ -1,3 +1,4 @@
+import type Docker from 'dockerode';
 import { randomBytes } from 'node:crypto';
 import { type Cluster, type Node, type Pausable, healthyLinks } from '../core/cluster.ts';
 import type { JsonObject } from '../core/json.ts';
@@ -9,10 +10,9 @@ import {
   storageFacts,
   explainNoVolumes,
 } from '../worlds/local/storage/disk-tool.ts';
-import { buildServiceImages } from './build.ts';
 import { createCompanion } from './companions.ts';
 import { createNetwork } from './create-network.ts';
-import { type Reach, detectReach } from './endpoint.ts';
+import { type Reach, detectReach, explainExposure } from './endpoint.ts';
 import { type Engine, withAbortSignal } from './engine.ts';
 import { messageOf, settleAll } from './errors.ts';
 import { type ReadyImages, ensureImages, ensurePulled } from './images/index.ts';
@@ -24,6 +24,7 @@ import { joinNetwork } from './own-container.ts';
 import { type NodePlan, planNodes } from './node-plans.ts';
 import { type PodSpec, startHolder, dataVolumeName } from './node-containers.ts';
 import { listResources, removeAll } from './remove.ts';
+import { prepareServiceImages } from './service-images.ts';
 import { startInOrder } from './start-order.ts';
 import { assignAddresses } from './subnets.ts';
 import { startDisks } from './disks.ts';
@@ -39,9 +40,12 @@ interface StartContext {
 }
 
 /** Starts a cluster. A failed start leaves nothing behind. */
-export async function startCluster(engine: Engine, options: WorldOptions): Promise<Cluster> {
-  const images = await prepareImages(engine, options);
+export async function startCluster(engine: Engine, given: WorldOptions): Promise<Cluster> {
+  const { signal } = given;
+  const streams = signal === undefined ? engine.streams : withAbortSignal(engine.streams, signal);
   const cluster = randomBytes(6).toString('hex');
+  const options = await prepareServiceImages(streams, given, toLabels({ ...given, cluster }));
+  const images = await prepareImages(streams, options);
   try {
     return await bringUp({ engine, options, images, cluster });
   } catch (error) {
@@ -53,15 +57,12 @@ export async function startCluster(engine: Engine, options: WorldOptions): Promi
   }
 }
 
-/** Builds or pulls the images of all nodes and companions. */
-async function prepareImages(engine: Engine, options: WorldOptions): Promise<ReadyImages> {
-  const { signal } = options;
-  const streams = signal === undefined ? engine.streams : withAbortSignal(engine.streams, signal);
+/** Builds or pulls the images of all nodes and companions that are still missing. */
+async function prepareImages(streams: Docker, options: WorldOptions): Promise<ReadyImages> {
   const report = options.onProgress ?? (() => undefined);
   const { launch } = options.system;
   const nodes = options.nodes.flatMap((id) => launch.container?.(id) ?? []);
   const companions = launch.companions ?? [];
-  await buildServiceImages(streams, [...nodes, ...companions], options);
   const images = await ensureImages(streams, launch.image, report);
   const others = [...nodes.filter(({ image }) => image !== nodes[0]?.image), ...companions];
   for (const reference of [options.upgrade?.image, ...others.map(({ image }) => image)]) {
@@ -77,6 +78,8 @@ async function bringUp(start: StartContext): Promise<Cluster> {
   await joinNetwork(engine.docker, bridge);
   const addresses = assignAddresses(subnet, options.nodes);
   const reach = await detectReach(engine.docker);
+  const exposure = explainExposure(reach);
+  if (exposure !== null) options.onWarning?.(exposure);
   const plans = planNodes(options, images, addresses).map((plan) => ({
     ...plan,
     pod: createPodSpec(start, plan, { bridge, reach }),
@@ -204,13 +207,15 @@ function planClusterMounts(
   const nodes = plans.map(({ pod, image, container }) => ({
     name: pod.name,
     image,
+    platform: container?.platform,
     mounts: container?.mounts ?? [],
     dataVolume: dataVolumeName(pod),
   }));
   const companions = (options.system.launch.companions ?? []).map(
-    ({ name, image, mounts = [] }) => ({
+    ({ name, image, platform, mounts = [] }) => ({
       name: getCompanionName(options, name),
       image,
+      platform,
       mounts,
     }),
   );

@@ -15,8 +15,10 @@ import { eventually } from '../core/testing/eventually.ts';
 import { http } from '../systems/custom/http-requests.ts';
 import { execute } from './execute.ts';
 import { ensureImages } from './images/index.ts';
+import { imageId } from './images/pull-and-build.ts';
 import { docker as world } from './index.ts';
 import { resourceName } from './labels.ts';
+import { startRegistry } from './testing/registry.ts';
 
 const runId = `compose-${process.pid}`;
 const client = http({ read: 'GET /{key}' });
@@ -54,6 +56,16 @@ function shell(container: string, script: string): Promise<string> {
   return execute(new Docker().getContainer(resourceName(runId, container)), ['sh', '-ec', script]);
 }
 
+async function getImageOf(container: string): Promise<string> {
+  return (await new Docker().getContainer(resourceName(runId, container)).inspect()).Config.Image;
+}
+
+function removeImagesAtEnd(...names: readonly string[]): void {
+  onTestFinished(async () => {
+    for (const name of names) await new Docker().getImage(name).remove();
+  });
+}
+
 it('nodes have the image, names, port and replicas of their service', async () => {
   const dockerfile = [
     `FROM ${image} AS chosen`,
@@ -80,10 +92,8 @@ services:
 `,
     ['pool', 'built'],
   );
-  onTestFinished(async () => {
-    await new Docker().getImage(`${runId}-built`).remove();
-  });
   await using cluster = await start(system);
+  removeImagesAtEnd(await getImageOf('n3'));
 
   expect(cluster.nodes.map(({ id }) => system.launch.getPorts?.(id)[0]?.port)).toEqual([
     7001, 7001, 7002,
@@ -100,6 +110,50 @@ services:
   }
   expect(await lookUp('n3', 'pool')).toHaveLength(2);
   expect(await lookUp('n3', 'far')).toEqual(['192.0.2.7']);
+});
+
+it("builds leave the user's tags alone, and services run what was built", async () => {
+  const docker = new Docker();
+  const names = [`${runId}-unnamed`, `${runId}-release`];
+  for (const repo of names) await docker.getImage(image).tag({ repo });
+  removeImagesAtEnd(...names);
+  const build = (text: string): string =>
+    `{ dockerfile_inline: "FROM ${image}\\nENV BUILT=${text}" }`;
+  const system = await loadCompose(
+    `
+services:
+  named: { image: ${runId}-release, pull_policy: build, build: ${build('named')} }
+  unnamed: { build: ${build('unnamed')} }
+  sibling: { image: ${runId}-release }
+`,
+    ['named', 'unnamed'],
+  );
+  await using _cluster = await start(system);
+  removeImagesAtEnd(await getImageOf('n1'), await getImageOf('n2'));
+
+  const built = ['n1', 'n2', 'sibling'].map((name) => shell(name, 'echo $BUILT'));
+  expect(await Promise.all(built)).toEqual(['named', 'unnamed', 'named']);
+  for (const name of names) expect(await imageId(docker, name)).toBe(await imageId(docker, image));
+});
+
+it('an image is pulled or built for the platform of its service', async () => {
+  await using registry = await startRegistry({ architecture: 's390x' });
+  const { reference } = registry;
+  const system = await loadCompose(
+    `
+x-foreign: &foreign { platform: linux/s390x, command: absent }
+services:
+  pulled: { <<: *foreign, image: "${reference}" }
+  built: { <<: *foreign, image: ${runId}-foreign, build: { dockerfile_inline: "FROM scratch\\nCOPY . /" } }
+`,
+    ['pulled', 'built'],
+  );
+  expect(system.warnings).toEqual([]);
+  await using _cluster = await start(system);
+  removeImagesAtEnd(reference, `${runId}-foreign`);
+  for (const name of [reference, `${runId}-foreign`]) {
+    expect(await new Docker().getImage(name).inspect()).toMatchObject({ Architecture: 's390x' });
+  }
 });
 
 it('services start in the order of depends_on, also those that wait for a node', async () => {

@@ -3,8 +3,9 @@ import type { Container, HealthCheck } from '../core/container.ts';
 
 /** Converts the settings that nodes and companions have in common to Docker API options. */
 export function toCreateOptions(container: Container): Docker.ContainerCreateOptions {
-  const { entrypoint, command, user, folder, healthCheck, stopSignal } = container;
+  const { entrypoint, command, user, folder, healthCheck, stopSignal, platform } = container;
   return {
+    ...(platform === undefined ? {} : { platform }),
     // The API takes an empty list for "not set", and a list with an empty string for "none".
     ...(entrypoint === undefined
       ? {}

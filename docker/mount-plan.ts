@@ -9,6 +9,7 @@ export interface MountOwner {
   /** The container's name, which is unique in the cluster. */
   readonly name: string;
   readonly image: string;
+  readonly platform?: string | undefined;
   readonly mounts: readonly Mount[];
   /** The volume that disk faults hit; absent for a companion. */
   readonly dataVolume?: string;
@@ -39,7 +40,7 @@ export interface Seed {
     | { readonly kind: 'empty' }
     | { readonly kind: 'directory' | 'file'; readonly path: string }
     /** A directory of an image. Docker itself copies it only to the root of a volume. */
-    | { readonly kind: 'image'; readonly image: string; readonly path: string };
+    | ({ readonly kind: 'image'; readonly path: string } & Pick<MountOwner, 'image' | 'platform'>);
 }
 
 export interface MountPlan {
@@ -94,7 +95,8 @@ export function planMounts(owners: readonly MountOwner[], volumePrefix: string):
     const siblings = [...data].filter(({ owner }) => owner === use.owner);
     const isRoot = siblings.length === 1 || mount.target === dataDir;
     const at = { volume, subpath: isRoot ? '' : `${subdirectoryPrefix}${siblings.indexOf(use)}` };
-    const fromImage = { kind: 'image', image: use.owner.image, path: mount.target } as const;
+    const { image, platform } = use.owner;
+    const fromImage = { kind: 'image', image, platform, path: mount.target } as const;
     if (mount.kind === 'bind') seeds.push({ at, from: describeSource(mount.source) });
     else seeds.push({ at, from: isRoot ? { kind: 'empty' } : fromImage });
     return at;

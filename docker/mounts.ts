@@ -96,13 +96,14 @@ async function applySeed(
 /** Docker copies an image's directory into an empty volume when it creates a container. */
 async function extractFromImage(
   docker: Docker,
-  { image, path }: { readonly image: string; readonly path: string },
+  { image, platform, path }: Extract<Seed['from'], { readonly kind: 'image' }>,
   volume: string,
   { labels }: MountOptions,
 ): Promise<void> {
   await docker.createVolume({ Name: volume, Labels: labels });
   await docker.createContainer({
     Image: image,
+    ...(platform === undefined ? {} : { platform }),
     Labels: labels,
     Entrypoint: ['never-started'],
     HostConfig: { NetworkMode: 'none', Binds: [`${volume}:${path}`] },

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { eventually } from '../../core/testing/eventually.ts';
 import { withAbortSignal } from '../engine.ts';
 import { startRegistry } from '../testing/registry.ts';
@@ -126,6 +126,19 @@ describe('a build', () => {
   it('creates an image from the files', async () => {
     await build('ARG BASE\nFROM ${BASE}\nCOPY folder /folder\nRUN grep content /folder/file');
     expect(await imageId(docker, tag)).toMatch(/^sha256:/);
+  });
+
+  it("uses the proxies of the user's Docker client", async () => {
+    const config = mkdtempSync(join(tmpdir(), 'dtest-proxies-'));
+    onTestFinished(() => {
+      vi.unstubAllEnvs();
+      rmSync(config, { recursive: true });
+    });
+    const proxies = { default: { httpProxy: 'http://127.0.0.1:9' } };
+    writeFileSync(join(config, 'config.json'), JSON.stringify({ proxies }));
+    vi.stubEnv('DOCKER_CONFIG', config);
+    const building = build('ARG BASE\nFROM ${BASE}\nRUN echo "through $http_proxy"; exit 1');
+    await expect(building).rejects.toThrow('through http://127.0.0.1:9');
   });
 
   it('is cancelled by the abort signal of its client', async () => {

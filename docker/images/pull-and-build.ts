@@ -2,6 +2,8 @@ import type Docker from 'dockerode';
 import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { readProxyArguments } from '../client-config.ts';
+import { engineHost } from '../endpoint.ts';
 import { getStatusCode, messageOf } from '../errors.ts';
 import { type EngineEvent, createTranscript } from './events.ts';
 import { type Credentials, findLogin } from './login.ts';
@@ -59,7 +61,7 @@ export async function buildImage(docker: Docker, build: Build): Promise<void> {
     const options = {
       t: build.tag,
       forcerm: true,
-      buildargs: { BASE: build.base, ...build.arguments },
+      buildargs: { ...readProxyArguments(engineHost()), BASE: build.base, ...build.arguments },
       labels: { [imageLabel]: /([^/:]+)(?::[^/]*)?$/.exec(build.tag)?.[1] ?? '' },
     };
     const stream = await docker.buildImage({ context, src: ['.'] }, options);
@@ -69,11 +71,18 @@ export async function buildImage(docker: Docker, build: Build): Promise<void> {
   }
 }
 
-/** Pulls an image with the user's login. Rejects within ten seconds if the registry does not respond. */
-export async function pullImage(docker: Docker, reference: string): Promise<void> {
+/**
+ * Pulls an image with the user's login, by default for the daemon's platform. Rejects within ten
+ * seconds if the registry does not respond.
+ */
+export async function pullImage(
+  docker: Docker,
+  reference: string,
+  platform?: string,
+): Promise<void> {
   const { credentials, advice } = await findLogin(reference);
   try {
-    await pullAs(docker, reference, credentials);
+    await pullAs(docker, reference, { credentials, platform });
   } catch (cause) {
     if (!refusal.test(messageOf(cause))) throw cause;
     const refused = new Error(`${messageOf(cause).trim().replace(/\.?$/, '.')} ${advice}`, {
@@ -81,7 +90,7 @@ export async function pullImage(docker: Docker, reference: string): Promise<void
     });
     if (credentials === undefined) throw refused;
     // Registries reject an expired login even for a public image.
-    await pullAs(docker, reference, undefined).catch(() => Promise.reject(refused));
+    await pullAs(docker, reference, { platform }).catch(() => Promise.reject(refused));
   }
 }
 
@@ -92,7 +101,10 @@ const refusal =
 async function pullAs(
   docker: Docker,
   reference: string,
-  credentials: Credentials | undefined,
+  {
+    credentials,
+    platform,
+  }: { credentials?: Credentials | undefined; platform: string | undefined },
 ): Promise<void> {
   const what = `pulling ${reference}`;
   const abort = new AbortController();
@@ -100,6 +112,7 @@ async function pullAs(
   try {
     const pulled: unknown = await docker.pull(reference, {
       abortSignal: abort.signal,
+      ...(platform !== undefined && { platform }),
       ...(credentials && { authconfig: credentials }),
     });
     clearTimeout(timer);

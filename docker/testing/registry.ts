@@ -14,12 +14,15 @@ export interface RegistryOptions {
   readonly silent?: boolean;
   /** It is private, and requires this `user:password`. */
   readonly login?: string;
+  /** The only architecture of its image. Default: that of this machine. */
+  readonly architecture?: string;
 }
 
 /** Starts a registry on a free port. */
 export async function startRegistry({
   silent = false,
   login,
+  architecture = process.arch === 'x64' ? 'amd64' : process.arch,
 }: RegistryOptions = {}): Promise<Registry> {
   const server = createServer((request, response) => {
     if (silent) return;
@@ -32,7 +35,7 @@ export async function startRegistry({
       response.end(JSON.stringify({ errors }));
       return;
     }
-    const found = documents().get(request.url ?? '');
+    const found = documents(architecture).get(request.url ?? '');
     response.writeHead(found === undefined ? 404 : 200, {
       'content-type': found?.type ?? 'text/plain',
       'content-length': found?.content.length ?? 0,
@@ -54,7 +57,7 @@ interface Document {
   readonly digest: string;
 }
 
-function documents(): Map<string, Document> {
+function documents(architecture: string): Map<string, Document> {
   // An empty tar archive is only its end marker.
   const archive = Buffer.alloc(1024);
   const layer = documentOf('application/vnd.docker.image.rootfs.diff.tar.gzip', gzipSync(archive));
@@ -62,7 +65,7 @@ function documents(): Map<string, Document> {
     'application/vnd.docker.container.image.v1+json',
     Buffer.from(
       JSON.stringify({
-        architecture: process.arch === 'x64' ? 'amd64' : process.arch,
+        architecture,
         os: 'linux',
         config: {},
         rootfs: { type: 'layers', diff_ids: [digestOf(archive)] },
@@ -86,10 +89,17 @@ function documents(): Map<string, Document> {
       }),
     ),
   );
+  const listType = 'application/vnd.docker.distribution.manifest.list.v2+json';
+  const manifests = [{ ...part(manifest), platform: { os: 'linux', architecture } }];
+  const list = documentOf(
+    listType,
+    Buffer.from(JSON.stringify({ schemaVersion: 2, mediaType: listType, manifests })),
+  );
   const image = '/v2/dtest-test/image';
   return new Map([
     ['/v2/', documentOf('application/json', Buffer.from('{}'))],
-    [`${image}/manifests/1`, manifest],
+    [`${image}/manifests/1`, list],
+    [`${image}/manifests/${list.digest}`, list],
     [`${image}/manifests/${manifest.digest}`, manifest],
     [`${image}/blobs/${config.digest}`, config],
     [`${image}/blobs/${layer.digest}`, layer],

@@ -35,11 +35,18 @@ export function createContainer(
   if (image === undefined && build === undefined) {
     throw new Error('expected `image` or `build`, got neither');
   }
-  const { volumes = [], healthcheck, restart = 'no', stop_signal: stopSignal } = service;
+  const {
+    volumes = [],
+    healthcheck,
+    restart = 'no',
+    stop_signal: stopSignal,
+    platform = '',
+  } = service;
   const healthCheck = healthcheck && parseHealthCheck(healthcheck);
   return {
     image: image ?? `${project.model.name}-${name}`.toLowerCase(),
     ...(build === undefined ? {} : { build: parseBuild(build, service, project.variables) }),
+    ...(platform === '' ? {} : { platform }),
     environment: resolveEnvironment(service, project.variables),
     ...(entrypoint == null ? {} : { entrypoint }),
     ...(command == null ? {} : { command }),

@@ -24,6 +24,7 @@ export interface ServiceModel extends Mapping {
   readonly image?: string;
   readonly build?: BuildModel;
   readonly pull_policy?: string;
+  readonly platform?: string;
   readonly command?: readonly string[] | null;
   readonly entrypoint?: readonly string[] | null;
   /** Null stands for a variable that is inherited from the caller. */

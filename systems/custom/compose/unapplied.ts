@@ -10,6 +10,7 @@ const applied = {
     ...['working_dir', 'expose', 'ports', 'volumes', 'tmpfs', 'secrets', 'configs', 'profiles'],
     ...['healthcheck', 'depends_on', 'links', 'hostname', 'container_name', 'networks'],
     ...['extra_hosts', 'cap_add', 'stop_signal', 'scale', 'deploy', 'init', 'restart'],
+    'platform',
   ],
   build: ['context', 'dockerfile', 'dockerfile_inline', 'args', 'target'],
   deploy: ['replicas'],
