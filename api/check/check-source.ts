@@ -15,6 +15,7 @@ import type { CheckerSelection } from './choose-checker.ts';
 import type { PlainSource } from './history-source.ts';
 import { checkHistory } from './check-history.ts';
 import type { CheckRequest } from './check-request.ts';
+import { type MappingFunctionSource, loadMappingFunction } from './load-mapping.ts';
 import { type OpenedHistory, openHistory } from './opened-history.ts';
 import type { checkOptions } from './options.ts';
 import { describeSkippedFiles } from './skipped-files.ts';
@@ -55,6 +56,7 @@ export interface CheckedFile {
 export interface CheckSettings {
   readonly options: Completed<typeof checkOptions>;
   readonly mapping: Mapping;
+  readonly mappingFunction?: MappingFunctionSource;
   readonly checkers: readonly string[];
   /** A model's name, a model file, or a model object. */
   readonly model: string | ModelEntry | undefined;
@@ -148,9 +150,9 @@ export async function resolveCheckerRequest(
  * Opens a history file with the reading options of the settings, such as its format, sort order and
  * field mapping.
  */
-export function openSourceHistory(
+export async function openSourceHistory(
   source: PlainSource,
-  { options, mapping }: CheckSettings,
+  { options, mapping, mappingFunction }: CheckSettings,
   { model }: Pick<CheckerSelection, 'model'>,
 ): Promise<OpenedHistory> {
   return openHistory(source, {
@@ -161,6 +163,7 @@ export function openSourceHistory(
     nilReads: options.nilReads,
     firstValues: options.firstValues,
     mapping,
+    mappingFunction: await loadMappingFunction(mappingFunction),
     model,
   });
 }

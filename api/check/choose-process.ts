@@ -28,13 +28,19 @@ const isHeapSmall = getHeapStatistics().heap_size_limit < minInProcessHeapBytes;
 
 /**
  * Returns whether even small files must be checked in the subprocess, because of a time limit, a
- * model file or a small heap. Returns false for a model object, which cannot be sent there.
+ * model file or a small heap. Returns false for settings that cannot be sent there.
  */
-export function alwaysNeedsSubprocess({ model, budget }: CheckSettings): boolean {
-  if (typeof model === 'object') return false;
+export function alwaysNeedsSubprocess(settings: CheckSettings): boolean {
+  const { model, budget } = settings;
+  if (typeof model === 'object' || hasFunctions(settings)) return false;
   return (
     budget.timeoutMs !== undefined || (model !== undefined && isModelFile(model)) || isHeapSmall
   );
+}
+
+/** Whether the caller passed a model object or a mapping function, which exist only in this process. */
+export function hasFunctions({ model, mappingFunction }: CheckSettings): boolean {
+  return typeof model === 'object' || typeof mappingFunction === 'function';
 }
 
 /**
@@ -47,7 +53,7 @@ export async function checkResponsively(
   callbacks: CheckCallbacks,
   subprocess: CheckProcess,
 ): Promise<CheckedFile> {
-  if (typeof settings.model === 'object') return checkSource(source, settings, callbacks);
+  if (hasFunctions(settings)) return checkSource(source, settings, callbacks);
   if (source.bytes <= maxInProcessBytes && !alwaysNeedsSubprocess(settings)) {
     try {
       const onVerdict = source.bytes < minSlowEvidenceBytes ? undefined : findEvidenceQuickly;

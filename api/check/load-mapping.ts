@@ -1,5 +1,8 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { findGaps, gapMarker } from '../../checkers/formats/draft/source-text.ts';
 import { isObject, parseJson } from '../../checkers/formats/json.ts';
+import type { MappingFunction } from '../../checkers/formats/mapping-function.ts';
 import {
   type Mapping,
   type Role,
@@ -13,8 +16,8 @@ import { UsageError, messageOf } from '../failure.ts';
 
 /** The options that describe the fields of a history. */
 export interface MappingFlags {
-  /** A mapping, or the path of a JSON file that contains one. */
-  readonly mapping?: string | Mapping | undefined;
+  /** A mapping, a mapping function, or the path of a file that contains either. */
+  readonly mapping?: string | Mapping | MappingFunction | undefined;
   readonly map?: readonly string[] | undefined;
   readonly mapValue?: readonly string[] | undefined;
   readonly ignoreField?: readonly string[] | undefined;
@@ -22,9 +25,50 @@ export interface MappingFlags {
   readonly durationUnit?: TimeUnit | undefined;
 }
 
+/** A mapping function, or the path of the module that exports it. Only a path can be sent to a subprocess. */
+export type MappingFunctionSource = string | MappingFunction | undefined;
+
+/** Selects the value of `--mapping` if it is a function or a module. */
+export function pickMappingFunction(mapping: MappingFlags['mapping']): MappingFunctionSource {
+  if (typeof mapping === 'string') return /\.[cm]?[jt]s$/.test(mapping) ? mapping : undefined;
+  return typeof mapping === 'function' ? mapping : undefined;
+}
+
+/** Imports a mapping function. Throws `UsageError` if its file has a gap or exports no function. */
+export async function loadMappingFunction(
+  source: MappingFunctionSource,
+): Promise<MappingFunction | undefined> {
+  if (typeof source !== 'string') return source;
+  if (!existsSync(source)) throw new UsageError(`expected a mapping, found no file at ${source}`);
+  const gaps = describeGaps(readFileSync(source, 'utf8'));
+  if (gaps.length > 0) {
+    throw new UsageError(
+      [`expected ${source} to have no gaps; replace each ${gapMarker}:`, ...gaps].join('\n  '),
+    );
+  }
+  const { importFile } = await import('../import-file.ts');
+  const exported = await importFile(resolve(source));
+  if (typeof exported === 'function') return exported as MappingFunction;
+  throw new UsageError(
+    `${source}: expected a function as the default export; dtest check FILE --write-mapping generates one`,
+  );
+}
+
+/** Quotes the lines of a mapping function that have a gap. */
+export function describeGaps(source: string): readonly string[] {
+  const lines = source.split('\n');
+  return findGaps(source).map((line) => `line ${line}: ${lines[line - 1]?.trim() ?? ''}`);
+}
+
 /** Combines the mapping file and the flags, which take precedence. Throws `UsageError` if either is malformed. */
 export function loadMapping(flags: MappingFlags): Mapping {
   const { mapping = {}, map = [], mapValue = [], ignoreField = [], timeUnit, durationUnit } = flags;
+  if (typeof mapping === 'function' || pickMappingFunction(mapping) !== undefined) {
+    if (map.length + mapValue.length + ignoreField.length === 0) return { timeUnit, durationUnit };
+    throw new UsageError(
+      'expected no --map, --map-value or --ignore-field with a mapping function; edit the function instead',
+    );
+  }
   const base =
     typeof mapping === 'string'
       ? validateMapping(readMappingFile(mapping), mapping)

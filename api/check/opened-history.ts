@@ -2,6 +2,7 @@ import type { HistoryFormat, ReadOptions, ReadingOrder } from '../../checkers/fo
 import { guessFormat } from '../../checkers/formats/guess.ts';
 import { formats } from '../../checkers/formats/index.ts';
 import type { Keyed } from '../../checkers/formats/keyed.ts';
+import type { MappingFunction } from '../../checkers/formats/mapping-function.ts';
 import type { Mapping } from '../../checkers/formats/mapping/mapping.ts';
 import { createOrderWatch } from '../../checkers/formats/order/order-watch.ts';
 import { normalizeEvents } from '../../checkers/formats/normalize-events.ts';
@@ -48,6 +49,7 @@ export interface ReadingFlags {
   /** The model that the user chose. Its operations keep their names. */
   readonly model?: ModelEntry | undefined;
   readonly mapping?: Mapping | undefined;
+  readonly mappingFunction?: MappingFunction | undefined;
   readonly format: string | undefined;
   readonly keyed: Keyed;
   /** How to order the events: inferred from the file, unchanged, or by time. */
@@ -121,6 +123,7 @@ function createHistory(
         own,
         order,
         mapping,
+        mappingFunction: flags.mappingFunction,
         hasCustomModel,
         ...listeners,
         watch: sort === 'auto' ? watch : undefined,
@@ -157,13 +160,23 @@ function resolveFirstValues(
 }
 
 function detectFormat({ name, read }: TextSource, flags: ReadingFlags): HistoryFormat {
-  if (flags.format !== undefined) return lookUp('format', formats, flags.format);
+  const needsRecords = flags.mappingFunction !== undefined;
+  if (flags.format !== undefined) {
+    const format = lookUp('format', formats, flags.format);
+    if (!needsRecords || format.hasRecords === true) return format;
+    const names = Object.keys(formats).filter((each) => formats[each]?.hasRecords);
+    throw new UsageError(
+      `expected a format that a mapping function can read, one of ${names.join(', ')}; got ${format.name}`,
+    );
+  }
   let beginning = '';
   for (const chunk of read()) {
     beginning += beginning === '' ? chunk.trimStart() : chunk;
     if (beginning.length >= formatSampleLength) break;
   }
   const guess = guessFormat(name, beginning);
+  if (needsRecords && (guess.kind === 'unknown' || formats[guess.name]?.hasRecords !== true))
+    return lookUp('format', formats, beginning.startsWith('{"') ? 'jsonl' : 'lines');
   if (guess.kind === 'unknown') throw new UsageError(`${name}: ${guess.reason}`);
   return lookUp('format', formats, guess.name);
 }

@@ -16,7 +16,7 @@ export const readingOptions = {
     group: 'Input',
     valueName: 'FILE',
     description:
-      'JSON file that describes the fields of the records, such as {"fields": {"key": "path"}, "values": {"status": {"504": "info"}}, "ignore": ["zone"]}. The other mapping flags override it.',
+      'TypeScript file that exports a function from a record to an operation or an event (see --write-mapping), or JSON file with the settings of the other mapping flags, which override it.',
   },
   map: {
     kind: 'list',

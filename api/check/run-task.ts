@@ -1,5 +1,5 @@
 import { describeStop } from './check-request.ts';
-import { alwaysNeedsSubprocess } from './choose-process.ts';
+import { alwaysNeedsSubprocess, hasFunctions } from './choose-process.ts';
 import { type FileContext, type Session, startFile } from './file-context.ts';
 import { openSource } from './history-source.ts';
 import { describeOutOfMemory } from './out-of-memory.ts';
@@ -21,7 +21,9 @@ export async function runTask<Name extends TaskName>(
   task: Task<Name>,
   { source, settings, signal, subprocess }: FileContext,
 ): Promise<TaskOutcome<Name>> {
-  const isQuick = source.bytes <= maxInProcessBytes && !alwaysNeedsSubprocess(settings);
+  const isQuick =
+    hasFunctions(settings) ||
+    (source.bytes <= maxInProcessBytes && !alwaysNeedsSubprocess(settings));
   if (isQuick && !signal.aborted) return { result: await performTask(task, source, settings) };
   const outcome = await subprocess.runTask({ kind: 'task', task, source, settings }, signal);
   if (outcome === 'stopped') return { stopped: describeStop(signal, settings.budget) };

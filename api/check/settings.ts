@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { formats } from '../../checkers/formats/index.ts';
+import type { MappingFunction } from '../../checkers/formats/mapping-function.ts';
 import type { Mapping } from '../../checkers/formats/mapping/mapping.ts';
 import { checkers } from '../../checkers/index.ts';
 import type { ModelEntry } from '../../checkers/models/model.ts';
@@ -12,14 +13,14 @@ import { toFlagName, validateOptions } from '../options/accept.ts';
 import type { Given } from '../options/option.ts';
 import type { CheckSettings } from './check-source.ts';
 import { type CheckerOptionsInput, splitCheckerOptions } from './checker-options.ts';
-import { loadMapping } from './load-mapping.ts';
+import { loadMapping, loadMappingFunction, pickMappingFunction } from './load-mapping.ts';
 import { checkOptions, readingOptions } from './options.ts';
 
 /** The options that say how to read a history file and which checker applies to it. */
 export interface HistoryFileOptions
   extends Omit<Given<typeof readingOptions>, 'mapping'>, CheckerOptionsInput {
-  /** Describes the fields of the records: a mapping, or the path of a JSON file with one. */
-  readonly mapping?: string | Mapping | undefined;
+  /** Describes the fields of the records: a mapping, a function, or the path of a file with either. */
+  readonly mapping?: string | Mapping | MappingFunction | undefined;
   /** The checkers to run. Default: inferred from the operations. */
   readonly checker?: string | readonly string[] | undefined;
   /** The model: a name from `dtest list models`, a file, or the result of `defineModel`. */
@@ -43,10 +44,13 @@ export async function createSettings(call: HistoryOptions): Promise<CheckSetting
   if (options.format !== undefined) lookUp('format', formats, options.format);
   // Load the model first, so that its errors are not attributed to a history file.
   if (typeof model === 'string') await loadModel(model);
+  const mappingFunction = pickMappingFunction(mapping);
+  await loadMappingFunction(mappingFunction);
   const preview = previewLinearization === true ? ({ linearization: 'preview' } as const) : {};
   return {
     options,
     mapping: loadMapping({ ...options, mapping }),
+    mappingFunction,
     checkers: checkerNames,
     model,
     ofCheckers,

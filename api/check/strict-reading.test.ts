@@ -371,7 +371,7 @@ describe('a mapping', () => {
   } as const;
 
   it('describes records without any conventional name, and flags override it', async () => {
-    await expect(checkRecords(records)).rejects.toThrow('--map start=FIELD');
+    await expect(checkRecords(records)).rejects.toThrow('use --write-mapping');
     const { verdict, notes } = await checkRecords(records, { mapping });
     expect(verdict.valid).toBe('valid');
     expect(notes.join()).not.toContain('guessed');

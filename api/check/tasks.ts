@@ -8,6 +8,7 @@ const tasks = {
   draw: async () => (await import('./draw-history.ts')).drawHistory,
   explain: async () => (await import('./explain-input.ts')).explainInput,
   export: async () => (await import('./write-history.ts')).writeHistory,
+  mapping: async () => (await import('./write-mapping.ts')).generateMapping,
 };
 
 export type TaskName = keyof typeof tasks;

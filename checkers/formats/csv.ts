@@ -9,6 +9,7 @@ import { parseJson } from './json.ts';
 import { type Line, splitLines, maxLineLength, createLineTooLongError } from './lines.ts';
 import { conventionalNames, normalizeName } from './mapping/conventions.ts';
 import type { HistoryRecord } from './record.ts';
+import { isTimeLike } from './times.ts';
 
 let parse: typeof Parse | undefined;
 
@@ -17,6 +18,7 @@ export const csv: HistoryFormat = {
   name: 'csv',
   summary:
     'a table with a header row and commas, semicolons or tabs: one operation or event per row',
+  hasRecords: true,
   async load() {
     ({ parse } = await import('csv-parse/sync'));
   },
@@ -50,9 +52,10 @@ function* readTable(chunks: Iterable<string>, options: ReadOptions): Generator<H
   const all = Batches.from(joinRows(splitLines(chunks, file), file));
   const beginning = all.peek(maxLeadingRows);
   if (beginning.length === 0) return;
-  const { delimiter, names, row: header } = findHeader(beginning, file);
+  const { delimiter, names, row: header } = findHeader(beginning, options);
   const titles = beginning.filter((row) => row.number < header.number && !isSeparatorHint(row));
-  if (titles.length > 0) options.onNote?.(`guessed that the header is in line ${header.number}`);
+  if (titles.length > 0 && header.text !== '')
+    options.onNote?.(`guessed that the header is in line ${header.number}`);
   const points = delimiter === ';' ? new AmbiguousPoints() : undefined;
   for (const rows of batch(all)) {
     const data = rows.filter(({ number, text }) => number > header.number && text !== header.text);
@@ -139,7 +142,7 @@ function isSeparatorHint({ text }: Line): boolean {
 }
 
 /** The header is the first row of names that is as wide as the rows of the table. */
-function findHeader(rows: readonly Line[], file: string): Header {
+function findHeader(rows: readonly Line[], { file, mappingFunction }: ReadOptions): Header {
   const [first = { text: '', number: 1, complete: true }] = rows;
   const hinted = isSeparatorHint(first) ? /sep=(.)/i.exec(first.text)?.[1] : undefined;
   const headers = (hinted === undefined ? delimiters : [hinted]).flatMap((delimiter) => {
@@ -148,21 +151,25 @@ function findHeader(rows: readonly Line[], file: string): Header {
     const medianWidth = widths.toSorted((one, other) => one - other)[widths.length >> 1] ?? 0;
     // A data frame's index column has no name.
     const minWidth = Math.max(minColumns, medianWidth - 1);
-    const found = table.find(
-      ({ row, cells }, at) =>
-        (widths[at] ?? 0) >= minWidth &&
-        !row.text.startsWith('# ') &&
-        !cells.some((cell) => /^[-\d.,]+$/.test(cell)),
+    const wide = table.filter(
+      ({ row }, at) => (widths[at] ?? 0) >= minWidth && !row.text.startsWith('# '),
     );
-    return found === undefined
-      ? []
-      : [{ delimiter, row: found.row, names: nameColumns(found.cells) }];
+    const found = wide.find(({ cells }) => !cells.some(isTimeLike));
+    const [top] = wide;
+    if (top === undefined) return [];
+    // A row of names below several rows of data is itself data.
+    if (found !== undefined && wide.indexOf(found) < 3)
+      return [{ delimiter, row: found.row, names: nameColumns(found.cells) }];
+    if (mappingFunction === undefined) return [];
+    const width = Math.max(...wide.map(({ cells }) => cells.length));
+    const row = { text: '', number: top.row.number - 1, complete: true };
+    return [{ delimiter, row, names: nameColumns(Array.from({ length: width }, () => '')) }];
   });
   const [widest] = headers.sort((one, other) => other.names.length - one.names.length);
   if (widest !== undefined) return widest;
   throw new BadInput(
     { file, line: first.number },
-    'a header row that names the columns, such as client,op,key,value,start,end',
+    'a header row that names the columns, such as client,op,key,value,start,end (for a table without one, use --write-mapping)',
     first.text,
   );
 }

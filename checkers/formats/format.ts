@@ -1,5 +1,6 @@
 import type { HistoryEvent } from '../../core/event.ts';
 import type { LooseEvent } from './loose-event.ts';
+import type { MappingFunction } from './mapping-function.ts';
 import type { Unrecognized } from './mapping/findings.ts';
 import type { Layout } from './mapping/layout.ts';
 import type { Mapping } from './mapping/mapping.ts';
@@ -14,6 +15,8 @@ export interface HistoryFormat {
   readonly summary: string;
   /** Whether the order of events of different processes is arbitrary. Default: false. */
   readonly lacksRealTime?: boolean;
+  /** Whether `read` applies a mapping function to the records. */
+  readonly hasRecords?: boolean;
   /** Loads the libraries that `read` needs, so that other formats do not wait for them. */
   readonly load?: () => Promise<void>;
   /**
@@ -40,6 +43,8 @@ export interface ReadOptions extends OpNaming {
   /** Called with missing information that could explain an apparent violation. */
   readonly onDoubt?: ((doubt: string) => void) | undefined;
   readonly mapping?: Mapping | undefined;
+  /** Replaces the inference of fields. */
+  readonly mappingFunction?: MappingFunction | undefined;
   /** Whether a custom model interprets inputs and outputs. */
   readonly hasCustomModel?: boolean | undefined;
   /** Called with each field or value that could change the verdict, at the latest when reading ends. */

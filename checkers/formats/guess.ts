@@ -26,7 +26,7 @@ export function guessFormat(fileName: string, beginning: string): Guess {
     kind: 'unknown',
     reason:
       `its beginning looks like none of the known formats: ` +
-      `it is ${JSON.stringify(firstLine.slice(0, 60))}; name one with --format`,
+      `it is ${JSON.stringify(firstLine.slice(0, 60))}; use --write-mapping, or name a format with --format`,
   };
 }
 

@@ -3,6 +3,7 @@ import { Batches } from './batches.ts';
 import { type EventReader, createEventReader } from './event-records.ts';
 import type { ReadOptions } from './format.ts';
 import { type LooseItem, isNemesisLine } from './loose-event.ts';
+import { RecordMapper } from './mapping-function.ts';
 import { arrange } from './order/arrange.ts';
 import { sortByTime } from './order/by-time.ts';
 import type { OrderWatch } from './order/order-watch.ts';
@@ -20,10 +21,17 @@ export function convertRecords(
   options: ReadOptions,
 ): Iterable<HistoryEvent> {
   return lazily(() => {
-    const written = Batches.from(records);
-    const reading = new Reading(written.peek(sampleRecords), options);
+    const { mappingFunction } = options;
+    const mapper = mappingFunction && new RecordMapper(mappingFunction, options);
+    const raw = Batches.from(records);
+    const written = mapper === undefined ? raw : new Batches(mapper.mapBatches(raw));
+    const beginning = written.peek(sampleRecords);
+    const reading = new Reading(beginning, options, mapper?.createLayout());
     const all = reading.respell(written);
-    const finish = (): void => reading.finish();
+    const finish = (): void => {
+      mapper?.finish();
+      reading.finish();
+    };
     const pairOrdered = (items: Iterable<LooseItem>, note: string | null = null) => {
       const end = (): readonly string[] => (note === null ? [] : [note]);
       return pairEvents({ items, read: (item) => item, end, finish, isWatched: false }, options);

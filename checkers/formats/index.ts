@@ -7,6 +7,7 @@ import { jepsenEdn } from './jepsen-maps.ts';
 import { jepsenLog, jepsenText } from './jepsen-text.ts';
 import { plumeTxt } from './plume-txt.ts';
 import { sessionTxt } from './session-txt.ts';
+import { textLines } from './text-lines.ts';
 
 /** Every format by name. */
 export const formats: Readonly<Record<string, HistoryFormat>> = Object.fromEntries(
@@ -22,6 +23,7 @@ export const formats: Readonly<Record<string, HistoryFormat>> = Object.fromEntri
     plumeTxt,
     dbcopJson,
     csv,
+    textLines,
   ].map((each) => [each.name, each]),
 );
 

@@ -9,6 +9,7 @@ import type { HistoryRecord } from './record.ts';
 export const jsonl: HistoryFormat = {
   name: 'jsonl',
   summary: 'one JSON object per line with process, type, f, value, and optional key and time (ns)',
+  hasRecords: true,
   read: (chunks, options) => convertRecords(readJsonRecords(chunks, options), options),
 };
 
@@ -16,6 +17,7 @@ export const jsonl: HistoryFormat = {
 export const jepsenJson: HistoryFormat = {
   name: 'jepsen-json',
   summary: 'the same objects in a JSON array, or one after another over several lines',
+  hasRecords: true,
   read: (chunks, options) => jsonl.read(chunks, options),
 };
 

@@ -11,6 +11,7 @@ export const jepsenEdn: HistoryFormat = {
   name: 'jepsen-edn',
   summary:
     'EDN maps with :process, :type, :f and :value, in one vector or list or one after another',
+  hasRecords: true,
   read: (chunks, options) => convertRecords(ednRecords(chunks, options), options),
 };
 

@@ -14,6 +14,7 @@ import type { HistoryRecord } from './record.ts';
  */
 export const jepsenText: HistoryFormat = {
   name: 'jepsen-text',
+  hasRecords: true,
   summary: "Jepsen's history.txt: tab-separated process, :type, :f, value and optional error",
   read: (chunks, options) => {
     let mayContinue = false;
@@ -40,6 +41,7 @@ const withoutBreak = 'the last line has no line break; it is used as is, but may
 /** Jepsen's log: the same columns after a timestamp and the logger name. */
 export const jepsenLog: HistoryFormat = {
   name: 'jepsen-log',
+  hasRecords: true,
   summary: 'log lines such as "INFO jepsen.util - 3 :ok :read 4"; other lines are skipped',
   read: (chunks, options) => {
     const readColumns: ColumnReader = (line) => {

@@ -23,7 +23,7 @@ const aliases: Readonly<Record<string, readonly string[]>> = {
   txn: ['transaction', 'tx'],
 };
 
-const plain = (name: string): string => name.toLowerCase().replaceAll(/[^a-z]/g, '');
+const plain = (name: string): string => name.toLowerCase().replaceAll(/[^a-z\d]/g, '');
 
 const byWord: ReadonlyMap<string, string> = new Map(
   Object.entries(aliases).flatMap(([name, words]) =>

@@ -24,17 +24,18 @@ export class Reading {
   private skipped = 0;
   private firstSkipped: SourceLocation | undefined;
 
-  constructor(beginning: readonly HistoryRecord[], options: ReadOptions) {
+  /** Infers the layout from the first records, unless it is given. */
+  constructor(beginning: readonly HistoryRecord[], options: ReadOptions, layout?: Layout) {
     const sample = beginning.map(({ fields }) => fields);
     this.options = options;
     this.onRecord = options.onRecord;
     const { mapping, notes, absent } = matchLetterCase(options.mapping ?? {}, beginning);
     this.absentPaths = absent;
-    this.layout = inferLayout(beginning, mapping);
+    this.layout = layout ?? inferLayout(beginning, mapping);
     this.decoder = new RecordDecoder(this.layout, options);
     this.times = new TimeFields(this.layout, sample, this.decoder.findings);
     for (const note of notes) this.decoder.findings.notes.add(note);
-    for (const path of findAbsentFields(this.layout, sample)) {
+    for (const path of layout === undefined ? findAbsentFields(this.layout, sample) : []) {
       this.decoder.findings.notes.add(
         `none of the first records has the mapped field ${quote(path)}`,
       );

@@ -79,6 +79,13 @@ export function isTimeLike(value: Json): boolean {
   return /^-?\d+(?:[.,]\d+)*$|^\d{1,4}[-/.:]\d\d?[-/.:]\d/.test(value);
 }
 
+/** A number, or the microseconds of a date, for approximate comparisons. NaN for any other value. */
+export function parseInstant(value: Json | undefined): number {
+  if (typeof value !== 'string') return typeof value === 'number' ? value : NaN;
+  if (/^-?\d+(?:\.\d+)?$/.test(value)) return Number(value);
+  return Number(parseDate(value) ?? NaN) / Number(ticksPerNs) / timeUnits.us;
+}
+
 /** Fractions of a nanosecond keep their order, because the unit may only be the default. */
 const tickDigits = 6;
 const ticksPerNs = 10n ** BigInt(tickDigits);

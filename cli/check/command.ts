@@ -21,6 +21,8 @@ export default class Check extends BaseCommand {
     '<%= config.bin %> <%= command.id %> history.jsonl --model cas-register --init 0',
     '<%= config.bin %> <%= command.id %> history.edn --checker list-append --consistency serializable',
     '<%= config.bin %> <%= command.id %> calls.csv --explain-input',
+    '<%= config.bin %> <%= command.id %> calls.log --write-mapping',
+    '<%= config.bin %> <%= command.id %> calls.log --mapping calls.mapping.ts',
     '<%= config.bin %> <%= command.id %> calls.jsonl --map key=request.path --map-value status:504=info --ignore-field zone',
     '<%= config.bin %> <%= command.id %> etcd_001.log --failed-cas assert',
     '<%= config.bin %> <%= command.id %> history.edn --html history.html',
@@ -42,6 +44,16 @@ export default class Check extends BaseCommand {
     const { argv, flags } = await this.parse(Check);
     const files = argv as string[];
     const reading = validateOptions(checkOptions, optionsAmong(checkOptions, flags));
+    if (flags['write-mapping']) {
+      const { writeMapping } = await import('./write-mapping.ts');
+      const { model, checker, format, keyed, sort } = flags as Record<string, unknown>;
+      const kept = { model, checker, format, ...pickCheckerFlags(flags) };
+      const keptFlags = Object.entries({ ...kept, keyed, sort }).flatMap(([name, value]) =>
+        value === undefined || value === 'auto' ? [] : [`--${name}`, [value].flat().join()],
+      );
+      const options = { ...reading, output: flags.output, keptFlags };
+      return this.finish(await writeMapping(files, options));
+    }
     if (flags.export !== undefined || flags.output !== undefined) {
       const { exportFile } = await import('./export.ts');
       const options = { ...reading, form: flags.export, output: flags.output };

@@ -70,6 +70,12 @@ export const checkFlags = {
     description:
       'Print the role of each field and how the first records are parsed, without checking the history.',
   }),
+  'write-mapping': Flags.boolean({
+    exclusive: ['export', 'explain-input'],
+    helpGroup: 'Input',
+    description:
+      'Generate a mapping function for the history, with a marked gap for each doubt. It is written to NAME.mapping.ts or --output, and never replaces a file.',
+  }),
   export: Flags.string({
     options: ['edn', 'jsonl'],
     exclusive: reportFlags,
@@ -82,7 +88,7 @@ export const checkFlags = {
     char: 'o',
     helpGroup: 'Output',
     helpValue: 'FILE',
-    description: 'Destination of --export. Default: standard output.',
+    description: 'Destination of --export (default: standard output) or --write-mapping.',
   }),
   html: Flags.string({
     helpGroup: 'Output',

@@ -251,3 +251,27 @@ export const updates: ReadonlySet<string> = new Set(
 export const definiteRefusals: ReadonlySet<string> = new Set(
   splitWords('cas acquire release transfer enqueue push'),
 );
+
+/** The meanings of the values of an outcome field with this normalized name. */
+export function findSignalTable(name: string): SignalTable {
+  return outcomeFlags.find(({ names }) => names.includes(name))?.values ?? statusValues;
+}
+
+export function decidePhase(signal: OutcomeSignal, op: string): 'ok' | 'fail' | 'info' {
+  switch (signal) {
+    case 'refused':
+      return definiteRefusals.has(op) ? 'fail' : 'info';
+    case 'not-found':
+      if (queries.has(op) || op === 'delete') return 'ok';
+      return op === 'cas' ? 'fail' : 'info';
+    case 'none':
+      return 'ok';
+    default:
+      return signal;
+  }
+}
+
+/** Whether a value is a placeholder such as `NotFound`, `(nil)` or `<empty>`. */
+export function isNotFoundWord(value: Json): value is string {
+  return typeof value === 'string' && value.length < 30 && mayMeanNotFound.test(value);
+}

@@ -37,7 +37,7 @@ export class Findings {
 
 /** Formats a problem in a history file, with the options that would resolve it. */
 export function describeUnrecognized({ line, problem, options }: Unrecognized): string {
-  return `${line === undefined ? '' : `line ${line}: `}${problem}; use ${options.join(' or ')}`;
+  return `${line === undefined ? '' : `line ${line}: `}${problem}${options.length === 0 ? '' : `; use ${options.join(' or ')}`}`;
 }
 
 function shorten(text: string): string {

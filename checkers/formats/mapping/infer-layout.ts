@@ -130,6 +130,6 @@ function describeUnknownLayout([first]: readonly HistoryRecord[]): BadInput {
     'valid?' in fields || 'valid' in fields
       ? 'a history, not the results of a check (the history is beside them, as history.edn or history.jsonl)'
       : 'events with a process, a type (invoke, ok, fail or info), an f and a value, or operations with a start and an end ' +
-        '(name the fields with --map type=FIELD, or with --map start=FIELD and --map end=FIELD or --map duration=FIELD)';
+        '(for any other layout, use --write-mapping)';
   return new BadInput(first?.where ?? { file: '', line: 1 }, expected, first?.text ?? '');
 }

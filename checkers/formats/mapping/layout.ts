@@ -25,9 +25,9 @@ export interface Layout {
   readonly shape: 'events' | 'operations';
   /**
    * `jepsen` and `etcd` define the meaning of their records, so most additional fields cannot change
-   * it. In a `custom` layout, any field may.
+   * it. In a `custom` layout, any field may. A `function` has already made its records explicit.
    */
-  readonly dialect: 'jepsen' | 'etcd' | 'custom';
+  readonly dialect: 'jepsen' | 'etcd' | 'custom' | 'function';
   readonly fields: Readonly<Record<Role, readonly Field[]>>;
   /** The top-level fields that contain request and response objects, if any. */
   readonly request: string | undefined;

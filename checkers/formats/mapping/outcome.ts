@@ -3,15 +3,14 @@ import {
   type EventType,
   type OutcomeSignal,
   type SignalTable,
+  decidePhase,
   errorValues,
+  findSignalTable,
   lookUpValue,
   mayMeanNotFound,
   normalizeName,
-  outcomeFlags,
   outcomes,
   queries,
-  definiteRefusals,
-  statusValues,
 } from './conventions.ts';
 import { type Findings, quote, suggestIgnore, suggestMapValue } from './findings.ts';
 import {
@@ -92,11 +91,10 @@ export class OutcomeDecoder {
 
   addField(role: 'outcome' | 'error', field: Field): void {
     const name = normalizeName(field.segments.at(-1) ?? '');
-    const flag = outcomeFlags.find(({ names }) => names.includes(name));
     (role === 'error' ? this.errorSources : this.sources).push({
       field,
       get: compileRawGetter(field),
-      signals: role === 'error' ? errorValues : (flag?.values ?? statusValues),
+      signals: role === 'error' ? errorValues : findSignalTable(name),
       confirmed: new Set(),
       omitted: new Map(),
     });
@@ -290,18 +288,4 @@ function chooseStatement(
     ({ signal, value }) => signal === 'not-found' && (queries.has(op) || value !== false),
   );
   return find('info') ?? find('fail') ?? error ?? notFound ?? find('refused') ?? find('ok');
-}
-
-function decidePhase(signal: OutcomeSignal, op: string): DecodedOutcome['phase'] {
-  switch (signal) {
-    case 'refused':
-      return definiteRefusals.has(op) ? 'fail' : 'info';
-    case 'not-found':
-      if (queries.has(op) || op === 'delete') return 'ok';
-      return op === 'cas' ? 'fail' : 'info';
-    case 'none':
-      return 'ok';
-    default:
-      return signal;
-  }
 }

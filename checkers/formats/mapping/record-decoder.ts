@@ -8,6 +8,7 @@ import {
   type EventType,
   conventionalNames,
   normalizeName,
+  operationsWithInput,
   outcomeFlags,
   queries,
 } from './conventions.ts';
@@ -62,6 +63,7 @@ export class RecordDecoder {
   /** A custom model defines its own inputs and outputs. */
   private readonly valueAudit: ValueAudit | undefined;
   private readonly isEtcd: boolean;
+  private readonly isMapped: boolean;
   private readonly totals = new FileTotals();
 
   constructor(layout: Layout, options: ReadOptions) {
@@ -74,6 +76,7 @@ export class RecordDecoder {
     this.valueAudit =
       options.hasCustomModel === true ? undefined : new ValueAudit(layout, this.findings);
     this.isEtcd = layout.dialect === 'etcd';
+    this.isMapped = layout.dialect === 'function';
   }
 
   decode(record: HistoryRecord, kind: RecordKind, invocation?: Invocation): DecodedRecord {
@@ -82,7 +85,8 @@ export class RecordDecoder {
     const isCompletion = kind !== 'invoke' && kind !== 'pending';
     const fields = this.expand(record.fields, isInvocation, isCompletion);
     // This may adopt a new outcome field, so it comes first.
-    const needsInspection = this.fieldAudit.needsInspection(fields) || this.isEtcd;
+    const needsInspection =
+      !this.isMapped && (this.fieldAudit.needsInspection(fields) || this.isEtcd);
     const { line } = record.where;
     const written = this.readOperation(fields, line);
     const named = written ?? invocation?.op;
@@ -106,11 +110,15 @@ export class RecordDecoder {
       output: outcome === undefined ? undefined : outcome.isNotFound ? null : get.output(fields),
       missingTime: this.findMissingTime(fields, kind),
     };
+    // A client that chooses the value itself records it in the completion.
+    const isLate = this.isMapped && invocation?.input === null && operationsWithInput.has(op);
     const key = expectKey(context.key, record);
     if (key !== undefined && invocation !== undefined && key !== invocation.key) {
       this.reportKeyChange(key, invocation, line);
     }
     this.totals.count(context);
+    const lateInput = isLate ? get.input(fields) : undefined;
+    if (lateInput !== undefined) this.totals.withInput.add(op);
     this.valueAudit?.check(context, fields);
     if (needsInspection) this.inspect(fields, context);
     return {
@@ -122,7 +130,7 @@ export class RecordDecoder {
           : written,
       key,
       input: input === undefined || this.isPlaceholder(input, op, kind) ? null : input,
-      output: context.output ?? null,
+      output: context.output ?? lateInput ?? null,
       outcome,
     };
   }

@@ -1,8 +1,8 @@
 import type { Json, JsonObject } from '../../../core/json.ts';
 import { sameData } from '../../../core/same-data.ts';
 import {
+  isNotFoundWord,
   lookUpValue,
-  mayMeanNotFound,
   operationsWithInput,
   queries,
   statusValues,
@@ -47,7 +47,7 @@ export class ValueAudit {
   constructor(layout: Layout, findings: Findings) {
     this.layout = layout;
     this.findings = findings;
-    this.isCustom = layout.dialect === 'custom';
+    this.isCustom = layout.dialect === 'custom' || layout.dialect === 'function';
     const isSeparate = hasSeparateOutput(layout);
     this.updatesHaveOutput = isSeparate || layout.shape === 'events';
     const isGuessed = isSeparate && layout.fields.output[0]?.source === 'guessed';
@@ -192,9 +192,4 @@ function isAcknowledgement(output: Json): boolean {
   return (
     isZero(output) || (lookUpValue(statusValues, output) === 'ok' && typeof output !== 'number')
   );
-}
-
-/** Whether a value is a placeholder such as `NotFound`, `(nil)` or `<empty>`. */
-function isNotFoundWord(value: Json): value is string {
-  return typeof value === 'string' && value.length < 30 && mayMeanNotFound.test(value);
 }

@@ -1,0 +1,190 @@
+import type { Json, JsonObject } from '../../../core/json.ts';
+import { isObject } from '../json.ts';
+import { normalizeName } from '../mapping/conventions.ts';
+import { isBlank } from '../mapping/layout.ts';
+import { formatValue } from '../mapping/mapping.ts';
+import { findStandardOpName } from '../op-names.ts';
+import type { HistoryRecord } from '../record.ts';
+import { isTimeLike } from '../times.ts';
+import { formatLiteral } from './source-text.ts';
+
+/** The records of one operation. A whole operation is both its call and its reply. */
+export interface Exchange {
+  readonly call: HistoryRecord;
+  readonly reply: HistoryRecord | undefined;
+}
+
+/** A place in the records of an operation, with the code that reads it. */
+export interface Column {
+  /** The segments joined by dots, as in `--map`. */
+  readonly path: string;
+  /** The last field name, normalized. Empty for an element of an array. */
+  readonly name: string;
+  readonly code: string;
+  /** Whether it is in the invocation of an event log. */
+  readonly isInCall: boolean;
+  readonly parent: Column | undefined;
+  get(exchange: Exchange): Json | undefined;
+}
+
+const maxDepth = 5;
+/** An object with more names is data. */
+const maxFields = 60;
+const maxElements = 20;
+const maxElementsFromEnd = 5;
+const maxWords = 6;
+
+/** The functions that the code of a column may call. */
+export const helpers = {
+  tagOf:
+    "const tagOf = (value: any) => (value && typeof value === 'object' ? Object.keys(value)[0] : value);",
+  payloadOf:
+    "const payloadOf = (value: any): any => (value && typeof value === 'object' ? Object.values(value)[0] : null);",
+  wordsOf:
+    'const wordsOf = (text: any): any[] => String(text).split(/[\\s(),]+/).filter(Boolean).map((word) => (String(+word) === word ? +word : word));',
+};
+
+/** Lists every field, element and tag of one side of the exchanges. */
+export function listColumns(exchanges: readonly Exchange[], side: 'call' | 'reply'): Column[] {
+  const isInCall = side === 'call';
+  const root: Column = {
+    path: '',
+    name: '',
+    code: isInCall ? 'call' : 'record',
+    isInCall,
+    parent: undefined,
+    get: (exchange) => exchange[side]?.fields,
+  };
+  const visit = (parent: Column, depth: number): Column[] =>
+    depth === maxDepth
+      ? []
+      : listChildren(parent, collect(parent, exchanges)).flatMap((child) => [
+          child,
+          ...visit(child, depth + 1),
+        ]);
+  return visit(root, 0);
+}
+
+function listChildren(parent: Column, values: readonly Json[]): readonly Column[] {
+  const derive = (segment: string, code: string, read: (value: Json) => Json | undefined) => ({
+    path: [parent.path, segment].filter((part) => part !== '').join('.'),
+    name: segment === '' ? parent.name : /^-?\d+$/.test(segment) ? '' : normalizeName(segment),
+    code,
+    isInCall: parent.isInCall,
+    parent,
+    get: (exchange: Exchange) => read(parent.get(exchange) ?? null),
+  });
+  const objects = values.filter(isObject);
+  const names = [...new Set(objects.flatMap((object) => Object.keys(object)))];
+  const isRoot = parent.parent === undefined;
+  if (!isRoot && isTagged(objects, names)) {
+    return [
+      derive('', `tagOf(${parent.code})`, (value) =>
+        isObject(value) ? Object.keys(value)[0] : value,
+      ),
+      derive('*', `payloadOf(${parent.code})`, (value) =>
+        isObject(value) ? Object.values(value)[0] : null,
+      ),
+    ];
+  }
+  if (isCommandText(parent, values))
+    return [derive('*', `wordsOf(${parent.code})`, (value) => splitCommand(formatValue(value)))];
+  const fields = (isRoot || names.length <= maxFields ? names : []).map((name) => {
+    const isPlain = /^[A-Za-z_]\w*$/.test(name);
+    const access = isPlain ? name : `[${formatLiteral(name)}]`;
+    const dot = isRoot ? (isPlain ? '.' : '') : '?.';
+    return derive(name, parent.code + dot + access, (value) =>
+      isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined,
+    );
+  });
+  const elements = listIndexes(values).map((index) =>
+    derive(`${index}`, parent.code + (index < 0 ? `?.at?.(${index})` : `?.[${index}]`), (value) =>
+      Array.isArray(value) ? (value as readonly Json[]).at(index) : undefined,
+    ),
+  );
+  // In `{"put": …}` and `{"get": …}`, the field that is present names the operation.
+  const tags = names.filter((name) => findStandardOpName(name) !== null);
+  const findTag = (value: Json): string | undefined =>
+    tags.find((name) => ((value as JsonObject | null)?.[name] ?? null) !== null);
+  const list = `[${tags.map(formatLiteral).join(', ')}]`;
+  const tag = derive('', `${list}.find((name) => ${parent.code}?.[name] != null)`, findTag);
+  return [...fields, ...elements, ...(tags.length > 1 ? [tag] : [])];
+}
+
+/** Rust and others write a variant as `"Name"` or `{"Name": payload}`. */
+function isTagged(objects: readonly JsonObject[], names: readonly string[]): boolean {
+  const isVariant = (name: string): boolean =>
+    findStandardOpName(name) !== null || (/^[A-Z]/.test(name) && names.length > 1);
+  return (
+    objects.length > 0 &&
+    objects.every((object) => Object.keys(object).length === 1) &&
+    names.every(isVariant)
+  );
+}
+
+function splitCommand(text: string): readonly Json[] {
+  const words = text.split(/[\s(),]+/).filter((word) => word !== '');
+  return words.map((word) => (String(Number(word)) === word ? Number(word) : word));
+}
+
+/** Whether the values are commands such as `put(a, 1)` or `GET a`. */
+function isCommandText({ code }: Column, values: readonly Json[]): boolean {
+  if (code.startsWith('wordsOf') || !values.every((value) => typeof value === 'string'))
+    return false;
+  const commands = values
+    .map(splitCommand)
+    .filter((words) => words.length > 1 && findStandardOpName(formatValue(words[0])) !== null);
+  return commands.length > values.length / 3;
+}
+
+/** If arrays differ in length, their last elements may correspond: times, or the words of an outcome. */
+function listIndexes(values: readonly Json[]): readonly number[] {
+  const arrays = values.filter((value): value is readonly Json[] => Array.isArray(value));
+  const lengths = arrays.map(({ length }) => length);
+  const length = Math.min(Math.max(0, ...lengths), maxElements);
+  const minLength = Math.min(...lengths, maxElementsFromEnd + 1);
+  const fromEnd: number[] = [];
+  for (let index = -1; index > -minLength && new Set(lengths).size > 1; index--) {
+    const elements = arrays.map((array) => array.at(index) ?? null);
+    const isUniform =
+      elements.every((each) => isTimeLike(each)) || new Set(elements).size <= maxWords;
+    if (!isUniform) break;
+    fromEnd.push(index);
+  }
+  return [...fromEnd, ...Array.from({ length }, (_, index) => index)];
+}
+
+/** The values of a column that are not blank. */
+export function collect(column: Column, exchanges: readonly Exchange[]): readonly Json[] {
+  return exchanges.map((exchange) => column.get(exchange) ?? null).filter((each) => !isBlank(each));
+}
+
+/** The distinct values of a column as text, without blank ones. */
+export function collectTexts(column: Column, exchanges: readonly Exchange[]): ReadonlySet<string> {
+  return new Set(collect(column, exchanges).map(formatValue));
+}
+
+/** Whether a column has a string, number or boolean in at least this fraction of the exchanges. */
+export function isFilled(column: Column, exchanges: readonly Exchange[], fraction = 1): boolean {
+  const values = collect(column, exchanges);
+  const isScalar = values.every((value) => typeof value !== 'object');
+  return isScalar && values.length > 0 && values.length >= fraction * exchanges.length;
+}
+
+export function isWithin(column: Column | undefined, ancestor: Column): boolean {
+  return column !== undefined && (column === ancestor || isWithin(column.parent, ancestor));
+}
+
+/** The item with the highest score, or the first of several. */
+export function findBest<Item>(
+  items: readonly Item[],
+  score: (item: Item) => number,
+): Item | undefined {
+  const scores = items.map(score);
+  return items[scores.indexOf(Math.max(...scores))];
+}
+
+/** Splits `ReadOk` and `invoke_read` into words. */
+export function splitName(name: string): readonly string[] {
+  return name.split(/[^A-Za-z\d]+|(?<=[a-z])(?=[A-Z])/).filter((word) => word !== '');
+}

@@ -1,0 +1,216 @@
+// Generates a mapping function from sample records. It relies on the data where names are unknown, and
+// leaves a gap wherever the data allow several readings.
+import { BadInput } from '../bad-input.ts';
+import { irrelevantNames, conditionNames } from '../mapping/conventions.ts';
+import { inferLayout } from '../mapping/infer-layout.ts';
+import { isBlank } from '../mapping/layout.ts';
+import { type Mapping, formatValue } from '../mapping/mapping.ts';
+import { type HistoryRecord, sampleRecords } from '../record.ts';
+import { parseInstant } from '../times.ts';
+import {
+  type Column,
+  type Exchange,
+  collect,
+  collectTexts,
+  findBest,
+  isFilled,
+  isWithin,
+  listColumns,
+} from './columns.ts';
+import { type Interval, findInterval } from './interval.ts';
+import { findOutcomeColumns, writeOutcomeRules } from './outcome-rules.ts';
+import { type UnusedColumn, renderMapping } from './render.ts';
+import { Hints } from './hints.ts';
+import { findEventPairing, findKindColumn, listKinds } from './structure.ts';
+import { type KindDraft, draftKinds } from './values.ts';
+
+export interface DraftOptions {
+  /** The user's mapping flags. */
+  readonly mapping: Mapping;
+  /** The command that checks the history with the generated file. */
+  readonly command: string;
+}
+
+/** A dependency between two columns needs this many confirmations. */
+const minEvidence = 10;
+
+/** Returns the source of a mapping function for these records. */
+export function draftMapping(records: readonly HistoryRecord[], options: DraftOptions): string {
+  const hints = new Hints(tryInferLayout(records, options.mapping));
+  const pairing = findEventPairing(records, hints);
+  const all = pairing?.exchanges ?? records.map((record) => ({ call: record, reply: record }));
+  const columns = [
+    ...(pairing === undefined ? [] : listColumns(all, 'call')),
+    ...listColumns(all, 'reply'),
+  ].filter((column) => !hints.isIgnored(column));
+  const isLink = ({ path }: Column): boolean => path === pairing?.link?.path;
+  const ofCalls = columns.filter((each) => each.isInCall === (pairing !== undefined));
+  const kindColumn = findKindColumn(
+    all,
+    ofCalls.filter((column) => !isLink(column)),
+    hints,
+  );
+  const kinds = listKinds(all, kindColumn, hints);
+  const exchanges = kinds.filter(({ op }) => op !== undefined).flatMap((kind) => kind.exchanges);
+  const operations = exchanges.length > all.length / 2 ? exchanges : all;
+  const namedProcess = hints.find(
+    ofCalls.filter((column) => isFilled(column, operations, 0.9) && column !== kindColumn),
+    'process',
+  );
+  const structural = columns.filter(
+    (column) =>
+      isLink(column) ||
+      column === kindColumn ||
+      column.path === namedProcess?.path ||
+      (column.path === pairing?.type.path && column.isInCall),
+  );
+  const open = columns.filter((column) => !structural.includes(column));
+  const interval = findInterval(operations, open, hints);
+  const candidates = open.filter((column) => !interval.columns.includes(column));
+  // Headers, summaries and log messages have no time or no name.
+  const isOperation = ({ op, value, exchanges: group }: (typeof kinds)[number]): boolean =>
+    op !== undefined ||
+    group.some((each) =>
+      interval.start === undefined
+        ? value !== null || kindColumn === undefined
+        : interval.columns.some((column) => !Number.isNaN(parseInstant(column.get(each)))),
+    );
+  const drafts = draftKinds(kinds.filter(isOperation), {
+    columns: candidates.filter(({ path }) => path !== pairing?.type.path),
+    interval,
+    hints,
+  });
+  const used = [...structural, ...interval.columns];
+  const free = new Map(drafts.map((draft) => [draft, listFree(draft, columns, used)]));
+  const sources = findOutcomeColumns(free, pairing?.type, hints);
+  for (const { column, drafts: owners } of sources) {
+    for (const draft of owners)
+      free.set(draft, free.get(draft)?.filter((each) => !isWithin(each, column)) ?? []);
+  }
+  const leftOver = [...new Set([...free.values()].flat())];
+  const process =
+    namedProcess ??
+    (pairing === undefined ? findProcess(operations, leftOver, interval) : undefined);
+  const unused = leftOver
+    .filter((column) => column !== process)
+    .map((column) => {
+      const owners = drafts.filter((draft) => free.get(draft)?.includes(column));
+      return assessUnused(column, owners, process ?? columns.find(isLink));
+    });
+  return renderMapping({
+    command: options.command,
+    pairing,
+    kindColumn,
+    process,
+    interval,
+    drafts,
+    skipped: kinds.filter((kind) => !isOperation(kind)),
+    outcomeRules: writeOutcomeRules(sources, drafts, hints),
+    unused,
+  });
+}
+
+function tryInferLayout(records: readonly HistoryRecord[], mapping: Mapping): Hints['layout'] {
+  try {
+    return inferLayout(records.slice(0, sampleRecords), mapping);
+  } catch (error) {
+    if (error instanceof BadInput) return undefined;
+    throw error;
+  }
+}
+
+/** The innermost columns of a kind that neither have a role nor repeat a column that has one. */
+function listFree(
+  { kind: { exchanges }, key, inputs, output }: KindDraft,
+  columns: readonly Column[],
+  common: readonly Column[],
+): readonly Column[] {
+  const taken = [...common, key, ...inputs, output].filter((column) => column !== undefined);
+  const present = columns.filter((column) => collect(column, exchanges).length > 0);
+  const isRepeated = (column: Column, others: readonly Column[]): boolean =>
+    exchanges.every((exchange) => {
+      const value = column.get(exchange);
+      const text = formatValue(value);
+      return isBlank(value) || others.some((other) => formatValue(other.get(exchange)) === text);
+    });
+  // A word that is left out moves the later ones, so these may repeat different columns.
+  const repeats = (column: Column, others: readonly Column[]): boolean =>
+    others.some((other) => isRepeated(column, [other])) ||
+    (column.name === '' &&
+      isRepeated(
+        column,
+        others.filter(({ path }) => /\.-\d+$/.test(path)),
+      ));
+  const covered = present.filter((each) => taken.some((other) => isWithin(each, other)));
+  const free: Column[] = [];
+  for (const column of present) {
+    const hasOwnValue = collect(column, exchanges).some((value) => typeof value !== 'object');
+    const children = present.filter(({ parent }) => parent === column);
+    const isDerived = children.some(({ code }) => !code.startsWith(column.code));
+    if (children.length > 0 && (!hasOwnValue || isDerived)) continue;
+    if (!covered.includes(column) && !repeats(column, [...covered, ...free])) free.push(column);
+  }
+  return free;
+}
+
+/** A client does one operation at a time, which says something only if other operations overlap. */
+function findProcess(
+  exchanges: readonly Exchange[],
+  columns: readonly Column[],
+  { start, end }: Interval,
+): Column | undefined {
+  if (start === undefined || end === undefined) return undefined;
+  const sorted = exchanges.toSorted(
+    (one, other) => parseInstant(start.get(one)) - parseInstant(start.get(other)),
+  );
+  const countOverlaps = (column: Column | undefined): number => {
+    const ends = new Map<unknown, number>();
+    return sorted.filter((exchange) => {
+      const client = column?.get(exchange);
+      const overlaps = parseInstant(start.get(exchange)) < (ends.get(client) ?? -Infinity);
+      ends.set(client, parseInstant(end.get(exchange)) % 2 ** 62);
+      return overlaps;
+    }).length;
+  };
+  if (countOverlaps(undefined) < minEvidence) return undefined;
+  const sequential = columns.filter(
+    (column) =>
+      isFilled(column, exchanges) &&
+      collectTexts(column, exchanges).size <= exchanges.length / 2 &&
+      countOverlaps(column) === 0,
+  );
+  return findBest(sequential, (column) => -collectTexts(column, exchanges).size);
+}
+
+/** A column is harmless if it adds nothing to what is known, or identifies single operations. */
+function assessUnused(
+  column: Column,
+  drafts: readonly KindDraft[],
+  process: Column | undefined,
+): UnusedColumn {
+  const exchanges = drafts.flatMap(({ kind }) => kind.exchanges);
+  const values = collect(column, exchanges);
+  const distinct = [...new Map(values.map((value) => [formatValue(value), value])).values()];
+  const dependsOn = (determinant: (draft: KindDraft) => Column | undefined): boolean =>
+    drafts.every((draft) => {
+      const replies = draft.kind.exchanges.filter(({ reply }) => reply !== undefined);
+      const groups = Map.groupBy(replies, (each) => formatValue(determinant(draft)?.get(each)));
+      const isDetermined = [...groups.values()].every(
+        (group) => new Set(group.map((each) => formatValue(column.get(each)))).size === 1,
+      );
+      return isDetermined && (groups.size === 1 || exchanges.length >= groups.size + minEvidence);
+    });
+  const hasKey = drafts.every(({ key }) => key !== undefined);
+  const isUnique =
+    values.length >= Math.max(minEvidence, 0.9 * exchanges.length) &&
+    distinct.length > 0.6 * values.length;
+  const isHarmless =
+    (!conditionNames.test(column.name) || distinct.length === 1) &&
+    (dependsOn(() => undefined) ||
+      (hasKey &&
+        (isUnique ||
+          irrelevantNames.has(column.name) ||
+          dependsOn(({ key }) => key) ||
+          dependsOn(() => process))));
+  return { column, values: distinct, isHarmless };
+}

@@ -1,0 +1,36 @@
+import type { Json } from '../../../core/json.ts';
+import { conventionalNames } from '../mapping/conventions.ts';
+import { type Layout, translateValue } from '../mapping/layout.ts';
+import type { Role } from '../mapping/mapping.ts';
+import { type Column, findBest } from './columns.ts';
+
+/** What the ordinary inference and the user's flags say about the fields. */
+export class Hints {
+  readonly layout: Layout | undefined;
+
+  constructor(layout: Layout | undefined) {
+    this.layout = layout;
+  }
+
+  /** 0 if nothing suggests that the column has the role, and higher for a stronger suggestion. */
+  rate({ path, name }: Column, role: Role): number {
+    const field = this.layout?.fields[role].find((each) => each.path === path);
+    if (field !== undefined) return field.source === 'given' ? 3 : 2;
+    return (conventionalNames[role] as readonly string[]).includes(name) ? 1 : 0;
+  }
+
+  find(columns: readonly Column[], role: Role): Column | undefined {
+    const best = findBest(columns, (column) => this.rate(column, role));
+    return best !== undefined && this.rate(best, role) > 0 ? best : undefined;
+  }
+
+  /** Applies the user's `--map-value`. */
+  translate({ path }: Column, value: Json | undefined): Json | undefined {
+    const values = this.layout?.mapping.values?.[path];
+    return translateValue({ path, segments: [], source: 'given', values }, value);
+  }
+
+  isIgnored({ path }: Column): boolean {
+    return this.layout?.mapping.ignore?.includes(path) ?? false;
+  }
+}

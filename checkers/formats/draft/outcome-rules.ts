@@ -1,0 +1,311 @@
+// Writes the function that decides the outcome of a record, with one rule for each value that matters.
+import type { Json } from '../../../core/json.ts';
+import {
+  type OutcomeSignal,
+  decidePhase,
+  errorValues,
+  findSignalTable,
+  isNotFoundWord,
+  lookUpValue,
+  mayMeanNotFound,
+  outcomeFlags,
+  outcomes,
+  queries,
+  statusValues,
+} from '../mapping/conventions.ts';
+import { isBlank } from '../mapping/layout.ts';
+import { formatValue } from '../mapping/mapping.ts';
+import { type Column, type Exchange, collect, collectTexts, splitName } from './columns.ts';
+import { formatComment, formatLiteral, gapMarker } from './source-text.ts';
+import type { Hints } from './hints.ts';
+import type { KindDraft } from './values.ts';
+
+/** A column that reports the outcome of some kinds of operations. */
+export interface OutcomeColumn {
+  readonly column: Column;
+  readonly drafts: readonly KindDraft[];
+  readonly isError: boolean;
+}
+
+interface Reply {
+  readonly draft: KindDraft;
+  readonly exchange: Exchange;
+}
+
+/** The replies that have one value in one column, and what that means. Undefined is a gap. */
+interface Rule {
+  readonly column: Column;
+  readonly values: readonly Json[];
+  readonly replies: readonly Reply[];
+  readonly outcome: string | undefined;
+  readonly isScoped: boolean;
+}
+
+const maxValues = 12;
+/** More unknown values of one column share a gap, so that one edit can settle them. */
+const maxSeparateGaps = 3;
+
+/** Finds the outcome columns among those that have no other role in a kind. */
+export function findOutcomeColumns(
+  free: ReadonlyMap<KindDraft, readonly Column[]>,
+  type: Column | undefined,
+  hints: Hints,
+): readonly OutcomeColumn[] {
+  const outputs = [...free.keys()].map(({ output }) => output);
+  return [...new Set([...free.values()].flat())].flatMap((column) => {
+    const owners = [...free.keys()].filter((draft) => free.get(draft)?.includes(column));
+    // The same position in a line may hold something else in another kind.
+    const drafts = owners.filter(
+      ({ kind }) =>
+        column.name !== '' || collectTexts(column, kind.exchanges).size <= maxValues / 2,
+    );
+    if (drafts.length === 0) return [];
+    const exchanges = drafts.flatMap(({ kind }) => kind.exchanges);
+    const values = [...new Set(collect(column, exchanges))];
+    const isError = hints.rate(column, 'error') > 0;
+    if (column.isInCall || values.some((value) => typeof value === 'object' && !isError)) return [];
+    // The only type of completion says nothing, unless it is a word for an outcome.
+    if (
+      column.path === type?.path &&
+      values.length === 1 &&
+      readWords(values[0] ?? null) === undefined
+    )
+      return [];
+    const isOutcome =
+      column.path === type?.path ||
+      hints.rate(column, 'outcome') > 0 ||
+      outcomeFlags.some(({ names }) => names.includes(column.name)) ||
+      outputs.includes(column) ||
+      hints.rate(column, 'output') > 0 ||
+      values.some((value) => value !== true && value !== false && readWords(value) !== undefined) ||
+      (drafts.every(({ op }) => op === 'cas') && values.length <= 2);
+    return isError || (isOutcome && values.length <= maxValues)
+      ? [{ column, drafts, isError }]
+      : [];
+  });
+}
+
+/** Understands `ok`, and also `ReadOk` and `put_failed`. */
+function readWords(value: Json, ops: readonly Json[] = []): OutcomeSignal | undefined {
+  const names = ops.map((op) => formatValue(op).toLowerCase());
+  const words = splitName(formatValue(value)).filter((word) => !names.includes(word.toLowerCase()));
+  const rest = typeof value === 'string' ? lookUpValue(statusValues, words.join('')) : undefined;
+  return lookUpValue(statusValues, value) ?? rest;
+}
+
+function decideOutcome(
+  { column, isError }: OutcomeColumn,
+  value: Json,
+  { op = '', kind }: KindDraft,
+  hints: Hints,
+): string | undefined {
+  const given = outcomes.find((outcome) => outcome === hints.translate(column, value));
+  if (given !== undefined) return given;
+  const isQuery = queries.has(op);
+  const table = isError ? errorValues : findSignalTable(column.name);
+  const isFlag = typeof value === 'boolean';
+  const isNamed = outcomeFlags.some(({ names }) => names.includes(column.name));
+  // The name of a flag decides whether true is good.
+  if (isFlag && !isNamed && !isError && !isResult(column, hints)) return undefined;
+  const signal =
+    lookUpValue(table, value) ?? (isError ? undefined : readWords(value, [op, kind.value]));
+  if (signal === undefined) {
+    const isOpen = !isError || (isQuery && mayMeanNotFound.test(formatValue(value)));
+    return isOpen ? undefined : 'info';
+  }
+  if (signal === 'not-found') return value === false && !isQuery ? 'ok' : signal;
+  if (signal === 'refused' && op !== 'cas' && (isQuery || isResult(column, hints)))
+    return undefined;
+  return decidePhase(signal, op);
+}
+
+function isResult(column: Column, hints: Hints): boolean {
+  return hints.rate(column, 'output') > 0 || hints.rate(column, 'outcome') > 0;
+}
+
+/** Returns the statements of the function, except for its final `return 'ok'`. */
+export function writeOutcomeRules(
+  sources: readonly OutcomeColumn[],
+  drafts: readonly KindDraft[],
+  hints: Hints,
+): readonly string[] {
+  const all = drafts.flatMap((draft) =>
+    draft.kind.exchanges.flatMap((exchange) =>
+      exchange.reply === undefined ? [] : [{ draft, exchange }],
+    ),
+  );
+  const rules = sources.flatMap((source) => listRules(source, all, hints));
+  const remaining = new Set(all);
+  const lines: string[] = [];
+  const emit = (candidates: readonly Rule[]): void => {
+    for (const rule of candidates) {
+      const replies = rule.replies.filter((reply) => remaining.delete(reply));
+      if (replies.length > 0) lines.push(...formatRule({ ...rule, replies }));
+    }
+  };
+  const select = (outcome: string | undefined): readonly Rule[] =>
+    rules.filter((rule) => rule.outcome === outcome);
+  const isError = ({ column }: Rule): boolean =>
+    sources.some((source) => source.isError && source.column === column);
+  const erroneous = new Set(select('info').flatMap((rule) => (isError(rule) ? rule.replies : [])));
+  emit(select('info').filter((rule) => !isError(rule)));
+  emit(select('not-found'));
+  // "Failed" beside an unknown error may mean that the client only stopped waiting.
+  const isDisputed = (reply: Reply): boolean =>
+    erroneous.has(reply) && !queries.has(reply.draft.op ?? '');
+  emit(
+    select('fail').map((rule) =>
+      rule.replies.some(isDisputed) ? { ...rule, outcome: undefined } : rule,
+    ),
+  );
+  const isOpen = (rule: Rule): boolean => rule.replies.some((reply) => remaining.has(reply));
+  const gaps = select(undefined).filter(isOpen);
+  emit(mergeGaps(gaps.filter((rule) => !rule.values.includes(null))));
+  for (const source of sources.filter((each) => each.isError)) {
+    const harmless = select('ok').filter(({ column }) => column === source.column);
+    const { code } = source.column;
+    const values = formatList([null, '', ...harmless.flatMap((rule) => rule.values)]);
+    lines.push(`if (!${values}.includes(${code} ?? null)) return 'info';`);
+  }
+  for (const reply of erroneous) remaining.delete(reply);
+  emit(gaps);
+  emit(mergeGaps(drafts.flatMap((draft) => listPlaceholders(draft, drafts, [...remaining]))));
+  const guards = sources
+    .filter((source) => !source.isError)
+    .map((source) => formatGuard(source, [...remaining], drafts.length));
+  return [...lines, ...guards];
+}
+
+function listRules(source: OutcomeColumn, all: readonly Reply[], hints: Hints): readonly Rule[] {
+  const { column, drafts, isError } = source;
+  const readValue = ({ exchange }: Reply): Json => {
+    const value = column.get(exchange) ?? null;
+    return isBlank(value) ? null : value;
+  };
+  const replies = all.filter(({ draft }) => drafts.includes(draft));
+  const byValue = Map.groupBy(replies, (reply) => JSON.stringify(readValue(reply)));
+  // A missing value is a doubt if the successful operations of the same kind have one.
+  const stated = new Set(
+    replies
+      .filter((reply) => readValue(reply) !== null && !isError)
+      .filter((reply) => readWords(readValue(reply)) === 'ok' || readValue(reply) === true)
+      .map(({ draft }) => draft),
+  );
+  const isPositive = findSignalTable(column.name).get('true') !== 'info';
+  const decide = (reply: Reply): string | undefined => {
+    const value = readValue(reply);
+    if (value !== null) return decideOutcome(source, value, reply.draft, hints);
+    const given = outcomes.find((outcome) => outcome === hints.translate(column, null));
+    return stated.has(reply.draft) && isPositive ? given : 'ok';
+  };
+  const isEverywhere = all.every(
+    ({ draft, exchange }) => drafts.includes(draft) || isBlank(column.get(exchange)),
+  );
+  return [...byValue.values()].flatMap((group) => {
+    const byOutcome = Map.groupBy(group, decide);
+    const value = readValue(group[0] as Reply);
+    const isScoped = byOutcome.size > 1 || !isEverywhere || value === null;
+    return [...byOutcome].map(([outcome, matching]) => ({
+      column,
+      values: [value],
+      replies: matching,
+      outcome,
+      isScoped,
+    }));
+  });
+}
+
+/** A value that is read but never written may stand for "nothing" or for an error. */
+function listPlaceholders(
+  draft: KindDraft,
+  drafts: readonly KindDraft[],
+  replies: readonly Reply[],
+): readonly Rule[] {
+  const { output: column, op = '' } = draft;
+  if (column === undefined || !queries.has(op)) return [];
+  const written = new Set(
+    drafts.flatMap(({ inputs, kind }) =>
+      inputs.flatMap((input) => collect(input, kind.exchanges).flat().map(formatValue)),
+    ),
+  );
+  const unwritten = collectTexts(column, draft.kind.exchanges).difference(written);
+  const isComputed = drafts.some((each) => /^(?:add|append)/.test(each.op ?? ''));
+  const own = replies.filter((reply) => reply.draft === draft);
+  return [...Map.groupBy(own, ({ exchange }) => column.get(exchange) ?? null)].flatMap(
+    ([value, matching]) => {
+      const isNothing = value === '' || isNotFoundWord(value);
+      const isWord = typeof value === 'string' && readWords(value) !== undefined;
+      const isSuspect = isNothing || isWord || (!isComputed && unwritten.size <= maxValues);
+      if (typeof value === 'object' || written.has(formatValue(value)) || !isSuspect) return [];
+      const outcome = isNothing ? 'not-found' : undefined;
+      return [{ column, values: [value], replies: matching, outcome, isScoped: true }];
+    },
+  );
+}
+
+function mergeGaps(rules: readonly Rule[]): readonly Rule[] {
+  const groups = Map.groupBy(rules, (rule) =>
+    rule.outcome === undefined && !rule.isScoped ? rule.column : rule,
+  );
+  return [...groups.values()].flatMap((group) =>
+    group.length <= maxSeparateGaps
+      ? group
+      : {
+          ...(group[0] as Rule),
+          values: group.flatMap(({ values }) => values),
+          replies: group.flatMap(({ replies }) => replies),
+        },
+  );
+}
+
+function formatList(values: readonly Json[]): string {
+  return `[${[...new Set(values.map(formatLiteral))].join(', ')}]`;
+}
+
+function formatScope(drafts: readonly KindDraft[]): string {
+  const values = [...new Set(drafts.map(({ kind }) => kind.value))];
+  const [only = null] = values;
+  return values.length === 1
+    ? `kind === ${formatLiteral(only)}`
+    : `${formatList(values)}.includes(kind)`;
+}
+
+function formatRule({ column, values, replies, outcome, isScoped }: Rule): readonly string[] {
+  const [value = null] = values;
+  const test =
+    values.length > 1
+      ? `${formatList(values)}.includes(${column.code})`
+      : value === null
+        ? `(${column.code} ?? '') === ''`
+        : typeof value === 'object'
+          ? `JSON.stringify(${column.code}) === ${formatLiteral(JSON.stringify(value))}`
+          : `${column.code} === ${formatLiteral(value)}`;
+  const condition = isScoped
+    ? `${formatScope(replies.map(({ draft }) => draft))} && ${test}`
+    : test;
+  if (outcome !== undefined) return [`if (${condition}) return '${outcome}';`];
+  const counts = [...Map.groupBy(replies, ({ draft }) => draft.kind.value)].map(
+    ([kind, { length }]) => `${length} × ${formatValue(kind)}`,
+  );
+  const { where, text } = replies[0]?.exchange.reply ?? { where: { line: 0 }, text: '' };
+  return [
+    formatComment(
+      `What is the outcome of these (${counts.join(', ')})? Line ${where.line}: ${text}`,
+    ),
+    `if (${condition}) return ${gapMarker};`,
+  ];
+}
+
+/** A value that this file does not have must not count as a success in another one. */
+function formatGuard(
+  { column, drafts }: OutcomeColumn,
+  ok: readonly Reply[],
+  kinds: number,
+): string {
+  const values = ok
+    .filter(({ draft }) => drafts.includes(draft))
+    .map(({ exchange }) => column.get(exchange) ?? null);
+  const scope = drafts.length < kinds ? `${formatScope(drafts)} && ` : '';
+  const test = `!${formatList(values)}.includes(${column.code} ?? null)`;
+  return `if (${scope}${test}) throw new Error(\`unknown outcome \${${column.code}}\`);`;
+}

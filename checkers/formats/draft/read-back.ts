@@ -1,0 +1,162 @@
+// Finds keys, inputs and outputs without their names: a read returns what was recently written to its key.
+import { isBlank } from '../mapping/layout.ts';
+import { formatValue } from '../mapping/mapping.ts';
+import { parseInstant } from '../times.ts';
+import { type Column, type Exchange, collectTexts, findBest, isFilled } from './columns.ts';
+import type { Interval } from './interval.ts';
+import type { Hints } from './hints.ts';
+import type { Kind } from './structure.ts';
+
+/** A column of writes and a column of reads that have values in common. */
+interface Link {
+  readonly written: Column;
+  readonly read: Column;
+}
+
+export interface ReadBack {
+  readonly writer: Kind;
+  readonly reader: Kind;
+  readonly value: Link;
+  readonly key: Link | undefined;
+  /** The number of reads that return a recent write of their key. */
+  readonly hits: number;
+  /** How many of them would not if the key were an unrelated column. */
+  readonly keyEvidence: number;
+  readonly score: number;
+}
+
+interface Access {
+  readonly key: string;
+  readonly value: string;
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface ReadBackSearch {
+  readonly columns: readonly Column[];
+  readonly interval: Interval;
+  readonly hints: Hints;
+}
+
+const maxAccesses = 400;
+/** Outcomes are not known yet, so a few later writes may have failed. */
+const maxLaterWrites = 2;
+const minHitRate = 0.75;
+
+/** Finds the columns under which the reads of one kind best agree with the writes of another. */
+export function findReadBack(
+  writer: Kind,
+  reader: Kind,
+  search: ReadBackSearch,
+): ReadBack | undefined {
+  const { columns, hints } = search;
+  const writes = writer.exchanges.slice(0, maxAccesses);
+  const reads = reader.exchanges.slice(0, maxAccesses);
+  const written = new Map(columns.map((each) => [each, collectTexts(each, writer.exchanges)]));
+  const links = columns.flatMap((read) => {
+    const texts = collectTexts(read, reads);
+    return [...written]
+      .filter(([, all]) => texts.intersection(all).size >= Math.max(1, texts.size / 4))
+      .map(([column]) => ({ written: column, read }));
+  });
+  const isEventLog = columns.some(({ isInCall }) => isInCall);
+  const isKey = (column: Column, exchanges: readonly Exchange[]): boolean =>
+    column.isInCall === isEventLog && isFilled(column, exchanges);
+  const keys = links.filter(({ written, read }) => isKey(written, writes) && isKey(read, reads));
+  const results = links
+    .filter(({ read }) => !read.isInCall)
+    .flatMap((value) => {
+      const known = written.get(value.written) ?? new Set<string>();
+      const measure = (key: Link | undefined): Agreement =>
+        measureAgreement(
+          listAccesses(writer.exchanges, value.written, key?.written, search),
+          // Other values come from a cas, or mean that nothing was found.
+          listAccesses(reads, value.read, key?.read, search).filter((each) =>
+            known.has(each.value),
+          ),
+        );
+      const keyless = measure(undefined);
+      // A column that is no key separates reads from their writes.
+      const keyed = keys
+        .filter((key) => key.written !== value.written && key.read !== value.read)
+        .map((key) => ({ key, ...measure(key) }))
+        .filter(({ hits, keyEvidence }) => hits >= 0.97 * keyless.hits && keyEvidence > 0);
+      const best = findBest(
+        keyed,
+        ({ key, hits, keyEvidence }) => hits + keyEvidence + hints.rate(key.written, 'key'),
+      ) ?? { key: undefined, ...keyless };
+      const { key, hits, total, keyEvidence, valueEvidence } = best;
+      if (hits < minHitRate * total || hits === 0) return [];
+      const names =
+        Math.min(2, hints.rate(value.written, 'input')) +
+        Math.min(2, hints.rate(value.read, 'output')) +
+        (key === undefined ? 0 : hints.rate(key.written, 'key')) -
+        2 * hints.rate(value.written, 'key');
+      // Values are more diverse than keys, and an input is best taken from the invocation.
+      const diversity = known.size / writer.exchanges.length + (value.written.isInCall ? 0.1 : 0);
+      const score = hits / total + valueEvidence / Math.max(total, 20) + names / 4 + diversity / 2;
+      return [{ writer, reader, value, key, hits, keyEvidence, score }];
+    });
+  return findBest(results, ({ score }) => score);
+}
+
+interface Agreement {
+  readonly total: number;
+  readonly hits: number;
+  /** The hits that are lost if the reads exchange their keys, and if they exchange their values. */
+  readonly keyEvidence: number;
+  readonly valueEvidence: number;
+}
+
+function measureAgreement(writes: readonly Access[], reads: readonly Access[]): Agreement {
+  const byKey = Map.groupBy(writes, ({ key }) => key);
+  const count = (combine: (read: Access, other: Access) => Access): number =>
+    reads
+      .map((read, at) =>
+        combine(read, reads[(at + Math.ceil(reads.length / 2)) % reads.length] ?? read),
+      )
+      .filter((read) => isRecent(read, byKey.get(read.key) ?? [])).length;
+  const hits = count((read) => read);
+  return {
+    total: reads.length,
+    hits,
+    keyEvidence: hits - count((read, { key }) => ({ ...read, key })),
+    valueEvidence: hits - count((read, { value }) => ({ ...read, value })),
+  };
+}
+
+function listAccesses(
+  exchanges: readonly Exchange[],
+  value: Column,
+  key: Column | undefined,
+  { interval }: ReadBackSearch,
+): readonly Access[] {
+  return exchanges
+    .slice(0, 4 * maxAccesses)
+    .filter((exchange) => !isBlank(value.get(exchange)))
+    .map((exchange) => {
+      const { call, reply } = exchange;
+      const { start: from, end: to = from } = interval;
+      const start = from === undefined ? call.where.line : parseInstant(from.get(exchange));
+      const end = to === undefined ? (reply?.where.line ?? NaN) : parseInstant(to.get(exchange));
+      return {
+        key: formatValue(key?.get(exchange)),
+        value: formatValue(value.get(exchange)),
+        start,
+        end: end >= start ? end : Infinity,
+      };
+    })
+    .sort((one, other) => one.start - other.start);
+}
+
+function isRecent(read: Access, writes: readonly Access[]): boolean {
+  const source = writes.findLastIndex(
+    ({ value, start }) => value === read.value && start <= read.end,
+  );
+  if (source < 0) return false;
+  const { end } = writes[source] as Access;
+  const later = writes.slice(source + 1, source + 30);
+  return (
+    later.filter((write) => write.start > end && write.end < read.start).length <= maxLaterWrites
+  );
+}

@@ -1,0 +1,172 @@
+import type { Json } from '../../../core/json.ts';
+import { quote } from '../mapping/findings.ts';
+import type { HistoryRecord } from '../record.ts';
+import { type Column, collectTexts, helpers } from './columns.ts';
+import type { Interval } from './interval.ts';
+import { type Choice, formatComment, formatLiteral, gapMarker } from './source-text.ts';
+import type { EventPairing, Kind } from './structure.ts';
+import type { KindDraft } from './values.ts';
+
+export interface UnusedColumn {
+  readonly column: Column;
+  readonly values: readonly Json[];
+  readonly isHarmless: boolean;
+}
+
+/** Everything that was decided about a file. */
+export interface Draft {
+  readonly command: string;
+  /** Undefined if each record is a whole operation. */
+  readonly pairing: EventPairing | undefined;
+  readonly kindColumn: Column | undefined;
+  readonly process: Column | undefined;
+  readonly interval: Interval;
+  readonly drafts: readonly KindDraft[];
+  readonly skipped: readonly Kind[];
+  readonly outcomeRules: readonly string[];
+  readonly unused: readonly UnusedColumn[];
+}
+
+const maxListedValues = 6;
+
+/** Formats a draft as the source of a TypeScript module. */
+export function renderMapping(draft: Draft): string {
+  const body = [...renderOutcome(draft), '', ...renderFunction(draft)];
+  const isCalled = (name: string): boolean =>
+    body.some((line) => !line.trimStart().startsWith('//') && line.includes(`${name}(`));
+  const definitions = Object.entries(helpers).flatMap(([name, code]) =>
+    isCalled(name) ? [code, ''] : [],
+  );
+  const lines = [
+    `// Converts the records of a history for dtest. Review it, replace each ${gapMarker}, and run:`,
+    formatComment(`  ${draft.command}`),
+    "import type { MappedOutcome, MappingFunction } from 'dtest';",
+    '',
+    ...definitions,
+    ...body,
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+function indent(lines: readonly string[]): readonly string[] {
+  return lines.map((line) => (line === '' ? line : `  ${line}`));
+}
+
+function renderOutcome({ outcomeRules, unused, pairing }: Draft): readonly string[] {
+  const describe = ({ column, values }: UnusedColumn): string => {
+    const listed = values.slice(0, maxListedValues).map(quote).join(', ');
+    return formatComment(
+      `  ${column.code}: ${listed}${values.length > maxListedValues ? ', …' : ''}`,
+    );
+  };
+  const doubtful = unused.filter(({ isHarmless }) => !isHarmless);
+  const gap = [
+    '// These fields are not used. If one reports the outcome, replace the next statement with a rule for it.',
+    '// If one is part of a key, an input or an output, use it below. If none matters, delete the statement.',
+    ...doubtful.map(describe),
+    `${gapMarker};`,
+  ];
+  const parameters = pairing === undefined ? 'record: any' : 'record: any, call: any';
+  return [
+    "// 'ok': it took effect. 'fail': it certainly had no effect. 'info': it may have had one, as after a timeout.",
+    "// 'not-found': the key had no value.",
+    `function readOutcome(kind: any, ${parameters}): MappedOutcome {`,
+    ...indent([...(doubtful.length > 0 ? gap : []), ...outcomeRules, "return 'ok';"]),
+    '}',
+  ];
+}
+
+function renderFunction(draft: Draft): readonly string[] {
+  const { pairing, kindColumn, process, interval, drafts, skipped, unused } = draft;
+  const harmless = unused.filter(({ isHarmless }) => isHarmless).map(({ column }) => column.code);
+  const { choice } = interval;
+  const times =
+    choice === undefined
+      ? []
+      : 'code' in choice
+        ? [`${choice.code},`]
+        : [formatComment(choice.question), `...${gapMarker},`];
+  const link = pairing?.link;
+  const isId = link !== undefined && process?.path !== link.path;
+  const isUnique =
+    isId &&
+    collectTexts(link, pairing?.exchanges ?? []).size > (pairing?.exchanges.length ?? 0) / 2;
+  const linkName = process === undefined && !isUnique ? 'process' : 'id';
+  const common = [
+    ...(process === undefined ? [] : [`process: ${process.code},`]),
+    ...(isId ? [`${linkName}: ${link.code},`] : []),
+    ...times,
+    pairing === undefined
+      ? 'outcome: readOutcome(kind, record),'
+      : "type: isCall ? ('invoke' as const) : readOutcome(kind, record, call),",
+  ];
+  const statements = [
+    ...(harmless.length === 0 ? [] : [formatComment(`Not used: ${harmless.join(', ')}`)]),
+    ...(pairing === undefined ? [] : renderPairing(pairing)),
+    `const kind = ${kindColumn?.code ?? 'null'} ?? null;`.replace('null ?? null', 'null'),
+    ...skipped.flatMap(({ value, exchanges: [first] }) => [
+      ...renderSample('Not an operation, as in line', first?.call),
+      `if (kind === ${formatLiteral(value)}) return null;`,
+    ]),
+    'const common = {',
+    ...indent(common),
+    '};',
+    'switch (kind) {',
+    ...indent([
+      ...drafts.flatMap(renderKind),
+      'default:',
+      '  throw new Error(`unknown operation ${kind}`);',
+    ]),
+    '}',
+  ];
+  const needsLine = choice !== undefined && 'question' in choice;
+  return [
+    ...(pairing === undefined
+      ? []
+      : ['// The latest invocations, for their completions.', 'const calls = new Map();', '']),
+    `const mapping: MappingFunction = (record${needsLine ? ', { line }' : ''}) => {`,
+    ...indent(statements),
+    '};',
+    '',
+    'export default mapping;',
+  ];
+}
+
+function renderPairing({ type, invocationTypes, link }: EventPairing): readonly string[] {
+  const id = link?.code ?? 'null';
+  const isForeign = link === undefined ? '' : ` || ${id} == null || ${id} === 'nemesis'`;
+  return [
+    `if (${type.code} == null${isForeign}) return null;`,
+    `const isCall = [${invocationTypes.map(formatLiteral).join(', ')}].includes(${type.code});`,
+    `if (isCall) calls.set(${id}, record);`,
+    `const call = calls.get(${id}) ?? record;`,
+  ];
+}
+
+function renderSample(title: string, record: HistoryRecord | undefined): readonly string[] {
+  if (record === undefined) return [];
+  const { where, fields } = record;
+  return [formatComment(`${title} ${where.line}: ${JSON.stringify(fields)}`)];
+}
+
+function renderKind({ kind, properties, output }: KindDraft): readonly string[] {
+  const { value, exchanges } = kind;
+  const sample =
+    exchanges.find((each) => each.reply !== undefined && (output?.get(each) ?? null) !== null) ??
+    exchanges[0];
+  const renderProperty = ([name, choice]: readonly [string, Choice]): readonly string[] => {
+    if ('question' in choice) return [formatComment(choice.question), `${name}: ${gapMarker},`];
+    const reason = choice.reason === undefined ? '' : ` ${formatComment(choice.reason)}`;
+    return [`${name}: ${choice.code},${reason}`];
+  };
+  return [
+    ...renderSample('Line', sample?.call),
+    ...(sample?.reply === sample?.call ? [] : renderSample('Line', sample?.reply)),
+    `case ${formatLiteral(value)}:`,
+    ...indent([
+      'return {',
+      ...indent([...[...properties].flatMap(renderProperty), '...common,']),
+      '};',
+    ]),
+  ];
+}

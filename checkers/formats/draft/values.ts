@@ -1,0 +1,268 @@
+// Chooses the name, key, input and output of each kind of operation.
+import {
+  nestedInputNames,
+  nestedOutputNames,
+  operationsWithInput,
+  queries,
+} from '../mapping/conventions.ts';
+import { type Column, collect, collectTexts, findBest, isFilled, isWithin } from './columns.ts';
+import { type ReadBack, type ReadBackSearch, findReadBack } from './read-back.ts';
+import { type Choice, formatLiteral } from './source-text.ts';
+import { type Kind, suggestName } from './structure.ts';
+
+/** The properties that the mapping returns for one kind of operation. */
+export interface KindDraft {
+  readonly kind: Kind;
+  /** The standard name that the rest of the draft assumes. */
+  readonly op: string | undefined;
+  readonly properties: ReadonlyMap<string, Choice>;
+  readonly key: Column | undefined;
+  readonly inputs: readonly Column[];
+  readonly output: Column | undefined;
+}
+
+/** With fewer agreeing reads, the data only suggest a column, and the user confirms it. */
+const minHits = 3;
+
+const returnsValue = (op: string | undefined): boolean =>
+  op !== undefined && (queries.has(op) || ['contains', 'txn', 'add-and-get'].includes(op));
+
+const takesValue = (op: string | undefined): boolean =>
+  op !== undefined && (operationsWithInput.has(op) || op === 'contains' || op === 'add-and-get');
+
+/** A word or an element of an array means something else in each kind of operation. */
+const isElement = ({ name }: Column): boolean => name === '';
+
+export function draftKinds(kinds: readonly Kind[], search: ReadBackSearch): readonly KindDraft[] {
+  const guess = ({ op, value }: Kind): string | undefined => op ?? suggestName(value);
+  const writers = kinds.filter((kind) => guess(kind) !== 'cas' && !returnsValue(guess(kind)));
+  const readers = kinds.filter((kind) => guess(kind) === undefined || returnsValue(guess(kind)));
+  const readBack = findBest(
+    writers.flatMap((writer) =>
+      readers.flatMap((reader) =>
+        writer === reader ? [] : (findReadBack(writer, reader, search) ?? []),
+      ),
+    ),
+    ({ score, hits, writer }) => score + Math.log(hits) / 10 + (takesValue(writer.op) ? 1 : 0),
+  );
+  const names = kinds.map(
+    (kind) =>
+      guess(kind) ??
+      (kind === readBack?.writer ? 'put' : kind === readBack?.reader ? 'get' : undefined),
+  );
+  // No model has both vocabularies.
+  const isMixed = names.includes('put') || names.includes('get');
+  const rename = (op: string | undefined): string | undefined =>
+    isMixed && op === 'read' ? 'get' : isMixed && op === 'write' ? 'put' : op;
+  return kinds.map((kind, at) =>
+    new KindDrafter(kind, rename(names[at]), search, readBack).draft(),
+  );
+}
+
+class KindDrafter {
+  private readonly kind: Kind;
+  private readonly op: string | undefined;
+  private readonly search: ReadBackSearch;
+  private readonly readBack: ReadBack | undefined;
+  private readonly properties = new Map<string, Choice>();
+  /** The columns that have values in this kind and no role yet. */
+  private free: readonly Column[];
+
+  constructor(
+    kind: Kind,
+    op: string | undefined,
+    search: ReadBackSearch,
+    readBack: ReadBack | undefined,
+  ) {
+    this.kind = kind;
+    this.op = op;
+    this.search = search;
+    this.readBack = readBack;
+    this.free = search.columns.filter((column) => collect(column, kind.exchanges).length > 0);
+  }
+
+  draft(): KindDraft {
+    const { kind, op, properties } = this;
+    const question =
+      op === undefined
+        ? "Which operation is this? Write a name such as 'get', 'put' or 'delete' (see dtest list models), or return null to skip it."
+        : `Which operation is this? Perhaps '${op}'`;
+    const key = this.chooseKey();
+    const isCas = op === 'cas' || (op === undefined && this.findCasParts().length === 2);
+    const inputs = isCas ? this.chooseCasInput() : this.chooseInput();
+    const output = returnsValue(op) ? this.chooseOutput() : undefined;
+    const name: Choice =
+      kind.op === undefined
+        ? { question: isCas ? "Which operation is this? Perhaps 'cas'" : question }
+        : { code: formatLiteral(op) };
+    const all = new Map([['op', name], ...properties]);
+    return { kind, op: isCas ? 'cas' : op, properties: all, key, inputs, output };
+  }
+
+  private take(property: string, column: Column, isSure: boolean, reason?: string): Column {
+    const { length } = this.kind.exchanges;
+    const mayBeMissing = property !== 'key' && collect(column, this.kind.exchanges).length < length;
+    const code = mayBeMissing ? `${column.code} ?? null` : column.code;
+    const question = `Which field is the ${property}? Perhaps ${code}`;
+    this.properties.set(property, isSure ? { code, reason } : { question });
+    // In a transaction, one field is the input and the output.
+    if (this.op !== 'txn') this.free = this.free.filter((each) => !isWithin(each, column));
+    return column;
+  }
+
+  private ask(property: string, example: string): void {
+    const fields = this.free.slice(0, 8).map(({ code }) => code);
+    const question = `What is the ${property}${example}? Unused fields: ${fields.join(', ') || 'none'}`;
+    this.properties.set(property, { question });
+  }
+
+  /** The free column that has most of its values in common with a column of the writes. */
+  private findSimilar(model: Column, columns: readonly Column[]): Column | undefined {
+    const known = collectTexts(model, this.readBack?.writer.exchanges ?? []);
+    const measure = (column: Column): number => {
+      const texts = collectTexts(column, this.kind.exchanges);
+      return (
+        texts.intersection(known).size / texts.size +
+        (column === model ? (isElement(model) ? 0.1 : 0.6) : 0)
+      );
+    };
+    const best = findBest(columns, measure);
+    return best !== undefined && measure(best) > 0.5 ? best : undefined;
+  }
+
+  private chooseKey(): Column | undefined {
+    const { kind, readBack, search } = this;
+    const filled = this.free.filter((column) => isFilled(column, kind.exchanges));
+    const named = search.hints.find(filled, 'key');
+    if (named !== undefined) return this.take('key', named, true);
+    if (readBack?.key === undefined) return undefined;
+    const { key, keyEvidence, reader } = readBack;
+    const column = kind === reader ? key.read : this.findSimilar(key.written, filled);
+    if (column === undefined) {
+      this.ask('key', '');
+      return undefined;
+    }
+    return this.take(
+      'key',
+      column,
+      keyEvidence >= minHits || search.hints.rate(key.written, 'key') > 0,
+    );
+  }
+
+  private findNamed(role: 'input' | 'output', nestedNames: readonly string[]): Column | undefined {
+    const { hints } = this.search;
+    const { exchanges } = this.kind;
+    const rate = (column: Column): number => {
+      const isWrongSide = column.isInCall && role === 'output';
+      const name = Math.max(hints.rate(column, role), nestedNames.includes(column.name) ? 1 : 0);
+      // An array or an object that contains a field with a role is only an envelope.
+      const isEnvelope = this.search.columns.some(
+        (each) =>
+          each.parent === column &&
+          collect(each, exchanges).length > 0 &&
+          (nestedNames.includes(each.name) || !this.free.includes(each)),
+      );
+      return isWrongSide || isEnvelope ? 0 : name;
+    };
+    const best = findBest(this.free, rate);
+    return best !== undefined && rate(best) > 0 ? best : undefined;
+  }
+
+  private chooseInput(): readonly Column[] {
+    const { kind, op, readBack, search } = this;
+    if (op !== undefined && !takesValue(op)) return [];
+    if (kind === readBack?.writer) {
+      const { written } = readBack.value;
+      const isNamed = search.hints.rate(written, 'input') > 0;
+      const reason = isNamed ? undefined : 'reads return these values';
+      return [this.take('input', written, isNamed || readBack.hits >= minHits, reason)];
+    }
+    const shared = this.free.find((column) => column === readBack?.value.written);
+    const column = shared ?? this.findNamed('input', nestedInputNames);
+    if (column !== undefined) return [this.take('input', column, true)];
+    if (op !== undefined) this.ask('input', ', such as the value that is written');
+    return [];
+  }
+
+  private chooseOutput(): Column | undefined {
+    const { kind, readBack, search } = this;
+    if (kind === readBack?.reader) {
+      const { read } = readBack.value;
+      const isNamed =
+        search.hints.rate(read, 'output') > 0 || nestedOutputNames.includes(read.name);
+      const reason = isNamed ? undefined : 'these values were written before';
+      return this.take('output', read, isNamed || readBack.hits >= minHits, reason);
+    }
+    const shared = this.free.find((column) => column === readBack?.value.read);
+    const column = shared ?? this.findNamed('output', nestedOutputNames);
+    if (column !== undefined) return this.take('output', column, true);
+    this.ask('output', ', such as the value that was read');
+    return undefined;
+  }
+
+  /** The columns whose values are also written or read by other operations, in the order of the record. */
+  private findCasParts(): readonly Column[] {
+    const { kind, readBack } = this;
+    if (readBack === undefined) return [];
+    const { writer, reader, value } = readBack;
+    const written = collectTexts(value.written, writer.exchanges);
+    const known = written.union(collectTexts(value.read, reader.exchanges));
+    const [sample = null] = collect(value.written, writer.exchanges);
+    return this.free.filter((column) => {
+      const texts = collectTexts(column, kind.exchanges);
+      const isResult = column === value.read && column !== value.written && !isElement(column);
+      const hasType = collect(column, kind.exchanges).some((each) => typeof each === typeof sample);
+      const isShared = column === value.written || texts.intersection(known).size >= texts.size / 8;
+      const isFromEnd = /(?:^|\.)-\d+$/.test(column.path);
+      const isSameSide = column.isInCall === value.written.isInCall;
+      return hasType && isSameSide && !isResult && !isFromEnd && isShared;
+    });
+  }
+
+  private chooseCasInput(): readonly Column[] {
+    const { hints } = this.search;
+    const { exchanges } = this.kind;
+    const pair = this.free.find((column) =>
+      exchanges.every((exchange) => {
+        const value = column.get(exchange);
+        const isIntact = this.free.filter(({ parent }) => parent === column).length === 2;
+        return Array.isArray(value) && value.length === 2 && isIntact;
+      }),
+    );
+    if (pair !== undefined) return [this.take('input', pair, true)];
+    const parts = this.findCasParts();
+    const namedExpected = hints.find(this.free, 'expected');
+    const namedReplacement = hints.find(this.free, 'replacement');
+    // A named field that holds the value of a write also holds the value that a cas writes.
+    const written = parts.find((each) => each === this.readBack?.value.written && !isElement(each));
+    const known = namedReplacement ?? (written === namedExpected ? undefined : written);
+    const rest = parts.filter((each) => each !== known);
+    // A cas expects what others wrote, whereas its replacement is often new.
+    const expected =
+      namedExpected ??
+      (rest.every(isElement) ? rest[0] : findBest(rest, (each) => this.measureReuse(each)));
+    const others = parts.filter((column) => column !== expected);
+    const replacement = known ?? others[0] ?? this.findNamed('input', nestedInputNames);
+    if (expected === undefined || replacement === undefined || expected === replacement) {
+      this.ask('input', ', as [expected, replacement]');
+      return [];
+    }
+    const code = `[${expected.code} ?? null, ${replacement.code}]`;
+    const isSure =
+      (namedExpected !== undefined && (namedReplacement !== undefined || others.length <= 1)) ||
+      (parts.length === 2 &&
+        (known !== undefined ||
+          this.measureReuse(expected) - this.measureReuse(replacement) > 0.4));
+    const question = `What is the input, as [expected, replacement]? Perhaps ${code}`;
+    this.properties.set('input', isSure ? { code } : { question });
+    return [expected, replacement];
+  }
+
+  private measureReuse(column: Column): number {
+    const { readBack, kind } = this;
+    if (readBack === undefined) return 0;
+    const written = collectTexts(readBack.value.written, readBack.writer.exchanges);
+    const texts = collectTexts(column, kind.exchanges);
+    return texts.intersection(written).size / Math.max(texts.size, 2);
+  }
+}

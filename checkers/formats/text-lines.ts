@@ -1,0 +1,52 @@
+import type { Json, JsonObject } from '../../core/json.ts';
+import type { SourceLocation } from './bad-input.ts';
+import type { HistoryFormat, ReadOptions } from './format.ts';
+import { convertRecords } from './history-events.ts';
+import { isObject, parseJson } from './json.ts';
+import { splitLines } from './lines.ts';
+import type { HistoryRecord } from './record.ts';
+
+/** Any text with one record per line. Most such files need a mapping function. */
+export const textLines: HistoryFormat = {
+  name: 'lines',
+  summary: 'any text with one record per line, split into name=value fields and other words',
+  hasRecords: true,
+  read: (chunks, options) => convertRecords(readLines(chunks, options), options),
+};
+
+function* readLines(chunks: Iterable<string>, { file }: ReadOptions): Generator<HistoryRecord> {
+  for (const { text, number } of splitLines(chunks, file)) {
+    const where = { file, line: number };
+    if (text.trim() !== '') yield { fields: parseLine(text, where), where, text };
+  }
+}
+
+const quoted = String.raw`"(?:\\.|[^"\\])*"`;
+const dateAndTime = String.raw`\d{4}[-/]\d\d[-/]\d\d \d\d:\d\d:[\d.]+`;
+const bare = String.raw`[^\s,;|(){}[\]]+`;
+const token = new RegExp(`(?:([A-Za-z_][\\w.-]*)=)?(${quoted}|${dateAndTime}|${bare}|(?<==))`, 'g');
+
+/** A line may be a JSON array, or end with a JSON object after a logger's prefix. */
+function parseLine(text: string, where: SourceLocation): JsonObject {
+  const array = text.startsWith('[') ? parseJson(text.replace(/,\s*$/, ''), where) : undefined;
+  if (Array.isArray(array)) return { words: array as Json };
+  const brace = text.indexOf('{"');
+  const object = brace < 0 ? undefined : parseJson(text.slice(brace), where);
+  const fields = new Map(isObject(object) ? Object.entries(object) : []);
+  const words: Json[] = [];
+  const rest = isObject(object) ? text.slice(0, brace) : text;
+  for (const [, name, word = ''] of rest.matchAll(token)) {
+    if (name === undefined || name === 'words' || fields.has(name)) words.push(parseWord(word));
+    else fields.set(name, parseWord(word));
+  }
+  if (words.length > 0 && !fields.has('words')) fields.set('words', words);
+  return Object.fromEntries(fields);
+}
+
+/** Only a number's own spelling is converted, so that different words stay different. */
+function parseWord(word: string): Json {
+  if (word === 'null') return null;
+  if (word.startsWith('"') || word === 'true' || word === 'false') return parseJson(word) ?? word;
+  const number = Number(word);
+  return String(number) === word && Math.abs(number) <= Number.MAX_SAFE_INTEGER ? number : word;
+}
