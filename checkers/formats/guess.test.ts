@@ -33,7 +33,7 @@ describe('guessFormat', () => {
       kind: 'unknown',
       reason:
         'its beginning looks like none of the known formats: it is "wrote 4 1"; ' +
-        'name one with --format',
+        'use --write-mapping, or name a format with --format',
     });
   });
 });

@@ -64,7 +64,7 @@ export function findReadBack(
     column.isInCall === isEventLog && isFilled(column, exchanges);
   const keys = links.filter(({ written, read }) => isKey(written, writes) && isKey(read, reads));
   const results = links
-    .filter(({ read }) => !read.isInCall)
+    .filter(({ read, written }) => !read.isInCall && hints.rate(written, 'key') === 0)
     .flatMap((value) => {
       const known = written.get(value.written) ?? new Set<string>();
       const measure = (key: Link | undefined): Agreement =>
@@ -90,8 +90,7 @@ export function findReadBack(
       const names =
         Math.min(2, hints.rate(value.written, 'input')) +
         Math.min(2, hints.rate(value.read, 'output')) +
-        (key === undefined ? 0 : hints.rate(key.written, 'key')) -
-        2 * hints.rate(value.written, 'key');
+        (key === undefined ? 0 : hints.rate(key.written, 'key'));
       // Values are more diverse than keys, and an input is best taken from the invocation.
       const diversity = known.size / writer.exchanges.length + (value.written.isInCall ? 0.1 : 0);
       const score = hits / total + valueEvidence / Math.max(total, 20) + names / 4 + diversity / 2;
