@@ -2,6 +2,7 @@ import type { Checker } from '../core/checker.ts';
 import type { OpEvent } from '../core/event.ts';
 import { type Operation, operationsOf } from '../core/history.ts';
 import type { Json } from '../core/json.ts';
+import { listLastRecoveryReads } from './final-reads.ts';
 import {
   type Tally,
   createEventTimeFormatter,
@@ -101,12 +102,15 @@ function checkKey(analysis: Analysis, { key, own, readings }: KeyHistory): void 
   );
   const over = updates.reduce((last, each) => Math.max(last, successOf(each)?.index ?? -1), -1);
   const lastOf = new Map<string | number, OpEvent>();
-  let begin: OpEvent | undefined;
-  for (const operation of own) {
+  const beganNs = new Map<OpEvent, number>();
+  const reads = own.filter(({ invoke }) => readings.includes(invoke.op));
+  // A run reads every key once its replicas have had time to converge. Earlier reads may be stale.
+  const recovered = listLastRecoveryReads(reads);
+  for (const operation of recovered.length > 0 ? recovered : reads) {
     const { invoke } = operation;
     const event = successOf(operation);
-    if (event === null || !readings.includes(invoke.op) || invoke.index < over) continue;
-    begin ??= invoke;
+    if (event === null || invoke.index < over) continue;
+    beganNs.set(event, invoke.timeNs);
     const place = event.node ?? invoke.node ?? event.process;
     const before = lastOf.get(place);
     if (before === undefined || before.index < event.index) lastOf.set(place, event);
@@ -117,9 +121,9 @@ function checkKey(analysis: Analysis, { key, own, readings }: KeyHistory): void 
   else if (last.length === 1) analysis.alone++;
   else if (views.size === 1) analysis.agreed++;
   else {
+    const firstNs = last.reduce((min, read) => Math.min(min, beganNs.get(read) ?? 0), Infinity);
     const isInconclusive = updates.some(
-      (each) =>
-        outcomeOf(each) === 'info' && (begin?.timeNs ?? 0) - each.invoke.timeNs < analysis.settleNs,
+      (each) => outcomeOf(each) === 'info' && firstNs - each.invoke.timeNs < analysis.settleNs,
     );
     const tally = isInconclusive ? analysis.perhaps : analysis.diverged;
     tally.add(describeDivergence(analysis, key, [...views.values()]));

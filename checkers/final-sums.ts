@@ -1,5 +1,6 @@
 import type { OpEvent } from '../core/event.ts';
 import type { Operation } from '../core/history.ts';
+import { listLastRecoveryReads } from './final-reads.ts';
 import { outcomeOf, successOf } from './findings.ts';
 
 /** Closed ranges of integers, sorted and not adjacent. */
@@ -18,7 +19,7 @@ export function findEndOfAdds(operations: readonly Operation[]): number {
 
 /**
  * The completions of the reads of one counter that must show every acknowledged `add`: those marked as
- * final. If the history marks none, they are the last read of each process, if it began after all adds.
+ * final, or else those of a run's recovery stage, or else the last read of each process, if it began after all adds.
  */
 export function findFinalReads(
   operations: readonly Operation[],
@@ -27,9 +28,11 @@ export function findFinalReads(
   const endOfAdds = findEndOfAdds(operations);
   const reads = operations.filter(({ invoke }) => invoke.op === 'read');
   const lastByProcess = new Map(reads.map((read) => [read.invoke.process, read]));
+  const recovered = listLastRecoveryReads(reads);
+  const last = recovered.length > 0 ? recovered : [...lastByProcess.values()];
   const final = isMarked
     ? reads.filter(({ complete }) => complete?.final === true)
-    : [...lastByProcess.values()].filter(({ invoke }) => invoke.index > endOfAdds);
+    : last.filter(({ invoke }) => invoke.index > endOfAdds);
   return new Set(final.flatMap((read) => successOf(read) ?? []));
 }
 

@@ -39,6 +39,8 @@ export interface LockOptions {
   readonly lease?: Lease;
   /** Whether the holder of a lock may acquire it again. Default: false. */
   readonly reentrant?: boolean;
+  /** With `none`, only mutual exclusion is checked, and not tokens or writes. Default: `tokens`. */
+  readonly fencing?: 'tokens' | 'none';
 }
 
 interface Analysis {
@@ -67,11 +69,12 @@ interface Analysis {
  * distributed locking", 2016). If the lease duration is known, a dead holder must not block the
  * lock forever. Each key is a separate lock and resource. Time is O(n log n).
  */
-export function lock({ lease = 'unknown', reentrant = false }: LockOptions = {}): Checker {
+export function lock(options: LockOptions = {}): Checker {
+  const { lease = 'unknown', reentrant = false, fencing = 'tokens' } = options;
+  const hasTokens = fencing === 'tokens';
   return {
     name: 'lock',
-    summary:
-      'no two processes held a lock at once, later holders got greater tokens, and older tokens were rejected',
+    summary: `no two processes held a lock at once${hasTokens ? ', later holders got greater tokens, and older tokens were rejected' : ''}`,
     check(history) {
       const operations = operationsOf(history);
       const problem =
@@ -81,16 +84,18 @@ export function lock({ lease = 'unknown', reentrant = false }: LockOptions = {})
           'read',
           ...renewalNames,
           ...writeNames,
-        ]) ?? validateWrites(operations);
+        ]) ?? (hasTokens ? validateWrites(operations) : null);
       if (problem !== null) return inconclusive('lock', problem);
       const analysis = createAnalysis(operations, reentrant);
       for (const own of groupByKey(operations).values()) {
         const doubts = analysis.perhaps.count();
         checkHolds(analysis, computeHolds(own, lease));
-        const isHarmless = lease === 'unknown' && isFenced(own);
+        const isHarmless = hasTokens && lease === 'unknown' && isFenced(own);
         analysis.isInconclusive ||= analysis.perhaps.count() > doubts && !isHarmless;
-        checkTokens(analysis, own);
-        checkWrites(analysis, own);
+        if (hasTokens) {
+          checkTokens(analysis, own);
+          checkWrites(analysis, own);
+        }
         if (typeof lease === 'number') checkLost(analysis, own, lease);
       }
       const { acquired, tokens, writes, perhaps } = analysis;
@@ -100,7 +105,7 @@ export function lock({ lease = 'unknown', reentrant = false }: LockOptions = {})
         checker: 'lock',
         violations: { twoHolders, tokenOrder, staleWrites, lostLocks },
         inconclusiveReasons: listInconclusiveReasons(analysis),
-        validSummary: `${acquired} acquisitions, one holder at a time${lapsed} (${tokens} tokens, ${writes} fenced writes)`,
+        validSummary: `${acquired} acquisitions, one holder at a time${lapsed}${hasTokens ? ` (${tokens} tokens, ${writes} fenced writes)` : ''}`,
         details: { acquired, tokens, writes, perhaps: perhaps.details() },
       });
     },

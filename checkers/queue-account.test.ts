@@ -34,6 +34,12 @@ it.each([
   [
     'an indeterminate dequeue may have taken it',
     put(1) + put(2) + crashedTake + take(2) + take(null),
+    'valid',
+    'valid',
+  ],
+  [
+    'an indeterminate drain may have taken anything',
+    put(1) + put(2) + take(2) + '6 invoke drain\n6 info drain\n' + take(null),
     'unknown',
     'unknown',
   ],
@@ -81,6 +87,16 @@ it('names the lost element, the process that enqueued it and the one that found 
 it('accepts and counts a duplicate delivery if duplicates are allowed', () => {
   const verdict = total(brief(put(1) + take(1) + take(1)), { delivery: 'at-least-once' });
   expect(verdict).toMatchObject({ valid: 'valid', details: { duplicated: { count: 1 } } });
+});
+
+it.each([
+  ['a loss', put(1) + put(2) + take(2) + take(null), 'valid'],
+  ['elements that are left', put(1) + put(2) + take(2), 'valid'],
+  ['a duplicate', put(1) + take(1) + take(1), 'invalid'],
+  ['an element that was never enqueued', put(1) + take(1) + take(2), 'invalid'],
+  ['no delivery at all', put(1) + take(null), 'unknown'],
+])('checks at-most-once delivery in a history with %s', (_, text, expected) => {
+  expect(total(brief(text), { delivery: 'at-most-once' }).valid).toBe(expected);
 });
 
 it('counts delivered elements of indeterminate enqueues', () => {
@@ -176,7 +192,7 @@ describe.skipIf(!existsSync(corpus))('recorded queues (skipped without the corpu
     ['adversarial/queue-concurrent-enqueues.jsonl', 'valid'],
     ['synthetic/queue-n1000-c10-dup-deq.jsonl', 'invalid'],
     ['synthetic/queue-n300-c5-dup-deq.jsonl', 'invalid'],
-    ['synthetic/queue-n1000-c10-x3.jsonl', 'unknown'],
+    ['synthetic/queue-n1000-c10-x3.jsonl', 'valid'],
     ['synthetic/queue-n1000-c10-fifo.jsonl', 'valid'],
   ] as const)('%s is %s', (file, expected) => {
     const text = readFileSync(join(corpus, file), 'utf8');

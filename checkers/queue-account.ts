@@ -18,8 +18,8 @@ import {
 } from './findings.ts';
 import { valueKey, formatValue } from './models/value.ts';
 
-/** Whether a queue may return one element more than once. */
-export type Delivery = 'exactly-once' | 'at-least-once';
+/** How often a queue returns an acknowledged element. */
+export type Delivery = 'exactly-once' | 'at-least-once' | 'at-most-once';
 
 export interface QueueAccountOptions {
   readonly checker: 'total-queue' | 'unordered-queue';
@@ -39,6 +39,8 @@ interface Account {
   recovered: number;
   /** Missing elements that indeterminate dequeues may have taken. */
   perhapsLost: number;
+  /** Whether an indeterminate `drain`, which could explain any loss, is among these dequeues. */
+  isUnbounded: boolean;
   /** Elements that may still be in the queue. */
   left: number;
 }
@@ -73,7 +75,7 @@ const knownOps = ['enqueue', 'dequeue', 'drain'];
  * and `drain` returns an array of all. Time is linear in the number of elements, plus O(n log n).
  */
 export function checkQueueDelivery(history: History, options: QueueAccountOptions): Verdict {
-  const { checker, delivery, drained } = options;
+  const { checker, delivery } = options;
   const operations = operationsOf(history);
   const problem =
     describeUnsupportedOps(operations, knownOps) ??
@@ -96,29 +98,42 @@ export function checkQueueDelivery(history: History, options: QueueAccountOption
     lost,
     duplicated,
     unexpected,
+    isUnbounded: false,
     ...counts,
   };
   for (const own of groupByKey(operations).values()) checkQueue(account, own);
-  const violations = { lost, unexpected };
-  const { at: _at, lost: _lost, unexpected: _unexpected, ...details } = account;
+  const { at: _at, unexpected: _unexpected, isUnbounded: _isUnbounded, ...details } = account;
   return createVerdict({
     checker,
-    violations: delivery === 'exactly-once' ? { ...violations, duplicated } : violations,
-    inconclusiveReasons: listInconclusiveReasons(account, drained),
-    validSummary: `no element was lost, and ${account.delivered} came out (${account.recovered} from indeterminate enqueues, ${duplicated.count()} duplicated, ${account.left} left)`,
-    details: { ...details, duplicated: duplicated.details() },
+    violations: {
+      ...(delivery !== 'at-most-once' && { lost }),
+      unexpected,
+      ...(delivery !== 'at-least-once' && { duplicated }),
+    },
+    inconclusiveReasons: listInconclusiveReasons(account, options),
+    validSummary: summarize(account),
+    details: { ...details, lost: lost.details(), duplicated: duplicated.details() },
   });
 }
 
-function listInconclusiveReasons(account: Account, drained: boolean): string[] {
-  const { delivered, perhapsLost, left } = account;
+function summarize({ lost, duplicated, delivered, recovered, perhapsLost, left }: Account): string {
+  const losses = lost.count() === 0 ? 'no element was lost' : `${lost.count()} elements were lost`;
+  const taken = perhapsLost === 0 ? '' : `, ${perhapsLost} attributed to indeterminate dequeues`;
+  return `${losses}, and ${delivered} came out (${recovered} from indeterminate enqueues, ${duplicated.count()} duplicated, ${left} left${taken})`;
+}
+
+function listInconclusiveReasons(
+  { delivered, perhapsLost, isUnbounded, left }: Account,
+  { delivery, drained }: QueueAccountOptions,
+): string[] {
   const inconclusiveReasons: string[] = [];
-  if (perhapsLost > 0) {
+  const forbidsLoss = delivery !== 'at-most-once';
+  if (forbidsLoss && isUnbounded) {
     inconclusiveReasons.push(
-      `${perhapsLost} elements are missing, but indeterminate dequeues may have taken them`,
+      `${perhapsLost} elements are missing, but an indeterminate drain may have taken them`,
     );
   }
-  if (drained && left > 0) {
+  if (forbidsLoss && drained && left > 0) {
     inconclusiveReasons.push(
       `${left} acknowledged elements never came out and may still be in the queue`,
     );
@@ -276,6 +291,7 @@ function checkMissing(
     if (free > 0) {
       free--;
       account.perhapsLost++;
+      account.isUnbounded ||= free === Infinity;
       continue;
     }
     const { process } = empty.complete;

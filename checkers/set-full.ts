@@ -2,6 +2,7 @@ import type { Checker } from '../core/checker.ts';
 import type { OpEvent } from '../core/event.ts';
 import { type Operation, operationsOf } from '../core/history.ts';
 import type { Json, JsonObject } from '../core/json.ts';
+import { describeEarlyRead, isPastDeadline, listLastRecoveryReads } from './final-reads.ts';
 import {
   type Finding,
   type Tally,
@@ -32,7 +33,11 @@ export interface SetFullOptions {
 
 interface Analysis {
   readonly at: (event: OpEvent) => string;
+  /** How long a final read may lack an element after its `add`; null if no read may. */
+  readonly settleMs: number | null;
   readonly lost: Tally;
+  /** Elements that final reads lack, before their deadline. */
+  readonly pending: Tally;
   readonly stale: Tally;
   readonly duplicated: Tally;
   readonly unexpected: Tally;
@@ -55,7 +60,8 @@ interface Analysis {
  * No read may show an element twice, or one whose `add` had not begun. Each key is a separate set.
  * Time is linear in the size of the reads, plus O(n log n). Based on Jepsen's `set-full` checker.
  */
-export function setFull({ staleReads: wanted }: SetFullOptions = {}): Checker {
+export function setFull(options: SetFullOptions & { readonly settleMs?: number } = {}): Checker {
+  const { staleReads: wanted, settleMs = 0 } = options;
   return {
     name: 'set-full',
     summary:
@@ -71,7 +77,7 @@ export function setFull({ staleReads: wanted }: SetFullOptions = {}): Checker {
       const problem =
         describeUnsupportedOps(operations, ['add', 'read']) ?? validateReads(operations);
       if (problem !== null) return inconclusive('set-full', problem);
-      const analysis = createAnalysis(operations);
+      const analysis = createAnalysis(operations, staleReads === 'allow' ? settleMs : null);
       for (const own of groupByKey(operations).values()) checkSet(analysis, own);
       const { lost, stale, duplicated, unexpected, invisibleNs, recovered, neverRead } = analysis;
       const { attempted, acknowledged, survivedNs } = analysis;
@@ -88,16 +94,29 @@ export function setFull({ staleReads: wanted }: SetFullOptions = {}): Checker {
         stale: stale.details(),
       };
       const violations = { lost, unexpected, duplicated };
-      const none = 'no read began after an element was added';
       return createVerdict({
         checker: 'set-full',
         violations: staleReads === 'convict' ? { ...violations, stale } : violations,
-        inconclusiveReasons: invisibleNs.length === 0 ? [none] : [],
-        validSummary: `${invisibleNs.length} elements stayed in the set (${recovered} recovered, ${stale.count()} stale, ${neverRead} never read)`,
+        inconclusiveReasons: listInconclusiveReasons(analysis),
+        validSummary: `${invisibleNs.length} elements stayed in the set (${recovered} recovered, ${describeLateness(stale)}, ${neverRead} never read)`,
         details,
       });
     },
   };
+}
+
+function listInconclusiveReasons({ pending, invisibleNs, settleMs }: Analysis): string[] {
+  const worst = pending.worst();
+  if (worst !== undefined) return [describeEarlyRead(worst.words, settleMs ?? 0)];
+  return invisibleNs.length === 0 ? ['no read began after an element was added'] : [];
+}
+
+/** The severity of a stale element is the time for which reads are known to have lacked it. */
+function describeLateness(stale: Tally): string {
+  const longestNs = stale.worst()?.severity ?? 0;
+  return longestNs === 0
+    ? `${stale.count()} stale`
+    : `${stale.count()} late, one by ${(longestNs / 1e9).toFixed(3)} s or more`;
 }
 
 /** Renames Maelstrom's `broadcast` to `add`. */
@@ -109,8 +128,10 @@ function renameBroadcast({ invoke, complete }: Operation): Operation {
     : { invoke: named(invoke), complete: named(complete) };
 }
 
-function createAnalysis(operations: readonly Operation[]): Analysis {
+function createAnalysis(operations: readonly Operation[], settleMs: number | null): Analysis {
   return {
+    settleMs,
+    pending: createTally(),
     at: createEventTimeFormatter(operations),
     lost: createTally(),
     stale: createTally(),
@@ -149,15 +170,17 @@ function checkSet(analysis: Analysis, operations: readonly Operation[]): void {
   });
   const elements = collectElements(operations);
   const failedAdds = collectFailedAdds(operations);
+  // If reads may be stale, one replica's final read must not excuse another's.
+  const last = new Set(analysis.settleMs === null ? [] : listLastRecoveryReads(reads));
+  const finalReads = new Map(
+    [...reads.entries()].filter(([, read]) => read.complete.final === true || last.has(read)),
+  );
   const shown = reads.map((read, place) =>
-    checkRead(analysis, elements, { ...read, place }, failedAdds),
+    checkRead(analysis, elements, { ...read, place, isFinal: finalReads.has(place) }, failedAdds),
   );
   for (const [place, those] of shown.entries()) {
     for (const element of those) countMissesBefore(element, reads, place);
   }
-  const finalReads = new Map(
-    [...reads.entries()].filter(([, read]) => read.complete.final === true),
-  );
   for (const element of elements.values()) {
     analysis.attempted++;
     if (element.acknowledged) analysis.acknowledged++;
@@ -181,7 +204,7 @@ function collectFailedAdds(operations: readonly Operation[]): Map<string | numbe
 function checkRead(
   analysis: Analysis,
   elements: ReadonlyMap<string | number, Element>,
-  read: Read & { readonly place: number },
+  read: Read & { readonly place: number; readonly isFinal: boolean },
   failedAdds: ReadonlyMap<string | number, OpEvent>,
 ): readonly Element[] {
   const { complete, place } = read;
@@ -198,7 +221,7 @@ function checkRead(
     if (element === undefined) unknownElements.add(key);
     else {
       element.shownIn = place;
-      if (complete.final === true) element.finalReads.push(place);
+      if (read.isFinal) element.finalReads.push(place);
       shown.push(element);
     }
     if (element !== undefined && element.added.index < complete.index) {
@@ -253,9 +276,15 @@ function checkElement(
   }
   const lostIn = missedBy === last ? missedBy : finalMiss;
   if (lostIn !== undefined) {
+    const finding = describeMissing(analysis, element, { known, missedBy: lostIn.invoke });
+    const { settleMs } = analysis;
+    if (settleMs && !isPastDeadline(lostIn.invoke, element.added.timeNs, settleMs)) {
+      analysis.pending.add(finding);
+      return;
+    }
     if (lostIn !== last) analysis.lostOnSomeReplicas++;
     analysis.survivedNs.push(Math.max(0, (element.seen?.timeNs ?? 0) - known.timeNs));
-    analysis.lost.add(describeMissing(analysis, element, { known, missedBy: lostIn.invoke }));
+    analysis.lost.add(finding);
     return;
   }
   if (!element.acknowledged) analysis.recovered++;

@@ -48,6 +48,9 @@ it.each([
     'valid',
     [write(1), final(null, 99), final(1)],
   ],
+  ['replicas that converged before the deadline', 'valid', [write(1), write(2), final(2, 1)]],
+  ['a replica that lags before the deadline', 'unknown', [write(1), write(2), final(1, 99)]],
+  ['an invented value before the deadline', 'invalid', [write(1), final(7, 1)]],
   ['a lost write', 'invalid', [write(1), write(2), read(2), final(1)]],
   [
     'a write that one replica never gets',

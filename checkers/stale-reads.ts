@@ -3,6 +3,7 @@ import { type Key, type OpEvent, isFaultEvent } from '../core/event.ts';
 import { type History, type Operation, operationsOf } from '../core/history.ts';
 import type { Json } from '../core/json.ts';
 import type { Verdict } from '../core/verdict.ts';
+import { describeEarlyRead, isPastDeadline } from './final-reads.ts';
 import { valueKey } from './models/value.ts';
 
 export interface StaleReadOptions {
@@ -12,8 +13,6 @@ export interface StaleReadOptions {
   readonly init: Json;
 }
 
-export const defaultSettleMs = 5000;
-
 /** The operations of the registers that `allowStaleReads` supports. */
 export const registerOperations: readonly string[] = ['read', 'write', 'cas', 'delete'];
 
@@ -21,6 +20,7 @@ export const registerOperations: readonly string[] = ['read', 'write', 'cas', 'd
  * Weakens a linearizability checker of registers to "stale reads allowed, no lost writes":
  *
  * - Updates must be linearizable, and so must each final read together with them.
+ *   If a key was read only before the deadline, these reads can prove convergence but not its absence.
  * - Any other read may return any value that had been written to its key by the time it completed.
  *
  * Reads that satisfy the second rule are left out, and the given checker checks the rest. A read that breaks that rule
@@ -31,17 +31,25 @@ export function allowStaleReads(linearizable: Checker, options: StaleReadOptions
     name: linearizable.name,
     summary: 'no acknowledged write is lost, and every read returns a value that was written',
     async check(history, context) {
-      const reads = classifyReads(history, options);
-      let verdict: Verdict | undefined;
-      for (const omitted of listOmissions(reads)) {
-        const found = await linearizable.check(omitReads(history, omitted), {
-          ...context,
-          unfiltered: history,
-        });
-        if (found.valid === 'invalid') return found;
-        if (verdict?.valid !== 'unknown') verdict = found;
-      }
-      return verdict?.valid === 'unknown' ? verdict : summarize(linearizable.name, reads, options);
+      const check = async (reads: ClassifiedReads): Promise<Verdict> => {
+        let unknown: Verdict | undefined;
+        for (const omitted of listOmissions(reads)) {
+          const found = await linearizable.check(omitReads(history, omitted), {
+            ...context,
+            unfiltered: history,
+          });
+          if (found.valid === 'invalid') return found;
+          if (found.valid === 'unknown') unknown ??= found;
+        }
+        return unknown ?? summarize(linearizable.name, reads);
+      };
+      const reads = classifyReads(history, options, 'accept');
+      const verdict = await check(reads);
+      if (verdict.valid !== 'invalid' || !reads.hasEarlyReads) return verdict;
+      const certain = await check(classifyReads(history, options, 'excuse'));
+      if (certain.valid === 'invalid') return certain;
+      const summary = describeEarlyRead('a final read misses an update', options.settleMs);
+      return { checker: linearizable.name, valid: 'unknown', summary };
     },
   };
 }
@@ -53,9 +61,16 @@ interface ClassifiedReads {
   readonly final: readonly (readonly (readonly Operation[])[])[];
   /** Keys with an acknowledged update and no final read. */
   readonly unverified: readonly (Key | undefined)[];
+  /** Whether some of the final reads began before the deadline. */
+  readonly hasEarlyReads: boolean;
 }
 
-function classifyReads(history: History, { settleMs, init }: StaleReadOptions): ClassifiedReads {
+function classifyReads(
+  history: History,
+  { settleMs, init }: StaleReadOptions,
+  earlyReads: 'accept' | 'excuse',
+): ClassifiedReads {
+  let hasEarlyReads = false;
   const excused: Operation[] = [];
   const final: Operation[][][] = [];
   const unverified: (Key | undefined)[] = [];
@@ -71,14 +86,17 @@ function classifyReads(history: History, { settleMs, init }: StaleReadOptions): 
       lastUpdateNs = Math.max(lastUpdateNs, complete.timeNs);
     }
 
-    const finalReads: Operation[] = [];
-    for (const read of operations) {
-      const { invoke, complete } = read;
-      if (invoke.op !== 'read' || complete?.phase !== 'ok') continue;
-      const isSettled = invoke.timeNs >= lastUpdateNs + settleMs * 1e6;
+    const reads = operations.filter(
+      ({ invoke, complete }) => invoke.op === 'read' && complete?.phase === 'ok',
+    );
+    const last = reads.filter(({ invoke }) => invoke.stage === 'recovery');
+    const settled = last.filter(({ invoke }) => isPastDeadline(invoke, lastUpdateNs, settleMs));
+    const finalReads = settled.length > 0 || earlyReads === 'excuse' ? settled : last;
+    hasEarlyReads ||= finalReads.length > settled.length;
+    for (const read of reads) {
+      const { invoke, complete = invoke } = read;
       const writtenAt = firstWritten.get(valueKey(complete.value)) ?? Infinity;
-      if (invoke.stage === 'recovery' && isSettled) finalReads.push(read);
-      else if (writtenAt < complete.index) excused.push(read);
+      if (writtenAt < complete.index && !finalReads.includes(read)) excused.push(read);
     }
     if (finalReads.length > 0) {
       const byValue = Map.groupBy(finalReads, ({ complete }) => valueKey(complete?.value ?? null));
@@ -87,7 +105,7 @@ function classifyReads(history: History, { settleMs, init }: StaleReadOptions): 
       unverified.push(key);
     }
   }
-  return { excused, final, unverified };
+  return { excused, final, unverified, hasEarlyReads };
 }
 
 function getWrittenValue({ op, value }: OpEvent, init: Json): Json {
@@ -118,15 +136,11 @@ function omitReads(history: History, reads: readonly Operation[]): History {
   };
 }
 
-function summarize(
-  checker: string,
-  { excused, final, unverified }: ClassifiedReads,
-  { settleMs }: StaleReadOptions,
-): Verdict {
+function summarize(checker: string, { excused, final, unverified }: ClassifiedReads): Verdict {
   const finalReads = final.flat(2).length;
   const details = { finalReads, otherReads: excused.length, unverifiedKeys: unverified.length };
   if (unverified.length > 0) {
-    const summary = `key ${JSON.stringify(unverified[0] ?? null)} has no final read ${settleMs / 1000} s or more after its last update, so a lost write would go unnoticed (such keys: ${unverified.length})`;
+    const summary = `key ${JSON.stringify(unverified[0] ?? null)} has no final read, so a lost write would go unnoticed (such keys: ${unverified.length})`;
     return { checker, valid: 'unknown', summary, details };
   }
   const summary = `${finalReads} final reads show every acknowledged write, and ${excused.length} other reads returned written values`;

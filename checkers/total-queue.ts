@@ -2,9 +2,15 @@ import type { Checker } from '../core/checker.ts';
 import { type Delivery, checkQueueDelivery } from './queue-account.ts';
 
 export interface QueueOptions {
-  /** Use `at-least-once` if an element may be delivered more than once. Default: `exactly-once`. */
+  /** `at-least-once` allows duplicates, and `at-most-once` allows losses. Default: `exactly-once`. */
   readonly delivery?: Delivery;
 }
+
+const summaries: Readonly<Record<Delivery, string>> = {
+  'exactly-once': 'every acknowledged element came out of the queue once, and nothing else did',
+  'at-least-once': 'every acknowledged element came out of the queue, and nothing else did',
+  'at-most-once': 'only enqueued elements came out of the queue, and none of them twice',
+};
 
 /**
  * Checks that every acknowledged element is dequeued, none twice, and that nothing else is
@@ -16,10 +22,7 @@ export function totalQueue({ delivery = 'exactly-once' }: QueueOptions = {}): Ch
   const options = { checker: 'total-queue', delivery, drained: true } as const;
   return {
     name: 'total-queue',
-    summary:
-      delivery === 'exactly-once'
-        ? 'every acknowledged element came out of the queue once, and nothing else did'
-        : 'every acknowledged element came out of the queue, and nothing else did',
+    summary: summaries[delivery],
     check: (history) => checkQueueDelivery(history, options),
   };
 }

@@ -1,6 +1,14 @@
 import type { Checker } from '../core/checker.ts';
-import { checkQueueDelivery } from './queue-account.ts';
+import { type Delivery, checkQueueDelivery } from './queue-account.ts';
 import type { QueueOptions } from './total-queue.ts';
+
+const summaries: Readonly<Record<Delivery, string>> = {
+  'exactly-once':
+    'only enqueued elements came out, each once, and none was missing when the queue was found empty',
+  'at-least-once':
+    'only enqueued elements came out, and none was missing when the queue was found empty',
+  'at-most-once': 'only enqueued elements came out, each once',
+};
 
 /**
  * Checks that only enqueued elements are dequeued, none twice, and that no acknowledged element is
@@ -11,10 +19,7 @@ export function unorderedQueue({ delivery = 'exactly-once' }: QueueOptions = {})
   const options = { checker: 'unordered-queue', delivery, drained: false } as const;
   return {
     name: 'unordered-queue',
-    summary:
-      delivery === 'exactly-once'
-        ? 'only enqueued elements came out, each once, and none was missing when the queue was found empty'
-        : 'only enqueued elements came out, and none was missing when the queue was found empty',
+    summary: summaries[delivery],
     check: (history) => checkQueueDelivery(history, options),
   };
 }

@@ -54,7 +54,8 @@ export type Outcome = (
  * The step of the recovery check that an operation belongs to.
  * - `resume`: the workload continues until every kind of operation has succeeded again.
  * - `restart`: the workload continues while all nodes are killed.
- * - `readback`: every key is read before that restart, and after it before any write.
+ * - `readback`: every key is read before that restart, after it before any write, and before a
+ *   wait for convergence.
  * - `recovery`: the final reads.
  */
 export type OpStage = 'resume' | 'restart' | 'readback' | 'recovery';

@@ -5,6 +5,7 @@ import type { History } from './history.ts';
 import type { Json, JsonObject } from './json.ts';
 import type { Rng } from './rng.ts';
 import type { Settings } from './settings.ts';
+import type { Verdict } from './verdict.ts';
 
 /** `maelstrom`: the operations of Maelstrom's workloads, some of which have no key. */
 export type Dialect = 'maelstrom';
@@ -16,6 +17,11 @@ export interface Workload {
   readonly summary: string;
   /** The operations that a system must support. */
   readonly operations: readonly OpName[];
+  /** Operations that a system may lack, and the options of the weaker guarantee that is then checked. */
+  readonly optional?: {
+    readonly operations: readonly OpName[];
+    readonly otherwise: PlannedCheckerOptions;
+  };
   /** The read-only operations, if they are not named `read`. */
   readonly reads?: readonly OpName[];
   /** Operations of which one must succeed before all others. Shrinking keeps them. */
@@ -33,6 +39,8 @@ export interface Workload {
   /** Creates the write and the read with which the baseline tests an unused key. */
   probe?(key: number, value: number): Probe;
   checker(options: WorkloadOptions): Checker;
+  /** Describes what the checker verifies with these options. */
+  guarantee?(options: WorkloadOptions): Guarantee;
   /** Absent if its checker is not a registered one, and therefore takes no options. */
   readonly checkerSpec?: CheckerSpec;
   /**
@@ -40,6 +48,17 @@ export interface Workload {
    * longer follow from responses.
    */
   isMisused?(options: WorkloadOptions, history: History): boolean;
+}
+
+/** The property that a run checks. */
+export interface Guarantee {
+  /** Absent if the checker's verdicts name it. */
+  readonly name?: string;
+  /**
+   * Present if the guarantee is eventual. Returns whether later final operations could still undo
+   * an invalid verdict, as they could a missing element but not a duplicate.
+   */
+  readonly mayHoldLater?: (verdict: Verdict) => boolean;
 }
 
 /** A read of the recovery check. */
@@ -73,7 +92,7 @@ export interface CheckerSpec {
 /** The checker options of a run. The runner itself reads the two that are named here. */
 export type PlannedCheckerOptions = JsonObject & {
   readonly staleReads?: 'convict' | 'allow';
-  /** The time that replicas have to converge before the final reads. */
+  /** The deadline for convergence, from the end of the workload. */
   readonly settleMs?: number;
 };
 

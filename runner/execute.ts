@@ -24,6 +24,7 @@ import { listViolatedAssumptions } from './faults/violated-assumptions.ts';
 import { explainInterruption, waitForRecovery } from './phases/readiness.ts';
 import { createRecorder } from './recorder.ts';
 import { checkRecovery } from './phases/recovery.ts';
+import type { Settling } from './phases/settle.ts';
 import { mustServeEverything } from './phases/final-checks/applicability.ts';
 import { waitForReplicas } from './phases/replica-catch-up.ts';
 import { withRestarts } from './faults/restarts.ts';
@@ -67,6 +68,8 @@ export interface Execution extends Monitoring {
   readonly baseline?: Verdict | undefined;
   /** Whether every kind of operation succeeded again after the faults. */
   readonly recovery?: Verdict | undefined;
+  /** How the wait for an eventual guarantee ended, if there was one. */
+  readonly settling?: Settling | undefined;
   /** The assumptions of the system that the faults violated. */
   readonly outside: readonly string[];
   /**
@@ -165,7 +168,11 @@ async function runPhases(
   const { mainEndNs, unissued, unhealed, driver } = await runMainPhase(context);
   const healing = await verifyHealingIfPossible(context, unhealed);
   const notRecovered = await waitUntilHealthy(context, unhealed);
-  const { phases, recovery } = await checkRecovery(context, { driver, mainEndNs, notRecovered });
+  const { phases, recovery, settling } = await checkRecovery(context, {
+    driver,
+    mainEndNs,
+    notRecovered,
+  });
   const catchUp = stopConditions.violated()
     ? unfinished
     : finishPhase(await waitForReplicas(test, cluster, observer));
@@ -195,6 +202,7 @@ async function runPhases(
       finalChecks,
     },
     recovery: stuck ?? recovery,
+    settling,
     kubeletRestarts: cluster.listKubeletRestarts?.().length,
     outside: listViolatedAssumptions(test),
     areLinksIdle,

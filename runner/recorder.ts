@@ -19,6 +19,8 @@ export interface Recorder {
   readonly nowNs: () => number;
   invocation(call: Call, dueNs: number | undefined): OpEvent;
   completion(call: Call, outcome: Outcome): OpEvent;
+  /** Adds an event that was recorded elsewhere, with its time. It must not precede the last one. */
+  append(event: OpEvent): void;
   fault(event: Omit<FaultEvent, 'index' | 'timeNs' | 'process'>): FaultEvent;
   /** Resolves when all recorded events are durable. */
   flush(): Promise<void>;
@@ -49,6 +51,11 @@ export function createRecorder(
     onEvent(event);
     return event;
   };
+  const count = (event: OpEvent): void => {
+    if (event.phase === 'invoke') return;
+    counts[event.phase]++;
+    if (reasonOf(event) === 'mismatch') counts.mismatch++;
+  };
   const nowNs = (): number => clock.nowNs() - startNs;
   return {
     nowNs,
@@ -68,9 +75,12 @@ export function createRecorder(
         event.error = outcome.error;
       }
       if (outcome.raw !== undefined) event.raw = outcome.raw;
-      counts[outcome.phase]++;
-      if (reasonOf(event) === 'mismatch') counts.mismatch++;
+      count(event);
       return keep(event);
+    },
+    append(event) {
+      count(event);
+      keep({ ...event, index: events.length });
     },
     fault: (event) => keep({ index: events.length, timeNs: nowNs(), process: 'nemesis', ...event }),
     flush: () => sink.flush(),

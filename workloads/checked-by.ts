@@ -1,13 +1,41 @@
+import { convergentCounter } from '../checkers/convergent-counter.ts';
+import { defaultSettleMs } from '../checkers/final-reads.ts';
 import { type CheckerEntry, type CheckerOptions, checkers } from '../checkers/index.ts';
-import { allowStaleReads, defaultSettleMs } from '../checkers/stale-reads.ts';
+import { requireNumber } from '../checkers/models/value.ts';
+import { allowStaleReads } from '../checkers/stale-reads.ts';
 import type { Checker } from '../core/checker.ts';
 import { assertKnown } from '../core/nearest.ts';
-import type { Workload, WorkloadOptions } from '../core/workload.ts';
+import type { Verdict } from '../core/verdict.ts';
+import type { Guarantee, Workload, WorkloadOptions } from '../core/workload.ts';
 
-export type Checking = Pick<Workload, 'checker' | 'checkerSpec'>;
+export type Checking = Pick<Workload, 'checker' | 'checkerSpec' | 'guarantee'>;
 
-/** These checkers can allow stale reads, and replicas then need time to converge before the final reads. */
-const toleratesStaleReads: ReadonlySet<string> = new Set(['set-full', 'counter-bounds']);
+/** Returns a test of whether a checker found violations of any of these kinds. */
+export function hasFindings(...kinds: readonly string[]): (verdict: Verdict) => boolean {
+  return ({ details = {} }) =>
+    kinds.some((kind) => ((details[kind] as { count?: number } | undefined)?.count ?? 0) > 0);
+}
+
+const always = (): boolean => true;
+
+/** The guarantees of the registered checkers that have several, or an eventual one. */
+const guarantees: Readonly<Record<string, (options: CheckerOptions) => Guarantee>> = {
+  'set-full': ({ staleReads }) =>
+    staleReads === 'allow'
+      ? { name: 'convergent, stale reads allowed', mayHoldLater: hasFindings('lost') }
+      : { name: 'linearizable elements' },
+  'counter-bounds': ({ staleReads }) =>
+    staleReads === 'allow' ? { name: 'convergent, stale reads allowed', mayHoldLater: always } : {},
+  convergence: () => ({ mayHoldLater: always }),
+  'total-queue': ({ delivery = 'exactly-once' }) => ({
+    name: `${delivery} delivery`,
+    ...(delivery !== 'at-most-once' && { mayHoldLater: hasFindings('lost') }),
+  }),
+  'unordered-queue': ({ delivery = 'exactly-once' }) => ({ name: `${delivery} delivery` }),
+  lock: ({ fencing }) => ({
+    name: `mutual exclusion ${fencing === 'none' ? 'without' : 'with'} fencing tokens`,
+  }),
+};
 
 /** Checks a workload with a registered checker. The run's checker options override the workload's `defaults`. */
 export function checkedBy(
@@ -16,9 +44,14 @@ export function checkedBy(
 ): Checking {
   assertKnown([name], Object.keys(checkers), 'a checker');
   const { create } = checkers[name] as CheckerEntry;
+  const resolve = (options: WorkloadOptions): CheckerOptions => ({
+    ...defaults(options),
+    ...options.checkerOptions,
+  });
   return {
-    checkerSpec: { name, extraOptions: toleratesStaleReads.has(name) ? ['settleMs'] : [] },
-    checker: (options) => create({ ...defaults(options), ...options.checkerOptions }),
+    checkerSpec: { name, extraOptions: [] },
+    checker: (options) => create(resolve(options)),
+    guarantee: (options) => guarantees[name]?.(resolve(options)) ?? {},
   };
 }
 
@@ -28,21 +61,48 @@ export function checkedByModel(
   name = 'linearizable',
 ): Checking {
   return {
-    checker: checkedBy(name, () => ({ model })).checker,
+    ...checkedBy(name, () => ({ model })),
     checkerSpec: { name, model: typeof model === 'string' ? model : model.name, extraOptions: [] },
   };
 }
 
+/** Checks a workload with a user's checker, whose guarantee may be eventual for all that dtest knows. */
+export function checkedByCustom(checker: Checker): Checking {
+  return { checker: () => checker, guarantee: () => ({ mayHoldLater: always }) };
+}
+
 /** Checks registers for linearizability or, with `staleReads: 'allow'`, only for lost and invented values. */
 export function checkedAsRegisters(model: string): Checking {
+  const guarantee = { name: 'stale reads allowed, no lost writes', mayHoldLater: always };
+  return linearizableOr(model, guarantee, (strict, { settleMs = defaultSettleMs, init = null }) =>
+    allowStaleReads(strict, { settleMs, init }),
+  );
+}
+
+/** Checks counters for linearizability or, with `staleReads: 'allow'`, for convergence. */
+export function checkedAsCounters(): Checking {
+  const guarantee = {
+    name: 'convergent, stale reads allowed',
+    mayHoldLater: (verdict: Verdict) => !hasFindings('impossible')(verdict),
+  };
+  return linearizableOr('counter', guarantee, (_, { settleMs = defaultSettleMs, init }) =>
+    convergentCounter({ settleMs, init: requireNumber(init ?? 0, 'the initial value') }),
+  );
+}
+
+/** Checks linearizability, or a weaker guarantee if the run allows stale reads. */
+function linearizableOr(
+  model: string,
+  weaker: Guarantee,
+  weaken: (strict: Checker, options: CheckerOptions) => Checker,
+): Checking {
   const { checker } = checkedByModel(model);
+  const isWeak = ({ checkerOptions }: WorkloadOptions): boolean =>
+    checkerOptions?.staleReads === 'allow';
   return {
-    checkerSpec: { name: 'linearizable', model, extraOptions: ['staleReads', 'settleMs'] },
-    checker(options): Checker {
-      const given: CheckerOptions = options.checkerOptions ?? {};
-      const { staleReads, settleMs = defaultSettleMs, init = null } = given;
-      const strict = checker(options);
-      return staleReads === 'allow' ? allowStaleReads(strict, { settleMs, init }) : strict;
-    },
+    checkerSpec: { name: 'linearizable', model, extraOptions: ['staleReads'] },
+    checker: (options) =>
+      isWeak(options) ? weaken(checker(options), options.checkerOptions ?? {}) : checker(options),
+    guarantee: (options) => (isWeak(options) ? weaker : {}),
   };
 }

@@ -1,5 +1,5 @@
 import type { Workload } from '../core/workload.ts';
-import { checkedByModel } from './checked-by.ts';
+import { checkedAsCounters } from './checked-by.ts';
 import { listKeyReads } from './final-reads.ts';
 import { probeCounter } from './probes.ts';
 import { rotatingKeys } from './rotating-keys.ts';
@@ -9,7 +9,7 @@ import { rotatingKeys } from './rotating-keys.ts';
  */
 export const counter: Workload = {
   name: 'counter',
-  summary: 'increments and reads of counters, checked for linearizability',
+  summary: 'increments and reads of counters, checked for linearizability or convergence',
   operations: ['add-and-get', 'read'],
   generator: (options) =>
     rotatingKeys(options, {
@@ -21,5 +21,5 @@ export const counter: Workload = {
     }),
   finalReads: (_, history) => listKeyReads(history),
   probe: probeCounter,
-  ...checkedByModel('counter'),
+  ...checkedAsCounters(),
 };

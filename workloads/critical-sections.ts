@@ -1,6 +1,8 @@
 import { type HistoryEvent, type Key, isFaultEvent } from '../core/event.ts';
 import type { GeneratorContext, Next, OpGenerator } from '../core/generator.ts';
-import { type FencingToken, toFencingToken } from './fencing-token.ts';
+import type { Json } from '../core/json.ts';
+import type { Rng } from '../core/rng.ts';
+import { toToken } from './fencing-token.ts';
 
 /** The default lease: how long a lock is held if its holder does not release it. */
 export const leaseMs = 1000;
@@ -9,13 +11,15 @@ export interface SectionOptions {
   readonly locks: readonly Key[];
   readonly workers: number;
   readonly leaseMs: number;
+  /** Whether holders get fencing tokens and write with them. */
+  readonly isFenced: boolean;
 }
 
 /** A worker's critical section, chosen at random when it requests the lock. */
 interface Section {
   readonly lock: Key;
   readonly writes: number;
-  /** A pause before the last write. It may exceed the lease, like that of a stopped process. */
+  /** A pause before the last write, or before the release if there is none. It may exceed the lease, like that of a stopped process. */
   readonly awayNs: number;
 }
 
@@ -25,7 +29,7 @@ type Stage =
   | {
       readonly at: 'inside';
       readonly section: Section;
-      readonly token: FencingToken;
+      readonly token: Json;
       readonly writesLeft: number;
       readonly fromNs: number;
     };
@@ -34,6 +38,8 @@ const outside: Stage = { at: 'outside', fromNs: 0 };
 /** The delay before the next attempt after the lock was held. */
 const retryDelayNs = 50e6;
 const pausedShare = 0.1;
+/** Without writes, holders keep the lock for up to this fraction of a lease, so that an overlap can show. */
+const maxHoldShare = 0.5;
 
 /**
  * Generates critical sections: a worker acquires a lock, writes with its fencing token, and
@@ -68,7 +74,7 @@ function sections(options: SectionOptions, stages: readonly Stage[]): OpGenerato
       if (isFaultEvent(event) || event.phase === 'invoke') return self;
       const worker = event.process % options.workers;
       const before = stages[worker] ?? outside;
-      const after = follow(before, event);
+      const after = follow(options, before, event);
       return after === before ? self : sections(options, stages.with(worker, after));
     },
   };
@@ -83,20 +89,12 @@ type Step =
       readonly then: Stage;
     };
 
-function step(
-  { locks, leaseMs }: SectionOptions,
-  stage: Stage,
-  { timeNs, rng }: GeneratorContext,
-): Step {
+function step(options: SectionOptions, stage: Stage, { timeNs, rng }: GeneratorContext): Step {
   if (stage.at === 'asking') return { kind: 'wait', untilNs: Infinity };
   if (stage.fromNs > timeNs) return { kind: 'wait', untilNs: stage.fromNs };
   if (stage.at === 'outside') {
-    const section = {
-      lock: rng.pick(locks),
-      writes: rng.int(1, 3),
-      awayNs: rng.float() < pausedShare ? 2 * leaseMs * 1e6 : 0,
-    };
-    const op = { op: 'acquire', key: section.lock, value: { leaseMs } };
+    const section = chooseSection(options, rng);
+    const op = { op: 'acquire', key: section.lock, value: { leaseMs: options.leaseMs } };
     return { kind: 'op', op, then: { at: 'asking', section } };
   }
   const { section, token, writesLeft } = stage;
@@ -107,21 +105,33 @@ function step(
   return { kind: 'op', op: { op: 'guarded-write', key, value: { token } }, then: stage };
 }
 
+function chooseSection({ locks, leaseMs, isFenced }: SectionOptions, rng: Rng): Section {
+  const lock = rng.pick(locks);
+  const writes = isFenced ? rng.int(1, 3) : 0;
+  if (rng.float() < pausedShare) return { lock, writes, awayNs: 2 * leaseMs * 1e6 };
+  const holdShare = isFenced ? 0 : rng.float() * maxHoldShare;
+  return { lock, writes, awayNs: Math.round(holdShare * leaseMs * 1e6) };
+}
+
 /** Returns a worker's stage after one of its operations has completed. */
-function follow(stage: Stage, event: Exclude<HistoryEvent, { process: 'nemesis' }>): Stage {
+function follow(
+  options: SectionOptions,
+  stage: Stage,
+  event: Exclude<HistoryEvent, { process: 'nemesis' }>,
+): Stage {
   const { phase, timeNs, value } = event;
   // The worker may or may not hold the lock; the lease expires by itself.
   if (phase === 'info') return outside;
   if (stage.at === 'asking') {
     if (phase !== 'ok') return { at: 'outside', fromNs: timeNs + retryDelayNs };
     const { section } = stage;
-    return inside(section, toFencingToken(value), section.writes, timeNs);
+    return inside(section, toToken(value, options), section.writes, timeNs);
   }
   if (stage.at === 'outside' || event.op === 'release') return outside;
   return inside(stage.section, stage.token, stage.writesLeft - 1, timeNs);
 }
 
-function inside(section: Section, token: FencingToken, writesLeft: number, timeNs: number): Stage {
-  const fromNs = writesLeft === 1 ? timeNs + section.awayNs : timeNs;
+function inside(section: Section, token: Json, writesLeft: number, timeNs: number): Stage {
+  const fromNs = writesLeft === Math.min(1, section.writes) ? timeNs + section.awayNs : timeNs;
   return { at: 'inside', section, token, writesLeft, fromNs };
 }

@@ -5,7 +5,14 @@ import { type HistoryEvent, isFaultEvent } from '../core/event.ts';
 import type { Json } from '../core/json.ts';
 import { assertKnown } from '../core/nearest.ts';
 import type { Workload, WorkloadDefinition } from '../core/workload.ts';
-import { type Checking, checkedAsRegisters, checkedBy, checkedByModel } from './checked-by.ts';
+import {
+  type Checking,
+  checkedAsCounters,
+  checkedAsRegisters,
+  checkedBy,
+  checkedByCustom,
+  checkedByModel,
+} from './checked-by.ts';
 import { listKeyReads } from './final-reads.ts';
 import { type Slot, rotatingKeys } from './rotating-keys.ts';
 
@@ -46,13 +53,14 @@ function modelOf({ model }: WorkloadDefinition): ModelEntry | undefined {
 function chooseChecking(definition: WorkloadDefinition): Checking {
   const { checker, operations, reads = [] } = definition;
   const model = modelOf(definition) ?? (definition.model as string | undefined);
-  if (typeof checker === 'object') return { checker: () => checker };
+  if (typeof checker === 'object') return checkedByCustom(checker);
   if (checker !== undefined) {
     return model === undefined ? checkedBy(checker) : checkedByModel(model, checker);
   }
   const made = createModel(model ?? '');
   const names = Object.keys(operations);
   assertKnown(names, made.operations, `operations of the model ${made.name}`);
+  if (model === 'counter' && reads.includes('read')) return checkedAsCounters();
   const isRegister =
     typeof model === 'string' &&
     ['register', 'cas-register', 'kv'].includes(model) &&

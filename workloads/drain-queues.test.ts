@@ -28,7 +28,7 @@ function takenFrom(answer: (key: unknown) => Pick<OpEvent, 'phase' | 'value'>): 
   throw new Error('it does not end');
 }
 
-it('every queue is drained, and drained again after redelivery', () => {
+it('every queue is drained without a delay', () => {
   const held = new Map<unknown, number[]>([
     ['a', [1, 2]],
     ['b', [3]],
@@ -37,8 +37,8 @@ it('every queue is drained, and drained again after redelivery', () => {
     phase: 'ok',
     value: held.get(key)?.shift() ?? null,
   }));
-  expect(asked.join(' ')).toBe('a a a b b a b');
-  expect(seconds).toBeGreaterThan(2);
+  expect(asked.join(' ')).toBe('a a a b b');
+  expect(seconds).toBe(0);
 });
 
 it('a failed dequeue is retried after a delay', () => {
@@ -46,8 +46,8 @@ it('a failed dequeue is retried after a delay', () => {
   const { asked, seconds } = takenFrom(() =>
     failures-- > 0 ? { phase: 'fail', value: null } : { phase: 'ok', value: null },
   );
-  expect(asked.join(' ')).toBe('a a a a b a b');
-  expect(seconds).toBeCloseTo(3.3);
+  expect(asked.join(' ')).toBe('a a a a b');
+  expect(seconds).toBeCloseTo(0.3);
 });
 
 it('a queue that never responds is left to other workers', () => {

@@ -10,14 +10,12 @@ interface Turn {
   readonly failures: number;
 }
 
-/** After this long, a queue redelivers messages that clients never acknowledged. */
-const redeliveryNs = 3e9;
 /** The delay after a failure. */
 const retryNs = 100e6;
 /** After this many failures a worker gives up: a replica, for example, may never deliver. */
 const maxFailures = 50;
 
-/** Makes every worker drain every queue, and again after the redelivery delay. */
+/** Makes every worker drain every queue. */
 export function drainQueues({
   queues,
   workers,
@@ -25,14 +23,11 @@ export function drainQueues({
   readonly queues: readonly Key[];
   readonly workers: number;
 }): OpGenerator {
-  const turn = { queues: [...queues, ...queues], isBusy: false, fromNs: 0, failures: 0 };
-  return turns(
-    Array.from({ length: workers }, () => turn),
-    queues.length,
-  );
+  const turn = { queues, isBusy: false, fromNs: 0, failures: 0 };
+  return turns(Array.from({ length: workers }, () => turn));
 }
 
-function turns(all: readonly Turn[], count: number): OpGenerator {
+function turns(all: readonly Turn[]): OpGenerator {
   const self: OpGenerator = {
     next({ free, timeNs }) {
       if (all.every(({ queues }) => queues.length === 0)) return { kind: 'done' };
@@ -49,7 +44,7 @@ function turns(all: readonly Turn[], count: number): OpGenerator {
         return {
           kind: 'op',
           draw,
-          then: turns(all.with(worker, { ...turn, isBusy: true }), count),
+          then: turns(all.with(worker, { ...turn, isBusy: true })),
         };
       }
       return untilNs === Infinity
@@ -61,19 +56,18 @@ function turns(all: readonly Turn[], count: number): OpGenerator {
       const worker = event.process % all.length;
       const turn = all[worker];
       if (turn?.isBusy !== true) return self;
-      return turns(all.with(worker, after(turn, event, count)), count);
+      return turns(all.with(worker, after(turn, event)));
     },
   };
   return self;
 }
 
-function after(turn: Turn, { phase, value, timeNs }: OpEvent, count: number): Turn {
+function after(turn: Turn, { phase, value, timeNs }: OpEvent): Turn {
   if (phase !== 'ok') {
     const failures = turn.failures + 1;
     const queues = failures === maxFailures ? [] : turn.queues;
     return { queues, isBusy: false, fromNs: timeNs + retryNs, failures };
   }
   const queues = value === null ? turn.queues.slice(1) : turn.queues;
-  const isHalfway = value === null && queues.length === count;
-  return { queues, isBusy: false, fromNs: isHalfway ? timeNs + redeliveryNs : 0, failures: 0 };
+  return { queues, isBusy: false, fromNs: 0, failures: 0 };
 }

@@ -1,13 +1,10 @@
 import { isLargeInteger } from '../core/exact-json.ts';
 import type { Json } from '../core/json.ts';
 
-/** A number, or the decimal string of an integer beyond 2^53. */
-export type FencingToken = number | string;
-
 /**
- * Converts a client's result to a fencing token: a decimal string for an integer too large for a
- * double, and a number otherwise.
+ * Converts the result of `acquire` to the token that its holder passes on. A fencing token is a
+ * number, or a decimal string if it is too large for a double. Without fencing, it may be any value.
  */
-export function toFencingToken(result: Json): FencingToken {
-  return isLargeInteger(result) ? result : Number(result);
+export function toToken(result: Json, { isFenced }: { readonly isFenced: boolean }): Json {
+  return !isFenced || isLargeInteger(result) ? result : Number(result);
 }

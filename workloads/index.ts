@@ -4,6 +4,7 @@ import { bank } from './bank.ts';
 import { counter } from './counter.ts';
 import { dht } from './dht.ts';
 import { kv } from './kv.ts';
+import { kvCas } from './kv-cas.ts';
 import { lease } from './lease.ts';
 import { lock } from './lock.ts';
 import { longFork } from './long-fork.ts';
@@ -41,4 +42,5 @@ export const workloads: Readonly<Record<string, Workload>> = {
   monotonic,
   lease,
   watch,
+  [kvCas.name]: kvCas,
 };

@@ -1,7 +1,8 @@
 import { type Key, type OpEvent, isFaultEvent } from '../core/event.ts';
 import type { OpGenerator } from '../core/generator.ts';
+import type { Json } from '../core/json.ts';
 import type { SectionOptions } from './critical-sections.ts';
-import { type FencingToken, toFencingToken } from './fencing-token.ts';
+import { toToken } from './fencing-token.ts';
 
 /** A lock that has yet to be acquired or released, and the worker that tries next. */
 interface Attempt {
@@ -10,7 +11,7 @@ interface Attempt {
   readonly tries: number;
   readonly refusals: number;
   /** Set once the lock has been acquired. */
-  readonly token: FencingToken | null;
+  readonly token: Json | undefined;
   /** Infinity while an operation is in flight. */
   readonly fromNs: number;
 }
@@ -22,7 +23,7 @@ const maxTries = maxLeases * triesPerLease;
 
 /** Acquires and releases every lock once more, to show that none is stuck with a crashed holder. */
 export function lastAcquisitions(options: SectionOptions): OpGenerator {
-  const untried = { tries: 0, refusals: 0, token: null, fromNs: 0 };
+  const untried = { tries: 0, refusals: 0, token: undefined, fromNs: 0 };
   const all = options.locks.map((key, at) => ({ key, worker: at % options.workers, ...untried }));
   return turns(all, options);
 }
@@ -39,7 +40,7 @@ function turns(all: readonly Attempt[], options: SectionOptions): OpGenerator {
       }
       const { key, worker, token } = turn;
       const op =
-        token === null
+        token === undefined
           ? { op: 'acquire', key, value: { leaseMs: options.leaseMs } }
           : { op: 'release', key, value: token };
       const then = turns(all.with(all.indexOf(turn), { ...turn, fromNs: Infinity }), options);
@@ -59,14 +60,11 @@ function turns(all: readonly Attempt[], options: SectionOptions): OpGenerator {
 }
 
 /** Returns the next attempt on this lock, or null if it is finished. */
-function after(
-  turn: Attempt,
-  event: OpEvent,
-  { leaseMs, workers }: SectionOptions,
-): Attempt | null {
+function after(turn: Attempt, event: OpEvent, options: SectionOptions): Attempt | null {
+  const { leaseMs, workers } = options;
   const { worker, tries, refusals, token } = turn;
-  if (token !== null) return null;
-  if (event.phase === 'ok') return { ...turn, token: toFencingToken(event.value), fromNs: 0 };
+  if (token !== undefined) return null;
+  if (event.phase === 'ok') return { ...turn, token: toToken(event.value, options), fromNs: 0 };
   const fromNs = event.timeNs + (leaseMs * 1e6) / triesPerLease;
   if (event.phase === 'info' || event.reason === 'mismatch') {
     return tries + 1 < maxTries ? { ...turn, tries: tries + 1, fromNs } : null;

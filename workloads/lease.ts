@@ -1,10 +1,10 @@
 import { type Key, type Op, type OpEvent, isFaultEvent } from '../core/event.ts';
 import { isLargeInteger } from '../core/exact-json.ts';
 import type { OpGenerator } from '../core/generator.ts';
+import type { Json } from '../core/json.ts';
 import type { Rng } from '../core/rng.ts';
 import type { Workload } from '../core/workload.ts';
 import type { SectionOptions } from './critical-sections.ts';
-import type { FencingToken } from './fencing-token.ts';
 import { lock, getSectionOptions } from './lock.ts';
 
 /**
@@ -27,7 +27,7 @@ interface Holder {
   /** Its remaining steps; empty if it holds no lock. */
   readonly steps: readonly Step[];
   readonly key: Key;
-  readonly token: FencingToken;
+  readonly token: Json;
   /** When the next step is due; Infinity while one is in flight. */
   readonly fromNs: number;
 }
@@ -62,17 +62,17 @@ function holders(options: SectionOptions, all: readonly Holder[]): OpGenerator {
     update(event) {
       if (isFaultEvent(event) || event.phase === 'invoke') return self;
       const worker = event.process % all.length;
-      return holders(options, all.with(worker, after(all[worker] ?? outside, event)));
+      return holders(options, all.with(worker, after(options, all[worker] ?? outside, event)));
     },
   };
   return self;
 }
 
-function newHolder({ locks, leaseMs }: SectionOptions, rng: Rng): Holder {
+function newHolder({ locks, leaseMs, isFenced }: SectionOptions, rng: Rng): Holder {
   const rounds = Array.from({ length: rng.int(1, maxRenewals) }, (_, round) => {
     const afterNs = Math.round(rng.float() * workShare * leaseMs * 1e6);
     // An indeterminate write ends the hold, so with few writes more holds outlast a fault.
-    if (round % roundsPerWrite !== 0) return [{ op: 'renew-lease', afterNs }];
+    if (!isFenced || round % roundsPerWrite !== 0) return [{ op: 'renew-lease', afterNs }];
     return [
       { op: 'guarded-write', afterNs },
       { op: 'renew-lease', afterNs: 0 },
@@ -88,12 +88,17 @@ function opOf({ steps: [{ op } = release], key, token }: Holder, leaseMs: number
   return { op, key, value: op === 'renew-lease' ? { token, leaseMs } : { token } };
 }
 
-function after(holder: Holder, { op, phase, value, timeNs }: OpEvent): Holder {
+function after(
+  { isFenced }: SectionOptions,
+  holder: Holder,
+  { op, phase, value, timeNs }: OpEvent,
+): Holder {
   // After an indeterminate outcome the process is gone, and its lease expires by itself.
   if (phase === 'info' || op === 'release' || (phase === 'fail' && op === 'acquire')) {
     return { ...outside, fromNs: timeNs + retryDelayNs };
   }
   const steps = phase === 'fail' && op === 'renew-lease' ? [release] : holder.steps.slice(1);
-  const token = typeof value === 'number' || isLargeInteger(value) ? value : holder.token;
+  const isToken = isFenced ? typeof value === 'number' || isLargeInteger(value) : op === 'acquire';
+  const token = isToken ? value : holder.token;
   return { ...holder, steps, token, fromNs: timeNs + (steps[0]?.afterNs ?? 0) };
 }

@@ -15,8 +15,9 @@ const clientsPerLock = 3;
 export const lock: Workload = {
   name: 'lock',
   summary:
-    'locks with leases and fencing tokens: mutual exclusion, and no write by a former holder',
+    'locks with leases: mutual exclusion and, with fencing tokens, no write by a former holder',
   operations: ['acquire', 'release', 'guarded-write'],
+  optional: { operations: ['guarded-write'], otherwise: { fencing: 'none' } },
   generator: (options) => criticalSections(getSectionOptions(options)),
   finalGenerator: (options, history) =>
     lastAcquisitions({ ...getSectionOptions(options), locks: locksIn(history) }),
@@ -45,11 +46,14 @@ function releasesOthers({ concurrency }: WorkloadOptions, history: History): boo
 
 /**
  * Returns the lock keys, worker count and lease time for the lock workload. A lease lasts one
- * second unless `lockLeaseMs` is set.
+ * second unless `lockLeaseMs` is set or, without fencing, the checker is told its duration.
  */
 export function getSectionOptions(options: WorkloadOptions): SectionOptions {
-  const leaseMs = Number(options.settings?.lockLeaseMs ?? defaultLeaseMs);
-  return { locks: locksOf(options), workers: options.concurrency, leaseMs };
+  const { fencing, lease } = options.checkerOptions ?? {};
+  const isFenced = fencing !== 'none';
+  const stated = !isFenced && typeof lease === 'number' ? lease : undefined;
+  const leaseMs = Number(stated ?? options.settings?.lockLeaseMs ?? defaultLeaseMs);
+  return { locks: locksOf(options), workers: options.concurrency, leaseMs, isFenced };
 }
 
 function locksOf({ keys, concurrency }: WorkloadOptions): readonly Key[] {

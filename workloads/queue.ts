@@ -5,13 +5,10 @@ import type { Workload, WorkloadOptions } from '../core/workload.ts';
 import { checkedBy } from './checked-by.ts';
 import { drainQueues } from './drain-queues.ts';
 
-/**
- * Every acknowledged element must be dequeued. Duplicates are allowed: most queues deliver at least
- * once.
- */
+/** By default, duplicates are allowed and losses are not: most queues deliver at least once. */
 export const queue: Workload = {
   name: 'queue',
-  summary: 'enqueue and dequeue, checked for lost elements',
+  summary: 'enqueue and dequeue, checked for at-least-once, exactly-once or at-most-once delivery',
   operations: ['enqueue', 'dequeue'],
   generator: (options) => traffic(options, 1),
   finalGenerator: ({ concurrency }, history) =>

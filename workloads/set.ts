@@ -1,3 +1,4 @@
+import { defaultSettleMs } from '../checkers/final-reads.ts';
 import type { Workload } from '../core/workload.ts';
 import { checkedBy } from './checked-by.ts';
 import { listKeyReads } from './final-reads.ts';
@@ -19,5 +20,5 @@ export const set: Workload = {
     }),
   finalReads: (_, history) => listKeyReads(history),
   probe: probeCollection('add'),
-  ...checkedBy('set-full'),
+  ...checkedBy('set-full', () => ({ settleMs: defaultSettleMs })),
 };

@@ -12,6 +12,8 @@ interface CheckerOption {
   /** The allowed values. Default: any string. */
   readonly values?: readonly string[];
   readonly valueAliases?: Readonly<Record<string, string>>;
+  /** The values that allow more histories, which an invalid verdict may suggest. */
+  readonly weaker?: readonly string[];
   /** How the flag's value is parsed. Default: it remains a string. */
   readonly means?: 'json' | 'integer' | 'duration' | 'true or false' | 'list';
 }
@@ -133,6 +135,7 @@ export const checkerOptions: Readonly<Record<string, CheckerOption>> = {
     valueName: 'RULE',
     description: 'Whether a negative balance is a violation. Default: forbid.',
     ...forbidOrAllow,
+    weaker: ['allow'],
   },
   'stale-reads': {
     checkers: ['set-full', 'counter-bounds'],
@@ -140,13 +143,15 @@ export const checkerOptions: Readonly<Record<string, CheckerOption>> = {
     description:
       'Whether a stale read is a violation. With allow, only the final reads must be up to date. Default: allow for broadcasts and for counters with reads marked :final?, otherwise forbid.',
     ...forbidOrAllow,
+    weaker: ['allow'],
   },
   delivery: {
     checkers: ['total-queue', 'unordered-queue'],
     option: 'delivery',
     valueName: 'GUARANTEE',
     description: 'Delivery guarantee of the queue. Default: exactly-once.',
-    values: ['exactly-once', 'at-least-once'],
+    values: ['exactly-once', 'at-least-once', 'at-most-once'],
+    weaker: ['at-least-once', 'at-most-once'],
   },
   lease: {
     checkers: ['lock'],
@@ -155,6 +160,14 @@ export const checkerOptions: Readonly<Record<string, CheckerOption>> = {
     description:
       'Time until an unreleased lock expires: a duration such as 10s, none (never) or unknown. Default: unknown.',
     means: 'duration',
+  },
+  fencing: {
+    checkers: ['lock'],
+    option: 'fencing',
+    description:
+      'Whether holders get fencing tokens. With none, only mutual exclusion is checked. Default: tokens.',
+    values: ['tokens', 'none'],
+    weaker: ['none'],
   },
   reentrant: {
     checkers: ['lock'],
@@ -175,6 +188,7 @@ export const checkerOptions: Readonly<Record<string, CheckerOption>> = {
     description:
       'Whether a later result must be greater (strict) or may be equal (weak). Default: weak.',
     values: ['strict', 'weak'],
+    weaker: ['weak'],
   },
   'real-time': {
     checkers: ['monotonic'],
@@ -182,6 +196,7 @@ export const checkerOptions: Readonly<Record<string, CheckerOption>> = {
     description:
       'Whether it is a violation if a process reads less than another process read earlier. Default: forbid.',
     ...forbidOrAllow,
+    weaker: ['allow'],
   },
   readings: {
     checkers: ['convergence'],
@@ -195,6 +210,7 @@ export const checkerOptions: Readonly<Record<string, CheckerOption>> = {
     option: 'order',
     description: 'Whether the order of the elements of a list matters. Default: matters.',
     values: ['matters', 'ignored'],
+    weaker: ['ignored'],
   },
   settle: {
     checkers: ['convergence'],

@@ -1,34 +1,35 @@
 import type { Checker } from '../../core/checker.ts';
-import type { JsonObject } from '../../core/json.ts';
-import type { Workload } from '../../core/workload.ts';
+import { stateGuarantee } from '../../core/guarantee.ts';
+import type { Workload, WorkloadOptions } from '../../core/workload.ts';
 import { formatCheckerFlags } from '../check/option-values.ts';
 
-/** Wraps a workload so that its verdicts name the consistency guarantee that was checked. */
+/** Wraps a workload so that its verdicts name the guarantee that was checked. */
 export function withStatedGuarantee(workload: Workload): Workload {
   return {
     ...workload,
     checker(options): Checker {
       const checker = workload.checker(options);
-      const guarantee = describeGuarantee(options.checkerOptions ?? {});
+      const guarantee = describeGuarantee(workload, options);
       if (guarantee === '') return checker;
       return {
         ...checker,
-        async check(history, context) {
-          const verdict = await checker.check(history, context);
-          return { ...verdict, summary: `${verdict.summary} (guarantee checked: ${guarantee})` };
-        },
+        check: async (history, context) =>
+          stateGuarantee(await checker.check(history, context), guarantee),
       };
     },
   };
 }
 
-function describeGuarantee(options: JsonObject): string {
-  return formatCheckerFlags(options)
-    .filter(([flag]) => flag !== 'algorithm')
-    .map(([flag, text]) =>
-      flag === 'stale-reads' && text === 'allow'
-        ? 'stale reads allowed, no lost writes'
-        : `${flag} ${text}`,
-    )
-    .join(', ');
+/** These flags say how to check, not what. */
+const methodFlags = ['algorithm', 'settle'];
+/** These flags select among the guarantees that have a name. */
+const selectingFlags = ['stale-reads', 'delivery', 'fencing'];
+
+function describeGuarantee(workload: Workload, options: WorkloadOptions): string {
+  const name = workload.guarantee?.(options).name;
+  const omitted = name === undefined ? methodFlags : [...methodFlags, ...selectingFlags];
+  const flags = formatCheckerFlags(options.checkerOptions ?? {})
+    .filter(([flag]) => !omitted.includes(flag))
+    .map(([flag, text]) => `${flag} ${text}`);
+  return [...(name === undefined ? [] : [name]), ...flags].join(', ');
 }

@@ -1,3 +1,4 @@
+import type { OpName } from '../../core/event.ts';
 import type { System } from '../../core/system.ts';
 import type { Workload } from '../../core/workload.ts';
 import { withDerivedOperations } from '../../systems/bundled/derived.ts';
@@ -9,12 +10,18 @@ import { withPlainLocks } from '../../systems/locks/with-locks.ts';
  * derives.
  */
 export function supportsWorkload(system: System, workload: Workload): boolean {
-  const {
-    driver: { operations },
-  } = adaptToWorkload(workload, system);
+  const { operations } = adaptToWorkload(workload, system).driver;
   return (
-    hasSameDialect(system, workload) && workload.operations.every((op) => operations.includes(op))
+    hasSameDialect(system, workload) && listMissingOperations(workload, operations).length === 0
   );
+}
+
+/** Lists the operations without which a workload cannot run, and that are not among those offered. */
+export function listMissingOperations(
+  { operations, optional }: Workload,
+  offered: readonly OpName[],
+): readonly OpName[] {
+  return operations.filter((op) => !offered.includes(op) && !optional?.operations.includes(op));
 }
 
 /** Whether a system and a workload use the same kind of operations: dtest's or Maelstrom's. */

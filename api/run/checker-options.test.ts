@@ -45,8 +45,8 @@ it.each([
 });
 
 it.each([
-  ['counter', '--stale-reads allow', '"counter" (--failed-cas, --init), got --stale-reads'],
-  ['unique-ids', '--delivery at-least-once', '(it has none), got --delivery'],
+  ['append', '--stale-reads allow', '"append" (--settle, --failed-cas, --init), got --stale-reads'],
+  ['unique-ids', '--delivery at-least-once', '(--settle), got --delivery'],
   ['txn-list-append', '--consistency mostly', 'mostly'],
   ['register', '--stale-reads allow --settle soon', '--settle'],
   ['register', '--stale-reads allow --settle none', '--settle'],

@@ -1,9 +1,9 @@
-import { defaultSettleMs } from '../../checkers/stale-reads.ts';
+import { defaultSettleMs } from '../../checkers/final-reads.ts';
 import type { Checker } from '../../core/checker.ts';
+import { suggestWeakerGuarantee } from '../../core/guarantee.ts';
 import type { Plan } from '../../core/run.ts';
-import type { Settings } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
-import type { PlannedCheckerOptions, Workload } from '../../core/workload.ts';
+import type { PlannedCheckerOptions, Workload, WorkloadOptions } from '../../core/workload.ts';
 import { checkerOptions, describeCheckerFlag, forbidOrAllow } from '../check/checker-options.ts';
 import { formatCheckerFlags, parseCheckerFlags } from '../check/option-values.ts';
 import { parseDuration } from '../durations.ts';
@@ -11,6 +11,9 @@ import { UsageError, messageOf } from '../failure.ts';
 import { validateOptions, toFlagName } from '../options/accept.ts';
 import type { Completed } from '../options/option.ts';
 import type { RunOption, RunOptionTable } from './run-option.ts';
+
+/** BullMQ retries a stalled job after 60 to 90 s, and other job queues have similar defaults. */
+const defaultDeadlineMs = 120_000;
 
 /**
  * The options of `dtest check` that state a guarantee, as options of a run. Campaigns do not vary
@@ -21,20 +24,27 @@ export const runCheckerOptions = {
     ...describeRunFlag('stale-reads'),
     ...forbidOrAllow,
     description:
-      'With allow, reads of registers and sets may be stale, but a lost write or a value that was never written is still a violation. Default: forbid.',
+      'With allow, reads of registers, sets and counters may be stale, but a lost write or a value that was never written is still a violation. Default: forbid.',
   },
   settle: {
     ...describeRunFlag('settle'),
-    description:
-      'Time that replicas have to converge before the final reads, such as 10s. Default: 5s with --stale-reads allow.',
+    description: `Deadline for the system to converge after the workload, such as 10s. The run ends as soon as it has. Default: ${defaultDeadlineMs / 1000}s if the guarantee is eventual; ${defaultSettleMs / 1000}s in the simulator.`,
   },
   consistency: describeRunFlag('consistency'),
   assume: { ...describeRunFlag('assume'), kind: 'several', campaign: 'none' },
-  delivery: describeRunFlag('delivery'),
+  delivery: {
+    ...describeRunFlag('delivery'),
+    description: 'Delivery guarantee of a queue. Default: at-least-once for the queue workload.',
+  },
   negativeBalances: describeRunFlag('negative-balances'),
   total: { ...describeRunFlag('total'), kind: 'number' },
   accounts: { ...describeRunFlag('accounts'), kind: 'several', campaign: 'none' },
   lease: describeRunFlag('lease'),
+  fencing: {
+    ...describeRunFlag('fencing'),
+    description:
+      'Whether holders of a lock get fencing tokens. With none, only mutual exclusion is checked. Default: tokens if the client has guardedWrite.',
+  },
   reentrant: {
     kind: 'switch',
     group: 'Checker',
@@ -69,8 +79,9 @@ type Choices = Completed<typeof runCheckerOptions>;
 export function planCheckerOptions(
   { workload, system }: { readonly workload: Workload; readonly system: System },
   given: Choices,
-  settings: Settings,
+  run: WorkloadOptions & Pick<Plan, 'settings' | 'world'>,
 ): Pick<Plan, 'checkerOptions'> {
+  const { settings } = run;
   const declared = system.traits?.checkerOptions?.({ workload: workload.name, settings }) ?? {};
   let fromSystem: PlannedCheckerOptions;
   try {
@@ -78,15 +89,43 @@ export function planCheckerOptions(
   } catch (error) {
     throw new UsageError(`\`checkerOptions\` of the system ${system.name}: ${messageOf(error)}`);
   }
-  const options = { ...fromSystem, ...parseChoices(workload, given) };
-  if (Object.keys(options).length === 0) return {};
-  const needsSettling = options.staleReads === 'allow';
-  return {
-    checkerOptions: {
-      ...options,
-      ...(needsSettling && { settleMs: options.settleMs ?? defaultSettleMs }),
-    },
-  };
+  const chosen = addImpliedOptions(workload, system, {
+    ...fromSystem,
+    ...parseChoices(workload, given),
+  });
+  const settleMs = chosen.settleMs ?? chooseDeadline(workload, { ...run, checkerOptions: chosen });
+  const options = settleMs === undefined ? chosen : { ...chosen, settleMs };
+  return Object.keys(options).length === 0 ? {} : { checkerOptions: options };
+}
+
+/** Weakens the guarantee if the system lacks optional operations. Throws if the options ask for more. */
+function addImpliedOptions(
+  workload: Workload,
+  system: System,
+  chosen: PlannedCheckerOptions,
+): PlannedCheckerOptions {
+  const { operations = [], otherwise = {} } = workload.optional ?? {};
+  const missing = operations.filter((op) => !system.driver.operations.includes(op));
+  if (missing.length === 0) return chosen;
+  const conflicts = Object.entries(chosen).filter(
+    ([name, value]) => name in otherwise && value !== otherwise[name],
+  );
+  const [conflict] = formatCheckerFlags(Object.fromEntries(conflicts));
+  if (conflict === undefined) return { ...chosen, ...otherwise };
+  throw new UsageError(
+    `--${conflict.join(' ')} needs ${missing.join(', ')}, which the system "${system.name}" does not support; add it to the client, or leave the option out`,
+  );
+}
+
+/** A simulated run waits for the whole deadline, so there it is part of what a seed does. */
+function chooseDeadline(
+  workload: Workload,
+  run: WorkloadOptions & Pick<Plan, 'world'>,
+): number | undefined {
+  if (run.world === 'sim') {
+    return run.checkerOptions?.staleReads === 'allow' ? defaultSettleMs : undefined;
+  }
+  return workload.guarantee?.(run).mayHoldLater === undefined ? undefined : defaultDeadlineMs;
 }
 
 function parseChoices(workload: Workload, choices: Choices): PlannedCheckerOptions {
@@ -100,7 +139,7 @@ function parseChoices(workload: Workload, choices: Choices): PlannedCheckerOptio
       const offered = Object.keys(runCheckerOptions)
         .map(toFlagName)
         .filter((each) => supported.includes(each));
-      const list = offered.map((each) => `--${each}`).join(', ') || 'it has none';
+      const list = offered.map((each) => `--${each}`).join(', ');
       throw new UsageError(
         `expected a checker option of the workload "${workload.name}" (${list}), got --${flag}; leave it out, or choose another workload`,
       );
@@ -114,18 +153,52 @@ function parseChoices(workload: Workload, choices: Choices): PlannedCheckerOptio
 
 /** The flags of `dtest check` that a workload's checker understands. */
 export function listCheckerFlags({ checkerSpec }: Workload): readonly string[] {
-  if (checkerSpec === undefined) return [];
-  const { name, extraOptions } = checkerSpec;
+  const { name = '', extraOptions = [] } = checkerSpec ?? {};
+  const options = ['settleMs', ...extraOptions];
   return Object.entries(checkerOptions)
-    .filter(([, { option, checkers }]) => checkers.includes(name) || extraOptions.includes(option))
+    .filter(([, { option, checkers }]) => checkers.includes(name) || options.includes(option))
     .map(([flag]) => flag);
 }
 
-/** Creates a plan's checker. Throws `UsageError` if the checker rejects the value of an option. */
+/**
+ * Creates a plan's checker, whose invalid verdicts name the option that would allow the history.
+ * Throws `UsageError` if the checker rejects the value of an option.
+ */
 export function createChecker(plan: Plan, workload: Workload): Checker {
+  let checker: Checker;
   try {
-    return workload.checker(plan);
+    checker = workload.checker(plan);
   } catch (error) {
     throw new UsageError(`the checker of the workload "${workload.name}": ${messageOf(error)}`);
   }
+  return {
+    ...checker,
+    async check(history, context) {
+      const verdict = await checker.check(history, context);
+      if (verdict.valid !== 'invalid') return verdict;
+      for (const [flag, options] of listWeakerOptions(plan, workload)) {
+        const weaker = workload.checker({ ...plan, checkerOptions: options });
+        const { valid } = await weaker.check(history, context);
+        if (context?.signal?.aborted === true) break;
+        if (valid !== 'invalid') return suggestWeakerGuarantee(verdict, flag, valid === 'valid');
+      }
+      return verdict;
+    },
+  };
+}
+
+/** Lists the plan's checker options with one of them weakened, each with the flag that does that. */
+function listWeakerOptions(
+  { checkerOptions: planned = {} }: Plan,
+  workload: Workload,
+): readonly (readonly [flag: string, options: PlannedCheckerOptions])[] {
+  const current = new Map(formatCheckerFlags(planned));
+  return listCheckerFlags(workload).flatMap((flag) =>
+    (checkerOptions[flag]?.weaker ?? [])
+      .filter((value) => value !== current.get(flag))
+      .map((value) => {
+        const weakened = parseCheckerFlags({ [flag]: value }) as PlannedCheckerOptions;
+        return [`--${flag} ${value}`, { ...planned, ...weakened }] as const;
+      }),
+  );
 }

@@ -56,6 +56,7 @@ const samples: Record<string, readonly [value: string | null, context?: string]>
   total: ['-7', 'bank'],
   accounts: ['a,b', 'bank'],
   lease: ['none', 'lock'],
+  fencing: ['none', 'lock'],
   reentrant: [null, 'lock'],
   realTime: ['allow', 'monotonic'],
   growth: ['strict', 'monotonic'],

@@ -16,7 +16,7 @@ import { type FaultOptions, chooseFaults } from './choose-faults.ts';
 import { parseDuration } from '../durations.ts';
 import { UsageError, messageOf } from '../failure.ts';
 import { assertLoadBalancerSupported } from '../load-balancer/compatibility.ts';
-import { hasSameDialect } from '../registry/workload-support.ts';
+import { hasSameDialect, listMissingOperations } from '../registry/workload-support.ts';
 import { type Parts, listSupportedWorkloads } from '../registry/parts.ts';
 import { type RunChoices, runOptions } from './options.ts';
 import { parseSetting, resolveSettings } from './settings.ts';
@@ -73,7 +73,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     swarm,
     intervalMs: nemesisIntervalMs,
   });
-  const plan: Plan = {
+  const unchecked: Plan = {
     workload: workload.name,
     system: system.name,
     ...(system.file === undefined ? {} : { systemFile: system.file }),
@@ -94,12 +94,15 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     seed,
     revision: options.revision ?? currentRevision,
     faults,
-    ...planCheckerOptions({ workload, system }, { ...options, consistency }, settings),
     thresholds: planThresholds(options),
     ...(options.expectedExit?.length ? { expectedExits: options.expectedExit } : {}),
     failFast: options.failFast,
     ...(options.invariants === 'off' ? { invariants: 'off' } : {}),
     ...(world === 'sim' ? planSimulation(seed, mode) : {}),
+  };
+  const plan = {
+    ...unchecked,
+    ...planCheckerOptions({ workload, system }, { ...options, consistency }, unchecked),
   };
   assertFailFastSupported(plan, createChecker(plan, workload));
   return plan;
@@ -178,7 +181,7 @@ function assertWorkloadSupported(
   }
   const ofBug = bug === undefined ? [] : (findBug(system, bug).operations ?? []);
   const offered = [...system.driver.operations, ...ofBug];
-  const missing = workload.operations.filter((op) => !offered.includes(op));
+  const missing = listMissingOperations(workload, offered);
   if (missing.length === 0) return;
   const fitting = listSupportedWorkloads(system).map(({ name }) => name);
   const choice = fitting.length === 0 ? '' : `; its workloads are ${fitting.join(', ')}`;

@@ -23,6 +23,7 @@ import { getPlantedBug } from './bug.ts';
 import { formatRunCommand } from './command-line.ts';
 import { shellQuote } from '../shell-quote.ts';
 import { executeIntoDirectory } from './execute-into-directory.ts';
+import { createChecker } from './checker-options.ts';
 import { createLogCheckers } from './log-checkers.ts';
 import { describeMachine } from '../machine-facts.ts';
 import { type Parts, loadParts } from '../registry/parts.ts';
@@ -209,7 +210,7 @@ export async function checkRun(
 ): Promise<Results> {
   const found = parts ?? (await loadParts(plan));
   const { workload, system } = found;
-  const results = await evaluateRun(plan, execution, workload.checker(plan), {
+  const results = await evaluateRun(plan, execution, createChecker(plan, workload), {
     ...context,
     threads: availableParallelism(),
     others: createLogCheckers({ plan, system, execution, directory }),

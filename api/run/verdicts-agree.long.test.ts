@@ -36,6 +36,7 @@ const systems: Readonly<Record<string, readonly [correct: string, broken: string
     '--system raft --reads local --stale-reads allow',
     `${losesWrites} --stale-reads allow --ops-per-key 10`,
   ],
+  'kv-cas': ['--system raft', readsStale],
   append: ['--system chain', losesWrites],
   set: ['--system raft --reads local --stale-reads allow', losesWrites],
   counter: ['--system raft', losesWrites],

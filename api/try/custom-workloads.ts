@@ -54,11 +54,11 @@ async function tryWorkload(trial: Trial, node: Node, attempt: Attempt): Promise<
       next: unknownCause,
     };
   }
-  const declared = planCheckerOptions(
-    { workload, system: trial.system },
-    defaultRunOptions,
-    trial.settings,
-  );
+  const declared = planCheckerOptions({ workload, system: trial.system }, defaultRunOptions, {
+    ...settings,
+    settings: trial.settings,
+    world: trial.cluster.world,
+  });
   const verdict = await workload.checker({ ...settings, ...declared }).check(historyOf(events));
   // A trial has no final reads, without which a check that allows stale reads is never valid.
   const isAccepted =

@@ -3,6 +3,7 @@ import type { History } from '../../core/history.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { KeyRead } from '../../core/workload.ts';
 import { drainBacklog } from './drain-backlog.ts';
+import type { Recorder } from '../recorder.ts';
 import type { RunContext } from '../run-context.ts';
 import type { WorkSource } from '../clients/workers.ts';
 
@@ -11,6 +12,8 @@ export interface KeyReadOptions {
   readonly stage: 'readback' | 'recovery';
   /** False if the cluster is known to be down, so that retries would only cost time. */
   readonly retry: boolean;
+  /** Records the reads. Default: the run's recorder. */
+  readonly into?: Recorder;
 }
 
 export interface KeyReadResult {
@@ -57,7 +60,8 @@ export async function readKeysOnEveryNode(
     const wantsAllKeys = (node: NodeId): boolean => thorough.has(node) && !isLate();
     for (let turn = 0; turn < turns; turn++) {
       if (turn > 0) await workers.rotate();
-      await workers.work(reading.createSource(wantsAllKeys, isOver), recorder, options.stage);
+      const source = reading.createSource(wantsAllKeys, isOver);
+      await workers.work(source, options.into ?? recorder, options.stage);
     }
     const lagging = [...thorough].filter((node) => reading.hasPending(node));
     if (lagging.length === 0 && reading.unread().length === 0) break;
@@ -82,11 +86,12 @@ class Reading {
   /** The time of the last result for a key that had none. */
   progressNs: number;
   readonly reads: readonly KeyRead[];
+  /** The nodes that have served a read of this pass. */
+  readonly servers = new Set<NodeId>();
   readonly #context: RunContext;
   readonly #answered = new Set<KeyRead>();
   /** The reads that a node has not answered, the next one last. */
   readonly #pending = new Map<NodeId, KeyRead[]>();
-  readonly #servers = new Set<NodeId>();
 
   constructor(context: RunContext, reads: readonly KeyRead[]) {
     this.#context = context;
@@ -103,7 +108,7 @@ class Reading {
     const untried = new Map<NodeId, number>();
     const next = (worker: number): KeyRead | undefined => {
       const node = workers.nodeOf(worker);
-      const limit = maxFailures[this.#servers.has(node) ? 'afterFirstResult' : 'untilFirstResult'];
+      const limit = maxFailures[this.servers.has(node) ? 'afterFirstResult' : 'untilFirstResult'];
       if (isOver() || (failures.get(worker) ?? 0) >= limit) return undefined;
       const queue = this.#queueOf(node);
       for (let left = untried.get(node) ?? queue.length; left > 0; left--) {
@@ -127,7 +132,7 @@ class Reading {
         const node = workers.nodeOf(worker);
         const isOk = event.phase === 'ok';
         failures.set(worker, isOk ? 0 : (failures.get(worker) ?? 0) + 1);
-        if (isOk) this.#servers.add(node);
+        if (isOk) this.servers.add(node);
         else this.#queueOf(node).unshift(read);
         if ((isOk || event.reason === 'mismatch') && !this.#answered.has(read)) {
           this.#answered.add(read);
@@ -150,7 +155,7 @@ class Reading {
   }
 
   result(): KeyReadResult {
-    const servers = this.#context.workers.nodes.filter((node) => this.#servers.has(node));
+    const servers = this.#context.workers.nodes.filter((node) => this.servers.has(node));
     const isComplete = (node: NodeId): boolean =>
       this.#queueOf(node).every((read) => !this.#answered.has(read));
     return {
@@ -179,9 +184,9 @@ class Reading {
 }
 
 /** Finds the nodes that have served a read at any time during the run. */
-function findReadServers(history: History, { reads }: Reading): readonly NodeId[] {
+function findReadServers(history: History, { reads, servers: known }: Reading): readonly NodeId[] {
   const names = new Set(reads.map(({ op }) => op.op));
-  const servers = new Set<NodeId>();
+  const servers = new Set(known);
   for (const event of history.events()) {
     if (isFaultEvent(event) || event.phase !== 'ok' || event.node === undefined) continue;
     if (names.has(event.op)) servers.add(event.node);

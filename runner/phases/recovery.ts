@@ -2,7 +2,6 @@ import { isFaultEvent } from '../../core/event.ts';
 import { hasDataDirectory } from '../../core/real-node.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { createFaultLoop } from '../faults/fault-loop.ts';
-import { runFinalOperations } from './final-operations.ts';
 import { type KeyReadResult, readKeysOnEveryNode } from './key-reads.ts';
 import { runLegacyFinalReads } from './legacy-final-reads.ts';
 import { listViolatedAssumptions } from '../faults/violated-assumptions.ts';
@@ -16,6 +15,7 @@ import {
 import { waitForRecovery } from './readiness.ts';
 import { withRestarts } from '../faults/restarts.ts';
 import { type ResumeResult, resumeDeadlineMs, resumeWorkload } from './resume.ts';
+import { type Settling, readFinalState } from './settle.ts';
 import type { RunContext } from '../run-context.ts';
 import type { WorkloadDriver } from '../clients/workload-driver.ts';
 
@@ -24,6 +24,7 @@ export interface Recovery {
   readonly phases: Pick<PhaseOutcomes, 'healing' | 'resume' | 'finalReads'>;
   /** Whether every kind of operation succeeded again. Absent if the check did not get that far. */
   readonly recovery?: Verdict;
+  readonly settling?: Settling | undefined;
 }
 
 /** The main phase, as the recovery check needs it. */
@@ -77,23 +78,18 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
   }
   if (stopConditions.violated()) return { phases: listPhases({}) };
 
-  const settleMs = test.plan.checkerOptions?.settleMs;
-  if (settleMs !== undefined) {
-    meter.say('waiting for replicas to converge');
-    // The extra millisecond covers a timer that fires early.
-    await test.clock.sleep(settleMs + 1, stopConditions.signal);
-  }
-  meter.say('reading every key on every node');
   const retry = notRecovered === null;
-  await runFinalOperations(context, retry);
-  const reads = await readKeysOnEveryNode(context, { stage: 'recovery', retry });
-  if (!isReady() || resumed === undefined) return { phases: listPhases({}) };
+  const { reads, settling } = await readFinalState(context, retry);
+  if (!isReady() || resumed === undefined) return { phases: listPhases({}), settling };
   const finalReads = finishPhase(describeUnread(reads));
   const restarted = restart?.isDone === true;
   const isComplete = resumed.isComplete && (restarted || test.plan.fullRestart !== true);
-  if (stopConditions.signal.aborted && !isComplete) return { phases: listPhases({ finalReads }) };
-  const recovery = createVerdict(context, { resumed, reads, restarted });
-  return { phases: listPhases({ resume: toPhaseOutcome(recovery), finalReads }), recovery };
+  if (stopConditions.signal.aborted && !isComplete) {
+    return { phases: listPhases({ finalReads }), settling };
+  }
+  const recovery = createVerdict(context, { resumed, reads, restarted, settling });
+  const phases = listPhases({ resume: toPhaseOutcome(recovery), finalReads });
+  return { phases, recovery, settling };
 }
 
 function toPhaseOutcome({ valid, summary }: Verdict): PhaseOutcome {
@@ -190,9 +186,11 @@ interface Findings {
   readonly resumed: ResumeResult;
   readonly reads: KeyReadResult;
   readonly restarted: boolean;
+  readonly settling: Settling | undefined;
 }
 
-function createVerdict({ test }: RunContext, { resumed, reads, restarted }: Findings): Verdict {
+function createVerdict({ test }: RunContext, findings: Findings): Verdict {
+  const { resumed, reads, restarted, settling } = findings;
   const { plan, world, system } = test;
   const namesNodes = system.traits?.asksAllNodes !== true;
   // A shrunk plan may send too few operations to show that one kind cannot succeed.
@@ -206,6 +204,7 @@ function createVerdict({ test }: RunContext, { resumed, reads, restarted }: Find
     readOn: namesNodes ? reads.complete : [],
     partlyReadOn: namesNodes ? reads.partial : [],
     ...(plan.fullRestart === true ? { restarted } : {}),
+    ...(settling && { settling: { ...settling } }),
   };
   const worst = failing.find(({ isPersistent }) => isPersistent) ?? failing[0];
   if (worst === undefined) {

@@ -1,4 +1,5 @@
 import { getBundledParts } from '../../api/registry/parts.ts';
+import { createChecker } from '../../api/run/checker-options.ts';
 import { type RunFlags, defaultRunOptions } from '../../api/run/options.ts';
 import { createPlan } from '../../api/run/plan.ts';
 import { createTest } from '../../api/run/create-test.ts';
@@ -25,6 +26,8 @@ export interface Scene {
 /** A three-node key-value service, given as a function from requests to outcomes. */
 export interface Script {
   respond(node: string, op: Op, scene: Scene): Outcome;
+  /** Default: those of the bundled stores. */
+  readonly operations?: readonly string[];
   /** Default: 20 ms on every node. */
   latencyMs?(node: string): number;
   /** Default: every node serves clients, and none reports a leader. */
@@ -99,7 +102,7 @@ export async function runScript(
     name: 'script',
     summary: '',
     driver: {
-      operations: bundled.driver.operations,
+      operations: script.operations ?? bundled.driver.operations,
       inspect: ({ id }) =>
         running.has(id)
           ? Promise.resolve(script.inspect?.(id, getScene()) ?? { id, role: 'equal', term: 0 })
@@ -132,7 +135,7 @@ export async function runScript(
   const test = createTest({ plan, parts, world, keep: false }, { runId: 'script', workDir: '' });
   const sink = { append: () => undefined, flush: () => Promise.resolve() };
   const execution = await time.run(() => executeTest({ ...test, clock }, sink, {}));
-  const results = await evaluateRun(plan, execution, workload.checker(plan), {});
+  const results = await evaluateRun(plan, execution, createChecker(plan, workload), {});
   const events = [...execution.history.events()];
   return {
     ...results,

@@ -49,7 +49,7 @@ export const correctnessConditions: readonly CorrectnessCondition[] = [
   { id: 'invariants-hold', check: checkInvariants },
   // Before the history, because a crash, and dtest's restart after it, can be the cause of an anomaly.
   { id: 'no-node-crashed', check: ({ execution }) => checkCrashes(execution.crashes ?? []) },
-  { id: 'history-is-correct', check: ({ historyVerdict }) => historyVerdict },
+  { id: 'history-is-correct', check: checkHistory },
   {
     id: 'no-protocol-threw',
     check: ({ execution: { thrown = [], outside } }) => checkExceptions(thrown, outside),
@@ -120,6 +120,12 @@ function checkEvidence(facts: RunFacts): Verdict {
 /** In the simulator a slow machine cannot be the cause, so `cluster-made-progress` reports the problem. */
 function unlessSimulated({ world }: Plan, outcome: PhaseOutcome): string[] {
   return world === 'sim' ? [] : listFailure(outcome);
+}
+
+/** Replicas that still lagged when the user interrupted the wait may yet have converged. */
+function checkHistory({ historyVerdict, execution: { settling } }: RunFacts): Verdict {
+  const isPremature = historyVerdict.valid === 'invalid' && settling?.outcome === 'interrupted';
+  return isPremature ? { ...historyVerdict, valid: 'unknown' } : historyVerdict;
 }
 
 function checkInvariants({ execution: { invariantViolations } }: RunFacts): Verdict | null {

@@ -5,6 +5,7 @@ import { checkConditions } from './conditions.ts';
 import type { Execution } from '../execute.ts';
 import { summarizeExercised } from './exercised.ts';
 import { exitCodeOf } from '../../core/exit-codes.ts';
+import { addSettling } from './settling.ts';
 import { computeRunStats } from './stats.ts';
 import { checkThreshold, parseThreshold } from './thresholds.ts';
 import { assessFaults } from './fault-effects.ts';
@@ -44,10 +45,13 @@ export async function evaluateRun(
   const areThresholdsMet = thresholds.every(({ met }) => met);
   return {
     valid: verdict.valid,
-    reason:
+    reason: addSettling(
       verdict.valid === 'valid'
         ? describeValidRun(plan, historyVerdict, execution)
         : describeProblem(verdict, execution),
+      historyVerdict,
+      execution.settling,
+    ),
     verdict,
     faults,
     exercised: summarizeExercised(plan, execution, { assessment, reads, unsupported }),

@@ -1,4 +1,5 @@
 import type { LinearizabilityFailure, TransactionCycle } from '../../core/evidence.ts';
+import { omitGuarantees } from '../../core/guarantee.ts';
 import type { InvariantViolation } from '../../core/invariant.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { type Verdict, findDecidingPart } from '../../core/verdict.ts';
@@ -26,8 +27,9 @@ export interface FailureKind {
  * shows as a stale read or as a lost write depending on the operations that happen to follow.
  */
 export function classifyFailure(verdict: Verdict): FailureKind | null {
-  const deciding = findDecidingPart(verdict);
-  if (deciding === null) return null;
+  const part = findDecidingPart(verdict);
+  if (part === null) return null;
+  const deciding = omitGuarantees(part);
   const { checker } = deciding;
   const { what, atNs, summary = deciding.summary } = classifyEvidence(deciding);
   return { checker, signature: `${checker}${what}`, summary, atNs };

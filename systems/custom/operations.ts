@@ -60,7 +60,7 @@ export interface Operations<Connection = undefined> {
   dequeue?: Operation<{ readonly key: string }, Connection>;
   /**
    * Acquires a lock for at most `leaseMs`. Returns a fencing token greater than all earlier ones,
-   * or `false` if the lock is held.
+   * or `false` if the lock is held. Without `guardedWrite`, the token may be any other value.
    */
   acquire?: Operation<{ readonly key: string; readonly leaseMs: number }, Connection>;
   /** Releases a lock. Returns `false` if it is no longer held with this token. */

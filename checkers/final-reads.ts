@@ -1,0 +1,34 @@
+import type { OpEvent } from '../core/event.ts';
+import type { Operation } from '../core/history.ts';
+
+/**
+ * The deadline of a checker that is given none: replicas need not show an update sooner than this.
+ * Simulated runs wait this long before their final reads.
+ */
+export const defaultSettleMs = 5000;
+
+/**
+ * Returns the last successful read of a run's recovery stage on each node, or of each process if
+ * the history names no nodes. The reads must be of one key, in the order of their invocations.
+ */
+export function listLastRecoveryReads<Read extends Operation>(reads: readonly Read[]): Read[] {
+  const succeeded = reads.filter(
+    ({ invoke, complete }) => invoke.stage === 'recovery' && complete?.phase === 'ok',
+  );
+  return [...new Map(succeeded.map((read) => [nameReader(read.invoke), read])).values()];
+}
+
+/** Returns the node of an event, or its process if the history names no nodes. */
+export function nameReader({ node, process }: OpEvent): string {
+  return node ?? `process ${process}`;
+}
+
+/** Whether a read began when the replicas had had `settleMs` to converge on an update. */
+export function isPastDeadline(read: OpEvent, updateNs: number, settleMs: number): boolean {
+  return read.timeNs >= updateNs + settleMs * 1e6;
+}
+
+/** Explains why a replica that lags in a final read is not a violation. */
+export function describeEarlyRead(finding: string, settleMs: number): string {
+  return `${finding}, but the replicas had not had ${settleMs / 1000} s to converge`;
+}

@@ -1,0 +1,104 @@
+import { describe, expect, it } from 'vitest';
+import type { Op, Outcome } from '../../core/event.ts';
+import type { Json } from '../../core/json.ts';
+import { type Script, runScript } from '../testing/scripted-cluster.ts';
+
+const quiet = { nemesis: 'none', time: '2s' };
+const weak = { ...quiet, staleReads: 'allow' } as const;
+
+const ok = (value: Json): Outcome => ({ phase: 'ok', value });
+
+/** Every node applies its own updates at once, and those of other nodes after `lagMs`. */
+function replicate(
+  fold: (updates: readonly Op[]) => Json,
+  lagMs: (node: string) => number,
+): Script {
+  const log: { readonly op: Op; readonly origin: string; readonly atMs: number }[] = [];
+  return {
+    system: { traits: { defaultNodes: 3 } },
+    respond(node, op, { nowMs }) {
+      if (op.op !== 'read') log.push({ op, origin: node, atMs: nowMs });
+      const known = log
+        .filter(({ origin, atMs }) => origin === node || atMs + lagMs(node) <= nowMs)
+        .flatMap((update) => (update.op.key === op.key ? update.op : []));
+      return ok(op.op === 'read' || op.op === 'add-and-get' ? fold(known) : op.value);
+    },
+  };
+}
+
+const folds: Readonly<Record<string, (updates: readonly Op[]) => Json>> = {
+  rw: (updates) => updates.at(-1)?.value ?? null,
+  set: (updates) => updates.map(({ value }) => value),
+  counter: (updates) => updates.length,
+};
+
+describe.each(Object.entries(folds))('the workload %s', (workload, fold) => {
+  const run = (lagMs: (node: string) => number, options: object) =>
+    runScript(replicate(fold, lagMs), { workload, ...options });
+
+  it('does not wait for replicas that agree', async () => {
+    const { valid, reason, operations } = await run(() => 0, weak);
+    expect([valid, reason]).toEqual(['valid', expect.stringContaining('converged at once')]);
+    expect(operations.at(-1)!.timeNs).toBeLessThan(3e9);
+  });
+
+  it('measures how long one replica lags', async () => {
+    const { valid, reason, execution } = await run((node) => (node === 'n2' ? 70_000 : 0), weak);
+    expect([valid, reason]).toEqual(['valid', expect.stringMatching(/converged \d\d\.\d s after/)]);
+    expect(execution.settling!.afterMs).toBeGreaterThan(69_000);
+    expect(execution.settling!.afterMs).toBeLessThan(73_000);
+  });
+
+  it.each(['n1', 'n2', 'n3'])('is invalid if %s still lags at the deadline', async (lagging) => {
+    const lagMs = (node: string): number => (node === lagging ? Infinity : 0);
+    const { valid, reason } = await run(lagMs, { ...weak, settle: '3s' });
+    expect([valid, reason]).toEqual([
+      'invalid',
+      expect.stringContaining('still so at the deadline, 3.0 s after'),
+    ]);
+  });
+
+  it('names the option that allows stale reads', async () => {
+    const { valid, reason } = await run(() => 300, quiet);
+    expect([valid, reason]).toEqual(['invalid', expect.stringMatching(/: --stale-reads allow$/)]);
+  });
+});
+
+describe('a queue', () => {
+  /** `delaysMs` has the delay of each delivery of an element. */
+  function createQueue(delaysMs: (element: number) => readonly number[]): Script {
+    const waiting: { readonly op: Op; readonly dueMs: number }[] = [];
+    return {
+      operations: ['enqueue', 'dequeue'],
+      respond(_, op, { nowMs }) {
+        if (op.op === 'enqueue') {
+          for (const ms of delaysMs(Number(op.value))) waiting.push({ op, dueMs: nowMs + ms });
+          return ok(op.value);
+        }
+        const at = waiting.findIndex((each) => each.op.key === op.key && each.dueMs <= nowMs);
+        return ok(at < 0 ? null : waiting.splice(at, 1)[0]!.op.value);
+      },
+    };
+  }
+
+  it.each<[string, readonly number[], string | undefined, string, string, string]>([
+    ['on time', [0], undefined, 'valid', 'converged', 'at-least-once delivery'],
+    ['late', [65_000], 'exactly-once', 'valid', 'converged', 'converged 6'],
+    ['twice', [0, 0], undefined, 'valid', 'converged', '1 duplicated'],
+    ['twice', [0, 0], 'exactly-once', 'invalid', 'abandoned', ': --delivery at-least-once'],
+    ['never', [], undefined, 'invalid', 'timed-out', ': --delivery at-most-once'],
+  ])('that delivers an element %s (%j, %s) is %s', async (_, delays, delivery, ...expected) => {
+    const script = createQueue((element) => (element === 7 ? delays : [0]));
+    const run = await runScript(script, { ...quiet, workload: 'queue', delivery });
+    const [valid, outcome, words] = expected;
+    expect([run.valid, run.execution.settling?.outcome]).toEqual([valid, outcome]);
+    expect(run.reason).toContain(words);
+  });
+
+  it('that delivers at most once may lose elements, and is not waited for', async () => {
+    const script = createQueue((element) => (element === 7 ? [] : [0]));
+    const run = await runScript(script, { ...quiet, workload: 'queue', delivery: 'at-most-once' });
+    expect([run.valid, run.execution.settling]).toEqual(['valid', undefined]);
+    expect(run.reason).toContain('1 elements were lost');
+  });
+});

@@ -1,0 +1,134 @@
+import { type OpEvent, isFaultEvent } from '../../core/event.ts';
+import { historyOf } from '../../core/history.ts';
+import { createRecorder } from '../recorder.ts';
+import type { RunContext } from '../run-context.ts';
+import { runFinalOperations } from './final-operations.ts';
+import { type KeyReadResult, readKeysOnEveryNode } from './key-reads.ts';
+
+/** How the wait for an eventual guarantee ended. */
+export interface Settling {
+  /** `abandoned`: waiting cannot change the verdict, although it is not valid. */
+  readonly outcome: 'converged' | 'abandoned' | 'timed-out' | 'interrupted';
+  /** From the end of the workload to the start of the last poll. */
+  readonly afterMs: number;
+  readonly polls: number;
+}
+
+export interface FinalState {
+  readonly reads: KeyReadResult;
+  /** Absent if the run has no deadline, or is simulated. */
+  readonly settling?: Settling;
+}
+
+/** The reads of one poll, which are not yet part of the history. */
+interface Poll {
+  readonly reads: KeyReadResult;
+  readonly events: readonly OpEvent[];
+  /** The distinct results of the poll, including those of the workload's final operations. */
+  readonly results: ReadonlySet<string>;
+}
+
+const minIntervalMs = 50;
+const maxIntervalMs = 2000;
+
+/**
+ * Runs the workload's final operations and reads every key on every node. If the plan has a
+ * deadline, repeats that until the checker accepts the result or the deadline has passed.
+ */
+export async function readFinalState(context: RunContext, retry: boolean): Promise<FinalState> {
+  const { test, meter, stopConditions } = context;
+  const settleMs = test.plan.checkerOptions?.settleMs;
+  if (settleMs !== undefined && test.world.time === undefined) {
+    return pollUntilSettled(context, settleMs, retry);
+  }
+  // Virtual time is free, and polls would change the history of a seed. The extra millisecond
+  // covers a timer that fires early.
+  if (settleMs !== undefined) await test.clock.sleep(settleMs + 1, stopConditions.signal);
+  meter.say('reading every key on every node');
+  await runFinalOperations(context, retry);
+  return { reads: await readKeysOnEveryNode(context, { stage: 'recovery', retry }) };
+}
+
+/**
+ * The reads of the last poll become the final reads, so that the verdict rests on the very results
+ * that ended the wait. Those of the first poll show what was late; the others are dropped.
+ */
+async function pollUntilSettled(
+  context: RunContext,
+  settleMs: number,
+  retry: boolean,
+): Promise<FinalState> {
+  const { test, recorder, meter, stopConditions } = context;
+  const startNs = recorder.nowNs();
+  const elapsedMs = (): number => (recorder.nowNs() - startNs) / 1e6;
+  meter.say('reading every key on every node');
+  let before: Poll | undefined;
+  for (let polls = 1; ; polls++) {
+    const afterMs = elapsedMs();
+    const poll = await pollOnce(context, retry);
+    const isUnchanged = before?.results.symmetricDifference(poll.results).size === 0;
+    let outcome = isUnchanged ? null : await assess(context, poll);
+    if (afterMs >= settleMs) outcome ??= 'timed-out';
+    if (stopConditions.signal.aborted) outcome ??= 'interrupted';
+    if (outcome !== null) {
+      for (const event of poll.events) recorder.append(event);
+      return { reads: poll.reads, settling: { outcome, afterMs: Math.round(afterMs), polls } };
+    }
+    if (before === undefined) {
+      for (const event of poll.events) recorder.append({ ...event, stage: 'readback' });
+      meter.say(`waiting up to ${settleMs / 1000} s (--settle) for the system to converge`);
+    }
+    before = poll;
+    // The interval grows with the wait, which bounds the error of the measurement to about a tenth.
+    const intervalMs = Math.min(maxIntervalMs, Math.max(minIntervalMs, elapsedMs() / 10));
+    const leftMs = Math.max(0, settleMs - elapsedMs()) + 1;
+    await test.clock.sleep(Math.min(intervalMs, leftMs), stopConditions.signal);
+  }
+}
+
+const noSink = { append: (): void => undefined, flush: () => Promise.resolve() };
+
+async function pollOnce(context: RunContext, retry: boolean): Promise<Poll> {
+  const { test, recorder } = context;
+  const recorded = recorder.since(0).length;
+  // Final operations, such as dequeues, change the system and are always recorded.
+  await runFinalOperations(context, retry);
+  const finalOperations = recorder.since(recorded);
+  const offsetNs = recorder.nowNs();
+  const draft = createRecorder(noSink, test.clock);
+  const reads = await readKeysOnEveryNode(context, { stage: 'recovery', retry, into: draft });
+  const events = (draft.since(0) as readonly OpEvent[]).map((event) => ({
+    ...event,
+    index: recorded + finalOperations.length + event.index,
+    timeNs: offsetNs + event.timeNs,
+  }));
+  const results = [...finalOperations, ...events].flatMap((event) =>
+    isFaultEvent(event) || event.phase === 'invoke'
+      ? []
+      : JSON.stringify([event.node, event.op, event.key, event.phase, event.value]),
+  );
+  return { reads, events, results: new Set(results) };
+}
+
+/** Checks the history as if this poll were the last. Resolves with null if waiting may help. */
+async function assess(
+  { test: { plan, workload }, recorder, stopConditions }: RunContext,
+  { events, results }: Poll,
+): Promise<Settling['outcome'] | null> {
+  const checker = workload.checker({
+    ...plan,
+    checkerOptions: { ...plan.checkerOptions, settleMs: 0 },
+  });
+  const history = historyOf([...recorder.since(0), ...events]);
+  const { signal } = stopConditions;
+  // A checker that throws does so again after the run, when the cluster is stopped and its logs are saved.
+  const verdict = await Promise.resolve()
+    .then(() => checker.check(history, { signal }))
+    .catch(() => null);
+  if (verdict?.valid === 'valid') return 'converged';
+  if (verdict?.valid !== 'invalid') return signal.aborted ? 'interrupted' : 'abandoned';
+  // With an explicit deadline, any guarantee is given that time.
+  const mayHoldLater = workload.guarantee?.(plan).mayHoldLater?.(verdict) ?? true;
+  // A workload without final operations has nothing to poll.
+  return mayHoldLater && results.size > 0 ? null : 'abandoned';
+}

@@ -1,0 +1,64 @@
+import { describe, expect, it } from 'vitest';
+import type { Json } from '../core/json.ts';
+import { type Script, runScript } from '../runner/testing/scripted-cluster.ts';
+
+const quiet = { nemesis: 'none', time: '60s', keys: 1 };
+const mismatch = { phase: 'fail', reason: 'mismatch', error: 'no' } as const;
+
+describe('a lock with only acquire and release', () => {
+  function createLock({ checksOwner }: { readonly checksOwner: boolean }): Script {
+    const holders = new Map<unknown, { readonly id: string; readonly untilMs: number }>();
+    let grants = 0;
+    return {
+      operations: ['acquire', 'release'],
+      respond(_, { op, key, value }, { nowMs }) {
+        const holder = holders.get(key);
+        if (op === 'release') {
+          if (checksOwner && holder?.id !== value) return mismatch;
+          holders.delete(key);
+          return { phase: 'ok', value };
+        }
+        if (holder !== undefined && holder.untilMs > nowMs) return mismatch;
+        const id = `owner-${grants++}`;
+        holders.set(key, { id, untilMs: nowMs + (value as { leaseMs: number }).leaseMs });
+        return { phase: 'ok', value: id };
+      },
+    };
+  }
+
+  it.each([
+    [true, 'valid'],
+    [false, 'invalid'],
+  ])('whose release checks the owner (%s) is %s', async (checksOwner, expected) => {
+    const run = await runScript(createLock({ checksOwner }), { ...quiet, workload: 'lock' });
+    expect(run.valid, run.reason).toBe(expected);
+    expect(run.reason).toContain('guarantee checked: mutual exclusion without fencing tokens');
+  });
+
+  it('cannot be checked with fencing tokens', async () => {
+    const options = { ...quiet, workload: 'lock', fencing: 'tokens' };
+    await expect(runScript(createLock({ checksOwner: true }), options)).rejects.toThrow(
+      '--fencing tokens needs guarded-write',
+    );
+  });
+});
+
+it.each([
+  [true, 'valid'],
+  [false, 'invalid'],
+])('a store whose cas fails on a deleted key (%s) is %s', async (failsIfDeleted, expected) => {
+  const data = new Map<unknown, Json>();
+  const respond: Script['respond'] = (_, { op, key, value }) => {
+    if (op === 'read') return { phase: 'ok', value: data.get(key) ?? null };
+    if (op === 'cas') {
+      const [from, to] = value as readonly [Json, Json];
+      const isSkipped = !failsIfDeleted && !data.has(key);
+      if (!isSkipped && (data.get(key) ?? null) !== from) return mismatch;
+      data.set(key, to);
+    } else if (op === 'write') data.set(key, value);
+    else data.delete(key);
+    return { phase: 'ok', value };
+  };
+  const run = await runScript({ respond }, { ...quiet, time: '3s', workload: 'kv-cas' });
+  expect(run.valid, run.reason).toBe(expected);
+});

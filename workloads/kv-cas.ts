@@ -1,0 +1,32 @@
+import { isFaultEvent } from '../core/event.ts';
+import type { Workload } from '../core/workload.ts';
+import { checkedAsRegisters } from './checked-by.ts';
+import { listKeyReads } from './final-reads.ts';
+import { probeCasRegister } from './probes.ts';
+import { getValueAfter } from './register.ts';
+import { rotatingKeys } from './rotating-keys.ts';
+
+/**
+ * Registers that are also deleted. A cas expects the last value that the key had, even after its
+ * deletion, which exposes a store that skips the comparison if the key is absent.
+ */
+export const kvCas: Workload = {
+  name: 'kv-cas',
+  summary: 'read, write, cas and delete on independent keys, checked for linearizability',
+  operations: ['read', 'write', 'cas', 'delete'],
+  generator: (options) =>
+    rotatingKeys(options, {
+      op({ key, seen }, fresh, rng) {
+        if (rng.float() < options.readRatio) return { op: 'read', key, value: null };
+        const choice = rng.float();
+        if (choice < 0.4) return { op: 'write', key, value: fresh };
+        if (choice < 0.8) return { op: 'cas', key, value: [seen, fresh] };
+        return { op: 'delete', key, value: null };
+      },
+      seen: (event, before) =>
+        isFaultEvent(event) || event.op === 'delete' ? before : (getValueAfter(event) ?? before),
+    }),
+  finalReads: (_, history) => listKeyReads(history),
+  probe: probeCasRegister,
+  ...checkedAsRegisters('kv'),
+};
