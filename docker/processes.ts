@@ -13,8 +13,8 @@ export async function canReachProcesses(
   { kind }: Reach,
   sample?: Docker.Container,
 ): Promise<boolean> {
-  if (!isLinux() || kind !== 'address' || !isRootUser()) return false;
-  return sample === undefined || (await listContainerPids(sample)).length > 0;
+  if (!isLinux() || !isRootUser()) return false;
+  return sample === undefined ? kind === 'address' : (await listContainerPids(sample)).length > 0;
 }
 
 /** Lists the host PIDs of a container's processes. Empty if it is not running. */

@@ -27,6 +27,8 @@ async function expectValidRun(options: RunOptions): Promise<RunResult> {
   const result = await run({
     world: 'docker',
     store,
+    // So short a run may have no successful cas.
+    workload: 'rw',
     nemesis: 'none',
     time: '2s',
     rate: 30,
@@ -66,7 +68,7 @@ describe.runIf(isPublished).concurrent('through published ports', () => {
       ...(await defineSlowService('set-up')),
       setup: ([node]) => node?.request('GET /status'),
     });
-    await expectValidRun({ system, workload: 'rw' });
+    await expectValidRun({ system });
   });
 
   it("writes to a dead node fail definitely after a client's first one", async () => {
@@ -74,7 +76,7 @@ describe.runIf(isPublished).concurrent('through published ports', () => {
     const kill = { fault: 'kill', nodes: ['n1'], at: '1s', for: '2s' };
     writeFileSync(nemesisFile, JSON.stringify([kill]));
     const system = await defineSlowService('killed');
-    const options = { workload: 'rw', concurrency: 1, readRatio: 0, time: '4s' };
+    const options = { concurrency: 1, readRatio: 0, time: '4s' };
     const result = await expectValidRun({ ...options, system, nemesis: undefined, nemesisFile });
     const writes = operationsOf(result.run.history).flatMap(({ complete }) =>
       complete?.op === 'write' ? [complete] : [],
@@ -111,7 +113,8 @@ const runs: Readonly<Record<string, RunOptions>> = {
   postgresql: {},
   mariadb: {},
   'redis-sentinel': {},
-  redlock: { workload: 'lock', nodes: 3 },
+  // At a fixed rate, a holder's lease can expire while its next step waits for its turn.
+  redlock: { workload: 'lock', nodes: 3, rate: 0, time: '4s' },
   redis: {},
 };
 
