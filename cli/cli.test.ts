@@ -53,7 +53,7 @@ describe('invalid arguments exit with code 254 and an explanation, without a sta
       ['run', '--nodes', '0'],
       'expected --nodes to be an integer greater than or equal to 1, got "0"',
     ],
-    [['run', '--nodes', '2'], 'expected at least 3 nodes, so that faults leave a majority'],
+    [['run', '--nodes', '2', '-w', 'sim', '--mode', 'liveness'], 'expected at least 3 nodes'],
     [['run', 'register', '--system', 'quorum'], 'needs cas, which the system "quorum" does not'],
     [['run', 'lock', '--system', 'quorum'], 'its workloads are kv, rw'],
     [['run', '--set', 'readQuorum=9', '--system', 'quorum'], 'expected readQuorum to be at most'],

@@ -243,6 +243,8 @@ export interface LinkImpairments {
   readonly pieceBytes?: number;
   /** The fraction of messages that are lost together with their connection. */
   readonly resets?: number;
+  /** The same, but the receiver sees the connection end with FIN instead of RST. */
+  readonly closes?: number;
 }
 
 export type ImpairedLink = Link & LinkImpairments;
@@ -262,7 +264,7 @@ export interface ImpairableNetwork {
   flawed?(): Promise<ImpairmentCounts>;
 }
 
-/** The numbers of messages or packets that each impairment affected. */
+/** The numbers of messages or packets that each impairment affected. `resets` includes `closes`. */
 export type ImpairmentCounts = Readonly<
   Partial<Record<'delayed' | 'lost' | 'duplicated' | 'corrupted' | 'resets', number>>
 >;

@@ -12,6 +12,8 @@ export interface FaultContext {
   readonly nodes: readonly NodeId[];
   /** The nodes of other roles, whose links to a target a link fault also affects. Default: none. */
   readonly otherNodes?: readonly NodeId[];
+  /** The nodes of a second role, if a link fault must affect only the links to them. */
+  readonly peers?: readonly NodeId[];
   /** The current leader, if it is known. In a sharded cluster, the leader of one shard. */
   readonly leader: NodeId | undefined;
   /** The leaders of all shards. Default: only `leader`. */
@@ -22,7 +24,7 @@ export interface FaultContext {
   readonly initialMembers?: readonly NodeId[];
   /** The nodes that active faults have killed, paused or partitioned. */
   readonly afflicted: ReadonlySet<NodeId>;
-  /** The number of nodes that faults may affect at once while a quorum remains. */
+  /** The number of nodes that faults may affect at once; see `countMaxAffected`. */
   readonly maxAfflicted: number;
   /** The protocol states in which a power failure can be triggered; see `PowerControl`. */
   readonly moments?: readonly string[];
@@ -110,6 +112,10 @@ export interface FaultSelection {
   readonly leaderVariant?: string;
   /** The variants that leave a healthy, connected majority. Default: none. */
   readonly minorityVariants?: readonly string[];
+  /** The variants that need a role of at least three nodes. Default: none. */
+  readonly threeNodeVariants?: readonly string[];
+  /** The variants that can act on the links between two roles, and those that do by default. */
+  readonly betweenRoles?: Readonly<Record<'variants' | 'defaults', readonly string[]>>;
 }
 
 /** Where a fault is available, and what a world must prepare for it before the cluster starts. */

@@ -7,6 +7,7 @@ import type { History } from './history.ts';
 import type { Json, JsonObject } from './json.ts';
 import type { Fault, Intensity } from './nemesis.ts';
 import type { NodeId } from './node-id.ts';
+import type { Role } from './roles.ts';
 import type { Settings } from './settings.ts';
 import type { SourceFile } from './system.ts';
 import type { Validity, Verdict } from './verdict.ts';
@@ -24,6 +25,8 @@ export interface Plan {
   readonly settings: Settings;
   readonly world: WorldName;
   readonly nodes: number;
+  /** The roles of the nodes. Absent if the system declares none. */
+  readonly roles?: readonly Role[];
   /** The number of clients. */
   readonly concurrency: number;
   /** Operations per second in an open loop; 0 means a closed loop. */
@@ -45,7 +48,7 @@ export interface Plan {
    * connections.
    */
   readonly viaBalancer?: string;
-  /** Kinds of faults, or single variants: `partition`, `kill:leader`. */
+  /** The faults as `--nemesis` names them: `partition`, `kill:leader`, `reset:web/db`. */
   readonly nemesis: readonly string[];
   /** The mean time between the starts of two faults. */
   readonly nemesisIntervalMs: number;
@@ -120,6 +123,14 @@ export interface PlannedFault {
   readonly draw: number;
   /** Fixed targets, which may be a majority. */
   readonly nodes?: readonly NodeId[];
+  /** The role among whose nodes it chooses targets. Default: any role that allows faults. */
+  readonly role?: string;
+  /** The role at the other end of the links that it affects. Default: all nodes. */
+  readonly peerRole?: string;
+  /** It begins only after the previous such fault is healed and the nodes have recovered. */
+  readonly isSerial?: true;
+  /** The user did not ask for it, so the run may be valid if it cannot be injected or has no effect. */
+  readonly isOptional?: true;
   /** The fault waits until this many elections have been observed since the run began. */
   readonly afterElections?: number;
   /**

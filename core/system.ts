@@ -97,6 +97,8 @@ export interface SetupOptions {
 export interface SystemTraits {
   /** Default: 5. */
   readonly defaultNodes?: number;
+  /** Its protocol file states `defaultNodes`, so swarm testing does not vary the size. */
+  readonly statesNodes?: boolean;
   /** Default: unlimited. */
   readonly maxNodes?: number;
   /** Its membership may change, but it has no leadership to transfer. */
@@ -109,7 +111,7 @@ export interface SystemTraits {
   readonly hasClientProcesses?: boolean;
   /** The client runs a command for each operation, which may take a second. */
   readonly startsProcessPerOperation?: boolean;
-  /** Its tiers, if its nodes are not all alike. Every node belongs to exactly one. */
+  /** Its roles, if it declares any. Every node belongs to exactly one. */
   readonly roles?: readonly Role[];
   /** Its data may outlive the cluster, for example in a database beside the nodes. */
   readonly mayHoldOldKeys?: boolean;

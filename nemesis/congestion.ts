@@ -11,13 +11,15 @@ import {
   tryImpairments,
 } from './link-impairments.ts';
 
+const variants = ['delay', 'bandwidth', 'drip'];
+
 /** Slows down the links of some nodes in one or both directions, like a saturated network. */
 export const congestion: Nemesis = {
   name: 'congestion',
   summary:
     'slows down the links of some nodes: adds latency, limits bandwidth, or delivers a few bytes at a time',
-  variants: ['delay', 'bandwidth', 'drip'],
-  selection: { minorityVariants: ['delay', 'bandwidth', 'drip'] },
+  variants,
+  selection: { minorityVariants: variants, betweenRoles: { variants, defaults: variants } },
   requires: {
     mechanisms: impairmentMechanisms,
     prerequisites: 'nodes that connect to each other',

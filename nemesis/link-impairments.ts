@@ -70,10 +70,11 @@ export interface LinkSelection {
 
 /**
  * Chooses the links of one node, the leader or a minority. Links among the other nodes are not
- * affected.
+ * affected. Between two roles, it chooses all links.
  */
 export function chooseLinks(context: FaultContext): LinkSelection | null {
-  const { leader, named, rng } = context;
+  const { nodes, leader, named, peers, rng } = context;
+  if (peers !== undefined) return selectLinksBetween(named ?? nodes, peers);
   const targetKind = named === undefined ? rng.pick(['one', 'leader', 'minority']) : 'minority';
   const targets = chooseNodes(targetKind, context);
   if (targets === null) return null;
@@ -83,6 +84,16 @@ export function chooseLinks(context: FaultContext): LinkSelection | null {
   const back = out.map(({ from, to }) => ({ from: to, to: from }));
   const links = { from: out, to: back, of: [...out, ...back] }[direction];
   return { targets, links, words: `the links ${direction} ${formatNodes(targets, leader)}` };
+}
+
+function selectLinksBetween(targets: readonly NodeId[], peers: readonly NodeId[]): LinkSelection {
+  const links = targets.flatMap((node) =>
+    peers.flatMap((peer) => [
+      { from: node, to: peer },
+      { from: peer, to: node },
+    ]),
+  );
+  return { targets, links, words: `the links between ${targets.join(' ')} and ${peers.join(' ')}` };
 }
 
 /** Creates a fault that applies the same impairments to all selected links. */

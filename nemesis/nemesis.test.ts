@@ -31,7 +31,7 @@ describe.each(shapes)('$name', ({ nemesis, variant }) => {
   });
 
   // These variants target a majority or all nodes, so they always run alone.
-  const sparesQuorum = !/^(power|kill|pause|stop|delete-pod|evict):(all|majority)$/.test(
+  const sparesQuorum = !/^(?!partition:majority)(partition|power|kill|pause|stop|delete-pod|evict):(all|majority)$/.test(
     `${nemesis.name}:${variant}`,
   );
 

@@ -9,10 +9,24 @@ import { chooseNodes, listLinkedNodes } from './targets.ts';
 export const partition: Nemesis = {
   name: 'partition',
   summary:
-    'partitions the network: isolates one node or the leader, splits the cluster, forms a bridge or a ring, or cuts links in one direction or at random',
-  variants: ['isolate-one', 'isolate-leader', 'majority', 'bridge', 'ring', 'one-way', 'random'],
+    'partitions the network: isolates one node or the leader, splits the cluster, forms a bridge or a ring, cuts links in one direction or at random, or cuts two roles off from each other',
+  variants: [
+    'isolate-one',
+    'isolate-leader',
+    'majority',
+    'bridge',
+    'ring',
+    'one-way',
+    'random',
+    'all',
+  ],
   selection: {
-    optInVariants: ['random'],
+    optInVariants: ['random', 'all'],
+    threeNodeVariants: ['bridge', 'ring'],
+    betweenRoles: {
+      variants: ['isolate-one', 'isolate-leader', 'one-way', 'all'],
+      defaults: ['isolate-one', 'all'],
+    },
     leaderVariant: 'isolate-leader',
     minorityVariants: ['isolate-one', 'isolate-leader', 'majority', 'bridge', 'ring', 'one-way'],
   },
@@ -27,8 +41,8 @@ export const partition: Nemesis = {
     prerequisites: 'nodes that connect to each other',
     cutsLinks: true,
   },
-  unsupportedReason: (cluster) =>
-    cluster.nodes.length < 3 ? 'a partition that leaves a majority needs at least 3 nodes' : null,
+  unsupportedReason: ({ nodes }) =>
+    nodes.length < 2 ? 'a partition needs at least 2 nodes' : null,
   choose,
   async inject(fault, cluster) {
     const cut = fault.data.cut as unknown as readonly Link[];
@@ -64,7 +78,7 @@ const choosersByVariant: Readonly<Record<string, ChoosePartition>> = {
     ];
     const minority = sorted.slice(0, maxAfflicted);
     const others = [...sorted.slice(maxAfflicted), ...(context.otherNodes ?? [])];
-    return minority.length < afflicted.size ? null : split(minority, others);
+    return minority.length < afflicted.size || others.length === 0 ? null : split(minority, others);
   },
 
   /** Two halves that are connected only through one node. */
@@ -109,17 +123,31 @@ const choosersByVariant: Readonly<Record<string, ChoosePartition>> = {
     return partitionFault({ variant: 'random', cut, targets, summary });
   },
 
+  /** Isolates every node, or cuts every node off from the peers. */
+  all: (context) => {
+    const { nodes, named: targets = nodes, peers } = context;
+    const linked = listLinkedNodes(context);
+    const cut = targets.flatMap((node, at) =>
+      linksBetween([node], without(targets.slice(0, at + 1), linked)),
+    );
+    const summary = `${formatGroup(targets)} cut off${formatPeers(peers)}`;
+    return partitionFault({ variant: 'all', cut, targets, alone: true, summary });
+  },
+
   /** Cuts all links from one node, or all links to it. */
   'one-way': (context) => {
     const node = pickHealthy(context);
     if (node === null) return null;
     const others = without([node], listLinkedNodes(context));
     const mute = context.rng.float() < 0.5;
+    const peers = context.peers === undefined ? undefined : formatGroup(others);
+    const whole = mute ? `no node receives messages from ${node}` : `${node} hears nobody`;
+    const partial = `the links ${mute ? `from ${node} to ${peers}` : `from ${peers} to ${node}`} cut`;
     return partitionFault({
       variant: 'one-way',
       cut: others.map((other) => (mute ? { from: node, to: other } : { from: other, to: node })),
       targets: [node],
-      summary: mute ? `no node receives messages from ${node}` : `${node} hears nobody`,
+      summary: peers === undefined ? whole : partial,
     });
   },
 };
@@ -147,7 +175,7 @@ function isolate(variant: string, node: NodeId | null, context: FaultContext): F
     variant,
     cut: linksBetween([node], others),
     targets: [node],
-    summary: `${node}${node === context.leader ? ' (leader)' : ''} cut off`,
+    summary: `${node}${node === context.leader ? ' (leader)' : ''} cut off${formatPeers(context.peers)}`,
   });
 }
 
@@ -189,6 +217,10 @@ function partitionFault(options: {
 }): Fault {
   const cut = options.cut.map(({ from, to }) => ({ from, to }));
   return { kind: 'partition', ...options, data: { cut } };
+}
+
+function formatPeers(peers: readonly NodeId[] | undefined): string {
+  return peers === undefined ? '' : ` from ${formatGroup(peers)}`;
 }
 
 function formatGroup(nodes: readonly NodeId[]): string {

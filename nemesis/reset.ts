@@ -9,12 +9,23 @@ import {
   tryImpairments,
 } from './link-impairments.ts';
 
-/** Repeatedly resets connections between nodes, like a firewall that loses its connection state. */
+/** The fraction of messages that are lost together with their connection. */
+const fractions: Readonly<Record<string, number>> = { rare: 0.02, frequent: 0.3, fin: 0.05 };
+
+/**
+ * Repeatedly ends connections between nodes: with RST, like a firewall that loses its connection
+ * state, or with FIN, like a proxy or a connection pooler that shuts down.
+ */
 export const reset: Nemesis = {
   name: 'reset',
-  summary: 'resets active connections between some nodes and their peers, rarely or frequently',
-  variants: ['rare', 'frequent'],
-  selection: { minorityVariants: ['rare', 'frequent'] },
+  summary:
+    'ends active connections between some nodes and their peers: with RST, rarely or frequently, or with FIN',
+  variants: ['rare', 'frequent', 'fin'],
+  selection: {
+    optInVariants: ['fin'],
+    minorityVariants: ['rare', 'frequent', 'fin'],
+    betweenRoles: { variants: ['rare', 'frequent', 'fin'], defaults: ['rare', 'fin'] },
+  },
   requires: {
     mechanisms: impairmentMechanisms,
     prerequisites: 'nodes that connect to each other',
@@ -26,9 +37,12 @@ export const reset: Nemesis = {
   choose(variant, context) {
     const chosen = chooseLinks(context);
     if (chosen === null) return null;
-    const resets = variant === 'frequent' ? 0.3 : 0.02;
-    const impairments = { loss: 0, duplication: 0, slowMs: 0, resets };
-    const does = `lose ${100 * resets} % of messages with their connections`;
+    const fraction = fractions[variant];
+    if (fraction === undefined) throw new Error(`expected a variant of reset, got ${variant}`);
+    const isGraceful = variant === 'fin';
+    const ending = isGraceful ? { closes: fraction } : { resets: fraction };
+    const impairments = { loss: 0, duplication: 0, slowMs: 0, ...ending };
+    const does = `lose ${100 * fraction} % of messages with their connections${isGraceful ? ' (FIN)' : ''}`;
     return createImpairmentFault(chosen, impairments, { kind: 'reset', variant, does });
   },
   inject: injectImpairments,

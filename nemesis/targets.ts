@@ -37,7 +37,7 @@ export function chooseOne(context: FaultContext): readonly NodeId[] | null {
 }
 
 /**
- * Chooses a variant's targets among the nodes without an active fault, always leaving a quorum.
+ * Chooses a variant's targets among the nodes without an active fault, within `maxAfflicted`.
  * Returns null if no node is available.
  */
 export function chooseNodes(variant: string, context: FaultContext): readonly NodeId[] | null {
@@ -74,8 +74,12 @@ export function chooseHealthy({
 }
 
 /** Returns the nodes that can be at the other end of a target's link, in any role. */
-export function listLinkedNodes({ nodes, otherNodes = [] }: FaultContext): readonly NodeId[] {
-  return [...nodes, ...otherNodes];
+export function listLinkedNodes({
+  nodes,
+  otherNodes = [],
+  peers,
+}: FaultContext): readonly NodeId[] {
+  return peers ?? [...nodes, ...otherNodes];
 }
 
 /** Returns the target nodes. Throws if one of them does not support power loss. */

@@ -1,5 +1,6 @@
 import type { JsonObject } from '../core/json.ts';
 import type { Reporter } from '../core/reporter.ts';
+import { formatRoles } from '../core/roles.ts';
 import type { Run, ThresholdResult } from '../core/run.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { evidenceText } from './evidence-text.ts';
@@ -34,6 +35,7 @@ function junitXml(run: Run): string {
     conditions: _conditions,
     operations: _operations,
     seed,
+    roles,
     ...rest
   } = plan;
   const named = Object.entries(settings).map(([name, value]) => [`settings.${name}`, value]);
@@ -46,6 +48,7 @@ function junitXml(run: Run): string {
       seed,
       command: run.command,
       ...rest,
+      roles: roles && formatRoles(roles),
       ...(Object.fromEntries(named) as JsonObject),
       faults: faults.length,
     },

@@ -1,5 +1,6 @@
 import type { Artifact, Reporter } from '../core/reporter.ts';
 import type { Run } from '../core/run.ts';
+import { withNodeNames } from './node-names.ts';
 
 export interface Rendering {
   readonly artifacts: readonly Artifact[];
@@ -10,9 +11,10 @@ export interface Rendering {
 export async function renderAll(run: Run, reporters: Iterable<Reporter>): Promise<Rendering> {
   const artifacts: Artifact[] = [];
   const failures: { reporter: string; error: unknown }[] = [];
+  const named = withNodeNames(run);
   for (const reporter of reporters) {
     try {
-      artifacts.push(...(await reporter.render(run)));
+      artifacts.push(...(await reporter.render(named)));
     } catch (error) {
       failures.push({ reporter: reporter.name, error });
     }

@@ -13,6 +13,7 @@ import {
   rate,
 } from './format.ts';
 import { clip, shorten, revealHiddenCharacters } from './markup/visible.ts';
+import { withNodeNames } from './node-names.ts';
 import {
   formatErrors,
   buildMetricRows,
@@ -37,9 +38,10 @@ const codes = { valid: 32, invalid: 31, unknown: 33 } as const;
 
 /** Formats a run for the terminal: the verdict first, and the command that reproduces it last. */
 export function formatSummary(
-  run: Run,
+  saved: Run,
   { color = false, brief = false }: SummaryOptions = {},
 ): string {
+  const run = withNodeNames(saved);
   const { plan, results } = run;
   const { valid } = results;
   const isBrief = brief && valid === 'invalid';

@@ -9,9 +9,8 @@ import type { RunStats } from '../core/run.ts';
 import type { System } from '../core/system.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { collectFaultNeeds, isStreamFault } from '../core/fault-needs.ts';
-import { assertFaultsWork } from '../core/preflight.ts';
 import { hasStorage } from '../core/real-node.ts';
-import { listFaultableNodes } from './faults/fault-scopes.ts';
+import { assertFaultsSupported, runPreflight } from './faults/check-faults.ts';
 import { withAdministration } from './faults/administrator.ts';
 import { type StopConditions, createStopConditions } from './stop-conditions.ts';
 import { type Observer, observe } from './observer.ts';
@@ -111,10 +110,11 @@ export async function executeTest(
   await using _system = closeOnDispose(system);
 
   const starting = checkStart(test, cluster, { listener, stopConditions, meter });
+  let checked = test;
   if (cluster.world !== 'sim') {
     // Also after a failed start, which the preparation for a fault may have caused.
     await Promise.allSettled([starting]);
-    if (listener.signal?.aborted !== true) await runPreflight(test, cluster);
+    if (listener.signal?.aborted !== true) checked = await runPreflight(test, cluster, listener);
   }
   const { notReady, baseline } = await starting;
   if (notReady !== null) {
@@ -125,7 +125,7 @@ export async function executeTest(
   for (const { storage } of cluster.nodes.filter(hasStorage)) await storage.sync();
 
   return {
-    ...(await runClients({ test, cluster, listener, meter, stopConditions }, sink)),
+    ...(await runClients({ test: checked, cluster, listener, meter, stopConditions }, sink)),
     baseline,
   };
 }
@@ -276,7 +276,9 @@ function startCluster(
   { plan, system, world, cluster, nemeses }: Test,
   { meter, stopConditions, listener }: Pick<RunContext, 'meter' | 'stopConditions' | 'listener'>,
 ): Promise<Cluster> {
-  const planned = plan.faults.map(({ kind }) => nemeses.get(kind));
+  // A world refuses to start if it cannot meet a need, which an optional fault must not cause.
+  const needed = plan.faults.filter(({ isOptional }) => isOptional !== true);
+  const planned = needed.map(({ kind }) => nemeses.get(kind));
   return world.start({
     ...cluster,
     nodes: nodeIds(plan.nodes),
@@ -312,22 +314,6 @@ function listAddresses({ nodes }: Cluster): Record<NodeId, Record<string, string
     return [id, Object.fromEntries(texts) as Record<string, string>] as const;
   });
   return Object.fromEntries(named);
-}
-
-/** Tries the mechanisms of the planned faults on the nodes that they may target. */
-function runPreflight({ plan, nemeses, system }: Test, cluster: Cluster): Promise<void> {
-  const ids = cluster.nodes.map(({ id }) => id);
-  const targets = listFaultableNodes(ids, system.traits?.roles);
-  const nodes = cluster.nodes.filter(({ id }) => targets.includes(id));
-  return assertFaultsWork(plan.faults, nemeses.values(), { ...cluster, nodes });
-}
-
-function assertFaultsSupported({ nemeses }: Test, cluster: Cluster): void {
-  for (const nemesis of nemeses.values()) {
-    const unsupportedReason = nemesis.unsupportedReason(cluster);
-    if (unsupportedReason !== null)
-      throw new Error(`the fault "${nemesis.name}" cannot be injected: ${unsupportedReason}`);
-  }
 }
 
 /**

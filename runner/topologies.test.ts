@@ -1,11 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../core/json.ts';
+import type { Role, RoleKind } from '../core/roles.ts';
+import { formatSummary } from '../reports/summary.ts';
 import { parseLeadership } from '../systems/custom/leadership.ts';
 import { listFaultWindows } from './faults/fault-windows.ts';
 import { isSettled } from './observer.ts';
 import { type Scene, type Script, apply, runScript } from './testing/scripted-cluster.ts';
 
 const toStatus = (node: string, reported: unknown) => parseLeadership(node, reported, String);
+
+function role(name: string, kind: RoleKind, nodes: readonly string[]): Role {
+  const nodeNames = nodes.map((_, at) => (nodes.length === 1 ? name : `${name}-${at + 1}`));
+  return { name, kind, nodes, nodeNames, dependsOn: [], hasClients: true, hasFaults: true };
+}
 
 function createStore(): Pick<Script, 'respond'> {
   const data = new Map<unknown, Json>();
@@ -120,8 +127,8 @@ it('a client that chooses the nodes itself gets no claim about any node', async 
 
 it('clients and faults keep to the roles that allow them', async () => {
   const roles = [
-    { name: 'store', nodes: ['n1', 'n2'], hasClients: false, hasFaults: true },
-    { name: 'gateway', nodes: ['n3'], hasClients: true, hasFaults: false },
+    { ...role('store', 'quorum', ['n1', 'n2']), hasClients: false },
+    { ...role('gateway', 'server', ['n3']), hasFaults: false },
   ];
   const { operations, execution } = await runScript(
     { ...createStore(), system: { traits: { defaultNodes: 3, needsBaseline: true, roles } } },
@@ -130,4 +137,72 @@ it('clients and faults keep to the roles that allow them', async () => {
   expect(new Set(operations.map(({ node }) => node))).toEqual(new Set(['n3']));
   const windows = listFaultWindows(execution.history).filter(({ activeNs }) => activeNs);
   expect(new Set(windows.map(({ targets }) => targets.join()))).toEqual(new Set(['n1', 'n2']));
+});
+
+describe('two replicas with a database', () => {
+  const roles = [
+    { ...role('db', 'server', ['n1']), hasClients: false },
+    { ...role('web', 'replicas', ['n2', 'n3']), dependsOn: ['db'] },
+  ];
+  const system = { traits: { defaultNodes: 3, needsBaseline: true, roles } };
+  const options = { time: '15s', rate: 20 };
+
+  it('get one default fault at a time, and are valid without those that the world lacks', async () => {
+    const { execution, valid, reason, exercised } = await runScript(
+      { ...createStore(), system },
+      options,
+    );
+    expect(valid, reason).toBe('valid');
+    const windows = listFaultWindows(execution.history).filter(({ activeNs }) => activeNs);
+    const hits = windows.map(
+      ({ fault, targets }) => `${fault} ${targets[0] === 'n1' ? 'db' : 'web'}`,
+    );
+    expect(hits.toSorted()).toEqual(['kill db', 'kill web', 'partition web']);
+    for (const [at, { beginNs }] of windows.entries()) {
+      expect(beginNs).toBeGreaterThan(windows[at - 1]?.healNs ?? 0);
+    }
+    expect(exercised?.notTried.join('; ')).toMatch(
+      /^pause \(could not be injected\); reset \(could not be injected\); final restart[^;]*;[^;]*$/,
+    );
+  });
+
+  it.each([
+    ['partition:all:web/db', 'n1>n2 n1>n3 n2>n1 n3>n1'],
+    ['partition:isolate-one:db/web', 'n1>n2 n1>n3 n2>n1 n3>n1'],
+    ['partition:all', 'n1>n2 n1>n3 n2>n1 n2>n3 n3>n1 n3>n2'],
+  ])('lose exactly the expected links under %s', async (nemesis, links) => {
+    const { execution } = await runScript({ ...createStore(), system }, { ...options, nemesis });
+    const cuts = listFaultWindows(execution.history).map(({ cut = [] }) =>
+      cut
+        .map(({ from, to }) => `${from}>${to}`)
+        .sort()
+        .join(' '),
+    );
+    expect(new Set(cuts)).toEqual(new Set([links]));
+  });
+
+  it('find a target for every partition', async () => {
+    const { faults } = await runScript(
+      { ...createStore(), system },
+      { ...options, nemesis: 'partition', nemesisInterval: '1s' },
+    );
+    expect(faults).toMatchObject([{ fault: 'partition', failed: 0 }]);
+  });
+
+  it('are told by name which role no fault hit, while the results keep the IDs', async () => {
+    const {
+      plan,
+      execution,
+      operations: _,
+      faultEvents,
+      ...results
+    } = await runScript({ ...createStore(), system }, { ...options, nemesis: 'kill:db' });
+    expect(faultEvents[0]?.value).toMatchObject({ targets: ['n1'] });
+    expect(Object.keys(results.exercised?.nodes ?? {})).toEqual(['n2', 'n3']);
+    const about = { name: '', path: '', startedAt: '', command: '', facts: {} };
+    const text = formatSummary({ ...about, plan, history: execution.history, results });
+    expect(text).toContain('faults on the role web (no effective fault targeted it)');
+    expect(text).toMatch(/served by +web-1 \d+, web-2 \d+/);
+    expect(text).not.toMatch(/\bn\d|failover/);
+  });
 });

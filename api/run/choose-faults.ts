@@ -1,9 +1,15 @@
 import type { WorldName } from '../../core/cluster.ts';
 import { intensities } from '../../core/nemesis.ts';
 import { rngOf } from '../../core/rng.ts';
+import { countMinority, listFailoverRoles } from '../../core/roles.ts';
 import type { Mode, Plan } from '../../core/run.ts';
 import type { Settings } from '../../core/settings.ts';
-import { planFailoverFirst, planFaults } from '../../runner/faults/fault-plan.ts';
+import {
+  type FaultPlanOptions,
+  type NemesisChoice,
+  planFailoverFirst,
+  planFaults,
+} from '../../runner/faults/fault-plan.ts';
 import { usesNamespaces } from '../../worlds/local/network-mode.ts';
 import { UsageError } from '../failure.ts';
 import { type Parts, getNemeses } from '../registry/parts.ts';
@@ -13,10 +19,11 @@ import type { FaultSchedule } from './fault-schedule.ts';
 import {
   type NemesisScope,
   chooseNemeses,
-  findVariantWorld,
   formatNemesisChoice,
+  mergeChoices,
 } from './nemesis-choice.ts';
 import { planSchedule } from './plan-schedule.ts';
+import { hasFaultsByRole, listRoleFaults, planRoleFaults } from './role-faults.ts';
 import type { Swarm } from './swarm.ts';
 
 /** The user's fault options. */
@@ -42,14 +49,14 @@ export interface FaultPlanContext {
   readonly swarm: Swarm | null;
 }
 
+type FaultDraft = Pick<Plan, 'nemesis' | 'nemesisFile' | 'faults' | 'fullRestart'> &
+  Partial<Pick<Plan, 'nemesisIntervalMs'>>;
+
 /** Creates the fault fields of a plan. */
 export function chooseFaults(
   options: FaultOptions,
   frame: FaultPlanContext,
-): Pick<
-  Plan,
-  'nemesis' | 'nemesisFile' | 'nemesisIntensity' | 'upgrade' | 'faults' | 'fullRestart'
-> {
+): FaultDraft & Pick<Plan, 'nemesisIntensity' | 'upgrade'> {
   const draft = draftFaults(options, frame);
   const upgrade = chooseUpgrade(options.upgradeTo ?? [], frame.parts.system, {
     ...frame,
@@ -61,68 +68,102 @@ export function chooseFaults(
   return { ...draft, ...upgrade, nemesisIntensity: intensity, faults };
 }
 
-/** The faults of a run: the user's schedule, or seeded random faults of the requested kinds. */
-function draftFaults(
-  { nemesis: wanted, nemesisInterval, schedule }: FaultOptions,
-  { parts: { system, workload }, swarm, ...frame }: FaultPlanContext,
-): Pick<Plan, 'nemesis' | 'nemesisFile' | 'faults' | 'fullRestart'> {
-  const { world, mode, nodes, timeMs, seed } = frame;
-  const nemesis = wanted?.trim() === 'default' ? undefined : wanted;
-  // Maelstrom's exercises assume that nodes never crash, and a campaign generates its own schedule.
-  const isTargeted =
-    nemesis === undefined &&
-    nemesisInterval === undefined &&
-    world !== 'sim' &&
-    swarm === null &&
-    system.driver.dialect !== 'maelstrom' &&
-    workload.defaultFaults?.includes('partition') !== false;
-  const scope: NemesisScope = {
-    known: getNemeses(system),
-    world,
-    mode,
-    aims: swarm?.isWide === true,
-    hasPacketLinks: () => world === 'local' && usesNamespaces(system),
-    outside: (kind) => system.constraints?.violatedAssumption?.(kind, frame.settings) ?? null,
-    impossible: (kind) => whyFaultUnsupported(system, kind, world) ?? whyTooFewNodes(kind, nodes),
-    usual: isTargeted
-      ? [...new Set(['partition', ...(workload.defaultFaults ?? []), 'kill'])]
-      : workload.defaultFaults,
-  };
+/** The faults of a run: the user's schedule, the requested kinds, or the defaults. */
+function draftFaults(options: FaultOptions, frame: FaultPlanContext): FaultDraft {
+  const { schedule } = options;
+  const { parts, timeMs, seed, swarm } = frame;
+  const scope = createScope(frame);
   if (schedule !== undefined) {
-    const hasNoLeader = system.traits?.hasNoLeader === true;
+    const hasNoLeader = parts.system.traits?.hasNoLeader === true;
     const rng = rngOf(seed, 'schedule');
-    const faults = planSchedule(schedule, { scope, nodes, timeMs, hasNoLeader, rng });
-    if (faults.some((fault) => fault.nodes === undefined)) assertMajorityPossible(nodes);
+    const faults = planSchedule(schedule, { scope, timeMs, hasNoLeader, rng });
+    if (faults.some((fault) => fault.nodes === undefined)) assertMajorityRemains(scope);
     const kinds = new Set(faults.map(({ kind }) => kind));
     return { nemesis: [...kinds].sort(), nemesisFile: schedule.path, faults };
   }
+  const nemesis = options.nemesis?.trim() === 'default' ? undefined : options.nemesis;
+  // Maelstrom's exercises assume that nodes never crash.
+  const usesTopology =
+    nemesis === undefined &&
+    frame.world !== 'sim' &&
+    parts.system.driver.dialect !== 'maelstrom' &&
+    parts.workload.defaultFaults?.includes('partition') !== false;
+  // A campaign generates its own schedule.
+  const isTargeted = options.nemesisInterval === undefined && swarm === null;
+  if (usesTopology && (isTargeted || hasFaultsByRole(scope.topology))) {
+    return draftDefaultFaults(frame, scope, isTargeted);
+  }
   const named = chooseNemeses(nemesis, scope);
   const kinds = nemesis?.trim() === 'all' ? (swarm?.faults(named) ?? named) : named;
-  if (kinds.length > 0) assertMajorityPossible(nodes);
+  if (kinds.length > 0) assertMajorityRemains(scope);
+  return { nemesis: nameFaults(kinds, scope), faults: planFaults(toPlanOptions(kinds, frame)) };
+}
+
+/** Targeted faults also force a failover in a quorum, and end with a restart of all nodes. */
+function draftDefaultFaults(
+  frame: FaultPlanContext,
+  scope: NemesisScope,
+  isTargeted: boolean,
+): FaultDraft {
+  const { system, workload } = frame.parts;
+  const { topology } = scope;
+  const usual = [...new Set(['partition', ...(workload.defaultFaults ?? []), 'kill'])];
+  const isByRole = hasFaultsByRole(topology);
+  const kinds = isByRole
+    ? listRoleFaults({ ...scope, usual })
+    : chooseNemeses(undefined, { ...scope, usual });
   const targets = (kind: string): boolean =>
-    isTargeted && kinds.some((each) => each.nemesis.name === kind);
-  const forcesFailover = nodes > 1 && (targets('partition') || targets('kill'));
+    isTargeted && kinds.some(({ nemesis }) => nemesis.name === kind);
+  const forcesFailover =
+    listFailoverRoles(topology).length > 0 && (targets('partition') || targets('kill'));
   // dtest cannot see whether an existing cluster stores its data.
-  const restarts = targets('kill') && world !== 'there' && system.traits?.fullRestart !== false;
+  const restarts =
+    targets('kill') && frame.world !== 'there' && system.traits?.fullRestart !== false;
+  // Roles have more kinds of faults to get through.
+  const intervalMs = isByRole && isTargeted ? frame.intervalMs / 2 : frame.intervalMs;
+  const options = { ...toPlanOptions(kinds, frame), intervalMs };
+  const plan = isByRole ? (each: FaultPlanOptions) => planRoleFaults(each, topology) : planFaults;
   return {
-    nemesis: kinds.flatMap((choice) =>
-      formatNemesisChoice(choice, findVariantWorld(choice.nemesis, scope)),
-    ),
+    nemesis: nameFaults(kinds, scope),
     ...(restarts ? { fullRestart: true } : {}),
-    faults: (forcesFailover ? planFailoverFirst : planFaults)({
-      kinds,
-      timeMs,
-      intervalMs: frame.intervalMs,
-      leaderFirst: system.traits?.targetsLeaderFirst === true,
-      rng: rngOf(seed, 'faults'),
-    }),
+    ...(isByRole ? { nemesisIntervalMs: intervalMs } : {}),
+    faults: forcesFailover ? planFailoverFirst(options, plan) : plan(options),
   };
 }
 
-/** Faults never target a majority, which is impossible with two nodes. A single node is exempt. */
-function assertMajorityPossible(nodes: number): void {
-  if (nodes !== 2) return;
+function createScope(frame: FaultPlanContext): NemesisScope {
+  const { parts, world, mode, nodes, settings, swarm } = frame;
+  const { system, workload } = parts;
+  return {
+    known: getNemeses(system),
+    world,
+    mode,
+    topology: { nodes, roles: system.traits?.roles },
+    aims: swarm?.isWide === true,
+    hasPacketLinks: () => world === 'local' && usesNamespaces(system),
+    outside: (kind) => system.constraints?.violatedAssumption?.(kind, settings) ?? null,
+    impossible: (kind) => whyFaultUnsupported(system, kind, world) ?? whyTooFewNodes(kind, nodes),
+    usual: workload.defaultFaults,
+  };
+}
+
+function toPlanOptions(
+  kinds: readonly NemesisChoice[],
+  { parts, timeMs, intervalMs, seed }: FaultPlanContext,
+): FaultPlanOptions {
+  const leaderFirst = parts.system.traits?.targetsLeaderFirst === true;
+  return { kinds, timeMs, intervalMs, leaderFirst, rng: rngOf(seed, 'faults') };
+}
+
+function nameFaults(kinds: readonly NemesisChoice[], scope: NemesisScope): string[] {
+  return mergeChoices(kinds).flatMap((choice) => formatNemesisChoice(choice, scope));
+}
+
+/** In liveness mode a majority must make progress, which a quorum of two cannot under any fault. */
+function assertMajorityRemains({ mode, topology }: NemesisScope): void {
+  if (mode !== 'liveness' || listFailoverRoles(topology).every((role) => countMinority(role) > 0))
+    return;
   throw new UsageError(
-    `expected at least 3 nodes, so that faults leave a majority, got --nodes ${nodes}; use more, or --nemesis none`,
+    `expected at least 3 nodes, because --mode liveness needs a majority without faults, got ${topology.nodes}`,
   );
 }

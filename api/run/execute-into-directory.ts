@@ -3,8 +3,10 @@ import { join } from 'node:path';
 import type { HistoryEvent } from '../../core/event.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import type { Plan } from '../../core/run.ts';
 import { type Execution, executeTest } from '../../runner/execute.ts';
 import type { Test, RunListener } from '../../runner/test.ts';
+import { createNodeNamer } from '../../reports/node-names.ts';
 import { type Journal, openJournal } from '../../results/journal.ts';
 import {
   type RunDirectory,
@@ -33,13 +35,36 @@ export async function executeIntoDirectory(
     );
     const execute = request.world.time === undefined ? executeTest : executeInVirtualTime;
     return await execute(test, journal, {
-      ...listener,
+      ...nameNodesIn(listener, request.plan),
       onSample: (statusSample) => recordSample(statusSamples, statusSample),
       onLog: (node, log) => writeLog(directory, node, log),
     });
+  } catch (error) {
+    if (error instanceof Error && request.plan.roles !== undefined) {
+      error.message = createNodeNamer(request.plan)(error.message);
+    }
+    throw error;
   } finally {
     if (!request.keep) await rm(workDir, { recursive: true, force: true });
   }
+}
+
+/** Returns a listener whose messages call nodes by their names. */
+function nameNodesIn(listener: RunListener, plan: Plan): RunListener {
+  const { onNote, onProgress } = listener;
+  const nameNodes = createNodeNamer(plan);
+  return {
+    ...listener,
+    ...(onNote && { onNote: (line) => onNote(nameNodes(line)) }),
+    ...(onProgress && {
+      onProgress: ({ faults, message, ...rest }) =>
+        onProgress({
+          ...rest,
+          faults: faults.map(nameNodes),
+          ...(message === undefined ? {} : { message: nameNodes(message) }),
+        }),
+    }),
+  };
 }
 
 /**

@@ -8,15 +8,18 @@ import { importFile } from '../import-file.ts';
 /** One entry of a fault schedule (`--nemesis-file`). Times are strings such as `5s` or `500ms`. */
 export interface ScheduledFault {
   /**
-   * A fault as in `--nemesis`: `kill`, or a variant such as `kill:leader`. Without a variant, the
-   * seed picks one.
+   * A fault as in `--nemesis`: `kill`, `kill:leader`, `kill:db` or `partition:web/db`. Without a
+   * variant, the seed picks one.
    */
   readonly fault: string;
   /** When it starts, measured from the start of the workload. Default: immediately. */
   readonly at?: string;
   /** How long it lasts. Default: 5s, or a random duration with `every`. */
   readonly for?: string;
-  /** The nodes to target, even if they are a majority. Default: at most a minority. */
+  /**
+   * The nodes to target, even if they are a majority: IDs, names such as `web-2`, or whole roles.
+   * Default: at most a minority.
+   */
   readonly nodes?: readonly string[];
   /** Wait until this many new leaders have been observed since the workload started. */
   readonly afterElections?: number;

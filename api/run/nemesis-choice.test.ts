@@ -2,13 +2,17 @@ import { describe, expect, it } from 'vitest';
 import type { WorldName } from '../../core/cluster.ts';
 import { formatNemesisChoice, parseNemesis } from './nemesis-choice.ts';
 
-const chosen = (text: string, world: WorldName): string[] =>
-  parseNemesis(text, {
-    world,
-    mode: 'safety',
-    outside: () => null,
-    impossible: () => null,
-  }).flatMap((choice) => formatNemesisChoice(choice, world));
+const common = {
+  mode: 'safety',
+  topology: { nodes: 5 },
+  outside: () => null,
+  impossible: () => null,
+} as const;
+
+function chosen(text: string, world: WorldName): string[] {
+  const scope = { ...common, world };
+  return parseNemesis(text, scope).flatMap((choice) => formatNemesisChoice(choice, scope));
+}
 
 describe('fault selection', () => {
   it('include the supported variants, and reject the others with the reason', () => {
@@ -20,12 +24,7 @@ describe('fault selection', () => {
   });
 
   it('have the variants of packets in local network namespaces, and drip only on request', () => {
-    const scope = {
-      world: 'local',
-      mode: 'safety',
-      outside: () => null,
-      impossible: () => null,
-    } as const;
+    const scope = { ...common, world: 'local' } as const;
     const listVariants = (text: string) =>
       parseNemesis(text, { ...scope, hasPacketLinks: () => true })[0]?.variants;
     expect(listVariants('flaky:loss')).toEqual(['loss']);
@@ -72,9 +71,8 @@ describe('fault aliases', () => {
 
   it('skip a fault that the system does not support', () => {
     const [choice] = parseNemesis('clock-skew', {
+      ...common,
       world: 'docker',
-      mode: 'safety',
-      outside: () => null,
       impossible: (fault) => (fault === 'clock' ? 'it is an external program' : null),
     });
     expect(choice?.nemesis.name).toBe('wall-clock');

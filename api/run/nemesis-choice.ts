@@ -1,16 +1,15 @@
 import { type WorldName, formatWorld } from '../../core/cluster.ts';
 import { findNearest } from '../../core/nearest.ts';
 import { type Nemesis, isAvailableIn, listSupportingWorlds } from '../../core/nemesis.ts';
+import { type Topology, listFaultableRoles } from '../../core/roles.ts';
 import type { Mode } from '../../core/run.ts';
 import { faultAliases, faultGroups, faultsInAll, findFaultGroup } from '../../nemesis/catalog.ts';
 import { nemeses } from '../../nemesis/index.ts';
+import type { NemesisChoice } from '../../runner/faults/fault-plan.ts';
 import { UsageError } from '../failure.ts';
 
-/** A nemesis and the variants of it to use. */
-export interface NemesisChoice {
-  readonly nemesis: Nemesis;
-  readonly variants: readonly string[];
-}
+/** The roles at which a fault is aimed. */
+type Aim = Pick<NemesisChoice, 'role' | 'peerRole'>;
 
 /** The context that determines which faults are available. */
 export interface NemesisScope {
@@ -18,6 +17,7 @@ export interface NemesisScope {
   readonly known?: Readonly<Record<string, Nemesis>>;
   readonly world: WorldName;
   readonly mode: Mode;
+  readonly topology: Topology;
   /** Whether `all` includes state-triggered faults. */
   readonly aims?: boolean;
   /** Whether the nodes of the `local` world get network namespaces. Default: false. */
@@ -40,7 +40,7 @@ export function chooseNemeses(text: string | undefined, scope: NemesisScope): Ne
   return parseNemesis(text ?? (possible.join(',') || 'none'), scope);
 }
 
-/** Parses `--nemesis`, such as `partition,kill:leader`, `all` or `none`. */
+/** Parses `--nemesis`, such as `partition,kill:leader`, `kill:db,reset:web/db`, `all` or `none`. */
 export function parseNemesis(text: string, scope: NemesisScope): NemesisChoice[] {
   if (text.trim() === 'none') return [];
   const requested = text.split(',').map((part) => part.trim());
@@ -48,35 +48,117 @@ export function parseNemesis(text: string, scope: NemesisScope): NemesisChoice[]
     throw new UsageError(`expected --nemesis none or faults, got both in "${text}"`);
   }
   const named = requested.flatMap((part) => (part === 'all' ? listAllFaults(scope) : [part]));
-  const choices = new Map<Nemesis, Set<string>>();
-  for (const part of named) {
-    const { nemesis, variants } = parseFault(part, scope);
-    const chosen = choices.get(nemesis) ?? new Set();
-    for (const each of variants) chosen.add(each);
-    choices.set(nemesis, chosen);
-  }
-  // Variants keep their declared order, so that a seed gives the same plan however they were
-  // listed.
-  return [...choices].map(([nemesis, chosen]) => ({
-    nemesis,
-    variants: nemesis.variants.filter((variant) => chosen.has(variant)),
-  }));
+  return mergeChoices(named.map((part) => parseFault(part, scope)));
 }
 
-/** Parses one name, `name:variant` or alias. A custom fault takes precedence over an alias. */
+/**
+ * Merges the choices of one fault with the same roles. Variants keep their declared order, so that
+ * a seed gives the same plan however they were listed.
+ */
+export function mergeChoices(choices: readonly NemesisChoice[]): NemesisChoice[] {
+  const groups = Map.groupBy(choices, (choice) => `${choice.nemesis.name}:${formatAim(choice)}`);
+  return [...groups.values()].map((group) => {
+    const [first] = group as [NemesisChoice];
+    const chosen = new Set(group.flatMap(({ variants }) => variants));
+    return { ...first, variants: first.nemesis.variants.filter((each) => chosen.has(each)) };
+  });
+}
+
+/** Parses `KIND[:VARIANT][:ROLE[/ROLE]]`. A variant takes precedence over a role of the same name. */
 function parseFault(text: string, scope: NemesisScope): NemesisChoice {
-  const [name = '', variant] = text.split(':');
-  const known = scope.known ?? nemeses;
-  const nemesis = Object.hasOwn(known, name) ? known[name] : undefined;
-  if (nemesis === undefined) return parseAlias(name, variant, scope);
+  const [kind = '', second, ...rest] = text.split(':');
+  if (rest.length > 0) {
+    return chooseFaultOfRole({ kind, variant: second, ...parseAim(rest.join(':'), scope) }, scope);
+  }
+  const namesRoles =
+    second !== undefined &&
+    findNemesis(kind, scope)?.variants.includes(second) !== true &&
+    (second.includes('/') || listRoleNames(scope).includes(second));
+  const parts = namesRoles ? parseAim(second, scope) : { variant: second };
+  return chooseFaultOfRole({ kind, ...parts }, scope);
+}
+
+function parseAim(text: string, scope: NemesisScope): Aim {
+  const names = listRoleNames(scope);
+  if (names.length === 0) {
+    throw new UsageError(`expected no role in a fault, because the system has none, got "${text}"`);
+  }
+  const parts = text.split('/');
+  const [role = '', peerRole] = parts;
+  if (parts.length > 2 || role === peerRole || parts.some((part) => !names.includes(part))) {
+    throw new UsageError(
+      `expected a role (${names.join(', ')}), or two different ones as ROLE/ROLE, got "${text}"`,
+    );
+  }
+  return peerRole === undefined ? { role } : { role, peerRole };
+}
+
+function formatAim({ role, peerRole }: Aim): string {
+  return [role, peerRole].filter((name) => name !== undefined).join('/');
+}
+
+function listRoleNames({ topology: { roles = [] } }: NemesisScope): string[] {
+  return roles.map(({ name }) => name);
+}
+
+function findNemesis(name: string, { known = nemeses }: NemesisScope): Nemesis | undefined {
+  return Object.hasOwn(known, name) ? known[name] : undefined;
+}
+
+/** A fault or an alias, as the parts of its name give it. */
+interface NamedFault extends Aim {
+  readonly kind: string;
+  readonly variant?: string | undefined;
+}
+
+/** Selects a fault, or throws if it is unavailable. A custom fault takes precedence over an alias. */
+export function chooseFaultOfRole(named: NamedFault, scope: NemesisScope): NemesisChoice {
+  const { kind, variant, ...aim } = named;
+  const nemesis = findNemesis(kind, scope);
+  if (nemesis === undefined) return chooseAlias(named, scope);
   assertFaultAvailable(nemesis, scope);
-  const variants = variant === undefined ? listDefaultVariants(nemesis, scope) : [variant];
+  const variants = variant === undefined ? listDefaultVariants(nemesis, aim, scope) : [variant];
   for (const each of variants) assertVariantAvailable(nemesis, each, scope);
-  return { nemesis, variants };
+  const choice = { nemesis, variants, ...aim };
+  assertFitsRoles(choice, scope);
+  return choice;
+}
+
+function assertFitsRoles({ nemesis, variants, ...aim }: NemesisChoice, scope: NemesisScope): void {
+  const { name, selection: { betweenRoles } = {} } = nemesis;
+  if (aim.peerRole !== undefined && betweenRoles === undefined) {
+    throw new UsageError(`expected one role after the fault "${name}", got "${formatAim(aim)}"`);
+  }
+  for (const variant of variants) {
+    if (aim.peerRole !== undefined && betweenRoles?.variants.includes(variant) === false) {
+      throw new UsageError(
+        `expected a variant of ${name} between two roles (${betweenRoles.variants.join(', ')}), got "${variant}"`,
+      );
+    }
+    if (hasEnoughNodes(nemesis, variant, aim, scope)) continue;
+    throw new UsageError(`the fault "${name}:${variant}" needs at least 3 nodes of one role`);
+  }
+}
+
+function hasEnoughNodes(
+  { selection }: Nemesis,
+  variant: string,
+  { role }: Aim,
+  { topology }: NemesisScope,
+): boolean {
+  if (selection?.threeNodeVariants?.includes(variant) !== true) return true;
+  const roles =
+    role === undefined
+      ? listFaultableRoles(topology)
+      : (topology.roles ?? []).filter(({ name }) => name === role);
+  return roles.some(({ nodes }) => nodes.length >= 3);
 }
 
 /** Selects the first available fault of an alias, or throws with the reason for each. */
-function parseAlias(name: string, variant: string | undefined, scope: NemesisScope): NemesisChoice {
+function chooseAlias(
+  { kind: name, variant, ...aim }: NamedFault,
+  scope: NemesisScope,
+): NemesisChoice {
   const targets = Object.hasOwn(faultAliases, name) ? faultAliases[name] : undefined;
   if (targets === undefined) throw new UsageError(describeUnknownFault(name, scope));
   if (variant !== undefined && targets.some((target) => target.includes(':'))) {
@@ -87,7 +169,8 @@ function parseAlias(name: string, variant: string | undefined, scope: NemesisSco
   const reasons: string[] = [];
   for (const target of targets) {
     try {
-      return parseFault(variant === undefined ? target : `${target}:${variant}`, scope);
+      const [kind = '', chosen = variant] = target.split(':');
+      return chooseFaultOfRole({ kind, variant: chosen, ...aim }, scope);
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       reasons.push(error.message);
@@ -125,19 +208,20 @@ function findRelatedFault(
 }
 
 /**
- * Formats a choice as a user would write it: only the name if it has all of the world's default
- * variants.
+ * Formats a choice as a user would write it: without variants if it has all of the world's default
+ * ones.
  */
 export function formatNemesisChoice(
-  { nemesis, variants }: NemesisChoice,
-  world: WorldName,
+  { nemesis, variants, ...aim }: NemesisChoice,
+  scope: NemesisScope,
 ): string[] {
-  const defaults = listAvailableVariants(nemesis, world).filter((variant) =>
-    isDefaultVariant(nemesis, variant),
-  );
+  const defaults = listDefaultVariants(nemesis, aim, { ...scope, mode: 'safety' });
+  const roles = aim.role === undefined ? [] : [formatAim(aim)];
   const isAll =
     variants.length === defaults.length && defaults.every((each) => variants.includes(each));
-  return isAll ? [nemesis.name] : variants.map((variant) => `${nemesis.name}:${variant}`);
+  const isAmbiguous = nemesis.variants.includes(formatAim(aim));
+  if (isAll && !isAmbiguous) return [[nemesis.name, ...roles].join(':')];
+  return variants.map((variant) => [nemesis.name, variant, ...roles].join(':'));
 }
 
 /** Expands `all`: the world's listed faults and the custom ones, as far as the system supports them. */
@@ -155,17 +239,13 @@ function listAllFaults(scope: NemesisScope): readonly string[] {
 }
 
 /** The variants that a fault's name alone selects. */
-function listDefaultVariants(nemesis: Nemesis, scope: NemesisScope): readonly string[] {
+function listDefaultVariants(nemesis: Nemesis, aim: Aim, scope: NemesisScope): readonly string[] {
+  const { optInVariants = [], betweenRoles } = nemesis.selection ?? {};
   return listAllowedVariants(nemesis, scope).filter((variant) =>
-    isDefaultVariant(nemesis, variant),
+    aim.peerRole === undefined
+      ? !optInVariants.includes(variant) && hasEnoughNodes(nemesis, variant, aim, scope)
+      : betweenRoles?.defaults.includes(variant),
   );
-}
-
-function isDefaultVariant(
-  { selection: { optInVariants: optIn = [] } = {} }: Nemesis,
-  variant: string,
-): boolean {
-  return !optIn.includes(variant);
 }
 
 function listAllowedVariants(nemesis: Nemesis, scope: NemesisScope): readonly string[] {
@@ -180,7 +260,7 @@ function listAllowedVariants(nemesis: Nemesis, scope: NemesisScope): readonly st
  * Returns the world whose variants a fault has by default. Links between network namespaces carry
  * packets, as in Docker.
  */
-export function findVariantWorld(nemesis: Nemesis, scope: NemesisScope): WorldName {
+function findVariantWorld(nemesis: Nemesis, scope: NemesisScope): WorldName {
   const isPacketFault =
     nemesis.requires?.impairsLinks === true && scope.hasPacketLinks?.() === true;
   return isPacketFault ? 'docker' : scope.world;
@@ -212,8 +292,10 @@ function assertFaultAvailable(nemesis: Nemesis, scope: NemesisScope): void {
 function assertVariantAvailable(nemesis: Nemesis, variant: string, scope: NemesisScope): void {
   const { name, variants, requires: { unavailableVariants: unavailable } = {} } = nemesis;
   if (!variants.includes(variant)) {
+    const roles = listRoleNames(scope);
+    const orRole = roles.length === 0 ? '' : ` or a role (${roles.join(', ')})`;
     throw new UsageError(
-      `expected a variant of ${name} (${variants.join(', ')}), got "${variant}"`,
+      `expected a variant of ${name} (${variants.join(', ')})${orRole}, got "${variant}"`,
     );
   }
   const absent = unavailable?.[scope.world];

@@ -162,7 +162,7 @@ export const runOptions = describeFallbacks({
     group: 'Fault',
     valueName: 'FAULTS',
     description:
-      'Faults to inject, comma-separated: names (partition, latency), variants (kill:leader), all, none or default. See `dtest list faults`. The default isolates the node that accepts writes until another takes over (at most 25s), injects partition,kill at random, and finally restarts all nodes if they store data. With --world sim or --nemesis-interval it is partition,kill.',
+      'Faults to inject, comma-separated: names (partition, latency), variants (kill:leader), roles (kill:db, partition:web/db), all, none or default. See `dtest list faults`. In a quorum, the default isolates the node that accepts writes until another takes over (at most 25s), injects partition,kill at random, and finally restarts all nodes if they store data. With --world sim or --nemesis-interval it is partition,kill. A system with roles gets faults for each role.',
     campaign: 'none',
     format: formatNemesisFlag,
   },
@@ -171,7 +171,7 @@ export const runOptions = describeFallbacks({
     group: 'Fault',
     valueName: 'DURATION',
     description:
-      'Mean time between the starts of two faults. Default: 5s; 10s in Kubernetes, and longer with --mode liveness.',
+      'Mean time between the starts of two faults. Default: 5s; 10s in Kubernetes, half as long for the default faults of roles, and longer with --mode liveness.',
     campaign: 'varied',
     format: formatNemesisIntervalFlag,
   },
@@ -230,7 +230,7 @@ export const runOptions = describeFallbacks({
     values: ['on', 'wide', 'off'],
     group: 'Simulation',
     description:
-      'Swarm testing. on: the seed also chooses the node count, timeouts and settings that you do not set and, with --nemesis all, a subset of the faults. wide: it also chooses the client load.',
+      'Swarm testing. on: the seed also chooses the node count, timeouts and settings that you do not set and, with --nemesis all, a subset of the faults. wide: it also chooses the client load. System files and databases keep their node count and timeout.',
     fallback: 'off',
     campaign: 'varied',
     format: null,

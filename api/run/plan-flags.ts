@@ -13,12 +13,13 @@ export function formatSystemFlag({ system, systemFile }: Plan): FlagValue {
 }
 
 export function formatNemesisFlag(plan: Plan): FlagValue {
-  if (hasDefaultFaults(plan)) return 'default';
+  if (hasDefaultFaults(plan) || hasRoleFaults(plan)) return 'default';
   return plan.nemesisFile === undefined ? plan.nemesis.join(',') || 'none' : undefined;
 }
 
 export function formatNemesisIntervalFlag(plan: Plan): FlagValue {
   if (hasDefaultFaults(plan) || plan.nemesisFile !== undefined) return undefined;
+  if (hasRoleFaults(plan)) return formatDuration(plan.nemesisIntervalMs);
   const isDefault = plan.nemesisIntervalMs === worldTraits[plan.world].faultIntervalMs;
   return isDefault && plan.mode !== 'liveness' ? undefined : formatDuration(plan.nemesisIntervalMs);
 }
@@ -44,6 +45,10 @@ export function formatSetFlag({ settings }: Plan, system: System): FlagValue {
 }
 
 /** Only the default faults force a failover or restart all nodes. */
+function hasRoleFaults({ faults }: Plan): boolean {
+  return faults.some(({ isSerial }) => isSerial);
+}
+
 function hasDefaultFaults({ fullRestart, faults }: Plan): boolean {
   return fullRestart === true || faults.some(({ until }) => until === 'failover');
 }

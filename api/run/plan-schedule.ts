@@ -2,15 +2,15 @@ import type { Nemesis } from '../../core/nemesis.ts';
 import { assertKnown } from '../../core/nearest.ts';
 import { type NodeId, nodeIds } from '../../core/node-id.ts';
 import { type Rng, rngOf } from '../../core/rng.ts';
+import { mapNodeNames, mapNodeReferences } from '../../core/roles.ts';
 import type { PlannedFault } from '../../core/run.ts';
-import { planFaults } from '../../runner/faults/fault-plan.ts';
+import { type NemesisChoice, planFaults } from '../../runner/faults/fault-plan.ts';
 import { formatDuration, parseDuration } from '../durations.ts';
 import { type FaultSchedule, type ScheduledFault, withEntryContext } from './fault-schedule.ts';
-import { type NemesisChoice, type NemesisScope, parseNemesis } from './nemesis-choice.ts';
+import { type NemesisScope, parseNemesis } from './nemesis-choice.ts';
 
 export interface ScheduleContext {
   readonly scope: NemesisScope;
-  readonly nodes: number;
   readonly timeMs: number;
   /** Whether the system is leaderless, so that there are no elections to wait for. */
   readonly hasNoLeader: boolean;
@@ -37,7 +37,8 @@ export function planSchedule(
 
 function planOne(scheduled: ScheduledFault, context: ScheduleContext): PlannedFault[] {
   const { scope, timeMs, hasNoLeader, rng } = context;
-  const { nodes, afterElections, every, intensity, file } = scheduled;
+  const { afterElections, every, intensity, file } = scheduled;
+  const nodes = scheduled.nodes && resolveNodes(scheduled.nodes, scope);
   if (afterElections !== undefined && hasNoLeader) {
     throw new Error('expected no "afterElections": the system has no leader');
   }
@@ -76,32 +77,53 @@ function planOne(scheduled: ScheduledFault, context: ScheduleContext): PlannedFa
       durationMs: durationMs ?? each.durationMs,
     }));
   }
-  const { nemesis, variants } = rng.pick(choices);
+  const { nemesis, variants, ...aim } = rng.pick(choices);
   const [kind, variant] = [nemesis.name, rng.pick(variants)];
   const draw = rng.int(0, 2 ** 32 - 1);
   return [
-    { atMs: startMs, durationMs: durationMs ?? defaultDurationMs, kind, variant, draw, ...common },
+    {
+      atMs: startMs,
+      durationMs: durationMs ?? defaultDurationMs,
+      kind,
+      variant,
+      draw,
+      ...aim,
+      ...common,
+    },
   ];
+}
+
+/** Returns the IDs of nodes that are given by their IDs, their names or their roles. */
+function resolveNodes(words: readonly string[], { topology }: NemesisScope): readonly NodeId[] {
+  const references = mapNodeReferences(topology);
+  assertKnown(words, [...references.keys()], topology.roles ? 'a role or a node' : 'a node');
+  return [...new Set(words.flatMap((word) => references.get(word) ?? []))];
 }
 
 /** Restricts the choices to the variants that can target exactly the named nodes. */
 function restrictToTargets(
   choices: readonly NemesisChoice[],
   named: readonly NodeId[] | undefined,
-  { nodes, scope }: ScheduleContext,
+  { scope }: ScheduleContext,
 ): readonly NemesisChoice[] {
   if (choices.length === 0) throw new Error('expected a fault, got none');
   if (named === undefined) return choices;
+  const { nodes, roles } = scope.topology;
   const all = nodeIds(nodes);
-  assertKnown(named, all, 'a node');
+  const names = named.map((node) => mapNodeNames(scope.topology).get(node)).join(', ');
   if (scope.mode === 'liveness' && 2 * named.length >= nodes) {
     throw new Error('expected a minority of the nodes, because --mode liveness needs a majority');
   }
-  return choices.map(({ nemesis, variants }) => {
+  return choices.map((choice) => {
+    const { nemesis, variants } = choice;
+    const role = roles?.find(({ name }) => name === choice.role);
+    if (role !== undefined && named.some((node) => !role.nodes.includes(node))) {
+      throw new Error(`expected "nodes" of the role ${role.name}, got ${names}`);
+    }
     const fitting = variants.filter((variant) => targetsExactly(named, { nemesis, variant, all }));
-    if (fitting.length > 0) return { nemesis, variants: fitting };
+    if (fitting.length > 0) return { ...choice, variants: fitting };
     const what = [nemesis.name, ...(variants.length === 1 ? variants : [])].join(':');
-    throw new Error(`the fault "${what}" cannot target ${named.join(', ')}; leave out "nodes"`);
+    throw new Error(`the fault "${what}" cannot target ${names}; leave out "nodes"`);
   });
 }
 

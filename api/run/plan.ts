@@ -51,10 +51,10 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
   // In liveness mode the swarm does not vary timing: recovery would often take longer than the
   // faults last.
   const pace = mode === 'safety' ? swarm : null;
-  const nodes = options.nodes ?? swarm?.nodes ?? getDefaultNodes(system);
+  const nodes = options.nodes ?? chooseSize(system, swarm);
   const { settings, consistency } = planSettings(system, { ...options, nodes }, pace);
   assertSettingsEffective(system, settings, world);
-  const timeoutMs = chooseTimeout(options, pace);
+  const timeoutMs = chooseTimeout(options, isTunable(system) ? pace : null);
   assertNodeCount(system, nodes, world);
   assertValidSettings(system, settings, nodes);
   const defaultIntervalMs =
@@ -80,6 +80,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     settings,
     world,
     nodes,
+    ...(system.traits?.roles === undefined ? {} : { roles: system.traits.roles }),
     ...planLoad(options, pace, system.driver.dialect === 'maelstrom' ? nodes : 1),
     timeMs,
     ops:
@@ -90,7 +91,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     timeoutMs,
     ...planLoadBalancer(options, system, world),
     ...named,
-    nemesisIntervalMs,
+    nemesisIntervalMs: named.nemesisIntervalMs ?? nemesisIntervalMs,
     seed,
     revision: options.revision ?? currentRevision,
     faults,
@@ -135,6 +136,16 @@ function chooseSwarm(
   const hints = usesHints ? system.simulation?.campaign : undefined;
   const isWide = swarm === 'wide';
   return createSwarm(seed, { isWide, defaultNodes, ancestors, hints, workload: workload.name });
+}
+
+/** Other systems are deployed as their file or their database says, with the timing that they need. */
+function isTunable({ simulation, driver }: System): boolean {
+  return simulation !== undefined || driver.dialect === 'maelstrom';
+}
+
+function chooseSize(system: System, swarm: Swarm | null): number {
+  const isFree = isTunable(system) && system.traits?.statesNodes !== true;
+  return (isFree ? swarm?.nodes : undefined) ?? getDefaultNodes(system);
 }
 
 /** Maelstrom's workloads check what each node shows, so by default every node needs a client. */

@@ -1,4 +1,5 @@
 import { formatWorld } from '../../core/cluster.ts';
+import { formatRoles } from '../../core/roles.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { plural } from '../../reports/format.ts';
 import { validateOptions } from '../options/accept.ts';
@@ -46,6 +47,7 @@ export async function run(call: RunOptions = {}): Promise<RunResult> {
   onNote?.(
     `dtest run ${plan.workload} · ${plan.system}${planted} · ${formatWorld(plan.world)} (${why}) · ${plural(plan.nodes, 'node')} · seed ${plan.seed}`,
   );
+  if (plan.roles !== undefined) onNote?.(`roles: ${formatRoles(plan.roles)}`);
   const request = { plan, parts, world, store: options.store, keep: options.keep };
   return cleanAndRun(request, {
     ...(signal && { signal }),

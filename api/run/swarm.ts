@@ -2,10 +2,10 @@ import { nodeIds } from '../../core/node-id.ts';
 import { type Rng, rngOf } from '../../core/rng.ts';
 import type { SettingSpec, Settings } from '../../core/settings.ts';
 import type { CampaignHints, WeakerMode } from '../../core/system.ts';
+import type { NemesisChoice } from '../../runner/faults/fault-plan.ts';
 import { clientStallSetting } from '../../systems/client-stalls.ts';
 import { randomConditions } from '../../worlds/simulator/conditions.ts';
 import { type Pace, fitPace } from './swarm-scaling.ts';
-import type { NemesisChoice } from './nemesis-choice.ts';
 import {
   type Load,
   type SwarmRange,

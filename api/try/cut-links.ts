@@ -14,14 +14,11 @@ const pollIntervalMs = 50;
 export async function tryLinks(trial: Trial): Promise<readonly Finding[]> {
   const { cluster } = trial;
   if (cluster.nodes.length < 2) return [];
-  // Faults never target a majority, so a cluster of two nodes gets none.
-  const isPair = cluster.nodes.length === 2;
   const common = {
     did: 'cut all links between the nodes for a moment',
     expected: 'blocked messages',
-    ...(isPair ? { nemesis: 'none' } : {}),
   };
-  const nemesis = isPair || trial.obstacleTo('kill') !== null ? 'none' : 'kill';
+  const nemesis = trial.obstacleTo('kill') === null ? 'kill' : 'none';
   const obstacle = trial.obstacleTo('partition');
   if (obstacle !== null) return [{ ...common, came: obstacle, result: 'skipped', nemesis }];
   const blocked = await countBlockedMessages(trial);

@@ -83,11 +83,10 @@ export const adviceOnRecovery = `${unknownCause}. A node restarts with the same 
 
 export const adviceOnLoss = 'a run that kills nodes may report this as a violation';
 
-/** Faults spare a majority, so a smaller cluster gets no partitions. */
 function adviseOnLoss({ cluster, obstacleTo }: Trial): string {
   const place = cluster.world === 'local' ? '' : '. Only what a node keeps in `dataDir` survives';
   const faults =
-    cluster.nodes.length < 3 || (obstacleTo('partition') ?? obstacleTo('pause')) !== null
+    cluster.nodes.length < 2 || (obstacleTo('partition') ?? obstacleTo('pause')) !== null
       ? ''
       : '. If the service is not meant to keep its data, test it with --nemesis partition,pause';
   return `${adviceOnLoss}${place}${faults}`;

@@ -5,7 +5,7 @@ import type { System } from '../../core/system.ts';
 import type { Subject } from '../analysis/cells.ts';
 import { UsageError } from '../../api/failure.ts';
 import { parseNemesis } from '../../api/run/nemesis-choice.ts';
-import { whyFaultUnsupported } from '../../api/worlds/compatibility.ts';
+import { whyFaultUnsupported, whyTooFewNodes } from '../../api/worlds/compatibility.ts';
 import { isNullSystem } from './null-systems.ts';
 import type { RoundFault } from './measure.ts';
 
@@ -32,6 +32,7 @@ export function parseFaultChoices(
   scope: FaultScope,
 ): readonly (FaultChoice | null)[] {
   const { world, systems, subjects, nodes } = scope;
+  const topology = { nodes: Math.min(...nodes) };
   const outside = (kind: string): string | null => {
     const clauses = subjects.map(({ settings }, at) =>
       systems[at]?.constraints?.violatedAssumption?.(kind, settings),
@@ -41,10 +42,10 @@ export function parseFaultChoices(
   const impossible = (kind: string): string | null =>
     systems
       .map((system) => whyFaultUnsupported(system, kind, world))
-      .find((clause) => clause !== null) ?? null;
+      .find((clause) => clause !== null) ?? whyTooFewNodes(kind, topology.nodes);
   const found = [...new Set(wanted)].flatMap((name): (FaultChoice | null)[] => {
     if (name === 'none') return [null];
-    const choices = parseNemesis(name, { world, mode: 'safety', outside, impossible });
+    const choices = parseNemesis(name, { world, mode: 'safety', topology, outside, impossible });
     return choices.map(({ nemesis, variants }) => ({
       name: name === 'all' ? nemesis.name : name,
       nemesis,
@@ -60,12 +61,6 @@ export function parseFaultChoices(
   if (hasFaults && idle !== undefined) {
     throw new UsageError(
       `expected --nemesis none with the system "${idle.name}", which cannot fail`,
-    );
-  }
-  const minNodes = Math.min(...nodes);
-  if (hasFaults && minNodes < 3) {
-    throw new UsageError(
-      `expected at least 3 nodes, so that faults leave a majority, got --nodes ${minNodes}`,
     );
   }
   return choices;

@@ -136,10 +136,10 @@ describe('an invalid request is rejected with a hint:', () => {
     ['a setting of another system', ['raft'], { set: ['paxos.maxBatch=1'] }, 'to name one of raft'],
     ['an unknown setting', ['raft'], { set: ['speed=high'] }, 'expected a setting of raft'],
     [
-      'a fault without a majority',
+      'a partition of one node',
       [],
-      { nemesis: 'kill', nodes: '1' },
-      'expected at least 3 nodes',
+      { nemesis: 'partition', nodes: '1' },
+      'the cluster has one node only',
     ],
     ['more nodes than a system has', ['raft', 'redis'], {}, 'at most 1 node of the system "redis"'],
     ['a fault on a no-op system', ['null'], { nemesis: 'kill' }, 'which cannot fail'],

@@ -4,6 +4,7 @@ import type { Reporter } from '../../core/reporter.ts';
 import type { Run } from '../../core/run.ts';
 import { junit } from '../../reports/junit.ts';
 import { markdown } from '../../reports/markdown.ts';
+import { createNodeNamer, withNodeNames } from '../../reports/node-names.ts';
 import { formatSummary } from '../../reports/summary.ts';
 import { publishToGitHub } from '../shared/ci/github.ts';
 import { runNotices } from '../shared/ci/notices.ts';
@@ -18,7 +19,7 @@ export async function outputRun(
   { run, problems, interrupted, exitCode }: RunResult,
   flags: OutputFlagValues,
 ): Promise<CommandOutcome> {
-  const unwritten = await writeCiOutput(run, flags);
+  const unwritten = await writeCiOutput(withNodeNames(run), flags);
   const verified = flags.verify && !interrupted ? [await verifyRun(run)] : [];
   const text = [
     formatSummary(run, { color: wantsColor(), brief: !flags.verbose }),
@@ -30,10 +31,12 @@ export async function outputRun(
 }
 
 /** Lists the addresses of a cluster that was kept running. */
-function formatKeptCluster({ facts }: Run): string[] {
+function formatKeptCluster({ plan, facts }: Run): string[] {
   const kept = (facts.kept ?? {}) as Readonly<Record<string, Readonly<Record<string, string>>>>;
   const lines = Object.entries(kept).map(([node, addresses]) =>
-    [node, ...Object.entries(addresses).map((each) => each.join(' '))].join('  '),
+    [createNodeNamer(plan)(node), ...Object.entries(addresses).map((each) => each.join(' '))].join(
+      '  ',
+    ),
   );
   if (lines.length === 0) return [];
   return [...lines, 'until dtest clean'].map(

@@ -1,5 +1,6 @@
 import { formatWorld } from '../../core/cluster.ts';
 import type { JsonObject } from '../../core/json.ts';
+import { formatRoles } from '../../core/roles.ts';
 import type { Results, Run } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { listCaveats } from '../caveats.ts';
@@ -185,10 +186,11 @@ ${Object.keys(details).length > 0 && factList(details)}${parts.map((part) => che
 
 /** Renders the section that lists a run's plan and environment. */
 export function planSection(run: Run): Markup {
-  const { settings, faults, conditions, operations, ...rest } = run.plan;
+  const { settings, faults, conditions, operations, roles, ...rest } = run.plan;
   const fixedOperations = operations === undefined ? {} : { operations: operations.length };
   const plan: JsonObject = {
     ...rest,
+    ...(roles && { roles: formatRoles(roles) }),
     ...fixedOperations,
     ...settings,
     ...(conditions as JsonObject | undefined),

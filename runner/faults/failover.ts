@@ -2,6 +2,7 @@ import type { Clock } from '../../core/clock.ts';
 import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import type { Role } from '../../core/roles.ts';
 import type { SystemTraits } from '../../core/system.ts';
 import { isUpdate, listReads } from '../clients/operation-kinds.ts';
 import { type Observer, findLeader } from '../observer.ts';
@@ -62,11 +63,12 @@ export async function findWriters(
 }
 
 /**
- * Whether the history cannot show which node applied a write, because the client or another tier
+ * Whether the history cannot show which node applied a write, because the client or another role
  * chose that node.
  */
 export function areWritersHidden({ traits }: Pick<FailoverContext, 'traits'>): boolean {
-  return traits?.asksAllNodes === true || traits?.roles?.some((role) => !role.hasClients) === true;
+  const isHidden = ({ kind, hasClients }: Role): boolean => kind === 'quorum' && !hasClients;
+  return traits?.asksAllNodes === true || traits?.roles?.some(isHidden) === true;
 }
 
 interface IsolatedNode {

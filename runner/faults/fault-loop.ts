@@ -5,13 +5,13 @@ import type { JsonObject } from '../../core/json.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { Nemesis } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import { listFailoverRoles } from '../../core/roles.ts';
 import type { PlannedFault } from '../../core/run.ts';
 import type { SystemTraits } from '../../core/system.ts';
 import { type Takeover, areWritersHidden, findWriters, waitForTakeover } from './failover.ts';
 import { type ActiveFault, chooseFault } from './fault-choice.ts';
-import { listFaultableNodes } from './fault-scopes.ts';
 import { restartCrashedTargets, sustainFault } from './sustain.ts';
-import { type Observer, countElections } from '../observer.ts';
+import { type Observer, countElections, isSettled } from '../observer.ts';
 import type { Recorder } from '../recorder.ts';
 import { worldTraits } from '../world-traits.ts';
 
@@ -25,7 +25,7 @@ export interface FaultLoop {
   run(): Promise<string | null>;
   /** Returns descriptions of the active faults. */
   active(): readonly string[];
-  /** Whether a planned kind of fault has not been injected yet, but still can be. */
+  /** Whether a planned kind of fault, or a serial fault, has not been injected yet but still can be. */
   isKindPending(): boolean;
   /** Returns the time spent injecting and healing so far, which the plan does not allow for. */
   delayNs(): number;
@@ -57,12 +57,18 @@ export function createFaultLoop(options: FaultLoopOptions): FaultLoop {
 
   const run = async (): Promise<string | null> => {
     const loop: Loop = { options, active, oneAtATime, unhealed: [], givenUp: [] };
-    const executions = options.plan.map(async (planned, index) => {
-      const id = (options.firstId ?? 0) + index;
+    const start = async (planned: PlannedFault, id: number, after?: Promise<void>) => {
       waiting.add(planned);
+      if (after !== undefined) await after.then(() => waitUntilSettled(options));
       const execute = planned.until === 'failover' ? forceFailover : injectAndHeal;
       if (await execute(planned, id, loop)) seen.add(planned.kind);
       waiting.delete(planned);
+    };
+    let lastSerial: Promise<void> | undefined;
+    const executions = options.plan.map((planned, index) => {
+      const id = (options.firstId ?? 0) + index;
+      if (planned.isSerial !== true) return start(planned, id);
+      return (lastSerial = start(planned, id, lastSerial));
     });
     // All other faults are healed before the first failure is reported.
     const broken = (await Promise.allSettled(executions)).find(
@@ -73,7 +79,8 @@ export function createFaultLoop(options: FaultLoopOptions): FaultLoop {
   return {
     run,
     active: () => [...active.values()].map(({ fault }) => fault.summary),
-    isKindPending: () => [...waiting].some(({ kind }) => !seen.has(kind)),
+    isKindPending: () =>
+      [...waiting].some(({ kind, isSerial = false }) => isSerial || !seen.has(kind)),
     delayNs: heldNs,
   };
 }
@@ -113,6 +120,16 @@ interface Loop {
 
 /** How often a fault without a target retries. */
 const retryMs = 100;
+
+/** A node that takes longer has probably crashed, which must not hold up the other faults. */
+const maxSettleNs = 5e9;
+
+/** Waits until all nodes respond, so that the next fault does not hit one that is still starting. */
+async function waitUntilSettled({ clock, observer, signal }: FaultLoopOptions): Promise<void> {
+  const endNs = clock.nowNs() + maxSettleNs;
+  do await clock.sleep(retryMs, signal);
+  while (!isOver(signal) && clock.nowNs() < endNs && !isSettled(await observer.look()));
+}
 
 /** Resolves with whether the fault was injected. */
 async function injectAndHeal(planned: PlannedFault, id: number, loop: Loop): Promise<boolean> {
@@ -159,6 +176,8 @@ async function injectAndHeal(planned: PlannedFault, id: number, loop: Loop): Pro
 function aimAtWriter(planned: PlannedFault, { writer, options }: Loop): PlannedFault {
   const isUnaimed = planned.variant === 'leader' && options.observer.leaders().length === 0;
   if (!isUnaimed || writer === undefined) return planned;
+  const role = options.traits?.roles?.find(({ name }) => name === planned.role);
+  if (role?.nodes.includes(writer) === false) return planned;
   return { ...planned, variant: 'one', nodes: [writer] };
 }
 
@@ -182,8 +201,9 @@ async function forceFailover(planned: PlannedFault, id: number, loop: Loop): Pro
   try {
     await clock.sleep(Math.max(0, planned.atMs - recorder.nowNs() / 1e6), signal);
     const nodes = cluster.nodes.map((node) => node.id);
+    const quorums = listFailoverRoles({ nodes: nodes.length, roles: options.traits?.roles });
     const { candidates, isLeader } = await findWriters(
-      listFaultableNodes(nodes, options.traits?.roles),
+      quorums.flatMap((role) => role.nodes),
       options,
     );
     const endNs = recorder.nowNs() + planned.durationMs * 1e6;

@@ -1,13 +1,16 @@
 import type { Nemesis } from '../../core/nemesis.ts';
-import type { PlannedFault } from '../../core/run.ts';
+import type { Plan, PlannedFault } from '../../core/run.ts';
 import type { Rng } from '../../core/rng.ts';
 
+/** A kind of fault, the variants of it to use, and the roles at which it is aimed. */
+export interface NemesisChoice extends Pick<PlannedFault, 'role' | 'peerRole' | 'isOptional'> {
+  readonly nemesis: Nemesis;
+  readonly variants: readonly string[];
+}
+
 export interface FaultPlanOptions {
-  /** Kinds with the variants to use of each, in the user's order. */
-  readonly kinds: readonly {
-    readonly nemesis: Nemesis;
-    readonly variants: readonly string[];
-  }[];
+  /** In the user's order. */
+  readonly kinds: readonly NemesisChoice[];
   readonly timeMs: number;
   /** Mean time from the start of one fault to the start of the next. */
   readonly intervalMs: number;
@@ -30,35 +33,68 @@ const maxDraw = 2 ** 32 - 1;
  * none, which gives the report a baseline.
  */
 export function planFaults(options: FaultPlanOptions): PlannedFault[] {
-  const { kinds, timeMs, intervalMs, leaderFirst = false, rng } = options;
+  const { kinds, timeMs, intervalMs, rng } = options;
   if (kinds.length === 0) return [];
-  const turns = kinds.map(({ nemesis, variants }) => {
-    const first = leaderFirst
-      ? variants.find((each) => each === nemesis.selection?.leaderVariant)
-      : undefined;
-    return {
-      kind: nemesis.name,
-      stretch: nemesis.selection?.isStateTriggered === true ? triggeredStretch : 1,
-      variant: after(first, cycleShuffled(variants, rng.split(nemesis.name))),
-    };
-  });
+  const turns = kinds.map((choice) => ({
+    stretch: choice.nemesis.selection?.isStateTriggered === true ? triggeredStretch : 1,
+    next: createFaultSource(choice, options),
+  }));
   const nextKind = cycleShuffled(turns, rng);
   const faults: PlannedFault[] = [];
   const lastMs = timeMs - intervalMs / 4;
   let atMs = intervalMs * between(rng, 0.3, 0.6);
   while (atMs < lastMs - intervalMs / 10) {
-    const { kind, variant, stretch } = nextKind();
+    const { next, stretch } = nextKind();
     const wantedMs = stretch * intervalMs * between(rng, 0.4, 1.1);
     faults.push({
       atMs: Math.round(atMs),
       durationMs: Math.round(Math.min(wantedMs, lastMs - atMs)),
-      kind,
-      variant: variant(),
-      draw: rng.int(0, maxDraw),
+      ...next(),
     });
     atMs += intervalMs * between(rng, 0.7, 1.3);
   }
   return faults;
+}
+
+/** A shorter fault may not meet any traffic. */
+const minSerialDurationMs = 500;
+
+/**
+ * Plans whole rounds in which each of the faults occurs once, one at a time. The order is random,
+ * except that `leading` faults begin a round. The last of those is therefore followed by all others.
+ */
+export function planRounds(
+  options: FaultPlanOptions,
+  isLeading: (choice: NemesisChoice) => boolean,
+): PlannedFault[] {
+  const { kinds, timeMs, intervalMs, rng } = options;
+  if (kinds.length === 0) return [];
+  const startMs = Math.min(intervalMs / 2, timeMs / 10);
+  const availableMs = timeMs - 2 * startMs;
+  const rounds = Math.max(1, Math.round(availableMs / (kinds.length * intervalMs)));
+  const slotMs = availableMs / (rounds * kinds.length);
+  const turns = kinds.map((choice) => ({ choice, next: createFaultSource(choice, options) }));
+  const ordered = Array.from({ length: rounds }, () =>
+    rng.shuffle(turns).sort((a, b) => Number(isLeading(b.choice)) - Number(isLeading(a.choice))),
+  );
+  return ordered.flat().map(({ next }, slot) => ({
+    atMs: Math.round(startMs + slot * slotMs),
+    durationMs: Math.round(Math.max(minSerialDurationMs, slotMs * between(rng, 0.7, 0.9))),
+    ...next(),
+    isSerial: true,
+  }));
+}
+
+/** Returns a function that draws the next fault of a kind, without its times. */
+function createFaultSource(
+  { nemesis, variants, ...aim }: NemesisChoice,
+  { leaderFirst = false, rng }: FaultPlanOptions,
+): () => Omit<PlannedFault, 'atMs' | 'durationMs'> {
+  const first = leaderFirst
+    ? variants.find((each) => each === nemesis.selection?.leaderVariant)
+    : undefined;
+  const nextVariant = after(first, cycleShuffled(variants, rng.split(nemesis.name)));
+  return () => ({ kind: nemesis.name, variant: nextVariant(), draw: rng.int(0, maxDraw), ...aim });
 }
 
 /** A failover of 20 s is normal, and clients need some seconds on both sides after it. */
@@ -67,10 +103,13 @@ const minFailoverCapMs = 25_000;
 const randomFaultsFromMs = 7000;
 
 /**
- * Plans the default faults of a real cluster: first the node that accepts writes is isolated until
- * another takes over, then faults follow at random. If links cannot be cut, that node is killed.
+ * Plans the default faults of a cluster with a quorum: first the node that accepts writes is isolated
+ * until another takes over, then the other faults follow. If links cannot be cut, that node is killed.
  */
-export function planFailoverFirst(options: FaultPlanOptions): PlannedFault[] {
+export function planFailoverFirst(
+  options: FaultPlanOptions,
+  planOthers: (options: FaultPlanOptions) => PlannedFault[],
+): PlannedFault[] {
   const { kinds, timeMs, rng } = options;
   const canCut = kinds.some(({ nemesis }) => nemesis.name === 'partition');
   const atMs = Math.round(Math.min(2000, timeMs / 10));
@@ -85,8 +124,15 @@ export function planFailoverFirst(options: FaultPlanOptions): PlannedFault[] {
     draw: rng.int(0, maxDraw),
   };
   const fromMs = Math.round(Math.min(randomFaultsFromMs, timeMs / 3));
-  const others = planFaults({ ...options, timeMs: timeMs - fromMs, leaderFirst: true });
-  return [isolation, ...others.map((fault) => ({ ...fault, atMs: fromMs + fault.atMs }))];
+  const others = planOthers({ ...options, timeMs: timeMs - fromMs, leaderFirst: true });
+  const first: PlannedFault = others[0]?.isSerial ? { ...isolation, isSerial: true } : isolation;
+  return [first, ...others.map((fault) => ({ ...fault, atMs: fromMs + fault.atMs }))];
+}
+
+/** Whether a plan has faults of this kind, and all of them are optional. */
+export function isOptionalKind({ faults }: Pick<Plan, 'faults'>, kind: string): boolean {
+  const own = faults.filter((fault) => fault.kind === kind);
+  return own.length > 0 && own.every(({ isOptional }) => isOptional === true);
 }
 
 function between(rng: Rng, low: number, high: number): number {

@@ -1,14 +1,19 @@
 import type { FaultContext, Nemesis } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { rngOf } from '../../core/rng.ts';
-import type { Role } from '../../core/roles.ts';
+import {
+  type Role,
+  countMaxAffected,
+  listFaultableNodes,
+  listFaultableRoles,
+} from '../../core/roles.ts';
 import type { PlannedFault } from '../../core/run.ts';
 import type { Observer } from '../observer.ts';
 
 /** The nodes among which a fault chooses its targets, and how many of them it may affect. */
 export type FaultScope = Pick<
   FaultContext,
-  'nodes' | 'otherNodes' | 'leader' | 'leaders' | 'afflicted' | 'maxAfflicted'
+  'nodes' | 'otherNodes' | 'peers' | 'leader' | 'leaders' | 'afflicted' | 'maxAfflicted'
 >;
 
 export interface ScopeOptions {
@@ -20,7 +25,7 @@ export interface ScopeOptions {
 
 /**
  * Lists the scopes in which a fault may look for targets, in the order in which to try them: the
- * whole cluster, or each role that allows faults, so that every role keeps its majority.
+ * role that it names, or each role that allows faults.
  */
 export function listFaultScopes(
   planned: PlannedFault,
@@ -28,58 +33,57 @@ export function listFaultScopes(
   options: ScopeOptions,
 ): readonly FaultScope[] {
   const { nodes, roles } = options;
+  const topology = { nodes: nodes.length, roles };
   if (planned.nodes !== undefined) {
-    return [{ ...createScope(nodes, planned, options), maxAfflicted: nodes.length }];
+    const scope = createScope({ kind: 'quorum', nodes }, planned, options);
+    return [{ ...scope, maxAfflicted: nodes.length }];
   }
-  if (roles === undefined) return [createScope(nodes, planned, options)];
-  if (planned.variant === 'all') {
-    return [createScope(listFaultableNodes(nodes, roles), planned, options)];
+  if (planned.variant === 'all' && planned.role === undefined) {
+    return [createScope({ kind: 'quorum', nodes: listFaultableNodes(topology) }, planned, options)];
   }
 
   const isForLeader = ['leader', nemesis.selection?.leaderVariant].includes(planned.variant);
-  const allowed = roles.filter(({ hasFaults }) => hasFaults);
+  const allowed =
+    planned.role === undefined ? listFaultableRoles(topology) : [getRole(planned.role, options)];
   const scopes = rngOf(planned.draw, 'role')
     .shuffle(allowed)
     .map((role): FaultScope => {
-      const scope = createScope(role.nodes, planned, options);
-      // The other tiers are this leader's clients. They must reach it to observe a split brain.
-      const keepsOtherTiers = isForLeader && !role.hasClients && role.nodes.length > 1;
-      return keepsOtherTiers ? { ...scope, otherNodes: [] } : scope;
+      const scope = createScope(role, planned, options);
+      // The other roles are this leader's clients. They must reach it to observe a split brain.
+      const keepsOtherRoles = isForLeader && !role.hasClients && role.kind === 'quorum';
+      return keepsOtherRoles ? { ...scope, otherNodes: [] } : scope;
     });
   const led = scopes.filter(({ leader }) => leader !== undefined);
   return isForLeader && led.length > 0 ? led : scopes;
 }
 
-/** Returns the nodes that faults may choose as targets. */
-export function listFaultableNodes(
-  nodes: readonly NodeId[],
-  roles: readonly Role[] | undefined,
-): readonly NodeId[] {
-  return roles?.flatMap((role) => (role.hasFaults ? role.nodes : [])) ?? nodes;
+function getRole(name: string, { roles }: ScopeOptions): Role {
+  const role = roles?.find((each) => each.name === name);
+  if (role === undefined) throw new Error(`expected the system to have the role "${name}"`);
+  return role;
 }
 
 function createScope(
-  nodes: readonly NodeId[],
-  { draw }: PlannedFault,
+  role: Pick<Role, 'kind' | 'nodes'>,
+  { draw, peerRole }: PlannedFault,
   options: ScopeOptions,
 ): FaultScope {
+  const { nodes } = role;
   const { observer } = options;
   const afflicted = new Set(nodes.filter((node) => options.afflicted.has(node)));
   const leaders = observer.leaders().filter((node) => nodes.includes(node));
   const healthyLeaders = leaders.filter((node) => !afflicted.has(node));
-  // Which nodes replicate a shard is unknown, so any two of them may be its majority.
-  const minority = observer.countShards(nodes) > 1 ? 1 : Math.floor((nodes.length - 1) / 2);
+  const isSharded = observer.countShards(nodes) > 1;
   return {
     nodes,
     otherNodes: options.nodes.filter((node) => !nodes.includes(node)),
+    ...(peerRole === undefined ? {} : { peers: getRole(peerRole, options).nodes }),
     leader:
       healthyLeaders.length > 1
         ? rngOf(draw, 'shard').pick(healthyLeaders)
         : (healthyLeaders[0] ?? leaders[0]),
     leaders,
     afflicted,
-    // One node, or a role of two, has no quorum to keep. What it acknowledged must survive a crash.
-    maxAfflicted:
-      nodes.length === 1 || options.roles !== undefined ? Math.max(1, minority) : minority,
+    maxAfflicted: countMaxAffected(role, { affected: afflicted.size, isSharded }),
   };
 }

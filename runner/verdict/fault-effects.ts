@@ -4,6 +4,7 @@
 import type { ImpairmentCounts } from '../../core/cluster.ts';
 import { type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { History } from '../../core/history.ts';
+import type { JsonObject } from '../../core/json.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import { sumTallies } from '../../core/real-node.ts';
 import { isError } from '../../core/reason.ts';
@@ -19,6 +20,7 @@ import { listShardSeries } from '../shards.ts';
 export interface Observations extends Monitoring {
   readonly history: History;
   readonly statusSamples: readonly StatusSample[];
+  readonly facts?: JsonObject;
 }
 
 export interface FaultAssessment {
@@ -105,8 +107,12 @@ function assessFault(window: FaultWindow, run: RunRecord): Finding {
   return hasPositiveCount(measureSymptoms(window, own)) || haveTargetsGoneSilent(window, run);
 }
 
-const otherAddresses =
-  'If the nodes use UDP or advertise their own addresses, and `dtest doctor` finds no network namespaces, follow its advice, or use an image and --world docker';
+/** Only proxies can miss traffic between nodes. Otherwise there was none. */
+function adviseOnIdleLinks({ facts }: RunRecord): string {
+  return facts?.networkFallback === undefined
+    ? 'If the nodes are stateless replicas, describe them and their database in `roles`'
+    : 'If the nodes use UDP or advertise their own addresses, and `dtest doctor` finds no network namespaces, follow its advice, or use an image and --world docker';
+}
 
 /** An operation this slow was held up by the cut, and not by a busy machine. */
 const minStallNs = 0.5e9;
@@ -123,7 +129,7 @@ function assessPartition(window: FaultWindow, run: RunRecord): Finding {
       blocked === 'nothing'
         ? 'no traffic was blocked'
         : 'the only blocked traffic was that of a node that was down or reconnecting after a restart';
-    return `${what}. ${otherAddresses}`;
+    return `${what}. ${adviseOnIdleLinks(run)}`;
   }
   if (window.dropped !== null) return window.dropped > 0;
   // An existing cluster has no packet counters.

@@ -1,5 +1,6 @@
 import type { FaultEffect, Plan } from '../../core/run.ts';
 import type { Execution } from '../execute.ts';
+import { isOptionalKind } from '../faults/fault-plan.ts';
 import { idleLinks } from '../faults/link-use.ts';
 
 /**
@@ -32,13 +33,15 @@ export function summarizeEffectiveFaults(plan: Plan, faults: readonly FaultEffec
 }
 
 /**
- * A kind that was never scheduled does not count, unless no kind was scheduled. In the simulator,
- * where a campaign runs thousands of seeds, one effective kind is enough.
+ * A kind that is optional or was never scheduled does not count, unless no other kind was scheduled.
+ * In the simulator, where a campaign runs thousands of seeds, one effective kind is enough.
  */
 function findIneffectiveFaults(plan: Plan, faults: readonly FaultEffect[]): FaultEffect[] {
   if (plan.world === 'sim' && faults.some(({ bit }) => bit > 0)) return [];
-  const scheduled = faults.filter((effect) => wasScheduled(plan, effect));
-  return (scheduled.length === 0 ? faults : scheduled).filter(({ bit }) => bit === 0);
+  const required = faults.filter(
+    (effect) => wasScheduled(plan, effect) && !isOptionalKind(plan, effect.fault),
+  );
+  return (required.length === 0 ? faults : required).filter(({ bit }) => bit === 0);
 }
 
 /** Returns whether the plan has a fault of this kind. */

@@ -1,3 +1,4 @@
+import { listFailoverRoles } from '../../core/roles.ts';
 import type { FaultEffect, Plan } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Failovers } from './failovers.ts';
@@ -23,9 +24,25 @@ export function listUntried(facts: UntriedFacts): string[] {
   return [
     ...replication,
     ...assessment.faults.flatMap((effect) => describeMissedFaults(effect, facts)),
-    ...(plan.nodes === 1 ? [] : describeMissedFailover(facts)),
+    ...describeMissedRoles(facts),
+    ...(listFailoverRoles(plan).length === 0 ? [] : describeMissedFailover(facts)),
     ...describeMissedRestart(facts),
   ];
+}
+
+function describeMissedRoles({ plan, assessment }: UntriedFacts): string[] {
+  // The final restart hits all roles together, which does not test how one copes without another.
+  const isFinalRestart = ({ fault, variant }: FaultWindow): boolean =>
+    plan.fullRestart === true && fault === 'kill' && variant === 'all';
+  const hit = assessment.effective
+    .filter((window) => !isFinalRestart(window))
+    .flatMap(({ targets, cut = [] }) => (targets.length > 0 ? targets : cut.map(({ to }) => to)));
+  return (plan.roles ?? [])
+    .filter(({ nodes }) => !nodes.some((node) => hit.includes(node)))
+    .map(({ name, hasFaults }) => {
+      const why = hasFaults ? 'no effective fault targeted it' : 'it has `faults: false`';
+      return `faults on the role ${name} (${why})`;
+    });
 }
 
 function describeMissedRestart({ mayHaveRestarted, recovery }: UntriedFacts): string[] {
@@ -46,10 +63,14 @@ function describeMissedFaults(effect: FaultEffect, { plan, windows }: UntriedFac
   if (bit === 0) return [`${fault} (injected without effect)`];
   const injectedVariants = windows
     .filter((window) => window.fault === fault && window.activeNs !== undefined)
-    .map(({ variant = '' }) => `${fault}:${variant}`);
-  const missedVariants = plan.nemesis.filter(
-    (name) => name.startsWith(`${fault}:`) && !injectedVariants.includes(name),
-  );
+    .map(({ variant }) => variant);
+  const missedVariants = plan.nemesis.filter((name) => {
+    const [kind, variant] = name.split(':');
+    const isRole = plan.roles?.some((role) => role.name === variant?.split('/')[0]) === true;
+    return (
+      kind === fault && variant !== undefined && !isRole && !injectedVariants.includes(variant)
+    );
+  });
   return [
     ...(missedVariants.length === 0 ? [] : [`${missedVariants.join(', ')} (never injected)`]),
     ...(failed === 0

@@ -37,7 +37,7 @@ export function createProtocolSystem(
         }),
       inspect: inspectNode,
     },
-    traits: { defaultNodes: nodes },
+    traits: { defaultNodes: nodes, statesNodes: definition.nodes !== undefined },
     settings: createSettingSpecs({ name, settings }),
     simulation: { createProtocol: () => protocol },
     launch: {

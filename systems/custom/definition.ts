@@ -20,8 +20,8 @@ export interface SystemDefinition<Connection = undefined> {
   /** The number of nodes. `--nodes` overrides it. Default: 3. */
   readonly nodes?: number;
   /**
-   * The tiers of a cluster whose nodes are not all alike, by name. They replace `nodes`, and faults
-   * leave a majority of each. Default: none.
+   * The groups of nodes that do different jobs, by name. They replace `nodes`, and determine the
+   * default faults. Default: all nodes are one quorum.
    */
   readonly roles?: Readonly<Record<string, RoleDefinition>>;
   /** The port on which a node listens in a container, or several ports by name. Default: 8080. */
@@ -182,13 +182,23 @@ export interface SystemDefinition<Connection = undefined> {
   ) => unknown;
 }
 
-/** A tier of the cluster. Its fields replace those of the system for its nodes. */
+/** A group of nodes that do the same job. Its fields replace those of the system for its nodes. */
 export interface RoleDefinition extends Pick<
   SystemDefinition,
   'command' | 'env' | 'files' | 'ready' | 'leader'
 > {
   /** The number of its nodes, or their names: Compose services, or keys of `addresses`. */
   readonly nodes: number | readonly string[];
+  /**
+   * What the nodes are: peers that need a majority, stateless replicas, or a single server. Default:
+   * inferred from their number, `leader`, `clients` and `dependsOn`.
+   */
+  readonly kind?: 'quorum' | 'replicas' | 'server';
+  /**
+   * The roles to which these nodes connect. Default: those with `clients: false`, if this role has
+   * clients or consists of replicas.
+   */
+  readonly dependsOn?: readonly string[];
   /** Set to `false` if clients do not talk to these nodes. Default: `true`. */
   readonly clients?: boolean;
   /** Set to `false` to keep faults from choosing these nodes as targets. Default: `true`. */

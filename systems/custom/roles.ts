@@ -1,6 +1,6 @@
 import { assertKnown } from '../../core/nearest.ts';
 import { type NodeId, nodeIds } from '../../core/node-id.ts';
-import type { Role } from '../../core/roles.ts';
+import { type Role, type RoleKind, roleKinds } from '../../core/roles.ts';
 import type { RoleDefinition, SystemDefinition } from './definition.ts';
 import type { Directory } from './directory.ts';
 import type { StartingNode } from './peer.ts';
@@ -9,19 +9,29 @@ type Definition = SystemDefinition<unknown>;
 
 const launchFields = ['command', 'env', 'files'] as const;
 type LaunchField = (typeof launchFields)[number];
-const fields = [...launchFields, 'nodes', 'ready', 'leader', 'clients', 'faults'];
+const fields = [
+  ...launchFields,
+  'nodes',
+  'kind',
+  'dependsOn',
+  'ready',
+  'leader',
+  'clients',
+  'faults',
+];
 
 /**
  * Assigns every node to one of the definition's roles, or returns undefined if it has none.
  * `declaredNames` has the Compose services or the keys of `addresses`. Throws if the roles are invalid.
  */
 export function assignRoles(
-  { roles, nodes: wantedCount }: Definition,
+  definition: Definition,
   declaredNames: ReadonlyMap<NodeId, string>,
 ): readonly Role[] | undefined {
+  const { roles, nodes: wantedCount } = definition;
   if (roles === undefined) return undefined;
   const entries = Object.entries(roles);
-  for (const [name, role] of entries) validateRole(name, role);
+  for (const [name, role] of entries) validateRole(name, role, Object.keys(roles));
   const total = entries.reduce((sum, [, role]) => sum + countNodes(role), 0);
   const expected = declaredNames.size > 0 ? declaredNames.size : (wantedCount ?? total);
   if (total !== expected) {
@@ -36,15 +46,26 @@ export function assignRoles(
     throw new Error(`expected each node to have one role, but ${repeated} is listed twice`);
   }
   const unlisted = [...ids].flatMap(([name, id]) => (listed.includes(name) ? [] : id));
-  const assigned = entries.map(([name, { nodes, clients = true, faults = true }]) => ({
-    name,
-    nodes:
-      typeof nodes === 'number'
-        ? unlisted.splice(0, nodes)
-        : nodes.flatMap((each) => ids.get(each) ?? []),
-    hasClients: clients,
-    hasFaults: faults,
-  }));
+  const assigned = entries.map(([name, role]): Role => {
+    const nodes =
+      typeof role.nodes === 'number'
+        ? unlisted.splice(0, role.nodes)
+        : role.nodes.flatMap((each) => ids.get(each) ?? []);
+    const nodeNames = nodes.map((id, at) => {
+      const declared = declaredNames.get(id) ?? id;
+      if (declared !== id) return declared;
+      return nodes.length === 1 ? name : `${name}-${at + 1}`;
+    });
+    return {
+      name,
+      kind: inferKind(role, definition),
+      nodes,
+      nodeNames,
+      dependsOn: role.dependsOn ?? inferDependencies(role, definition),
+      hasClients: role.clients ?? true,
+      hasFaults: role.faults ?? true,
+    };
+  });
   if (!assigned.some(({ hasClients }) => hasClients)) {
     throw new Error('expected a role that clients talk to, but all have `clients: false`');
   }
@@ -60,13 +81,58 @@ function countNodes({ nodes }: RoleDefinition): number {
   return typeof nodes === 'number' ? nodes : nodes.length;
 }
 
-function validateRole(name: string, role: RoleDefinition): void {
+/** Lists the other roles that only nodes talk to. */
+function listBackends(role: RoleDefinition, { roles = {} }: Definition) {
+  return Object.entries(roles).filter(([, other]) => other !== role && other.clients === false);
+}
+
+/** Nodes are replicas if something behind them can hold their state. If in doubt, they are a quorum. */
+function inferKind(role: RoleDefinition, definition: Definition): RoleKind {
+  if (role.kind !== undefined) return role.kind;
+  const isSingle = countNodes(role) === 1;
+  if (!isSingle && (role.leader ?? definition.leader) !== undefined) return 'quorum';
+  const backends = listBackends(role, definition);
+  const isInFront =
+    role.clients === false
+      ? !isSingle && backends.some(([, other]) => countNodes(other) === 1)
+      : backends.length > 0;
+  if (role.dependsOn === undefined ? isInFront : role.dependsOn.length > 0) return 'replicas';
+  return isSingle ? 'server' : 'quorum';
+}
+
+/** Replicas use the backends that hold state. A single node in front of replicas is their proxy. */
+function inferDependencies(role: RoleDefinition, definition: Definition): readonly string[] {
+  const isEntry = role.clients !== false;
+  if (!isEntry && inferKind(role, definition) !== 'replicas') return [];
+  const mayBeProxy = isEntry && countNodes(role) === 1;
+  return listBackends(role, definition)
+    .filter(([, other]) => mayBeProxy || inferKind(other, definition) !== 'replicas')
+    .map(([name]) => name);
+}
+
+function validateRole(name: string, role: RoleDefinition, names: readonly string[]): void {
   assertKnown(Object.keys(role), fields, `fields of the role ${name}`);
-  const isValid = Number.isInteger(role.nodes) || Array.isArray(role.nodes);
-  if (isValid && countNodes(role) > 0) return;
-  throw new Error(
-    `expected \`nodes\` of the role ${name} to be a positive integer or an array of names, got ${JSON.stringify(role.nodes)}`,
-  );
+  const reject = (field: keyof RoleDefinition, wanted: string): never => {
+    throw new Error(
+      `expected \`${field}\` of the role ${name} to be ${wanted}, got ${JSON.stringify(role[field])}`,
+    );
+  };
+  const { nodes, kind, dependsOn = [] } = role;
+  if (!(Number.isInteger(nodes) || Array.isArray(nodes)) || countNodes(role) <= 0) {
+    reject('nodes', 'a positive integer or an array of names');
+  }
+  if (kind !== undefined && !roleKinds.includes(kind)) {
+    reject('kind', `one of ${roleKinds.join(', ')}`);
+  }
+  if (kind === 'server' && countNodes(role) > 1)
+    reject('nodes', 'one node, because it is a server');
+  if (kind === 'quorum' && countNodes(role) === 1) {
+    reject('kind', 'server or replicas, because it has one node');
+  }
+  const others = names.filter((other) => other !== name);
+  if (!Array.isArray(role.dependsOn ?? []) || dependsOn.some((each) => !others.includes(each))) {
+    reject('dependsOn', `an array of other roles (${others.join(', ') || 'there are none'})`);
+  }
 }
 
 /** Returns why a run cannot have this number of nodes, or null if it can. */

@@ -92,15 +92,21 @@ sub checksum {
     return ~$sum & 0xffff;
 }
 
-# What a firewall that has forgotten the connection would send in the packet's place; undef for what
-# belongs to no open connection. The sender gets its own reset when it sends again.
-sub reset_for {
-    my ($packet) = @_;
+my ($FIN, $RST) = (0x11, 0x14);    # both with ACK
+
+# Returns a segment that ends the connection in the packet's place, or undef if the packet belongs to no
+# open connection. The sender learns of it when it sends again, or when the receiver closes its end.
+sub ending_for {
+    my ($packet, $flags) = @_;
     my $at = 4 * (ord($packet) & 15);
     return undef if ord(substr $packet, 9, 1) != 6 || ord(substr $packet, $at + 13, 1) & 6;
     my $addresses = substr $packet, 12, 8;
     my ($ports, $numbers) = unpack 'a4 a8', substr $packet, $at;
-    my $tcp = pack 'a4 a8 C C n n n', $ports, $numbers, 5 << 4, 0x14, 0, 0, 0;
+    # A FIN takes a sequence number, so it can only replace data that the sender has sent.
+    my $header = $at + 4 * (ord(substr $packet, $at + 12, 1) >> 4);
+    return undef if $flags == $FIN && length($packet) <= $header;
+    my $window = $flags == $FIN ? unpack('n', substr $packet, $at + 14, 2) : 0;
+    my $tcp = pack 'a4 a8 C C n n n', $ports, $numbers, 5 << 4, $flags, $window, 0, 0;
     substr $tcp, 16, 2, pack 'n', checksum($addresses . pack('n n', 6, 20) . $tcp);
     my $ip = pack 'C C n n n C C n a8', 0x45, 0, 40, 0, 0, 64, 6, 0, $addresses;
     substr $ip, 10, 2, pack 'n', checksum($ip);
@@ -120,9 +126,10 @@ sub decide {
     return let_go([ 0, $id ]) if !$flaw || $now < $flaw->{begins};
 
     if (rand() < $flaw->{loss}) { $counts{lost}++; return drop($id) }
-    if (rand() < $flaw->{resets} && defined(my $reset = reset_for($packet))) {
+    my $flags = rand() < $flaw->{resets} ? $RST : rand() < $flaw->{closes} ? $FIN : 0;
+    if ($flags && defined(my $ending = ending_for($packet, $flags))) {
         $counts{resets}++;
-        return let_go([ 0, $id, $reset ]);
+        return let_go([ 0, $id, $ending ]);
     }
     my $changed;
     if (rand() < $flaw->{corruption}) {
@@ -172,7 +179,7 @@ sub obey {
     my ($verb, $peer, @words) = split ' ', $_[0];
     if ($verb eq 'flaw') {
         my %none = map { $_ => 0 }
-            qw(loss duplication slowMs backlog afterMs delayMs correlation corruption bytesPerSecond resets);
+            qw(loss duplication slowMs backlog afterMs delayMs correlation corruption bytesPerSecond resets closes);
         my %flaw = (%none, free => 0, share => rand(), map { split /=/ } @words);
         $flaws{$peer} = { %flaw, begins => now_ms() + $flaw{afterMs} };
         return 'ok';

@@ -25,7 +25,7 @@ export interface PacketImpairments {
 }
 
 const packetImpairments = [
-  ...(['loss', 'duplication', 'corruption', 'resets', 'bytesPerSecond'] as const),
+  ...(['loss', 'duplication', 'corruption', 'resets', 'closes', 'bytesPerSecond'] as const),
   ...(['delayMs', 'slowMs', 'correlation', 'backlog', 'afterMs'] as const),
 ];
 

@@ -25,9 +25,11 @@ export function createFlow(from: Socket, to: Socket, way: ProxyLink): Flow {
   };
   const pace = createPace(way, {
     onMoved: update,
-    onReset: () => {
-      from.resetAndDestroy();
-      to.resetAndDestroy();
+    onReset: (ending) => {
+      for (const socket of [from, to]) {
+        if (ending === 'rst') socket.resetAndDestroy();
+        else closeGracefully(socket);
+      }
     },
   });
   // The gate comes last, so that nothing is delivered once a link is cut.
@@ -44,6 +46,11 @@ export function createFlow(from: Socket, to: Socket, way: ProxyLink): Flow {
   return { update, heldBytes: gate.heldBytes, lateBytes: pace.lateBytes };
 }
 
+/** Sends FIN and forwards nothing more. Later data is read, since the kernel would answer it with RST. */
+function closeGracefully(socket: Socket): void {
+  socket.removeAllListeners('data').end().resume();
+}
+
 /**
  * A closed receiver counts as full: it acknowledges nothing, and its reset eventually reaches the
  * sender.
@@ -51,7 +58,7 @@ export function createFlow(from: Socket, to: Socket, way: ProxyLink): Flow {
 function socketSink(to: Socket): Sink {
   return {
     push(segment) {
-      if (to.destroyed) return;
+      if (to.destroyed || (to.writableEnded && segment.kind === 'bytes')) return;
       switch (segment.kind) {
         case 'bytes':
           to.write(segment.bytes);

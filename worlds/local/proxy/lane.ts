@@ -1,5 +1,7 @@
 import type { LinkImpairments } from '../../../core/cluster.ts';
 
+export type Ending = 'rst' | 'fin';
+
 /** The state of an impaired directed link, shared by all its connections. */
 export interface Lane {
   readonly impairments: LinkImpairments;
@@ -12,8 +14,8 @@ export interface Lane {
    * passed.
    */
   occupy(bytes: number, nowMs: number): number;
-  /** Decides at random whether the current segment resets its connection. */
-  isReset(): boolean;
+  /** Decides at random whether the current segment is lost and its connection ends, and how. */
+  chooseEnding(): Ending | undefined;
 }
 
 /**
@@ -28,6 +30,7 @@ export function createLane(impairments: LinkImpairments, sinceMs: number): Lane 
     backlog = 0,
     bytesPerSecond,
     resets = 0,
+    closes = 0,
   } = impairments;
   let jitter = Math.random();
   let freeMs = 0;
@@ -43,6 +46,9 @@ export function createLane(impairments: LinkImpairments, sinceMs: number): Lane 
       freeMs = Math.max(nowMs, freeMs) + (1000 * bytes) / bytesPerSecond;
       return freeMs;
     },
-    isReset: () => Math.random() < resets,
+    chooseEnding: () => {
+      if (Math.random() < resets) return 'rst';
+      return Math.random() < closes ? 'fin' : undefined;
+    },
   };
 }

@@ -1,5 +1,5 @@
 import type { ProxyLink } from './gate.ts';
-import type { Lane } from './lane.ts';
+import type { Ending, Lane } from './lane.ts';
 import {
   type Segment,
   type Sink,
@@ -31,8 +31,8 @@ interface DelayedSegment {
 export interface PaceOptions {
   /** Called when a segment is due, so that there may be room for more. */
   readonly onMoved: () => void;
-  /** Called when the connection must be reset in both directions. */
-  readonly onReset: () => void;
+  /** Called when the connection must end in both directions. */
+  readonly onReset: (ending: Ending) => void;
 }
 
 /**
@@ -74,9 +74,10 @@ export function createPace(link: ProxyLink, { onMoved, onReset }: PaceOptions): 
           next.push(segment);
           return;
         }
-        if (lane?.isReset() === true && link.onReset !== undefined) {
+        const ending = lane?.chooseEnding();
+        if (ending !== undefined && link.onReset !== undefined) {
           link.onReset();
-          onReset();
+          onReset(ending);
           return;
         }
         const nowMs = performance.now();

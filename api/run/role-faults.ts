@@ -1,0 +1,65 @@
+import { type Role, type RoleKind, type Topology, listFaultableRoles } from '../../core/roles.ts';
+import type { PlannedFault } from '../../core/run.ts';
+import {
+  type FaultPlanOptions,
+  type NemesisChoice,
+  planRounds,
+} from '../../runner/faults/fault-plan.ts';
+import { type NemesisScope, chooseFaultOfRole } from './nemesis-choice.ts';
+
+/** The default faults of a role's own nodes. A quorum gets those of a system without roles. */
+const faultsByKind: Readonly<Record<Exclude<RoleKind, 'quorum'>, readonly string[]>> = {
+  replicas: ['kill', 'pause'],
+  server: ['kill'],
+};
+
+/** The default faults of the links between a role and each role on which it depends. */
+const dependencyFaults: readonly (readonly [kind: string, variant?: string])[] = [
+  ['partition'],
+  ['reset', 'rare'],
+  ['reset', 'fin'],
+];
+
+/** Some machines cannot inject these, and under a light load a reset may meet no traffic. */
+const optionalKinds = ['pause', 'reset'];
+
+/** Whether the default faults differ from those of a system without roles. */
+export function hasFaultsByRole(topology: Topology): boolean {
+  const roles = listFaultableRoles(topology);
+  return (
+    roles.length > 1 ||
+    roles.some(({ kind, dependsOn }) => kind === 'replicas' || dependsOn.length > 0)
+  );
+}
+
+/** Lists the default faults of every role, as far as the system and the world support them. */
+export function listRoleFaults(scope: NemesisScope & { readonly usual: readonly string[] }) {
+  const listOf = ({ name: role, kind: roleKind, dependsOn }: Role) => [
+    ...(roleKind === 'quorum' ? scope.usual : faultsByKind[roleKind]).map((kind) => ({
+      kind,
+      role,
+    })),
+    ...dependsOn.flatMap((peerRole) =>
+      dependencyFaults.map(([kind, variant]) => ({ kind, variant, role, peerRole })),
+    ),
+  ];
+  return listFaultableRoles(scope.topology)
+    .flatMap(listOf)
+    .filter(({ kind }) => scope.impossible(kind) === null)
+    .map((fault): NemesisChoice => ({
+      ...chooseFaultOfRole(fault, scope),
+      ...(optionalKinds.includes(fault.kind) ? { isOptional: true } : {}),
+    }));
+}
+
+/**
+ * Plans the default faults of roles. A kill cures a process that another fault has left stuck, so
+ * the roles that depend on others are killed at the beginning of each round.
+ */
+export function planRoleFaults(options: FaultPlanOptions, topology: Topology): PlannedFault[] {
+  const dependents = listFaultableRoles(topology).filter(({ dependsOn }) => dependsOn.length > 0);
+  return planRounds(
+    options,
+    ({ nemesis, role }) => nemesis.name === 'kill' && dependents.some(({ name }) => name === role),
+  );
+}

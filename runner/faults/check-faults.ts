@@ -1,0 +1,55 @@
+import type { Cluster } from '../../core/cluster.ts';
+import { messageOf } from '../../core/message-of.ts';
+import type { Nemesis } from '../../core/nemesis.ts';
+import { assertFaultsWork } from '../../core/preflight.ts';
+import { listFaultableNodes } from '../../core/roles.ts';
+import { isOptionalKind } from './fault-plan.ts';
+import type { RunListener, Test } from '../test.ts';
+
+/** Throws if the cluster does not support a fault that the run needs. */
+export function assertFaultsSupported({ plan, nemeses }: Test, cluster: Cluster): void {
+  for (const nemesis of nemeses.values()) {
+    if (!isOptionalKind(plan, nemesis.name)) assertSupported(nemesis, cluster);
+  }
+}
+
+/**
+ * Tries the mechanisms of the planned faults on the nodes that they may target, and rejects if one
+ * does not work. If that fault is optional, the returned test records it as failed instead.
+ */
+export async function runPreflight(
+  test: Test,
+  cluster: Cluster,
+  { onNote }: RunListener,
+): Promise<Test> {
+  const { plan, system } = test;
+  const targets = listFaultableNodes({ nodes: plan.nodes, roles: system.traits?.roles });
+  const faultable = { ...cluster, nodes: cluster.nodes.filter(({ id }) => targets.includes(id)) };
+  const nemeses = new Map(test.nemeses);
+  for (const [kind, nemesis] of test.nemeses) {
+    try {
+      assertSupported(nemesis, cluster);
+      await assertFaultsWork(plan.faults, [nemesis], faultable);
+    } catch (error) {
+      if (!isOptionalKind(plan, kind)) throw error;
+      onNote?.(`warning: ${messageOf(error)}`);
+      nemeses.set(kind, disable(nemesis, error));
+    }
+  }
+  return { ...test, nemeses };
+}
+
+function assertSupported(nemesis: Nemesis, cluster: Cluster): void {
+  const reason = nemesis.unsupportedReason(cluster);
+  if (reason !== null) throw new Error(`the fault "${nemesis.name}" cannot be injected: ${reason}`);
+}
+
+/** Returns a nemesis whose injections fail without changing anything. */
+function disable(nemesis: Nemesis, cause: unknown): Nemesis {
+  return {
+    ...nemesis,
+    requires: {},
+    inject: () => Promise.reject(new Error(messageOf(cause), { cause })),
+    heal: () => Promise.resolve({}),
+  };
+}
