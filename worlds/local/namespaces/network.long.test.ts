@@ -133,6 +133,12 @@ describe.skipIf(detectNamespaces().tools === undefined)('nodes in network namesp
     await waitForDatagram(n2, 'twice,twice');
     expect(await dial(n1, addressOf(n2))).toBe('n2');
     expect(await ask(n2, 'received')).toBe('twice,twice');
+
+    const replies = { from: 'n2', to: 'n1', loss: 0, duplication: 0, slowMs: 0 };
+    await network.impair([{ ...replies, closes: 1 }]);
+    expect(await dial(n1, addressOf(n2))).toBe('');
+    await network.impair([{ ...replies, resets: 1 }]);
+    expect(await dial(n1, addressOf(n2))).toBe('ECONNRESET');
   });
 
   it('get their own addresses and the declared port if they are never told a port', async () => {

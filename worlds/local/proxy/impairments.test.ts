@@ -90,6 +90,16 @@ describe('an impaired link', () => {
     await arrivalMs(next.near, 'again', next.heard);
   });
 
+  it('closes an active connection at both ends, without delivering the message', async () => {
+    const pair = await openPair();
+    const { near, far, heard } = await connected(pair);
+    await pair.mesh.impair([{ ...forward, ...impairments({ closes: 1 }) }]);
+    const ends = [near, far].map((end) => once(end.resume(), 'end'));
+    near.write('question');
+    await Promise.all(ends);
+    expect([heard(), pair.mesh.counts.resets]).toEqual(['', 1]);
+  });
+
   it('can lag increasingly, and then stall until the heal', async () => {
     const pair = await openPair();
     const { near, far, heard } = await connected(pair);
