@@ -70,11 +70,11 @@ export interface LinkSelection {
 
 /**
  * Chooses the links of one node, the leader or a minority. Links among the other nodes are not
- * affected. Between two roles, it chooses all links.
+ * affected. Between two roles, it chooses all links from the peers.
  */
 export function chooseLinks(context: FaultContext): LinkSelection | null {
   const { nodes, leader, named, peers, rng } = context;
-  if (peers !== undefined) return selectLinksBetween(named ?? nodes, peers);
+  if (peers !== undefined) return selectReplyLinks(named ?? nodes, peers);
   const targetKind = named === undefined ? rng.pick(['one', 'leader', 'minority']) : 'minority';
   const targets = chooseNodes(targetKind, context);
   if (targets === null) return null;
@@ -86,14 +86,10 @@ export function chooseLinks(context: FaultContext): LinkSelection | null {
   return { targets, links, words: `the links ${direction} ${formatNodes(targets, leader)}` };
 }
 
-function selectLinksBetween(targets: readonly NodeId[], peers: readonly NodeId[]): LinkSelection {
-  const links = targets.flatMap((node) =>
-    peers.flatMap((peer) => [
-      { from: node, to: peer },
-      { from: peer, to: node },
-    ]),
-  );
-  return { targets, links, words: `the links between ${targets.join(' ')} and ${peers.join(' ')}` };
+/** A request that took effect and whose reply is lost or late is the hardest case for its sender. */
+function selectReplyLinks(targets: readonly NodeId[], peers: readonly NodeId[]): LinkSelection {
+  const links = targets.flatMap((to) => peers.map((from) => ({ from, to })));
+  return { targets, links, words: `the links from ${peers.join(' ')} to ${targets.join(' ')}` };
 }
 
 /** Creates a fault that applies the same impairments to all selected links. */

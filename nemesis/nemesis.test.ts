@@ -31,9 +31,10 @@ describe.each(shapes)('$name', ({ nemesis, variant }) => {
   });
 
   // These variants target a majority or all nodes, so they always run alone.
-  const sparesQuorum = !/^(?!partition:majority)(partition|power|kill|pause|stop|delete-pod|evict):(all|majority)$/.test(
-    `${nemesis.name}:${variant}`,
-  );
+  const sparesQuorum =
+    !/^(?!partition:majority)(partition|power|kill|pause|stop|delete-pod|evict):(all|majority)$/.test(
+      `${nemesis.name}:${variant}`,
+    );
 
   it.runIf(sparesQuorum)('always leaves a quorum unaffected', () => {
     fc.assert(

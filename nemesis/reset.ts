@@ -10,7 +10,7 @@ import {
 } from './link-impairments.ts';
 
 /** The fraction of messages that are lost together with their connection. */
-const fractions: Readonly<Record<string, number>> = { rare: 0.02, frequent: 0.3, fin: 0.05 };
+const fractions: Readonly<Record<string, number>> = { rare: 0.02, frequent: 0.3, fin: 0.1 };
 
 /**
  * Repeatedly ends connections between nodes: with RST, like a firewall that loses its connection
@@ -24,7 +24,7 @@ export const reset: Nemesis = {
   selection: {
     optInVariants: ['fin'],
     minorityVariants: ['rare', 'frequent', 'fin'],
-    betweenRoles: { variants: ['rare', 'frequent', 'fin'], defaults: ['rare', 'fin'] },
+    betweenRoles: { variants: ['rare', 'frequent', 'fin'], defaults: ['frequent', 'fin'] },
   },
   requires: {
     mechanisms: impairmentMechanisms,

@@ -65,7 +65,9 @@ describe('the default faults of roles', () => {
       'partition:web/db',
       'reset:web/db',
     ]);
-    expect(faults.map(({ variant }) => variant)).toEqual(expect.arrayContaining(['rare', 'fin']));
+    expect(faults.map(({ variant }) => variant)).toEqual(
+      expect.arrayContaining(['frequent', 'fin']),
+    );
     expect(faults.filter(({ until }) => until !== undefined)).toEqual([]);
     expect(fullRestart).toBe(true);
   });
@@ -95,7 +97,7 @@ describe('a role in a fault', () => {
     [{ ...shop, fullRestart: false }, {}],
     [shop, { nemesisInterval: '5s' }],
     [shop, { swarm: 'on' }],
-    [shop, { nemesis: 'partition,crash:db,kill:one:web,latency:web/db,reset:frequent:db/web' }],
+    [shop, { nemesis: 'partition,crash:db,kill:one:web,latency:web/db,reset:rare:db/web' }],
     [
       { roles: { db, leader: { nodes: 2 } } },
       { nemesis: 'kill:one:leader,kill:leader:leader,kill:minority:leader' },

@@ -16,7 +16,7 @@ const faultsByKind: Readonly<Record<Exclude<RoleKind, 'quorum'>, readonly string
 /** The default faults of the links between a role and each role on which it depends. */
 const dependencyFaults: readonly (readonly [kind: string, variant?: string])[] = [
   ['partition'],
-  ['reset', 'rare'],
+  ['reset', 'frequent'],
   ['reset', 'fin'],
 ];
 

@@ -57,7 +57,7 @@ it('distinguishes a client that confuses values, unconnected nodes, and data los
   expect(troubles(result)).toEqual([
     expect.stringMatching(/^cas from 1 to 2 when the value is 1.*does not know/),
     expect.stringMatching(/^write 5 through n1, then read through n2.*did not return the value/),
-    expect.stringMatching(/^cut all links.*--nemesis none/),
+    expect.stringMatching(/^cut all links.*--nemesis kill/),
     expect.stringMatching(/^write 1, kill all nodes.*as a violation/),
   ]);
 });
