@@ -15,7 +15,7 @@ import {
 import { waitForRecovery } from './readiness.ts';
 import { withRestarts } from '../faults/restarts.ts';
 import { type ResumeResult, resumeDeadlineMs, resumeWorkload } from './resume.ts';
-import { type Settling, readFinalState } from './settle.ts';
+import { type Settling, findStuckState, readFinalState } from './settle.ts';
 import type { RunContext } from '../run-context.ts';
 import type { WorkloadDriver } from '../clients/workload-driver.ts';
 
@@ -67,6 +67,11 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
   }
 
   if (isReady() && !stopConditions.signal.aborted && (await shouldRestart(context))) {
+    const stuck = await findStuckState(context);
+    if (stuck !== null) {
+      const finalReads = finishPhase(describeUnread(stuck.reads));
+      return { phases: listPhases({ finalReads }), settling: stuck.settling };
+    }
     restart = await restartAllNodes(context, driver);
     notRecovered = restart.notRecovered;
     if (!restart.isDone) resumed = restart.load;

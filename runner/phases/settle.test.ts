@@ -58,6 +58,23 @@ describe.each(Object.entries(folds))('the workload %s', (workload, fold) => {
     ]);
   });
 
+  it.each([
+    ['is stuck until then', 'invalid', 0, Infinity],
+    ['only lags', 'valid', 1, 2000],
+  ])('checks before the restart of all nodes whether one %s', async (_, valid, restarts, lagMs) => {
+    let fullRestarts = 0;
+    const lagging = replicate(fold, (node) => (node === 'n2' && fullRestarts === 0 ? lagMs : 0));
+    const respond: Script['respond'] = (node, op, scene) => {
+      ({ fullRestarts } = scene);
+      return lagging.respond(node, op, scene);
+    };
+    const result = await runScript(
+      { ...lagging, respond, storesData: true },
+      { workload, time: '2s', staleReads: 'allow', settle: '5s' },
+    );
+    expect([result.valid, fullRestarts], result.reason).toEqual([valid, restarts]);
+  });
+
   it('names the option that allows stale reads', async () => {
     const { valid, reason } = await run(() => 300, quiet);
     expect([valid, reason]).toEqual(['invalid', expect.stringMatching(/: --stale-reads allow$/)]);

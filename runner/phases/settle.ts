@@ -39,7 +39,7 @@ export async function readFinalState(context: RunContext, retry: boolean): Promi
   const { test, meter, stopConditions } = context;
   const settleMs = test.plan.checkerOptions?.settleMs;
   if (settleMs !== undefined && test.world.time === undefined) {
-    return pollUntilSettled(context, settleMs, retry);
+    return pollUntilSettled(context, { settleMs, retry, isFinal: () => true });
   }
   // Virtual time is free, and polls would change the history of a seed. The extra millisecond
   // covers a timer that fires early.
@@ -50,13 +50,35 @@ export async function readFinalState(context: RunContext, retry: boolean): Promi
 }
 
 /**
+ * Waits for convergence before a restart, which would cure a stuck process. Resolves with the final
+ * state if the deadline passes, and with null if the run should continue.
+ */
+export async function findStuckState(context: RunContext): Promise<FinalState | null> {
+  const { plan, workload } = context.test;
+  const settleMs = plan.checkerOptions?.settleMs;
+  // Final operations empty a queue. Without roles, only the restart tests that its content is durable.
+  const isTooEarly = workload.finalGenerator !== undefined && plan.roles === undefined;
+  if (settleMs === undefined || isTooEarly) return null;
+  const isFinal = (outcome?: Settling['outcome']): boolean =>
+    outcome === 'timed-out' || outcome === 'interrupted';
+  const state = await pollUntilSettled(context, { settleMs, retry: true, isFinal });
+  return isFinal(state.settling?.outcome) ? state : null;
+}
+
+interface PollOptions {
+  readonly settleMs: number;
+  readonly retry: boolean;
+  /** Whether the run ends after this outcome. */
+  readonly isFinal: (outcome: Settling['outcome']) => boolean;
+}
+
+/**
  * The reads of the last poll become the final reads, so that the verdict rests on the very results
  * that ended the wait. Those of the first poll show what was late; the others are dropped.
  */
 async function pollUntilSettled(
   context: RunContext,
-  settleMs: number,
-  retry: boolean,
+  { settleMs, retry, isFinal }: PollOptions,
 ): Promise<FinalState> {
   const { test, recorder, meter, stopConditions } = context;
   const startNs = recorder.nowNs();
@@ -71,7 +93,8 @@ async function pollUntilSettled(
     if (afterMs >= settleMs) outcome ??= 'timed-out';
     if (stopConditions.signal.aborted) outcome ??= 'interrupted';
     if (outcome !== null) {
-      for (const event of poll.events) recorder.append(event);
+      const stage = isFinal(outcome) ? 'recovery' : 'readback';
+      for (const event of poll.events) recorder.append({ ...event, stage });
       return { reads: poll.reads, settling: { outcome, afterMs: Math.round(afterMs), polls } };
     }
     if (before === undefined) {
