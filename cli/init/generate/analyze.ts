@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { messageOf } from '../../../api/failure.ts';
 import { findNamespaceSupport } from '../../../worlds/local/network-mode.ts';
+import { countNodes } from '../sources/compose-roles.ts';
 import { findComposeCluster } from '../sources/compose.ts';
 import { type HttpExample, parseCurl } from '../sources/curl.ts';
 import {
@@ -25,14 +26,9 @@ import {
   findTextClient,
   parseGivenClient,
 } from './examples.ts';
+import { generateComposeLaunch } from './compose-launch.ts';
 import { generateKubernetesLaunch } from './kubernetes-launch.ts';
-import {
-  type Launch,
-  formatLocations,
-  generateComposeLaunch,
-  generateLaunch,
-  unknownLaunch,
-} from './launch.ts';
+import { type Launch, formatLocations, generateLaunch, unknownLaunch } from './launch.ts';
 import { generateLiteralLaunch } from './literal-launch.ts';
 import { findNodePorts } from './node-ports.ts';
 import { type Ask, askForCalls, askForPorts, askForStart, askForTier } from './questions.ts';
@@ -167,9 +163,12 @@ async function findStart(
   }
   if (cluster !== null && !hasPeers) {
     const canRun = (await context.input.hasEngine?.()) ?? true;
-    if (canRun || (best?.length ?? 0) < 2) {
+    // Without Docker, local commands are better if they start as many nodes as a tier needs.
+    const minCommands = cluster.tiers.some((tier) => countNodes(tier) > 1) ? 2 : 1;
+    if (canRun || (best?.length ?? 0) < minCommands) {
       notes.push(...describeAlternatives(groups));
-      const launch = generateComposeLaunch(cluster, await askForTier(cluster.tiers, ask));
+      const tiers = cluster.tiers.map((tier) => tier.map(({ name }) => name));
+      const launch = generateComposeLaunch(cluster, await askForTier(tiers, ask), called);
       return canRun ? launch : { ...launch, open: [...launch.open, missingEngine] };
     }
   }

@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { formatRoles } from '../../../core/roles.ts';
 import { init } from './init.ts';
 import { fence, initProject } from './testing/init-project.ts';
 
@@ -109,6 +110,55 @@ describe('dtest init reads a Compose file', () => {
         'services:\n  red: { build: . }\n  blue: { build: . }\n  db: { image: postgres }',
     });
     expect(text).toContain("compose: { file: 'compose.yaml', nodes: ['blue', 'red'] }, // From");
+  });
+
+  const front = 'front: { image: haproxy, ports: ["8404:8404", "9000:80"], depends_on: [app] }';
+  const store = 'store: { image: mysql, expose: [3306] }';
+  it.each([
+    [
+      'replicas behind a proxy',
+      [front, 'app: { build: ., scale: 2, expose: [3000], depends_on: [store] }', store],
+      'front (server, using app), app (2 replicas, using store), store (server)',
+      'ports: { front: 80 }',
+    ],
+    [
+      'one service, a migration, and a database whose port only a URL gives',
+      [
+        'app: { build: ., ports: ["9000:3000"], environment: { DB: "mysql://u:p@store:3306/x" }, depends_on: { store: { condition: service_started }, migrate: { condition: service_completed_successfully } } }',
+        'migrate: { image: flyway, depends_on: [store] }',
+        'store: { image: mysql }',
+      ],
+      'app (1 replica, using store), store (server)',
+      'ports: { store: 3306 }',
+    ],
+    [
+      'peers that use a coordinator',
+      [
+        'pg1: { image: pg, expose: [5432], command: run --peer pg2, depends_on: [store] }',
+        'pg2: { image: pg, expose: [5432], command: run --peer pg1, depends_on: [store] }',
+        store,
+      ],
+      'pg (quorum of 2, using store), store (server)',
+      "nodes: ['pg1', 'pg2', 'store'] }",
+    ],
+  ])('and writes the roles of %s', async (_, services, expected, code) => {
+    const { text, folder, system } = await initProject({
+      Dockerfile: 'FROM scratch',
+      'compose.yaml': `services:\n  ${services.join('\n  ')}`,
+      'README.md': fence('curl -X PUT localhost:9000/kv/a -d 5', 'curl localhost:9000/kv/a'),
+    });
+    const { roles = [] } = (await loadSystem(join(folder, system))).traits ?? {};
+    expect(formatRoles(roles)).toBe(expected);
+    expect(roles.filter(({ hasClients }) => hasClients)).toEqual([roles[0]]);
+    expect(text).toContain(code);
+  });
+
+  it('and asks for the port of a database that no file states', async () => {
+    const { open } = await initProject({
+      'compose.yaml':
+        'services: { app: { build: ., ports: ["9000:3000"], depends_on: [db] }, db: { image: pg } }',
+    });
+    expect(open[0]).toContain('the port of db');
   });
 
   it('with tiers of one image', async () => {

@@ -1,7 +1,6 @@
 /* Generates the fields of a system file that say how its nodes start. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { ComposeCluster } from '../sources/compose.ts';
 import { addNumberedFiles } from '../sources/config-files.ts';
 import type { HttpExample } from '../sources/curl.ts';
 import { findDirectory } from '../sources/directory.ts';
@@ -384,42 +383,6 @@ export function checkProgram(program: readonly string[], folder: string): readon
     .filter((word, at) => (at === 0 ? word.includes('/') : /\.(?:py|[cm]?js|jar)$/.test(word)))
     .filter((path) => !/[$~*]/.test(path) && !existsSync(resolve(folder, path)))
     .map((path) => `${path} does not exist: build it, or correct its path`);
-}
-
-/** Generates `compose` for one tier of a Compose file. */
-export function generateComposeLaunch(
-  { files, tiers, others }: ComposeCluster,
-  chosen: number | undefined,
-): Launch {
-  const file = files.join(' and ');
-  const paths = files.map(quote).join(', ');
-  const nodes = tiers[chosen ?? 0] ?? [];
-  const rest = tiers.filter((tier) => tier !== nodes);
-  const isGuess = rest.length > 0 && chosen === undefined;
-  const cluster = `a cluster of ${nodes.join(', ')}, from ${file}`;
-  const companions = [...rest.flat(), ...others];
-  return {
-    lines: [
-      {
-        code: `compose: { file: ${files.length === 1 ? paths : `[${paths}]`}, nodes: [${nodes.map(quote).join(', ')}] },`,
-        origin: isGuess ? `Guessed from ${file}: its largest tier.` : `From ${file}.`,
-      },
-    ],
-    found: [
-      ...(isGuess ? [] : [cluster]),
-      ...(companions.length === 0
-        ? []
-        : [`services that run other programs, and start without faults: ${companions.join(', ')}`]),
-    ],
-    guessed: isGuess ? [cluster] : [],
-    open: isGuess
-      ? [
-          `which tier to test: set \`compose.nodes\` to ${tiers.map((tier) => `[${tier.join(', ')}]`).join(' or ')}`,
-        ]
-      : [],
-    isSizeOpen: false,
-    hasPeers: true,
-  };
 }
 
 /** The fields to fill in if no source states a start command. */

@@ -5,16 +5,17 @@ import {
   findComposeFiles,
   readCompose,
 } from '../../../systems/custom/compose/compose-file.ts';
+import { type ServiceGroup, countNodes, findSingleCore } from './compose-roles.ts';
 import type { Project } from './project.ts';
 
 /** The services of a Compose file that may form a cluster. */
 export interface ComposeCluster {
   /** The Compose file, and its override file if there is one. */
   readonly files: readonly string[];
-  /** The sets of services that run the same program, the largest first. Never empty. */
-  readonly tiers: readonly (readonly string[])[];
-  /** The services that are in no tier. */
-  readonly others: readonly string[];
+  /** All services by program, the largest group first. */
+  readonly groups: readonly ServiceGroup[];
+  /** The groups that may be the system under test. Never empty. */
+  readonly tiers: readonly ServiceGroup[];
 }
 
 export interface ComposeSearch {
@@ -23,7 +24,7 @@ export interface ComposeSearch {
   readonly problems: readonly string[];
 }
 
-/** Finds the first Compose file in which several services run the same program. */
+/** Finds the first Compose file in which several services run the same program, or one uses another. */
 export function findComposeCluster({ folder, composeFiles }: Project): ComposeSearch {
   const problems: string[] = [];
   for (const { path: file } of composeFiles) {
@@ -34,10 +35,13 @@ export function findComposeCluster({ folder, composeFiles }: Project): ComposeSe
       const groups = [...Map.groupBy(services, identifyProgram).values()].sort(
         (one, other) => countNodes(other) - countNodes(one),
       );
-      const tiers = groups.filter((group) => countNodes(group) > 1).map(listNames);
-      const others = groups.filter((group) => countNodes(group) <= 1).flatMap(listNames);
-      if (tiers.length > 0) return { cluster: { files, tiers, others }, problems };
-      problems.push(`${file} was not used: no two of its services run the same program`);
+      const replicated = groups.filter((group) => countNodes(group) > 1);
+      const single = replicated.length === 0 ? findSingleCore(groups) : undefined;
+      const tiers = single === undefined ? replicated : [single];
+      if (tiers.length > 0) return { cluster: { files, groups, tiers }, problems };
+      problems.push(
+        `${file} was not used: no two of its services run the same program, and \`depends_on\` shows no single application`,
+      );
     } catch (error) {
       problems.push(`${file} was not used: ${messageOf(error).split('\n')[0] ?? ''}`);
     }
@@ -55,12 +59,4 @@ function identifyProgram({ name, container }: Service): string {
     build === undefined ? image : [build.context, build.dockerfile, build.target],
     program,
   ]);
-}
-
-function countNodes(services: readonly Service[]): number {
-  return services.reduce((sum, { replicas }) => sum + replicas, 0);
-}
-
-function listNames(services: readonly Service[]): readonly string[] {
-  return services.map(({ name }) => name);
 }

@@ -1,0 +1,106 @@
+/* Generates the fields of a system file that start its nodes from a Compose file. */
+import {
+  type ComposeApplication,
+  type ComposeRole,
+  type ServiceGroup,
+  findApplication,
+} from '../sources/compose-roles.ts';
+import type { ComposeCluster } from '../sources/compose.ts';
+import { type Line, formatProperty, indent, quote } from './code.ts';
+import type { Launch } from './launch.ts';
+
+/** Generates `compose` for one tier of a Compose file, and `roles` if that tier uses other services. */
+export function generateComposeLaunch(
+  { files, tiers, groups }: ComposeCluster,
+  chosen: number | undefined,
+  called: readonly number[],
+): Launch {
+  const file = files.join(' and ');
+  const tier = tiers[chosen ?? 0] ?? [];
+  const application = findApplication(tier, groups, called);
+  const members = application?.roles.map(({ services }) => services) ?? [tier];
+  const nodes = members.flatMap(listNames);
+  const isGuess = chosen === undefined && tiers.some((each) => !members.includes(each));
+  const cluster = `a cluster of ${nodes.join(', ')}, from ${file}`;
+  const companions = groups.filter((group) => !members.includes(group)).flatMap(listNames);
+  const ports = Object.entries(application?.ports ?? {})
+    .filter(([name]) => nodes.includes(name))
+    .map(([name, port]) => `${formatProperty(name)}: ${port}`);
+  const fields = [
+    `file: ${files.length === 1 ? files.map(quote).join() : formatList(files)}`,
+    `nodes: ${formatList(nodes)}`,
+    ...(ports.length === 0 ? [] : [`ports: { ${ports.join(', ')} }`]),
+  ];
+  return {
+    lines: [
+      {
+        code: `compose: { ${fields.join(', ')} },`,
+        origin: isGuess ? `Guessed from ${file}: its largest tier.` : `From ${file}.`,
+      },
+      ...(application === null ? [] : formatRoles(application, file)),
+    ],
+    found: [
+      ...(isGuess ? [] : [cluster]),
+      ...(companions.length === 0
+        ? []
+        : [`services that run other programs, and start without faults: ${companions.join(', ')}`]),
+    ],
+    guessed: [
+      ...(isGuess ? [cluster] : []),
+      ...(application === null ? [] : listGuesses(application)),
+    ],
+    open: [
+      ...(isGuess
+        ? [
+            `which tier to test: set \`compose.nodes\` to ${tiers.map((each) => `[${listNames(each).join(', ')}]`).join(' or ')}`,
+          ]
+        : []),
+      ...(application?.withoutPort ?? []).map(
+        (name) =>
+          `the port of ${name}: no fault reaches it until you add \`expose\` to its service and run dtest init --force`,
+      ),
+    ],
+    isSizeOpen: false,
+    hasPeers: true,
+  };
+}
+
+function formatRoles({ roles }: ComposeApplication, file: string): Line[] {
+  const lines = roles.map((role): Line => {
+    const { name, services, kind, dependsOn, isEntry, isProxy } = role;
+    const fields = [
+      `kind: ${quote(kind)}`,
+      `nodes: ${formatList(listNodeNames(services))}`,
+      `dependsOn: ${formatList(dependsOn)}`,
+      ...(isEntry ? [] : ['clients: false']),
+      ...(isProxy ? ['faults: false'] : []),
+    ];
+    return { code: `${formatProperty(name)}: { ${fields.join(', ')} },` };
+  });
+  return [
+    { code: 'roles: {', origin: `From \`depends_on\` and \`ports\` in ${file}.` },
+    ...indent(lines),
+    { code: '},' },
+  ];
+}
+
+function listGuesses({ roles }: ComposeApplication): string[] {
+  const meanings = { quorum: 'a quorum', replicas: 'stateless', server: 'a single server' };
+  const describe = ({ name, kind, isProxy }: ComposeRole): string =>
+    `${name} is ${isProxy ? 'a proxy, which gets no faults' : meanings[kind]}`;
+  return [roles.map(describe).join('; ')];
+}
+
+function listNames(services: ServiceGroup): string[] {
+  return services.map(({ name }) => name);
+}
+
+function listNodeNames(services: ServiceGroup): string[] {
+  return services.flatMap(({ name, replicas }) =>
+    replicas === 1 ? name : Array.from({ length: replicas }, (_, at) => `${name}-${at + 1}`),
+  );
+}
+
+function formatList(texts: readonly string[]): string {
+  return `[${texts.map(quote).join(', ')}]`;
+}
