@@ -72,7 +72,8 @@ const zeroValues: readonly Json[] = [0, '', false];
 function* listInitialValues({ events, chosen }: InvalidHistory): Generator<Alternative> {
   const first = inferFirstValues({ events: () => events });
   const [value, ...others] = first.values;
-  if (value === undefined) return;
+  const isAssumed = chosen.model === 'kv-string' && value === '' && others.length === 0;
+  if (value === undefined || isAssumed) return;
   const rewrite: Alternative['rewrite'] = (some) => insertInitialWrites(some, first);
   if (others.length > 0 || first.hasEmptyKey || first.transaction !== null) {
     const advice =

@@ -62,17 +62,21 @@ export function inferFirstValues(history: History): FirstValues {
   const objects = new Map<Key | null, KeyState>();
   const ops = new Set<string>();
   let hasTransactions = false;
+  const take = (event: OpEvent): void => {
+    ops.add(event.op);
+    if (failed.has(event.index)) return;
+    const { key = null } = event;
+    let object = objects.get(key);
+    if (object === undefined) objects.set(key, (object = createKeyState()));
+    if (object.first === undefined && (!object.isOver || object.early.size > 0))
+      trackEvent(object, event);
+  };
   for (const event of history.events()) {
     if (isFaultEvent(event)) continue;
-    hasTransactions ||= event.op === 'txn';
-    for (const each of splitTransaction(event)) {
-      ops.add(each.op);
-      if (failed.has(event.index)) continue;
-      const { key = null } = each;
-      let object = objects.get(key);
-      if (object === undefined) objects.set(key, (object = createKeyState()));
-      if (!object.isOver || object.early.size > 0) trackEvent(object, each);
-    }
+    if (event.op === 'txn') {
+      hasTransactions = true;
+      splitTransaction(event).forEach(take);
+    } else take(event);
   }
   const isSingleValued =
     [...ops].every((op) => readOps.has(op)) || [...ops].some((op) => singleValueOps.has(op));
@@ -111,8 +115,8 @@ function findFailedInvocations(events: Iterable<HistoryEvent>): ReadonlySet<numb
 
 /** Splits a transaction into one operation for each read and write. */
 function splitTransaction(event: OpEvent): readonly OpEvent[] {
-  const { op, value } = event;
-  if (op !== 'txn' || !Array.isArray(value)) return [event];
+  const { value } = event;
+  if (!Array.isArray(value)) return [event];
   const parts = value as readonly Json[];
   if (!parts.every(isReadOrWrite)) return [event];
   return parts.map(([f, key, each]) => {

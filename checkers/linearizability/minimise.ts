@@ -105,12 +105,15 @@ export function cutAt(part: Partition, last: number): Partition {
   return { ...before, operations: markPendingAfter(before.operations, end) };
 }
 
-/** Finds the shortest failing prefix by binary search. */
+/** The number of returns in the first prefix that is tried. */
+const firstPrefixLength = 16;
+
+/** Finds the shortest failing prefix by exponential search, because short ones are cheap to check. */
 function findShortestPrefix(part: Partition, fails: FailureTest): Partition {
   const byReturn = sortByReturn(part.operations);
   let low = 0;
   for (let high = byReturn.length - 1; low < high;) {
-    const middle = (low + high) >> 1;
+    const middle = Math.min((low + high) >> 1, 2 * low + firstPrefixLength);
     if (fails(cutAt(part, byReturn[middle] ?? 0)) === true) high = middle;
     else low = middle + 1;
   }

@@ -81,7 +81,7 @@ export async function checkFiles(
     ...(await writePage(html, checked.page)),
     ...(await writeCiReports({ ...outcome.json, startedAt, command }, flags)),
   ];
-  return { ...outcome, unwritten };
+  return Object.assign(outcome, { unwritten });
 }
 
 /**
@@ -133,12 +133,14 @@ function createOutcome(
     ...files.map((file) => ('verdict' in file ? file.verdict.valid : 'unreadable')),
     ...paths.slice(files.length).map(() => 'not checked' as const),
   ];
-  const text = files.map((file) =>
-    'verdict' in file ? formatFileResult(file, flags) : formatUnreadable(file),
-  );
-  const total = paths.length > 1 ? [formatTotals(outcomes)] : [];
   return {
-    text: [...text, ...total].join(flags.quiet ? '\n' : '\n\n'),
+    get text() {
+      const results = files.map((file) =>
+        'verdict' in file ? formatFileResult(file, flags) : formatUnreadable(file),
+      );
+      const total = paths.length > 1 ? [formatTotals(outcomes)] : [];
+      return [...results, ...total].join(flags.quiet ? '\n' : '\n\n');
+    },
     json: { schema: 1, valid, files: checkedFiles, unreadable },
     exitCode: unreadable.length > 0 ? exitCodes.badInput : exitCodeOf(valid, true),
   };

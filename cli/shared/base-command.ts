@@ -21,7 +21,7 @@ export abstract class BaseCommand extends Command {
   }
 
   protected override logJson(json: unknown): void {
-    ux.stdout(escapeJson(ux.colorizeJson(json, { pretty: true })));
+    ux.stdout(escapeJson(JSON.stringify(json, null, 2)));
   }
 
   /** Prints text, except with `--json`. */
@@ -30,8 +30,10 @@ export abstract class BaseCommand extends Command {
   }
 
   /** Prints a command's outcome and sets the exit code. */
-  protected finish({ text, json, exitCode, unwritten = [] }: CommandOutcome): unknown {
-    this.say(text);
+  protected finish(outcome: CommandOutcome): unknown {
+    const { json, exitCode, unwritten = [] } = outcome;
+    // The text may be formatted on demand.
+    if (!this.jsonEnabled()) this.log(outcome.text);
     for (const line of unwritten) this.logToStderr(line);
     process.exitCode = unwritten.length > 0 ? exitCodeAfterFailedWrite(exitCode) : exitCode;
     return json;

@@ -42,6 +42,9 @@ const useGlobalThis = {
       : null,
 };
 
+/** oclif needs the result only for its version string, and loading the package slows every command. */
+const skipWslDetection = modules(new Map([['wsl-utils', 'export const isWsl = false;']]));
+
 /**
  * Bundles each package that `dist` imports, except the `installed` dependencies. Lists the bundled
  * packages in `bundled-dependencies.json`, because `npm ls` and `npm audit` cannot see them.
@@ -89,6 +92,7 @@ async function bundle(name, { specifiers, from, to, installed }) {
       modules(entries),
       modules(new Map(neverCalled.map((each) => [each, '']))),
       useGlobalThis,
+      skipWslDetection,
     ],
     // A package that hides `require` from bundlers gets the one from the banner.
     checks: { eval: false },

@@ -3,6 +3,7 @@
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, relative } from 'node:path';
 import { build } from 'rolldown';
+import { compileEagerly } from './compile-eagerly.js';
 import {
   collectModules,
   findDynamicSpecifiers,
@@ -20,6 +21,10 @@ const copiedAsSource = /^bundled\/|\/scripts\//;
 
 /** What `dtest check FILE` loads. These modules and their imports make two chunks, so that it starts quickly. */
 const checkRoots = ['cli/main.js', 'cli/check/check-files.js'];
+
+/** The modules of which a check of linearizability calls most functions. */
+const hotModules =
+  /^(?:api\/(?:check|options)|cli\/check|checkers\/(?:formats|linearizability(?!\/stream)|models\/(?:kv|register|texts|value)))\b/;
 
 /** Replaces the compiled modules in `dist` with chunks. Each entry point keeps its path. */
 export async function bundleProgram(dist, entryPoints) {
@@ -48,7 +53,7 @@ export async function bundleProgram(dist, entryPoints) {
     platform: 'node',
     external: (specifier) => !/^(?:[./\0]|@oxc-project\/runtime)/.test(specifier),
     tsconfig: false,
-    plugins: [preserveImportMeta(dist), requireBuiltins()],
+    plugins: [preserveImportMeta(dist), compileEagerly(dist, hotModules), requireBuiltins()],
     preserveEntrySignatures: 'allow-extension',
     output: {
       dir: join(dist, chunkDirectory),

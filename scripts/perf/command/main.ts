@@ -2,6 +2,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import type { CheckedFile } from '../../../api/check/check-source.ts';
 import { textTable } from '../../../reports/text-table.ts';
 import { describeMachine, thisMachine } from '../machine.ts';
 import { readScriptFlags } from '../script-flags.ts';
@@ -40,13 +41,15 @@ const porcupineSuites = [
     name: '102 etcd logs',
     directory: 'test_data/jepsen',
     tests: '^TestEtcdJepsen',
-    expected: /: 23 valid, 79 invalid/,
+    valid: 23,
+    invalid: 79,
   },
   {
     name: '6 KV logs',
     directory: 'test_data/kv',
     tests: '^TestKv[0-9]',
-    expected: /: 3 valid, 3 invalid$/,
+    valid: 3,
+    invalid: 3,
   },
 ];
 
@@ -60,12 +63,26 @@ process.stdout.write(`${textTable(columns, rows)}\n`);
 
 async function measurePorcupineSuites(): Promise<void> {
   const cwd = resolve(flags.porcupine);
-  for (const { name, directory, tests, expected } of porcupineSuites) {
+  for (const { name, directory, tests, valid, invalid } of porcupineSuites) {
     const files = readdirSync(join(cwd, directory)).map((file) => join(directory, file));
+    const argv = createCheckArguments(files);
+    const baseline = {
+      argv: [resolve(flags.baseline), '-test.run', tests],
+      cwd,
+      expected: /^PASS$/,
+    };
+    const totals = new RegExp(`: ${valid} valid, ${invalid} invalid`);
+    await addRow(name, { argv, cwd, expected: totals }, baseline);
+    const hasTotals = (json: string): boolean => {
+      const checked = (JSON.parse(json) as { readonly files: readonly CheckedFile[] }).files;
+      const count = (wanted: string): number =>
+        checked.filter(({ verdict }) => verdict.valid === wanted).length;
+      return count('valid') === valid && count('invalid') === invalid;
+    };
     await addRow(
-      name,
-      { argv: createCheckArguments(files), cwd, expected },
-      { argv: [resolve(flags.baseline), '-test.run', tests], cwd, expected: /^PASS$/ },
+      `${name}, --json`,
+      { argv: [...argv, '--json'], cwd, expected: { test: hasTotals } },
+      baseline,
     );
   }
 }

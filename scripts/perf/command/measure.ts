@@ -4,8 +4,8 @@ import { median } from '../statistics.ts';
 export interface Command {
   readonly argv: readonly string[];
   readonly cwd: string;
-  /** Standard output must match this, so that a failure is never taken for a fast run. */
-  readonly expected: RegExp;
+  /** Standard output must pass this test, so that a failure is never taken for a fast run. */
+  readonly expected: Pick<RegExp, 'test'>;
 }
 
 export interface Cost {
@@ -43,7 +43,7 @@ async function measure({ argv, cwd, expected }: Command): Promise<Cost> {
     throw new Error(`expected a report from GNU time, got "${stderr}"; install the package "time"`);
   }
   if (!expected.test(stdout)) {
-    throw new Error(`expected output that matches ${expected}, got ${stdout.slice(-500)}${stderr}`);
+    throw new Error(`expected the correct result, got ${stdout.slice(-500)}${stderr}`);
   }
   return { cpuSeconds: Number(user) + Number(system), peakMb: (Number(kilobytes) * 1024) / 1e6 };
 }
