@@ -3,9 +3,11 @@ import { readdir, truncate } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { splitLines } from '../checkers/formats/lines.ts';
 import { textChunks } from '../results/lines.ts';
-import { readJson, writeJson } from '../results/run-directory.ts';
+import { isLink, readJson, writeJson } from '../results/run-directory.ts';
 import { createTimestampedDirectory } from '../results/timestamped-directory.ts';
 import { UsageError, messageOf } from '../api/failure.ts';
+import { quoteSavedCommand } from '../api/saved-data/saved-command.ts';
+import { shellQuote } from '../api/shell-quote.ts';
 import type { CampaignPlan } from './campaign-plan.ts';
 import type { ResultLine } from './result-line.ts';
 
@@ -45,7 +47,10 @@ export async function openCampaign(store: string, text: string): Promise<SavedCa
   const plan = validatePlan(await readJson(join(path, campaignFile)).catch(throwUsageError), path);
   const results = join(path, resultsFile);
   const saved = join(path, savedFile);
-  for (const file of [results, saved]) await truncateTornLine(file);
+  for (const file of [results, saved]) {
+    if (isLink(file)) throw new UsageError(`expected a file at ${file}, got a symbolic link`);
+    await truncateTornLine(file);
+  }
   return {
     path,
     plan,
@@ -68,7 +73,10 @@ async function findCampaign(store: string, text: string): Promise<string> {
 
 async function findNewest(directory: string): Promise<string | undefined> {
   const names = await readdir(directory).catch(() => [] as string[]);
-  const campaigns = names.filter((name) => existsSync(join(directory, name, campaignFile))).sort();
+  // The name is printed as part of a command, and dtest's own never need quoting.
+  const campaigns = names
+    .filter((name) => shellQuote(name) === name && existsSync(join(directory, name, campaignFile)))
+    .sort();
   const newest = campaigns.at(-1);
   return newest === undefined ? undefined : join(directory, newest);
 }
@@ -91,7 +99,9 @@ function migratePlan(plan: CampaignPlan): CampaignPlan {
 function validatePlan(value: unknown, path: string): CampaignPlan {
   const plan = value as Partial<CampaignPlan> | null;
   const isPlan = typeof plan?.seeds === 'string' && Array.isArray(plan.combinations);
-  if (plan?.schema === 1 && isPlan) return migratePlan(plan as CampaignPlan);
+  if (plan?.schema === 1 && isPlan) {
+    return migratePlan({ ...(plan as CampaignPlan), command: quoteSavedCommand(plan.command) });
+  }
   throw new UsageError(
     `expected a ${campaignFile} of schema 1 in ${path}, got something else; was it written by a newer dtest?`,
   );

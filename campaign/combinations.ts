@@ -93,12 +93,13 @@ export async function expandCombinations(axes: readonly Axis[]): Promise<Expansi
 
 /**
  * Parses one combination of a campaign's options, and returns a planner that creates its run plan
- * for any seed. Throws the same errors as `dtest run`.
+ * for any seed. Throws the same errors as `dtest run`. It loads the combination's system, or `system`
+ * instead, so a combination that the user did not type needs `createSavedPlanner`.
  */
-export async function createPlanner(combination: Combination): Promise<Planner> {
+export async function createPlanner(combination: Combination, system?: string): Promise<Planner> {
   const { workload, words, parents = [], revision = 1 } = combination;
   const options = { ...parseArguments(runOptions, words), revision };
-  const parts = resolveParts(workload, await findSystem(options.system));
+  const parts = resolveParts(workload, await findSystem(system ?? options.system));
   const world = resolveWorld(options.world);
   const isLegacy = combination.legacyFinalReads === true && world === 'sim';
   const planFor = (seed: number): Plan => ({

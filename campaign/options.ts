@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import type { Completed, Option, Options, SeveralOption } from '../api/options/option.ts';
 import { runOptions } from '../api/run/options.ts';
+import { trustValuesOption } from '../api/saved-data/trust-option.ts';
 import { queueOption } from './queue/queue-url.ts';
 
 type Varied = {
@@ -153,8 +154,10 @@ export const campaignOptions = {
     kind: 'text',
     group: 'Execution',
     valueName: 'CAMPAIGN',
-    description: 'Resume a campaign: its directory, or latest.',
+    description:
+      'Resume a campaign: its directory, or latest. If dtest does not trust one of its systems, name it with --systems.',
   },
+  trustValues: trustValuesOption,
   store: {
     kind: 'text',
     default: 'store',

@@ -1,19 +1,27 @@
 import { takeFirst } from '../core/first-of.ts';
 import { count, plural } from '../reports/format.ts';
+import { markAsLocal } from '../results/local-mark.ts';
 import { parseDuration } from '../api/durations.ts';
 import { UsageError } from '../api/failure.ts';
 import { toFlagName } from '../api/options/accept.ts';
 import { formatArguments } from '../api/options/arguments.ts';
 import { readPackageJson } from '../api/package-root.ts';
+import { findOrigin } from '../api/saved-data/trust.ts';
 import { shellQuote } from '../api/shell-quote.ts';
-import { type SavedLine, createCampaignDirectory, openCampaign } from './campaign-directory.ts';
+import {
+  type SavedLine,
+  campaignFile,
+  createCampaignDirectory,
+  openCampaign,
+} from './campaign-directory.ts';
 import type { CampaignPlan } from './campaign-plan.ts';
 import { planCombinations } from './axes.ts';
-import { type Planner, createPlanner } from './combinations.ts';
+import type { Planner } from './combinations.ts';
 import type { CampaignLimits } from './stop-condition.ts';
 import { type CampaignChoices, campaignPlanOptions } from './options.ts';
 import { formatQueueAddress, parseQueueUrl } from './queue/queue-url.ts';
 import type { ResultLine } from './result-line.ts';
+import { createSavedPlanner, getSavedSystem, standsFor } from './saved-planners.ts';
 import { type ExplorationOptions, exploreSeeds } from './exploration.ts';
 import { type SeedRange, countSeeds, parseSeeds, iterateSeeds } from './seeds.ts';
 import { type Shard, allRuns, parseShard, countShardSeeds } from './shard.ts';
@@ -122,6 +130,7 @@ async function createCampaign(
     combinations: planners.map(({ combination }) => combination),
   } as const;
   const path = await createCampaignDirectory(options.store, plan);
+  await markAsLocal(path, campaignFile);
   const part = plan.shard === undefined ? '' : ` · shard ${plan.shard}`;
   const heading = [`dtest campaign · ${size}${part} · ${describeWorkers(options)} · ${path}`];
   if (skipped > 0) {
@@ -136,11 +145,13 @@ function describeWorkers({ world, workers, queue }: CampaignChoices): string {
 }
 
 async function resumeCampaign(
-  { store }: CampaignChoices,
+  { store, systems: given, trustValues }: CampaignChoices,
   resume: string,
   specified: ReadonlySet<string>,
 ): Promise<OpenedCampaign> {
-  const extra = Object.keys(campaignPlanOptions).find((name) => specified.has(name));
+  const extra = Object.keys(campaignPlanOptions).find(
+    (name) => name !== 'systems' && specified.has(name),
+  );
   if (extra !== undefined) {
     throw new UsageError(
       `expected no --${toFlagName(extra)} with --resume, because a campaign keeps the options that it began with; start a new campaign to change them`,
@@ -153,7 +164,18 @@ async function resumeCampaign(
       `expected a campaign of dtest ${version} in ${rest.path}, got one of ${plan.dtest}; results of two versions cannot be combined, so start a new campaign`,
     );
   }
-  const planners = await Promise.all(plan.combinations.map(createPlanner));
+  const systems = specified.has('systems') ? given : [];
+  const saved = plan.combinations.map(getSavedSystem);
+  const other = systems.find((named) => !saved.some((each) => standsFor(named, each)));
+  if (other !== undefined) {
+    throw new UsageError(
+      `expected --systems with --resume to name a system of the campaign (${[...new Set(saved)].join(', ')}), got ${other}; start a new campaign to change the systems`,
+    );
+  }
+  const trust = { origin: findOrigin([rest.path], campaignFile), systems, trustValues };
+  const planners = await Promise.all(
+    plan.combinations.map((each) => createSavedPlanner(each, trust)),
+  );
   const seeds = parseSeeds(plan.seeds);
   const shard = plan.shard === undefined ? allRuns : parseShard(plan.shard);
   const heading = [`dtest campaign · continuing ${rest.path}`];

@@ -1,4 +1,4 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, lstatSync, statSync } from 'node:fs';
 import { mkdir, readFile, readdir, realpath, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, normalize, relative, resolve, sep } from 'node:path';
 import type { Artifact } from '../core/reporter.ts';
@@ -31,6 +31,8 @@ export async function createRunDirectory(
   name: string,
   startedAt: Date,
 ): Promise<RunDirectory> {
+  // The name may come from a queue's worker.
+  resolveInside(store, name);
   const { path, timestamp } = await createTimestampedDirectory(join(store, name), startedAt);
   await pointLatestAt(store, path);
   return { path, name, timestamp };
@@ -80,13 +82,18 @@ export async function readJson(path: string): Promise<unknown> {
   }
 }
 
-/** Writes a reporter's files. Rejects paths outside the run directory. */
+/**
+ * Writes a reporter's files. Rejects paths outside the run directory, and replaces symbolic links
+ * instead of following them.
+ */
 export async function writeArtifacts(
   directory: Pick<RunDirectory, 'path'>,
   artifacts: readonly Artifact[],
 ): Promise<void> {
   for (const artifact of artifacts) {
-    await writeAtomically(resolveInside(directory.path, artifact.path), artifact.content);
+    const path = resolveInside(directory.path, artifact.path);
+    await removeLinks(directory.path, dirname(path));
+    await writeAtomically(path, artifact.content);
   }
 }
 
@@ -120,11 +127,26 @@ export function resolveInside(directory: string, path: string): string {
   return target;
 }
 
+/** Removes the first symbolic link on the way from a directory down to one of its subdirectories. */
+async function removeLinks(directory: string, subdirectory: string): Promise<void> {
+  let path = directory;
+  for (const name of relative(directory, subdirectory).split(sep).filter(Boolean)) {
+    path = join(path, name);
+    if (isLink(path)) await rm(path, { force: true });
+  }
+}
+
+export function isLink(path: string): boolean {
+  return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+}
+
 async function writeAtomically(path: string, content: string | Uint8Array): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
   const temporary = `${path}.tmp`;
   try {
-    await writeFile(temporary, content);
+    // Whatever has this name may be a link to another file.
+    await rm(temporary, { force: true });
+    await writeFile(temporary, content, { flag: 'wx' });
     await rename(temporary, path);
   } catch (error) {
     // A partial file uses space that a nearly full disk may need for the next one.

@@ -104,7 +104,8 @@ export const checkOptions = {
     kind: 'text',
     group: 'Input',
     valueName: 'FILE',
-    description: 'System file that defines the workload of a saved run, if the file has moved.',
+    description:
+      'System file that defines the workload of a saved run, if the file has moved or dtest does not trust it.',
   },
   maxSteps: {
     kind: 'number',

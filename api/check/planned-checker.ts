@@ -1,10 +1,10 @@
 import type { CheckerOptions } from '../../checkers/index.ts';
 import type { PlannedCheckerOptions } from '../../core/workload.ts';
+import { planFile } from '../../results/run-directory.ts';
 import { workloads } from '../../workloads/index.ts';
-import { findPlannedWorkload } from '../registry/parts.ts';
 import { createChecker, listCheckerFlags } from '../run/checker-options.ts';
-import { replaceSystem } from '../run/replace-system.ts';
-import { type PortablePlan, resolvePaths } from '../run/saved-paths.ts';
+import { type PortablePlan, findSavedWorkload } from '../run/saved-paths.ts';
+import { findOrigin } from '../saved-data/trust.ts';
 import { checkerOptions } from './checker-options.ts';
 import type { ChosenChecker } from './choose-checker.ts';
 
@@ -25,9 +25,10 @@ export async function createPlannedChecker(
   saved: PortablePlan,
   { directory, system, options }: PlannedCheckerRequest,
 ): Promise<ChosenChecker | null> {
-  const plan = await replaceSystem(resolvePaths(saved, directory), system);
-  if (plan.systemFile === undefined && !Object.hasOwn(workloads, plan.workload)) return null;
-  const workload = await findPlannedWorkload(plan);
+  const hasFile = system !== undefined || saved.plan.systemFile !== undefined;
+  if (!hasFile && !Object.hasOwn(workloads, saved.plan.workload)) return null;
+  const origin = findOrigin([directory], planFile);
+  const { plan, workload } = await findSavedWorkload(saved, origin, system);
 
   const supported = listCheckerFlags(workload);
   const overrides: Record<string, unknown> = {};

@@ -27,13 +27,17 @@ import { createWriteFollower } from './write-follower.ts';
  * with every step traced. For other runs, or if the seed no longer produces this history, only the
  * recorded history and node statuses are used.
  */
-export async function explainRun(run: Run): Promise<Explanation | null> {
+export async function explainRun(
+  run: Run,
+  { canSimulate = true } = {},
+): Promise<Explanation | null> {
   const { plan, history } = run;
   const counterexample = findCounterexample(run);
   if (counterexample === null) return null;
   const found = toViolation(counterexample);
   const violation = { ...found, ...findProvenance(history, found) };
-  const parts = plan.world === 'sim' ? await loadParts(plan).catch(() => null) : null;
+  const parts =
+    canSimulate && plan.world === 'sim' ? await loadParts(plan).catch(() => null) : null;
   const trace =
     (parts === null ? null : await traceSimulation(run, parts, violation)) ??
     buildObservedTrace(

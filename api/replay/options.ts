@@ -1,5 +1,6 @@
 import { kubernetesOptions } from '../options/kubernetes.ts';
 import type { Options } from '../options/option.ts';
+import { trustValuesOption } from '../saved-data/trust-option.ts';
 
 export const replayOptions = {
   times: {
@@ -25,8 +26,9 @@ export const replayOptions = {
     group: 'System',
     valueName: 'FILE',
     description:
-      'System file, or maelstrom:COMMAND, to use instead of the saved one. Default: the saved path, relative to this project.',
+      'System file, or maelstrom:COMMAND, to use instead of the saved one. Default: the saved one, if dtest can trust it.',
   },
+  trustValues: trustValuesOption,
   store: {
     kind: 'text',
     default: 'store',

@@ -7,8 +7,9 @@ import { validateOptions } from '../options/accept.ts';
 import type { Completed, Given } from '../options/option.ts';
 import { type Parts, loadParts } from '../registry/parts.ts';
 import { type RunResult, cleanAndRun } from '../run/run-result.ts';
-import { type SavedRun, isFinished, openRun } from '../run/open-run.ts';
+import { type SavedRun, admitRun, isFinished, openRun } from '../run/open-run.ts';
 import type { ProgressOptions } from '../progress-options.ts';
+import { assertValuesTrusted } from '../saved-data/trust.ts';
 import { chooseWorld } from '../worlds/worlds.ts';
 import { compareHistories } from './compare-histories.ts';
 import { replayOptions } from './options.ts';
@@ -39,7 +40,7 @@ export interface ReplayResult {
 export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
   const { run = 'latest', signal, onProgress, onNote, ...given } = call;
   const options = validateOptions(replayOptions, given);
-  const saved = await openRun(options.store, run, options.system);
+  const saved = await admitRun(await openRun(options.store, run), options.system);
   const parts = await loadParts(saved.test.plan);
   const runs: RunResult[] = [];
   const notes: string[] = describeFileChange(saved.test.plan, parts);
@@ -53,6 +54,7 @@ export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
       options,
     );
     const planned = planRepetition(saved, { parts, world, turn });
+    assertValuesTrusted(planned.plan, parts.system, { ...options, origin: saved.origin });
     if (turn === 1) notes.push(...planned.left.map((what) => `not carried over: ${what}`));
     onNote?.(
       [formatHeading(planned, { saved, turn, options }), ...(turn === 1 ? notes : [])].join('\n'),

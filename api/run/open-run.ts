@@ -17,31 +17,33 @@ import {
   statusSamplesFile,
 } from '../../results/run-directory.ts';
 import { isOfFinishedRun, isUnfoundedVerdict } from '../../results/saved-results.ts';
-import { replaceSystem } from './replace-system.ts';
-import { resolvePaths } from './saved-paths.ts';
+import { quoteSavedCommand } from '../saved-data/saved-command.ts';
+import { type Origin, findOrigin } from '../saved-data/trust.ts';
+import { admitPlan } from './saved-paths.ts';
 import type { SavedTest } from './saved-run.ts';
 import { UsageError, messageOf } from '../failure.ts';
 
 /** A saved run. It has no results if dtest was killed before the verdict. */
 export interface SavedRun {
   readonly directory: RunDirectory;
+  readonly origin: Origin;
   readonly test: SavedTest;
   readonly history: History;
   readonly results?: Results;
 }
 
-/** Opens a saved run, with the paths of its plan resolved. `system` replaces the system that the plan names. */
-export async function openRun(store: string, text: string, system?: string): Promise<SavedRun> {
+/** Opens a saved run as data. Nothing may be loaded from its plan before `admitRun`. */
+export async function openRun(store: string, text: string): Promise<SavedRun> {
   const directory = await findRunDirectory(store, text).catch(throwUsageError);
   const read = validateSavedTest(
     await readJson(join(directory.path, planFile)).catch(throwUsageError),
     directory,
   );
-  const plan = await replaceSystem(resolvePaths(read, directory.path), system);
+  const { plan } = read;
   const isLegacy = plan.world === 'sim' && read.hasRecoveryCheck !== true;
   const migrated = isLegacy ? { ...plan, legacyFinalReads: true as const } : plan;
   const test = await withOperations(
-    { ...read, plan: migrated },
+    { ...read, plan: migrated, command: quoteSavedCommand(read.command) },
     join(directory.path, operationsFile),
   );
   const results = await readResults(join(directory.path, resultsFile));
@@ -50,7 +52,20 @@ export async function openRun(store: string, text: string, system?: string): Pro
     throw new UsageError(`expected the run's ${historyFile} in ${directory.path}, found none`);
   }
   const history = openHistoryFile(historyPath);
-  return { directory, test, history, ...(results === undefined ? {} : { results }) };
+  const origin = findOrigin([directory.path], planFile);
+  return { directory, origin, test, history, ...(results === undefined ? {} : { results }) };
+}
+
+/**
+ * Returns a saved run whose system may be loaded, or throws `UsageError`. `system` replaces the
+ * system that the plan names.
+ */
+export async function admitRun<Saved extends SavedRun>(
+  saved: Saved,
+  system: string | undefined,
+): Promise<Saved> {
+  const plan = await admitPlan(saved.test, saved.origin, system);
+  return { ...saved, test: { ...saved.test, plan } };
 }
 
 /** Whether a saved run reached its own verdict. */

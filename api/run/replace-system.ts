@@ -9,8 +9,7 @@ import { resolveSettings } from './settings.ts';
  * Replaces the system of a saved plan with the one that `--system` names. Throws `UsageError` if
  * that system cannot run the plan.
  */
-export async function replaceSystem(plan: Plan, name: string | undefined): Promise<Plan> {
-  if (name === undefined) return plan;
+export async function replaceSystem(plan: Plan, name: string): Promise<Plan> {
   const system = await findSystem(name);
   if (!supportsWorkload(system, getWorkload(plan.workload, system))) {
     throw new UsageError(

@@ -14,19 +14,23 @@ import { traceViolationMessages } from './trace-messages.ts';
 /**
  * Returns an invalid run extended with the network messages around its violations and the
  * explanation of its counterexample. Computing them may repeat the simulation, so both are cached
- * in the run's directory.
+ * in the run's directory. Without `canSimulate`, the run's system is not loaded.
  */
-export async function withRecords(run: Run, directory: RunDirectory): Promise<Run> {
+export async function withRecords(
+  run: Run,
+  directory: RunDirectory,
+  { canSimulate = true } = {},
+): Promise<Run> {
   const messages = await loadOrCreate(directory, { file: messagesFile, lists: ['windows'] }, () =>
-    traceViolationMessages(run),
+    canSimulate ? traceViolationMessages(run) : Promise.resolve(null),
   );
   const lists = ['story', 'settings', 'steps', 'nodes'];
   // Earlier versions saved no summary, and sometimes explained another violation than the headline's.
   const isOutdated = (saved: Saved): boolean => saved.summary === undefined;
   const explanation = await loadOrCreate(
     directory,
-    { file: explanationFile, lists, isOutdated },
-    () => explainRun(run),
+    { file: explanationFile, lists, isOutdated, isProvisional: !canSimulate },
+    () => explainRun(run, { canSimulate }),
   );
   return { ...run, ...(messages && { messages }), ...(explanation && { explanation }) };
 }
@@ -38,12 +42,14 @@ interface RecordFile {
   /** The fields that must be arrays. */
   readonly lists: readonly string[];
   readonly isOutdated?: (saved: Saved) => boolean;
+  /** A new record is not saved, because a later report may create a better one. */
+  readonly isProvisional?: boolean;
 }
 
 /** Reads a record from the run's directory, or creates and saves it. The verdict does not depend on it. */
 async function loadOrCreate<Content extends object>(
   directory: RunDirectory,
-  { file, lists, isOutdated }: RecordFile,
+  { file, lists, isOutdated, isProvisional = false }: RecordFile,
   make: () => Promise<Content | null>,
 ): Promise<Content | null> {
   const path = join(directory.path, file);
@@ -56,7 +62,7 @@ async function loadOrCreate<Content extends object>(
   }
   const made = await make().catch(() => null);
   // If the disk is full, the record is created again with the next report.
-  if (made !== null)
+  if (made !== null && !isProvisional)
     await tryWriteArtifacts(directory, [{ path: file, content: `${JSON.stringify(made)}\n` }]);
   return made;
 }

@@ -1,81 +1,75 @@
-import { existsSync, statSync } from 'node:fs';
-import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { realpathSync } from 'node:fs';
+import { relative, resolve } from 'node:path';
 import type { Plan } from '../../core/run.ts';
+import type { Workload } from '../../core/workload.ts';
+import { workloads } from '../../workloads/index.ts';
+import { findPlannedWorkload } from '../registry/parts.ts';
+import { getCurrentProject } from '../saved-data/project.ts';
+import { type Origin, admitSystem, admitSystemFile, findOwnFile } from '../saved-data/trust.ts';
+import { replaceSystem } from './replace-system.ts';
 
 /** A plan as `test.json` stores it, which has no path that is specific to one checkout. */
 export interface PortablePlan {
-  /** Its paths are relative to the project. Older runs have absolute paths. */
+  /**
+   * Its paths are relative to the project. Older runs have absolute paths. Only `admitPlan` makes a
+   * plan that was read from a file safe to load.
+   */
   readonly plan: Plan;
   /** The project's directory, relative to the run's. Absent in older runs, and if the plan has no path. */
   readonly projectDirectory?: string;
 }
-
-/** The project of a run in the default store, `store/NAME/TIMESTAMP`. */
-const defaultProjectDirectory = '../../..';
 
 /**
  * Makes the file paths of a plan relative to the current project's root, and records where that
  * root is relative to the run's directory.
  */
 export function makePortable(plan: Plan, runDirectory: string): PortablePlan {
-  if (plan.systemFile === undefined && plan.nemesisFile === undefined) return { plan };
-  const project = listProjectDirectories(process.cwd()).at(-1) ?? process.cwd();
+  const { systemFile, nemesisFile } = plan;
+  if (systemFile === undefined && nemesisFile === undefined) return { plan };
+  const project = getCurrentProject();
   return {
-    plan: mapPaths(plan, (path) => relative(project, path)),
-    projectDirectory: relative(runDirectory, project),
+    plan: {
+      ...plan,
+      ...(systemFile && {
+        systemFile: { ...systemFile, path: relative(project, systemFile.path) },
+      }),
+      ...(nemesisFile !== undefined && { nemesisFile: relative(project, nemesisFile) }),
+    },
+    projectDirectory: relative(realpathSync(runDirectory), project),
   };
 }
 
 /**
- * Makes the paths of a saved plan absolute. A file is looked up in the project that contains the run, and then in
- * the project of the working directory. If it is in neither, the result is the path at which it was expected.
+ * Returns a saved plan with absolute paths, and with a system that may be loaded: the one that the
+ * user named, or else the saved one. Throws `UsageError` if that cannot be trusted.
  */
-export function resolvePaths(
-  { plan, projectDirectory = defaultProjectDirectory }: PortablePlan,
-  runDirectory: string,
-): Plan {
-  const ownProject = resolve(runDirectory, projectDirectory);
-  const projects = [ownProject, process.cwd()].map(listProjectDirectories);
-  return mapPaths(plan, (path) => {
-    const suffixes = listSuffixes(path);
-    const candidates = projects.flatMap((directories) =>
-      suffixes.flatMap((suffix) => directories.map((directory) => join(directory, suffix))),
-    );
-    // The exact path in either project is a better match than a shortened one.
-    const exact = isAbsolute(path)
-      ? []
-      : projects.flatMap((directories) => directories.map((directory) => join(directory, path)));
-    return [...exact, ...candidates].find(isFile) ?? resolve(path);
-  });
+export async function admitPlan(
+  { plan: saved, projectDirectory }: PortablePlan,
+  origin: Origin,
+  named: string | undefined,
+): Promise<Plan> {
+  const { systemFile, nemesisFile } = saved;
+  const base = origin.isLocal
+    ? resolve(...origin.directories, projectDirectory ?? '')
+    : getCurrentProject();
+  // The schedule is not read again, since the plan lists its faults. Only `reproduce` names it.
+  const plan =
+    nemesisFile === undefined
+      ? saved
+      : { ...saved, nemesisFile: findOwnFile(nemesisFile, origin) ?? resolve(base, nemesisFile) };
+  if (named !== undefined) return await replaceSystem(plan, named);
+  if (systemFile?.path === undefined) return { ...plan, system: admitSystem(plan.system, origin) };
+  const path = admitSystemFile(systemFile.path, origin, base);
+  return { ...plan, systemFile: { ...systemFile, path } };
 }
 
-function mapPaths(plan: Plan, map: (path: string) => string): Plan {
-  const { systemFile, nemesisFile } = plan;
-  return {
-    ...plan,
-    ...(systemFile && { systemFile: { ...systemFile, path: map(systemFile.path) } }),
-    ...(nemesisFile !== undefined && { nemesisFile: map(nemesisFile) }),
-  };
-}
-
-/** A directory and its ancestors, up to the root of its repository or else to the nearest package. */
-function listProjectDirectories(start: string): readonly string[] {
-  const ancestors = [start];
-  for (let path = start; dirname(path) !== path; path = dirname(path))
-    ancestors.push(dirname(path));
-  for (const marker of ['.git', 'package.json']) {
-    const root = ancestors.findIndex((directory) => existsSync(join(directory, marker)));
-    if (root >= 0) return ancestors.slice(0, root + 1);
-  }
-  return [start];
-}
-
-/** `/ci/app/kv.ts` → `ci/app/kv.ts`, `app/kv.ts`, `kv.ts`. An older run does not say where its project began. */
-function listSuffixes(path: string): readonly string[] {
-  const segments = path.split(sep).filter((segment) => segment !== '' && segment !== '..');
-  return segments.map((_, index) => segments.slice(index).join(sep));
-}
-
-function isFile(path: string): boolean {
-  return existsSync(path) && statSync(path).isFile();
+/** Finds the workload of a saved plan. The saved system is needed only if it defines the workload. */
+export async function findSavedWorkload(
+  saved: PortablePlan,
+  origin: Origin,
+  named: string | undefined,
+): Promise<{ readonly plan: Plan; readonly workload: Workload }> {
+  const needsNoSystem = named === undefined && Object.hasOwn(workloads, saved.plan.workload);
+  const plan = needsNoSystem ? saved.plan : await admitPlan(saved, origin, named);
+  return { plan, workload: await findPlannedWorkload(plan) };
 }

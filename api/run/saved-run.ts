@@ -19,6 +19,7 @@ import {
   writeJson,
   tryWriteArtifacts,
 } from '../../results/run-directory.ts';
+import { markAsLocal } from '../../results/local-mark.ts';
 import { getPlantedBug } from './bug.ts';
 import { formatRunCommand } from './command-line.ts';
 import { shellQuote } from '../shell-quote.ts';
@@ -125,6 +126,7 @@ export async function recordRun(
     },
   };
   await writeJson(join(directory.path, planFile), saved);
+  await markAsLocal(directory.path, planFile);
   if (operations !== undefined) await writeArtifacts(directory, [serializeOperations(operations)]);
   const execution = await executeIntoDirectory(directory, request, listener).catch(
     async (cause: unknown) => {
@@ -138,6 +140,7 @@ export async function recordRun(
   const problems = [
     ...(await tryWriteArtifacts(directory, [jsonArtifact(planFile, { ...saved, facts })])),
   ];
+  await markAsLocal(directory.path, planFile);
   listener.onProgress?.({ ...checkingProgress, elapsedMs: plan.timeMs, totalMs: plan.timeMs });
   // Ctrl-C during the workload asks for a verdict on the partial history; only a second one cancels
   // the check.

@@ -1,4 +1,5 @@
 import type { Options } from '../options/option.ts';
+import { trustValuesOption } from '../saved-data/trust-option.ts';
 
 export const shrinkOptions = {
   budget: {
@@ -14,8 +15,9 @@ export const shrinkOptions = {
     char: 's',
     group: 'Input',
     valueName: 'FILE',
-    description: 'System file of the run, if it has moved.',
+    description: 'System file of the run, if it has moved or dtest does not trust it.',
   },
+  trustValues: trustValuesOption,
   store: {
     kind: 'text',
     default: 'store',

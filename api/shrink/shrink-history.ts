@@ -8,7 +8,7 @@ import { type HistoryParts, splitHistory } from '../../runner/shrink/history-par
 import { getFailureSignature } from '../../runner/shrink/signature.ts';
 import { writeArtifacts } from '../../results/run-directory.ts';
 import { UsageError } from '../failure.ts';
-import { findPlannedWorkload } from '../registry/parts.ts';
+import { findSavedWorkload } from '../run/saved-paths.ts';
 import { createBudget } from './budget.ts';
 import type { FailedRun, ShrinkWork } from './failed-run.ts';
 
@@ -40,8 +40,8 @@ export interface ShrunkHistory {
  */
 export async function shrinkHistory(saved: FailedRun, work: ShrinkWork): Promise<ShrunkHistory> {
   const { directory, signature, test, history } = saved;
-  const workload = await findPlannedWorkload(test.plan);
-  const checker = workload.checker(test.plan);
+  const { plan, workload } = await findSavedWorkload(test, saved.origin, work.system);
+  const checker = workload.checker(plan);
   const failing = { name: directory.path, history, checker, signature };
   return shrinkFailingHistory(failing, join(directory.path, shrunkFile), work);
 }

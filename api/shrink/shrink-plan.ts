@@ -5,7 +5,9 @@ import { shellQuote } from '../shell-quote.ts';
 import { UsageError } from '../failure.ts';
 import { loadParts } from '../registry/parts.ts';
 import { toRecordedRun } from '../replay/repetition.ts';
+import { admitRun } from '../run/open-run.ts';
 import { type RunResult, cleanAndRun } from '../run/run-result.ts';
+import { assertValuesTrusted } from '../saved-data/trust.ts';
 import { chooseWorld } from '../worlds/worlds.ts';
 import { type Budget, createBudget } from './budget.ts';
 import { searchPlan } from './search-plan.ts';
@@ -29,7 +31,11 @@ export interface ShrunkRun {
 /**
  * Shrinks the operations, faults and nodes of a simulated run, and saves the smallest as a new run.
  */
-export async function shrinkPlan(saved: FailedRun, work: ShrinkWork): Promise<ShrunkRun> {
+export async function shrinkPlan(failed: FailedRun, work: ShrinkWork): Promise<ShrunkRun> {
+  const saved = await admitRun(failed, work.system);
+  const { system } = await loadParts(saved.test.plan);
+  const trust = { origin: saved.origin, trustValues: work.trustValues };
+  assertValuesTrusted(createExplicitPlan(toRecordedRun(saved)), system, trust);
   const budget = createBudget(work.budget, work.signal);
   const { best, isMinimal, first } = await searchFrom(saved, budget, work);
   const run = await save(best, saved, { budget, work });

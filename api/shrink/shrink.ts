@@ -1,7 +1,7 @@
 import { getFailureSignature } from '../../runner/shrink/signature.ts';
 import { UsageError } from '../failure.ts';
 import { validateOptions } from '../options/accept.ts';
-import type { Completed, Given } from '../options/option.ts';
+import type { Given } from '../options/option.ts';
 import { type HistoryFileOptions, rejectHistoryFileOptions } from '../check/settings.ts';
 import { isHistoryFile } from '../run/history-file.ts';
 import { openRun } from '../run/open-run.ts';
@@ -27,20 +27,27 @@ export interface ShrinkOptions
  * fewer operations and faults. Other runs are not deterministic, so only their history is shrunk.
  */
 export async function shrink(call: ShrinkOptions = {}): Promise<ShrunkRun | ShrunkHistory> {
-  const { run = 'latest', signal, onProgress, onNote, budget, system, store, ...ofFile } = call;
-  const options = validateOptions(shrinkOptions, { budget, system, store });
+  const {
+    run = 'latest',
+    signal,
+    onProgress,
+    onNote,
+    budget,
+    system,
+    trustValues,
+    store,
+    ...ofFile
+  } = call;
+  const options = validateOptions(shrinkOptions, { budget, system, trustValues, store });
   const work = { ...options, signal, onProgress, onNote };
   if (isHistoryFile(run)) return shrinkFile(run, ofFile, work);
   rejectHistoryFileOptions(ofFile, run);
-  const failed = await openFailed(run, options);
+  const failed = await openFailed(run, options.store);
   return failed.test.plan.world === 'sim' ? shrinkPlan(failed, work) : shrinkHistory(failed, work);
 }
 
-async function openFailed(
-  run: string,
-  { store, system }: Completed<typeof shrinkOptions>,
-): Promise<FailedRun> {
-  const saved = await openRun(store, run, system);
+async function openFailed(run: string, store: string): Promise<FailedRun> {
+  const saved = await openRun(store, run);
   const { results, directory } = saved;
   if (results === undefined) {
     throw new UsageError(

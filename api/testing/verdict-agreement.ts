@@ -8,7 +8,7 @@ import { resultsFile } from '../../results/run-directory.ts';
 import type { CheckedFile } from '../check/check-source.ts';
 import { check } from '../check/check.ts';
 import { findPlannedWorkload } from '../registry/parts.ts';
-import { openRun } from '../run/open-run.ts';
+import { admitRun, openRun } from '../run/open-run.ts';
 
 /**
  * Asserts that `check` and `report` give a run's history the verdict that the run gave it, and returns that verdict.
@@ -29,7 +29,7 @@ export async function expectVerdictsToAgree(run: Run): Promise<Verdict> {
   expect(checked, command).toMatchObject({ guessed: false, run: { valid, reason } });
 
   await rm(join(path, resultsFile));
-  const reported = await checkAbortedRun(await openRun('.', path));
+  const reported = await checkAbortedRun(await admitRun(await openRun('.', path), undefined));
   if (original.valid === 'invalid') expect(reported.witness, command).toEqual(results.witness);
   expect(findHistoryVerdict(reported), command).toMatchObject({
     valid: original.valid,

@@ -3,21 +3,25 @@ import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts
 import { plural } from '../../reports/format.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
 import { openJournal } from '../../results/journal.ts';
+import { markAsLocal } from '../../results/local-mark.ts';
 import { UsageError } from '../../api/failure.ts';
 import { validateOptions } from '../../api/options/accept.ts';
 import type { Given } from '../../api/options/option.ts';
 import type { ProgressOptions } from '../../api/progress-options.ts';
+import { findOrigin } from '../../api/saved-data/trust.ts';
 import {
   type SavedLine,
+  campaignFile,
   createCampaignDirectory,
   openCampaign,
   resultsFile,
   savedFile,
 } from '../campaign-directory.ts';
 import type { CampaignPlan } from '../campaign-plan.ts';
-import { createPlanner } from '../combinations.ts';
+import type { Planner } from '../combinations.ts';
 import { createRunOrder } from '../run-order.ts';
 import type { ResultLine } from '../result-line.ts';
+import { createSavedPlanner } from '../saved-planners.ts';
 import { restoreProgress } from '../saved-progress.ts';
 import { countSeeds, parseSeeds } from '../seeds.ts';
 import { parseShard } from '../shard.ts';
@@ -46,7 +50,7 @@ export interface MergeStep {
  */
 export async function merge(call: MergeOptions): Promise<CampaignSummary> {
   const { folders, signal, onProgress, onNote, ...given } = call;
-  const { store } = validateOptions(mergeOptions, given);
+  const { store, system: systems = [] } = validateOptions(mergeOptions, given);
   const parts = await openShards(folders);
   const [first] = parts;
   if (first === undefined) throw new UsageError('expected campaign directories, got none');
@@ -54,11 +58,21 @@ export async function merge(call: MergeOptions): Promise<CampaignSummary> {
   const seeds = parseSeeds(plan.seeds);
   // Validate first, so that conflicting shards leave no directory behind.
   using results = indexResults(parts, createRunOrder(seeds, plan.combinations.length));
+  const origin = findOrigin(
+    parts.map((part) => part.path),
+    campaignFile,
+  );
+  // Merging starts no run, and the result is local only if the shards are.
+  const trust = { origin, systems, trustValues: true };
+  const planners = await Promise.all(
+    plan.combinations.map((each) => createSavedPlanner(each, trust)),
+  );
   const path = await createCampaignDirectory(store, plan);
+  if (origin.isLocal) await markAsLocal(path, campaignFile);
   onNote?.(`dtest merge · ${plural(parts.length, 'campaign')} · ${path}`);
   await writeResults(path, results, { signal, onProgress });
   await writeSaved(path, parts);
-  return await writeSummary(await summarizeMerged(path, parts));
+  return await writeSummary(await summarizeMerged(path, parts, planners));
 }
 
 function unshardedPlan({ shard, ...plan }: CampaignPlan): CampaignPlan {
@@ -97,9 +111,9 @@ async function writeSaved(path: string, parts: readonly CampaignShard[]): Promis
 async function summarizeMerged(
   path: string,
   parts: readonly CampaignShard[],
+  planners: readonly Planner[],
 ): Promise<CampaignSummary> {
   const { plan, lines, saved } = await openCampaign('', path);
-  const planners = await Promise.all(plan.combinations.map(createPlanner));
   const seeds = parseSeeds(plan.seeds);
   const { tally, groups, wallMs } = restoreProgress({ lines, saved, seeds, planners });
   const total = countSeeds(seeds) * planners.length;

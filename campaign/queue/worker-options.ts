@@ -8,6 +8,15 @@ export const workerOptions = {
     ...campaignOptions.workers,
     description: 'Number of runs to execute in parallel. Default: one per core.',
   },
+  system: {
+    kind: 'list',
+    char: 's',
+    group: 'Input',
+    valueName: 'FILE',
+    description:
+      'System file or maelstrom:COMMAND that campaigns may run here, besides the bundled systems and the system files of this project. Repeatable.',
+  },
+  trustValues: campaignOptions.trustValues,
   idle: {
     kind: 'text',
     group: 'Execution',

@@ -6,7 +6,9 @@ import { UsageError, messageOf } from '../../api/failure.ts';
 import { validateOptions } from '../../api/options/accept.ts';
 import type { Given } from '../../api/options/option.ts';
 import type { ProgressOptions } from '../../api/progress-options.ts';
-import { type Planner, createPlanner } from '../combinations.ts';
+import { queueOrigin } from '../../api/saved-data/trust.ts';
+import type { Planner } from '../combinations.ts';
+import { type CampaignTrust, createSavedPlanner } from '../saved-planners.ts';
 import {
   type BatchResponse,
   type Batch,
@@ -41,7 +43,14 @@ const pollIntervalMs = 5000;
  */
 export async function worker(call: WorkerOptions): Promise<WorkerResult> {
   const { signal, onProgress, onNote, ...given } = call;
-  const { queue, workers: threads, idle } = validateOptions(workerOptions, given);
+  const {
+    queue,
+    workers: threads,
+    idle,
+    system = [],
+    trustValues,
+  } = validateOptions(workerOptions, given);
+  const trust = { origin: queueOrigin, systems: system, trustValues };
   if (queue === undefined)
     throw new UsageError('expected --queue with the URL of a Redis server, got none');
   const url = parseQueueUrl(queue);
@@ -58,7 +67,7 @@ export async function worker(call: WorkerOptions): Promise<WorkerResult> {
   const work = async (batch: Batch): Promise<void> => {
     // The campaign may have ended since it queued the batch.
     if (!(await broker.presence.isPresent(presenceName('campaign', batch.campaign)))) return;
-    const done = await executeBatch(batch, pool);
+    const done = await executeBatch(batch, pool, trust);
     const response: BatchResponse = { id: batch.id, worker: host, threads, ...done };
     await broker.put(responseQueue(batch.campaign), [response]);
     runs += response.results.length;
@@ -94,15 +103,16 @@ export async function worker(call: WorkerOptions): Promise<WorkerResult> {
   return { schema: 1, runs };
 }
 
-/** Executes a batch, or reports why it cannot: this machine may lack a file or Docker. */
+/** Executes a batch, or reports why it cannot: this machine may lack a file or Docker, or not trust the system. */
 async function executeBatch(
   { combinations, runs }: Batch,
   pool: WorkerPool,
+  trust: CampaignTrust,
 ): Promise<Pick<BatchResponse, 'results' | 'refusal'>> {
   try {
     const planners = new Map<number, Planner>();
     for (const [at, each] of Object.entries(combinations))
-      planners.set(Number(at), await createPlanner(each));
+      planners.set(Number(at), await createSavedPlanner(each, trust));
     const plans = runs.flatMap(
       ({ combination, seed }) => planners.get(combination)?.planFor(seed) ?? [],
     );

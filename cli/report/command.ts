@@ -7,7 +7,7 @@ export default class Report extends BaseCommand {
     'Generate the HTML report of a saved run, a benchmark or a history file.';
 
   static override readonly description = [
-    'The verdict comes from the saved results. If a run was aborted before its verdict, its history is checked first.',
+    'The verdict comes from the saved results. If a run was aborted before its verdict, its history is checked first, and it is never valid.',
     'A history file in any format that `dtest check` reads is checked, and its report is written next to it. It takes the input and checker flags of `dtest check`.',
   ].join('\n\n');
 
@@ -34,6 +34,13 @@ export default class Report extends BaseCommand {
       helpValue: 'DIR',
       description: 'Results directory.',
     }),
+    system: Flags.string({
+      char: 's',
+      helpGroup: 'Input',
+      helpValue: 'FILE',
+      description:
+        'System file of the run, or maelstrom:COMMAND, if the file has moved or dtest does not trust it.',
+    }),
     open: Flags.boolean({
       default: false,
       helpGroup: 'Output',
@@ -45,10 +52,10 @@ export default class Report extends BaseCommand {
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Report);
     const { generateReport } = await import('./report.ts');
-    const { store, open } = flags;
+    const { store, open, system } = flags;
     const fileOptions = pickHistoryFileOptions(flags);
     return this.finish(
-      await generateReport(args.run, { store, open, fileOptions, command: this.typed() }),
+      await generateReport(args.run, { store, open, system, fileOptions, command: this.typed() }),
     );
   }
 }

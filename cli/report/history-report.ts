@@ -1,7 +1,8 @@
-import { join, parse, resolve } from 'node:path';
+import { basename, dirname, join, parse, resolve } from 'node:path';
 import { checkAndDraw } from '../../api/check/check-and-draw.ts';
 import type { HistoryFileOptions } from '../../api/check/settings.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
+import { tryWriteArtifacts } from '../../results/run-directory.ts';
 import { writePage } from '../check/check-files.ts';
 import { formatFileResult } from '../check/verdict-text.ts';
 import { interruptible } from '../shared/interrupt.ts';
@@ -10,6 +11,8 @@ import type { CommandOutcome } from '../shared/outcome.ts';
 
 export interface HistoryReportRequest {
   readonly open: boolean;
+  /** The system that the user named, for the history of a saved run. */
+  readonly system: string | undefined;
   readonly fileOptions: HistoryFileOptions;
   /** The command line as typed. */
   readonly command: string;
@@ -18,13 +21,19 @@ export interface HistoryReportRequest {
 /** Checks a history file in any format, and writes an HTML report next to it. */
 export async function reportHistory(
   file: string,
-  { open, fileOptions, command }: HistoryReportRequest,
+  { open, system, fileOptions, command }: HistoryReportRequest,
 ): Promise<CommandOutcome> {
   using interrupt = interruptible(() => undefined);
-  const call = { ...fileOptions, files: file, signal: interrupt.signal };
+  const call = { ...fileOptions, system, files: file, signal: interrupt.signal };
   const { files, page } = await checkAndDraw(call, command);
   const path = toReportPath(file);
-  const unwritten = await writePage(path, page);
+  // The user did not name this path, so a link that arrived with the history is not followed.
+  const unwritten =
+    page !== undefined && 'result' in page
+      ? await tryWriteArtifacts({ path: dirname(path) }, [
+          { path: basename(path), content: page.result },
+        ])
+      : await writePage(path, page);
   const isWritten = unwritten.length === 0;
   if (open && isWritten) await openInBrowser(resolve(path));
   const [checked] = files;

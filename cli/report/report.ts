@@ -7,6 +7,7 @@ import { abortedReason } from '../../results/saved-results.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
 import { resultsFile, writeJson } from '../../results/run-directory.ts';
 import { rejectHistoryFileOptions } from '../../api/check/settings.ts';
+import { UsageError } from '../../api/failure.ts';
 import { isHistoryFile } from '../../api/run/history-file.ts';
 import { reportBench } from './bench-report.ts';
 import { type HistoryReportRequest, reportHistory } from './history-report.ts';
@@ -17,7 +18,13 @@ import { renderReports } from '../../api/run/render-reports.ts';
 import { runJson } from '../run/run-json.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
 import { withRecords } from '../../api/run/run-records.ts';
-import { type SavedRun, toRun, openRun, readStatusSamples } from '../../api/run/open-run.ts';
+import {
+  type SavedRun,
+  admitRun,
+  toRun,
+  openRun,
+  readStatusSamples,
+} from '../../api/run/open-run.ts';
 
 export interface ReportRequest extends HistoryReportRequest {
   readonly store: string;
@@ -38,22 +45,49 @@ export async function generateReport(
   return reportRun(text, request);
 }
 
-async function reportRun(text: string, { store, open }: ReportRequest): Promise<CommandOutcome> {
-  const saved = await openRun(store, text);
+async function reportRun(
+  text: string,
+  { store, open, system }: ReportRequest,
+): Promise<CommandOutcome> {
+  const opened = await openRun(store, text);
+  const { saved, refusal } = await admitIfPossible(opened, system);
   const results = saved.results ?? (await checkAbortedRun(saved));
   const sampled = {
     ...toRun(saved, results),
     statusSamples: await readStatusSamples(saved.directory),
   };
-  const run = await withRecords(sampled, saved.directory);
+  const canSimulate = refusal === undefined;
+  const run = await withRecords(sampled, saved.directory, { canSimulate });
   const problems = await renderReports(run, saved.directory);
-  if (open) await openInBrowser(join(saved.directory.path, 'report.html'));
+  const lacksTrace =
+    !canSimulate && run.plan.world === 'sim' && results.valid === 'invalid' && !('messages' in run);
+  const notes = lacksTrace ? [`the simulation was not repeated: ${refusal}`] : [];
+  // After a failure, the page may still be the one that arrived with the run.
+  if (open && problems.length === 0) await openInBrowser(join(saved.directory.path, 'report.html'));
   // The exit code reflects the rendering of the report, not the verdict.
   const exitCode = problems.length === 0 ? exitCodes.valid : exitCodes.error;
-  return { text: [formatSummary(run), ...problems].join('\n'), json: runJson(run), exitCode };
+  return {
+    text: [formatSummary(run), ...notes, ...problems].join('\n'),
+    json: runJson(run),
+    exitCode,
+  };
 }
 
-/** Checks the history of a run that was aborted before its verdict, and saves the results. */
+/** A run that has results is reported without its system, if that is missing or cannot be trusted. */
+async function admitIfPossible(
+  saved: SavedRun,
+  system: string | undefined,
+): Promise<{ readonly saved: SavedRun; readonly refusal?: string }> {
+  try {
+    return { saved: await admitRun(saved, system) };
+  } catch (error) {
+    const isRequired = saved.results === undefined || system !== undefined;
+    if (isRequired || !(error instanceof UsageError)) throw error;
+    return { saved, refusal: error.message };
+  }
+}
+
+/** Checks the history of an admitted run that was aborted before its verdict, and saves the results. */
 export async function checkAbortedRun(saved: SavedRun): Promise<Results> {
   let lastNs = 0;
   for (const { timeNs } of saved.history.events()) lastNs = timeNs;

@@ -19,10 +19,10 @@ const phaseNames = {
   finalChecks: 'final checks',
 } as const;
 
-export type Phase = keyof typeof phaseNames;
+export type RecoveryPhase = keyof typeof phaseNames;
 
 /** The outcome of every phase that follows the workload. */
-export type PhaseOutcomes = Readonly<Record<Phase, PhaseOutcome>>;
+export type PhaseOutcomes = Readonly<Record<RecoveryPhase, PhaseOutcome>>;
 
 export const unfinished: PhaseOutcome = { status: 'unfinished' };
 export const inapplicable: PhaseOutcome = { status: 'inapplicable' };
@@ -51,7 +51,7 @@ export function listFailure(outcome: PhaseOutcome): string[] {
  * the run from being valid and explains why others were skipped.
  */
 export function describeUnfinishedPhases(outcomes: PhaseOutcomes): string[] {
-  const phases = Object.keys(phaseNames) as Phase[];
+  const phases = Object.keys(phaseNames) as RecoveryPhase[];
   if (phases.some((phase) => outcomes[phase].status === 'failed')) return [];
   const first = phases.find((phase) => outcomes[phase].status === 'unfinished');
   return first === undefined

@@ -4,7 +4,7 @@ import { historyOf } from '../../core/history.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import type { Plan } from '../../core/run.ts';
 import type { Execution } from '../execute.ts';
-import { type Phase, finishPhase } from '../phases/outcomes.ts';
+import { type RecoveryPhase, finishPhase } from '../phases/outcomes.ts';
 import { everyPhasePassed } from '../testing/phase-outcomes.ts';
 import { checkLiveness } from './liveness.ts';
 
@@ -75,7 +75,7 @@ function evaluate(
   return checkLiveness({ ...plan, ...changed }, execution);
 }
 
-function failing(phase: Phase): Partial<Execution> {
+function failing(phase: RecoveryPhase): Partial<Execution> {
   return { phases: { ...everyPhasePassed, [phase]: finishPhase('nobody leads') } };
 }
 

@@ -18,6 +18,8 @@ import {
 import type { SavedTest } from '../../../api/run/saved-run.ts';
 import { UsageError, messageOf } from '../../../api/failure.ts';
 import { isFinished, toRun, openRun } from '../../../api/run/open-run.ts';
+import { quoteSavedCommand } from '../../../api/saved-data/saved-command.ts';
+import { shellQuote } from '../../../api/shell-quote.ts';
 
 /** The loaded results that the arguments refer to. */
 export type Sources =
@@ -131,7 +133,8 @@ export async function readBench(path: string): Promise<SavedBench> {
       `expected a benchmark of schema 1 in ${file}, got something else; was it written by a newer dtest?`,
     );
   }
-  return { bench: bench as Bench, path, label: labelOf(path) };
+  const command = quoteSavedCommand(bench.command);
+  return { bench: { ...(bench as Bench), command }, path, label: labelOf(path) };
 }
 
 /** More benchmarks take longer to read and barely improve the estimate. */
@@ -206,7 +209,7 @@ async function openFinished(store: string, path: string): Promise<Run> {
   const saved = await openRun(store, path);
   if (saved.results !== undefined && isFinished(saved)) return toRun(saved, saved.results);
   throw new UsageError(
-    `expected a finished run in ${path}, got one that was aborted; dtest report ${path} checks its recorded history`,
+    `expected a finished run in ${path}, got one that was aborted; dtest report ${shellQuote(path)} checks its recorded history`,
   );
 }
 

@@ -4,6 +4,7 @@ import { type Context, Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
 import { HTTPException } from 'hono/http-exception';
 import { streamSSE } from 'hono/streaming';
+import { shellQuote } from '../../../api/shell-quote.ts';
 import { messageOf } from '../../../core/message-of.ts';
 import type { Comparison } from '../../../reports/comparison/comparison.ts';
 import { shorten } from '../../../reports/markup/visible.ts';
@@ -153,7 +154,7 @@ async function showComparison(
       context.header('Content-Security-Policy', reportPolicy);
       return await context.html(page());
     }
-    const command = `dtest compare ${directories.join(' ')}`;
+    const command = `dtest compare ${directories.map(shellQuote).join(' ')}`;
     const query = ordered
       .map((entry) => `run=${encodeURIComponent(formatEntryId(entry))}`)
       .join('&');

@@ -1,5 +1,6 @@
 import { readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { quoteSavedCommand } from '../../../api/saved-data/saved-command.ts';
 import { benchToSide } from '../../../benchmark/compare/bench-side.ts';
 import { runMetrics } from '../../../benchmark/compare/run-side.ts';
 import { describeSubjectCell } from '../../../reports/benchmark/cell-labels.ts';
@@ -162,7 +163,7 @@ function describe(
         world: text(plan.world),
         valid: isUnfoundedVerdict(last) ? 'unknown' : validityOf(last.valid),
         reason: text(last.reason),
-        command: text(first?.command),
+        command: text(quoteSavedCommand(first?.command)),
         metrics: finite(() => runMetrics(last.stats as RunStats)),
         related: findCampaign(first?.facts),
       };
@@ -174,7 +175,7 @@ function describe(
         world: /--world (?<name>\w+)/u.exec(text(first?.command))?.groups?.name ?? 'sim',
         valid: validityOf(last.valid),
         reason: text(last.reason),
-        command: text(first?.command),
+        command: text(quoteSavedCommand(first?.command)),
         metrics: {},
         related: listSavedRuns(last),
       };
@@ -194,7 +195,7 @@ export function describeBench(bench: Bench): EntrySummary {
       world: text([...new Set(bench.cells.map(({ world }) => world))].join(', ')),
       valid: side.valid === 'valid' && (bench.failures ?? []).length > 0 ? 'unknown' : side.valid,
       reason: reasonOf(bench, side.valid),
-      command: text(bench.command),
+      command: text(quoteSavedCommand(bench.command)),
       metrics: finite(() => Object.fromEntries(metrics) as Record<string, number>),
       cellLabels: Object.fromEntries(
         bench.cells.map((cell) => [text(cell.id), text(describeSubjectCell(cell, []))]),

@@ -1,0 +1,64 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { dirname, isAbsolute, join, relative, sep } from 'node:path';
+
+/** The root of the repository that contains a directory, or else of the nearest package. */
+export function findProjectRoot(start: string): string | undefined {
+  const ancestors = listAncestors(start);
+  const findWith = (marker: string): string | undefined =>
+    ancestors.find((directory) => existsSync(join(directory, marker)));
+  return findWith('.git') ?? findWith('package.json');
+}
+
+/** The project of the working directory. */
+export function getCurrentProject(): string {
+  return findProjectRoot(process.cwd()) ?? process.cwd();
+}
+
+/**
+ * Lists the real paths of the existing files that a saved path may mean, best match first. An older
+ * run does not say where its project began, so every suffix of the path is tried.
+ */
+export function listMatchingFiles(path: string, project: string): readonly string[] {
+  const directories = listAncestors(process.cwd()).filter((each) => isInside(project, each));
+  const segments = path.split(sep).filter((segment) => segment !== '' && segment !== '..');
+  const suffixes = segments.map((_, index) => segments.slice(index).join(sep));
+  return [path, ...suffixes]
+    .flatMap((each) => (isAbsolute(each) ? [] : directories.map((start) => join(start, each))))
+    .filter(isFile)
+    .map((file) => realpathSync(file));
+}
+
+/** Whether Git tracks a file; undefined if the project is no repository, or Git cannot read it. */
+export function isTracked(file: string, project: string): boolean | undefined {
+  if (!existsSync(join(project, '.git'))) return undefined;
+  // A repository's configuration can name programs to run, for watching files and for fetching.
+  const options = ['-c', 'core.fsmonitor=false', '--literal-pathspecs'];
+  const env = { ...process.env, GIT_ALLOW_PROTOCOL: '' };
+  const command = ['ls-files', '--recurse-submodules', '--', relative(project, file)];
+  try {
+    const output = execFileSync('git', [...options, ...command], {
+      cwd: project,
+      env,
+      stdio: ['ignore', 'pipe', 'ignore'],
+      timeout: 30_000,
+    });
+    return output.length > 0;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Whether a path is a directory itself or lies below it. */
+export function isInside(directory: string, path: string): boolean {
+  return relative(directory, path).split(sep)[0] !== '..';
+}
+
+export function isFile(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile();
+}
+
+/** A directory and its ancestors, nearest first. */
+function listAncestors(start: string): readonly string[] {
+  return dirname(start) === start ? [start] : [start, ...listAncestors(dirname(start))];
+}

@@ -1,0 +1,188 @@
+import { readFileSync, realpathSync } from 'node:fs';
+import { dirname, relative, resolve, sep } from 'node:path';
+import type { Plan } from '../../core/run.ts';
+import { type Settings, defaultOf } from '../../core/settings.ts';
+import type { System } from '../../core/system.ts';
+import { isMarkedAsLocal } from '../../results/local-mark.ts';
+import { UsageError } from '../failure.ts';
+import { isPath } from '../registry/find-system.ts';
+import { shellQuote } from '../shell-quote.ts';
+import {
+  findProjectRoot,
+  getCurrentProject,
+  isFile,
+  isInside,
+  isTracked,
+  listMatchingFiles,
+} from './project.ts';
+
+// Saved runs, benchmarks and campaigns, and the batches of a queue, are data. This file is the only
+// place that decides when such data may select code or reach a command line. SECURITY.md states the
+// same rule for users.
+
+/** Where saved data came from. */
+export interface Origin {
+  /** The real paths of the directories that hold it. None for a queue. */
+  readonly directories: readonly string[];
+  /** dtest wrote it here and it has not changed since, so it says only what the user asked for. */
+  readonly isLocal: boolean;
+}
+
+export const queueOrigin: Origin = { directories: [], isLocal: false };
+
+/** Determines the origin of saved directories, whose plans are in `file`. */
+export function findOrigin(directories: readonly string[], file: string): Origin {
+  return {
+    directories: directories.map((directory) => realpathSync(directory)),
+    isLocal: directories.every((directory) => isMarkedAsLocal(directory, file)),
+  };
+}
+
+/** Returns a saved value of `--system` in a form that may be loaded, or throws `UsageError`. */
+export function admitSystem(saved: string, origin: Origin): string {
+  if (saved.startsWith('maelstrom:')) {
+    if (origin.isLocal) return saved;
+    throw new UsageError(
+      `the saved system is a command, and dtest runs no command that it finds in saved data; if you trust it, add --system ${shellQuote(saved)}`,
+    );
+  }
+  return isPath(saved) ? admitSystemFile(saved, origin) : saved;
+}
+
+/**
+ * Returns the absolute path of a saved system file if it may be loaded, or throws `UsageError`.
+ * `base` is the directory to which the path was relative when it was saved.
+ */
+export function admitSystemFile(saved: string, origin: Origin, base = process.cwd()): string {
+  if (origin.isLocal && isFile(resolve(base, saved))) return resolve(base, saved);
+  const file = findOwnFile(saved, origin);
+  if (file !== undefined && hasDefaultExport(file)) return file;
+  const found =
+    listMatchingFiles(saved, getCurrentProject()).length === 0
+      ? 'found none; run dtest in the project that has it, or'
+      : 'found only a file that is not known to be a system file of your own, and dtest runs no code that may have arrived with saved data; if you trust it,';
+  throw new UsageError(
+    `expected the system file ${JSON.stringify(saved)} in this project, ${found} name the file with --system`,
+  );
+}
+
+/**
+ * Finds the file of the user's project that a saved path means. The result has no symbolic link,
+ * because a system runs its commands in the directory of the path that was loaded.
+ */
+export function findOwnFile(saved: string, { directories }: Origin): string | undefined {
+  const project = getCurrentProject();
+  if (directories.some((directory) => isInside(directory, project))) return undefined;
+  return listMatchingFiles(saved, project).find(
+    (file) =>
+      isInside(project, file) &&
+      (isTracked(file, project) ?? isApartFromDownloads(file, project, directories)),
+  );
+}
+
+/** The depth of a saved directory in a project: `store/NAME/TIMESTAMP`. */
+const savedDepth = 3;
+
+/**
+ * Without Git, only a file's place tells whether it arrived with saved data. The whole top-level
+ * directory that holds the data counts as the download, and so does a project that is itself the
+ * results directory.
+ */
+function isApartFromDownloads(file: string, project: string, saved: readonly string[]): boolean {
+  const toSegments = (path: string): readonly string[] => relative(project, path).split(sep);
+  const segments = toSegments(file);
+  if (findProjectRoot(dirname(file)) === undefined || segments.includes('node_modules'))
+    return false;
+  return saved
+    .filter((directory) => isInside(project, directory))
+    .map(toSegments)
+    .every((download) => download.length >= savedDepth && download[0] !== segments[0]);
+}
+
+/** Importing a file runs it, so saved data must not select just any script of the project. */
+function hasDefaultExport(file: string): boolean {
+  return /^export default\b/m.test(readFileSync(file, 'utf8'));
+}
+
+/**
+ * Throws `UsageError` if a plan from elsewhere has a value that could select a program, or inject a
+ * command into the command lines, queries and configuration files that a system builds from it.
+ * Every plan must pass this before it starts a run, which is then local.
+ */
+export function assertValuesTrusted(
+  plan: Plan,
+  system: System,
+  { origin, trustValues }: { readonly origin: Origin; readonly trustValues: boolean },
+): void {
+  if (origin.isLocal || trustValues) return;
+  const values = listUntrustedValues(plan, system);
+  if (values.length === 0) return;
+  const rest = values.length > maxShown ? ` and ${values.length - maxShown} more` : '';
+  throw new UsageError(
+    `the saved data has free-form values that may reach a command line: ${values.slice(0, maxShown).join(', ')}${rest}; if you trust them, add --trust-values`,
+  );
+}
+
+const maxShown = 20;
+
+/** These fields are looked up, or are only read by checkers. All others are checked, also future ones. */
+const exemptFields: ReadonlySet<string> = new Set([
+  'system',
+  'systemFile',
+  'workload',
+  'nemesisFile',
+  'checkerOptions',
+  'thresholds',
+  'expectedExits',
+] satisfies (keyof Plan)[]);
+
+function listUntrustedValues(plan: Plan, system: System): readonly string[] {
+  const { settings, upgrade, faults, ...rest } = plan;
+  const others = {
+    ...Object.fromEntries(Object.entries(rest).filter(([field]) => !exemptFields.has(field))),
+    upgrade: { ...upgrade, settings: null, image: null },
+    // A summary is only printed.
+    faults: faults.map((each) => ({ ...each, fault: { ...each.fault, summary: '' } })),
+  };
+  return [
+    ...listUntrustedSettings(settings, system),
+    ...listUntrustedSettings(upgrade?.settings ?? {}, system),
+    ...(upgrade?.image === undefined ? [] : [`image=${JSON.stringify(upgrade.image)}`]),
+    ...new Set([...iterateStrings(others)].filter((text) => !isPlain(text)).map(quote)),
+  ];
+}
+
+/** A setting that accepts any text may name a program or an image, however plain the name is. */
+function listUntrustedSettings(settings: Settings, system: System): readonly string[] {
+  const isTrusted = (name: string, value: unknown): boolean => {
+    const spec = system.settings.find((each) => each.name === name);
+    if (spec === undefined || typeof value !== 'string') return false;
+    if (spec.parse(anyText) === undefined) return spec.parse(value) !== undefined;
+    return value === defaultOf(spec, settings);
+  };
+  return Object.entries(settings).flatMap(([name, value]) =>
+    isTrusted(name, value) ? [] : `${name}=${quote(value)}`,
+  );
+}
+
+/** Only a setting that is not limited to numbers or to a list of values accepts this. */
+const anyText = '$(any) text';
+
+/** Whether text is only words that mean nothing to a shell, and are neither options nor paths. */
+function isPlain(text: string): boolean {
+  return text.split(' ').every((word) => /^(?:\w[\w.,:=@+-]*)?$/.test(word));
+}
+
+/** Yields every string of a JSON value, including the names of its fields. */
+function* iterateStrings(value: unknown): Generator<string> {
+  if (typeof value === 'string') yield value;
+  if (typeof value !== 'object' || value === null) return;
+  for (const [name, each] of Object.entries(value)) {
+    yield name;
+    yield* iterateStrings(each);
+  }
+}
+
+function quote(value: unknown): string {
+  return JSON.stringify(value);
+}
