@@ -1,4 +1,5 @@
 import { Args } from '@oclif/core';
+import { validateOptions } from '../../api/options/accept.ts';
 import { shrinkOptions } from '../../api/shrink/options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { historyFileFlags, pickHistoryFileOptions } from '../check/flags.ts';
@@ -37,7 +38,10 @@ export default class Shrink extends BaseCommand {
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Shrink);
-    const options = { ...optionsAmong(shrinkOptions, flags), ...pickHistoryFileOptions(flags) };
+    const options = {
+      ...validateOptions(shrinkOptions, optionsAmong(shrinkOptions, flags)),
+      ...pickHistoryFileOptions(flags),
+    };
     const [{ shrink }, { outputShrink }, { withProgress }, { describeShrinking }] =
       await Promise.all([
         import('../../api/shrink/shrink.ts'),
