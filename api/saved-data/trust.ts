@@ -17,8 +17,8 @@ import {
 } from './project.ts';
 
 // Saved runs, benchmarks and campaigns, and the batches of a queue, are data. This file is the only
-// place that decides when such data may select code or reach a command line. SECURITY.md states the
-// same rule for users.
+// place that decides when such data may select code or reach a command line. The manual states the
+// same rule in docs/reference/saved-results.md.
 
 /** Where saved data came from. */
 export interface Origin {
@@ -130,6 +130,7 @@ const exemptFields: ReadonlySet<string> = new Set([
   'system',
   'systemFile',
   'workload',
+  'nemesis',
   'nemesisFile',
   'checkerOptions',
   'thresholds',
