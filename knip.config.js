@@ -16,6 +16,7 @@ export default {
   ignoreExportsUsedInFile: true,
   // Loaded by name, or imported only by the programs in which they are bundled.
   ignoreDependencies: [
+    'dtest-node',
     '@nats-io/transport-node',
     'amqplib',
     'iovalkey',

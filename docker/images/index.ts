@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { getArch } from '../../core/platform.ts';
 import type { ImageSpec } from '../../core/system.ts';
 import { messageOf } from '../errors.ts';
 import { bundledFiles } from './bundle.ts';
@@ -299,13 +300,16 @@ async function bundledContext() {
 }
 
 /**
- * Prefers the binary of the npm package `node`, because a distribution's `node` may depend on the
- * host's libraries.
+ * Prefers the binary from an npm package, because a distribution's `node` may depend on the host's
+ * libraries.
  */
 function nodeBinary(): string {
-  try {
-    return realpathSync(createRequire(import.meta.url).resolve('node/bin/node'));
-  } catch {
-    return realpathSync(process.execPath);
+  for (const name of [`node-linux-${getArch()}`, 'node']) {
+    try {
+      return realpathSync(createRequire(import.meta.url).resolve(`${name}/bin/node`));
+    } catch {
+      // It is not installed.
+    }
   }
+  return realpathSync(process.execPath);
 }
