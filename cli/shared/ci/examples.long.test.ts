@@ -24,7 +24,6 @@ afterAll(() => {
 const short = {
   WORLD: 'sim',
   TIME: '30s',
-  WORKLOAD: 'register',
   SEEDS: '1..3',
   SHARD: '1/1',
   TIME_LIMIT: '60s',
@@ -97,13 +96,18 @@ async function project(name: string): Promise<string> {
   return folder;
 }
 
-/** A fake GitHub CLI that responds as if the workflow's token were read-only. */
-function refusedComments(): string {
+/**
+ * Creates a GitHub CLI that responds as if the workflow's token were read-only, and replaces the
+ * programs that would change this machine.
+ */
+function createFakePrograms(): string {
   const folder = join(home, 'programs');
   mkdirSync(folder, { recursive: true });
   const says = 'GraphQL: Resource not accessible by integration (addComment)';
   const script = `#!/bin/sh\necho '${says}' >&2\nexit 1\n`;
   writeFileSync(join(folder, 'gh'), script, { mode: 0o755 });
+  for (const name of ['sudo', 'apt-get'])
+    writeFileSync(join(folder, name), '#!/bin/sh\n', { mode: 0o755 });
   return folder;
 }
 
@@ -121,7 +125,7 @@ async function shell(
   return { exitCode, output: all };
 }
 
-const programs = refusedComments();
+const programs = createFakePrograms();
 const workflows = readdirSync(join(examples, 'github'));
 
 // The workflows run concurrently in separate projects, because they mostly wait.
@@ -147,16 +151,15 @@ describe.concurrent('workflows for GitHub', () => {
     const summary = join(cwd, 'step-summary.md');
     const given = Object.entries(workflow.env ?? {}).map(([key, value]) => [key, String(value)]);
     const values = Object.fromEntries(given) as Record<string, string>;
-    const ofMachines = ['WORKLOAD', 'SHARD'];
-    const shorter = Object.entries(short).filter(
-      ([key]) => key in values || ofMachines.includes(key),
-    );
+    const shorter = Object.entries(short).filter(([key]) => key in values || key === 'SHARD');
     const env = {
       GITHUB_ACTIONS: 'true',
       GITHUB_STEP_SUMMARY: summary,
       ...values,
       ...Object.fromEntries(shorter),
-      ...(name === 'performance.yml' ? { TIME: '1s', FAIL_ON: 'throughput<-99%' } : {}),
+      ...(name === 'performance.yml'
+        ? { WORLD: 'local', TIME: '1s', FAIL_ON: 'throughput<-99%' }
+        : {}),
     };
     const steps = Object.values(workflow.jobs ?? {}).flatMap((job) => job.steps);
     const said: string[] = [];

@@ -12,18 +12,16 @@ permissions:
 env:
   SYSTEM: raft
   WORLD: auto # docker where an engine answers, as on GitHub's machines
+  # Empty: register, or the first workload that the system supports.
+  WORKLOAD: ''
+  # A single node has no partitions.
+  NEMESIS: partition,kill,pause
   TIME: 60s
 
 jobs:
-  register:
+  test:
     runs-on: ubuntu-latest
     timeout-minutes: 20
-    strategy:
-      fail-fast: false
-      matrix:
-        workload: [register, append]
-    env:
-      WORKLOAD: ${{ matrix.workload }}
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
@@ -31,16 +29,19 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
+      # Ubuntu 24.04 restricts them. Local nodes need them for fixed ports, and most for partitions.
+      - name: Allow user namespaces
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Run under faults
         run: |
-          node_modules/.bin/dtest run "$WORKLOAD" --system "$SYSTEM" --world "$WORLD" --time "$TIME" \
-            --nemesis partition,kill,pause --threshold 'errors<50%' \
+          node_modules/.bin/dtest run ${WORKLOAD:+"$WORKLOAD"} --system "$SYSTEM" --world "$WORLD" --time "$TIME" \
+            --nemesis "$NEMESIS" --threshold 'errors<50%' \
             --junit junit.xml --markdown summary.md --quiet
       - name: Keep the report and the history
         if: always()
         uses: actions/upload-artifact@v7
         with:
-          name: dtest-${{ matrix.workload }}
+          name: dtest-run
           path: |
             store/
             junit.xml

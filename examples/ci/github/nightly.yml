@@ -11,7 +11,11 @@ permissions:
 
 env:
   SYSTEMS: raft,paxos
-  WORKLOADS: register,append
+  # An external program cannot be simulated. Use local or docker, where a seed takes over a minute, and about 100 seeds.
+  WORLD: sim
+  # Empty: the default workloads of each system.
+  WORKLOADS: ''
+  NEMESIS: all
   SEEDS: 1..8000
   TIME_LIMIT: 60m
 
@@ -32,10 +36,13 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
-      - name: Simulate a part of the seeds
+      # Ubuntu 24.04 restricts them. Local nodes need them for fixed ports, and most for partitions.
+      - name: Allow user namespaces
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - name: Run a part of the seeds
         run: |
-          node_modules/.bin/dtest campaign --systems "$SYSTEMS" --workloads "$WORKLOADS" --nemesis all --seeds "$SEEDS" \
-            --shard "$SHARD" --time-limit "$TIME_LIMIT" --store "parts/${SHARD%/*}" --quiet
+          node_modules/.bin/dtest campaign --systems "$SYSTEMS" --world "$WORLD" ${WORKLOADS:+--workloads "$WORKLOADS"} \
+            --nemesis "$NEMESIS" --seeds "$SEEDS" --shard "$SHARD" --time-limit "$TIME_LIMIT" --store "parts/${SHARD%/*}" --quiet
       - name: Keep what it found
         if: always()
         uses: actions/upload-artifact@v7

@@ -10,6 +10,8 @@ permissions:
 env:
   # Your system file, relative to the repository's root.
   SYSTEM_FILE: dtest.system.ts
+  # Use docker for a system with `compose` or `image`. Each checkout must then build or name its own image.
+  WORLD: local
   CLIENTS: 16
   # The length of a round. Increase it if your service warms up slowly.
   TIME: 3s
@@ -31,6 +33,9 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
+      # Ubuntu 24.04 restricts them. Local nodes need them for fixed ports, and most for partitions.
+      - name: Allow user namespaces
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       # If your service needs a build, run it here in both checkouts.
       - name: Check out the base commit
         run: |
@@ -41,7 +46,7 @@ jobs:
           # The pull request that adds the system file has no baseline.
           baseline=()
           if [ -e "base/$SYSTEM_FILE" ]; then baseline=("base/$SYSTEM_FILE" --fail-on "$FAIL_ON"); fi
-          node_modules/.bin/dtest bench "${baseline[@]}" --system "./$SYSTEM_FILE" --world local --keys 100 \
+          node_modules/.bin/dtest bench "${baseline[@]}" --system "./$SYSTEM_FILE" --world "$WORLD" --keys 100 \
             --concurrency "$CLIENTS" --time "$TIME" --budget "$BUDGET" --junit junit.xml --markdown summary.md --quiet
       - name: Comment
         if: always() && hashFiles('summary.md') != ''

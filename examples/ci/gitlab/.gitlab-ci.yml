@@ -4,11 +4,18 @@ image: node:24
 variables:
   SYSTEM: raft
   WORLD: local
+  # Empty: register, or the first workload that the system supports.
+  WORKLOAD: ''
+  # A single node has no partitions.
+  NEMESIS: partition,kill,pause
   TIME: 60s
+  # An external program cannot be simulated. Use local, where a seed takes over a minute, and about 100 seeds.
+  CAMPAIGN_WORLD: sim
   SEEDS: 1..8000
   TIME_LIMIT: 60m
   # The system file that the job `performance` benchmarks, relative to the repository's root.
   SYSTEM_FILE: dtest.system.ts
+  BENCH_WORLD: local
   CLIENTS: '16'
   BENCH_TIME: 3s
   BUDGET: 3m
@@ -22,6 +29,8 @@ workflow:
 
 .dtest:
   before_script:
+    # For network namespaces, which also need a privileged runner. Local nodes need them for fixed ports, and most for partitions.
+    - apt-get update -qq && apt-get install -y -qq iproute2 iptables
     - npm ci
   artifacts:
     when: always
@@ -32,7 +41,7 @@ workflow:
 correctness:
   extends: .dtest
   script:
-    - node_modules/.bin/dtest run register --system "$SYSTEM" --world "$WORLD" --time "$TIME" --nemesis partition,kill,pause --junit junit.xml --markdown summary.md --quiet
+    - node_modules/.bin/dtest run ${WORKLOAD:+"$WORKLOAD"} --system "$SYSTEM" --world "$WORLD" --time "$TIME" --nemesis "$NEMESIS" --junit junit.xml --markdown summary.md --quiet
 
 # Four machines simulate a part of the seeds each.
 campaign:
@@ -43,7 +52,7 @@ campaign:
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   script:
-    - node_modules/.bin/dtest campaign --systems "$SYSTEM" --nemesis all --seeds "$SEEDS" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --time-limit "$TIME_LIMIT" --store "parts/$CI_NODE_INDEX" --quiet
+    - node_modules/.bin/dtest campaign --systems "$SYSTEM" --world "$CAMPAIGN_WORLD" --nemesis all --seeds "$SEEDS" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --time-limit "$TIME_LIMIT" --store "parts/$CI_NODE_INDEX" --quiet
   artifacts:
     when: always
     paths: [parts/]
@@ -70,4 +79,4 @@ performance:
     - if [ -e "base/$SYSTEM_FILE" ]; then (cd base && npm ci); fi
     # The merge request that adds the system file has no baseline.
     - baseline=(); if [ -e "base/$SYSTEM_FILE" ]; then baseline=("base/$SYSTEM_FILE" --fail-on "$FAIL_ON"); fi
-    - node_modules/.bin/dtest bench "${baseline[@]}" --system "./$SYSTEM_FILE" --world local --keys 100 --concurrency "$CLIENTS" --time "$BENCH_TIME" --budget "$BUDGET" --junit junit.xml --markdown summary.md --quiet
+    - node_modules/.bin/dtest bench "${baseline[@]}" --system "./$SYSTEM_FILE" --world "$BENCH_WORLD" --keys 100 --concurrency "$CLIENTS" --time "$BENCH_TIME" --budget "$BUDGET" --junit junit.xml --markdown summary.md --quiet
