@@ -3,6 +3,7 @@ import tseslint from 'typescript-eslint';
 // Only these directories may do I/O. All others take a Clock and an Rng, so that the simulator can
 // control both.
 const outside = [
+  'core/open-file.ts',
   'core/platform.ts',
   'systems/',
   'checkers/linearizability/workers.ts',
@@ -135,7 +136,13 @@ export default tseslint.config(
   },
   {
     files: ['**/*.ts'],
-    ignores: ['core/platform.ts', 'scripts/**', 'examples/**', '**/*.test.ts', '**/testing/**'],
+    ignores: [
+      'core/{platform,open-file}.ts',
+      'scripts/**',
+      'examples/**',
+      '**/*.test.ts',
+      '**/testing/**',
+    ],
     rules: {
       'no-restricted-syntax': [
         'error',
@@ -143,6 +150,10 @@ export default tseslint.config(
           selector,
           message: 'Ask core/platform.ts, so that a test can choose the platform.',
         })),
+        {
+          selector: "ImportDeclaration[source.value='node:fs/promises'] [imported.name='open']",
+          message: 'Use openFile of core/open-file.ts, which also works with Yarn.',
+        },
       ],
     },
   },

@@ -350,3 +350,28 @@ describe.runIf(isThorough)('with an unsupported Node.js version', () => {
     },
   );
 });
+
+describe.runIf(isThorough)("installed with Yarn's Plug'n'Play", () => {
+  it('dtest runs nodes that sync their logs, and renders its reports', async () => {
+    const [tools, folder] = [await emptyFolder('yarn'), await emptyFolder('plug and play')];
+    await install(tools, '@yarnpkg/cli-dist@4.19.0');
+    writeFileSync(join(folder, 'package.json'), '{}');
+    writeFileSync(join(folder, 'yarn.lock'), '');
+    await user.owns(folder);
+    const registry = await user.run('npm', ['config', 'get', 'registry'], { cwd: tools });
+    const env = {
+      YARN_ENABLE_TELEMETRY: '0',
+      YARN_GLOBAL_FOLDER: join(tools, 'global'),
+      YARN_NPM_REGISTRY_SERVER: registry.stdout,
+    };
+    const yarn = (...args: readonly string[]) =>
+      user.run(join(tools, 'node_modules/.bin/yarn'), args, { cwd: folder, env });
+    const added = await yarn('add', `dtest@${tarball}`);
+    expect(added.exitCode, added.stdout).toBe(0);
+    const run = await yarn(...'dtest run -w local -n 1 -t 1s --rate 50 --nemesis none'.split(' '));
+    expect(run.exitCode, run.stderr).toBe(0);
+    const latest = join(folder, 'store/latest');
+    expect(await inkInTitle(join(latest, 'charts/latency-raw.png'))).toBeGreaterThan(1000);
+    expect(readFileSync(join(latest, 'report.html'), 'utf8')).toContain('<canvas>');
+  });
+});

@@ -14,8 +14,11 @@ export function fontPath(): string {
 
 /** Reads the browser bundle of chart.js, without its source map reference. */
 export function chartJsForBrowsers(): string {
-  const require = createRequire(import.meta.url);
-  const bundle = new URL('chart.umd.min.js', pathToFileURL(require.resolve('chart.js')));
+  // The package has its own copy, which Yarn's Plug'n'Play would not find by name.
+  const base = import.meta.url.endsWith('.ts')
+    ? pathToFileURL(createRequire(import.meta.url).resolve('chart.js'))
+    : new URL('../node_modules/chart.js/', import.meta.url);
+  const bundle = new URL('chart.umd.min.js', base);
   return readFileSync(bundle, 'utf8').replace(/\n?\/\/# sourceMappingURL=\S*\s*$/u, '');
 }
 

@@ -1,4 +1,5 @@
-import { type FileHandle, open } from 'node:fs/promises';
+import type { FileHandle } from 'node:fs/promises';
+import { openFile } from '../core/open-file.ts';
 
 /** The maximum time for which lines are buffered, and so the most that a killed harness loses. */
 const flushIntervalMs = 50;
@@ -19,7 +20,7 @@ export async function openJournal<Line>(
   path: string,
   { append = false }: { readonly append?: boolean } = {},
 ): Promise<Journal<Line>> {
-  const file = await open(path, append ? 'a' : 'ax');
+  const file = await openFile(path, append ? 'a' : 'ax');
   const writer = createLineWriter(file);
   const timer = setInterval(() => void writer.flush().catch(() => undefined), flushIntervalMs);
   return {

@@ -1,7 +1,7 @@
 // Bundles each imported package into one file under dist/node_modules/, so that users get neither
 // unused files nor install scripts.
-import { cpSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
 import { build } from 'rolldown';
 import typescript from 'typescript';
 import { licencesOf, listPackages } from './licences.js';
@@ -45,6 +45,13 @@ const useGlobalThis = {
 /** oclif needs the result only for its version string, and loading the package slows every command. */
 const skipWslDetection = modules(new Map([['wsl-utils', 'export const isWsl = false;']]));
 
+/** As `importByPath` does for imports. */
+const requireChartJsByPath = {
+  name: 'require-chart-js-by-path',
+  renderChunk: (code) =>
+    code.replaceAll(`${chartJs.name}/auto`, `../${chartJs.name}/${chartJs.file}`),
+};
+
 /**
  * Bundles each package that `dist` imports, except the `installed` dependencies. Lists the bundled
  * packages in `bundled-dependencies.json`, because `npm ls` and `npm audit` cannot see them.
@@ -59,18 +66,60 @@ export async function bundlePackages({ root, dist, installed }) {
     inlined.push(...(await bundle(name, { specifiers, from, to, installed })));
   }
   inlined.push(...copyChartJs(from, to));
+  importByPath(dist);
   const list = JSON.stringify(listPackages(inlined), null, 2);
   writeFileSync(join(dist, 'bundled-dependencies.json'), `${list}\n`);
 }
 
+/**
+ * Replaces the names of bundled packages in imports by relative paths. Yarn's Plug'n'Play resolves only
+ * declared dependencies by name.
+ */
+function importByPath(dist) {
+  for (const path of listScripts(dist)) {
+    const original = readFileSync(path, 'utf8');
+    let text = original;
+    for (const { fileName, pos } of listImports(original).toReversed()) {
+      const target = findBundledFile(dist, fileName);
+      if (target === undefined) continue;
+      const start = original.indexOf(fileName, pos);
+      const specifier = `./${relative(dirname(path), target)}`;
+      text = `${text.slice(0, start)}${specifier}${text.slice(start + fileName.length)}`;
+    }
+    if (text !== original) writeFileSync(path, text);
+  }
+}
+
+function findBundledFile(dist, specifier) {
+  if (!isPackageSpecifier(specifier)) return undefined;
+  const name = packageOf(specifier);
+  const directory = join(dist, 'node_modules', name);
+  if (!existsSync(directory)) return undefined;
+  const { exports } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
+  const file = exports[`.${specifier.slice(name.length)}`];
+  return file === undefined ? undefined : join(directory, file);
+}
+
 /** Lists the package specifiers that `dist` imports, such as `hono` and `hono/streaming`. */
 function importsOf(dist) {
-  const found = readdirSync(dist, { recursive: true })
-    .filter((file) => file.endsWith('.js'))
-    .map((file) => readFileSync(join(dist, file), 'utf8'))
-    .flatMap((text) => typescript.preProcessFile(text, true, true).importedFiles)
+  const found = listScripts(dist)
+    .flatMap((path) => listImports(readFileSync(path, 'utf8')))
     .map(({ fileName }) => fileName);
-  return [...new Set(found)].filter((specifier) => !/^(\.|node:)/.test(specifier)).sort();
+  return [...new Set(found)].filter(isPackageSpecifier).sort();
+}
+
+function listScripts(dist) {
+  return readdirSync(dist, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile() && entry.name.endsWith('.js'))
+    .map((entry) => join(entry.parentPath, entry.name));
+}
+
+function listImports(text) {
+  return typescript.preProcessFile(text, true, true).importedFiles;
+}
+
+function isPackageSpecifier(specifier) {
+  return !/^(\.|node:)/.test(specifier);
 }
 
 function packageOf(specifier) {
@@ -93,6 +142,7 @@ async function bundle(name, { specifiers, from, to, installed }) {
       modules(new Map(neverCalled.map((each) => [each, '']))),
       useGlobalThis,
       skipWslDetection,
+      requireChartJsByPath,
     ],
     // A package that hides `require` from bundlers gets the one from the banner.
     checks: { eval: false },

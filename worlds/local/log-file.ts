@@ -1,11 +1,11 @@
-import { open } from 'node:fs/promises';
+import { openFile } from '../../core/open-file.ts';
 
 /** The maximum number of bytes read from a log. */
 export const logLimitBytes = 1024 * 1024;
 
 /** Reads the tail of a log, starting at a line boundary. Empty if the file does not exist. */
 export async function readLogEnd(path: string, fromByte = 0): Promise<string> {
-  const file = await open(path, 'r').catch(() => null);
+  const file = await openFile(path, 'r').catch(() => null);
   if (file === null) return '';
   try {
     const { size } = await file.stat();

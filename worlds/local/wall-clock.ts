@@ -1,4 +1,5 @@
-import { type FileHandle, open, readFile } from 'node:fs/promises';
+import { type FileHandle, readFile } from 'node:fs/promises';
+import { openFile } from '../../core/open-file.ts';
 import { getArch, isLinux, procPath } from '../../core/platform.ts';
 import { assembleClockCode, dataLength } from './wall-clock-code.ts';
 import { ignoreIfExited } from './process-tree.ts';
@@ -26,7 +27,7 @@ export async function setWallClock(pid: number, aheadMs: number): Promise<void> 
   const [, start = '', end = ''] = /^([0-9a-f]+)-([0-9a-f]+) .*\[vdso\]$/m.exec(maps) ?? [];
   if (start === '') throw new Error(`expected process ${pid} to have a vDSO, found none`);
   const base = Number.parseInt(start, 16);
-  await using memory = await open(procPath(`${pid}/mem`), 'r+');
+  await using memory = await openFile(procPath(`${pid}/mem`), 'r+');
   const image = Buffer.alloc(Number.parseInt(end, 16) - base);
   await memory.read(image, 0, image.length, base);
   const { functions, usedLength } = parseVdso(image);

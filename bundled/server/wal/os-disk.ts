@@ -1,6 +1,7 @@
 import { constants, writeSync } from 'node:fs';
-import { type FileHandle, mkdir, open, readdir, rename, unlink } from 'node:fs/promises';
+import { type FileHandle, mkdir, readdir, rename, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { openFile } from '../../../core/open-file.ts';
 import { getOs } from '../../../core/platform.ts';
 import type { Disk, DiskFile } from './disk.ts';
 import { type WritePolicy, createWritePolicy } from './write-policy.ts';
@@ -25,9 +26,12 @@ export async function openOsDisk(path: string): Promise<Disk> {
     list: () => readdir(path),
     read: (name, fromOffset = 0) => readFrom(join(path, name), fromOffset),
     create: async (name) =>
-      wrapHandle(await open(join(path, name), O_RDWR | O_CREAT | O_EXCL | O_DSYNC, 0o644), policy),
+      wrapHandle(
+        await openFile(join(path, name), O_RDWR | O_CREAT | O_EXCL | O_DSYNC, 0o644),
+        policy,
+      ),
     // No O_CREAT: a missing file is an error, not an empty log.
-    open: async (name) => wrapHandle(await open(join(path, name), O_RDWR | O_DSYNC), policy),
+    open: async (name) => wrapHandle(await openFile(join(path, name), O_RDWR | O_DSYNC), policy),
     rename: (from, to) => rename(join(path, from), join(path, to)),
     remove: (name) => unlink(join(path, name)),
     syncDirectory: () => syncDirectory(path),
@@ -42,12 +46,12 @@ async function syncParents(first: string, last: string): Promise<void> {
 }
 
 async function syncDirectory(path: string): Promise<void> {
-  await using handle = await open(path, 'r');
+  await using handle = await openFile(path, 'r');
   await handle.sync();
 }
 
 async function* readFrom(path: string, fromOffset: number): AsyncIterable<Uint8Array> {
-  await using handle = await open(path, 'r');
+  await using handle = await openFile(path, 'r');
   let position = fromOffset;
   for (;;) {
     const buffer = Buffer.allocUnsafeSlow(readBytes);

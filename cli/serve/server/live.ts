@@ -1,9 +1,10 @@
-import { open, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { StringDecoder } from 'node:string_decoder';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CheckStream } from '../../../core/checker.ts';
 import { type HistoryEvent, isFaultEvent } from '../../../core/event.ts';
+import { openFile } from '../../../core/open-file.ts';
 import { reasonOf } from '../../../core/reason.ts';
 import type { Validity } from '../../../core/verdict.ts';
 import { historyFile, planFile, readJson } from '../../../results/run-directory.ts';
@@ -98,7 +99,7 @@ function createTail(path: string): Tail {
     async read(bytes, take) {
       const found = await stat(path).catch(() => null);
       if (found === null || found.size <= offset) return false;
-      const file = await open(path, 'r');
+      const file = await openFile(path, 'r');
       try {
         const size = Math.min(bytes, found.size - offset);
         const { buffer, bytesRead } = await file.read(Buffer.alloc(size), 0, size, offset);
