@@ -62,6 +62,7 @@ export type {
   StartingNode,
   Target,
 } from './systems/custom/peer.ts';
+export { secret } from './systems/custom/secret.ts';
 export { program } from './systems/custom/program.ts';
 export {
   type TcpOptions,

@@ -36,7 +36,7 @@ export default defineConfig({
     exclude: ['node_modules/**', 'dist/**', ...chosen.flatMap(({ exclude }) => exclude)],
     // Files share a process, because loading the same modules for each took half of the time.
     isolate: false,
-    setupFiles: ['core/testing/seed-properties.ts'],
+    setupFiles: ['core/testing/seed-properties.ts', 'core/testing/forget-secrets.ts'],
     maxWorkers: cores,
     // As in `bin/start.js`. Otherwise each node and thread that a test starts would strip types
     // again.

@@ -1,3 +1,5 @@
+import { maskSecrets } from '../core/secrets/mask.ts';
+
 /** An error in the user's arguments or input. The CLI exits with code 254. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
@@ -12,7 +14,7 @@ export function messageOf(error: unknown): string {
       messages.push(message);
     }
   }
-  return messages.length > 0 ? messages.join(': ') : String(error);
+  return maskSecrets(messages.length > 0 ? messages.join(': ') : String(error));
 }
 
 const maxMessages = 5;

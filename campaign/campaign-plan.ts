@@ -1,4 +1,8 @@
+import { UsageError } from '../api/failure.ts';
+import { unmaskSettings } from '../api/run/masked-settings.ts';
+import { parseSetting } from '../api/run/settings.ts';
 import type { Combination } from './combinations.ts';
+import { maskData } from '../core/secrets/mask.ts';
 
 /** The definition of a campaign, as stored in `campaign.json`. */
 export interface CampaignPlan {
@@ -41,5 +45,32 @@ export function describeVariedOptions(
     ([flag, value]) =>
       !['system', 'nemesis'].includes(flag) && others.some((pairs) => pairs.get(flag) !== value),
   );
-  return own.map(([flag, value]) => `${flag} ${value}`).join(', ');
+  const { settings } = maskData({ settings: Object.fromEntries(own) });
+  return own.map(([flag]) => `${flag} ${settings[flag] ?? ''}`).join(', ');
+}
+
+/** Replaces the masks in the settings of a saved campaign with the values of `--set`. */
+export function unmaskCampaign(plan: CampaignPlan, given: readonly string[]): CampaignPlan {
+  const distinct = new Set(
+    plan.combinations.map(({ workload, words }) => JSON.stringify([workload, words])),
+  );
+  if (distinct.size < plan.combinations.length) {
+    throw new UsageError(
+      'expected a campaign with one value of each secret setting, got one with several, which are not saved; start a new campaign',
+    );
+  }
+  const combinations = plan.combinations.map((combination) => {
+    const { words } = combination;
+    const isSetting = (_: string, at: number): boolean => words[at - 1] === '--set';
+    const settings = new Map(unmaskSettings(words.filter(isSetting).map(parseSetting), given));
+    const restore = (word: string): string => {
+      const [name] = parseSetting(word);
+      return `${name}=${settings.get(name) ?? ''}`;
+    };
+    return {
+      ...combination,
+      words: words.map((word, at) => (isSetting(word, at) ? restore(word) : word)),
+    };
+  });
+  return { ...plan, combinations };
 }

@@ -79,7 +79,8 @@ export const campaignPlanOptions = {
     group: 'System',
     valueName: 'NAME=VALUE,...',
     accepts: 'record',
-    description: 'Change a setting of the system, to one value or to each of several. Repeatable.',
+    description:
+      'Change a setting of the system, to one value or to each of several. With --resume, the value of a secret setting. Repeatable.',
   },
   ...(Object.fromEntries(variedNames.map((name) => [name, varied(name)])) as {
     readonly [Name in Varied]: SeveralOption;

@@ -14,7 +14,7 @@ import {
   createCampaignDirectory,
   openCampaign,
 } from './campaign-directory.ts';
-import type { CampaignPlan } from './campaign-plan.ts';
+import { type CampaignPlan, unmaskCampaign } from './campaign-plan.ts';
 import { planCombinations } from './axes.ts';
 import type { Planner } from './combinations.ts';
 import type { CampaignLimits } from './stop-condition.ts';
@@ -25,6 +25,7 @@ import { createSavedPlanner, getSavedSystem, standsFor } from './saved-planners.
 import { type ExplorationOptions, exploreSeeds } from './exploration.ts';
 import { type SeedRange, countSeeds, parseSeeds, iterateSeeds } from './seeds.ts';
 import { type Shard, allRuns, parseShard, countShardSeeds } from './shard.ts';
+import { assertUnmasked } from '../api/run/masked-settings.ts';
 
 /** A validated campaign that is ready to start or resume. */
 export interface CampaignRequest {
@@ -97,6 +98,7 @@ async function createCampaign(
   const text = options.seeds.join(',');
   const seeds = parseSeeds(text);
   const { planners: fresh, skipped } = await planCombinations(options);
+  for (const planner of fresh) assertUnmasked(planner.planFor(0).settings);
   const size = `${plural(fresh.length, 'combination')} of ${plural(countSeeds(seeds), 'seed')}`;
   if (countSeeds(seeds) * fresh.length > maxRuns) {
     throw new UsageError(
@@ -145,19 +147,20 @@ function describeWorkers({ world, workers, queue }: CampaignChoices): string {
 }
 
 async function resumeCampaign(
-  { store, systems: given, trustValues }: CampaignChoices,
+  { store, systems: given, trustValues, set = [] }: CampaignChoices,
   resume: string,
   specified: ReadonlySet<string>,
 ): Promise<OpenedCampaign> {
   const extra = Object.keys(campaignPlanOptions).find(
-    (name) => name !== 'systems' && specified.has(name),
+    (name) => !['systems', 'set'].includes(name) && specified.has(name),
   );
   if (extra !== undefined) {
     throw new UsageError(
       `expected no --${toFlagName(extra)} with --resume, because a campaign keeps the options that it began with; start a new campaign to change them`,
     );
   }
-  const { plan, ...rest } = await openCampaign(store, resume);
+  const { plan: masked, ...rest } = await openCampaign(store, resume);
+  const plan = unmaskCampaign(masked, set);
   const { version } = readPackageJson();
   if (plan.dtest !== version) {
     throw new UsageError(
@@ -172,7 +175,7 @@ async function resumeCampaign(
       `expected --systems with --resume to name a system of the campaign (${[...new Set(saved)].join(', ')}), got ${other}; start a new campaign to change the systems`,
     );
   }
-  const trust = { origin: findOrigin([rest.path], campaignFile), systems, trustValues };
+  const trust = { origin: findOrigin([rest.path], campaignFile), systems, trustValues, set };
   const planners = await Promise.all(
     plan.combinations.map((each) => createSavedPlanner(each, trust)),
   );

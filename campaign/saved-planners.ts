@@ -11,6 +11,8 @@ export interface CampaignTrust {
   /** The values of `--system`. */
   readonly systems: readonly string[];
   readonly trustValues: boolean;
+  /** The values of `--set`. */
+  readonly set?: readonly string[];
 }
 
 /**

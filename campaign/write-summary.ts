@@ -1,4 +1,5 @@
 import { exitCodeAfterFailedWrite } from '../core/exit-codes.ts';
+import { maskData } from '../core/secrets/mask.ts';
 import type { CampaignSummary } from '../reports/campaign/campaign-summary.ts';
 import { renderCampaignMarkdown } from '../reports/campaign/markdown.ts';
 import { renderCampaignPage } from '../reports/campaign/page.ts';
@@ -8,7 +9,8 @@ import { jsonArtifact, tryWriteArtifacts } from '../results/run-directory.ts';
  * Writes the summary files to the campaign's directory, and adds a problem for each file that could
  * not be written.
  */
-export async function writeSummary(summary: CampaignSummary): Promise<CampaignSummary> {
+export async function writeSummary(given: CampaignSummary): Promise<CampaignSummary> {
+  const summary = maskData(given);
   const verdictErrors = await tryWriteArtifacts(summary, [jsonArtifact('summary.json', summary)]);
   const reportErrors = await tryWriteArtifacts(summary, [
     { path: 'summary.md', content: renderCampaignMarkdown(summary) },

@@ -1,4 +1,7 @@
 import type { WorldName } from './cluster.ts';
+import { discoverSecrets } from './secrets/discover.ts';
+import { addPublicTexts, addSecret, addSecretSetting } from './secrets/mask.ts';
+import { isSecretName } from './secrets/positions.ts';
 
 /** The settings of a run's nodes and clients, by name. The run's plan holds all of them. */
 export type Settings = Readonly<Record<string, string>>;
@@ -24,6 +27,8 @@ export interface SettingSpec<Name extends string = string, Value = unknown> {
   readonly wideSwarmAmong?: (nodes: readonly string[]) => readonly string[];
   /** The worlds in which it applies. Default: all. Other worlds accept only its default value. */
   readonly worlds?: readonly WorldName[];
+  /** Whether its value is masked in everything that is saved or printed. Default: false. */
+  readonly isSecret?: boolean;
   /** Parses a value. Returns undefined if it is malformed. */
   readonly parse: (text: string) => Value | undefined;
 }
@@ -46,6 +51,22 @@ export function withDefaults(specs: readonly SettingSpec[], given: Settings = {}
   const all: Record<string, string> = {};
   for (const spec of specs) all[spec.name] = given[spec.name] ?? defaultOf(spec, all);
   return all;
+}
+
+/** Learns the values of secret settings, and the secrets inside others, such as the password of a URL. */
+export function discoverInSettings(specs: readonly SettingSpec[], settings: Settings): void {
+  for (const { name, isSecret = false } of specs) {
+    const value = settings[name];
+    if (value === undefined) continue;
+    discoverSecrets(value);
+    if (isSecret) {
+      addSecretSetting(name);
+      addSecret(value);
+    } else if (isSecretName(name)) {
+      // Such as `auth=basic`.
+      addPublicTexts([`${name}=${value}`]);
+    }
+  }
 }
 
 /** Returns the default of a setting, given the values of the others. */

@@ -1,5 +1,6 @@
 import type { FileHandle } from 'node:fs/promises';
 import { openFile } from '../core/open-file.ts';
+import { maskData } from '../core/secrets/mask.ts';
 
 /** The maximum time for which lines are buffered, and so the most that a killed harness loses. */
 const flushIntervalMs = 50;
@@ -24,7 +25,7 @@ export async function openJournal<Line>(
   const writer = createLineWriter(file);
   const timer = setInterval(() => void writer.flush().catch(() => undefined), flushIntervalMs);
   return {
-    append: (line) => writer.write(JSON.stringify(line)),
+    append: (line) => writer.write(JSON.stringify(maskData(line))),
     flush: () => writer.flush(),
     async [Symbol.asyncDispose]() {
       clearInterval(timer);

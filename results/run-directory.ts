@@ -3,6 +3,7 @@ import { mkdir, readFile, readdir, realpath, rename, rm, writeFile } from 'node:
 import { basename, dirname, isAbsolute, join, normalize, relative, resolve, sep } from 'node:path';
 import type { Artifact } from '../core/reporter.ts';
 import { messageOf } from '../core/message-of.ts';
+import { maskData } from '../core/secrets/mask.ts';
 import { repairLatest, pointLatestAt } from './latest.ts';
 import { createTimestampedDirectory } from './timestamped-directory.ts';
 
@@ -70,7 +71,7 @@ export function jsonArtifact(
   path: string,
   value: unknown,
 ): { readonly path: string; readonly content: string } {
-  return { path, content: `${JSON.stringify(value, null, 2)}\n` };
+  return { path, content: `${JSON.stringify(maskData(value), null, 2)}\n` };
 }
 
 export async function readJson(path: string): Promise<unknown> {

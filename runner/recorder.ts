@@ -3,6 +3,7 @@ import type { FaultEvent, HistoryEvent, Op, OpEvent, OpStage, Outcome } from '..
 import { type History, historyOf } from '../core/history.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { reasonOf } from '../core/reason.ts';
+import { maskData } from '../core/secrets/mask.ts';
 import type { EventSink } from './test.ts';
 
 /** What the two events of an operation have in common. */
@@ -76,13 +77,14 @@ export function createRecorder(
       }
       if (outcome.raw !== undefined) event.raw = outcome.raw;
       count(event);
-      return keep(event);
+      return keep(maskData(event));
     },
     append(event) {
       count(event);
-      keep({ ...event, index: events.length });
+      keep({ ...maskData(event), index: events.length });
     },
-    fault: (event) => keep({ index: events.length, timeNs: nowNs(), process: 'nemesis', ...event }),
+    fault: (event) =>
+      keep({ index: events.length, timeNs: nowNs(), process: 'nemesis', ...maskData(event) }),
     flush: () => sink.flush(),
     counts,
     history: () => historyOf(events),

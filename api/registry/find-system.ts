@@ -1,6 +1,9 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { commonPatterns } from '../../checkers/log-patterns.ts';
 import type { System } from '../../core/system.ts';
+import { discoverSecrets } from '../../core/secrets/discover.ts';
+import { addPublicTexts } from '../../core/secrets/mask.ts';
 import { isProtocolDefinition } from '../../bundled/protocols/custom/define-protocol.ts';
 import { nemeses } from '../../nemesis/index.ts';
 import { systems } from '../../systems/index.ts';
@@ -17,6 +20,7 @@ import { lookUp } from '../lookup.ts';
  */
 export async function findSystem(given: string | SystemDefinition<unknown>): Promise<System> {
   if (typeof given === 'string' && given.startsWith('maelstrom:')) {
+    discoverSecrets(given, process.env);
     const { createMaelstromSystem } = await import('../../systems/maelstrom/index.ts');
     return loadAndValidate('--system', () => createMaelstromSystem(given));
   }
@@ -58,6 +62,12 @@ export function isPath(text: string): boolean {
  */
 const sharedNames = new Set(['consul', 'mongodb', 'valkey-cluster']);
 
+/** Masking these words would change a command or a verdict. */
+const vocabulary = [
+  ...Object.keys({ ...workloads, ...nemeses }),
+  ...commonPatterns.map(({ expression }) => expression.source),
+];
+
 /**
  * Loads a system and rejects names that are already taken, because plans refer to systems by name.
  */
@@ -66,6 +76,7 @@ async function loadAndValidate(
   load: () => Promise<System> | System,
 ): Promise<System> {
   try {
+    addPublicTexts(vocabulary);
     const system = await load();
     if (!sharedNames.has(system.name)) assertNamesAvailable(systems, [system]);
     assertNamesAvailable(workloads, system.extensions?.workloads);

@@ -29,6 +29,13 @@ export const replayOptions = {
       'System file, or maelstrom:COMMAND, to use instead of the saved one. Default: the saved one, if dtest can trust it.',
   },
   trustValues: trustValuesOption,
+  set: {
+    kind: 'list',
+    group: 'System',
+    valueName: 'NAME=VALUE',
+    accepts: 'record',
+    description: 'Value of a secret setting, which the saved run does not have. Repeatable.',
+  },
   store: {
     kind: 'text',
     default: 'store',

@@ -14,6 +14,7 @@ import { chooseWorld } from '../worlds/worlds.ts';
 import { compareHistories } from './compare-histories.ts';
 import { replayOptions } from './options.ts';
 import { type Repetition, planRepetition } from './repetition.ts';
+import { unmaskPlan } from '../run/masked-settings.ts';
 
 /** The options of `replay`: the flags of `dtest replay` in camel case, and progress callbacks. */
 export interface ReplayOptions extends Given<typeof replayOptions>, ProgressOptions {
@@ -40,8 +41,10 @@ export interface ReplayResult {
 export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
   const { run = 'latest', signal, onProgress, onNote, ...given } = call;
   const options = validateOptions(replayOptions, given);
-  const saved = await admitRun(await openRun(options.store, run), options.system);
-  const parts = await loadParts(saved.test.plan);
+  const opened = await admitRun(await openRun(options.store, run), options.system);
+  const parts = await loadParts(opened.test.plan);
+  const plan = unmaskPlan(opened.test.plan, parts.system, options.set ?? []);
+  const saved = { ...opened, test: { ...opened.test, plan } };
   const runs: RunResult[] = [];
   const notes: string[] = describeFileChange(saved.test.plan, parts);
   if (!isFinished(saved))

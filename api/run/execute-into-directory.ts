@@ -4,6 +4,7 @@ import type { HistoryEvent } from '../../core/event.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { Plan } from '../../core/run.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
 import { type Execution, executeTest } from '../../runner/execute.ts';
 import type { Test, RunListener } from '../../runner/test.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
@@ -106,5 +107,5 @@ function recordSample(statusSamples: Journal<StatusSample>, statusSample: Status
 }
 
 function writeLog(directory: RunDirectory, node: NodeId, log: string): Promise<void> {
-  return writeArtifacts(directory, [{ path: `nodes/${node}/node.log`, content: log }]);
+  return writeArtifacts(directory, [{ path: `nodes/${node}/node.log`, content: maskSecrets(log) }]);
 }

@@ -3,6 +3,7 @@ import { type NodeLog, commonPatterns, logPatterns } from '../../checkers/log-pa
 import type { Checker } from '../../core/checker.ts';
 import type { Plan } from '../../core/run.ts';
 import type { System } from '../../core/system.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
 import type { Execution } from '../../runner/execute.ts';
 import { isLogText, listExpectedExits } from '../../runner/verdict/crash-excuses.ts';
 import { listTargetsOf } from '../../runner/faults/fault-windows.ts';
@@ -48,7 +49,7 @@ function blankKnownLines(log: NodeLog, options: LogCheckerOptions): NodeLog {
   const { crashes = [] } = options.execution;
   const crashLines = new Set(
     crashes.flatMap((crash) =>
-      crash.node === log.node && crash.excuse !== undefined ? crash.log : [],
+      crash.node === log.node && crash.excuse !== undefined ? crash.log.map(maskSecrets) : [],
     ),
   );
   const texts = listExpectedExits(options).filter(isLogText);

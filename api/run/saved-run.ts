@@ -5,6 +5,8 @@ import { exitCodeAfterFailedWrite } from '../../core/exit-codes.ts';
 import type { Json } from '../../core/json.ts';
 import type { Artifact } from '../../core/reporter.ts';
 import type { Plan, PlannedOperation, Results, Run } from '../../core/run.ts';
+import { maskData, maskError, maskSecrets } from '../../core/secrets/mask.ts';
+import { discoverInSettings } from '../../core/settings.ts';
 import type { Execution } from '../../runner/execute.ts';
 import { evaluateRun } from '../../runner/verdict/evaluate.ts';
 import type { RunListener } from '../../runner/test.ts';
@@ -35,6 +37,7 @@ import { withRecords } from './run-records.ts';
 import { type PortablePlan, makePortable } from './saved-paths.ts';
 import type { TestRequest } from './create-test.ts';
 import { listUnsupported } from './unsupported.ts';
+import { assertUnmasked, maskPlan } from './masked-settings.ts';
 
 export interface RunRequest extends TestRequest {
   readonly store: string;
@@ -83,7 +86,9 @@ export class BrokenOff extends Error {
  * ./node.py`, of whose paths only the last segment is kept.
  */
 function toFileName(system: string): string {
-  const words = system.split(/[\s:"']+/).map((word) => word.split(/[\\/]/).at(-1));
+  const words = maskSecrets(system)
+    .split(/[\s:"'*]+/)
+    .map((word) => word.split(/[\\/]/).at(-1));
   return words.join('-').slice(0, 60);
 }
 
@@ -106,36 +111,47 @@ export async function recordRun(
   listener: RunListener,
 ): Promise<ExecutedRun & { readonly run: Run & WithStatusSamples }> {
   const { plan, parts } = request;
+  for (const settings of [plan.settings, plan.upgrade?.settings ?? {}]) {
+    assertUnmasked(settings);
+    discoverInSettings(parts.system.settings, settings);
+  }
   const startedAt = new Date();
   const name = `${plan.workload}-${toFileName(plan.system)}`;
   const directory = await createRunDirectory(request.store, name, startedAt);
   const { operations, ...rest } = plan;
   const { warnings = [] } = parts.system;
-  const saved: SavedTest = {
+  // Each call also masks the secrets that have been learned since, from starting the nodes.
+  const describeTest = (): SavedTest => ({
     schema: 1,
     hasRecoveryCheck: true,
     name,
     startedAt: startedAt.toISOString(),
-    command: formatReproduceCommand(request, directory),
-    ...makePortable(rest, directory.path),
+    command: maskSecrets(formatReproduceCommand(request, directory)),
+    ...makePortable(maskPlan(rest, parts.system), directory.path),
     facts: {
       ...describeMachine(),
       ...bugFacts(plan, parts),
       ...(warnings.length === 0 ? {} : { warnings: [...warnings] }),
       ...request.facts,
     },
-  };
-  await writeJson(join(directory.path, planFile), saved);
+  });
+  await writeJson(join(directory.path, planFile), describeTest());
   await markAsLocal(directory.path, planFile);
   if (operations !== undefined) await writeArtifacts(directory, [serializeOperations(operations)]);
   const execution = await executeIntoDirectory(directory, request, listener).catch(
     async (cause: unknown) => {
+      maskError(cause);
       const stack = cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
-      await tryWriteArtifacts(directory, [{ path: 'crash.txt', content: `${stack}\n` }]);
+      await tryWriteArtifacts(directory, [
+        { path: 'crash.txt', content: `${stack}\n` },
+        jsonArtifact(planFile, describeTest()),
+      ]);
+      await markAsLocal(directory.path, planFile);
       throw new BrokenOff(directory, cause);
     },
   );
-  const facts = { ...saved.facts, ...execution.facts };
+  const saved = describeTest();
+  const facts = maskData({ ...saved.facts, ...execution.facts });
   // From here on, a full disk must not prevent the verdict from being shown.
   const problems = [
     ...(await tryWriteArtifacts(directory, [jsonArtifact(planFile, { ...saved, facts })])),
@@ -159,11 +175,11 @@ export async function recordRun(
     path: directory.path,
     startedAt: saved.startedAt,
     command: saved.command,
-    plan,
+    plan: maskPlan(plan, parts.system),
     facts,
     history: execution.history,
-    results,
-    statusSamples: execution.statusSamples,
+    results: maskData(results),
+    statusSamples: maskData(execution.statusSamples),
   };
   return { run, directory, problems };
 }

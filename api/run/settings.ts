@@ -1,4 +1,4 @@
-import { type Settings, withDefaults } from '../../core/settings.ts';
+import { type Settings, discoverInSettings, withDefaults } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
 import { UsageError } from '../failure.ts';
 import { lookUp } from '../lookup.ts';
@@ -24,6 +24,7 @@ export function resolveSettings(
 ): Settings {
   const known = Object.fromEntries(system.settings.map((spec) => [spec.name, spec]));
   for (const [name, value] of given) {
+    discoverInSettings(system.settings, { [name]: value });
     const spec = lookUp(`setting of ${system.name}`, known, name);
     if (spec.parse(value) !== undefined) continue;
     throw new UsageError(`expected the setting ${name} to be ${spec.expected}, got "${value}"`);

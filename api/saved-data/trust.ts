@@ -3,6 +3,7 @@ import { dirname, relative, resolve, sep } from 'node:path';
 import type { Plan } from '../../core/run.ts';
 import { type Settings, defaultOf } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
+import { mask } from '../../core/secrets/mask.ts';
 import { isMarkedAsLocal } from '../../results/local-mark.ts';
 import { UsageError } from '../failure.ts';
 import { isPath } from '../registry/find-system.ts';
@@ -104,6 +105,13 @@ function hasDefaultExport(file: string): boolean {
   return /^export default\b/m.test(readFileSync(file, 'utf8'));
 }
 
+interface ValueTrust {
+  readonly origin: Origin;
+  readonly trustValues: boolean;
+  /** The values of `--set`. */
+  readonly set?: readonly string[] | undefined;
+}
+
 /**
  * Throws `UsageError` if a plan from elsewhere has a value that could select a program, or inject a
  * command into the command lines, queries and configuration files that a system builds from it.
@@ -112,10 +120,10 @@ function hasDefaultExport(file: string): boolean {
 export function assertValuesTrusted(
   plan: Plan,
   system: System,
-  { origin, trustValues }: { readonly origin: Origin; readonly trustValues: boolean },
+  { origin, trustValues, set = [] }: ValueTrust,
 ): void {
   if (origin.isLocal || trustValues) return;
-  const values = listUntrustedValues(plan, system);
+  const values = listUntrustedValues(plan, system, set);
   if (values.length === 0) return;
   const rest = values.length > maxShown ? ` and ${values.length - maxShown} more` : '';
   throw new UsageError(
@@ -137,7 +145,11 @@ const exemptFields: ReadonlySet<string> = new Set([
   'expectedExits',
 ] satisfies (keyof Plan)[]);
 
-function listUntrustedValues(plan: Plan, system: System): readonly string[] {
+function listUntrustedValues(
+  plan: Plan,
+  system: System,
+  set: readonly string[],
+): readonly string[] {
   const { settings, upgrade, faults, ...rest } = plan;
   const others = {
     ...Object.fromEntries(Object.entries(rest).filter(([field]) => !exemptFields.has(field))),
@@ -146,18 +158,24 @@ function listUntrustedValues(plan: Plan, system: System): readonly string[] {
     faults: faults.map((each) => ({ ...each, fault: { ...each.fault, summary: '' } })),
   };
   return [
-    ...listUntrustedSettings(settings, system),
-    ...listUntrustedSettings(upgrade?.settings ?? {}, system),
+    ...listUntrustedSettings(settings, system, set),
+    ...listUntrustedSettings(upgrade?.settings ?? {}, system, set),
     ...(upgrade?.image === undefined ? [] : [`image=${JSON.stringify(upgrade.image)}`]),
     ...new Set([...iterateStrings(others)].filter((text) => !isPlain(text)).map(quote)),
   ];
 }
 
 /** A setting that accepts any text may name a program or an image, however plain the name is. */
-function listUntrustedSettings(settings: Settings, system: System): readonly string[] {
+function listUntrustedSettings(
+  settings: Settings,
+  system: System,
+  set: readonly string[],
+): readonly string[] {
   const isTrusted = (name: string, value: unknown): boolean => {
     const spec = system.settings.find((each) => each.name === name);
     if (spec === undefined || typeof value !== 'string') return false;
+    // The mask never reaches a node, and what replaces it is the user's own.
+    if (value === mask || set.includes(`${name}=${value}`)) return true;
     if (spec.parse(anyText) === undefined) return spec.parse(value) !== undefined;
     return value === defaultOf(spec, settings);
   };

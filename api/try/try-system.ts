@@ -12,6 +12,7 @@ import { findSystem } from '../registry/find-system.ts';
 import { listSupportedWorkloads } from '../registry/parts.ts';
 import { plural } from '../../reports/format.ts';
 import { getDefaultNodes } from '../../core/system.ts';
+import { maskData } from '../../core/secrets/mask.ts';
 import { parseSetting, resolveSettings } from '../run/settings.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { removeLeftovers } from '../worlds/clean-worlds.ts';
@@ -23,6 +24,7 @@ import { isReplicated } from './other-nodes.ts';
 import { findPlaceholders } from './placeholders.ts';
 import { type TryFlags, tryOptions } from './options.ts';
 import { type ClusterTrial, type TriedCluster, tryCluster } from './try-cluster.ts';
+import { assertUnmasked } from '../run/masked-settings.ts';
 
 /** The options of `trySystem`: the flags of `dtest try` in camel case, and progress callbacks. */
 export interface TryOptions extends TryFlags, ProgressOptions<string> {
@@ -64,6 +66,7 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
   const system = await findSystem(given);
   const timeoutMs = parseDuration(options.timeout, '--timeout');
   const settings = resolveSettings(system, (options.set ?? []).map(parseSetting));
+  assertUnmasked(settings);
   assertWorldSupported(system, guessWorld(options.world, system));
   const nodes = options.nodes ?? getDefaultNodes(system);
   const { warnings = [] } = system;
@@ -92,7 +95,7 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
     const tried = await (world.time === undefined ? work() : world.time.run(work));
     const valid = mergeValidity(tried.findings.map(getFindingValidity));
     const findings = await proposeEdits(system, tried.findings);
-    return { ...common, valid, world: world.name, findings, logs: tried.logs };
+    return maskData({ ...common, valid, world: world.name, findings, logs: tried.logs });
   } finally {
     await rm(workDir, { recursive: true, force: true });
   }

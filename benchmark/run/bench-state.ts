@@ -8,6 +8,7 @@ import type {
 } from '../../core/bench.ts';
 import type { Json } from '../../core/json.ts';
 import type { World } from '../../core/system.ts';
+import { maskData } from '../../core/secrets/mask.ts';
 import { warmUpRule } from '../analysis/warm-up.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { benchFile, writeJson } from '../../results/run-directory.ts';
@@ -62,7 +63,7 @@ export function emptyState(): BenchState {
 export function buildBench(context: BenchContext, state: BenchState): Bench {
   const { name, startedAt, command, request, facts } = context;
   const { cells, rounds, objectives, failures, clusters } = state;
-  return {
+  return maskData({
     schema: 1,
     name,
     startedAt,
@@ -76,7 +77,7 @@ export function buildBench(context: BenchContext, state: BenchState): Bench {
     objectives,
     failures,
     facts: { ...facts, clusters },
-  };
+  });
 }
 
 /** Writes `bench.json` atomically, so that it is readable whenever dtest exits. */

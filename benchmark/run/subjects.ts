@@ -1,10 +1,13 @@
 import type { System } from '../../core/system.ts';
+import { maskExternalText, maskSecrets } from '../../core/secrets/mask.ts';
+import { discoverInSettings } from '../../core/settings.ts';
 import { nullSystems } from '../load/null/index.ts';
 import type { Subject } from '../analysis/cells.ts';
 import { systems } from '../../systems/index.ts';
 import { UsageError } from '../../api/failure.ts';
 import { lookUp } from '../../api/lookup.ts';
 import { type GivenSetting, parseSetting, resolveSettings } from '../../api/run/settings.ts';
+import { assertUnmasked } from '../../api/run/masked-settings.ts';
 
 /** Systems by their names. */
 export type SystemsByName = Readonly<Record<string, System>>;
@@ -35,11 +38,9 @@ export function parseSubjects(
         ? [setting]
         : [],
     );
-    return {
-      name,
-      system: system.name,
-      settings: resolveSettings(system, [...fromSets, ...inlineSettings]),
-    };
+    const settings = resolveSettings(system, [...fromSets, ...inlineSettings]);
+    assertUnmasked(settings);
+    return { name, system: system.name, settings };
   });
 }
 
@@ -57,10 +58,13 @@ function parseSubject(arg: string, known: SystemsByName): ParsedSubject {
     .split(',')
     .map((each) => each.trim())
     .filter((each) => each !== '');
+  const system = lookUp('system', known, name);
+  const inlineSettings = texts.map(parseSetting);
+  discoverInSettings(system.settings, Object.fromEntries(inlineSettings));
   return {
-    name: texts.length === 0 ? name : `${name}:${texts.join(',')}`,
-    system: lookUp('system', known, name),
-    inlineSettings: texts.map(parseSetting),
+    name: texts.length === 0 ? name : `${name}:${texts.map(maskSecrets).join(',')}`,
+    system,
+    inlineSettings,
   };
 }
 
@@ -85,12 +89,12 @@ function parseScopedSetting(text: string, all: readonly System[]): ScopedSetting
   const setting: GivenSetting = [name.slice(dot + 1), value];
   if (systemName !== null && all.every((system) => system.name !== systemName)) {
     throw new UsageError(
-      `expected --set to name one of ${all.map((system) => system.name).join(', ')}, got "${text}"`,
+      `expected --set to name one of ${all.map((system) => system.name).join(', ')}, got "${maskExternalText(text)}"`,
     );
   }
   if (systemName === null && !all.some((system) => has(system, name))) {
     throw new UsageError(
-      `expected a setting of ${all.map((system) => system.name).join(' or ')}, got --set "${text}"; see dtest list systems`,
+      `expected a setting of ${all.map((system) => system.name).join(' or ')}, got --set "${maskExternalText(text)}"; see dtest list systems`,
     );
   }
   return { systemName, setting };

@@ -1,5 +1,6 @@
 import { UsageError } from '../../api/failure.ts';
 import type { TextOption } from '../../api/options/option.ts';
+import { discoverSecrets } from '../../core/secrets/discover.ts';
 
 export const queueOption = {
   kind: 'text',
@@ -23,6 +24,7 @@ export function parseQueueUrl(text: string, env: NodeJS.ProcessEnv = process.env
   }
   const password = env.DTEST_QUEUE_PASSWORD;
   if (password !== undefined && url.password === '') url.password = encodeURIComponent(password);
+  if (url.password !== '') discoverSecrets(url.href);
   return url;
 }
 

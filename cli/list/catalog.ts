@@ -8,6 +8,7 @@ import { type Nemesis, listSupportingWorlds } from '../../core/nemesis.ts';
 import { faultAliases, findFaultGroup, listFaultAliases } from '../../nemesis/catalog.ts';
 import type { System } from '../../core/system.ts';
 import type { Workload } from '../../core/workload.ts';
+import { mask } from '../../core/secrets/mask.ts';
 import { nemeses, groupMechanisms } from '../../nemesis/index.ts';
 import { reporters } from '../../reports/index.ts';
 import type { DatabaseFinding } from '../../systems/databases/findings/finding.ts';
@@ -88,7 +89,7 @@ function describeSystem(system: System): Entry {
     .map((setting) => ({
       name: setting.name,
       values: setting.form,
-      default: formatDefault(setting),
+      default: setting.isSecret === true ? mask : formatDefault(setting),
       summary: setting.summary,
     }));
   return {

@@ -2,6 +2,7 @@ import { Command, ux } from '@oclif/core';
 import { shellQuote } from '../../api/shell-quote.ts';
 import { escapeJson, escapeOutput } from '../../reports/markup/terminal.ts';
 import { exitCodeAfterFailedWrite } from '../../core/exit-codes.ts';
+import { maskData } from '../../core/secrets/mask.ts';
 import { wantsColor } from './color.ts';
 import type { CommandOutcome } from './outcome.ts';
 
@@ -21,7 +22,7 @@ export abstract class BaseCommand extends Command {
   }
 
   protected override logJson(json: unknown): void {
-    ux.stdout(escapeJson(JSON.stringify(json, null, 2)));
+    ux.stdout(escapeJson(JSON.stringify(maskData(json), null, 2)));
   }
 
   /** Prints text, except with `--json`. */

@@ -1,5 +1,6 @@
 // Everything that dtest prints passes through this module, because histories, responses and file names
 // may contain text that a terminal or a CI runner would execute.
+import { maskSecrets } from '../../core/secrets/mask.ts';
 import { revealHiddenCharacters } from './visible.ts';
 
 /** The sequences that dtest itself uses: reset, and bold with a foreground color. */
@@ -12,13 +13,13 @@ const lineCommand = /^([^\S\n]*)::/gm;
 const inlineCommand = /##(?=(?:vso|teamcity)?\[)/gi;
 
 /**
- * Replaces control characters other than line feeds and tabs with visible symbols, and breaks up
+ * Masks secrets, replaces control characters other than line feeds and tabs with visible symbols, and breaks up
  * commands for CI runners. With `keepColors`, color sequences are kept.
  */
 export function escapeOutput(text: string, { keepColors = false } = {}): string {
   const pieces = keepColors ? text.split(colorSequence) : [text];
   const escaped = pieces
-    .map((piece, index) => (index % 2 === 0 ? revealHiddenCharacters(piece) : piece))
+    .map((piece, index) => (index % 2 === 0 ? revealHiddenCharacters(maskSecrets(piece)) : piece))
     .join('');
   return escaped.replace(lineCommand, '$1\\::').replace(inlineCommand, '#\\#');
 }

@@ -1,6 +1,7 @@
 import type { Clock } from '../../core/clock.ts';
 import type { Node } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
 
 /** Tells the user what a slow start is waiting for. Dispose of it when the cluster is ready. */
 export interface StartMonitor extends Disposable {
@@ -49,5 +50,7 @@ export function monitorStart(
 async function readLogTail(node: Node): Promise<readonly string[]> {
   const log = await node.logs().catch(() => '');
   const lines = log.split('\n').filter((line) => line.trim() !== '');
-  return lines.slice(-maxLogLines).map((line) => `  ${node.id} | ${line.slice(0, maxLineLength)}`);
+  return lines
+    .slice(-maxLogLines)
+    .map((line) => `  ${node.id} | ${maskSecrets(line).slice(0, maxLineLength)}`);
 }

@@ -1,3 +1,5 @@
+import { maskSecrets } from '../../core/secrets/mask.ts';
+
 // Finds uncaught exceptions in a node's log. They are the only trace of a crash if a supervisor or a
 // shell loop restarts the program. Programs also log exceptions that they handled, with the same
 // stack traces, so each detector looks for text that only the language's runtime prints.
@@ -45,7 +47,9 @@ export function splitLog(log: string): string[] {
 
 /** Truncates a log line and strips its colour codes, process label and trailing space. */
 export function normalizeLine(line: string): string {
-  return line.slice(0, maxLineLength).replace(colourCode, '').replace(processLabel, '').trimEnd();
+  // Half of a secret could not be masked later.
+  const start = line.length > maxLineLength ? maskSecrets(line).slice(0, maxLineLength) : line;
+  return start.replace(colourCode, '').replace(processLabel, '').trimEnd();
 }
 
 const nodeVersion = /^Node\.js v\d+\.\d+\.\d+\S*$/;

@@ -17,7 +17,8 @@ import { listPorts, toStartingNode } from './nodes.ts';
 import { checkOpenItems } from './open-items.ts';
 import type { StartingNode } from './peer.ts';
 import { applyRoles, assignRoles, checkNodeCount } from './roles.ts';
-import { createSettingSpecs } from './settings.ts';
+import { discoverInLaunch } from './secrets.ts';
+import { createSettingSpecs, markSecretSettings } from './settings.ts';
 import { listExistingNodes, createExistingCluster, findTlsOptions } from './existing-cluster.ts';
 import { checkTls, createTlsLoader } from './tls.ts';
 
@@ -54,7 +55,7 @@ export function createCustomSystem(
   const clients = createClients(definition, folder);
   const existing = createExistingCluster(definition, directory);
   const kubernetes = createKubernetesDeployment(definition, { folder, directory, names });
-  const launch = createLaunch(definition, composed, { folder, names });
+  const launch = discoverInLaunch(createLaunch(definition, composed, { folder, names }));
   return {
     name,
     summary:
@@ -81,7 +82,7 @@ export function createCustomSystem(
     ...(existing === undefined ? {} : { existing }),
     ...(kubernetes === undefined ? {} : { kubernetes }),
     ...(composed === null ? {} : { warnings: composed.warnings }),
-    settings: createSettingSpecs(definition),
+    settings: markSecretSettings(createSettingSpecs(definition), definition),
     constraints: {
       checkWorld: (world) => findUnsupportedReason(definition, world),
       checkSettings: (_, ids) =>

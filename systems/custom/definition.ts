@@ -277,6 +277,11 @@ export interface DescribedChoice {
   readonly choice: Choice;
   /** A one-sentence description for `dtest list`. */
   readonly description?: string;
+  /**
+   * Whether its value is masked in everything that dtest saves or prints. Default: `true` for text
+   * with a name such as `password` or `apiKey`, or with a default that is marked by `secret`.
+   */
+  readonly secret?: boolean;
   /** @internal The former name of `description`. */
   readonly decides?: string;
 }

@@ -1,5 +1,6 @@
 import type { Op, Outcome } from '../../core/event.ts';
 import type { Client } from '../../core/system.ts';
+import { maskExternalText } from '../../core/secrets/mask.ts';
 import { decodeArguments, encodeResult } from './bigint-values.ts';
 import type { ClientOptions } from './client-options.ts';
 import { createDeadline } from './deadline.ts';
@@ -14,7 +15,6 @@ import {
   isRejection,
   formatError,
 } from './outcomes.ts';
-import { maskSecretFields } from './raw-exchange.ts';
 import { probeConnection } from './reachable.ts';
 import { RolledBack, createTransactionFunction } from './transactions.ts';
 import { toClientCall } from './client-call.ts';
@@ -122,7 +122,7 @@ async function connect(state: ClientState, signal: AbortSignal): Promise<string 
     return null;
   } catch (error) {
     state.isReachable = false;
-    return `not connected: ${maskSecretFields(formatError(error))}`;
+    return `not connected: ${maskExternalText(formatError(error))}`;
   }
 }
 
@@ -135,12 +135,12 @@ function handleError(
   op: Op,
   { error, isLate }: { readonly error: unknown; readonly isLate: boolean },
 ): Outcome {
-  const message = maskSecretFields(formatError(error));
+  const message = maskExternalText(formatError(error));
   if (error instanceof Error && error.name === 'NotDone') return rejectedOutcome(op, message);
   // A late response could otherwise arrive during the next operation.
   void disconnect(state);
   state.isReachable = false;
-  if (error instanceof RolledBack) return failOutcome('refused', maskSecretFields(error.message));
+  if (error instanceof RolledBack) return failOutcome('refused', maskExternalText(error.message));
   return indeterminateOutcome(op, isLate ? 'timeout' : 'unclear', message);
 }
 

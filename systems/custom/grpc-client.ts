@@ -2,6 +2,7 @@ import type { Op, Outcome } from '../../core/event.ts';
 import { encodeInteger } from '../../core/exact-json.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import type { Client } from '../../core/system.ts';
+import { discoverInHeaders } from '../../core/secrets/discover.ts';
 import { classifyResponse } from './classify.ts';
 import type { ClientOptions } from './client-options.ts';
 import type { ServiceResponse } from './conditions.ts';
@@ -16,10 +17,10 @@ import {
 } from './grpc-service.ts';
 import { grpcStatusNames, interpretGrpcStatus } from './grpc-status.ts';
 import type { GrpcClient } from './grpc.ts';
-import { type ParsedRequest, createRequestMask, renderRequest } from './http-requests.ts';
+import { type ParsedRequest, renderRequest } from './http-requests.ts';
 import { indeterminateOutcome, failOutcome, formatError } from './outcomes.ts';
 import type { Peer } from './peer.ts';
-import { type Mask, attachExchange, excerpt } from './raw-exchange.ts';
+import { attachExchange, excerpt } from './raw-exchange.ts';
 import { probeConnection } from './reachable.ts';
 import { type Tls, explainConnectionError } from './tls.ts';
 import { toClientCall } from './client-call.ts';
@@ -32,7 +33,6 @@ export interface GrpcConnector {
 
 interface LoadedClient extends GrpcClient {
   readonly service: GrpcService;
-  readonly mask: Mask;
 }
 
 /**
@@ -45,7 +45,8 @@ export function createGrpcConnector(client: GrpcClient, folder: string): GrpcCon
     if (loaded !== undefined) return loaded;
     const service = loadService(client.options, folder);
     checkCalls(client, service);
-    loaded = { ...client, service, mask: createRequestMask(client.calls, client.options.metadata) };
+    discoverInHeaders(client.options.metadata);
+    loaded = { ...client, service };
     return loaded;
   };
   return {
@@ -66,7 +67,7 @@ function connect(
   { node, clock, timeoutMs, transport }: ClientOptions,
 ): Client {
   const tls = transport?.tls;
-  const { service, calls, mask } = client;
+  const { service, calls } = client;
   let stub: Stub | null = null;
   const close = (): void => {
     stub?.close();
@@ -90,7 +91,7 @@ function connect(
           tls && { ...tls.optionsFor(node), ALPNProtocols: ['h2'] },
         );
         if (obstacle !== null) {
-          return attachExchange(failOutcome('unreachable', obstacle), { request }, mask);
+          return attachExchange(failOutcome('unreachable', obstacle), { request });
         }
         stub = createStub(service, node, tls);
       }
@@ -106,10 +107,10 @@ function connect(
           signal.aborted ? 'timeout' : 'disconnected',
           explainConnectionError(reply),
         );
-        return attachExchange(outcome, { request }, mask);
+        return attachExchange(outcome, { request });
       }
       const response = `${reply.status} ${reply.text}`;
-      return attachExchange(classifyReply(client, op, call, reply), { request, response }, mask);
+      return attachExchange(classifyReply(client, op, call, reply), { request, response });
     },
     [Symbol.asyncDispose]() {
       close();
@@ -140,7 +141,7 @@ function createMetadata({ service, options }: LoadedClient): unknown {
 }
 
 function classifyReply(
-  { options, mask }: LoadedClient,
+  { options }: LoadedClient,
   op: Op,
   call: ParsedRequest,
   response: ServiceResponse<string>,
@@ -153,7 +154,7 @@ function classifyReply(
     response,
     json: status === 'OK' ? body : undefined,
     meaning: interpretGrpcStatus(status),
-    summarize: () => `${call.path.slice(1)}: ${status} ${excerpt(text, mask)}`,
+    summarize: () => `${call.path.slice(1)}: ${status} ${excerpt(text)}`,
   });
 }
 

@@ -72,7 +72,7 @@ export function createHttpClient(
         : classifyReply(completed);
       if (undeclaredStatus !== undefined)
         outcome = doubtFailure(op, outcome, `${undeclaredStatus}`);
-      return attachExchange(outcome, raw, client.mask);
+      return attachExchange(outcome, raw);
     },
     [Symbol.asyncDispose]() {
       agent.destroy();
@@ -167,7 +167,7 @@ function classifyAnswer(completed: CompletedRequest, answer: HttpResponse): Outc
     ...describeResponse(completed, answer),
     ...findCaveat(completed, answer),
     summarize() {
-      const summary = `${request.method} ${path}: ${excerpt(formatResponse(completed), client.mask)}`;
+      const summary = `${request.method} ${path}: ${excerpt(formatResponse(completed))}`;
       return addNote(summary, completed);
     },
   });

@@ -253,6 +253,12 @@ describe('redirects', () => {
 });
 
 describe('the raw exchange', () => {
+  it('has no part of a secret where it is truncated', async () => {
+    const request = respondWith(`200 ${'.'.repeat(290)}lilac-0815-x`);
+    const { raw } = await invoke('write', request, { headers: { 'X-Key': 'lilac-0815-x' } });
+    expect(raw?.response).toMatch(/\.\*\*\*$/);
+  });
+
   it('has the request and the response', async () => {
     const { raw } = await invoke('write', 'PUT /say/201/{key}?done {"v": {value}}');
     expect(raw).toEqual({ request: 'PUT /say/201/42?done {"v": 7}', response: '201 done' });

@@ -1,8 +1,8 @@
 import type { Address } from '../../core/cluster.ts';
+import { maskExternalText } from '../../core/secrets/mask.ts';
 import { type Exchange, type HttpResponse, type Reply, sendRequest } from './http-exchange.ts';
 import { formatAddress, toAddress } from './nodes.ts';
 import type { Peer } from './peer.ts';
-import { findSecretFields, isContentHeader } from './raw-exchange.ts';
 import type { Transport } from './transport.ts';
 
 const maxRedirects = 5;
@@ -75,7 +75,8 @@ export async function followRedirects(
     path = `${url.pathname}${url.search}`;
     node = formatAddress(address) === formatAddress(first) ? first : findNode?.(address);
     if (node === undefined) {
-      if (findSecretFields(request.body ?? '').length > 0) {
+      const { body = '' } = request;
+      if (maskExternalText(body) !== body) {
         return stop('the request body has credentials, and the target is not a node');
       }
       // Any custom header may be a credential. Once dropped, they are not sent again.
@@ -85,4 +86,9 @@ export async function followRedirects(
     }
     redirects.push({ status: reply.status, address, node, path });
   }
+}
+
+/** Whether a header only describes the format of a request or response. */
+function isContentHeader(name: string): boolean {
+  return /^(?:accept(?:-\w+)?|content-type)$/i.test(name);
 }

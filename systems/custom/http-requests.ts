@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto';
 import { isLargeInteger } from '../../core/exact-json.ts';
 import type { Json } from '../../core/json.ts';
 import { assertKnown } from '../../core/nearest.ts';
+import { discoverInHeaders, discoverSecrets } from '../../core/secrets/discover.ts';
 import {
   type Conditions,
   conditionNames,
@@ -9,7 +10,6 @@ import {
   validateConditions,
 } from './conditions.ts';
 import { type JsonCodec, createJsonCodec } from './json-codec.ts';
-import { type Mask, createMask } from './raw-exchange.ts';
 
 type Method = 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE';
 
@@ -43,7 +43,6 @@ export interface HttpClient {
   readonly kind: 'http';
   readonly requests: Readonly<Record<string, ParsedRequest>>;
   readonly options: HttpOptions;
-  readonly mask: Mask;
 }
 
 /** The common operations. A workload may use others. */
@@ -62,12 +61,8 @@ export function http(requests: HttpRequests, options: HttpOptions = {}): HttpCli
   validateConditions(options, validateHttpStatus);
   const parse = isTextBody(options.headers) ? parseTextRequest : parseRequest;
   const parsed = parseOperations(requests, parse, validateHttpStatus);
-  return {
-    kind: 'http',
-    requests: parsed,
-    options,
-    mask: createRequestMask(parsed, options.headers),
-  };
+  discoverInHeaders(options.headers);
+  return { kind: 'http', requests: parsed, options };
 }
 
 function isTextBody(headers: HttpOptions['headers'] = {}): boolean {
@@ -107,6 +102,7 @@ export function parseOperations(
     const operation = typeof given === 'string' ? { request: given } : given;
     assertKnown(Object.keys(operation), ['request', ...conditionNames], `fields of ${name}`);
     const { request, ...conditions } = operation;
+    discoverSecrets(request, process.env);
     validateConditions(conditions, (status, where) =>
       validateStatus(status, `${where} of ${name}`),
     );
@@ -118,15 +114,6 @@ export function parseOperations(
   return Object.fromEntries(
     parsed.map(([name, request]) => [name, { ...request, sendsStrings, codec }]),
   );
-}
-
-/** Creates a mask that redacts the secrets in these headers and request templates. */
-export function createRequestMask(
-  requests: Readonly<Record<string, ParsedRequest>>,
-  headers: Readonly<Record<string, string>> = {},
-): Mask {
-  const templates = Object.values(requests).map(({ path, body = '' }) => `${path} ${body}`);
-  return createMask(headers, templates);
 }
 
 export interface ParsedRequest {

@@ -2,6 +2,7 @@ import { dirname } from 'node:path';
 import type { System } from '../../core/system.ts';
 import { type SystemDefinition, defineSystem } from './definition.ts';
 import { importFile } from './import-file.ts';
+import { discoverInCompose, discoverInDefinition } from './secrets.ts';
 import { hashSourceFile } from './source-file.ts';
 import { type Origin, createCustomSystem } from './create-system.ts';
 
@@ -26,13 +27,12 @@ export function createSystemFromDefinition(definition: SystemDefinition<unknown>
 
 /** Imports the YAML parser only if the definition uses Compose. */
 async function buildSystem(definition: SystemDefinition<unknown>, origin: Origin): Promise<System> {
+  discoverInDefinition(definition, [origin.folder, process.cwd(), origin.file?.path ?? '']);
   if (definition.compose === undefined) return createCustomSystem(definition, origin, null);
   const { loadComposeProject } = await import('./compose/project.ts');
-  return createCustomSystem(
-    definition,
-    origin,
-    loadComposeProject(definition.compose, origin.folder),
-  );
+  const composed = loadComposeProject(definition.compose, origin.folder);
+  discoverInCompose(composed);
+  return createCustomSystem(definition, origin, composed);
 }
 
 function isDefinition(value: unknown): value is SystemDefinition<unknown> {

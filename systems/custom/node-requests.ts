@@ -1,13 +1,14 @@
 import type { Agent } from 'node:http';
 import type { Node } from '../../core/cluster.ts';
 import type { Json } from '../../core/json.ts';
+import { discoverInHeaders, discoverSecrets } from '../../core/secrets/discover.ts';
 import type { Directory } from './directory.ts';
 import { createAgent } from './http-exchange.ts';
 import { followRedirects } from './http-redirects.ts';
 import { extractValues, parseRequest } from './http-requests.ts';
 import { formatError } from './outcomes.ts';
 import type { QueryTarget } from './peer.ts';
-import { createMask, excerpt } from './raw-exchange.ts';
+import { excerpt } from './raw-exchange.ts';
 import { explainConnectionError } from './tls.ts';
 import type { Transport } from './transport.ts';
 
@@ -53,9 +54,10 @@ async function sendTemplate(
   const exchange = { method, path, body, headers, agent, signal: target.signal };
   const { reply, note } = await followRedirects(target, exchange, transport);
   const createError = (problem: string): Error => {
-    const mask = createMask(headers, [`${path} ${body ?? ''}`]);
+    discoverInHeaders(headers);
+    discoverSecrets(template);
     return new Error(
-      excerpt(`${method} ${path}: ${problem}${note === undefined ? '' : `; ${note}`}`, mask),
+      excerpt(`${method} ${path}: ${problem}${note === undefined ? '' : `; ${note}`}`),
     );
   };
   if (reply.kind !== 'answer') throw createError(explainConnectionError(reply.error));

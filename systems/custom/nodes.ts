@@ -2,9 +2,9 @@ import type { Address, Node } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { NodeConfig, PortSpec } from '../../core/system.ts';
+import { maskExternalText } from '../../core/secrets/mask.ts';
 import type { SystemDefinition } from './definition.ts';
 import type { Peer, StartingNode } from './peer.ts';
-import { maskSecretFields } from './raw-exchange.ts';
 
 /** The name of the port if the definition has only one. */
 const defaultPortName = 'port';
@@ -83,6 +83,6 @@ export function parseAddress(text: string): Address {
   const [, host = '', port = ''] = /^([^/]+):(\d+)$/.exec(text.trim()) ?? [];
   if (host !== '') return { host: host.replace(/^\[|\]$/g, ''), port: Number(port) };
   throw new Error(
-    `expected an address such as 10.0.0.5:8080 or https://kv1.example.com, without a path or credentials, in \`addresses\`, got "${maskSecretFields(text)}"`,
+    `expected an address such as 10.0.0.5:8080 or https://kv1.example.com, without a path or credentials, in \`addresses\`, got "${maskExternalText(text)}"`,
   );
 }

@@ -1,5 +1,6 @@
 import type { Op, Outcome } from '../../core/event.ts';
 import type { Client } from '../../core/system.ts';
+import { maskExternalText } from '../../core/secrets/mask.ts';
 import type { ClientOptions } from './client-options.ts';
 import { type Subprocess, type Reply, startSubprocess } from './subprocess.ts';
 import { suggestsIndeterminate } from './failure-signals.ts';
@@ -14,7 +15,7 @@ import {
   isRejection,
 } from './outcomes.ts';
 import type { ProgramClient } from './program.ts';
-import { attachExchange, maskSecretFields } from './raw-exchange.ts';
+import { attachExchange } from './raw-exchange.ts';
 import { toClientCall } from './client-call.ts';
 
 /** Reuses idle programs, since starting one can take longer than all of its operations. */
@@ -41,7 +42,7 @@ export function createProgramPool({ command }: ProgramClient, folder: string): P
         subprocess.end();
         const hint = opened.kind === 'late' ? '; does it flush its output after each line?' : '';
         throw new Error(
-          `${command.join(' ')} did not open a client: ${maskSecretFields(describeFailure(opened))}${hint}`,
+          `${command.join(' ')} did not open a client: ${maskExternalText(describeFailure(opened))}${hint}`,
         );
       }
       return {

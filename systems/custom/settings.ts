@@ -1,7 +1,10 @@
 import { fieldAliases, resolveAliases } from '../../core/aliases.ts';
 import { oneOf, integerSetting } from '../../core/setting-kinds.ts';
-import type { SettingSpec } from '../../core/settings.ts';
+import { addPublicTexts, mask } from '../../core/secrets/mask.ts';
+import { isSecretName } from '../../core/secrets/positions.ts';
+import { type SettingSpec, discoverInSettings, withDefaults } from '../../core/settings.ts';
 import type { Choice, DescribedChoice, SystemDefinition } from './definition.ts';
+import { isMarkedSecret } from './secret.ts';
 
 /**
  * Converts the definition's settings to specifications for `--set`. dtest does not interpret their
@@ -19,6 +22,26 @@ export function createSettingSpecs({
     if (typeof choice === 'string') return createStringSetting(name, summary, choice);
     return oneOf(name, { summary, values: choice, default: choice[0] });
   });
+}
+
+/** Marks the settings whose values must not be saved or printed, and learns their defaults. */
+export function markSecretSettings(
+  specs: readonly SettingSpec[],
+  { settings = {} }: Pick<SystemDefinition<unknown>, 'settings'>,
+): readonly SettingSpec[] {
+  const marked = specs.map((spec): SettingSpec => {
+    const { choice, secret } = normalizeChoice(settings[spec.name] ?? '');
+    const looksSecret = typeof choice === 'string' && isSecretName(spec.name);
+    if (!(secret ?? (looksSecret || isMarkedSecret(choice)))) {
+      if (typeof choice === 'object') addPublicTexts(choice);
+      return spec;
+    }
+    // A saved plan is also parsed by commands that start no node.
+    const parse = (text: string): unknown => (text.startsWith(mask) ? text : spec.parse(text));
+    return { ...spec, isSecret: true, parse };
+  });
+  discoverInSettings(marked, withDefaults(marked));
+  return marked;
 }
 
 function normalizeChoice(given: Choice | DescribedChoice): DescribedChoice {

@@ -8,7 +8,7 @@ import { runGuarded } from './guarded.ts';
 import { formatError } from './outcomes.ts';
 import type { SetupTarget } from './peer.ts';
 import { probeNode } from './reachable.ts';
-import { excerpt, maskSecretFields } from './raw-exchange.ts';
+import { excerpt } from './raw-exchange.ts';
 import { runShellCommand } from './shell-command.ts';
 import { systemClock } from './system-clock.ts';
 
@@ -72,7 +72,7 @@ async function runUntilSuccess(line: string, folder: string, signal: AbortSignal
     if (code !== null) problem = `exited with code ${code}, and printed: ${stdout}${stderr}`;
     await sleep(retryIntervalMs);
   }
-  throw new Error(excerpt(`"${line}" ${problem}`, maskSecretFields, 600));
+  throw new Error(excerpt(`"${line}" ${problem}`, 600));
 }
 
 async function waitUntilListening(

@@ -60,18 +60,14 @@ export function createTextClient(
       const sent = { op, request, client, values, signal };
       if (client.protocol === 'resp') {
         const { outcome, ...raw } = await invokeCommand(sent, options, connections);
-        return attachExchange(outcome, { request: text, ...raw }, client.mask);
+        return attachExchange(outcome, { request: text, ...raw });
       }
       const reply =
         client.protocol === 'shell'
           ? await runClient(text, folder, signal)
           : await exchangeLine(sent, node, greeting);
       const response = reply.kind === 'answer' ? { response: formatResponse(reply) } : {};
-      return attachExchange(
-        classifyReply(reply, sent),
-        { request: text, ...response },
-        client.mask,
-      );
+      return attachExchange(classifyReply(reply, sent), { request: text, ...response });
     },
     [Symbol.asyncDispose]() {
       connections.close();
@@ -210,7 +206,7 @@ function describeResponse(reply: TextResponse, { op, request, client }: Sent): C
     json,
     meaning: isAbsent ? { kind: 'not-found' } : meaning,
     isUnacknowledged: isDoubtful,
-    summarize: () => excerpt(status === 0 ? text : formatResponse(reply), client.mask),
+    summarize: () => excerpt(status === 0 ? text : formatResponse(reply)),
   };
 }
 

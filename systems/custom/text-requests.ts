@@ -3,12 +3,10 @@ import { assertKnown } from '../../core/nearest.ts';
 import { type Conditions, conditionNames, validateConditions } from './conditions.ts';
 import {
   type ParsedRequest,
-  createRequestMask,
   parseAnswer,
   parseOperations,
   validatePlaceholders,
 } from './http-requests.ts';
-import type { Mask } from './raw-exchange.ts';
 
 /** A request with conditions that apply to this operation only. */
 export interface TextOperation extends Conditions<number> {
@@ -29,7 +27,6 @@ export interface TextClient {
   readonly protocol: 'tcp' | 'resp' | 'shell';
   readonly requests: Readonly<Record<string, ParsedRequest>>;
   readonly options: TcpOptions;
-  readonly mask: Mask;
 }
 
 type TextRequests = Readonly<
@@ -69,7 +66,7 @@ function defineTextClient(
   assertKnown(Object.keys(options), known, `options of ${protocol}`);
   validateConditions(options, validateStatus);
   const parsed = parseOperations(requests, parseTextRequest, validateStatus);
-  return { kind: 'text', protocol, requests: parsed, options, mask: createRequestMask(parsed) };
+  return { kind: 'text', protocol, requests: parsed, options };
 }
 
 function parseTextRequest(text: string): ParsedRequest {

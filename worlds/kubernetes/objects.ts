@@ -1,4 +1,6 @@
 import { type Tags, parseAllDocuments } from 'yaml';
+import { discoverSecrets } from '../../core/secrets/discover.ts';
+import { addSecret } from '../../core/secrets/mask.ts';
 
 /** An object of the Kubernetes API. Only the fields that all kinds share are typed. */
 export interface KubernetesObject {
@@ -55,11 +57,22 @@ function flatten(value: unknown): KubernetesObject[] {
     return items.flatMap(flatten);
   }
   if ([apiVersion, kind, metadata?.name].every((field) => typeof field === 'string')) {
+    discoverInObject(value as KubernetesObject);
     return [value as KubernetesObject];
   }
   throw new Error(
     `expected every document of the manifest to have apiVersion, kind and metadata.name, got ${describe(value)}`,
   );
+}
+
+function discoverInObject(object: KubernetesObject): void {
+  discoverSecrets(object);
+  if (object.kind !== 'Secret') return;
+  const { data, stringData } = object as Partial<Record<'data' | 'stringData', object | null>>;
+  for (const value of Object.values(stringData ?? {})) addSecret(String(value));
+  for (const value of Object.values(data ?? {})) {
+    addSecret(Buffer.from(String(value), 'base64').toString());
+  }
 }
 
 /** Omits the values of fields, which may be secrets. */

@@ -2,6 +2,8 @@ import type { Node } from '../../../core/cluster.ts';
 import type { Outcome } from '../../../core/event.ts';
 import type { LoadClient, LoadTarget } from '../../../core/load-client.ts';
 import type { Client, System, LoadClientOptions } from '../../../core/system.ts';
+import { maskExternalText } from '../../../core/secrets/mask.ts';
+import { discoverInSettings } from '../../../core/settings.ts';
 import type { LoadJob } from '../job.ts';
 import { keyOperationsOf } from '../key-operations.ts';
 
@@ -40,6 +42,8 @@ interface Attempt {
 
 function adaptClient(system: System, target: LoadTarget, options: LoadClientOptions): LoadClient {
   const { onEnd } = options;
+  // Each thread has its own set of secrets.
+  discoverInSettings(system.settings, options.settings);
   const [read, write] = keyOperationsOf(system);
   let connected: Promise<Client> | null = null;
   let current: Attempt | null = null;
@@ -66,7 +70,7 @@ function adaptClient(system: System, target: LoadTarget, options: LoadClientOpti
       },
       (error: unknown) => {
         connected = null;
-        const why = (error as Error).message;
+        const why = maskExternalText((error as Error).message);
         end(attempt, { phase: 'fail', reason: 'unreachable', error: why });
       },
     );

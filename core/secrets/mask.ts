@@ -1,0 +1,237 @@
+/*
+ * The one step through which everything passes that dtest saves or prints. Secrets are known to the
+ * whole process, because an error or a log line may surface far from the run that it belongs to.
+ */
+import { type SecretPosition, findSecretPositions, isSecretName } from './positions.ts';
+
+export const mask = '***';
+
+const secrets = new Set<string>();
+const secretSettings = new Set<string>();
+const publicTexts = new Set<string>();
+let matcher: Matcher | undefined;
+
+/** Masks this value from now on. */
+export function addSecret(value: string): void {
+  if (value.trim() === '' || value.includes(mask) || secrets.has(value)) return;
+  secrets.add(value);
+  matcher = undefined;
+}
+
+/** Masks whatever is assigned to this setting from now on. */
+export function addSecretSetting(name: string): void {
+  secretSettings.add(name);
+}
+
+/**
+ * Declares names, paths and phrases that must stay intact. A secret that is part of one, such as
+ * the password `postgres`, is masked only where it is written as a secret.
+ */
+export function addPublicTexts(texts: readonly string[]): void {
+  const { size } = publicTexts;
+  for (const text of texts) publicTexts.add(text.toLowerCase());
+  if (publicTexts.size > size) matcher = undefined;
+}
+
+/** @internal Lets a test leave the process unchanged. */
+export function forgetSecrets(): void {
+  for (const set of [secrets, secretSettings]) set.clear();
+  matcher = undefined;
+}
+
+function hasSecrets(): boolean {
+  return secrets.size > 0 || secretSettings.size > 0;
+}
+
+/** Masks the known secrets in a text. Call it before the text is truncated or escaped. */
+export function maskSecrets(text: string): string {
+  if (!hasSecrets()) return text;
+  const { anywhere, common } = (matcher ??= createMatcher());
+  const masked = anywhere === null ? text : text.replace(anywhere, mask);
+  if (![...common, ...secretSettings].some((each) => masked.includes(each))) return masked;
+  const positions = findSecretPositions(
+    masked,
+    (name) => isSecretName(name) || isSecretSetting(name),
+  );
+  return maskPositions(masked, positions, (position) => findKnownPart(masked, position, common));
+}
+
+/** Also masks what is unmistakably written as a secret, such as a token that a service has issued. */
+export function maskExternalText(text: string): string {
+  const masked = maskSecrets(text);
+  return maskPositions(masked, findSecretPositions(masked), (position) =>
+    position.isAmbiguous || isFencingToken(position) ? null : [0, position.value.length],
+  );
+}
+
+/**
+ * Masks the strings in plain data. Field names, numbers, and the keys and values of operations stay
+ * as they are, so that the data has the same verdict.
+ */
+export function maskData<Data>(data: Data): Data {
+  return hasSecrets() ? (maskValue(data) as Data) : data;
+}
+
+/** Masks the messages and stack traces of an error and its causes, in place. */
+export function maskError(error: unknown): void {
+  const seen = new Set<Error>();
+  for (let each = error; each instanceof Error && !seen.has(each); each = each.cause) {
+    seen.add(each);
+    // Some messages are read-only. `Reflect.set` leaves these without throwing.
+    Reflect.set(each, 'message', maskSecrets(each.message));
+    if (each.stack !== undefined) Reflect.set(each, 'stack', maskSecrets(each.stack));
+  }
+}
+
+function maskValue(value: unknown): unknown {
+  // A single word is a name, such as that of a verdict or a node.
+  if (typeof value === 'string') return isWord(value) ? value : maskSecrets(value);
+  if (Array.isArray(value)) return value.map(maskValue);
+  if (!isPlainObject(value)) return value;
+  const fields = Object.entries(value).map(([name, field]) => {
+    if ('op' in value && (name === 'key' || name === 'value')) return [name, field];
+    return [
+      name,
+      name === 'settings' && isPlainObject(field) ? maskSettings(field) : maskValue(field),
+    ];
+  });
+  return Object.fromEntries(fields);
+}
+
+function maskSettings(settings: Readonly<Record<string, unknown>>): unknown {
+  const fields = Object.entries(settings).map(([name, value]) => {
+    if (typeof value !== 'string' || value === '' || value.startsWith(mask)) return [name, value];
+    return [name, secretSettings.has(name) ? mask : maskSecrets(value)];
+  });
+  return Object.fromEntries(fields);
+}
+
+/** Whether a value is an object literal, and not a list or an instance of a class. */
+export function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return (
+    typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype
+  );
+}
+
+/** `dtest bench` qualifies a setting with its system. */
+function isSecretSetting(name: string): boolean {
+  return secretSettings.has(name) || secretSettings.has(name.slice(name.indexOf('.') + 1));
+}
+
+/** Fencing tokens are evidence, so a numeric `token` stays. */
+function isFencingToken({ name, value }: SecretPosition): boolean {
+  return /^-*(?:fence_?|fencing_?)?token$/i.test(name) && /^(?:\d+|\{token\})$/.test(value);
+}
+
+/** The start and end of the part of a position's value that is masked. */
+type Span = readonly [number, number];
+
+function findKnownPart(
+  text: string,
+  { name, start, value }: SecretPosition,
+  common: readonly string[],
+): Span | null {
+  if (text[start - 1] === '=' && isSecretSetting(name)) {
+    // If the whole assignment is quoted, its value may have spaces.
+    const isQuoted = text[start - name.length - 2] === "'";
+    return [0, (isQuoted ? /^(?:'\\''|[^'\n])*/.exec(text.slice(start))?.[0] : value)?.length ?? 0];
+  }
+  if (publicTexts.has(`${name}=${value}`.toLowerCase())) return null;
+  for (const secret of common) {
+    // It follows a user or a scheme, or precedes punctuation or prose.
+    for (const at of [0, value.search(/[: ]/) + 1]) {
+      const end = at + secret.length;
+      if (value.startsWith(secret, at) && !/\w/.test(value[end] ?? '')) return [at, end];
+    }
+  }
+  return null;
+}
+
+function maskPositions(
+  text: string,
+  positions: readonly SecretPosition[],
+  select: (position: SecretPosition) => Span | null,
+): string {
+  let masked = '';
+  let done = 0;
+  for (const position of positions) {
+    const span = select(position);
+    if (span === null || position.start + span[0] < done) continue;
+    masked += text.slice(done, position.start + span[0]) + mask;
+    done = position.start + span[1];
+  }
+  return masked + text.slice(done);
+}
+
+interface Matcher {
+  /** Matches the spellings that are masked wherever they appear. */
+  readonly anywhere: RegExp | null;
+  /** Those that also occur by chance, and are masked only in the position of a secret. */
+  readonly common: readonly string[];
+}
+
+const minDistinctLength = 6;
+const maxWordLength = 15;
+
+function createMatcher(): Matcher {
+  const spellings = [...new Set([...secrets].flatMap(listSpellings))].sort(
+    (one, other) => other.length - one.length,
+  );
+  const patterns = spellings
+    .filter((each) => !isCommon(each))
+    // Inside a longer word, a name or a path, a word means something else.
+    .map((each) =>
+      secrets.has(each) && isWord(each)
+        ? String.raw`(?<![\w./-])${each}(?![\w/-]|\.\w)`
+        : escapeRegExp(each),
+    );
+  return {
+    anywhere: patterns.length === 0 ? null : new RegExp(patterns.join('|'), 'g'),
+    common: spellings.filter(isCommon),
+  };
+}
+
+function escapeRegExp(text: string): string {
+  return text.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
+}
+
+function isWord(text: string): boolean {
+  return text.length <= maxWordLength && /^(?:[a-z_-]+|\d+)$/i.test(text);
+}
+
+function isCommon(secret: string): boolean {
+  if (secret.length < minDistinctLength || /^(?:password|secret|session)$/i.test(secret))
+    return true;
+  const lowercase = secret.toLowerCase();
+  return [...publicTexts].some((text) => text.includes(lowercase));
+}
+
+/** Lists a secret as it is, and as it is written in a URL, a form, JSON, a shell word and base64. */
+function listSpellings(secret: string): readonly string[] {
+  const toJson = (text: string): string => JSON.stringify(text).slice(1, -1);
+  return [
+    secret,
+    encodeURIComponent(secret.toWellFormed()),
+    new URLSearchParams({ '': secret }).toString().slice(1),
+    toJson(secret),
+    toJson(toJson(secret)),
+    secret.replaceAll("'", String.raw`'\''`),
+    // Logs are excerpted and prefixed line by line.
+    ...secret.split(/\r?\n/).filter((line) => line.length > maxWordLength),
+    ...(secret.length < minDistinctLength ? [] : listBase64Spellings(secret)),
+  ];
+}
+
+/**
+ * Inside a longer text, as in Basic authentication, a secret has one of three encodings, depending
+ * on its offset. The characters at the ends also depend on its neighbors, and are left out.
+ */
+function listBase64Spellings(secret: string): readonly string[] {
+  const bytes = Buffer.from(secret);
+  const inner = [0, 1, 2].map((offset) =>
+    Buffer.concat([Buffer.alloc(offset), bytes])
+      .toString('base64')
+      .slice(Math.ceil((offset * 4) / 3), Math.floor(((offset + bytes.length) * 4) / 3)),
+  );
+  return [bytes.toString('base64'), ...inner];
+}
