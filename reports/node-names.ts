@@ -3,7 +3,7 @@ import { type Topology, mapNodeNames } from '../core/roles.ts';
 import type { Run } from '../core/run.ts';
 
 /** A quoted string, which is a user's text, or a node ID that is not part of a path or an address. */
-const quotedOrId = /"[^"\n]*"|(?<![\w/.=-])n\d+(?![\w/-]|[.:]\w)/gu;
+const quotedOrId = /"[^"\n]*"|(?<![\w/.='-])n\d+(?![\w/-]|[.:]\w)/gu;
 
 /** Returns a function that replaces node IDs in one of dtest's messages with the nodes' names. */
 export function createNodeNamer(topology: Topology): (message: string) => string {
@@ -15,8 +15,13 @@ export function createNodeNamer(topology: Topology): (message: string) => string
 /** The fields whose content comes from clients, nodes or users, and is shown unchanged. */
 const verbatimFields = new Set([
   ...['key', 'value', 'input', 'output', 'label', 'operation', 'settings'],
-  ...['request', 'response', 'error', 'log', 'stack'],
+  ...['request', 'response', 'error', 'log', 'stack', 'edit'],
 ]);
+
+/** Returns a copy of dtest's findings in which nodes have their names. */
+export function nameNodesInData<Data>(data: Data, topology: Topology): Data {
+  return topology.roles === undefined ? data : (renameIn(data, createNodeNamer(topology)) as Data);
+}
 
 /**
  * Returns a run as people read it: if its system has roles, nodes are called `db` and `web-2` in

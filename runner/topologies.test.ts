@@ -206,3 +206,35 @@ describe('two replicas with a database', () => {
     expect(text).not.toMatch(/\bn\d|failover/);
   });
 });
+
+it('a quorum behind a replica fails over before the other default faults begin', async () => {
+  const roles = [
+    { ...role('store', 'quorum', ['n1', 'n2']), hasClients: false },
+    { ...role('web', 'replicas', ['n3']), dependsOn: ['store'] },
+  ];
+  const inspect: Script['inspect'] = (id, { nowMs }) =>
+    id === 'n3'
+      ? { id, role: 'equal', term: 0 }
+      : toStatus(id, {
+          shard: 'store',
+          leader: nowMs < 9000 ? 'n1' : 'n2',
+          term: nowMs < 9000 ? 1 : 2,
+        });
+  const { execution, valid, reason } = await runScript(
+    { ...createStore(), inspect, system: { traits: { defaultNodes: 3, roles } } },
+    { rate: 20 },
+  );
+  expect(valid, reason).toBe('valid');
+  const [isolation, ...others] = listFaultWindows(execution.history).filter(
+    ({ activeNs }) => activeNs,
+  );
+  expect(isolation).toMatchObject({ targets: ['n1'], failover: { to: 'n2' } });
+  expect(isolation?.cut?.map(({ to }) => to)).toEqual(['n2', 'n1']);
+  expect(others[0]?.beginNs).toBeGreaterThan(isolation?.healNs ?? Infinity);
+  expect(
+    others
+      .map(({ fault }) => fault)
+      .sort()
+      .join(),
+  ).toBe('kill,kill,partition,partition');
+});

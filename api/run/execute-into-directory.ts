@@ -58,10 +58,12 @@ function nameNodesIn(listener: RunListener, plan: Plan): RunListener {
     ...listener,
     ...(onNote && { onNote: (line) => onNote(nameNodes(line)) }),
     ...(onProgress && {
-      onProgress: ({ faults, message, ...rest }) =>
+      onProgress: ({ faults, leader, leaders, message, ...rest }) =>
         onProgress({
           ...rest,
           faults: faults.map(nameNodes),
+          ...(leader === undefined ? {} : { leader: nameNodes(leader) }),
+          ...(leaders === undefined ? {} : { leaders: leaders.map(nameNodes) }),
           ...(message === undefined ? {} : { message: nameNodes(message) }),
         }),
     }),

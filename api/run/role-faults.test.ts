@@ -46,13 +46,18 @@ describe('the kind and the dependencies of a role', () => {
 
   it.each([
     [{ nodes: 2, kind: 'server' }, 'one node, because it is a server'],
-    [{ nodes: 1, kind: 'quorum' }, 'server or replicas'],
     [{ nodes: 2, kind: 'stateless' }, 'one of quorum, replicas, server'],
     [{ nodes: 2, dependsOn: ['web'] }, 'an array of other roles (db)'],
     [{ nodes: 2, dependsOn: 'db' }, 'an array of other roles (db)'],
   ])('are rejected in %j', (web, message) => {
     expect(() => createSystem({ roles: { db, web } } as Fields)).toThrow(message);
   });
+});
+
+it('the roles of a system with one `leader` are peers, whatever their size', () => {
+  const roles = { writer: { nodes: 1 }, others: { nodes: 2, clients: false } };
+  const kinds = plan({ roles, leader: store.leader }).roles?.map(({ kind }) => kind);
+  expect(kinds).toEqual(['quorum', 'quorum']);
 });
 
 describe('the default faults of roles', () => {

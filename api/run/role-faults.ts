@@ -33,7 +33,9 @@ export function hasFaultsByRole(topology: Topology): boolean {
 }
 
 /** Lists the default faults of every role, as far as the system and the world support them. */
-export function listRoleFaults(scope: NemesisScope & { readonly usual: readonly string[] }) {
+export function listRoleFaults(
+  scope: NemesisScope & { readonly usual: readonly string[] },
+): NemesisChoice[] {
   const listOf = ({ name: role, kind: roleKind, dependsOn }: Role) => [
     ...(roleKind === 'quorum' ? scope.usual : faultsByKind[roleKind]).map((kind) => ({
       kind,

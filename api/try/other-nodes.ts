@@ -133,7 +133,7 @@ export function adviseOnDroppedWrites(
   const rest = clientNodes.filter((node) => !dropping.includes(node));
   const roles =
     clientNodes.length === cluster.nodes.length
-      ? `\`roles: { writers: { nodes: [${list(rest)}] }, others: { nodes: [${list(dropping)}], clients: false } }\``
+      ? `\`roles: { writers: { kind: 'quorum', nodes: [${list(rest)}] }, others: { kind: 'quorum', nodes: [${list(dropping)}], clients: false } }\``
       : '`clients: false` in `roles`';
   const names = formatNodes(dropping);
   return `a write through ${names} was not read back, although its result looks like that of a write that was. dtest does not know whether the service drops the write, or the client hides a refusal. Only if clients are never meant to write through ${names}, keep them away with ${roles}`;

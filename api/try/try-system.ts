@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { WorldName } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import { formatRoles } from '../../core/roles.ts';
+import type { Plan } from '../../core/run.ts';
 import { type Validity, mergeValidity } from '../../core/verdict.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { parseDuration } from '../durations.ts';
@@ -45,6 +47,8 @@ export interface TryResult {
   readonly system: string;
   readonly world: WorldName;
   readonly nodes: number;
+  /** The roles of the nodes. Absent if the system declares none. */
+  readonly roles?: Plan['roles'];
   /** The checks, in the order in which they ran. */
   readonly findings: readonly Finding[];
   /** The workloads that the system supports, the default one first. */
@@ -69,11 +73,12 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
   assertUnmasked(settings);
   assertWorldSupported(system, guessWorld(options.world, system));
   const nodes = options.nodes ?? getDefaultNodes(system);
-  const { warnings = [] } = system;
+  const { warnings = [], traits: { roles } = {} } = system;
   const common = {
     ...(warnings.length === 0 ? {} : { warnings }),
     system: system.name,
     nodes,
+    ...(roles === undefined ? {} : { roles }),
     workloads: listSupportedWorkloads(system).map(({ name }) => name),
   };
   const open = findPlaceholders(system);
@@ -86,6 +91,7 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
   onNote?.(
     `dtest try · ${system.name} · ${formatWorld(world.name)} (${why}) · ${plural(nodes, 'node')}`,
   );
+  if (roles !== undefined) onNote?.(`roles: ${formatRoles(roles)}`);
   for (const warning of warnings) onNote?.(`warning: ${warning}`);
   for (const line of await removeLeftovers(world)) onNote?.(line);
   const workDir = await mkdtemp(join(tmpdir(), 'dtest-try-'));

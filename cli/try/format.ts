@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { Exchange, Finding } from '../../api/try/finding.ts';
 import type { TryResult } from '../../api/try/try-system.ts';
+import { nameNodesInData } from '../../reports/node-names.ts';
 
 const signs = { good: '✓', wrong: '✗', unclear: '?', skipped: '-' } as const;
 
@@ -9,10 +10,10 @@ const signs = { good: '✓', wrong: '✗', unclear: '?', skipped: '-' } as const
  * `given` is the system and flags from the command line.
  */
 export function formatTryResult(tried: TryResult, given: string, program: string): string {
-  const { findings, logs } = tried;
+  const findings = nameNodesInData(tried.findings, tried);
   return [
     ...findings.flatMap(formatFinding),
-    ...(findings.some(isUnexplained) ? formatLogs(logs) : []),
+    ...(findings.some(isUnexplained) ? formatLogs(tried) : []),
     '',
     formatNextStep(tried, given, program),
   ].join('\n');
@@ -51,11 +52,11 @@ function formatExchange({ node, request, response = 'no response' }: Exchange): 
   ];
 }
 
-function formatLogs(logs: TryResult['logs']): readonly string[] {
-  return Object.entries(logs)
+function formatLogs(tried: TryResult): readonly string[] {
+  return Object.entries(tried.logs)
     .filter(([, log]) => log.some((line) => line !== ''))
     .flatMap(([node, log]) => [
-      `log of ${node}, last lines:`,
+      `log of ${nameNodesInData(node, tried)}, last lines:`,
       ...log.slice(-3).map((line) => `    ${oneLine(line)}`),
     ]);
 }

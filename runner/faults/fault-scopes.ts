@@ -50,7 +50,8 @@ export function listFaultScopes(
     .map((role): FaultScope => {
       const scope = createScope(role, planned, options);
       // The other roles are this leader's clients. They must reach it to observe a split brain.
-      const keepsOtherRoles = isForLeader && !role.hasClients && role.kind === 'quorum';
+      const keepsOtherRoles =
+        isForLeader && !role.hasClients && role.kind === 'quorum' && role.nodes.length > 1;
       return keepsOtherRoles ? { ...scope, otherNodes: [] } : scope;
     });
   const led = scopes.filter(({ leader }) => leader !== undefined);

@@ -90,7 +90,8 @@ function listBackends(role: RoleDefinition, { roles = {} }: Definition) {
 function inferKind(role: RoleDefinition, definition: Definition): RoleKind {
   if (role.kind !== undefined) return role.kind;
   const isSingle = countNodes(role) === 1;
-  if (!isSingle && (role.leader ?? definition.leader) !== undefined) return 'quorum';
+  // The system's `leader` is one election among the nodes of all roles.
+  if (definition.leader !== undefined || (!isSingle && role.leader !== undefined)) return 'quorum';
   const backends = listBackends(role, definition);
   const isInFront =
     role.clients === false
@@ -126,9 +127,6 @@ function validateRole(name: string, role: RoleDefinition, names: readonly string
   }
   if (kind === 'server' && countNodes(role) > 1)
     reject('nodes', 'one node, because it is a server');
-  if (kind === 'quorum' && countNodes(role) === 1) {
-    reject('kind', 'server or replicas, because it has one node');
-  }
   const others = names.filter((other) => other !== name);
   if (!Array.isArray(role.dependsOn ?? []) || dependsOn.some((each) => !others.includes(each))) {
     reject('dependsOn', `an array of other roles (${others.join(', ') || 'there are none'})`);

@@ -108,9 +108,11 @@ function formatRoles({ group, nodePorts, called }: LiteralSources): readonly Lin
   const list = (isServed: boolean): readonly string[] =>
     programs.flatMap((each, at) => (served.includes(each) === isServed ? [`'n${at + 1}'`] : []));
   if (served.length === 0 || list(false).length === 0) return [];
+  // Commands do not show whether nodes are stateless, and a quorum gets the longer partitions.
+  const kind = list(true).length > 1 ? "kind: 'quorum', " : '';
   return [
     {
-      code: `roles: { front: { nodes: [${list(true).join(', ')}] }, back: { nodes: [${list(false).join(', ')}], clients: false } },`,
+      code: `roles: { front: { ${kind}nodes: [${list(true).join(', ')}] }, back: { nodes: [${list(false).join(', ')}], clients: false } },`,
       origin: 'Guessed: clients call only the program that the examples call.',
     },
   ];
