@@ -15,7 +15,7 @@ type Fields = Partial<SystemDefinition<unknown>>;
 function createSystem(fields: Fields) {
   const client = http({ read: 'GET /{key}', write: 'PUT /{key} {value}' });
   const definition = { name: 'shop', command: 'shop', client, ...fields };
-  return createCustomSystem(definition as SystemDefinition<unknown>, { folder: '.' }, null);
+  return createCustomSystem(definition, { folder: '.' }, null);
 }
 
 function plan(fields: Fields, flags: RunFlags = {}, faults?: readonly ScheduledFault[]): Plan {
