@@ -51,14 +51,15 @@ export type Outcome = (
 ) & { readonly raw?: RawExchange };
 
 /**
- * The step of the recovery check that an operation belongs to.
+ * The step before or after the main phase that an operation belongs to.
+ * - `baseline`: the baseline of a system without keys, whose one object the run goes on to use.
  * - `resume`: the workload continues until every kind of operation has succeeded again.
  * - `restart`: the workload continues while all nodes are killed.
  * - `readback`: every key is read before that restart, after it before any write, and before a
  *   wait for convergence.
  * - `recovery`: the final reads.
  */
-export type OpStage = 'resume' | 'restart' | 'readback' | 'recovery';
+export type OpStage = 'baseline' | 'resume' | 'restart' | 'readback' | 'recovery';
 
 /**
  * A client event. `index` is its position in the history and orders all events. `timeNs` is

@@ -53,6 +53,13 @@ export interface System {
 /** The client side of a system. */
 export interface Driver {
   readonly operations: readonly OpName[];
+  /**
+   * Whether the client ignores the keys of these operations, so that they all act on one object.
+   * Undefined if that will be known only after one of them has been sent.
+   */
+  ignoresKeys?(operations: readonly OpName[]): boolean | undefined;
+  /** Whether `inspect` reports which nodes lead. Absent for bundled systems, whose invariants cover elections. */
+  readonly reportsLeader?: boolean;
   /** The vocabulary of its operations, if it is not dtest's. Workloads must use the same. */
   readonly dialect?: Dialect;
   /**

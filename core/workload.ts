@@ -5,6 +5,7 @@ import type { History } from './history.ts';
 import type { Json, JsonObject } from './json.ts';
 import type { Rng } from './rng.ts';
 import type { Settings } from './settings.ts';
+import type { SmokeTest } from './smoke-test.ts';
 import type { Verdict } from './verdict.ts';
 
 /** `maelstrom`: the operations of Maelstrom's workloads, some of which have no key. */
@@ -35,9 +36,11 @@ export interface Workload {
   /** Lists the reads that cover every key that clients tried to write, most recently written first. */
   finalReads?(options: WorkloadOptions, history: History): readonly KeyRead[];
   /** The final operations of a workload that needs more than reads, such as draining a queue. */
-  finalGenerator?(options: WorkloadOptions, history: History): OpGenerator;
+  readonly finalGenerator?: (options: WorkloadOptions, history: History) => OpGenerator;
   /** Creates the write and the read with which the baseline tests an unused key. */
-  probe?(key: number, value: number): Probe;
+  readonly probe?: (key: number, value: number) => Probe;
+  /** Creates its smoke test. Default: one that is derived from its probe, or else its generator. */
+  readonly smokeTest?: (options: WorkloadOptions) => SmokeTest;
   checker(options: WorkloadOptions): Checker;
   /** Describes what the checker verifies with these options. */
   guarantee?(options: WorkloadOptions): Guarantee;
@@ -101,6 +104,8 @@ export interface WorkloadOptions {
   readonly keys: number;
   /** The number of operations after which a new key replaces a key. It keeps each check small. */
   readonly opsPerKey: number;
+  /** The first of the unique values that clients write. Default: 1. */
+  readonly firstValue?: number;
   /** The fraction of reads, from 0 to 1. */
   readonly readRatio: number;
   readonly concurrency: number;

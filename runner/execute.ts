@@ -1,4 +1,5 @@
 import type { Address, Cluster, Thrown } from '../core/cluster.ts';
+import type { OpEvent } from '../core/event.ts';
 import { type History, historyOf } from '../core/history.ts';
 import type { Json } from '../core/json.ts';
 import type { StatusSample } from '../core/nemesis.ts';
@@ -10,6 +11,7 @@ import type { System } from '../core/system.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { collectFaultNeeds, isStreamFault } from '../core/fault-needs.ts';
 import { hasStorage } from '../core/real-node.ts';
+import { onSingleObject } from '../workloads/single-object.ts';
 import { assertFaultsSupported, runPreflight } from './faults/check-faults.ts';
 import { withAdministration } from './faults/administrator.ts';
 import { type StopConditions, createStopConditions } from './stop-conditions.ts';
@@ -116,7 +118,7 @@ export async function executeTest(
     await Promise.allSettled([starting]);
     if (listener.signal?.aborted !== true) checked = await runPreflight(test, cluster, listener);
   }
-  const { notReady, baseline } = await starting;
+  const { notReady, baseline, baselineEvents = [] } = await starting;
   if (notReady !== null) {
     const crashes = await findEarlyExits(test, cluster);
     return { ...createEmptyExecution(cluster, stopConditions, notReady), baseline, crashes };
@@ -124,17 +126,21 @@ export async function executeTest(
   // A power failure should hit what clients wrote, not the installation.
   for (const { storage } of cluster.nodes.filter(hasStorage)) await storage.sync();
 
-  return {
-    ...(await runClients({ test: checked, cluster, listener, meter, stopConditions }, sink)),
-    baseline,
-  };
+  const isSingle = system.driver.ignoresKeys?.(test.workload.operations) === true;
+  if (isSingle) checked = { ...checked, workload: onSingleObject(test.workload) };
+  const ready = { test: checked, cluster, listener, meter, stopConditions };
+  return { ...(await runClients(ready, sink, baselineEvents)), baseline };
 }
 
 /** The part of the context that exists once the cluster is ready. */
 type ReadyCluster = Pick<RunContext, 'test' | 'cluster' | 'listener' | 'meter' | 'stopConditions'>;
 
 /** Connects the clients to keys that are not in use, and runs the phases with them. */
-async function runClients(ready: ReadyCluster, sink: EventSink): Promise<Execution> {
+async function runClients(
+  ready: ReadyCluster,
+  sink: EventSink,
+  baselineEvents: readonly OpEvent[],
+): Promise<Execution> {
   const { test, cluster, listener, stopConditions } = ready;
   const { plan, system, clock } = test;
   await using balancer = await test.openLoadBalancer?.(listClientNodes(system, cluster.nodes));
@@ -142,17 +148,20 @@ async function runClients(ready: ReadyCluster, sink: EventSink): Promise<Executi
   const { timeoutMs, settings, concurrency } = plan;
   const clientOptions = { cluster: reachable, system, clock, timeoutMs, settings };
 
-  const keys = await unlessCrashed(findUnusedKeys(clientOptions), test, cluster);
+  const search = findUnusedKeys({ ...clientOptions, workload: test.workload });
+  const keys = await unlessCrashed(search, test, cluster);
   if ('crashes' in keys) {
     return { ...createEmptyExecution(cluster, stopConditions, 'a node crashed'), ...keys };
   }
-  const { firstKey, readsAbsentKeys } = keys;
-  const guarded = readsAbsentKeys ? createKeyGuard(firstKey) : undefined;
+  const { firstKey, readsAbsentKeys, isUnused } = keys;
+  const guarded = readsAbsentKeys ? createKeyGuard(firstKey, isUnused) : undefined;
   await using workers = createWorkers({ ...clientOptions, concurrency, firstKey, guarded });
   // In real time, some clients take seconds to start, which must not count as the system's latency.
   if (test.world.time === undefined) await workers.connect();
 
   const recorder = createRecorder(sink, clock, stopConditions.see);
+  // The run's clock starts after the baseline.
+  for (const event of baselineEvents) recorder.append({ ...event, timeNs: 0 });
   await using observer = startObserver({ test, cluster, recorder, listener });
   return await runPhases({ ...ready, recorder, observer, workers, readsAbsentKeys }, balancer);
 }

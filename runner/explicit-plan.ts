@@ -37,7 +37,7 @@ export function createExplicitPlan(
       const { stage } = event;
       if (stage === 'resume' || stage === 'restart') {
         operations.push({ ...toPlannedOperation(event, plan.concurrency), stage });
-      } else if (event.timeNs < mainEndNs)
+      } else if (stage !== 'baseline' && event.timeNs < mainEndNs)
         operations.push(toPlannedOperation(event, plan.concurrency));
     }
   }

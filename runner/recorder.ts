@@ -37,6 +37,9 @@ export interface Recorder {
   since(index: number): readonly HistoryEvent[];
 }
 
+/** The sink of a recorder whose events are not part of the run's history. */
+export const noSink: EventSink = { append: () => undefined, flush: () => Promise.resolve() };
+
 /** Creates the recorder of a run's history. */
 export function createRecorder(
   sink: EventSink,

@@ -5,6 +5,7 @@ import { counter } from './counter.ts';
 import { dht } from './dht.ts';
 import { kv } from './kv.ts';
 import { kvCas } from './kv-cas.ts';
+import { leader } from './leader.ts';
 import { lease } from './lease.ts';
 import { lock } from './lock.ts';
 import { longFork } from './long-fork.ts';
@@ -43,4 +44,5 @@ export const workloads: Readonly<Record<string, Workload>> = {
   lease,
   watch,
   [kvCas.name]: kvCas,
+  leader,
 };

@@ -5,6 +5,7 @@ import type { Json } from '../core/json.ts';
 import type { Rng } from '../core/rng.ts';
 import type { Workload } from '../core/workload.ts';
 import type { SectionOptions } from './critical-sections.ts';
+import { createLockTest } from './lock-smoke-test.ts';
 import { lock, getSectionOptions } from './lock.ts';
 
 /**
@@ -16,6 +17,7 @@ export const lease: Workload = {
   name: 'lease',
   summary: 'renewed leases: no other client may acquire a lock while its holder keeps renewing it',
   operations: ['acquire', 'renew-lease', 'release', 'guarded-write'],
+  smokeTest: (options) => createLockTest(getSectionOptions(options), { renews: true }),
   generator: (options) =>
     holders(
       getSectionOptions(options),

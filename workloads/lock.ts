@@ -7,6 +7,7 @@ import {
   criticalSections,
   leaseMs as defaultLeaseMs,
 } from './critical-sections.ts';
+import { createLockTest } from './lock-smoke-test.ts';
 import { lastAcquisitions } from './last-acquisitions.ts';
 
 /** The number of clients that contend for one lock. */
@@ -21,6 +22,7 @@ export const lock: Workload = {
   generator: (options) => criticalSections(getSectionOptions(options)),
   finalGenerator: (options, history) =>
     lastAcquisitions({ ...getSectionOptions(options), locks: locksIn(history) }),
+  smokeTest: (options) => createLockTest(getSectionOptions(options), { renews: false }),
   ...checkedBy('lock', (options) => ({ lease: getSectionOptions(options).leaseMs })),
   isMisused: releasesOthers,
 };

@@ -34,7 +34,13 @@ interface State {
  */
 export function rotatingKeys(options: WorkloadOptions, draws: Draws): OpGenerator {
   const slots = Array.from({ length: options.keys }, (_, key) => freshSlot(key));
-  return operations({ options, draws, slots, nextKey: options.keys, nextFresh: 1 });
+  return operations({
+    options,
+    draws,
+    slots,
+    nextKey: options.keys,
+    nextFresh: options.firstValue ?? 1,
+  });
 }
 
 function freshSlot(key: number): Slot {

@@ -35,7 +35,11 @@ function traffic(options: WorkloadOptions, state: State): OpGenerator {
       const first = keys * Math.floor(issued / (keys * opsPerKey));
       const then = traffic(options, { issued: issued + 1, cursors });
       if (rng.float() >= readRatio) {
-        const op = { op: 'change', key: first + rng.int(0, keys - 1), value: issued + 1 };
+        const op = {
+          op: 'change',
+          key: first + rng.int(0, keys - 1),
+          value: issued + (options.firstValue ?? 1),
+        };
         return { kind: 'op', draw: { op }, then };
       }
       const worker = rng.pick(free);

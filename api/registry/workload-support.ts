@@ -2,6 +2,7 @@ import type { OpName } from '../../core/event.ts';
 import type { System } from '../../core/system.ts';
 import type { Workload } from '../../core/workload.ts';
 import { withDerivedOperations } from '../../systems/bundled/derived.ts';
+import { withLeaderOperation } from '../../systems/custom/leader-operation.ts';
 import { lockOperations } from '../../systems/locks/lock-client.ts';
 import { withPlainLocks } from '../../systems/locks/with-locks.ts';
 
@@ -36,6 +37,10 @@ const derivedLockOperations: readonly string[] = lockOperations;
  * Locks are added only if needed, so that nothing else wraps a custom client.
  */
 export function adaptToWorkload({ operations }: Workload, system: System): System {
+  const { reportsLeader = false, operations: offered } = system.driver;
+  if (reportsLeader && operations.includes('leader') && !offered.includes('leader')) {
+    return withLeaderOperation(system);
+  }
   const isLacking = operations.some(
     (op) => derivedLockOperations.includes(op) && !system.driver.operations.includes(op),
   );

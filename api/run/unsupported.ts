@@ -32,10 +32,5 @@ export function listUnsupported(
   }
   // `rw` is the default workload only for a client that cannot run `register`.
   const lacksCas = workload.name === 'rw' && !system.driver.operations.includes('cas');
-  const lacksBaseline = system.traits?.needsBaseline === true && workload.probe === undefined;
-  return [
-    ...faults,
-    ...(lacksCas ? ['cas (the client has no such operation)'] : []),
-    ...(lacksBaseline ? [`baseline (the ${workload.name} workload has none)`] : []),
-  ];
+  return [...faults, ...(lacksCas ? ['cas (the client has no such operation)'] : [])];
 }

@@ -77,7 +77,12 @@ async function saveRun(workload: string, words: string, wanted: Validity): Promi
 }
 
 it('every workload is covered here, or in maelstrom.long.test.ts', () => {
-  const covered = [...Object.keys(systems), 'queue', ...maelstromWorkloads.map(({ name }) => name)];
+  const covered = [
+    ...Object.keys(systems),
+    'queue',
+    'leader',
+    ...maelstromWorkloads.map(({ name }) => name),
+  ];
   expect(covered).toEqual(expect.arrayContaining(Object.keys(workloads)));
 });
 

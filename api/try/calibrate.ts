@@ -8,6 +8,7 @@ import {
   isExitCode,
   listAbsentConditions,
   listOkConditions,
+  listSharedFieldConditions,
   mayMeanAbsence,
   statesSuccess,
 } from './candidates.ts';
@@ -210,6 +211,44 @@ async function isReadBack(trial: Trial, key: RoundTrip['key']): Promise<boolean>
   return isWritten(await readUntil(trial, trial.clientNodes, key, isWritten));
 }
 
+/** Writes a new key twice. Resolves with the second outcome, or with null if that write is not read back. */
+async function overwrite(trial: Trial, { write, read }: RoundTrip): Promise<Outcome | null> {
+  const { key } = await writeThrough(trial, write.node);
+  const outcome = await invokeOnce(trial, write.node, { op: 'write', key, value: otherValue });
+  const isWritten = hasValue(otherValue);
+  return isWritten(await readUntil(trial, [read.node], key, isWritten)) ? outcome : null;
+}
+
+/** Lists the conditions for these acknowledgments of first writes, then for those of overwrites too. */
+async function listWriteChanges(
+  trial: Trial,
+  roundTrip: RoundTrip,
+  samples: readonly Sample[],
+): Promise<readonly Change[]> {
+  const second = await overwrite(trial, roundTrip);
+  const overwrites = second === null ? [] : toSamples(second, roundTrip.read.outcome);
+  const shared =
+    overwrites.length === 0 ? [] : listSharedFieldConditions([...samples, ...overwrites]);
+  return [...listOkConditions(samples), ...shared].map((condition) => ({ op: 'write', condition }));
+}
+
+/** Whether a client acknowledges first writes and overwrites that take effect, and no write that does not. */
+async function understandsWrites(trial: Trial, roundTrip: RoundTrip): Promise<boolean> {
+  const acceptsFirstWrite = async (): Promise<boolean | null> => {
+    const { written, isReturned } = await repeatRoundTrip(trial, roundTrip);
+    const isOk = written.phase === 'ok';
+    return isOk || isReturned ? isOk && isReturned : null;
+  };
+  if (!(await holdsRepeatedly(acceptsFirstWrite))) return false;
+  const second = await overwrite(trial, roundTrip);
+  if (second !== null && second.phase !== 'ok') return false;
+  for (const node of trial.clientNodes.filter((each) => each !== roundTrip.write.node)) {
+    const { outcome, key } = await writeThrough(trial, node);
+    if (outcome.phase === 'ok' && !(await isReadBack(trial, key))) return false;
+  }
+  return true;
+}
+
 async function checkAcknowledgment(trial: Trial, roundTrip: RoundTrip): Promise<Mismatch | null> {
   const { write, read } = roundTrip;
   if (write.outcome.phase === 'ok' || parseResponse(write.outcome) === undefined) return null;
@@ -228,26 +267,15 @@ async function checkAcknowledgment(trial: Trial, roundTrip: RoundTrip): Promise<
     if (await isReadBack(trial, key)) samples.push(...own);
     else if (isSame) dropped.push({ node, outcome });
   }
-  const conditions = dropped.length === 0 ? listOkConditions(samples) : [];
-  const acceptsRefusal = async (changed: Trial): Promise<boolean> => {
-    for (const node of others) {
-      const { outcome, key } = await writeThrough(changed, node);
-      if (outcome.phase === 'ok' && !(await isReadBack(changed, key))) return true;
-    }
-    return false;
-  };
+  // If the client understands later responses, a condition that describes them would change nothing.
+  const canPropose = dropped.length === 0 && later.phase !== 'ok';
   return {
     did: `write ${marker}`,
     came: `a response that the client does not count as a success, although a read then returned the value`,
     expected: 'ok',
     attempts: [write, read, ...dropped],
-    candidates: conditions.map((condition) => ({ op: 'write', condition })),
-    passes: async (changed) =>
-      (await holdsRepeatedly(async () => {
-        const { written, isReturned } = await repeatRoundTrip(changed, roundTrip);
-        const isOk = written.phase === 'ok';
-        return isOk || isReturned ? isOk && isReturned : null;
-      })) && !(await acceptsRefusal(changed)),
+    candidates: canPropose ? await listWriteChanges(trial, roundTrip, samples) : [],
+    passes: (changed) => understandsWrites(changed, roundTrip),
     evidence:
       'dtest tried the proposed `write`, and it succeeded. A run will take this response as the promise that the write has taken effect',
     otherwise: {
@@ -317,25 +345,23 @@ function readThroughEach(trial: Trial, key: RoundTrip['key']): Promise<readonly 
 }
 
 /** Finds a node whose refusal of a write has a success status, and differs from an acknowledgment. */
-async function checkFollowers(trial: Trial, { write, read }: RoundTrip): Promise<Mismatch | null> {
+async function checkFollowers(trial: Trial, roundTrip: RoundTrip): Promise<Mismatch | null> {
+  const { write, read } = roundTrip;
   for (const node of trial.clientNodes.filter((each) => each !== write.node)) {
     const { outcome, key } = await writeThrough(trial, node);
     const response = parseResponse(outcome);
     if (outcome.phase !== 'ok' || response === undefined || isAlike(outcome, write.outcome))
       continue;
     if (await isReadBack(trial, key)) continue;
-    const conditions = listOkConditions(toSamples(write.outcome, read.outcome));
     return {
       did: `write ${marker} through ${node.id}, then read`,
       came: `the client counts the response of ${node.id} as a success, but no node returned the value within ${settleMs / 1000} s`,
       expected: 'a refusal, or the value',
       attempts: [write, { node, outcome }],
-      candidates: conditions.map((condition) => ({ op: 'write', condition })),
+      candidates: await listWriteChanges(trial, roundTrip, toSamples(write.outcome, read.outcome)),
       passes: async (changed) =>
         (await writeThrough(changed, node)).outcome.phase !== 'ok' &&
-        (await holdsRepeatedly(
-          async () => (await writeThrough(changed, write.node)).outcome.phase === 'ok',
-        )),
+        (await understandsWrites(changed, roundTrip)),
       evidence: `dtest tried the proposed \`write\`: it succeeded through ${write.node.id}, and not through ${node.id}`,
       otherwise: {
         result: 'wrong',

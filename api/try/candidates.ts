@@ -3,7 +3,7 @@
  * Derives `ok` and `absent` conditions from responses. A response that may report an error yields
  * none, even if the operation worked: under faults, the same words may mean that it did not.
  */
-import type { Json } from '../../core/json.ts';
+import type { Json, JsonObject } from '../../core/json.ts';
 import {
   findFailureSignal,
   isNotLeaderText,
@@ -69,6 +69,39 @@ export function listOkConditions([first, ...others]: readonly Sample[]): readonl
   return combine([first, ...others.filter(statesSuccess)], hasSuccessWord).map(
     (each) => `ok: ${each}`,
   );
+}
+
+/**
+ * Returns a condition on the JSON fields that all of these acknowledgments share, if there are any.
+ * The others may describe the previous value or the key, rather than the outcome.
+ */
+export function listSharedFieldConditions(samples: readonly Sample[]): readonly string[] {
+  const [first] = samples;
+  if (first === undefined || !mayMeanSuccess(first)) return [];
+  const body = formatSharedFields(samples.map(({ response }) => parseJson(response.body)));
+  if (body === null) return [];
+  const statuses = [...new Set(samples.flatMap(({ response }) => response.status ?? []))];
+  const status = statuses.length > 1 ? `[${statuses.join(', ')}]` : statuses[0];
+  return [`ok: { ${status === undefined ? '' : `status: ${status}, `}body: ${body} }`];
+}
+
+function formatSharedFields(bodies: readonly unknown[]): string | null {
+  const isObject = (body: unknown): body is JsonObject =>
+    typeof body === 'object' && body !== null && !Array.isArray(body);
+  if (!bodies.every(isObject)) return null;
+  const fields = Object.entries(bodies[0] ?? {}).flatMap(([name, value]) => {
+    const label = /^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name);
+    if (typeof value === 'object') {
+      const inner = formatSharedFields(bodies.map((body) => body[name]));
+      return inner === null ? [] : `${label}: ${inner}`;
+    }
+    // A term or the name of a leader is the same in all samples, but not after a failover.
+    const text = JSON.stringify({ [name]: value });
+    const isConstant = toPattern(text) === escapeText(text);
+    const isShared = bodies.every((body) => body[name] === value);
+    return isConstant && isShared ? `${label}: ${JSON.stringify(value)}` : [];
+  });
+  return fields.length === 0 ? null : `{ ${fields.join(', ')} }`;
 }
 
 /** Lists conditions for the responses to reads of missing keys. Empty if the first may be an error. */

@@ -25,7 +25,9 @@ export async function tryCustomWorkloads(trial: Trial, node: Node): Promise<read
     const workload = createCustomWorkload(definition);
     const quiet = await tryWorkload(trial, node, { workload, isKilled: false });
     findings.push(quiet);
-    if (quiet.result !== 'good' || trial.obstacleTo('kill') !== null) continue;
+    // Without keys, a second attempt would not start from the initial state.
+    const isUsed = trial.system.driver.ignoresKeys?.(workload.operations) === true;
+    if (isUsed || quiet.result !== 'good' || trial.obstacleTo('kill') !== null) continue;
     findings.push(await tryWorkload(trial, node, { workload, isKilled: true }));
   }
   return findings;
@@ -60,11 +62,9 @@ async function tryWorkload(trial: Trial, node: Node, attempt: Attempt): Promise<
     world: trial.cluster.world,
   });
   const verdict = await workload.checker({ ...settings, ...declared }).check(historyOf(events));
-  // A trial has no final reads, without which a check that allows stale reads is never valid.
-  const isAccepted =
-    declared.checkerOptions?.staleReads === 'allow'
-      ? verdict.valid !== 'invalid'
-      : verdict.valid === 'valid';
+  // A trial has no final reads, without which an eventual guarantee may be unknown.
+  const isEventual = workload.guarantee?.({ ...settings, ...declared }).mayHoldLater !== undefined;
+  const isAccepted = isEventual ? verdict.valid !== 'invalid' : verdict.valid === 'valid';
   if (isAccepted) return { ...common, came: verdict.summary, result: 'good' };
   return {
     ...common,

@@ -1,9 +1,10 @@
 import type { Node } from '../../core/cluster.ts';
-import type { Op, Outcome } from '../../core/event.ts';
+import type { Op, OpName, Outcome } from '../../core/event.ts';
 import { findDeviation, formatExpected, formatOutcome } from './deviation.ts';
 import { type Exchange, type Finding, toExchanges, unknownCause } from './finding.ts';
 import { type ProbeCase, type ProbeStep, listProbeCases } from './probe-cases.ts';
 import { isRefusal } from './responses.ts';
+import { trySmokeTests } from './smoke-tests.ts';
 import { type Attempt, type Trial, invokeOnce, readUntil } from './trial.ts';
 
 const maxAttempts = 5;
@@ -20,13 +21,19 @@ export async function tryOperations(trial: Trial, serving: Node): Promise<readon
     trial.signal?.throwIfAborted();
     findings.push(await tryCase(trial, serving, each, maxAttempts));
   }
-  const covered = new Set([
-    ...cases.flatMap(({ steps }) => steps.map(({ op }) => op)),
-    ...(trial.system.extensions?.workloads ?? []).flatMap((workload) =>
-      Object.keys(workload.operations),
-    ),
-  ]);
-  const left = operations.filter((op) => !covered.has(op));
+  const covered = cases.flatMap(({ steps }) => steps.map(({ op }) => op));
+  return [...findings, ...(await tryUncoveredOperations(trial, covered))];
+}
+
+/** Tries the operations that neither these nor a custom workload cover. */
+export async function tryUncoveredOperations(
+  trial: Trial,
+  covered: readonly OpName[],
+): Promise<readonly Finding[]> {
+  const { driver, extensions } = trial.system;
+  const custom = (extensions?.workloads ?? []).flatMap(({ operations }) => Object.keys(operations));
+  const { findings, sent } = await trySmokeTests(trial, [...covered, ...custom]);
+  const left = driver.operations.filter((op) => !sent.includes(op));
   return [...findings, ...left.map(describeUnknownOperation)];
 }
 

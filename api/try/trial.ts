@@ -37,6 +37,9 @@ export interface Trial {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** Above the keys of any run and below 2^31, for services that store keys as 32-bit integers. */
+export const highKeys = { min: 2_000_000_000, max: 2_099_000_000 };
+
 /** The outcome of an operation, and the node to which it was sent. */
 export interface Attempt {
   readonly node: Node;

@@ -16,7 +16,7 @@ import { tryDeadNode } from './dead-node.ts';
 import { loadChanged } from './edits.ts';
 import { type Change, type Finding, unknownCause } from './finding.ts';
 import { waitForFirstWrite } from './first-write.ts';
-import { tryOperations } from './operations.ts';
+import { tryOperations, tryUncoveredOperations } from './operations.ts';
 import { tryCustomWorkloads } from './custom-workloads.ts';
 import { isUnreplicated, tryOtherNodes } from './other-nodes.ts';
 import { listPortChanges, waitForDeclaredPorts } from './ports.ts';
@@ -24,7 +24,7 @@ import { tryRestart } from './restart.ts';
 import { adviseOnStartError, explainUnreadiness, explainUsedKeys } from './start-problems.ts';
 import { withdrawUnsafeProposals } from './stopped-cluster.ts';
 import { createRunId } from '../run/run-id.ts';
-import { type Trial, sortLeaderFirst, whyNotReady } from './trial.ts';
+import { type Trial, highKeys, invokeOnce, sortLeaderFirst, whyNotReady } from './trial.ts';
 
 export interface ClusterTrial {
   readonly system: System;
@@ -54,8 +54,6 @@ interface Setback {
   readonly alternatives: readonly Change[];
 }
 
-/** Above the keys of any run and below 2^31, for services that store keys as 32-bit integers. */
-const highKeys = { min: 2_000_000_000, max: 2_099_000_000 };
 const startInOrder: Change = { field: 'startIntervalMs', value: '3000' };
 
 /** Starts a cluster, runs all applicable checks and stops it. */
@@ -97,6 +95,10 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
   const afterMs = Math.round((trial.clock.nowNs() - startedNs) / 1e6);
   const came = `ready after ${afterMs} ms${await describeLeader(trial)}`;
   const ready: Finding = { ...start, came, result: 'good' };
+  if (await ignoresKeys(trial)) {
+    const findings = [ready, ...(await runKeylessChecks(trial, onProgress))];
+    return { findings, logs: await readLogTails(cluster) };
+  }
   onProgress?.('waiting for the first successful write');
   const first = await waitForFirstWrite(trial);
   if ('problem' in first) return await giveUp(first.problem, [ready]);
@@ -138,12 +140,46 @@ async function prepareCluster(
   return came === null ? null : { came, ...(await explainUnreadiness(trial, came)) };
 }
 
+/** A client of functions shows whether it uses keys only when one of them is called. */
+async function ignoresKeys(trial: Trial): Promise<boolean> {
+  const { driver } = trial.system;
+  const ask = (): boolean | undefined => driver.ignoresKeys?.(driver.operations);
+  for (const node of driver.operations.includes('read') ? trial.clientNodes : []) {
+    if (ask() === undefined)
+      await invokeOnce(trial, node, { op: 'read', key: trial.highKey(), value: null });
+  }
+  return ask() === true;
+}
+
+/** The other checks each need an unused key. */
+async function runKeylessChecks(
+  trial: Trial,
+  onProgress: ClusterTrial['onProgress'],
+): Promise<readonly Finding[]> {
+  const [node] = await sortLeaderFirst(trial);
+  if (node === undefined) throw new Error('expected a node that serves clients, got none');
+  onProgress?.('sending each operation');
+  const custom = await tryCustomWorkloads(trial, node);
+  const operations = await tryUncoveredOperations(trial, []);
+  onProgress?.('cutting the links');
+  const skipped: Finding = {
+    did: 'check the other nodes, a dead node and a restart',
+    came: 'no request has a key, so the service has only one object',
+    expected: 'an unused key for each check',
+    result: 'skipped',
+  };
+  return [...custom, ...operations, ...(await tryLinks(trial)), skipped];
+}
+
 async function runChecks(
   calibrated: Trial,
   serving: Node,
   onProgress: ClusterTrial['onProgress'],
 ): Promise<readonly Finding[]> {
-  const keys = await findUnusedKeys(calibrated).catch((): null => null);
+  const keys = await findUnusedKeys({
+    ...calibrated,
+    workload: listSupportedWorkloads(calibrated.system)[0],
+  }).catch((): null => null);
   if (keys === null) return [await explainUsedKeys(calibrated)];
   const trial = { ...calibrated, freshKey: createKeySource(calibrated.cluster, keys.firstKey) };
   const parts = [

@@ -12,13 +12,13 @@ export type GuardedSend = (client: Client, op: Op) => Promise<Outcome>;
  * that were not checked before it began, so each of them is read once before its first operation.
  * `firstKey` is the start of the run's keys.
  */
-export function createKeyGuard(firstKey: number): GuardedSend {
+export function createKeyGuard(firstKey: number, isUnused = isEmpty): GuardedSend {
   const checks = new Map<number, Promise<Outcome | null>>();
   return async (client, op) => {
     for (const key of listKeys(op, firstKey)) {
       if (key < firstKey + precheckedKeys) continue;
       // All clients of a key share one read: a second read might find what the first client wrote.
-      const check = checks.get(key) ?? checkKeyIsFree(client, key);
+      const check = checks.get(key) ?? checkKeyIsFree(client, key, isUnused);
       checks.set(key, check);
       const obstacle = await check;
       if (obstacle === null) continue;
@@ -39,7 +39,11 @@ function listKeys({ op, key, value }: Op, firstKey: number): readonly number[] {
 }
 
 /** Resolves with why the operation must not be sent, or with null. */
-async function checkKeyIsFree(client: Client, key: number): Promise<Outcome | null> {
+async function checkKeyIsFree(
+  client: Client,
+  key: number,
+  isUnused: (value: Json) => boolean,
+): Promise<Outcome | null> {
   const found = await client
     .invoke({ op: 'read', key, value: null })
     .catch((error: unknown) => ({ phase: 'fail', error: String(error) }) as const);
@@ -47,7 +51,7 @@ async function checkKeyIsFree(client: Client, key: number): Promise<Outcome | nu
     const error = `not sent, since it is unknown whether key ${key} is in use: ${found.error}`;
     return { phase: 'fail', reason: 'unreachable', error };
   }
-  if (isEmpty(found.value)) return null;
+  if (isUnused(found.value)) return null;
   const error = `not sent, since key ${key} holds what this run did not write`;
   return { phase: 'fail', reason: 'refused', error };
 }

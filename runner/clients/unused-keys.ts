@@ -2,6 +2,8 @@ import type { Cluster, Node } from '../../core/cluster.ts';
 import type { Json } from '../../core/json.ts';
 import { listClientNodes } from '../../core/roles.ts';
 import type { Client, ConnectOptions, System } from '../../core/system.ts';
+import { sameData } from '../../core/same-data.ts';
+import type { Workload } from '../../core/workload.ts';
 import { isEmpty } from './empty-value.ts';
 
 /** The size of a run's key range, which is more than a run uses. */
@@ -15,10 +17,13 @@ const sampledKeys = [
 ];
 /** Services may store keys as 32-bit integers. */
 const maxRuns = 2 ** 14;
+/** Two keys above those of all runs and baselines. */
+const untouchedKeys = [2 ** 31 - 7, 2 ** 31 - 3] as const;
 
 export interface KeyOptions extends ConnectOptions {
   readonly system: System;
   readonly cluster: Cluster;
+  readonly workload?: Pick<Workload, 'operations' | 'probe'> | undefined;
 }
 
 /** Whether the run's keys may already hold data, and dtest can read them. */
@@ -31,6 +36,8 @@ export interface KeyStart {
   readonly firstKey: number;
   /** Whether a read reports an unwritten key as empty, so that the run can check further keys. */
   readonly readsAbsentKeys: boolean;
+  /** Whether a read's result is that of an unused key, if such a result need not be empty. */
+  readonly isUnused?: (value: Json) => boolean;
 }
 
 /**
@@ -44,16 +51,38 @@ export async function findUnusedKeys(options: KeyOptions): Promise<KeyStart> {
   const isUnreadable = async (key: number): Promise<boolean> =>
     (await reader.valueAt(key)) === undefined;
   const readsAbsentKeys = !((await isUnreadable(0)) && (await isUnreadable(keysPerRun)));
+  if (options.system.driver.ignoresKeys?.(['read']) === true) {
+    return { firstKey: 0, readsAbsentKeys: false };
+  }
+  const isUnused = await learnInitialValue(options, reader);
   const isSlow = options.system.traits?.startsProcessPerOperation === true;
   const search = readsAbsentKeys && !isSlow ? fullSearch : highRangeSearch;
-  const run = await firstUnusedRun(search, reader);
-  if (run !== null) return { firstKey: run * keysPerRun, readsAbsentKeys };
+  const run = await firstUnusedRun({ ...search, isUnused }, reader);
+  if (run !== null)
+    return { firstKey: run * keysPerRun, readsAbsentKeys, ...(isUnused && { isUnused }) };
   throw new Error(
     `expected unused keys, but every key that dtest read has a value, or could not be read; dtest try shows the responses. If ${options.system.name} keeps the data of earlier runs, empty it in \`setup\`. If its client returns anything but null for a missing key, select the value, as in \`-> value\`, or add an \`absent\` condition`,
   );
 }
 
+/**
+ * The objects of a custom workload may start in any state, such as `{ seats: 10 }`. If two keys that
+ * nothing uses read the same, resolves with a test for that state.
+ */
+async function learnInitialValue(
+  { workload }: KeyOptions,
+  reader: Reader,
+): Promise<KeyStart['isUnused']> {
+  if (workload?.probe !== undefined || workload?.operations.includes('read') !== true)
+    return undefined;
+  const initial = await reader.valueAt(untouchedKeys[0]);
+  if (initial === undefined || isEmpty(initial)) return undefined;
+  if (!sameData(initial, (await reader.valueAt(untouchedKeys[1])) ?? null)) return undefined;
+  return (value) => sameData(value, initial);
+}
+
 interface Search {
+  readonly isUnused?: KeyStart['isUnused'] | undefined;
   readonly firstRun: number;
   readonly maxRuns: number;
   readonly sampledKeys: readonly number[];
@@ -95,7 +124,8 @@ async function firstUnusedRun(search: Search, reader: Reader): Promise<number | 
 async function isUsed(run: number, search: Search, reader: Reader): Promise<boolean> {
   for (const key of search.sampledKeys) {
     const value = await reader.valueAt(run * keysPerRun + key);
-    if (value === undefined ? search.isSilenceUsed : !isEmpty(value)) return true;
+    if (value === undefined ? search.isSilenceUsed : !(search.isUnused ?? isEmpty)(value))
+      return true;
   }
   return false;
 }

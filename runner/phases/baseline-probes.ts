@@ -2,14 +2,10 @@ import type { Op, Outcome } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { sameData } from '../../core/same-data.ts';
+import { readDeadlineMs, writeDeadlineMs } from '../../core/smoke-test.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Probe } from '../../core/workload.ts';
 import type { Workers } from '../clients/workers.ts';
-
-/** Elections after a start can take as long as a failover. */
-export const writeDeadlineMs = 30_000;
-/** Counted from the first acknowledged write. */
-export const readDeadlineMs = 15_000;
 
 const sharedAddressesAdvice =
   'If nodes identify each other by address, and `dtest doctor` finds no network namespaces, the proxies of the local world prevent that: follow its advice, or use an image and --world docker';

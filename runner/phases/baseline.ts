@@ -1,51 +1,98 @@
 import type { Cluster } from '../../core/cluster.ts';
-import type { Op } from '../../core/event.ts';
+import type { Op, OpEvent } from '../../core/event.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { rngOf } from '../../core/rng.ts';
 import { listClientNodes } from '../../core/roles.ts';
+import { readDeadlineMs, writeDeadlineMs } from '../../core/smoke-test.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Probe } from '../../core/workload.ts';
-import {
-  BaselineProbes,
-  type Exchange,
-  type Problem,
-  readDeadlineMs,
-  writeDeadlineMs,
-} from './baseline-probes.ts';
+import { getSmokeTest } from '../../workloads/smoke-tests.ts';
+import { BaselineProbes, type Exchange, type Problem } from './baseline-probes.ts';
 import type { ReadinessListener } from './readiness.ts';
+import { type SmokeOptions, runSmokeTest } from './smoke-test.ts';
 import type { Test } from '../test.ts';
-import { createWorkers } from '../clients/workers.ts';
+import { type Workers, createWorkers } from '../clients/workers.ts';
 
 /** Above the keys of any run and below 2^31, for services that store keys as 32-bit integers. */
 const firstKeys = { min: 2_100_000_000, max: 2_147_000_000 };
 const minTimeoutMs = 2000;
 /** The summary quotes this many exchanges; the details have all of them. */
 const maxQuoted = 3;
+const interruptedMessage = 'interrupted during the baseline; nothing was checked';
+
+export interface Baseline {
+  readonly verdict: Verdict;
+  /** The operations that the history must begin with, because the run uses the object that they changed. */
+  readonly events?: readonly OpEvent[];
+}
 
 /**
- * Writes through each node and reads back, before any fault. A wrong client or a cluster that never
- * formed produces the same history as a lost write, so a run would blame a correct system. Resolves
- * with undefined if the workload has no probe. Its operations use their own keys and
- * are not part of the history.
+ * Tests the client and the cluster before any fault. A wrong client or a cluster that never formed
+ * produces the same history as a lost write, so a run would blame a correct system.
  */
 export async function runBaseline(
   test: Test,
   cluster: Cluster,
-  { signal, onUnready }: ReadinessListener,
-): Promise<Verdict | undefined> {
+  listener: ReadinessListener,
+): Promise<Baseline> {
   const { system, workload, plan, clock } = test;
-  if (workload.probe === undefined) return undefined;
-  await using workers = createWorkers({
+  const { settings } = plan;
+  const clients = {
     cluster,
     system,
     clock,
-    settings: plan.settings,
+    settings,
     timeoutMs: Math.max(plan.timeoutMs, minTimeoutMs),
-    concurrency: listClientNodes(system, cluster.nodes).length,
-  });
-  await workers.connect();
+  };
   // A database beside the nodes keeps the keys of earlier runs, so these depend on the run's id.
   const firstKey = rngOf(plan.seed, test.cluster.runId).int(firstKeys.min, firstKeys.max);
+  if (workload.probe === undefined)
+    return runSmokeBaseline(test, { ...clients, firstKey }, listener);
+
+  const { length: concurrency } = listClientNodes(system, cluster.nodes);
+  await using workers = createWorkers({ ...clients, concurrency });
+  await workers.connect();
+  const ignoresKeys = (): boolean | undefined =>
+    system.driver.ignoresKeys === undefined
+      ? false
+      : system.driver.ignoresKeys(workload.operations);
+  if (ignoresKeys() === undefined) await workers.send(0, workload.probe(firstKey, 0).read);
+  if (ignoresKeys() !== false) {
+    const single = await runSmokeBaseline(test, { ...clients, firstKey: firstKey - 1 }, listener);
+    // The client's write may have shown that it uses keys after all.
+    if (ignoresKeys() === true || single.verdict.valid !== 'valid') return single;
+  }
+  return { verdict: await probeEachNode(test, { workers, firstKey }, listener) };
+}
+
+async function runSmokeBaseline(
+  { workload, system, plan }: Test,
+  options: SmokeOptions,
+  { signal, onUnready }: ReadinessListener,
+): Promise<Baseline> {
+  const smokeTest = getSmokeTest(workload, plan);
+  const { problem, events } = await runSmokeTest(smokeTest, {
+    ...options,
+    signal,
+    onRetry: (exchange) => onUnready?.(`waiting for the baseline; ${formatExchange(exchange)}`, []),
+  });
+  if (signal?.aborted === true) throw new Error(interruptedMessage);
+  if (problem !== null) return { verdict: toVerdict(problem) };
+  const isSingle = system.driver.ignoresKeys?.(workload.operations) === true;
+  const note = isSingle ? '; the run uses one object, since no request has a key' : '';
+  const summary = `before any fault, a client could ${smokeTest.did}${note}`;
+  return {
+    verdict: { checker: 'baseline', valid: 'valid', summary },
+    ...(isSingle && smokeTest.leavesNoState !== true && { events }),
+  };
+}
+
+/** Writes a new key through each node, and reads it back on every node. */
+async function probeEachNode(
+  { system, workload, clock }: Test,
+  { workers, firstKey }: { readonly workers: Workers; readonly firstKey: number },
+  { signal, onUnready }: ReadinessListener,
+): Promise<Verdict> {
   let count = 0;
   const isRouted = system.traits?.asksAllNodes === true;
   // A client that chooses the nodes itself can show nothing about a particular one.
@@ -64,8 +111,7 @@ export async function runBaseline(
     if (problem === undefined) break;
     const [exchange] = problem.exchanges.slice(-1).map(formatExchange);
     onUnready?.(`waiting for the baseline to write and read back; ${exchange ?? ''}`, []);
-    if (signal?.aborted === true)
-      throw new Error('interrupted during the baseline; nothing was checked');
+    if (signal?.aborted === true) throw new Error(interruptedMessage);
     if (clock.nowNs() > endNs) return toVerdict(problem);
     await clock.sleep(Math.min(1000, 50 * 2 ** round), signal);
   }

@@ -15,7 +15,14 @@ import {
 import { waitForRecovery } from './readiness.ts';
 import { withRestarts } from '../faults/restarts.ts';
 import { type ResumeResult, resumeDeadlineMs, resumeWorkload } from './resume.ts';
-import { type Settling, findStuckState, readFinalState } from './settle.ts';
+import {
+  type FinalState,
+  type Settling,
+  chooseSettling,
+  isStuck,
+  readFinalState,
+  settleBeforeRestart,
+} from './settle.ts';
 import type { RunContext } from '../run-context.ts';
 import type { WorkloadDriver } from '../clients/workload-driver.ts';
 
@@ -50,6 +57,7 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
   let { notRecovered } = main;
   let resumed: ResumeResult | undefined;
   let restart: Restart | undefined;
+  let early: FinalState | null = null;
   const isReady = (): boolean => notRecovered === null && !stopConditions.violated();
   const listPhases = (finished: Partial<Recovery['phases']>): Recovery['phases'] => ({
     // After a violation, nobody waits for the nodes to become ready.
@@ -67,10 +75,10 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
   }
 
   if (isReady() && !stopConditions.signal.aborted && (await shouldRestart(context))) {
-    const stuck = await findStuckState(context);
-    if (stuck !== null) {
-      const finalReads = finishPhase(describeUnread(stuck.reads));
-      return { phases: listPhases({ finalReads }), settling: stuck.settling };
+    early = await settleBeforeRestart(context);
+    if (early !== null && isStuck(early.settling?.outcome)) {
+      const finalReads = finishPhase(describeUnread(early.reads));
+      return { phases: listPhases({ finalReads }), settling: early.settling };
     }
     restart = await restartAllNodes(context, driver);
     notRecovered = restart.notRecovered;
@@ -84,7 +92,8 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
   if (stopConditions.violated()) return { phases: listPhases({}) };
 
   const retry = notRecovered === null;
-  const { reads, settling } = await readFinalState(context, retry);
+  const { reads, settling: last } = await readFinalState(context, retry);
+  const settling = chooseSettling(early?.settling, last);
   if (!isReady() || resumed === undefined) return { phases: listPhases({}), settling };
   const finalReads = finishPhase(describeUnread(reads));
   const restarted = restart?.isDone === true;

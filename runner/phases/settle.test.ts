@@ -81,6 +81,18 @@ describe.each(Object.entries(folds))('the workload %s', (workload, fold) => {
   });
 });
 
+it('reports the wait before the restart of all nodes if that was the longer one', async () => {
+  const script = replicate(folds.set!, () => 0);
+  const respond: Script['respond'] = (node, op, scene) => {
+    const outcome = script.respond(node, op, scene);
+    return op.op === 'read' && scene.nowMs < 50_000 ? ok([]) : outcome;
+  };
+  const options = { workload: 'set', time: '6s', staleReads: 'allow' } as const;
+  const { execution } = await runScript({ ...script, respond, storesData: true }, options);
+  expect(execution.recovery?.details?.restarted).toBe(true);
+  expect(execution.settling?.afterMs).toBeGreaterThan(30_000);
+});
+
 describe('a queue', () => {
   /** `delaysMs` has the delay of each delivery of an element. */
   function createQueue(delaysMs: (element: number) => readonly number[]): Script {

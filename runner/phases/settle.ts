@@ -1,6 +1,6 @@
 import { type OpEvent, isFaultEvent } from '../../core/event.ts';
 import { historyOf } from '../../core/history.ts';
-import { createRecorder } from '../recorder.ts';
+import { createRecorder, noSink } from '../recorder.ts';
 import type { RunContext } from '../run-context.ts';
 import { runFinalOperations } from './final-operations.ts';
 import { type KeyReadResult, readKeysOnEveryNode } from './key-reads.ts';
@@ -50,19 +50,27 @@ export async function readFinalState(context: RunContext, retry: boolean): Promi
 }
 
 /**
- * Waits for convergence before a restart, which would cure a stuck process. Resolves with the final
- * state if the deadline passes, and with null if the run should continue.
+ * Waits for convergence before a restart, which would cure a stuck process. Resolves with null if
+ * the run does not wait at this point.
  */
-export async function findStuckState(context: RunContext): Promise<FinalState | null> {
+export async function settleBeforeRestart(context: RunContext): Promise<FinalState | null> {
   const { plan, workload } = context.test;
   const settleMs = plan.checkerOptions?.settleMs;
   // Final operations empty a queue. Without roles, only the restart tests that its content is durable.
   const isTooEarly = workload.finalGenerator !== undefined && plan.roles === undefined;
   if (settleMs === undefined || isTooEarly) return null;
-  const isFinal = (outcome?: Settling['outcome']): boolean =>
-    outcome === 'timed-out' || outcome === 'interrupted';
-  const state = await pollUntilSettled(context, { settleMs, retry: true, isFinal });
-  return isFinal(state.settling?.outcome) ? state : null;
+  return pollUntilSettled(context, { settleMs, retry: true, isFinal: isStuck });
+}
+
+/** Whether the wait ended while the system had yet to converge. */
+export function isStuck(outcome: Settling['outcome'] | undefined): boolean {
+  return outcome === 'timed-out' || outcome === 'interrupted';
+}
+
+/** If the system converged both before and after a restart, the longer wait is the one to report. */
+export function chooseSettling(before?: Settling, last?: Settling): Settling | undefined {
+  if (before?.outcome !== 'converged' || last?.outcome !== 'converged') return last;
+  return before.afterMs > last.afterMs ? before : last;
 }
 
 interface PollOptions {
@@ -108,8 +116,6 @@ async function pollUntilSettled(
     await test.clock.sleep(Math.min(intervalMs, leftMs), stopConditions.signal);
   }
 }
-
-const noSink = { append: (): void => undefined, flush: () => Promise.resolve() };
 
 async function pollOnce(context: RunContext, retry: boolean): Promise<Poll> {
   const { test, recorder } = context;

@@ -1,4 +1,5 @@
 import type { Cluster } from '../../core/cluster.ts';
+import type { OpEvent } from '../../core/event.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { createNotReadyVerdict, runBaseline } from './baseline.ts';
 import type { StopConditions } from '../stop-conditions.ts';
@@ -12,6 +13,8 @@ export interface StartResult {
   /** Why clients cannot begin, or null if they can. */
   readonly notReady: string | null;
   readonly baseline?: Verdict | undefined;
+  /** The operations of the baseline that the history must begin with. */
+  readonly baselineEvents?: readonly OpEvent[] | undefined;
 }
 
 interface StartContext {
@@ -59,7 +62,8 @@ export async function checkStart(
     return { notReady: 'the cluster never became ready' };
   }
   if (system.traits?.needsBaseline !== true) return { notReady: null };
-  say('baseline: writing through each node and reading back');
-  const baseline = await runBaseline(test, cluster, startListener);
-  return { notReady: baseline?.valid === 'unknown' ? baseline.summary : null, baseline };
+  say('baseline: testing the client and the cluster without faults');
+  const { verdict, events } = await runBaseline(test, cluster, startListener);
+  const notReady = verdict.valid === 'unknown' ? verdict.summary : null;
+  return { notReady, baseline: verdict, baselineEvents: events };
 }

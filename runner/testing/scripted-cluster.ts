@@ -1,5 +1,6 @@
 import { getBundledParts } from '../../api/registry/parts.ts';
 import { createChecker } from '../../api/run/checker-options.ts';
+import { adaptToWorkload } from '../../api/registry/workload-support.ts';
 import { type RunFlags, defaultRunOptions } from '../../api/run/options.ts';
 import { createPlan } from '../../api/run/plan.ts';
 import { createTest } from '../../api/run/create-test.ts';
@@ -8,6 +9,7 @@ import { type Op, type OpEvent, type Outcome, isFaultEvent } from '../../core/ev
 import type { Json } from '../../core/json.ts';
 import type { Plan } from '../../core/run.ts';
 import type { NodeStatus, System, World, WorldOptions } from '../../core/system.ts';
+import type { Workload } from '../../core/workload.ts';
 import { createSimulation } from '../../worlds/simulator/virtual-time.ts';
 import { executeTest } from '../execute.ts';
 import { evaluateRun } from '../verdict/evaluate.ts';
@@ -28,6 +30,9 @@ export interface Script {
   respond(node: string, op: Op, scene: Scene): Outcome;
   /** Default: those of the bundled stores. */
   readonly operations?: readonly string[];
+  readonly ignoresKeys?: boolean;
+  /** Replaces the bundled workload that the options name. */
+  readonly workload?: Workload;
   /** Default: 20 ms on every node. */
   latencyMs?(node: string): number;
   /** Default: every node serves clients, and none reports a leader. */
@@ -97,12 +102,15 @@ export async function runScript(
     },
     [Symbol.asyncDispose]: () => Promise.resolve(),
   };
-  const { workload, system: bundled } = getBundledParts(options.workload ?? 'rw', 'raft');
+  const { workload: named, system: bundled } = getBundledParts(options.workload ?? 'rw', 'raft');
+  const workload = script.workload ?? named;
   const system: System = {
     name: 'script',
     summary: '',
     driver: {
       operations: script.operations ?? bundled.driver.operations,
+      ignoresKeys: () => script.ignoresKeys === true,
+      reportsLeader: script.inspect !== undefined,
       inspect: ({ id }) =>
         running.has(id)
           ? Promise.resolve(script.inspect?.(id, getScene()) ?? { id, role: 'equal', term: 0 })
@@ -123,7 +131,7 @@ export async function runScript(
     launch: bundled.launch,
     ...script.system,
   };
-  const parts = { workload, system };
+  const parts = { workload, system: adaptToWorkload(workload, system) };
   const choices = { ...defaultRunOptions, seed: 1, concurrency: 3, ...options };
   const plan = changePlan(createPlan(parts, 'local', choices as typeof defaultRunOptions));
   const start = ({ onControlLost }: WorldOptions): Promise<Cluster> => {

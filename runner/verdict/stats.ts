@@ -32,7 +32,7 @@ export function computeRunStats(history: History, untilNs: number, unissued = 0)
   for (const event of history.events()) {
     if (isFaultEvent(event)) continue;
     if (event.phase === 'invoke') {
-      if (event.timeNs <= untilNs) open.set(event.process, event);
+      if (event.timeNs <= untilNs && event.stage !== 'baseline') open.set(event.process, event);
       continue;
     }
     const invoke = open.get(event.process);

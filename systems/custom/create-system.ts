@@ -11,6 +11,7 @@ import type { SystemDefinition } from './definition.ts';
 import { createDirectory } from './directory.ts';
 import { createClients, createDriver, findHttpClient } from './driver.ts';
 import { createKubernetesDeployment } from './kubernetes.ts';
+import { hasLeader } from './leadership.ts';
 import { applyCommands } from './node-commands.ts';
 import { type NodeNames, createNodeNames } from './node-names.ts';
 import { listPorts, toStartingNode } from './nodes.ts';
@@ -70,9 +71,7 @@ export function createCustomSystem(
       needsBaseline: definition.baseline !== false,
       fullRestart: definition.fullRestart !== false,
       defaultNodes: given ?? definition.nodePorts?.length ?? nodes,
-      targetsLeaderFirst: [definition, ...Object.values(definition.roles ?? {})].some(
-        ({ leader }) => leader !== undefined,
-      ),
+      targetsLeaderFirst: hasLeader(definition),
       isHttp: getTls === undefined && findHttpClient(definition) !== undefined,
       ...(roles === undefined ? {} : { roles }),
       ...describeClient(definition),

@@ -5,6 +5,7 @@ import type { SystemTraits } from '../../core/system.ts';
 import type { WorkloadDefinition } from '../../core/workload.ts';
 import type { GrpcClient } from './grpc.ts';
 import type { HttpClient, HttpRequest } from './http-requests.ts';
+import { hasLeader } from './leadership.ts';
 import type { Operations } from './operations.ts';
 import type { ExistingNode, QueryTarget, SetupTarget, StartingNode } from './peer.ts';
 import type { ProgramClient } from './program.ts';
@@ -288,11 +289,15 @@ export interface DescribedChoice {
 
 /**
  * Defines a custom system for `--system ./this-file.ts` or `run({ system })`. Throws on an unknown
- * field, so that a misspelled one is not silently ignored.
+ * field, so that a misspelled one is not silently ignored. A system with `leader` needs no `client`
+ * for the workload `leader`.
  */
 export function defineSystem<Connection = undefined>(
-  definition: SystemDefinition<Connection>,
+  given: Omit<SystemDefinition<Connection>, 'client'> &
+    Partial<Pick<SystemDefinition<Connection>, 'client'>>,
 ): SystemDefinition<unknown> {
+  const definition =
+    given.client === undefined && hasLeader(given) ? { ...given, client: {} } : given;
   assertKnown(Object.keys(definition), fields, 'fields of a system');
   // JavaScript callers have no compiler to check required fields.
   for (const name of ['name', 'client']) {

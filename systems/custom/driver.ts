@@ -9,6 +9,8 @@ import { createGrpcConnector } from './grpc-client.ts';
 import { createHttpClient } from './http-client.ts';
 import type { HttpClient } from './http-requests.ts';
 import { createInspector } from './inspect.ts';
+import { KeyUse } from './key-use.ts';
+import { hasLeader } from './leadership.ts';
 import type { NodeNames } from './node-names.ts';
 import { createTargetFactory } from './node-requests.ts';
 import type { ClusterPeer } from './peer.ts';
@@ -46,6 +48,9 @@ export function createDriver(
   const reader = (node: Node) => connect(node, { timeoutMs: readyMs, clock: systemClock });
   return {
     operations: clients.operations,
+    ignoresKeys: (operations) =>
+      clients.keyUse === undefined ? false : clients.keyUse.ignoresKeys(operations),
+    reportsLeader: hasLeader(definition),
     connect,
     inspect: createInspector({
       definition,
@@ -95,6 +100,8 @@ const hiddenPeers = new Proxy<readonly ClusterPeer[]>([], {
 
 interface Clients {
   readonly operations: Driver['operations'];
+  /** Absent if dtest cannot tell which operations use their key. */
+  readonly keyUse?: KeyUse;
   /** Why no operation can succeed, whatever the nodes do, or null. */
   obstacle?(): string | null;
   connect(options: ClientOptions): ReturnType<Driver['connect']>;
@@ -105,9 +112,11 @@ interface Clients {
 export function createClients({ client }: SystemDefinition<unknown>, folder: string): Clients {
   const noop = (): void => undefined;
   if (!('kind' in client)) {
+    const keyUse = new KeyUse();
     return {
+      keyUse,
       operations: toOperationNames(withTransactions(Object.keys(client))),
-      connect: (options) => Promise.resolve(createFunctionClient(client, options)),
+      connect: (options) => Promise.resolve(createFunctionClient(client, options, keyUse)),
       close: noop,
     };
   }
@@ -116,6 +125,7 @@ export function createClients({ client }: SystemDefinition<unknown>, folder: str
     return {
       obstacle: connector.obstacle,
       operations: toOperationNames(Object.keys(client.calls)),
+      keyUse: KeyUse.ofRequests(client.calls),
       connect: (options) => Promise.resolve(connector.connect(options)),
       close: noop,
     };
@@ -123,6 +133,7 @@ export function createClients({ client }: SystemDefinition<unknown>, folder: str
   if (client.kind === 'http') {
     return {
       operations: toOperationNames(Object.keys(client.requests)),
+      keyUse: KeyUse.ofRequests(client.requests),
       connect: (options) => Promise.resolve(createHttpClient(client, options)),
       close: noop,
     };
@@ -130,6 +141,7 @@ export function createClients({ client }: SystemDefinition<unknown>, folder: str
   if (client.kind === 'text') {
     return {
       operations: toOperationNames(Object.keys(client.requests)),
+      keyUse: KeyUse.ofRequests(client.requests),
       connect: (options) => Promise.resolve(createTextClient(client, options, folder)),
       close: noop,
     };

@@ -5,6 +5,7 @@ import { decodeArguments, encodeResult } from './bigint-values.ts';
 import type { ClientOptions } from './client-options.ts';
 import { createDeadline } from './deadline.ts';
 import { type GuardedCall, runGuarded } from './guarded.ts';
+import { KeyUse } from './key-use.ts';
 import type { ClientTarget, OpenTarget, Operations } from './operations.ts';
 import {
   okOutcome,
@@ -43,6 +44,7 @@ interface ClientState {
 export function createFunctionClient(
   operations: Operations<unknown>,
   options: ClientOptions,
+  keyUse = new KeyUse(),
 ): Client {
   const state: ClientState = {
     operations,
@@ -63,7 +65,9 @@ export function createFunctionClient(
       if (obstacle !== null) return failOutcome('unreachable', obstacle);
       const target = { ...createOpenTarget(options, signal), connection: state.connection?.opened };
       const given = { ...(decodeArguments(operations, words) as object), key: words.key };
-      state.current = runGuarded(signal, () => work.call(operations, given, target));
+      state.current = runGuarded(signal, () =>
+        keyUse.observe(op.op, given, (args) => work.call(operations, args, target)),
+      );
       try {
         return interpretResult(operations, op, await state.current.result);
       } catch (error) {

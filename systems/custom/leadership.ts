@@ -36,6 +36,16 @@ export function parseLeadership(
   return { id, ...summarizeShards([...shards.values()]), shards: Object.fromEntries(shards) };
 }
 
+/** Whether a definition, or one of its roles, says how to ask a node for the leader. */
+export function hasLeader(definition: {
+  readonly leader?: unknown;
+  readonly roles?: Readonly<Record<string, { readonly leader?: unknown }>>;
+}): boolean {
+  return [definition, ...Object.values(definition.roles ?? {})].some(
+    ({ leader }) => leader !== undefined,
+  );
+}
+
 /** Keeps the leaders of one role apart from those of others, by making them shards of that name. */
 export function scopeToRole({ id, shards, ...own }: NodeStatus, role: string): NodeStatus {
   const scoped =

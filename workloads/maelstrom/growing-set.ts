@@ -7,7 +7,7 @@ import type { Json } from '../../core/json.ts';
 import type { Workload, WorkloadOptions } from '../../core/workload.ts';
 import { convergingReads } from './converging-reads.ts';
 import { onEveryNode } from './every-node.ts';
-import { withDefaultRateLimit } from './steady.ts';
+import { withDefaultRateLimit } from '../generators/default-rate.ts';
 
 /**
  * Creates a workload on one shared set, to which clients add integers with the operation `adding`.

@@ -5,7 +5,7 @@ import { type History, historyOf, operationsOf } from '../../core/history.ts';
 import type { Workload } from '../../core/workload.ts';
 import { endless } from '../generators/combinators.ts';
 import { convergingReads } from './converging-reads.ts';
-import { withDefaultRateLimit } from './steady.ts';
+import { withDefaultRateLimit } from '../generators/default-rate.ts';
 
 const maxDelta = 5;
 

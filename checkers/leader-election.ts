@@ -1,0 +1,102 @@
+import type { Checker } from '../core/checker.ts';
+import type { OpEvent } from '../core/event.ts';
+import { operationsOf } from '../core/history.ts';
+import { listLastRecoveryReads, nameReader } from './final-reads.ts';
+import {
+  type Finding,
+  createEventTimeFormatter,
+  createTally,
+  createVerdict,
+  describeUnsupportedOps,
+  inconclusive,
+  successOf,
+} from './findings.ts';
+
+/** A node's report that it leads. The result of `leader` is an array of these. */
+interface Leadership {
+  /** Absent if the cluster has one leader. */
+  readonly shard?: string;
+  /** 0 if the system reports no terms. */
+  readonly term: number;
+}
+
+interface Claim extends Leadership {
+  readonly event: OpEvent;
+}
+
+const name = 'leader-election';
+
+/**
+ * Checks that no term has two leaders (Ongaro and Ousterhout 2014, Election Safety), and that the
+ * final reads show only one. Before them, a deposed leader may not know of its successor yet, so
+ * claims without terms, or in different ones, may overlap. Each shard is a separate election. Time
+ * is linear.
+ */
+export const leaderElection: Checker = {
+  name,
+  summary: 'no term had two leaders, and one leader remained after all faults were healed',
+  check(history) {
+    const operations = operationsOf(history);
+    const problem = describeUnsupportedOps(operations, ['leader']);
+    if (problem !== null) return inconclusive(name, problem);
+    const at = createEventTimeFormatter(operations);
+    const claims = operations.flatMap((operation) => listClaims(successOf(operation)));
+    const finalClaims = listLastRecoveryReads(operations).flatMap((read) =>
+      listClaims(successOf(read)),
+    );
+
+    const sameTerm = createTally();
+    const numbered = claims.filter(({ term }) => term !== 0);
+    const terms = Map.groupBy(numbered, ({ shard, term }) => JSON.stringify([shard, term]));
+    for (const rivals of listRivals(terms.values())) {
+      sameTerm.add(describeRivals(rivals, `in term ${rivals[0]?.term ?? 0}`, at));
+    }
+    const persistent = createTally();
+    const shards = Map.groupBy(finalClaims, ({ shard }) => shard);
+    for (const rivals of listRivals(shards.values())) {
+      persistent.add(describeRivals(rivals, 'after all faults were healed', at));
+    }
+
+    const leaders = new Set(claims.map(({ event }) => nameReader(event)));
+    const isLeaderless = shards.size === 0 || claims.some(({ shard }) => !shards.has(shard));
+    const checkedTerms =
+      terms.size === 0
+        ? 'overlaps during faults were not checked, since `leader` reports no terms'
+        : `each of ${terms.size} terms had one leader`;
+    return createVerdict({
+      checker: name,
+      violations: { sameTerm, persistent },
+      inconclusiveReasons: isLeaderless ? ['no node claimed to lead in the final reads'] : [],
+      validSummary: `one leader${shards.size > 1 ? ' per shard' : ''} remained, of ${leaders.size} that led; ${checkedTerms}`,
+      details: { leaders: [...leaders], terms: terms.size },
+    });
+  },
+};
+
+function listClaims(event: OpEvent | null): Claim[] {
+  if (event === null || !Array.isArray(event.value)) return [];
+  return (event.value as readonly Leadership[]).map((leadership) => ({ ...leadership, event }));
+}
+
+/** Returns, for each group in which several nodes lead, the last claim of each node. */
+function listRivals(groups: Iterable<readonly Claim[]>): Claim[][] {
+  return [...groups]
+    .map((claims) => [...new Map(claims.map((each) => [nameReader(each.event), each])).values()])
+    .filter((rivals) => rivals.length > 1);
+}
+
+function describeRivals(
+  rivals: readonly Claim[],
+  when: string,
+  at: (event: OpEvent) => string,
+): Finding {
+  const events = rivals.map(({ event }) => event);
+  const shard = rivals[0]?.shard;
+  const nodes = events.map((event) => `${nameReader(event)} at ${at(event)}`).join(', ');
+  return {
+    severity: rivals.length,
+    words: `split brain: ${rivals.length} nodes claimed to lead${shard === undefined ? '' : ` ${JSON.stringify(shard)}`} ${when}: ${nodes}`,
+    events,
+    evidence: { nodes: events.map(nameReader) },
+  };
+}

@@ -1,0 +1,46 @@
+import type { OpName } from '../../core/event.ts';
+import { toOperationNames } from './client-call.ts';
+import type { ParsedRequest } from './http-requests.ts';
+
+/** These operations name their keys in their values. */
+const compound: readonly OpName[] = ['txn', 'open-accounts', 'transfer', 'read-accounts'];
+
+/** Which operations of a client use the key that they are given. */
+export class KeyUse {
+  readonly #usesKey = new Map<OpName, boolean>(compound.map((op) => [op, true]));
+
+  /** Request templates show whether they have a key. */
+  static ofRequests(requests: Readonly<Record<string, ParsedRequest>>): KeyUse {
+    const use = new KeyUse();
+    for (const [name, { path, body, answers, pattern }] of Object.entries(requests)) {
+      const template = JSON.stringify([path, body, answers, pattern?.source]);
+      const usesKey = template.includes('{key}') || template.includes('{numericKey}');
+      for (const op of toOperationNames([name])) use.#record(op, usesKey);
+    }
+    return use;
+  }
+
+  /** Calls a user's function, and notes whether it reads `key` from its arguments before it returns. */
+  async observe(op: OpName, args: object, call: (args: object) => unknown): Promise<unknown> {
+    if (this.#usesKey.get(op) === true) return call(args);
+    const watched = new Proxy(args, {
+      get: (target, name) => {
+        if (name === 'key') this.#record(op, true);
+        return Reflect.get(target, name) as unknown;
+      },
+    });
+    const result = await call(watched);
+    this.#record(op, false);
+    return result;
+  }
+
+  /** Returns undefined if nothing is known about any of these operations. */
+  ignoresKeys(operations: readonly OpName[]): boolean | undefined {
+    const known = operations.flatMap((op) => this.#usesKey.get(op) ?? []);
+    return known.length === 0 ? undefined : !known.includes(true);
+  }
+
+  #record(op: OpName, usesKey: boolean): void {
+    if (this.#usesKey.get(op) !== true) this.#usesKey.set(op, usesKey);
+  }
+}

@@ -1,0 +1,20 @@
+import { leaderElection } from '../checkers/leader-election.ts';
+import type { Op } from '../core/event.ts';
+import type { Workload } from '../core/workload.ts';
+import { hasFindings } from './checked-by.ts';
+import { endless } from './generators/combinators.ts';
+import { withDefaultRateLimit } from './generators/default-rate.ts';
+
+const query: Op = { op: 'leader', value: null };
+
+/** Every client asks its node whether it leads. The system needs no other operation. */
+export const leader: Workload = {
+  name: 'leader',
+  summary: 'leader election: no term has two leaders, and only one remains after the faults',
+  operations: ['leader'],
+  reads: ['leader'],
+  generator: () => withDefaultRateLimit(endless(() => query)),
+  finalReads: () => [{ op: query, key: 'leader', written: 'ok' }],
+  checker: () => leaderElection,
+  guarantee: () => ({ mayHoldLater: (verdict) => !hasFindings('sameTerm')(verdict) }),
+};

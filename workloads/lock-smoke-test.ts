@@ -1,0 +1,87 @@
+import type { Op } from '../core/event.ts';
+import { decodeNumber } from '../core/exact-json.ts';
+import type { Json } from '../core/json.ts';
+import {
+  type SmokeProblem,
+  type SmokeSession,
+  type SmokeTest,
+  writeDeadlineMs,
+} from '../core/smoke-test.ts';
+import type { SectionOptions } from './critical-sections.ts';
+import { toToken } from './fencing-token.ts';
+import { describeNoSuccess, quote } from './smoke-tests.ts';
+
+interface LockTestOptions extends SectionOptions {
+  readonly renews: boolean;
+  readonly hasRival: boolean;
+}
+
+/** Creates a smoke test in which one client passes through a critical section, and another is refused. */
+export function createLockTest(
+  sections: SectionOptions,
+  { renews }: { readonly renews: boolean },
+): SmokeTest {
+  const steps = [...(sections.isFenced ? ['write'] : []), ...(renews ? ['renew'] : [])];
+  return {
+    did: ['acquire', 'acquire as another client', ...steps, 'then release'].join(', '),
+    leavesNoState: true,
+    async run(session) {
+      let result: SmokeProblem | null = null;
+      let hasRival = true;
+      // The lease may expire within the section: on a slow machine, or while the rival waits for the lock.
+      await session.repeat(async () => {
+        const attempt = await enterSection(session, { ...sections, renews, hasRival });
+        hasRival &&= attempt === 'acquire';
+        result = typeof attempt === 'string' ? describeNoSuccess(attempt) : attempt;
+        return typeof attempt !== 'string';
+      }, writeDeadlineMs);
+      return result;
+    },
+  };
+}
+
+/** Resolves with the name of an operation that did not succeed, with a wrong result, or with null. */
+async function enterSection(
+  session: SmokeSession,
+  options: LockTestOptions,
+): Promise<string | SmokeProblem | null> {
+  const { leaseMs, isFenced, renews, hasRival } = options;
+  const createOp = (op: string, value: Json): Op => ({ op, key: 0, value });
+  const acquire = createOp('acquire', { leaseMs });
+  const granted = await session.send(acquire);
+  if (granted.phase !== 'ok') return 'acquire';
+  let token = toToken(granted.value, options);
+  if (
+    isFenced &&
+    (granted.value === null || typeof granted.value === 'boolean' || Number.isNaN(token))
+  ) {
+    return {
+      what: `acquire returned ${quote(granted.value)}, which is not a fencing token`,
+      advice:
+        'Select the token with `-> field`, or check only mutual exclusion with --fencing none',
+    };
+  }
+  const rival = hasRival ? await session.sendAsRival(acquire) : undefined;
+  if (rival?.phase === 'ok') {
+    if (granted.value !== null && rival.value === null) {
+      return {
+        what: 'acquire of a held lock returned null, which counts as a success',
+        advice:
+          'Return `false` if the lock is held, or declare that response as a failure with `fail`',
+      };
+    }
+    // If the lock was really granted twice, the client is right and the run will report the violation.
+    await session.sendAsRival(createOp('release', toToken(rival.value, options)));
+    await session.send(createOp('release', token));
+    return null;
+  }
+  if (isFenced && (await session.send(createOp('guarded-write', { token }))).phase !== 'ok') {
+    return 'guarded-write';
+  }
+  if (renews) {
+    const renewed = await session.send(createOp('renew-lease', { token, leaseMs }));
+    if (renewed.phase !== 'ok') return 'renew-lease';
+    if (isFenced && decodeNumber(renewed.value) !== null) token = renewed.value;
+  }
+  return (await session.send(createOp('release', token))).phase === 'ok' ? null : 'release';
+}

@@ -1,0 +1,194 @@
+import type { Op, OpName, Outcome } from '../core/event.ts';
+import { historyOf } from '../core/history.ts';
+import type { Json } from '../core/json.ts';
+import { isError } from '../core/reason.ts';
+import { rngOf } from '../core/rng.ts';
+import { sameData } from '../core/same-data.ts';
+import {
+  type SmokeProblem,
+  type SmokeSession,
+  type SmokeTest,
+  readDeadlineMs,
+  writeDeadlineMs,
+} from '../core/smoke-test.ts';
+import type { Probe, Workload, WorkloadOptions } from '../core/workload.ts';
+
+/** Unlike 1, this value is recognizable in a response that also has a count or a version. */
+export const firstSmokeValue = 734;
+
+/** Returns the workload's own smoke test, or derives one from its probe or its generator. */
+export function getSmokeTest(workload: Workload, options: WorkloadOptions): SmokeTest {
+  if (workload.smokeTest !== undefined) return workload.smokeTest(options);
+  const { probe } = workload;
+  return probe === undefined
+    ? fromGenerator(workload, options)
+    : fromProbe((value) => probe(0, value));
+}
+
+/** Repeats an operation until it succeeds. Resolves with its result, or with undefined at the deadline. */
+export async function sendUntilOk(
+  session: SmokeSession,
+  createOp: () => Op,
+): Promise<Json | undefined> {
+  let result: Json | undefined;
+  await session.repeat(async () => {
+    const outcome = await session.send(createOp());
+    if (outcome.phase === 'ok') result = outcome.value;
+    return outcome.phase === 'ok';
+  }, writeDeadlineMs);
+  return result;
+}
+
+/** The problem of an operation that only failed. */
+export function describeNoSuccess(op: OpName): SmokeProblem {
+  return {
+    what: `no ${op} succeeded on any node`,
+    advice:
+      'Check that the cluster forms, that the client sends the right request, and that it understands the response',
+  };
+}
+
+/** Formats a result for a message. */
+export function quote(result: Json): string {
+  return JSON.stringify(result).slice(0, 200);
+}
+
+function fromProbe(createProbe: (value: number) => Probe): SmokeTest {
+  const first = createProbe(firstSmokeValue);
+  return {
+    did: `read, ${first.write.op}, then read again`,
+    async run(session) {
+      const isUnwritten = (result: Json): boolean =>
+        first.before.some((each) => sameData(each, result));
+      let before: Outcome | undefined;
+      await session.repeat(
+        async () => (before = await session.send(first.read)).phase === 'ok',
+        2000,
+      );
+      if (before?.phase === 'ok' && !isUnwritten(before.value)) {
+        return {
+          what: `an object that dtest had not written was read as ${quote(before.value)}`,
+          advice:
+            'If the service has only one object, empty it in `setup`. Otherwise select the value with `-> field`, or declare this response as `absent`',
+        };
+      }
+      let probe = first;
+      let value = firstSmokeValue;
+      const written = await sendUntilOk(session, () => (probe = createProbe(value++)).write);
+      if (written === undefined) return describeNoSuccess(probe.write.op);
+      const isCertain = session.events.every(({ phase }) => phase !== 'info');
+      let after: Json | undefined;
+      const isVisible = await session.repeat(async () => {
+        const read = await session.send(probe.read);
+        if (read.phase === 'ok') after = read.value;
+        return after !== undefined && !isUnwritten(after);
+      }, readDeadlineMs);
+      if (after === undefined) return describeNoSuccess(probe.read.op);
+      if (isVisible && (!isCertain || sameData(after, probe.after))) return null;
+      return {
+        what: `a read returned ${quote(after)} instead of ${quote(probe.after)}`,
+        advice:
+          'Check that the requests contain the value, and that the read returns it with its type',
+      };
+    },
+  };
+}
+
+/** An operation that the generator does not produce within this many draws is left out. */
+const maxDraws = 100;
+/** How long an operation is repeated that the object's state may rule out. */
+const optionalDeadlineMs = 1000;
+
+/**
+ * Sends a read, an update and a read, which the checker must accept, and then every other kind of
+ * operation, whose response must be understood. Later results are left to the run: if they are
+ * wrong, the system is the more likely cause.
+ */
+function fromGenerator(workload: Workload, given: WorkloadOptions): SmokeTest {
+  // The checker options may describe the objects that the setup creates.
+  const keys = workload.setup === undefined ? 1 : given.keys;
+  const options = { ...given, keys, opsPerKey: Infinity, readRatio: 0.5, concurrency: 1 };
+  const { operations, reads: readNames = ['read'] } = workload;
+  const reads = operations.filter((op) => readNames.includes(op));
+  const updates = operations.filter((op) => !readNames.includes(op));
+  return {
+    did: `send ${operations.join(', ')}`,
+    async run(session) {
+      const sendOneOf = createSender(session, workload, options);
+      const succeeds = (kinds: readonly OpName[], deadlineMs: number): Promise<boolean> =>
+        session.repeat(async () => ((await sendOneOf(kinds))?.phase ?? 'ok') === 'ok', deadlineMs);
+      await succeeds(reads, optionalDeadlineMs);
+      if (!(await succeeds(updates, writeDeadlineMs))) {
+        return describeNoSuccess(updates.join(' or '));
+      }
+      const checked = [...session.events];
+      let problem: SmokeProblem | null = describeNoSuccess(reads.join(' or '));
+      // Only the latest read is checked, since a replica may lag.
+      await session.repeat(async () => {
+        const read = await sendOneOf(reads);
+        if (read !== null && read.phase !== 'ok') return false;
+        const events = read === null ? checked : [...checked, ...session.events.slice(-2)];
+        problem = await findRejection(workload, options, events);
+        return problem === null || read === null;
+      }, readDeadlineMs);
+      return (problem as SmokeProblem | null) ?? findUnclear(session, operations, succeeds);
+    },
+  };
+}
+
+/** Creates a function that sends the next generated operation of these kinds, or resolves with null. */
+function createSender(
+  session: SmokeSession,
+  workload: Workload,
+  options: WorkloadOptions,
+): (kinds: readonly OpName[]) => Promise<Outcome | null> {
+  const rng = rngOf(1, workload.name);
+  let generator = workload.generator(options);
+  return async (kinds) => {
+    for (let draws = 0; draws < maxDraws; draws++) {
+      const next = generator.next({ timeNs: 0, free: [0], workers: 1, rng });
+      if (next.kind !== 'op' || !kinds.includes(next.draw.op.op)) continue;
+      const outcome = await session.send(next.draw.op);
+      generator = session.events.slice(-2).reduce((then, event) => then.update(event), next.then);
+      return outcome;
+    }
+    return null;
+  };
+}
+
+async function findRejection(
+  workload: Workload,
+  options: WorkloadOptions,
+  events: SmokeSession['events'],
+): Promise<SmokeProblem | null> {
+  // Such a checker decides by final reads, which only a run has.
+  if (workload.guarantee?.(options).mayHoldLater !== undefined) return null;
+  const { valid, summary } = await workload.checker(options).check(historyOf(events));
+  if (valid !== 'invalid') return null;
+  return {
+    what: `the checker rejects the first results of a single client: ${summary}`,
+    advice:
+      'Check that the client returns results in the form that the model expects, and that the object starts in its initial state. If the service is at fault, set `baseline: false`',
+  };
+}
+
+async function findUnclear(
+  session: SmokeSession,
+  operations: readonly OpName[],
+  succeeds: (kinds: readonly OpName[], deadlineMs: number) => Promise<boolean>,
+): Promise<SmokeProblem | null> {
+  for (const op of operations) {
+    const listResults = () =>
+      session.events.filter((event) => event.op === op && event.phase !== 'invoke');
+    if (listResults().some((event) => !isError(event))) continue;
+    if (await succeeds([op], optionalDeadlineMs)) continue;
+    if (listResults().every(({ reason }) => reason === 'unclear')) {
+      return {
+        what: `no response to ${op} was understood`,
+        advice:
+          'Check its request and the field that it selects, or describe the response with `ok` or `fail`',
+      };
+    }
+  }
+  return null;
+}
