@@ -2,7 +2,8 @@
 import { delayJitOptimization } from '../compile-late.ts';
 import { messageOf } from '../failure.ts';
 import type { CheckJob, ChildMessage, ParentMessage, TaskJob } from './check-process.ts';
-import { checkSource, inputErrors } from './check-source.ts';
+import { checkSource } from './check-source.ts';
+import { inputErrors } from './input-errors.ts';
 import type { CheckStep } from './check-request.ts';
 import { isAllocationFailure, retryWithLessMemory } from './out-of-memory.ts';
 import { performTask } from './tasks.ts';

@@ -4,12 +4,8 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { addAbortListener } from 'node:events';
 import { isTimeout } from '../../checkers/work.ts';
 import { entryUrl } from '../../core/entry-point.ts';
-import {
-  type CheckSettings,
-  type CheckedFile,
-  type CheckCallbacks,
-  inputErrors,
-} from './check-source.ts';
+import type { CheckSettings, CheckedFile, CheckCallbacks } from './check-source.ts';
+import { inputErrors } from './input-errors.ts';
 import type { PlainSource } from './history-source.ts';
 import type { CheckStep } from './check-request.ts';
 import type { Task, TaskName, TaskResult } from './tasks.ts';

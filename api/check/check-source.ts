@@ -1,23 +1,19 @@
-import { BadInput } from '../../checkers/formats/bad-input.ts';
-import { NotKeyed } from '../../checkers/formats/keyed.ts';
 import type { Mapping } from '../../checkers/formats/mapping/mapping.ts';
 import type { CheckerOptions } from '../../checkers/index.ts';
 import type { ModelEntry } from '../../checkers/models/model.ts';
 import { isTimeout } from '../../checkers/work.ts';
 import type { CheckContext } from '../../core/checker.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import { NotText } from '../../results/lines.ts';
-import { UsageError } from '../failure.ts';
 import { loadModel } from '../load-model.ts';
 import type { Completed } from '../options/option.ts';
 import { type AssumedValues, listAssumedValues } from './assumed-values.ts';
 import type { CheckerSelection } from './choose-checker.ts';
 import type { PlainSource } from './history-source.ts';
-import { checkHistory } from './check-history.ts';
 import type { CheckRequest } from './check-request.ts';
 import { type MappingFunctionSource, loadMappingFunction } from './load-mapping.ts';
 import { type OpenedHistory, openHistory } from './opened-history.ts';
 import type { checkOptions } from './options.ts';
+import { checkAndReview } from './review-reading.ts';
 import { describeSkippedFiles } from './skipped-files.ts';
 import { explainMissingLinearization, listVerdictNotes } from './verdict-notes.ts';
 import type { OperationCounts } from './witness.ts';
@@ -84,12 +80,15 @@ export async function checkSource(
   const selection = await resolveCheckerRequest(source, settings);
   const history = await openSourceHistory(source, settings, selection);
   const startMs = performance.now();
-  const { chosen, verdict, operations, counts, notes, isIncomplete } = await checkHistory(history, {
-    ...callbacks,
-    selection,
-    budget: settings.budget,
-    stream: isStreamed(source, settings),
-  });
+  const { chosen, verdict, operations, counts, notes, isIncomplete } = await checkAndReview(
+    history,
+    {
+      ...callbacks,
+      selection,
+      budget: settings.budget,
+      stream: isStreamed(source, settings),
+    },
+  );
   const checked: CheckedFile = {
     file: source.name,
     format: history.format,
@@ -176,12 +175,4 @@ export async function openUncheckedHistory(
   const { model } = settings;
   const loaded = typeof model === 'string' ? await loadModel(model) : model;
   return openSourceHistory(source, settings, { model: loaded });
-}
-
-/** The errors that are caused by a file or an option, not by dtest. */
-export const inputErrors = [UsageError, BadInput, NotKeyed, NotText] as const;
-
-/** Returns whether an error was caused by the user's input rather than by a failure of dtest. */
-export function isInputError(error: unknown): boolean {
-  return inputErrors.some((kind) => error instanceof kind);
 }

@@ -5,12 +5,8 @@ import { UsageError, messageOf } from '../failure.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { checkResponsively, createStoppedResult } from './choose-process.ts';
 import { createCheckProcess } from './check-process.ts';
-import {
-  type CheckedFile,
-  openSourceHistory,
-  isInputError,
-  resolveCheckerRequest,
-} from './check-source.ts';
+import { type CheckedFile, openSourceHistory, resolveCheckerRequest } from './check-source.ts';
+import { isInputError } from './input-errors.ts';
 import { type FileContext, type Session, type SourceOpener, startFile } from './file-context.ts';
 import { inMemoryName, createEventSource, openSource, standardInput } from './history-source.ts';
 import { ensureOrdered } from './in-order.ts';

@@ -1,5 +1,4 @@
 import type { LooseEvent } from '../../checkers/formats/loose-event.ts';
-import type { Unrecognized } from '../../checkers/formats/mapping/findings.ts';
 import { type Field, type Layout, readPath } from '../../checkers/formats/mapping/layout.ts';
 import { type Role, roles } from '../../checkers/formats/mapping/mapping.ts';
 import { OutOfOrder } from '../../checkers/formats/order/order-watch.ts';
@@ -7,10 +6,13 @@ import type { HistoryRecord } from '../../checkers/formats/record.ts';
 import { type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { messageOf } from '../failure.ts';
-import { type CheckSettings, isInputError, openUncheckedHistory } from './check-source.ts';
+import { findAdvice } from './advice.ts';
+import { type CheckSettings, openUncheckedHistory } from './check-source.ts';
+import { isInputError } from './input-errors.ts';
 import type { PlainSource } from './history-source.ts';
 import { collectDiagnostics } from './check-request.ts';
 import type { OpenedHistory } from './opened-history.ts';
+import { publishProblem } from './unrecognized.ts';
 
 export type ExplainedEvent = Pick<OpEvent, 'process' | 'phase' | 'value'> &
   Pick<LooseEvent, 'op' | 'key' | 'timeNs' | 'error'>;
@@ -31,7 +33,7 @@ export interface ExplainedInput {
   /** The first events as the checkers receive them: ordered, renamed, and with keys split off. */
   readonly events: readonly ExplainedEvent[];
   readonly notes: readonly string[];
-  readonly unrecognized: readonly Unrecognized[];
+  readonly unrecognized: readonly ReturnType<typeof publishProblem>[];
   /** Why reading stopped before the end of the file, or null. */
   readonly error: string | null;
 }
@@ -69,6 +71,7 @@ function explainHistory(history: OpenedHistory): ExplainedInput {
     for (const event of history.events({
       ...diagnostics,
       onRecord,
+      onRival: ({ problem }) => diagnostics.onDoubt(problem),
       onLayout: (each) => void layouts.push(each),
     })) {
       if (events.length === maxRecords || isFaultEvent(event)) continue;
@@ -82,6 +85,8 @@ function explainHistory(history: OpenedHistory): ExplainedInput {
     if (!isInputError(thrown)) throw thrown;
     error = messageOf(thrown);
   }
+  const needsAdvice = diagnostics.unrecognized.length > 0 && !history.hasMappingFunction;
+  const options = needsAdvice ? [findAdvice(history).join(' ')] : [];
   const [layout] = layouts;
   // A standard field has its role even if the file does not use it.
   const isPresent = ({ source, segments }: Field): boolean =>
@@ -99,7 +104,7 @@ function explainHistory(history: OpenedHistory): ExplainedInput {
     records,
     events,
     notes: [...diagnostics.notes, ...diagnostics.doubts],
-    unrecognized: diagnostics.unrecognized,
+    unrecognized: diagnostics.unrecognized.map((problem) => publishProblem(problem, options)),
     error,
   };
 }

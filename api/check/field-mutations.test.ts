@@ -5,7 +5,7 @@ import { isObject } from '../../checkers/formats/json.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { checkText } from '../testing/check-text.ts';
-import { isInputError } from './check-source.ts';
+import { isInputError } from './input-errors.ts';
 
 interface Operation {
   readonly client: number;

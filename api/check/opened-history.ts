@@ -3,7 +3,8 @@ import { guessFormat } from '../../checkers/formats/guess.ts';
 import { formats } from '../../checkers/formats/index.ts';
 import type { Keyed } from '../../checkers/formats/keyed.ts';
 import type { MappingFunction } from '../../checkers/formats/mapping-function.ts';
-import type { Mapping } from '../../checkers/formats/mapping/mapping.ts';
+import type { Remedy } from '../../checkers/formats/mapping/findings.ts';
+import { type Mapping, mergeMappings } from '../../checkers/formats/mapping/mapping.ts';
 import { createOrderWatch } from '../../checkers/formats/order/order-watch.ts';
 import { normalizeEvents } from '../../checkers/formats/normalize-events.ts';
 import { models } from '../../checkers/models/index.ts';
@@ -24,7 +25,7 @@ import { parseRenames, reinterpretEvents } from './reinterpreted-events.ts';
 /** Callbacks that are invoked while a history is read. */
 export type ReadListeners = Pick<
   ReadOptions,
-  'onNote' | 'onDoubt' | 'onUnrecognized' | 'onLayout' | 'onRecord'
+  'onNote' | 'onDoubt' | 'onUnrecognized' | 'onRival' | 'onLayout' | 'onRecord'
 >;
 
 /** A history whose format is known. */
@@ -43,6 +44,9 @@ export interface OpenedHistory {
   isOrderSure(): boolean;
   /** Returns the same history, sorted in memory. */
   arranged(): OpenedHistory;
+  /** Returns the same file with additional options. */
+  reread(remedy: Remedy): OpenedHistory;
+  readonly hasMappingFunction: boolean;
 }
 
 export interface ReadingFlags {
@@ -142,6 +146,15 @@ function createHistory(
     },
     isOrderSure: () => isNative || sort !== 'auto' || order !== 'file' || watch.isSure(),
     arranged: () => createHistory(source, format, flags, 'arranged'),
+    reread(remedy) {
+      const changed = {
+        ...flags,
+        mapping: mergeMappings(mapping ?? {}, remedy),
+        sort: remedy.sort ?? sort,
+      };
+      return createHistory(source, format, changed, changed.sort === 'time' ? 'time' : 'file');
+    },
+    hasMappingFunction: flags.mappingFunction !== undefined,
   };
 }
 

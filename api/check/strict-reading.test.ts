@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { Unrecognized } from '../../checkers/formats/mapping/findings.ts';
 import { checkText } from '../testing/check-text.ts';
 import type { CheckedFile } from './check-source.ts';
 import type { CheckOptions } from './check.ts';
@@ -154,12 +153,10 @@ describe('input that could change the verdict', () => {
       '--ignore-field lost',
       'valid',
     ],
-  ])('%s is unknown until a suggested option is given', async (_, records, option, expected) => {
+  ])('%s is unknown until it is mapped', async (_, records, option, expected) => {
     const { verdict } = await checkRecords(records);
     expect(verdict).toMatchObject({ checker: 'input', valid: 'unknown' });
-    const [first] = verdict.details?.unrecognized as unknown as readonly Unrecognized[];
-    expect(first?.options).toContain(option);
-    expect(verdict.summary).toContain(option);
+    expect([[option], ['--write-mapping']]).toContainEqual(verdict.details?.advice);
     expect((await checkRecords(records, parseOption(option))).verdict.valid).toBe(expected);
   });
 
@@ -168,7 +165,7 @@ describe('input that could change the verdict', () => {
       ({ type, f, ...rest }, index) => ({ index, timeNs: index, phase: type, op: f, ...rest }),
     );
     expect((await checkRecords(records)).verdict.summary).toContain(
-      '--format jsonl --map key=file',
+      '"file" ("a") could be the key; use --write-mapping',
     );
     const mapped = await checkRecords(records, { format: 'jsonl', map: ['key=file'] });
     expect(mapped.verdict.valid).toBe('invalid');
@@ -186,7 +183,7 @@ describe('input that could change the verdict', () => {
       { Input: { Op: 0, Key: 'k', Value: 'v' }, Output: { Value: '' } },
       { Input: { Op: 1, Key: 'k', Value: '' }, Output: { Value: 'w' } },
     );
-    expect((await checkRecords(records)).verdict.summary).toContain('--map-value Input.Op:0=NAME');
+    expect((await checkRecords(records)).verdict.summary).toContain('may not mean 0=get, 1=put');
     const mapped = await checkRecords(records, { mapValue: ['Input.Op:0=put,1=get'] });
     expect(mapped.verdict.valid).toBe('invalid');
   });
@@ -215,7 +212,7 @@ describe('input that could change the verdict', () => {
     );
     const { verdict } = await checkRecords(records);
     expect(verdict.valid).toBe('unknown');
-    expect(verdict.summary).toContain("--map-value 'value:<empty>=null'");
+    expect(verdict.summary).toContain("--map-value 'value@dequeue:<empty>=not-found'");
     expect((await checkRecords(records, { mapValue: ['value:<empty>=null'] })).verdict.valid).toBe(
       'valid',
     );
@@ -438,4 +435,115 @@ it('reads the concatenated arrays of several clients as one history', async () =
   const { verdict, notes } = await checkText('h.json', text.toReversed().join(''));
   expect(verdict.valid).toBe('valid');
   expect(notes).toContain('the file has 2 lists, which were read as one history');
+});
+
+describe('advice', () => {
+  const findAdvice = async (records: readonly Row[]): Promise<unknown> =>
+    (await checkRecords(records)).verdict.details?.advice;
+  const rounds = (make: (n: number) => readonly Row[]): readonly Row[] =>
+    sequence(...Array.from({ length: 12 }, (_, n) => make(n + 1)).flat());
+
+  it('names the field whose values are read back', async () => {
+    const records = rounds((n) => [
+      put(undefined, { serial: n, sent: `v${n}` }),
+      get(`v${n}`, { serial: -n }),
+    ]);
+    expect(await findAdvice(records)).toEqual(['--map input=sent']);
+  });
+
+  it('names the meaning of 0 and 1 for a cas alone', async () => {
+    const cas = (n: number, result: number): Row => ({
+      op: 'cas',
+      key: 'k',
+      old: 0,
+      new: n,
+      result,
+    });
+    const records = sequence(put(0), cas(1, 1), cas(7, 0), get(undefined, { result: 1 }));
+    expect(await findAdvice(records)).toEqual(['--map-value result@cas:0=fail,1=ok']);
+    const mapped = await checkRecords(records, { mapValue: ['result@cas:0=fail,1=ok'] });
+    expect(mapped.counts).toMatchObject({ cas: { ok: 1, fail: 1 }, get: { ok: 1 } });
+    expect(mapped.verdict.valid).toBe('valid');
+  });
+
+  it.each<[string, (n: number) => readonly Row[]]>([
+    [
+      'a flag that could be an outcome',
+      (n) => [put(n, { cached: n % 2 === 0 }), get(n, { cached: true })],
+    ],
+    [
+      'a field that is no key',
+      (n) => [write(n, { zone: 'a' }), read(n, { zone: n % 2 ? 'a' : 'b' })],
+    ],
+    [
+      'an outcome that no write survives',
+      (n) => [put(n, { status: 503 }), get(n, { status: 200 })],
+    ],
+  ])('is to write a mapping for %s', async (_, make) => {
+    expect(await findAdvice(rounds(make))).toEqual(['--write-mapping']);
+  });
+});
+
+it('translates a missing outcome only for the operations that have its field', async () => {
+  const cas = (more: Row): Row => ({ op: 'cas', key: 'k', old: 1, ...more });
+  const records = sequence(put(1), cas({ new: 2, swapped: true }), cas({ new: 3 }), get(2));
+  const { verdict, counts } = await checkRecords(records, { mapValue: ['swapped:null=fail'] });
+  expect(counts).toMatchObject({ put: { ok: 1 }, cas: { ok: 1, fail: 1 }, get: { ok: 1 } });
+  expect(verdict.valid).toBe('valid');
+});
+
+describe('two signals that disagree', () => {
+  const failed = put(2, { status: 'failed', error: 'no reply' });
+  const ok = { status: 'ok' };
+  const late = (value: number): readonly Row[] =>
+    [
+      [0, 'invoke', write(1), 10],
+      [0, 'ok', write(1), 20],
+      [1, 'invoke', write(2), 30],
+      [2, 'invoke', read(null), 50],
+      [2, 'ok', read(value), 60],
+      [1, 'ok', write(2), 40],
+    ].map(([process, type, row, time]) => ({ process, type, ...(row as Row), time }));
+
+  it.each<[readonly Row[], RegExp, readonly Row[], string]>([
+    [
+      sequence(put(1, ok), failed, get(2, ok)),
+      /"status": "failed" and "error": "no reply" disagree/,
+      sequence(put(1, ok), failed, get(3, ok)),
+      'invalid',
+    ],
+    [
+      sequence(put(1, ok), put(2, { ...ok, unknown: true }), get(1, ok)),
+      /"unknown": true and "status": "ok" disagree/,
+      sequence(put(1, ok), put(2, { ...ok, unknown: true }), get(2, ok)),
+      'valid',
+    ],
+    [late(1), /lines and the times disagree.*--sort no.*--sort time/, late(2), 'valid'],
+    [
+      late(1)
+        .map((row, index) => ({ ...row, index }))
+        .toReversed(),
+      /indexes and the times disagree/,
+      late(7),
+      'invalid',
+    ],
+  ])('make the verdict unknown only if they change it: %#', async (open, names, settled, valid) => {
+    const { verdict } = await checkRecords(open);
+    expect(verdict.valid).toBe('unknown');
+    expect(verdict.summary).toMatch(names);
+    expect((await checkRecords(settled)).verdict.valid).toBe(valid);
+  });
+});
+
+it.each<[string, (row: Row, at: number) => unknown]>([
+  ['constant for one operation', ({ op }) => (op === 'get' ? 'quorum' : undefined)],
+  ['determined by the client', ({ client }) => `region ${client as number}`],
+  ['a measurement', (_, at) => 1000 + ((at * 7919) % 997)],
+])('only lists a field that is %s', async (_, make) => {
+  const rows = sequence(...Array.from({ length: 15 }, (__, n) => [put(n), get(n), get(n)]).flat());
+  const { verdict, notes } = await checkRecords(
+    rows.map((row, at) => ({ ...row, extra: make(row, at) })),
+  );
+  expect(verdict.valid).toBe('valid');
+  expect(notes).toContain('fields not used: "extra"');
 });

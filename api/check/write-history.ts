@@ -25,7 +25,9 @@ export async function writeHistory(
   const events = ensureOrdered(history).events({
     // The exported file would no longer show that something was misread.
     onUnrecognized: (problem) => {
-      throw new UsageError(`${source.name}: ${describeUnrecognized(problem)}`);
+      throw new UsageError(
+        `${source.name}: ${describeUnrecognized(problem)}; dtest check without --export says how to map it`,
+      );
     },
     onNote: (note) => void process.stderr.write(`note: ${escapeOutput(note)}\n`),
   });

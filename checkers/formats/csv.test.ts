@@ -23,6 +23,27 @@ describe('a table', () => {
   it.each([
     ['CRLF and empty rows', `\r\n${plain.replaceAll('\n', '\r\n,,,,,\r\n')}`],
     ['title rows', `Test run,,,,,\nExported,2026-05-04\n\n${plain}`],
+    [
+      'comments, units and totals',
+      `${plain.replace('\n3', '\n-,,,,s,s\n# warm-up, done\n3')}Total,,,1200.5,,\nEnd of run\n`,
+    ],
+    [
+      'every cell in quotes',
+      plain.replaceAll(/"a,b"|[\w.]+/g, (cell) => `"${cell.replaceAll('"', '')}"`),
+    ],
+    ...[
+      '14/05/2026 13:',
+      '5/14/2026 1:',
+      '04/05/2026 13:',
+      '14 May 2026 13:',
+      'May 14, 2026 13:',
+      '13:',
+    ].map((date) => {
+      const at = (time: string): string =>
+        `"${date}00:${time}${date.endsWith(' 1:') ? ' PM' : ''}"`;
+      const rows = `3,put,"a,b",1200.5,${at('00.25')},${at('00.5')}\n4,get,"a,b",,${at('01.25')},${at('02')}`;
+      return [`dates such as ${date}`, `client,op,key,value,start,end\n${rows}\n`];
+    }),
     ['a repeated header', plain.replace('\n4', `\n${header}\n4`)],
     [
       'tabs',
@@ -52,6 +73,9 @@ describe('a table', () => {
   it.each([
     ['007', '007'],
     ['TRUE', true],
+    ['"5"', '5'],
+    ['"null"', 'null'],
+    ['5.0', 5],
     ['"[1,""x""]"', [1, 'x']],
     ['"two\n\nlines"', 'two\n\nlines'],
     ['"1,234"', '1,234'],
@@ -59,6 +83,14 @@ describe('a table', () => {
     ['10.100.100.100', '10.100.100.100'],
   ])('reads the cell %j as %j', (cell, value) => {
     expect(read(`${header}\n3,put,k,${cell},1,2\n`)[0]?.value).toEqual(value);
+  });
+
+  it('keeps dotted values apart that would be the same number', () => {
+    const rows = ['1.1', '1.9', '1.10'].map(
+      (value, at) => `3,put,k,${value},${2 * at},${2 * at + 1}`,
+    );
+    const inputs = read([header, ...rows].join('\n')).filter(({ phase }) => phase === 'invoke');
+    expect(inputs.map(({ value }) => value)).toEqual(['1.1', '1.9', '1.10']);
   });
 
   it.each([

@@ -1,15 +1,16 @@
 import type { parse as Parse } from 'csv-parse/sync';
 import type { Json } from '../../core/json.ts';
 import { AmbiguousPoints } from './ambiguous-points.ts';
-import { BadInput, type SourceLocation } from './bad-input.ts';
+import { BadInput } from './bad-input.ts';
 import { Batches } from './batches.ts';
+import { type Cell, CellTypes } from './csv-cells.ts';
 import type { HistoryFormat, ReadOptions } from './format.ts';
 import { convertRecords } from './history-events.ts';
-import { parseJson } from './json.ts';
 import { type Line, splitLines, maxLineLength, createLineTooLongError } from './lines.ts';
 import { conventionalNames, normalizeName } from './mapping/conventions.ts';
+import { findStandardOpName } from './op-names.ts';
 import type { HistoryRecord } from './record.ts';
-import { isTimeLike } from './times.ts';
+import { isTimeLike, timeUnits } from './times.ts';
 
 let parse: typeof Parse | undefined;
 
@@ -57,26 +58,61 @@ function* readTable(chunks: Iterable<string>, options: ReadOptions): Generator<H
   if (titles.length > 0 && header.text !== '')
     options.onNote?.(`guessed that the header is in line ${header.number}`);
   const points = delimiter === ';' ? new AmbiguousPoints() : undefined;
+  let types: CellTypes | undefined;
+  const remarks: number[] = [];
   for (const rows of batch(all)) {
     const data = rows.filter(({ number, text }) => number > header.number && text !== header.text);
-    for (const [at, cells] of splitRows(data, delimiter, file).entries()) {
+    const table = splitRows(data, delimiter, file);
+    types ??= new CellTypes(
+      table.filter((cells) => !isRemark(cells, names.length)),
+      delimiter,
+    );
+    for (const [at, cells] of table.entries()) {
       const { number, text } = data[at] ?? header;
       const where = { file, line: number };
-      if (cells.slice(names.length).some((cell) => cell !== '')) {
+      if (isRemark(cells, names.length) || (number === header.number + 1 && listsUnits(cells))) {
+        remarks.push(number);
+        continue;
+      }
+      if (cells.slice(names.length).some((cell) => cell.text !== '')) {
         throw new BadInput(
           where,
           `at most ${names.length} cells, as in the header (quote cells that contain "${delimiter}")`,
           text,
         );
       }
-      points?.add(cells, where);
-      const entries = names.map(
-        (name, column) => [name, parseCell(cells[column] ?? '', delimiter, where)] as const,
+      points?.add(
+        cells.map((cell) => cell.text),
+        where,
       );
+      const entries: [string, Json][] = [];
+      for (const [column, name] of names.entries())
+        entries.push([name, types.parse(cells[column] ?? emptyCell, column, where)]);
       yield { fields: Object.fromEntries(entries), where, text };
     }
   }
   points?.finish();
+  if (remarks.length > 0)
+    options.onNote?.(
+      `skipped rows with comments or totals: ${remarks.length}, the first in line ${remarks[0]}`,
+    );
+}
+
+const emptyCell: Cell = { text: '', isQuoted: false };
+
+/** A comment has one cell or starts with `# `. A row of totals has a label and only numbers. */
+function isRemark(cells: readonly Cell[], width: number): boolean {
+  const [label = '', ...others] = cells.map(({ text }) => text).filter((text) => text !== '');
+  if (label.startsWith('# ')) return true;
+  if (isTimeLike(label) || findStandardOpName(label) !== null) return false;
+  if (others.length === 0) return width > minColumns;
+  return /\btotals?\b|^sum\b/i.test(label) && others.every((text) => !/\p{L}/u.test(text));
+}
+
+/** The row below the header may give the unit of some columns. */
+function listsUnits(cells: readonly Cell[]): boolean {
+  const words = cells.flatMap(({ text }) => /[\p{L}\d]+/u.exec(text)?.[0] ?? []);
+  return words.every((word) => Object.hasOwn(timeUnits, word));
 }
 
 /** Joins the lines of a row that has a line break in quotes, and drops empty rows. */
@@ -110,7 +146,7 @@ function splitRows(
   rows: readonly Line[],
   delimiter: string,
   file: string,
-): readonly (readonly string[])[] {
+): readonly (readonly Cell[])[] {
   const table = trySplit(rows.map(({ text }) => text).join('\n'), delimiter);
   if (table?.length === rows.length) return table;
   return rows.map(({ text, number }) => {
@@ -120,7 +156,7 @@ function splitRows(
   });
 }
 
-function trySplit(text: string, delimiter: string): readonly (readonly string[])[] | null {
+function trySplit(text: string, delimiter: string): readonly (readonly Cell[])[] | null {
   if (parse === undefined)
     throw new Error('expected the csv format to be loaded before it is read');
   try {
@@ -131,7 +167,16 @@ function trySplit(text: string, delimiter: string): readonly (readonly string[])
       relax_quotes: true,
       trim: true,
     };
-    return parse(text, options);
+    // A callback for each cell is slow, and only needed to see quotes.
+    if (!text.includes('"'))
+      return parse(text, options).map((row) =>
+        row.map((cell) => ({ text: cell, isQuoted: false })),
+      );
+    const cast = (cell: string, { quoting }: { quoting: boolean }): Cell => ({
+      text: cell,
+      isQuoted: quoting,
+    });
+    return parse(text, { ...options, cast }) as unknown as Cell[][];
   } catch {
     return null;
   }
@@ -146,7 +191,10 @@ function findHeader(rows: readonly Line[], { file, mappingFunction }: ReadOption
   const [first = { text: '', number: 1, complete: true }] = rows;
   const hinted = isSeparatorHint(first) ? /sep=(.)/i.exec(first.text)?.[1] : undefined;
   const headers = (hinted === undefined ? delimiters : [hinted]).flatMap((delimiter) => {
-    const table = rows.map((row) => ({ row, cells: trySplit(row.text, delimiter)?.[0] ?? [] }));
+    const table = rows.map((row) => ({
+      row,
+      cells: (trySplit(row.text, delimiter)?.[0] ?? []).map(({ text }) => text),
+    }));
     const widths = table.map(({ cells }) => cells.filter((cell) => cell !== '').length);
     const medianWidth = widths.toSorted((one, other) => one - other)[widths.length >> 1] ?? 0;
     // A data frame's index column has no name.
@@ -179,46 +227,4 @@ function nameColumns(cells: readonly string[]): readonly string[] {
   return cells.map((name, at) =>
     name === '' || cells.indexOf(name) < at ? `column${at + 1}` : name,
   );
-}
-
-const literals: ReadonlyMap<string, Json> = new Map([
-  ['', null],
-  ['null', null],
-  ['nil', null],
-  ['true', true],
-  ['false', false],
-]);
-
-/** Numbers that a double would round, and digits with leading zeros, stay strings. */
-function parseCell(cell: string, delimiter: string, where: SourceLocation): Json {
-  const literal = cell.length <= 5 ? literals.get(cell.toLowerCase()) : undefined;
-  if (literal !== undefined) return literal;
-  if (/^[[{]/.test(cell)) return parseJson(cell, where) ?? cell;
-  const text = normalizeNumber(cell, delimiter, where);
-  if (!/^-?(?:0|[1-9]\d*)(?:\.\d+)?$/.test(text)) return cell;
-  const digits = text.includes('.') ? text.replace(/\.?0+$/, '') : text;
-  const number = Number(digits);
-  return String(number) === digits && Math.abs(number) <= Number.MAX_SAFE_INTEGER ? number : digits;
-}
-
-/** Rewrites thousands separators, decimal commas and exponents, if they have only one meaning. */
-function normalizeNumber(cell: string, delimiter: string, where: SourceLocation): string {
-  if (!/^-?\d+[^\d-]/.test(cell)) return cell;
-  const [, mantissa, exponent] = /^(-?\d(?:[.,]\d+)?)e([+-]\d\d?)$/i.exec(cell) ?? [];
-  if (mantissa !== undefined) {
-    // Spreadsheets switch to this notation at 12 digits, and then save only the first few.
-    if (Number(exponent) < 11) return String(Number(cell.replace(',', '.')));
-    const expected =
-      'a number with all its digits (export the column as text, or without exponents)';
-    throw new BadInput(where, expected, cell);
-  }
-  const [, whole, separator = '', mark, fraction] =
-    /^(-?[1-9]\d{0,2}([,.'’\s])\d{3}(?:\2\d{3})*)(?:(?!\2)([.,])(\d+))?$/.exec(cell) ?? [];
-  const groups = whole?.split(separator) ?? [];
-  // `1.234` and `1,234` may be fractions, and `10.100.100.100` an address.
-  const isGrouped =
-    mark !== undefined || (separator !== '.' && (separator !== ',' || groups.length > 2));
-  if (whole !== undefined && isGrouped) return [groups.join(''), fraction ?? []].flat().join('.');
-  const isDecimalComma = /^-?\d+,\d+$/.test(cell) && (delimiter === ';' || whole === undefined);
-  return isDecimalComma ? cell.replace(',', '.') : cell;
 }

@@ -5,8 +5,6 @@ import { pairOfKey } from './keyed.ts';
 import { type Lane, createLanes } from './lanes.ts';
 import type { LooseEvent, LooseItem, NemesisLine } from './loose-event.ts';
 import { type EventType, nonEventTypes, parseEventType } from './mapping/conventions.ts';
-import { suggestMap, suggestMapValue } from './mapping/findings.ts';
-import { nameField } from './mapping/layout.ts';
 import { formatValue } from './mapping/mapping.ts';
 import type { Invocation } from './mapping/record-decoder.ts';
 import { ProcessMap } from './process-map.ts';
@@ -91,14 +89,9 @@ function readType(record: HistoryRecord, reading: Reading): EventType | null {
     reading.skip(record);
     return null;
   }
-  const field = nameField(reading.layout, 'type');
-  const options = [
-    ...(written === undefined ? [] : [suggestMapValue(field, written, 'TYPE')]),
-    suggestMap('type', 'FIELD'),
-  ];
   throw new BadInput(
     where,
-    `a type, one of invoke, ok, fail and info (use ${options.join(' or ')}; for whole operations, --map start=FIELD,end=FIELD)`,
+    'a type, one of invoke, ok, fail and info (for other records, use --write-mapping)',
     written === undefined ? '' : formatValue(written),
   );
 }
@@ -172,7 +165,7 @@ function createOperationNumbering(): (isInvocation: boolean, where: SourceLocati
     if (open > 1) {
       throw new BadInput(
         where,
-        `a field that says which of ${open} open operations completes here (use --map process=FIELD or --map id=FIELD)`,
+        `a field that says which of ${open} open operations completes here (use --write-mapping, or return a process or an id from the mapping)`,
         'a completion without one',
       );
     }

@@ -64,7 +64,7 @@ describe('field names', () => {
   it('must identify the invocation of a completion if several are open', () => {
     const anonymous = overlapping.map(({ process: _, ...record }) => record);
     expect(() => read(anonymous)).toThrow(
-      'h.jsonl:3: expected a field that says which of 2 open operations completes here (use --map process=FIELD',
+      'h.jsonl:3: expected a field that says which of 2 open operations completes here (use --write-mapping',
     );
   });
 });

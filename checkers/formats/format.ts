@@ -1,7 +1,7 @@
 import type { HistoryEvent } from '../../core/event.ts';
 import type { LooseEvent } from './loose-event.ts';
 import type { MappingFunction } from './mapping-function.ts';
-import type { Unrecognized } from './mapping/findings.ts';
+import type { Rival, Unrecognized } from './mapping/findings.ts';
 import type { Layout } from './mapping/layout.ts';
 import type { Mapping } from './mapping/mapping.ts';
 import type { OpNaming } from './op-names.ts';
@@ -49,6 +49,8 @@ export interface ReadOptions extends OpNaming {
   readonly hasCustomModel?: boolean | undefined;
   /** Called with each field or value that could change the verdict, at the latest when reading ends. */
   readonly onUnrecognized?: ((unrecognized: Unrecognized) => void) | undefined;
+  /** Called with each other reading that a signal in the file suggests, when reading ends. */
+  readonly onRival?: ((rival: Rival) => void) | undefined;
   /** Called once with the complete mapping, in formats whose records have named fields. */
   readonly onLayout?: ((layout: Layout) => void) | undefined;
   /** Called with each client record and the events that it became. */

@@ -246,7 +246,7 @@ describe('jepsen-edn', () => {
     ['{:process 0 :type}', 'a value for every key'],
     [
       '{:process 0 :type :zap :f :read}',
-      'a type, one of invoke, ok, fail and info (use --map-value type:zap=TYPE',
+      'a type, one of invoke, ok, fail and info (for other records, use --write-mapping)',
     ],
     ['{:process 0.5 :type :ok :f :read}', 'a process that is an integer'],
     ['{:process 0 :type :ok :f :read}', 'an invocation by process 0 first'],

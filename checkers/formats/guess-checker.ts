@@ -268,6 +268,6 @@ function linearizableAs(model: string): CheckerGuess {
 function noGuess(reason: string): CheckerGuess {
   return {
     kind: 'unknown',
-    reason: `${reason}; name a checker with --checker, or a model with --model`,
+    reason: `${reason}; name a checker with --checker, or a model with --model (--write-mapping translates other names of operations)`,
   };
 }

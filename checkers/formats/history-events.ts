@@ -7,6 +7,7 @@ import { RecordMapper } from './mapping-function.ts';
 import { arrange } from './order/arrange.ts';
 import { sortByTime } from './order/by-time.ts';
 import type { OrderWatch } from './order/order-watch.ts';
+import { TimeConflicts } from './order/time-conflicts.ts';
 import { pairEvents } from './paired-events.ts';
 import { Reading } from './reading.ts';
 import { type HistoryRecord, sampleRecords, lazily } from './record.ts';
@@ -42,12 +43,17 @@ export function convertRecords(
     const { order = 'file', watch } = options;
     if (order === 'time') return pairOrdered(sortByTime(readAll(all, readEvent)));
     if (order === 'arranged') {
-      const { items, note } = arrange(readAll(all, readEvent));
+      const { by, items, note } = arrange(readAll(all, readEvent));
+      const conflicts = new TimeConflicts(by === 'index' ? 'indexes' : 'lines');
+      for (const item of items) if (!isNemesisLine(item)) conflicts.take(item);
+      for (const rival of conflicts.rivals) options.onRival?.(rival);
       return pairOrdered(items, note);
     }
-    const read = watch === undefined ? readEvent : watchOrder(watch, readEvent);
+    const conflicts = new TimeConflicts('lines');
+    const read = watch === undefined ? readEvent : watchOrder(watch, conflicts, readEvent);
     const end = (): readonly string[] => {
       watch?.end();
+      for (const rival of conflicts.rivals) options.onRival?.(rival);
       const doubt = watch?.doubt() ?? null;
       if (doubt === null) return [];
       options.onDoubt?.(doubt);
@@ -57,10 +63,12 @@ export function convertRecords(
   });
 }
 
-function watchOrder(watch: OrderWatch, read: EventReader): EventReader {
+function watchOrder(watch: OrderWatch, conflicts: TimeConflicts, read: EventReader): EventReader {
   return (record) => {
     const item = read(record);
-    if (item !== null && !isNemesisLine(item)) watch.take(item);
+    if (item === null || isNemesisLine(item)) return item;
+    watch.take(item);
+    conflicts.take(item);
     return item;
   };
 }

@@ -90,8 +90,7 @@ export function findKeyedConflict(events: readonly HistoryEvent[]): Unrecognized
   if (read === undefined) return null;
   return {
     field: 'value',
-    problem: `event ${read.index} reads ${quote(read.value)}, which looks like a [key value] pair, but not every operation has such a pair with one key`,
-    options: ['--keyed yes', '--keyed no'],
+    problem: `event ${read.index} reads ${quote(read.value)}, which looks like a [key value] pair, but not every operation has such a pair with one key (--keyed yes or --keyed no decides it)`,
   };
 }
 

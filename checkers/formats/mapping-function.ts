@@ -122,7 +122,7 @@ export class RecordMapper {
     for (const [field, line] of this.undefinedSince) {
       if (this.defined.has(field) || field === 'node' || field === 'final') continue;
       const problem = `the mapping's ${field} is undefined for every record, so it may read a misspelled field`;
-      onUnrecognized?.({ field, line, problem, options: [] });
+      onUnrecognized?.({ field, line, problem });
     }
   }
 

@@ -2,6 +2,7 @@ import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
 import { Batches } from './batches.ts';
 import { type CompletionOptions, interpretCompletions } from './completions.ts';
 import type { ReadOptions } from './format.ts';
+import { createIncrementConverter } from './increments.ts';
 import { type EventTransform, type Keyed, findKeyedConflict, createKeySplitter } from './keyed.ts';
 import { lazily } from './record.ts';
 import { createTransactionRenamer } from './transactions.ts';
@@ -34,9 +35,11 @@ export function normalizeEvents(
       const conflict = findKeyedConflict(beginning);
       if (conflict !== null) options.onUnrecognized?.(conflict);
     }
-    const change = split ?? createTransactionRenamer(beginning);
+    const counter = options.hasCustomModel === true ? null : createIncrementConverter(beginning);
+    const change = split ?? counter ?? createTransactionRenamer(beginning);
     if (change === null) return interpretCompletions(all, beginning, options);
-    if (split === null)
+    if (change === counter) onNote?.('guessed that an increment without an amount adds 1');
+    else if (split === null)
       onNote?.(
         'all operations are treated as transactions, because their values are micro-operations',
       );

@@ -8,6 +8,7 @@ const aliases: Readonly<Record<string, readonly string[]>> = {
   append: [],
   delete: ['del'],
   add: [],
+  increment: ['incr', 'inc'],
   broadcast: [],
   remove: [],
   contains: ['has', 'is-member'],

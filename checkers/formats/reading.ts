@@ -6,6 +6,7 @@ import { quote } from './mapping/findings.ts';
 import { inferLayout } from './mapping/infer-layout.ts';
 import { type Layout, readPath } from './mapping/layout.ts';
 import { matchLetterCase, respellLateFields } from './mapping/letter-case.ts';
+import { splitScope } from './mapping/mapping.ts';
 import { RecordDecoder } from './mapping/record-decoder.ts';
 import { describeGuesses, reportFindings } from './mapping/report-findings.ts';
 import { TimeFields } from './mapping/time-fields.ts';
@@ -96,6 +97,7 @@ function findAbsentFields(
 ): readonly string[] {
   const withRole = Object.values(fields).flat();
   const translated = Object.keys(mapping.values ?? {})
+    .map((name) => splitScope(name)[0])
     .filter((path) => withRole.every((field) => field.path !== path))
     .map((path) => ({ path, segments: path.split('.') }));
   return [...withRole.filter(({ source }) => source === 'given'), ...translated]

@@ -1,4 +1,5 @@
 import type { Json } from '../../core/json.ts';
+import { type DateOrder, isTimeOfDay, parseDate } from './dates.ts';
 
 /** Nanoseconds per unit. */
 export const timeUnits = { s: 1e9, ms: 1e6, us: 1e3, ns: 1 } as const;
@@ -48,7 +49,7 @@ const minStepNs = 1_000;
 export function inferTimeScale(times: readonly Json[], name: string): TimeScale {
   const named = parseUnitSuffix(name);
   if (named !== undefined) return { unit: named, source: 'stated' };
-  if (times.some((time) => typeof time === 'string' && parseDate(time) !== null)) {
+  if (times.some((time) => typeof time === 'string' && parseAnyDate(time) !== null)) {
     return { unit: 'ns', source: 'stated' };
   }
   const numbers = times
@@ -76,15 +77,22 @@ function findMedianStep(times: readonly number[]): number {
 /** Whether a value is a number or starts like a date, in any notation. */
 export function isTimeLike(value: Json): boolean {
   if (typeof value !== 'string') return typeof value === 'number';
-  return /^-?\d+(?:[.,]\d+)*$|^\d{1,4}[-/.:]\d\d?[-/.:]\d/.test(value);
+  return /^-?\d+(?:[.,]\d+)*$|^\d{1,4}[-/.:]\d\d?[-/.:]\d/.test(value) || parseDate(value) !== null;
 }
 
 /** A number, or the microseconds of a date, for approximate comparisons. NaN for any other value. */
 export function parseInstant(value: Json | undefined): number {
   if (typeof value !== 'string') return typeof value === 'number' ? value : NaN;
   if (/^-?\d+(?:\.\d+)?$/.test(value)) return Number(value);
-  return Number(parseDate(value) ?? NaN) / Number(ticksPerNs) / timeUnits.us;
+  return Number(parseAnyDate(value) ?? NaN) / timeUnits.us;
 }
+
+function parseAnyDate(text: string): bigint | null {
+  return parseDate(text, 'day') ?? parseDate(text, 'month');
+}
+
+/** Times without a date that are further apart may lie on different days. */
+const maxUndatedSpanNs = 12 * 3600 * timeUnits.s;
 
 /** Fractions of a nanosecond keep their order, because the unit may only be the default. */
 const tickDigits = 6;
@@ -94,7 +102,7 @@ const ticksPerNs = 10n ** BigInt(tickDigits);
  * Creates a function that converts timestamps to nanoseconds since the first one. It subtracts
  * before rounding, because Unix times in nanoseconds do not fit a double.
  */
-export function createClock(): Clock {
+export function createClock(dateOrder?: DateOrder): Clock {
   let originTicks: bigint | null = null;
   // Set if the first time is a safe integer. Other such times in its unit then need no BigInt.
   let origin = 0;
@@ -106,7 +114,9 @@ export function createClock(): Clock {
     if (time === undefined || time === null || time === '') return undefined;
     if (typeof time !== 'number' && typeof time !== 'string') return NaN;
     const text = typeof time === 'number' && Math.abs(time) < 1e-6 ? time.toFixed(9) : String(time);
-    const ticks = parseDecimal(text, unit) ?? parseDate(text);
+    const decimal = parseDecimal(text, unit);
+    const dateNs = decimal === null ? parseDate(text, dateOrder) : null;
+    const ticks = dateNs === null ? decimal : dateNs * ticksPerNs;
     if (ticks === null) return NaN;
     if (originTicks === null && Number.isSafeInteger(time)) {
       origin = time as number;
@@ -114,7 +124,11 @@ export function createClock(): Clock {
     }
     originTicks ??= ticks;
     const elapsed = ticks - originTicks;
-    return Number(elapsed / ticksPerNs) + Number(elapsed % ticksPerNs) / Number(ticksPerNs);
+    const elapsedNs =
+      Number(elapsed / ticksPerNs) + Number(elapsed % ticksPerNs) / Number(ticksPerNs);
+    return dateNs !== null && Math.abs(elapsedNs) > maxUndatedSpanNs && isTimeOfDay(text)
+      ? NaN
+      : elapsedNs;
   };
 }
 
@@ -124,28 +138,4 @@ function parseDecimal(text: string, unit: TimeUnit): bigint | null {
   if (whole === undefined) return null;
   const digits = Math.log10(timeUnits[unit]) + tickDigits;
   return BigInt(whole + fraction.slice(0, digits).padEnd(digits, '0'));
-}
-
-const yearFirst = /^(?<year>\d{4})[-/.](?<month>\d\d?)[-/.](?<day>\d\d?)[T ]+(?<rest>.*)$/i;
-const dayFirst = /^(?<day>\d\d?)\.(?<month>\d\d?)\.(?<year>\d{4}),? +(?<rest>.*)$/;
-const timeOfDay =
-  /^(\d\d?):(\d\d):(\d\d)(?:[.,](\d+))? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?(?: [A-Z]{3,4})?$/i;
-
-/** Ticks since 1970, or null. `01/02/2026` is not accepted, because it has two meanings. */
-function parseDate(text: string): bigint | null {
-  const {
-    year,
-    month = '',
-    day = '',
-    rest = '',
-  } = (yearFirst.exec(text) ?? dayFirst.exec(text))?.groups ?? {};
-  const [, hour, minute, second, fraction = '', zone = 'Z'] = timeOfDay.exec(rest) ?? [];
-  if (year === undefined || hour === undefined) return null;
-  const pad = (part: string): string => part.padStart(2, '0');
-  const offset = /^[+-]/.test(zone) ? zone.replace(':', '').padEnd(5, '0') : 'Z';
-  const ms = Date.parse(
-    `${year}-${pad(month)}-${pad(day)}T${pad(hour)}:${minute}:${second}${offset}`,
-  );
-  if (Number.isNaN(ms)) return null;
-  return (BigInt(ms) * 1_000_000n + BigInt(fraction.slice(0, 9).padEnd(9, '0'))) * ticksPerNs;
 }

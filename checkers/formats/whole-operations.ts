@@ -3,7 +3,7 @@ import { type Batches, batchSize } from './batches.ts';
 import { freeArray } from './free-array.ts';
 import { type Lane, createLanes } from './lanes.ts';
 import type { LooseEvent } from './loose-event.ts';
-import { quote, suggestMap } from './mapping/findings.ts';
+import { quote } from './mapping/findings.ts';
 import { nameField } from './mapping/layout.ts';
 import { OperationTable, type WholeOperation } from './operation-table.ts';
 import { orderIntervals } from './order/intervals.ts';
@@ -172,24 +172,22 @@ function readInterval(
   if (durationNs !== undefined && endNs !== undefined) startNs ??= endNs - durationNs;
   if (durationNs !== undefined && startNs !== undefined) endNs ??= startNs + durationNs;
   if (startNs === undefined) {
-    findings.report(`time ${nameField(layout, 'start')}`, () => ({
+    findings.report(`time ${nameField(layout, 'start')}`, {
       field: nameField(layout, 'start'),
       line,
       problem: 'this operation has no start time',
-      options: [suggestMap('start', 'FIELD')],
-    }));
+    });
     return { startNs: 0, endNs: undefined };
   }
   if (endNs === undefined || endNs >= startNs) return { startNs, endNs };
   // A return that never came may be negative, or the zero value of a number or of Go's time.Time.
   if (!(Number(end) <= 0) && !(typeof end === 'string' && end.startsWith('0001-01-01'))) {
     const field = nameField(layout, 'end');
-    findings.report('negative duration', () => ({
+    findings.report('negative duration', {
       field,
       line,
       problem: `this operation ends (${quote(field)}: ${quote(end)}) before it starts (${quote(start)})`,
-      options: [suggestMap('duration', field), suggestMap('end', 'FIELD')],
-    }));
+    });
   }
   return { startNs, endNs: undefined };
 }

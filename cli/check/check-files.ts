@@ -133,10 +133,11 @@ function createOutcome(
     ...files.map((file) => ('verdict' in file ? file.verdict.valid : 'unreadable')),
     ...paths.slice(files.length).map(() => 'not checked' as const),
   ];
+  const command = paths.length === 1 ? flags.command : undefined;
   return {
     get text() {
       const results = files.map((file) =>
-        'verdict' in file ? formatFileResult(file, flags) : formatUnreadable(file),
+        'verdict' in file ? formatFileResult(file, { ...flags, command }) : formatUnreadable(file),
       );
       const total = paths.length > 1 ? [formatTotals(outcomes)] : [];
       return [...results, ...total].join(flags.quiet ? '\n' : '\n\n');

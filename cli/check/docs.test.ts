@@ -47,7 +47,10 @@ describe('docs/guides/check.md', () => {
     const [, calls = '', mapping = ''] = blocks('json');
     writeFileSync('calls.jsonl', calls);
     writeFileSync('calls.mapping.json', mapping);
-    const { text } = await checkFiles(['calls.jsonl'], checkFlagsFor());
+    const { text } = await checkFiles(
+      ['calls.jsonl'],
+      checkFlagsFor({ command: 'dtest check calls.jsonl' }),
+    );
     const shown = blocks('console')[2] ?? '';
     expect(timeless(text)).toBe(timeless(shown.slice(shown.indexOf('\n') + 1)));
     const mapped = await checkFiles(

@@ -24,7 +24,7 @@ it('shows the roles, the first records and what is unrecognized', async () => {
   expect(text).toMatch(/^ {2}process +worker +guessed$/m);
   expect(text).toContain('→ process 5 invoke SET, input 8, at 0 ms');
   expect(text).toContain('process 6 ok get, output null, at 5 ms');
-  expect(text).toContain('--map key=file');
+  expect(text).toContain('next: use --write-mapping');
   expect(exitCode).toBe(2);
   const schema = readFileSync(
     join(import.meta.dirname, '../../docs/schema/check-input.json'),

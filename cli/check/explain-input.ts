@@ -61,7 +61,10 @@ function formatExplanation(explained: ExplainedInput): string {
     ]),
     'First events, as the checkers receive them': events.map(formatEvent),
     Notes: notes,
-    Unrecognized: unrecognized.map(describeUnrecognized),
+    Unrecognized: [
+      ...unrecognized.map(describeUnrecognized),
+      ...(unrecognized[0]?.options ?? []).map((flags) => `next: use ${flags}`),
+    ],
     Unreadable: error === null ? [] : [error],
   };
   const blocks = Object.entries(sections)

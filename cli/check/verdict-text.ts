@@ -11,12 +11,14 @@ import { standardInput } from '../../api/check/history-source.ts';
 interface TextOptions {
   readonly quiet: boolean;
   readonly linearization?: boolean | undefined;
+  /** The command as typed, if it checks only this file. */
+  readonly command?: string | undefined;
 }
 
 /** Formats the result for one file: verdict, summary, checker, evidence and next steps. */
 export function formatFileResult(
   checked: CheckedFile,
-  { quiet, linearization }: TextOptions,
+  { quiet, linearization, command }: TextOptions,
 ): string {
   const { file, verdict, notes } = checked;
   const title = `${verdict.valid.toUpperCase()} ${file}: ${verdict.summary}`;
@@ -31,13 +33,13 @@ export function formatFileResult(
     ...notes.map((note) => `  note: ${note}`),
     ...(evidence.length === 0 ? [] : ['', ...evidence, '']),
     ...(linearization === true ? formatLinearizations(verdict) : []),
-    ...suggestNextSteps(checked).map((line) => `  next: ${line}`),
+    ...suggestNextSteps(checked, command).map((line) => `  next: ${line}`),
   ]
     .map(escapeLine)
     .join('\n');
 }
 
-function suggestNextSteps(checked: CheckedFile): string[] {
+function suggestNextSteps(checked: CheckedFile, typed = ''): string[] {
   const { file, verdict, operations, guessed, model, checkers, stoppedBy } = checked;
   if (stoppedBy !== undefined) return stoppedBy === 'timeout' ? ['raise --timeout'] : [];
   const command = file === standardInput ? '--json' : `dtest check ${quoteForShell(file)} --json`;
@@ -55,7 +57,10 @@ function suggestNextSteps(checked: CheckedFile): string[] {
   }
   if (verdict.checker === 'input') {
     const name = file === standardInput ? '-' : quoteForShell(file);
-    return [`dtest check ${name} --explain-input shows how the records were understood`];
+    const base = typed.startsWith('dtest check ') ? typed : `dtest check ${name}`;
+    const advice = (verdict.details?.advice ?? []) as readonly string[];
+    if (advice.length > 0) return [[base, ...advice].join(' ')];
+    return [`${base} --explain-input shows how the records were understood`];
   }
   if (verdict.valid === 'valid' || operations === 0) return [];
   const searched = checkers.some((name) => modelledCheckers.has(name));

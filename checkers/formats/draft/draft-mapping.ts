@@ -95,7 +95,11 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
     .filter((column) => column !== process)
     .map((column) => {
       const owners = drafts.filter((draft) => free.get(draft)?.includes(column));
-      return assessUnused(column, owners, process ?? columns.find(isLink));
+      const assessed = assessUnused(column, owners, process ?? columns.find(isLink));
+      // What an operation returned is never a mere id.
+      const isResult =
+        hints.rate(column, 'output') > 0 || drafts.some(({ output }) => output === column);
+      return isResult && assessed.values.length > 1 ? { ...assessed, isHarmless: false } : assessed;
     });
   return renderMapping({
     command: options.command,

@@ -20,12 +20,14 @@ export interface ReadBack {
   readonly key: Link | undefined;
   /** The number of reads that return a recent write of their key. */
   readonly hits: number;
-  /** How many of them would not if the key were an unrelated column. */
+  /** How many of them would not if the key, or the value, were an unrelated column. */
   readonly keyEvidence: number;
+  readonly valueEvidence: number;
   readonly score: number;
 }
 
-interface Access {
+/** A read or a write, with its key and its value as text. */
+export interface Access {
   readonly key: string;
   readonly value: string;
   readonly start: number;
@@ -41,6 +43,7 @@ export interface ReadBackSearch {
 const maxAccesses = 400;
 /** Outcomes are not known yet, so a few later writes may have failed. */
 const maxLaterWrites = 2;
+const maxRecentWrites = 40;
 const minHitRate = 0.75;
 
 /** Finds the columns under which the reads of one kind best agree with the writes of another. */
@@ -94,7 +97,7 @@ export function findReadBack(
       // Values are more diverse than keys, and an input is best taken from the invocation.
       const diversity = known.size / writer.exchanges.length + (value.written.isInCall ? 0.1 : 0);
       const score = hits / total + valueEvidence / Math.max(total, 20) + names / 4 + diversity / 2;
-      return [{ writer, reader, value, key, hits, keyEvidence, score }];
+      return [{ writer, reader, value, key, hits, keyEvidence, valueEvidence, score }];
     });
   return findBest(results, ({ score }) => score);
 }
@@ -114,7 +117,7 @@ function measureAgreement(writes: readonly Access[], reads: readonly Access[]): 
       .map((read, at) =>
         combine(read, reads[(at + Math.ceil(reads.length / 2)) % reads.length] ?? read),
       )
-      .filter((read) => isRecent(read, byKey.get(read.key) ?? [])).length;
+      .filter((read) => isRecentWrite(read, byKey.get(read.key) ?? [], maxLaterWrites)).length;
   const hits = count((read) => read);
   return {
     total: reads.length,
@@ -148,14 +151,19 @@ function listAccesses(
     .sort((one, other) => one.start - other.start);
 }
 
-function isRecent(read: Access, writes: readonly Access[]): boolean {
-  const source = writes.findLastIndex(
-    ({ value, start }) => value === read.value && start <= read.end,
-  );
-  if (source < 0) return false;
-  const { end } = writes[source] as Access;
-  const later = writes.slice(source + 1, source + 30);
-  return (
-    later.filter((write) => write.start > end && write.end < read.start).length <= maxLaterWrites
-  );
+/**
+ * Whether a read returns a write that at most `tolerance` others had replaced. The writes are those of
+ * its key, sorted by their start.
+ */
+export function isRecentWrite(read: Access, writes: readonly Access[], tolerance: number): boolean {
+  let low = 0;
+  for (let high = writes.length; low < high;) {
+    const middle = (low + high) >> 1;
+    if ((writes[middle] as Access).start <= read.end) low = middle + 1;
+    else high = middle;
+  }
+  const recent = writes.slice(Math.max(0, low - maxRecentWrites), low);
+  const countLater = ({ end }: Access): number =>
+    recent.filter((write) => write.start > end && write.end < read.start).length;
+  return recent.some((write) => write.value === read.value && countLater(write) <= tolerance);
 }

@@ -76,7 +76,7 @@ export function findEventPairing(
 function changesOperation({ exchanges }: EventPairing, column: Column): boolean {
   return exchanges.slice(0, 50).some(({ call, reply }) => {
     const [invoked = null, completed = null] = [call, reply].map((record) =>
-      findStandardOpName(formatValue(column.get({ call, reply: record }))),
+      suggestName(column.get({ call, reply: record }) ?? null),
     );
     return invoked !== null && completed !== null && invoked !== completed;
   });

@@ -33,6 +33,11 @@ const takesValue = (op: string | undefined): boolean =>
 /** A word or an element of an array means something else in each kind of operation. */
 const isElement = ({ name }: Column): boolean => name === '';
 
+function follows(column: Column, other: Column): boolean {
+  const findIndex = ({ path }: Column): number => Number(path.split('.').at(-1));
+  return column.parent === other.parent && findIndex(column) === findIndex(other) + 1;
+}
+
 export function draftKinds(kinds: readonly Kind[], search: ReadBackSearch): readonly KindDraft[] {
   const guess = ({ op, value }: Kind): string | undefined => op ?? suggestName(value);
   const writers = kinds.filter((kind) => guess(kind) !== 'cas' && !returnsValue(guess(kind)));
@@ -52,8 +57,11 @@ export function draftKinds(kinds: readonly Kind[], search: ReadBackSearch): read
   );
   // No model has both vocabularies.
   const isMixed = names.includes('put') || names.includes('get');
-  const rename = (op: string | undefined): string | undefined =>
-    isMixed && op === 'read' ? 'get' : isMixed && op === 'write' ? 'put' : op;
+  const mixed = isMixed ? { read: 'get', write: 'put' } : {};
+  const renames: Readonly<Record<string, string | undefined>> = names.includes('add')
+    ? { get: 'read' }
+    : mixed;
+  const rename = (op: string | undefined): string | undefined => renames[op ?? ''] ?? op;
   return kinds.map((kind, at) =>
     new KindDrafter(kind, rename(names[at]), search, readBack).draft(),
   );
@@ -90,13 +98,36 @@ class KindDrafter {
     const key = this.chooseKey();
     const isCas = op === 'cas' || (op === undefined && this.findCasParts().length === 2);
     const inputs = isCas ? this.chooseCasInput() : this.chooseInput();
-    const output = returnsValue(op) ? this.chooseOutput() : undefined;
+    const result = this.findResultOfUpdate();
+    const output = returnsValue(op)
+      ? this.chooseOutput()
+      : result && this.take('output', result, true);
+    const isSum = op === 'add' && result !== undefined && !this.hasOnly(result, 'boolean');
     const name: Choice =
       kind.op === undefined
         ? { question: isCas ? "Which operation is this? Perhaps 'cas'" : question }
-        : { code: formatLiteral(op) };
+        : isSum
+          ? { question: "Is the output the new sum? Perhaps 'add-and-get'" }
+          : { code: formatLiteral(op) };
     const all = new Map([['op', name], ...properties]);
     return { kind, op: isCas ? 'cas' : op, properties: all, key, inputs, output };
+  }
+
+  private hasOnly(column: Column, type: 'boolean' | 'number'): boolean {
+    return collect(column, this.kind.exchanges).every((value) => typeof value === type);
+  }
+
+  /** Sets report whether they changed, counters their new sum, and locks a token. */
+  private findResultOfUpdate(): Column | undefined {
+    const { op = '' } = this;
+    const column = this.findNamed('output', nestedOutputNames);
+    if (column === undefined) return undefined;
+    const isFlag = ['add', 'remove'].includes(op) && this.hasOnly(column, 'boolean');
+    const isNumber =
+      ['add', 'increment', 'acquire'].includes(op) &&
+      this.hasOnly(column, 'number') &&
+      collectTexts(column, this.kind.exchanges).size > 1;
+    return isFlag || isNumber ? column : undefined;
   }
 
   private take(property: string, column: Column, isSure: boolean, reason?: string): Column {
@@ -170,12 +201,17 @@ class KindDrafter {
 
   private chooseInput(): readonly Column[] {
     const { kind, op, readBack, search } = this;
+    if (op === 'increment') {
+      const amount = this.free.find(({ name }) => nestedInputNames.includes(name));
+      const isOutput = amount === this.findNamed('output', nestedOutputNames);
+      return amount === undefined || isOutput ? [] : [this.take('input', amount, true)];
+    }
     if (op !== undefined && !takesValue(op)) return [];
     if (kind === readBack?.writer) {
       const { written } = readBack.value;
       const isNamed = search.hints.rate(written, 'input') > 0;
       const reason = isNamed ? undefined : 'reads return these values';
-      return [this.take('input', written, isNamed || readBack.hits >= minHits, reason)];
+      return [this.take('input', written, isNamed || readBack.valueEvidence >= minHits, reason)];
     }
     const shared = this.free.find((column) => column === readBack?.value.written);
     const column = shared ?? this.findNamed('input', nestedInputNames);
@@ -191,7 +227,7 @@ class KindDrafter {
       const isNamed =
         search.hints.rate(read, 'output') > 0 || nestedOutputNames.includes(read.name);
       const reason = isNamed ? undefined : 'these values were written before';
-      return this.take('output', read, isNamed || readBack.hits >= minHits, reason);
+      return this.take('output', read, isNamed || readBack.valueEvidence >= minHits, reason);
     }
     const shared = this.free.find((column) => column === readBack?.value.read);
     const column = shared ?? this.findNamed('output', nestedOutputNames);
@@ -212,7 +248,10 @@ class KindDrafter {
       const texts = collectTexts(column, kind.exchanges);
       const isResult = column === value.read && column !== value.written && !isElement(column);
       const hasType = collect(column, kind.exchanges).some((each) => typeof each === typeof sample);
-      const isShared = column === value.written || texts.intersection(known).size >= texts.size / 8;
+      const isShared =
+        column === value.written ||
+        (isElement(column) && follows(column, value.written)) ||
+        texts.intersection(known).size >= texts.size / 8;
       const isFromEnd = /(?:^|\.)-\d+$/.test(column.path);
       const isSameSide = column.isInCall === value.written.isInCall;
       return hasType && isSameSide && !isResult && !isFromEnd && isShared;

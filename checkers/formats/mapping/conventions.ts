@@ -26,6 +26,11 @@ function listTimeNames(stems: readonly string[]): readonly string[] {
   return withUnits(stems.flatMap((stem) => [...suffixes.map((end) => stem + end), `t${stem}`]));
 }
 
+/** `input` is also `input_value` and `input_val`. */
+function withValueSuffix(line: string): readonly string[] {
+  return ['', 'value', 'val'].flatMap((suffix) => splitWords(line).map((name) => name + suffix));
+}
+
 /** Jepsen's names. Using one of them is not a guess. */
 export const standardNames: Readonly<Partial<Record<Role, string>>> = {
   process: 'process',
@@ -55,10 +60,10 @@ export const conventionalNames = {
     'f op operation function func fn method command cmd action verb op-type op-name type kind',
   ),
   key: splitWords('key k register'),
-  input: splitWords('value val v args arg arguments input params data payload'),
+  input: withValueSuffix('value val v args arg arguments input params data payload'),
   expected: splitWords('from old old-value expected expect prev previous compare'),
   replacement: splitWords('to new new-value desired next swap update'),
-  output: splitWords('result output out returned response resp answer reply res'),
+  output: withValueSuffix('result output out returned response resp answer reply res'),
   outcome: splitWords('outcome status status-code http-status'),
   error: splitWords('error err exception error-message'),
   start: listTimeNames(

@@ -1,7 +1,7 @@
 import type { Json, JsonObject } from '../../../core/json.ts';
 import { isObject } from '../json.ts';
 import { etcdNames, irrelevantNames, normalizeName } from './conventions.ts';
-import { type Findings, quote, suggestIgnore, suggestMap } from './findings.ts';
+import { type Findings, quote } from './findings.ts';
 import { type Layout, isBlank } from './layout.ts';
 import { type FileTotals, type RecordContext, UnknownField } from './unknown-field.ts';
 
@@ -14,7 +14,6 @@ export interface AuditOptions {
   /** The paths that are used as a whole unless they are objects. */
   readonly envelopes: readonly string[];
   readonly ignored: readonly string[];
-  readonly request?: string | undefined;
   /** Called with each new top-level name. Returns true if it has given the field a role. */
   readonly adopt?: (name: string, value: Json | undefined) => boolean;
 }
@@ -22,6 +21,9 @@ export interface AuditOptions {
 /** Objects that are used as maps have unbounded names. */
 const maxUnknownFields = 200;
 const maxListedFields = 12;
+
+/** With the right field in one of these roles, reads agree with writes. */
+const testableRoles: ReadonlySet<string> = new Set(['key', 'input', 'output', 'time']);
 
 /** Accounts for every field of every record: it is used, irrelevant, or reported. */
 export class FieldAudit {
@@ -82,17 +84,21 @@ export class FieldAudit {
     const harmless = [...this.irrelevant];
     const paths = [...this.unknown.keys()];
     for (const [path, field] of this.unknown) {
-      const risk = field.assess(totals, this.options);
+      const risk = field.assess(totals, this.options.dialect);
       if (risk === null) {
         // An object that is sometimes null is listed by its fields.
         if (!paths.some((other) => other.startsWith(`${path}.`))) harmless.push(path);
       } else {
-        findings.report(`unknown ${path}`, () => ({
+        findings.report(`unknown ${path}`, {
           field: path,
           line: field.line,
           problem: `unrecognized field ${quote(path)} (${quote(field.example)}) ${risk.reason}`,
-          options: [...risk.roles.map((role) => suggestMap(role, path)), suggestIgnore(path)],
-        }));
+          candidates: risk.roles
+            .filter((role) =>
+              role === 'outcome' ? field.isOutcomeWord() : testableRoles.has(role),
+            )
+            .map((role) => ({ fields: { [role]: path } })),
+        });
       }
     }
     if (harmless.length === 0) return;

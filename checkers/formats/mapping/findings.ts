@@ -1,5 +1,10 @@
 import type { Json } from '../../../core/json.ts';
-import { type Role, formatValue } from './mapping.ts';
+import { type Mapping, formatValue } from './mapping.ts';
+
+/** Options with which a file is read differently. */
+export interface Remedy extends Pick<Mapping, 'fields' | 'values'> {
+  readonly sort?: 'time' | 'no' | undefined;
+}
 
 /** A field or value that dtest does not understand and that could change the verdict. */
 export interface Unrecognized {
@@ -7,26 +12,39 @@ export interface Unrecognized {
   /** The first line that shows the problem. */
   readonly line?: number;
   readonly problem: string;
-  /** Alternative command-line options, each of which resolves the problem. */
-  readonly options: readonly string[];
+  /** Remedies that the data may confirm. None is shown before it has been tested. */
+  readonly candidates?: readonly Remedy[];
+}
+
+/** A second reading of the file, for which another signal speaks. It matters if it changes the verdict. */
+export interface Rival {
+  readonly problem: string;
+  readonly remedy: Remedy;
+  /** The verdict that it could overturn. */
+  readonly threatens: 'valid' | 'invalid';
 }
 
 const maxUnrecognized = 20;
+const maxRivals = 100;
 const maxGuessedValues = 12;
 
 /** Collects the problems and guesses of one pass through a file, each once. */
 export class Findings {
   readonly unrecognized = new Map<string, Unrecognized>();
+  readonly rivals = new Map<string, Rival>();
   /** `FIELD:VALUE=MEANING`, as `--map-value` takes it. */
   readonly guessedValues = new Set<string>();
   readonly notes = new Set<string>();
-  /** Facts that could explain an apparent violation. */
-  readonly doubts = new Set<string>();
 
-  /** Keeps the first problem of each `kind`, and builds its message only then. */
-  report(kind: string, describe: () => Unrecognized): void {
+  /** Keeps the first problem of each `kind`. */
+  report(kind: string, problem: Unrecognized): void {
     if (this.unrecognized.has(kind) || this.unrecognized.size >= maxUnrecognized) return;
-    this.unrecognized.set(kind, describe());
+    this.unrecognized.set(kind, problem);
+  }
+
+  addRival(rival: Rival): void {
+    const id = JSON.stringify(rival.remedy);
+    if (!this.rivals.has(id) && this.rivals.size < maxRivals) this.rivals.set(id, rival);
   }
 
   guessValue(field: string, value: Json | undefined, meaning: string): void {
@@ -35,9 +53,8 @@ export class Findings {
   }
 }
 
-/** Formats a problem in a history file, with the options that would resolve it. */
-export function describeUnrecognized({ line, problem, options }: Unrecognized): string {
-  return `${line === undefined ? '' : `line ${line}: `}${problem}${options.length === 0 ? '' : `; use ${options.join(' or ')}`}`;
+export function describeUnrecognized({ line, problem }: Unrecognized): string {
+  return line === undefined ? problem : `line ${line}: ${problem}`;
 }
 
 function shorten(text: string): string {
@@ -49,22 +66,7 @@ export function quote(value: Json | undefined): string {
   return shorten(JSON.stringify(value ?? null));
 }
 
-function formatOption(flag: string, argument: string): string {
-  const isPlain = /^[\w.,:=/-]+$/.test(argument);
-  return `${flag} ${isPlain ? argument : `'${argument.replaceAll("'", `'\\''`)}'`}`;
-}
-
-/** Formats the `--map` option that assigns a field to a role. */
-export function suggestMap(role: Role | 'ROLE', field: string): string {
-  return formatOption('--map', `${role}=${field}`);
-}
-
-/** Formats the `--map-value` option that gives a field's value a meaning. */
-export function suggestMapValue(field: string, value: Json | undefined, meaning: string): string {
-  return formatOption('--map-value', `${field}:${formatValue(value)}=${meaning}`);
-}
-
-/** Formats the `--ignore-field` option for a field. */
-export function suggestIgnore(field: string): string {
-  return formatOption('--ignore-field', field);
+/** The remedy that gives one value of a field a meaning. */
+export function translate(field: string, value: Json | undefined, meaning: string): Remedy {
+  return { values: { [field]: { [formatValue(value)]: meaning } } };
 }

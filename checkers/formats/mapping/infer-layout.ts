@@ -1,12 +1,13 @@
 import type { Json, JsonObject } from '../../../core/json.ts';
 import { BadInput } from '../bad-input.ts';
+import { findStandardOpName } from '../op-names.ts';
 import type { HistoryRecord } from '../record.ts';
 import { isTimeLike } from '../times.ts';
 import { conventionalNames, parseEventType, porcupineKinds } from './conventions.ts';
 import { FieldFinder } from './field-finder.ts';
 import { inferValues } from './infer-values.ts';
-import { type Field, type Layout, compileGetter } from './layout.ts';
-import { type Mapping, formatValue } from './mapping.ts';
+import { type Field, type Layout, compileGetter, isBlank, readPath } from './layout.ts';
+import { type Mapping, formatValue, splitScope } from './mapping.ts';
 
 /**
  * Infers a file's layout from its first records and the user's mapping: whether records are events
@@ -34,7 +35,39 @@ export function inferLayout(beginning: readonly HistoryRecord[], mapping: Mappin
   const { isEtcd, ...envelopes } = values;
   const isJepsen = shape === 'events' && values.request === undefined && hasJepsenNames(finder);
   const dialect = isEtcd ? 'etcd' : isJepsen ? 'jepsen' : 'custom';
-  return { shape, dialect, fields: finder.fields, mapping, ...envelopes };
+  const scoped = scopeOutcomes(finder, mapping);
+  return { shape, dialect, fields: finder.fields, scoped, mapping, ...envelopes };
+}
+
+/** Limits translations to the operations that they name, or that have their field. */
+function scopeOutcomes(
+  finder: FieldFinder,
+  { values = {} }: Mapping,
+): NonNullable<Layout['scoped']> {
+  const getOperation = compileGetter(finder.fields.operation);
+  const nameOperation = (name: string): string => findStandardOpName(name) ?? name;
+  finder.fields.outcome = finder.fields.outcome.map((field) => {
+    const having = finder.sample.filter((record) => !isBlank(readPath(record, field.segments)));
+    const names = field.values === undefined ? [] : having.map(getOperation);
+    // Go omits `"ok": false`, possibly in every cas of a file.
+    const owners = new Set([...names, 'cas'].map((name) => nameOperation(formatValue(name))));
+    const isKnown = [...owners].every((name) => findStandardOpName(name) !== null);
+    return names.length > 0 && isKnown ? { ...field, owners } : field;
+  });
+  return Object.entries(values).flatMap(([name, meanings]) => {
+    const [path, op] = splitScope(name);
+    if (op === undefined) return [];
+    finder
+      .list()
+      .filter((field) => field.path === path)
+      .forEach((field) => finder.add('outcome', field));
+    const field = {
+      ...finder.createField(path.split('.'), 'given'),
+      values: meanings,
+      isData: true,
+    };
+    return [{ op: nameOperation(op), field }];
+  });
 }
 
 function inferShape(finder: FieldFinder): Layout['shape'] | null {

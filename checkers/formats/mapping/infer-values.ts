@@ -162,8 +162,12 @@ function inferInput(finder: FieldFinder, request: string | undefined): void {
 function inferOutcome(finder: FieldFinder, parent: string | undefined): void {
   const names = [...conventionalNames.outcome, ...outcomeFlags.flatMap((flag) => flag.names)];
   const isFlag = (value: Json): boolean => typeof value === 'boolean' || value === '';
+  // A word that clients write is data.
+  const written = new Set(finder.collect(finder.fields.input));
   const isWord = (value: Json): boolean =>
-    typeof value === 'string' && lookUpValue(statusValues, value) !== undefined;
+    typeof value === 'string' &&
+    lookUpValue(statusValues, value) !== undefined &&
+    !written.has(value);
   for (const field of finder.find([...names, ...possibleOutcomeNames], parent)) {
     const name = normalizeName(field.segments.at(-1) ?? '');
     const values = finder.collect(field).filter((value) => value !== '');
@@ -196,7 +200,10 @@ function inferOutput(
     return undefined;
   }
   const shared = finder.fields.input.filter(({ segments }) => segments.length === 1);
-  const [dedicated] = finder.find(conventionalNames.output);
+  const [dedicated] = finder.find([
+    ...conventionalNames.output,
+    ...(finder.isGiven('input') ? ['value'] : []),
+  ]);
   const hasEvents = finder.has('type');
   // Porcupine's events have the request and the response in the same field.
   const reused =
@@ -209,7 +216,13 @@ function inferOutput(
     inferResponse(finder, output, kinds);
   }
   // The order matters only if both fields have a value, and then the reader reports a conflict.
-  for (const field of shared) if (field !== output) finder.assign('output', field);
+  // Only a field such as `value` can be the input of a write and the output of a read.
+  for (const field of shared) {
+    const isValue = dedicated === undefined || nestedInputNames.includes(normalizeName(field.path));
+    if (field !== output && isValue) finder.assign('output', field);
+  }
+  // `{"Read": {"key": 1, "value": 5}}` has its result beside its key.
+  if (output === undefined && !hasEvents) finder.assign('output', finder.fields.input[0]);
   return output?.path;
 }
 

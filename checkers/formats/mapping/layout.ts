@@ -17,6 +17,8 @@ export interface Field {
   readonly values?: ValueMap | undefined;
   /** The values are data, such as keys, so a translation must match their letter case. */
   readonly isData?: boolean;
+  /** The operations that have this outcome field, if its absence is translated. Default: all. */
+  readonly owners?: ReadonlySet<string> | undefined;
 }
 
 /** The complete mapping of one file: the user's, plus what was inferred from the first records. */
@@ -34,6 +36,8 @@ export interface Layout {
   readonly response: string | undefined;
   /** Whether the operations are numbers whose meaning was guessed. */
   readonly hasNumberedOperations: boolean;
+  /** The translations to outcomes that apply to one kind of operation. */
+  readonly scoped?: readonly { readonly op: string; readonly field: Field }[];
   readonly mapping: Mapping;
 }
 
@@ -154,4 +158,9 @@ export function nameField({ fields }: Layout, role: Role): string {
 /** Whether inputs and outputs are in different fields, rather than one field serving as both. */
 export function hasSeparateOutput(layout: Layout): boolean {
   return nameField(layout, 'output') !== nameField(layout, 'input');
+}
+
+/** Whether a value is 0, false or blank, which Go writes for a field that an operation does not use. */
+export function isZero(value: Json | undefined): boolean {
+  return value === 0 || value === false || isBlank(value);
 }

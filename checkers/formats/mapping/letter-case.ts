@@ -3,7 +3,7 @@ import { BadInput } from '../bad-input.ts';
 import { isObject } from '../json.ts';
 import type { HistoryRecord } from '../record.ts';
 import { quote } from './findings.ts';
-import type { Mapping, ValueMap } from './mapping.ts';
+import { type Mapping, type ValueMap, splitScope } from './mapping.ts';
 
 /** A mapping whose fields are spelled as in one file. */
 export interface RespelledMapping {
@@ -48,8 +48,9 @@ export function matchLetterCase(
       [role, [paths ?? []].flat().map(respell)] as const,
   );
   const values = new Map<string, ValueMap>();
-  for (const [path, translations] of Object.entries(mapping.values ?? {})) {
-    const spelling = respell(path);
+  for (const [name, translations] of Object.entries(mapping.values ?? {})) {
+    const [path, op] = splitScope(name);
+    const spelling = op === undefined ? respell(path) : `${respell(path)}@${op}`;
     values.set(spelling, { ...values.get(spelling), ...translations });
   }
   const respelled = {

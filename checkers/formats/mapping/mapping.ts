@@ -34,7 +34,7 @@ export interface Mapping {
    * elements. Of several fields, the first that a record has is used; outcome fields are combined.
    */
   readonly fields?: Readonly<Partial<Record<Role, string | readonly string[]>>> | undefined;
-  /** Translations by field, such as `{ status: { 504: 'info' } }`. */
+  /** Translations by field, such as `{ status: { 504: 'info' } }`. `result@cas` gives the outcomes of cas only. */
   readonly values?: Readonly<Record<string, ValueMap>> | undefined;
   /** The unit of numeric times. Default: inferred from the field's name or magnitude. */
   readonly timeUnit?: TimeUnit | undefined;
@@ -62,4 +62,10 @@ export function mergeMappings(base: Mapping, override: Mapping): Mapping {
 /** The text by which a value is looked up in a `ValueMap`. A missing value is `null`. */
 export function formatValue(value: Json | undefined): string {
   return typeof value === 'string' ? value : JSON.stringify(value ?? null);
+}
+
+/** Splits the name of a translation such as `result@cas` into its field and its operation. */
+export function splitScope(name: string): readonly [path: string, op: string | undefined] {
+  const [, path = name, op] = /^(.+)@([\w-]+)$/.exec(name) ?? [];
+  return [path, op];
 }

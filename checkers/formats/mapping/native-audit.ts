@@ -66,13 +66,6 @@ export function createNativeAudit(options: ReadOptions): NativeAudit {
     finish() {
       const findings = new Findings();
       audit.finish(totals, findings);
-      for (const [kind, problem] of findings.unrecognized) {
-        // Only the general reader applies a mapping.
-        const usable = problem.options.map((option) =>
-          option.replace(/^--map /, '--format jsonl --map '),
-        );
-        findings.unrecognized.set(kind, { ...problem, options: usable });
-      }
       reportFindings(findings, options);
     },
   };

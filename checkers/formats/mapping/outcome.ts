@@ -11,8 +11,9 @@ import {
   normalizeName,
   outcomes,
   queries,
+  statusValues,
 } from './conventions.ts';
-import { type Findings, quote, suggestIgnore, suggestMapValue } from './findings.ts';
+import { type Findings, quote, translate } from './findings.ts';
 import {
   type Field,
   type Getter,
@@ -25,8 +26,8 @@ import { formatValue } from './mapping.ts';
 
 export interface DecodedOutcome {
   readonly phase: 'ok' | 'fail' | 'info';
-  /** The operation found no value, whatever its output field contains. */
-  readonly isNotFound: boolean;
+  /** The output field contains no result, but at most a placeholder or the outcome. */
+  readonly hasNoOutput: boolean;
   /** No field states the outcome, so success is assumed. */
   readonly isAssumed: boolean;
   readonly error: string | undefined;
@@ -42,6 +43,8 @@ interface Source {
   readonly field: Field;
   readonly get: Getter;
   readonly signals: SignalTable;
+  /** Set for a translation that applies to one kind of operation. */
+  readonly op?: string | undefined;
   /**
    * The operations for which the field has reported `ok`, and the first line without it, by
    * operation.
@@ -66,7 +69,7 @@ interface KnownOutcome extends Omit<Completion, 'line'> {
 
 const maxKnownOutcomes = 16;
 
-const plain = { isNotFound: false, isAssumed: false, error: undefined };
+const plain = { hasNoOutput: false, isAssumed: false, error: undefined };
 const unqualified: Readonly<Record<Completion['type'], DecodedOutcome>> = {
   ok: { ...plain, phase: 'ok' },
   fail: { ...plain, phase: 'fail' },
@@ -78,6 +81,7 @@ const unqualified: Readonly<Record<Completion['type'], DecodedOutcome>> = {
 export class OutcomeDecoder {
   private readonly sources: Source[] = [];
   private readonly errorSources: Source[] = [];
+  private readonly scopedSources: readonly Source[];
   private readonly known: KnownOutcome[] = [];
   private readonly isJepsen: boolean;
   private readonly findings: Findings;
@@ -87,20 +91,25 @@ export class OutcomeDecoder {
     this.findings = findings;
     for (const field of layout.fields.outcome) this.addField('outcome', field);
     for (const field of layout.fields.error) this.addField('error', field);
+    this.scopedSources = (layout.scoped ?? []).map(({ op, field }) => ({
+      ...createSource(field, new Map()),
+      op,
+    }));
   }
 
   addField(role: 'outcome' | 'error', field: Field): void {
     const name = normalizeName(field.segments.at(-1) ?? '');
-    (role === 'error' ? this.errorSources : this.sources).push({
-      field,
-      get: compileRawGetter(field),
-      signals: role === 'error' ? errorValues : findSignalTable(name),
-      confirmed: new Set(),
-      omitted: new Map(),
-    });
+    if (role === 'error') this.errorSources.push(createSource(field, errorValues));
+    else this.sources.push(createSource(field, findSignalTable(name)));
   }
 
   decode(record: JsonObject, completion: Completion): DecodedOutcome {
+    for (const source of this.scopedSources) {
+      const value = source.get(record);
+      const signal = source.op === completion.op && this.readGiven(source, value, completion);
+      if (signal)
+        return this.resolve({ source, value, signal, isGiven: true }, completion, undefined);
+    }
     const error = this.readError(record, completion);
     if (error === undefined && this.sources.length === 0) return unqualified[completion.type];
     const only = this.sources[0];
@@ -137,10 +146,32 @@ export class OutcomeDecoder {
     if (decisive === undefined || (isDeclared && !this.overridesType(decisive, completion))) {
       return { ...unqualified[completion.type], error: text };
     }
-    if (contradictsSuccess(decisive, statements)) {
-      this.reportValue(decisive, completion, 'contradicts a field that reports success');
-    }
+    this.compareSignals(decisive, [...statements, ...(error ? [error] : [])], completion);
     return this.resolve(decisive, completion, text);
+  }
+
+  /** Reports a second field that contradicts the one that decides the outcome. */
+  private compareSignals(
+    decisive: Statement,
+    all: readonly Statement[],
+    completion: Completion,
+  ): void {
+    const { signal, value, isGiven } = decisive;
+    if (isGiven || (signal !== 'fail' && signal !== 'info')) return;
+    const success = all.find((each) => each.signal === 'ok');
+    if (success !== undefined && typeof value !== 'boolean') {
+      this.reportValue(decisive, completion, `contradicts ${describe(success)}`);
+      return;
+    }
+    // A flag may only qualify a success, and "failed" may only mean that the client stopped waiting.
+    const other = success ?? all.find((each) => each.signal === 'info' && signal === 'fail');
+    if (other === undefined || lookUpValue(statusValues, other.value) === signal) return;
+    const { source, value: changed } = success === undefined ? other : decisive;
+    this.findings.addRival({
+      problem: `line ${completion.line}: ${describe(decisive)} and ${describe(other)} disagree`,
+      remedy: translate(source.field.path, changed, other.signal),
+      threatens: success === undefined ? 'invalid' : 'valid',
+    });
   }
 
   /** Whether an outcome field reports a definite failure. */
@@ -157,12 +188,11 @@ export class OutcomeDecoder {
       for (const [op, line] of omitted) {
         // Go omits `"ok": false`, possibly in every cas of a file.
         if (!confirmed.has(op) && !(op === 'cas' && confirmed.size > 0)) continue;
-        this.findings.report(`omitted ${field.path}`, () => ({
+        this.findings.report(`omitted ${field.path}`, {
           field: field.path,
           line,
           problem: `this ${op} has no ${quote(field.path)}, but successful operations have one`,
-          options: ['info', 'fail', 'ok'].map((to) => suggestMapValue(field.path, null, to)),
-        }));
+        });
       }
     }
   }
@@ -190,6 +220,9 @@ export class OutcomeDecoder {
     completion: Completion,
   ): Statement | undefined {
     const value = source.get(record);
+    // The meaning of a missing value concerns only the operations that can have the field.
+    const { owners } = source.field;
+    if (isBlank(value) && owners?.has(completion.op) === false) return undefined;
     const given = this.readGiven(source, value, completion);
     if (given === undefined && isBlank(value)) return undefined;
     const signal = given ?? lookUpValue(source.signals, value);
@@ -243,8 +276,8 @@ export class OutcomeDecoder {
     if (!isGiven && !isAmbiguous && value !== meaning)
       this.findings.guessValue(source.field.path, value, meaning);
     const explanation = phase === 'ok' ? undefined : `${source.field.path}: ${formatValue(value)}`;
-    const isNotFound = signal === 'not-found' && queries.has(op);
-    return { phase, isNotFound, isAssumed: false, error: error ?? explanation };
+    const hasNoOutput = queries.has(op) ? signal === 'not-found' : source.op !== undefined;
+    return { phase, hasNoOutput, isAssumed: false, error: error ?? explanation };
   }
 
   private reportValue(
@@ -253,22 +286,26 @@ export class OutcomeDecoder {
     problem: string,
   ): void {
     const { path } = source.field;
-    const meanings = queries.has(op) ? ['info', 'not-found', 'ok'] : ['info', 'fail', 'ok'];
-    this.findings.report(`outcome ${path} ${formatValue(value)}`, () => ({
+    // Only HTTP gives these values a meaning. The data cannot tell whether an operation failed.
+    const status = formatValue(value);
+    const meaning = /^5\d\d$/.test(status)
+      ? 'info'
+      : status === '404' && queries.has(op) && 'not-found';
+    this.findings.report(`outcome ${path} ${formatValue(value)}`, {
       field: path,
       line,
-      problem: `${quote(path)}: ${quote(value)} ${problem}`,
-      options: [...meanings.map((to) => suggestMapValue(path, value, to)), suggestIgnore(path)],
-    }));
+      problem: `${describe({ source, value })} ${problem}`,
+      candidates: meaning ? [translate(path, value, meaning)] : [],
+    });
   }
 }
 
-/** A flag such as `"unknown": true` qualifies a success; an error or a second status contradicts it. */
-function contradictsSuccess(decisive: Statement, statements: readonly Statement[]): boolean {
-  const { signal, value, isGiven } = decisive;
-  if (isGiven || typeof value === 'boolean' || (signal !== 'fail' && signal !== 'info'))
-    return false;
-  return statements.some((statement) => statement.signal === 'ok');
+function createSource(field: Field, signals: SignalTable): Source {
+  return { field, get: compileRawGetter(field), signals, confirmed: new Set(), omitted: new Map() };
+}
+
+function describe({ source, value }: Pick<Statement, 'source' | 'value'>): string {
+  return `${quote(source.field.path)}: ${quote(value)}`;
 }
 
 /** Picks the statement that decides the outcome. */

@@ -11,9 +11,10 @@ import {
   operationsWithInput,
   outcomeFlags,
   queries,
+  updates,
 } from './conventions.ts';
 import { FieldAudit } from './field-audit.ts';
-import { Findings, quote, suggestIgnore, suggestMap, suggestMapValue } from './findings.ts';
+import { Findings, quote } from './findings.ts';
 import {
   type Field,
   type Getter,
@@ -21,13 +22,14 @@ import {
   compileGetter,
   hasSeparateOutput,
   isBlank,
+  isZero,
   nameField,
 } from './layout.ts';
 import { type Role, formatValue, roles } from './mapping.ts';
 import { type DecodedOutcome, OutcomeDecoder } from './outcome.ts';
 import { expandField, expandRequest, expandResponse } from './shorthand.ts';
 import { FileTotals, type RecordContext } from './unknown-field.ts';
-import { ValueAudit, isZero } from './value-audit.ts';
+import { ValueAudit } from './value-audit.ts';
 
 /** `whole` is a completed operation in one record, and `pending` one that never returned. */
 export type RecordKind = EventType | 'whole' | 'pending';
@@ -62,8 +64,11 @@ export class RecordDecoder {
   private readonly fieldAudit: FieldAudit;
   /** A custom model defines its own inputs and outputs. */
   private readonly valueAudit: ValueAudit | undefined;
+  /** Reads the output of an update, which is its input field only if no other field is an output. */
+  private readonly getOwnOutput: Getter;
   private readonly isEtcd: boolean;
   private readonly isMapped: boolean;
+  private readonly nodes = new Set<Json | undefined>();
   private readonly totals = new FileTotals();
 
   constructor(layout: Layout, options: ReadOptions) {
@@ -71,6 +76,9 @@ export class RecordDecoder {
     this.names = createOpNames(options);
     const getters = roles.map((role) => [role, compileGetter(layout.fields[role])]);
     this.get = Object.fromEntries(getters) as Record<Role, Getter>;
+    const { input, output } = layout.fields;
+    const isOwn = ({ path }: Field): boolean => input.every((field) => field.path !== path);
+    this.getOwnOutput = compileGetter(output.some(isOwn) ? output.filter(isOwn) : output);
     this.outcomes = new OutcomeDecoder(layout, this.findings);
     this.fieldAudit = createFieldAudit(layout, (name, value) => this.adopt(name, value));
     this.valueAudit =
@@ -107,18 +115,15 @@ export class RecordDecoder {
       op: named === undefined ? undefined : op,
       key: get.key(fields) ?? undefined,
       input,
-      output: outcome === undefined ? undefined : outcome.isNotFound ? null : get.output(fields),
+      output: outcome && (outcome.hasNoOutput ? null : this.readOutput(fields, op, invocation)),
       missingTime: this.findMissingTime(fields, kind),
     };
-    // A client that chooses the value itself records it in the completion.
-    const isLate = this.isMapped && invocation?.input === null && operationsWithInput.has(op);
     const key = expectKey(context.key, record);
     if (key !== undefined && invocation !== undefined && key !== invocation.key) {
       this.reportKeyChange(key, invocation, line);
     }
     this.totals.count(context);
-    const lateInput = isLate ? get.input(fields) : undefined;
-    if (lateInput !== undefined) this.totals.withInput.add(op);
+    if (key === undefined && isInvocation && this.nodes.size < 2) this.nodes.add(get.node(fields));
     this.valueAudit?.check(context, fields);
     if (needsInspection) this.inspect(fields, context);
     return {
@@ -130,7 +135,7 @@ export class RecordDecoder {
           : written,
       key,
       input: input === undefined || this.isPlaceholder(input, op, kind) ? null : input,
-      output: context.output ?? lateInput ?? null,
+      output: context.output ?? null,
       outcome,
     };
   }
@@ -140,6 +145,13 @@ export class RecordDecoder {
     this.fieldAudit.finish(this.totals, this.findings);
     this.outcomes.finish();
     this.valueAudit?.finish(this.totals);
+    const [node] = this.layout.fields.node;
+    const { hasNumberKeys, hasStringKeys } = this.totals;
+    if (node === undefined || node.source === 'given' || hasNumberKeys || hasStringKeys) return;
+    if (this.layout.dialect !== 'custom' || this.nodes.size < 2) return;
+    const problem = `no field is the key, and ${quote(node.path)} was taken for a server`;
+    const remedy = { fields: { key: node.path } };
+    this.findings.addRival({ problem, remedy, threatens: 'invalid' });
   }
 
   /** Whether the input field of a read contains its output or a zero value, not an argument. */
@@ -166,12 +178,11 @@ export class RecordDecoder {
     const op = this.get.operation(fields) ?? undefined;
     if (op === undefined || typeof op === 'string') return op;
     const field = nameField(this.layout, 'operation');
-    this.findings.report(`operation ${formatValue(op)}`, () => ({
+    this.findings.report(`operation ${formatValue(op)}`, {
       field,
       line,
       problem: `${quote(field)}: ${quote(op)} is not the name of an operation`,
-      options: [suggestMapValue(field, op, 'NAME'), suggestMap('operation', 'FIELD')],
-    }));
+    });
     return formatValue(op);
   }
 
@@ -189,14 +200,20 @@ export class RecordDecoder {
     }
     if (!isZero(expected)) {
       const field = nameField(layout, 'expected');
-      this.findings.report('condition', () => ({
+      this.findings.report('condition', {
         field,
         line,
         problem: `this ${op} has the expected value ${quote(expected)}, but only cas takes one`,
-        options: [`--rename ${op}=cas`, suggestIgnore(field)],
-      }));
+      });
     }
     return input ?? (isZero(replacement) ? input : replacement);
+  }
+
+  private readOutput(fields: JsonObject, op: string, invocation?: Invocation): Json | undefined {
+    // A client that chooses the value itself records it in the completion.
+    if (invocation?.input === null && operationsWithInput.has(op))
+      return this.get.output(fields) ?? this.get.input(fields);
+    return (updates.has(op) ? this.getOwnOutput : this.get.output)(fields);
   }
 
   private inspect(fields: JsonObject, context: RecordContext): void {
@@ -211,12 +228,11 @@ export class RecordDecoder {
     if (key === '') return;
     const field = nameField(this.layout, 'key');
     const invoked = invocation.key === undefined ? 'none' : quote(invocation.key);
-    this.findings.report('key change', () => ({
+    this.findings.report('key change', {
       field,
       line,
       problem: `this completion has the key ${quote(key)}, but its invocation has ${invoked}`,
-      options: [suggestMap('key', 'FIELD'), suggestIgnore(field)],
-    }));
+    });
   }
 
   /** Errors are rare, so their field often first appears late in a file. */
@@ -253,7 +269,6 @@ function createFieldAudit(
   const direct = layout.shape === 'events' ? eventFields : [];
   return new FieldAudit({
     dialect: layout.dialect,
-    request: layout.request,
     used: [...listPaths(false), ...direct, ...(layout.dialect === 'jepsen' ? ['reason'] : [])],
     envelopes: listPaths(true),
     containers: fields.flatMap(({ segments }) =>

@@ -4,7 +4,7 @@ import type { Field, Layout } from './layout.ts';
 import { type Role, roles } from './mapping.ts';
 
 /**
- * Reports the guesses, notes, doubts and unrecognized input found while reading a file to the
+ * Reports the guesses, notes, rival readings and unrecognized input found while reading a file to the
  * callbacks in `options`.
  */
 export function reportFindings(findings: Findings, options: ReadOptions): void {
@@ -13,7 +13,7 @@ export function reportFindings(findings: Findings, options: ReadOptions): void {
     options.onNote?.(`guessed values (change with --map-value): ${guesses}`);
   }
   for (const note of findings.notes) options.onNote?.(note);
-  for (const doubt of findings.doubts) options.onDoubt?.(doubt);
+  for (const rival of findings.rivals.values()) options.onRival?.(rival);
   // An unknown field often explains the other problems, so those come second.
   const { true: fields = [], false: others = [] } = Object.groupBy(
     findings.unrecognized,

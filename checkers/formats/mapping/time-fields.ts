@@ -1,5 +1,7 @@
 import type { Json, JsonObject } from '../../../core/json.ts';
+import { inferDateOrder } from '../dates.ts';
 import {
+  type Clock,
   type TimeScale,
   type TimeUnit,
   createClock,
@@ -8,7 +10,7 @@ import {
   parseUnitSuffix,
   timeUnits,
 } from '../times.ts';
-import { type Findings, quote, suggestIgnore, suggestMap, suggestMapValue } from './findings.ts';
+import { type Findings, quote } from './findings.ts';
 import { type Layout, compileGetter, nameField } from './layout.ts';
 
 type TimeRole = 'time' | 'start' | 'end';
@@ -17,7 +19,7 @@ type TimeRole = 'time' | 'start' | 'end';
 export class TimeFields {
   private readonly layout: Layout;
   private readonly findings: Findings;
-  private readonly clock = createClock();
+  private readonly clock: Clock;
   private readonly units: Readonly<Record<TimeRole | 'duration', TimeUnit>>;
 
   constructor(layout: Layout, sample: readonly JsonObject[], findings: Findings) {
@@ -28,6 +30,7 @@ export class TimeFields {
     const times = sample
       .map(compileGetter(layout.fields[main]))
       .filter((time) => time !== undefined);
+    this.clock = createClock(inferDateOrder(times));
     const given = layout.mapping.timeUnit;
     let scale: TimeScale =
       given === undefined
@@ -77,11 +80,10 @@ export class TimeFields {
     if (unit !== undefined && isScaleKnown) return unit;
     const field = nameField(layout, unit === undefined ? 'duration' : main);
     const flag = unit === undefined && isScaleKnown ? '--duration-unit' : '--time-unit';
-    findings.report('unit', () => ({
+    findings.report('unit', {
       field,
-      problem: `the unit of ${quote(field)} is unknown`,
-      options: Object.keys(timeUnits).map((each) => `${flag} ${each}`),
-    }));
+      problem: `the unit of ${quote(field)} is unknown (${flag} states it)`,
+    });
     return unit ?? scale.unit;
   }
 
@@ -89,16 +91,10 @@ export class TimeFields {
     const field = nameField(this.layout, role);
     const expected =
       role === 'duration' ? 'a number' : 'a number or a date such as 2026-01-31T12:00:00.5Z';
-    const alternatives = {
-      time: [suggestIgnore(field)],
-      start: [],
-      end: [suggestMapValue(field, value, 'null')],
-    };
-    this.findings.report(`time ${field}`, () => ({
+    this.findings.report(`time ${field}`, {
       field,
       line,
       problem: `${quote(field)}: ${quote(value)} is not ${expected}`,
-      options: [suggestMap(role, 'FIELD'), ...alternatives[role === 'duration' ? 'end' : role]],
-    }));
+    });
   }
 }

@@ -12,7 +12,7 @@ import {
   scopeNames,
   statusValues,
 } from './conventions.ts';
-import type { Layout } from './layout.ts';
+import { type Layout, isZero } from './layout.ts';
 import { type Role, formatValue } from './mapping.ts';
 
 /** The values of the recognized fields of a record. Undefined means that no field has that role. */
@@ -32,56 +32,56 @@ export interface RecordContext {
   readonly missingTime: 'time' | 'end' | 'duration' | undefined;
 }
 
+/** Counts the records of one kind of operation, or those among them that have some field. */
+class Tally {
+  invocations = 0;
+  completions = 0;
+  /** Whether an input or an output was not null, and whether one was. */
+  readonly input = { isFilled: false, isMissing: false };
+  readonly output = { isFilled: false, isMissing: false };
+}
+
+function findTally(tallies: Map<string, Tally>, op = 'txn'): Tally {
+  let tally = tallies.get(op);
+  if (tally === undefined) tallies.set(op, (tally = new Tally()));
+  return tally;
+}
+
 /** Totals over all records of a file. */
 export class FileTotals {
   records = 0;
   invocations = 0;
-  completions = 0;
   hasTimes = false;
+  hasResults = false;
   hasNumberKeys = false;
   hasStringKeys = false;
-  /** The operations that had a non-null input or output at least once. */
-  readonly withInput = new Set<string>();
-  readonly withOutput = new Set<string>();
+  readonly byOperation = new Map<string, Tally>();
 
-  count({
-    isInvocation,
-    isCompletion,
-    op = 'txn',
-    key,
-    input,
-    output,
-    missingTime,
-  }: RecordContext): void {
+  count(context: RecordContext): void {
+    const { op, key, input = null, output = null } = context;
+    const tally = findTally(this.byOperation, op);
     this.records++;
     if (typeof key === 'number') this.hasNumberKeys = true;
     else if (key !== undefined) this.hasStringKeys = true;
-    if (missingTime !== 'time') this.hasTimes = true;
-    if (isInvocation) {
-      this.invocations++;
-      if (input !== undefined && input !== null) this.withInput.add(op);
-    }
-    if (isCompletion) {
-      this.completions++;
-      if (output !== undefined && output !== null) this.withOutput.add(op);
-    }
+    if (context.missingTime !== 'time') this.hasTimes = true;
+    if (context.isInvocation) this.invocations++;
+    if (context.isInvocation) tally.invocations++;
+    if (context.isCompletion) tally.completions++;
+    if (input !== null) tally.input.isFilled = true;
+    if (output !== null) tally.output.isFilled = true;
+    this.hasResults ||= queries.has(op ?? '') && !isZero(output);
   }
 }
 
 export interface Risk {
   readonly reason: string;
-  /** The roles that the field may have, the likeliest first. */
-  readonly roles: readonly (Role | 'ROLE')[];
+  /** The roles that the field may have. */
+  readonly roles: readonly Role[];
 }
 
-/** A field that differs in this many invocations, and never repeats, is an id and not a key. */
-const minIdCount = 50;
-
-/** Whether a field appeared beside a missing value, and beside a non-null one. */
-interface ValueGaps {
-  isMissing: boolean;
-  isFilled: boolean;
-}
+/** With this many records, distinct values or a dependency on another field are not chance. */
+const minEvidence = 20;
+const maxTrackedValues = 1_000;
 
 /**
  * Summarizes the occurrences of a field that has no role, and decides whether it could change the
@@ -90,18 +90,16 @@ interface ValueGaps {
 export class UnknownField {
   line = 0;
   example: Json = null;
-  private readonly path: string;
+  private readonly name: string;
   private count = 0;
-  private invocations = 0;
-  private completions = 0;
-  private firstText = '';
-  private isConstant = true;
-  private readonly invocationValues = new Set<Json>();
-  private repeats = false;
-  private isOfCustomOperation = false;
+  private readonly byOperation = new Map<string, Tally>();
+  private readonly texts = new Set<string>();
+  /** The fields that determine its value so far, each with that value by its own. */
+  private readonly determinants = new Map(
+    (['op', 'key', 'process'] as const).map((by) => [by, new Map<Json | undefined, string>()]),
+  );
   private readonly openRoles = new Set<Role>();
-  private readonly inputs = new Map<string, ValueGaps>();
-  private readonly outputs = new Map<string, ValueGaps>();
+  private hasFailure = false;
   private untimed = 0;
   private isTime = true;
   private min = Infinity;
@@ -109,165 +107,143 @@ export class UnknownField {
   private isSorted = true;
 
   constructor(path: string) {
-    this.path = path;
+    this.name = normalizeName(path.split('.').at(-1) ?? '');
   }
 
   observe(value: Json, context: RecordContext): void {
+    const { op, missingTime } = context;
     if (this.count++ === 0) {
       this.line = context.line;
       this.example = value;
-      this.firstText = formatValue(value);
-    } else if (this.isConstant && value !== this.example) {
-      this.isConstant = formatValue(value) === this.firstText;
     }
-    this.isOfCustomOperation ||=
-      context.op !== undefined && findStandardOpName(context.op) === null;
+    const text = formatValue(value);
+    if (this.count <= maxTrackedValues || this.texts.size < minEvidence) {
+      this.texts.add(text);
+      const isFailure = (lookUpValue(statusValues, value) ?? 'ok') !== 'ok';
+      this.hasFailure ||= isFailure || value === true || /^[45]\d\d$/.test(text);
+    }
+    for (const [by, known] of this.determinants) {
+      if ((known.get(context[by]) ?? text) !== text) this.determinants.delete(by);
+      else if (known.size < maxTrackedValues) known.set(context[by], text);
+      else this.determinants.delete(by);
+    }
     this.isTime &&= isTimeLike(value);
-    if (context.missingTime === 'time') this.untimed++;
-    else if (context.missingTime !== undefined && this.isTime)
-      this.openRoles.add(context.missingTime);
+    if (missingTime === 'time') this.untimed++;
+    else if (missingTime !== undefined && this.isTime) this.openRoles.add(missingTime);
     if (typeof value === 'number') {
       this.isSorted &&= value >= this.max;
       this.min = Math.min(this.min, value);
       this.max = Math.max(this.max, value);
     }
-    if (context.isInvocation) this.observeInvocation(value, context);
-    if (context.isCompletion) this.observeCompletion(value, context);
+    const tally = findTally(this.byOperation, op);
+    const isCustom = op !== undefined && findStandardOpName(op) === null;
+    const compare = (role: 'input' | 'output'): void => {
+      const other = context[role];
+      if ((other ?? null) !== null) tally[role].isFilled = true;
+      // A flag beside a null is a remark about it.
+      else if (other === undefined || typeof value !== 'boolean') tally[role].isMissing = true;
+    };
+    if (context.isInvocation) {
+      tally.invocations++;
+      this.findOpenRoles(value, context);
+      if (isCustom || operationsWithInput.has(op ?? '')) compare('input');
+    }
+    if (!context.isCompletion) return;
+    tally.completions++;
+    if (context.isOutcomeAssumed) this.openRoles.add('outcome');
+    const hasOutput = isCustom || queries.has(op ?? '') || op === 'contains' || op === 'txn';
+    if (context.isOk && hasOutput) compare('output');
   }
 
   /** Returns null if the field cannot change the verdict. */
-  assess(totals: FileTotals, layout: Partial<Pick<Layout, 'dialect' | 'request'>>): Risk | null {
-    if (this.count === 0) return null;
-    const name = normalizeName(this.path.split('.').at(-1) ?? '');
-    const isUniform = this.isUniform(totals);
-    const isId = name === 'id' && this.identifiesOperations(totals);
-    if (layout.dialect !== 'jepsen' || this.invocations > 0) {
-      if (conditionNames.test(name)) {
-        return { reason: 'may be a version or a condition, which dtest does not check', roles: [] };
-      }
-      if (scopeNames.has(name) && !isUniform) {
-        return { reason: 'may be a part of the key', roles: ['key'] };
-      }
-    }
-    if (commentNames.has(name) && this.isRemark(totals)) return null;
-    const namesake = findRedundantRole(name);
-    const redundant = namesake === 'process' || this.isTime ? namesake : undefined;
-    const roles = this.listPossibleRoles(totals, isId).filter(
-      (role) => (redundant ?? role) === role || role === 'input' || role === 'output',
+  assess(totals: FileTotals, dialect: Layout['dialect']): Risk | null {
+    const { name, count, texts, example } = this;
+    if (count === 0) return null;
+    const tallies = [...this.byOperation];
+    const invocations = tallies.reduce((sum, [, tally]) => sum + tally.invocations, 0);
+    // A field that only some operations of a kind have varies by its presence.
+    const isRegular = tallies.every(([op, own]) =>
+      (['invocations', 'completions'] as const).every(
+        (side) => own[side] === 0 || own[side] === totals.byOperation.get(op)?.[side],
+      ),
     );
-    if (roles.length > 0) return { reason: `could be the ${roles.join(' or the ')}`, roles };
-    if (redundant !== undefined) return null;
-    if (layout.dialect === 'jepsen' || commentNames.has(name) || isId) return null;
-    const isParameter = layout.request !== undefined && this.path.startsWith(`${layout.request}.`);
-    if (isUniform && !isParameter && layout.dialect !== 'etcd') return null;
-    return { reason: 'could change the meaning of an operation', roles: ['ROLE'] };
-  }
-
-  private observeInvocation(value: Json, { process, op, key, input }: RecordContext): void {
-    this.invocations++;
-    if (this.invocationValues.has(value)) this.repeats = true;
-    else if (this.invocationValues.size < 1000) this.invocationValues.add(value);
-    if (op === undefined && !Array.isArray(input)) this.openRoles.add('operation');
-    if (typeof value === 'string' || typeof value === 'number') {
-      if (process === undefined) this.openRoles.add('process');
-      // Arrays have their keys inside: [key value] pairs and transactions.
-      const hasKeyInside = Array.isArray(input) && op !== 'cas';
-      if (key === undefined && !hasKeyInside) this.openRoles.add('key');
-    }
-    if (op !== undefined && operationsWithInput.has(op)) recordGap(this.inputs, op, input, value);
-  }
-
-  private observeCompletion(
-    value: Json,
-    { isOk, isOutcomeAssumed, op, output }: RecordContext,
-  ): void {
-    this.completions++;
-    if (isOutcomeAssumed) this.openRoles.add('outcome');
-    if (!isOk || op === undefined) return;
-    if (queries.has(op) || op === 'contains' || op === 'txn')
-      recordGap(this.outputs, op, output, value);
-  }
-
-  /** Whether it has the same value in all invocations, in all completions, or in both. */
-  private isUniform({ invocations, completions }: FileTotals): boolean {
-    return (
-      this.isConstant &&
-      (this.invocations === 0 || this.invocations === invocations) &&
-      (this.completions === 0 || this.completions === completions)
-    );
-  }
-
-  /** Whether it annotates some invocations, none of which lacks anything that the others have. */
-  private isRemark(totals: FileTotals): boolean {
-    const roles = this.listPossibleRoles(totals, false);
-    const isOccasional =
-      this.invocations < totals.invocations && !totals.hasNumberKeys && !totals.hasStringKeys;
-    return roles.every((role) => role === 'key' && isOccasional);
-  }
-
-  private identifiesOperations({ invocations }: FileTotals): boolean {
-    const isOutcome =
-      typeof this.example === 'string' && lookUpValue(statusValues, this.example) !== undefined;
-    return this.invocations === invocations && !this.repeats && !isOutcome;
-  }
-
-  private listPossibleRoles(totals: FileTotals, isId: boolean): readonly Role[] {
-    const { openRoles, count, example } = this;
-    const varies = !this.isUniform(totals);
-    const isUnique =
-      !this.repeats && ((isId && typeof example === 'number') || this.invocations >= minIdCount);
-    const identifies = varies && !isUnique;
-    const looksLikeOutcome =
-      typeof example !== 'string' || lookUpValue(statusValues, example) !== undefined;
-    const isFailure =
-      typeof example === 'boolean' ||
-      /^[45]\d\d$/.test(this.firstText) ||
-      (lookUpValue(statusValues, example) ?? 'ok') !== 'ok';
+    const isInAll = isRegular && tallies.length === totals.byOperation.size;
+    const isConstant = isRegular && texts.size === 1;
+    if ((dialect !== 'jepsen' || invocations > 0) && conditionNames.test(name))
+      return { reason: 'may be a version or a condition, which dtest does not check', roles: [] };
+    if (
+      (dialect !== 'jepsen' || invocations > 0) &&
+      scopeNames.has(name) &&
+      !(isConstant && isInAll)
+    )
+      return { reason: 'may be a part of the key', roles: [] };
+    const sampled = Math.min(count, maxTrackedValues);
+    // An invocation and its completion may have the same value.
+    const operations = (sampled * Math.min(count, totals.invocations)) / count;
+    const isUnique = isInAll && invocations > 0 && texts.size >= 0.98 * operations;
+    const isId = name === 'id' && isUnique && !this.isOutcomeWord();
+    // An id or a measurement.
+    const isDiverse = isInAll && operations >= minEvidence && texts.size > operations / 2;
+    const isDerived =
+      isRegular && [...this.determinants.values()].some(({ size }) => count >= size + minEvidence);
+    const isPlain = typeof example === 'string' || texts.size > 2 || isConstant;
+    const isNoOutcome =
+      isId || isDiverse || ((isConstant || isDerived) && isPlain && !this.hasFailure);
+    const isSerial = isUnique && (operations >= minEvidence || (isId && this.isTime));
+    const identifies = !(isConstant && isInAll) && !isSerial;
     const isEverywhere = count === totals.records;
-    const mayBeOutcome = openRoles.has('outcome') && !isId && (varies || isFailure);
     const fillsTime =
       this.untimed === count &&
       (totals.hasTimes || isEverywhere || (count >= totals.invocations && !this.isSorted));
-    const possible: readonly (readonly [Role, boolean])[] = [
-      ['operation', openRoles.has('operation')],
-      [
-        'input',
-        fillsGap(this.inputs, totals.withInput) ||
-          (this.isOfCustomOperation && this.invocations > 0 && totals.withInput.size === 0),
-      ],
-      [
-        'output',
-        !isId &&
-          (fillsGap(this.outputs, totals.withOutput) ||
-            (this.isOfCustomOperation && this.completions > 0 && totals.withOutput.size === 0)),
-      ],
-      ['outcome', mayBeOutcome && looksLikeOutcome],
-      ['time', this.isTime && varies && fillsTime && !(isId && this.max - this.min < count)],
-      ['end', openRoles.has('end') && !isId],
-      ['duration', openRoles.has('duration') && !isId],
-      ['key', openRoles.has('key') && identifies],
-      ['process', openRoles.has('process') && identifies],
-      ['error', mayBeOutcome && !looksLikeOutcome],
-      ['index', isEverywhere && !this.isSorted && this.max - this.min + 1 === count],
-    ];
-    return possible.filter(([, isPossible]) => isPossible).map(([role]) => role);
+    const conditions: Partial<Record<Role, boolean>> = {
+      operation: this.openRoles.has('operation'),
+      input: this.fillsGap('input', totals),
+      output: !isId && this.fillsGap('output', totals),
+      outcome: this.openRoles.has('outcome') && !isNoOutcome,
+      time: this.isTime && !isConstant && fillsTime && !(isId && this.max - this.min < count),
+      end: this.openRoles.has('end') && !isId,
+      duration: this.openRoles.has('duration') && !isId,
+      key: this.openRoles.has('key') && identifies,
+      process: this.openRoles.has('process') && identifies,
+      index: isEverywhere && !this.isSorted && this.max - this.min + 1 === count,
+    };
+    const namesake = findRedundantRole(name);
+    const redundant = namesake === 'process' || this.isTime ? namesake : undefined;
+    const roles = (Object.keys(conditions) as Role[])
+      .filter((role) => conditions[role])
+      .filter((role) => (redundant ?? role) === role || role === 'input' || role === 'output');
+    const hasKeys = totals.hasNumberKeys || totals.hasStringKeys;
+    const isOccasional = invocations < totals.invocations && !hasKeys;
+    if (commentNames.has(name) && roles.every((role) => role === 'key' && isOccasional))
+      return null;
+    if (roles.length > 0) return { reason: `could be the ${roles.join(' or the ')}`, roles };
+    if (redundant !== undefined || dialect === 'jepsen' || isId) return null;
+    if (dialect !== 'etcd' && (isConstant || isDerived || (isDiverse && totals.hasResults)))
+      return null;
+    return { reason: 'could change the meaning of an operation', roles: [] };
   }
-}
 
-function recordGap(
-  gaps: Map<string, ValueGaps>,
-  op: string,
-  value: Json | undefined,
-  own: Json,
-): void {
-  let gap = gaps.get(op);
-  if (gap === undefined) gaps.set(op, (gap = { isMissing: false, isFilled: false }));
-  if (value !== undefined && value !== null) gap.isFilled = true;
-  // A flag beside a null is a remark about it.
-  else if (value === undefined || typeof own !== 'boolean') gap.isMissing = true;
-}
+  /** Whether its first value is a word for an outcome. */
+  isOutcomeWord(): boolean {
+    return (
+      typeof this.example === 'string' && lookUpValue(statusValues, this.example) !== undefined
+    );
+  }
 
-/** Whether an operation never has a value, or the field appears only where the value is missing. */
-function fillsGap(gaps: ReadonlyMap<string, ValueGaps>, withValue: ReadonlySet<string>): boolean {
-  return [...gaps].some(([op, gap]) => !withValue.has(op) || (gap.isMissing && !gap.isFilled));
+  private findOpenRoles(value: Json, { process, op, key, input }: RecordContext): void {
+    if (op === undefined && !Array.isArray(input)) this.openRoles.add('operation');
+    if (typeof value !== 'string' && typeof value !== 'number') return;
+    if (process === undefined) this.openRoles.add('process');
+    // Arrays have their keys inside: [key value] pairs and transactions.
+    if (key === undefined && (!Array.isArray(input) || op === 'cas')) this.openRoles.add('key');
+  }
+
+  /** Whether it appears only where a value is missing. A custom operation may have none at all. */
+  private fillsGap(role: 'input' | 'output', totals: FileTotals): boolean {
+    const isEverFilled = [...totals.byOperation.values()].some((tally) => tally[role].isFilled);
+    return [...this.byOperation].some(
+      ([op, { [role]: gap }]) =>
+        gap.isMissing && !gap.isFilled && (findStandardOpName(op) !== null || !isEverFilled),
+    );
+  }
 }

@@ -8,13 +8,14 @@ import {
   statusValues,
   updates,
 } from './conventions.ts';
-import { type Findings, quote, suggestIgnore, suggestMap, suggestMapValue } from './findings.ts';
+import { type Findings, quote, translate } from './findings.ts';
 import {
   type Getter,
   type Layout,
   compileGetter,
   hasSeparateOutput,
   isBlank,
+  isZero,
   nameField,
 } from './layout.ts';
 import type { FileTotals, RecordContext } from './unknown-field.ts';
@@ -34,7 +35,7 @@ export class ValueAudit {
   private readonly isCustom: boolean;
   /** False if the "output" of a write is only its input field. */
   private readonly updatesHaveOutput: boolean;
-  /** Reads the input field, if the output field was guessed to be another one. */
+  /** Reads the input field, unless it is also the output or the user chose that. */
   private readonly getOtherValue: Getter | undefined;
   /** By operation, the first line without an input. */
   private readonly missingInputs = new Map<string, number>();
@@ -42,7 +43,8 @@ export class ValueAudit {
   private writesStructures = false;
   private structuredRead: AuditedOperation | undefined;
   private readonly writtenWords = new Set<string>();
-  private readonly readWords = new Set<string>();
+  /** Each with the operation that returned it. */
+  private readonly readWords = new Map<string, string>();
 
   constructor(layout: Layout, findings: Findings) {
     this.layout = layout;
@@ -50,7 +52,7 @@ export class ValueAudit {
     this.isCustom = layout.dialect === 'custom' || layout.dialect === 'function';
     const isSeparate = hasSeparateOutput(layout);
     this.updatesHaveOutput = isSeparate || layout.shape === 'events';
-    const isGuessed = isSeparate && layout.fields.output[0]?.source === 'guessed';
+    const isGuessed = isSeparate && layout.fields.output[0]?.source !== 'given';
     this.getOtherValue = isGuessed ? compileGetter(layout.fields.input) : undefined;
   }
 
@@ -83,7 +85,8 @@ export class ValueAudit {
       if (typeof input !== 'object') this.writesScalars = true;
       else if (input !== null) this.writesStructures = true;
     }
-    if (!queries.has(op) && isNotFoundWord(input)) this.writtenWords.add(input);
+    if (!queries.has(op))
+      for (const word of [input].flat()) if (isWord(word)) this.writtenWords.add(word);
     // Porcupine's numbers are only a convention: 2 may be a get or a delete.
     const isMisnumbered = op === 'get' ? !isZero(input) : op === 'append' && isBlank(input);
     if (this.layout.hasNumberedOperations && isMisnumbered) {
@@ -93,10 +96,12 @@ export class ValueAudit {
 
   private checkQuery(operation: AuditedOperation): void {
     const { op, input, output } = operation;
-    if (!isZero(input) && !Array.isArray(input) && !sameData(input, output))
-      this.reportArgument(operation);
+    // An array is a transaction or a [key value] pair if it has room for the result.
+    const isTemplate =
+      Array.isArray(input) && (Array.isArray(output) || input.flat().includes(null));
+    if (!isZero(input) && !isTemplate && !sameData(input, output)) this.reportArgument(operation);
     if (!this.isCustom || output === null) return;
-    if (isNotFoundWord(output)) this.readWords.add(output);
+    if (isWord(output)) this.readWords.set(output, op);
     else if (typeof output === 'object' && (op === 'read' || op === 'get'))
       this.structuredRead ??= operation;
   }
@@ -104,38 +109,38 @@ export class ValueAudit {
   /** Reports a read whose input field has a value that differs from its output. */
   private reportArgument({ op, input, output, line }: AuditedOperation): void {
     const field = nameField(this.layout, 'input');
-    this.findings.report('argument', () => ({
+    this.findings.report('argument', {
       field,
       line,
       problem: `this ${op} has ${quote(input)} in ${quote(field)}, but its output is ${quote(output)}`,
-      options: [
-        suggestMap('output', field),
-        suggestMap('output', nameField(this.layout, 'output')),
-        suggestMap('key', field),
-      ],
-    }));
+      candidates: [{ fields: { output: field } }],
+    });
   }
 
-  finish({ withInput, withOutput }: FileTotals): void {
+  finish({ byOperation }: FileTotals): void {
     const { findings, layout, structuredRead } = this;
     const field = nameField(layout, 'output');
     for (const [op, line] of this.missingInputs) {
       // In an event log, a client that chooses the value itself records it in the completion.
-      if (withInput.has(op) || (layout.shape === 'events' && withOutput.has(op))) continue;
+      const { input, output } = byOperation.get(op) ?? {};
+      if (input?.isFilled || (layout.shape === 'events' && output?.isFilled)) continue;
       this.reportMissing('input', `the input of ${op}`, line);
     }
     if (structuredRead !== undefined && this.writesScalars && !this.writesStructures) {
       const { op, output, line } = structuredRead;
-      findings.report('structured read', () => ({
+      findings.report('structured read', {
         field,
         line,
         problem: `this ${op} returns ${quote(output)}, but only single values are written`,
-        options: [suggestMap('output', `${field}.FIELD`)],
-      }));
+      });
     }
-    for (const word of this.readWords.difference(this.writtenWords)) {
-      const option = suggestMapValue(field, word, 'null');
-      findings.doubts.add(`if ${quote(word)} means that nothing was found, use ${option}`);
+    for (const [word, op] of layout.dialect === 'function' ? [] : this.readWords) {
+      if (this.writtenWords.has(word)) continue;
+      findings.addRival({
+        problem: `${op} returned ${quote(word)}, which was never written and may not be a value`,
+        remedy: translate(`${field}@${op}`, word, isNotFoundWord(word) ? 'not-found' : 'info'),
+        threatens: 'invalid',
+      });
     }
   }
 
@@ -149,43 +154,47 @@ export class ValueAudit {
       this.findings.notes.add(`the output of ${op} differs from its input and is not checked`);
       return;
     }
-    this.findings.report(`output of ${op}`, () => ({
+    this.findings.report(`output of ${op}`, {
       field,
       line,
       problem: `${op} ${quote(input)} returned ${quote(output)} in ${quote(field)}, which dtest would not check`,
-      options: [
-        ...(isSum ? ['--rename add=add-and-get'] : []),
-        ...(typeof output === 'string' ? [suggestMap('outcome', field)] : []),
-        suggestIgnore(`${op}:${field}`),
-      ],
-    }));
+      candidates: (op === 'cas' && output === 1 ? casFlags : []).map((meanings) => ({
+        values: { [`${field}@cas`]: meanings },
+      })),
+    });
   }
 
   private reportMissing(role: 'operation' | 'input', what: string, line: number): void {
-    this.findings.report(`missing ${role}`, () => ({
+    this.findings.report(`missing ${role}`, {
       field: nameField(this.layout, role),
       line,
       problem: `no field contains ${what}`,
-      options: [suggestMap(role, 'FIELD')],
-    }));
+    });
   }
 
   private reportNumbering(evidence: string, line: number): void {
     const field = nameField(this.layout, 'operation');
-    this.findings.report('numbering', () => ({
+    this.findings.report('numbering', {
       field,
       line,
       problem: `the numbers in ${quote(field)} may not mean 0=get, 1=put, 2=append: ${evidence}`,
-      options: [`${suggestMapValue(field, 0, 'NAME')},1=NAME,2=NAME`],
-    }));
+    });
   }
 }
 
-/**
- * Whether a value is 0, false or blank, which Go writes for a field that an operation does not use.
- */
-export function isZero(value: Json | undefined): boolean {
-  return value === 0 || value === false || isBlank(value);
+/** A cas may report with 0 and 1 whether it swapped. */
+const casFlags = [
+  { 0: 'fail', 1: 'ok' },
+  { 0: 'ok', 1: 'fail' },
+];
+
+/** Whether a value may be a placeholder for "nothing" or for an error. */
+function isWord(value: Json): value is string {
+  if (typeof value !== 'string' || value.length >= 30 || /\d$/.test(value))
+    return isNotFoundWord(value);
+  const [first] = /^\W*[A-Za-z]+/.exec(value) ?? [];
+  const signal = lookUpValue(statusValues, value) ?? lookUpValue(statusValues, first);
+  return signal === 'info' || signal === 'fail' || isNotFoundWord(value);
 }
 
 function isAcknowledgement(output: Json): boolean {
