@@ -107,9 +107,8 @@ it('gives no advice that would leave the history invalid', async () => {
 it('shows the violation that remains if the registers start as zero', async () => {
   const { verdict, notes } = await checkRows([read(0), ['write', 4], ['write', 5], read(4)]);
   expect(verdict.valid).toBe('invalid');
-  expect(notes).toEqual([
-    expect.stringMatching(/--init 0; it is then still invalid: .*stale read/),
-  ]);
+  expect(verdict.summary).toContain('stale read');
+  expect(notes).toEqual([expect.stringContaining('--init 0; the history is invalid either way')]);
 });
 
 it.each<[string, readonly Row[], string, string | null]>([
@@ -201,6 +200,22 @@ describe('a valid verdict', () => {
   });
 
   it.each<[string, readonly Row[], string]>([
+    [
+      'only a cas succeeded',
+      [
+        ['cas', [null, 4]],
+        ['read', null, null, 'info'],
+      ],
+      'unknown',
+    ],
+    [
+      'a cas counts if there are no reads',
+      [
+        ['write', 3],
+        ['cas', [3, 4]],
+      ],
+      'valid',
+    ],
     ['there are only writes', [['write', 4]], 'unknown'],
     ['the only read came first', [read(null), ['write', 4]], 'unknown'],
     [

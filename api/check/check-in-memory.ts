@@ -117,8 +117,7 @@ async function explainVerdict(
     const summary = 'not linearizable; check this file alone to see why';
     return { verdict: { checker, valid, summary }, notes: [] };
   }
-  onVerdict?.(verdict);
-  if (results.refuted !== null) onVerdict?.(results.refuted.verdict);
+  onVerdict?.(results.refuted?.verdict ?? verdict);
   return applyAlternatives(verdict, results);
 }
 

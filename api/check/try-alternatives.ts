@@ -57,7 +57,8 @@ export function applyAlternatives(
   if (explanation === null) {
     if (refuted === null) return { verdict, notes: [] };
     const { advice } = refuted.alternative;
-    return { verdict, notes: [`${advice}; it is then still invalid: ${refuted.verdict.summary}`] };
+    const note = `${advice}; the history is invalid either way, and the evidence is for that case`;
+    return { verdict: refuted.verdict, notes: [note] };
   }
   const { effect, advice } = explanation;
   if (effect === 'note') return { verdict, notes: [advice] };

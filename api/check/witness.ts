@@ -26,8 +26,9 @@ export interface Witness {
   /** Whether a write succeeded, or a read shows that a write of unknown outcome took effect. */
   readonly hasWrite: () => boolean;
   /**
-   * Whether a successful operation returned something other than the initial state. If the checker
-   * `usesRealTime`, so does any read that began after a write to its key was acknowledged.
+   * Whether a successful read returned something other than the initial state or, if the checker
+   * `usesRealTime`, began after a write to its key was acknowledged. In a history without reads, an
+   * update that depends on the state, such as a cas, counts as one.
    */
   readonly hasSeenWrite: (usesRealTime: boolean) => boolean;
   /** Notes on what a valid verdict does not cover. */
@@ -134,34 +135,40 @@ function createObservationDetector(init: Json): Pick<Witness, 'take' | 'hasSeenW
   const writtenKeys = new Set<Key | undefined>();
   /** The processes whose open operation began after a write to its key was acknowledged. */
   const lateProcesses = new Set<number>();
+  let hasReads = false;
   let hasLateRead = false;
   let hasResult = false;
+  let hasConditionalUpdate = false;
 
   const isInitial = (value: Json): boolean =>
     sameValue(value, init) || emptyResults.some((empty) => sameValue(value, empty));
   const showsState = (event: OpEvent): boolean => {
     const { op, value } = event;
     if (op === 'contains') return (Array.isArray(value) ? value[1] : value) !== false;
-    if (isRead(op) || hasMicroOperations(event))
-      return listReads(event).some((read) => !isInitial(read.value));
-    // An update that depends on the state, such as cas, both reads and writes.
-    return !isBlindUpdate(op) || ((op === 'add' || op === 'remove') && typeof value === 'boolean');
+    if (op === 'add' || op === 'remove') return typeof value === 'boolean';
+    return listReads(event).some((read) => !isInitial(read.value));
   };
 
   return {
-    hasSeenWrite: (usesRealTime) => hasResult || (usesRealTime && hasLateRead),
+    hasSeenWrite: (usesRealTime) =>
+      hasResult || (usesRealTime && hasLateRead) || (hasConditionalUpdate && !hasReads),
     take(event) {
       if (hasResult) return;
       const { process, phase, op, key } = event;
       if (phase === 'invoke') {
+        hasReads ||= isRead(op);
         if (writtenKeys.has(key)) lateProcesses.add(process);
         return;
       }
       const isLate = lateProcesses.delete(process);
       if (phase !== 'ok') return;
       hasResult = showsState(event);
-      if (isRead(op)) hasLateRead ||= isLate;
-      else if (writtenKeys.size < maxTracked) writtenKeys.add(key);
+      if (isRead(op)) {
+        hasLateRead ||= isLate;
+        return;
+      }
+      hasConditionalUpdate ||= !isBlindUpdate(op) && !hasMicroOperations(event);
+      if (writtenKeys.size < maxTracked) writtenKeys.add(key);
     },
   };
 }
