@@ -134,11 +134,10 @@ describe('a cluster in Kubernetes', () => {
       return text.match(/witness-1 started/g)?.length === 3 && text;
     });
     expect(log).toContain('received SIGTERM');
-    expect((await second.incarnations()).map(({ exit }) => exit)).toEqual([
-      undefined,
-      undefined,
-      undefined,
-    ]);
+    // The kubelet may restart a killed container before it acts on the deletion of its pod.
+    const incarnations = await second.incarnations();
+    expect(incarnations.length).toBeGreaterThanOrEqual(3);
+    expect(incarnations.filter(({ exit }) => exit !== undefined)).toEqual([]);
   });
 
   it('records a crash, and the restart by the kubelet', async () => {
