@@ -30,7 +30,10 @@ export function watchScheduling(report: (problem: string) => void): SchedulingWa
     observePod(pod, isDeleted) {
       const { uid } = pod.metadata;
       const problem = isDeleted || announced.has(uid) ? null : findSchedulingProblem(pod);
-      if (problem === null) return forget(uid);
+      if (problem === null) {
+        forget(uid);
+        return;
+      }
       const giveUp = (): void =>
         report(
           `${waiting.get(uid)?.problem ?? problem} No autoscaler announced a node within ${graceMs / 1000} s; add one, or change what the pod requests`,

@@ -1,4 +1,4 @@
-// cspell:ignore nounixsocket dbpath rseq
+// cspell:ignore nounixsocket dbpath rseq tunables pthread
 import { defineSystem } from '../../custom/definition.ts';
 import { consistency } from '../consistency.ts';
 import { defineLaggingFailover } from '../lagging-failover.ts';
