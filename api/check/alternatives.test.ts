@@ -81,6 +81,12 @@ describe('a violation that another interpretation explains', () => {
       'as the string "4"',
     ],
     ['a nested result', [['write', 4], read({ n: 1, body: 4 })], 'unknown', 'part of a result'],
+    [
+      'results of which none was written',
+      tenToOne.flatMap((n): Row[] => [['write', `in ${n}`], read(`out ${n}`)]),
+      'unknown',
+      'no read returned',
+    ],
     ['a nested input', [['write', { body: 4 }], read(4)], 'unknown', 'part of an input'],
   ])('is never valid, and names it: %s', async (_, rows, valid, advice, options) => {
     const { verdict } = await checkRows(rows, { format: 'jepsen-json' });
@@ -216,7 +222,7 @@ describe('a valid verdict', () => {
       ],
       'valid',
     ],
-    ['there are only writes', [['write', 4]], 'unknown'],
+    ['or no attempt to read', [['write', 4]], 'valid'],
     ['the only read came first', [read(null), ['write', 4]], 'unknown'],
     [
       'the later read timed out',

@@ -6,18 +6,21 @@ import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.
 import type { Json, JsonObject } from '../../core/json.ts';
 import { hasMicroOperations, isRead, listReads, listWrites } from './accesses.ts';
 import type { Alternative } from './alternatives.ts';
+import { reinterpretEvents } from './reinterpreted-events.ts';
 
 /** Longer strings are rarely converted, and slow to compare. */
 const maxStringLength = 200;
 const maxWrittenValues = 1_000_000;
 const maxExaminedResults = 20;
+/** With fewer different results, a faulty system is as likely as a misread file. */
+const minUnrelatedResults = 5;
 
 /**
  * Finds a result that was never written but becomes a written value in another type, or at another
  * level of nesting. The alternative converts every result in the same way.
  */
 export function* listValueConversions(events: Iterable<HistoryEvent>): Generator<Alternative> {
-  const { written, unwritten } = collectValues(events);
+  const { written, unwritten, hasReadBack } = collectValues(events);
   const isWritten = (value: Json): boolean => value !== null && written.has(valueKey(value));
   for (const convert of typeConversions) {
     const sample = unwritten
@@ -31,8 +34,8 @@ export function* listValueConversions(events: Iterable<HistoryEvent>): Generator
       rewrite: convertResults((result) => (isList(result) ? result.map(convert) : convert(result))),
     };
   }
-  // A read of a set or a list also contains the written values.
-  if (unwritten.length === 0 || !hasOverwrites(events)) return;
+  // A read of a set, a list or appended strings also differs from the written values.
+  if (unwritten.length === 0 || !isOnlyOverwritten(events)) return;
   const inResult = findPart(unwritten, isWritten);
   if (inResult !== null) {
     yield {
@@ -49,6 +52,14 @@ export function* listValueConversions(events: Iterable<HistoryEvent>): Generator
       rewrite: convertValues(isOverwrite, (input) => selectPart(input, inInput.name)),
     };
   }
+  if (!hasReadBack && new Set(unwritten.map(valueKey)).size >= minUnrelatedResults) {
+    const [input = null] = written.values();
+    yield {
+      effect: 'doubt',
+      advice: `no read returned a value that was written, such as ${formatValue(input)}; if the inputs or results are misread or encoded, convert them with --write-mapping`,
+      rewrite: (some) => reinterpretEvents(convertResults(() => null)(some), {}, 'unknown'),
+    };
+  }
 }
 
 /** Each leaves the values to which it does not apply unchanged. */
@@ -61,9 +72,11 @@ const typeConversions: readonly ((value: Json) => Json)[] = [
 function collectValues(events: Iterable<HistoryEvent>): {
   readonly written: ReadonlyMap<string | number, Json>;
   readonly unwritten: readonly Json[];
+  readonly hasReadBack: boolean;
 } {
   const written = new Map<string | number, Json>();
   const unwritten: Json[] = [];
+  let hasReadBack = false;
   for (const event of events) {
     if (isFaultEvent(event)) continue;
     if (event.phase === 'invoke' && written.size < maxWrittenValues) {
@@ -72,16 +85,22 @@ function collectValues(events: Iterable<HistoryEvent>): {
     if (event.phase !== 'ok') continue;
     for (const { value } of listReads(event)) {
       if (isEmpty(value) || (typeof value === 'string' && value.length > maxStringLength)) continue;
-      if (!written.has(valueKey(value))) unwritten.push(value);
+      if (written.has(valueKey(value))) hasReadBack = true;
+      else unwritten.push(value);
     }
     if (unwritten.length >= maxExaminedResults) break;
   }
-  return { written, unwritten };
+  return { written, unwritten, hasReadBack };
 }
 
-function hasOverwrites(events: Iterable<HistoryEvent>): boolean {
-  for (const event of events) if (!isFaultEvent(event) && isOverwrite(event)) return true;
-  return false;
+function isOnlyOverwritten(events: Iterable<HistoryEvent>): boolean {
+  let hasOverwrite = false;
+  for (const event of events) {
+    if (isFaultEvent(event)) continue;
+    if (event.op === 'append') return false;
+    hasOverwrite ||= isOverwrite(event);
+  }
+  return hasOverwrite;
 }
 
 function isOverwrite({ op }: OpEvent): boolean {

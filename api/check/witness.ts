@@ -27,8 +27,7 @@ export interface Witness {
   readonly hasWrite: () => boolean;
   /**
    * Whether a successful read returned something other than the initial state or, if the checker
-   * `usesRealTime`, began after a write to its key was acknowledged. In a history without reads, an
-   * update that depends on the state, such as a cas, counts as one.
+   * `usesRealTime`, began after a write to its key was acknowledged. Also true if no read was attempted.
    */
   readonly hasSeenWrite: (usesRealTime: boolean) => boolean;
   /** Notes on what a valid verdict does not cover. */
@@ -45,6 +44,7 @@ export function createWitness(init: Json = null): Witness {
   const writes = createWriteDetector();
   const observations = createObservationDetector(init);
   const unreadKeys = trackUnreadKeys();
+  let hasBooleanResults = false;
   const listOps = (haveSucceeded: boolean): readonly string[] =>
     [...counts].filter(([, { ok }]) => ok > 0 === haveSucceeded).map(([op]) => op);
   return {
@@ -54,6 +54,7 @@ export function createWitness(init: Json = null): Witness {
       writes.take(event);
       observations.take(event);
       unreadKeys.take(event);
+      hasBooleanResults ||= phase === 'ok' && isBooleanResult(event);
       let count = counts.get(op);
       if (count === undefined) counts.set(op, (count = { ok: 0, fail: 0, info: 0 }));
       if (phase === 'invoke') count.info++;
@@ -72,8 +73,19 @@ export function createWitness(init: Json = null): Witness {
     },
     hasWrite: writes.hasWrite,
     hasSeenWrite: observations.hasSeenWrite,
-    describeGaps: () => [...describeUntested(new Set(listOps(false))), ...unreadKeys.describe()],
+    describeGaps: () => [
+      ...([...counts.keys()].every(isBlindUpdate) && !hasBooleanResults ? [onlyUpdatesNote] : []),
+      ...describeUntested(new Set(listOps(false))),
+      ...unreadKeys.describe(),
+    ],
   };
+}
+
+const onlyUpdatesNote = 'the history has no reads, so a lost write would go unnoticed';
+
+/** Whether an update of a set returned whether it changed the set, which is also a read. */
+function isBooleanResult({ op, value }: OpEvent): boolean {
+  return (op === 'add' || op === 'remove') && typeof value === 'boolean';
 }
 
 /** Jepsen's Kafka workload has operations that are not meant to succeed. */
@@ -138,37 +150,30 @@ function createObservationDetector(init: Json): Pick<Witness, 'take' | 'hasSeenW
   let hasReads = false;
   let hasLateRead = false;
   let hasResult = false;
-  let hasConditionalUpdate = false;
 
   const isInitial = (value: Json): boolean =>
     sameValue(value, init) || emptyResults.some((empty) => sameValue(value, empty));
   const showsState = (event: OpEvent): boolean => {
     const { op, value } = event;
     if (op === 'contains') return (Array.isArray(value) ? value[1] : value) !== false;
-    if (op === 'add' || op === 'remove') return typeof value === 'boolean';
-    return listReads(event).some((read) => !isInitial(read.value));
+    return isBooleanResult(event) || listReads(event).some((read) => !isInitial(read.value));
   };
 
   return {
-    hasSeenWrite: (usesRealTime) =>
-      hasResult || (usesRealTime && hasLateRead) || (hasConditionalUpdate && !hasReads),
+    hasSeenWrite: (usesRealTime) => hasResult || (usesRealTime && hasLateRead) || !hasReads,
     take(event) {
       if (hasResult) return;
       const { process, phase, op, key } = event;
       if (phase === 'invoke') {
-        hasReads ||= isRead(op);
+        hasReads ||= isRead(op) || hasMicroOperations(event);
         if (writtenKeys.has(key)) lateProcesses.add(process);
         return;
       }
       const isLate = lateProcesses.delete(process);
       if (phase !== 'ok') return;
       hasResult = showsState(event);
-      if (isRead(op)) {
-        hasLateRead ||= isLate;
-        return;
-      }
-      hasConditionalUpdate ||= !isBlindUpdate(op) && !hasMicroOperations(event);
-      if (writtenKeys.size < maxTracked) writtenKeys.add(key);
+      if (isRead(op)) hasLateRead ||= isLate;
+      else if (writtenKeys.size < maxTracked) writtenKeys.add(key);
     },
   };
 }

@@ -2,6 +2,7 @@ import type { Json } from '../../core/json.ts';
 import { BadInput, type SourceLocation } from './bad-input.ts';
 import type { HistoryFormat } from './format.ts';
 import { isObject, parseJson } from './json.ts';
+import { createLineTooLongError, maxLineLength } from './lines.ts';
 import {
   type Session,
   type Step,
@@ -20,11 +21,27 @@ export const dbcopJson: HistoryFormat = {
   summary: 'an array of sessions, each an array of transactions with "events", as dbcop writes it',
   lacksRealTime: true,
   *read(chunks, { file }) {
-    const sessions = parseSessions([...chunks].join(''), { file, line: 1 });
+    const text = joinChunks(chunks, file);
+    if (text.trim() === '') return;
+    const sessions = parseSessions(text, { file, line: 1 });
     clearInitialValues(sessions, (value) => value === 0);
     yield* interleaveSessions(sessions);
   },
 };
+
+/** The whole history may be one line, so the limit for a line applies to each event instead. */
+function joinChunks(chunks: Iterable<string>, file: string): string {
+  let text = '';
+  let eventStart = 0;
+  for (const chunk of chunks) {
+    const end = chunk.lastIndexOf('}');
+    if (end >= 0) eventStart = text.length + end;
+    text += chunk;
+    if (text.length - eventStart > maxLineLength)
+      throw createLineTooLongError(file, 1, text.slice(eventStart));
+  }
+  return text;
+}
 
 function parseSessions(text: string, where: SourceLocation): readonly Session[] {
   const document = parseJson(text, where);
