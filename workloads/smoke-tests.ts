@@ -122,7 +122,7 @@ function fromGenerator(workload: Workload, given: WorkloadOptions): SmokeTest {
         return describeNoSuccess(updates.join(' or '));
       }
       const checked = [...session.events];
-      let problem: SmokeProblem | null = describeNoSuccess(reads.join(' or '));
+      let problem = describeNoSuccess(reads.join(' or ')) as SmokeProblem | null;
       // Only the latest read is checked, since a replica may lag.
       await session.repeat(async () => {
         const read = await sendOneOf(reads);
@@ -131,7 +131,7 @@ function fromGenerator(workload: Workload, given: WorkloadOptions): SmokeTest {
         problem = await findRejection(workload, options, events);
         return problem === null || read === null;
       }, readDeadlineMs);
-      return (problem as SmokeProblem | null) ?? findUnclear(session, operations, succeeds);
+      return problem ?? findUnclear(session, operations, succeeds);
     },
   };
 }

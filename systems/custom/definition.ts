@@ -293,22 +293,24 @@ export interface DescribedChoice {
  * for the workload `leader`.
  */
 export function defineSystem<Connection = undefined>(
-  given: Omit<SystemDefinition<Connection>, 'client'> &
+  definition: Omit<SystemDefinition<Connection>, 'client'> &
     Partial<Pick<SystemDefinition<Connection>, 'client'>>,
 ): SystemDefinition<unknown> {
-  const definition =
-    given.client === undefined && hasLeader(given) ? { ...given, client: {} } : given;
-  assertKnown(Object.keys(definition), fields, 'fields of a system');
+  const complete =
+    definition.client === undefined && hasLeader(definition)
+      ? { ...definition, client: {} }
+      : definition;
+  assertKnown(Object.keys(complete), fields, 'fields of a system');
   // JavaScript callers have no compiler to check required fields.
   for (const name of ['name', 'client']) {
-    if (Object.hasOwn(definition, name)) continue;
+    if (Object.hasOwn(complete, name)) continue;
     throw new Error(`expected a system with a ${name}, got one without; see defineSystem`);
   }
-  validateExpectedExits(definition.expectedExits);
-  validateNodePorts(definition);
-  validateCommands(definition);
+  validateExpectedExits(complete.expectedExits);
+  validateNodePorts(complete);
+  validateCommands(complete);
   // The connection type matters only among the functions of one client, so it can be erased.
-  return definition as SystemDefinition<unknown>;
+  return complete as SystemDefinition<unknown>;
 }
 
 function validateCommands({
