@@ -27,7 +27,7 @@ function withoutInvariants(hunt: BugSearch): BugSearch {
 }
 
 const hunts: readonly BugSearch[] = [
-  ...['register', 'kv', 'rw', 'append', 'set', 'counter', 'lock', 'lease', 'watch'].map(
+  ...['register', 'kv', 'kv-cas', 'rw', 'append', 'set', 'counter', 'lock', 'lease', 'watch'].map(
     (workload) => loseWrites(workload),
   ),
   ...[

@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import type { Checker } from '../../core/checker.ts';
 import type { Op, Outcome } from '../../core/event.ts';
+import { operationsOf } from '../../core/history.ts';
 import type { Json } from '../../core/json.ts';
+import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { type Script, runScript } from '../testing/scripted-cluster.ts';
 
 const quiet = { nemesis: 'none', time: '2s' };
@@ -91,6 +94,51 @@ it('reports the wait before the restart of all nodes if that was the longer one'
   const { execution } = await runScript({ ...script, respond, storesData: true }, options);
   expect(execution.recovery?.details?.restarted).toBe(true);
   expect(execution.settling?.afterMs).toBeGreaterThan(30_000);
+});
+
+describe('a custom checker', () => {
+  const checker: Checker = {
+    name: 'all-counted',
+    summary: 'the final reads count every visit',
+    check(history) {
+      const results = operationsOf(history).flatMap(({ complete }) => complete ?? []);
+      const isCounted = results
+        .filter(({ stage }) => stage === 'recovery')
+        .every(
+          ({ key, value }) =>
+            value === results.filter((each) => each.op === 'visit' && each.key === key).length,
+        );
+      return { checker: 'all-counted', valid: isCounted ? 'valid' : 'invalid', summary: 'counted' };
+    },
+  };
+  const operations = { visit: 1, read: null };
+  const workload = createCustomWorkload({ name: 'visits', operations, reads: ['read'], checker });
+  const createScript = (): Script => ({
+    ...replicate(folds.counter!, () => 20_000),
+    operations: Object.keys(operations),
+    workload,
+  });
+
+  it.each([
+    [undefined, 'valid'],
+    ['5s', 'invalid'],
+  ])('with the deadline %s finds replicas that lag by 20 s %s', async (settle, expected) => {
+    expect((await runScript(createScript(), { ...quiet, settle })).valid).toBe(expected);
+  });
+
+  it('does not make a run invalid if the wait is interrupted', async () => {
+    const script = createScript();
+    const interrupt = new AbortController();
+    const respond: Script['respond'] = (node, op, scene) => {
+      if (scene.nowMs > 8000) interrupt.abort();
+      return script.respond(node, op, scene);
+    };
+    const { valid, reason } = await runScript(
+      { ...script, respond, signal: interrupt.signal },
+      quiet,
+    );
+    expect([valid, reason]).toEqual(['unknown', expect.stringContaining('was interrupted')]);
+  });
 });
 
 describe('a queue', () => {

@@ -40,6 +40,8 @@ export interface Script {
   readonly storesData?: boolean;
   /** When the world reports that it has lost control, after which links cannot be changed. */
   readonly controlLostMs?: number;
+  /** Interrupts the run, as Ctrl-C does. */
+  readonly signal?: AbortSignal;
   readonly system?: Partial<System>;
 }
 
@@ -142,7 +144,9 @@ export async function runScript(
   const world = { name: 'local', start } as unknown as World;
   const test = createTest({ plan, parts, world, keep: false }, { runId: 'script', workDir: '' });
   const sink = { append: () => undefined, flush: () => Promise.resolve() };
-  const execution = await time.run(() => executeTest({ ...test, clock }, sink, {}));
+  const execution = await time.run(() =>
+    executeTest({ ...test, clock }, sink, script.signal ? { signal: script.signal } : {}),
+  );
   const results = await evaluateRun(plan, execution, createChecker(plan, workload), {});
   const events = [...execution.history.events()];
   return {
