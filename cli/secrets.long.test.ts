@@ -91,7 +91,7 @@ function createProject({ onTestFinished }: TestContext, client: string) {
   return {
     cwd,
     read: (path: string) => readFileSync(join(cwd, path), 'utf8'),
-    async dtest(exitCode: number, ...words: readonly string[]): Promise<string> {
+    dtest: async (exitCode: number, ...words: readonly string[]): Promise<string> => {
       const result = await execa(process.execPath, [bin, ...words], {
         cwd,
         env,
@@ -103,7 +103,7 @@ function createProject({ onTestFinished }: TestContext, client: string) {
       return result.all;
     },
     /** Lists each appearance of a secret, plain or in Basic authentication, in an output or a file. */
-    findLeaks(): readonly string[] {
+    findLeaks: (): readonly string[] => {
       const files = readdirSync(cwd, { recursive: true, withFileTypes: true })
         .filter(
           (entry) => entry.isFile() && !(entry.name in sources) && !entry.name.endsWith('.png'),

@@ -28,7 +28,6 @@ export const replayOptions = {
     description:
       'System file, or maelstrom:COMMAND, to use instead of the saved one. Default: the saved one, if dtest can trust it.',
   },
-  trustValues: trustValuesOption,
   set: {
     kind: 'list',
     group: 'System',
@@ -36,6 +35,7 @@ export const replayOptions = {
     accepts: 'record',
     description: 'Value of a secret setting, which the saved run does not have. Repeatable.',
   },
+  trustValues: trustValuesOption,
   store: {
     kind: 'text',
     default: 'store',

@@ -1,5 +1,4 @@
 /* Learns the secrets in what the user has configured, so that they are masked wherever they appear. */
-import { unescape } from 'node:querystring';
 import { addSecret, isPlainObject } from './mask.ts';
 import { findSecretPositions, isSecretHeader, isSecretName } from './positions.ts';
 
@@ -81,14 +80,33 @@ function addFoundSecret(written: string, variables: Variables = {}): void {
   );
   if (notSecret.test(value)) return;
   const [, scheme = '', credentials = ''] = /^(\w+) +(\S+)$/.exec(value) ?? [];
-  const login = /^basic$/i.test(scheme) ? Buffer.from(credentials, 'base64').toString() : value;
+  const login = /^basic$/i.test(scheme) ? tryDecode(credentials, decodeBase64) : value;
   const password = login.slice(login.indexOf(':') + 1);
   const cookies = value.match(/(?<=(?:^|; *)[\w.-]+=)[^;=][^;]*/g) ?? [];
-  const parts = [credentials, login, password, unescape(password), unescapeJson(value), ...cookies];
+  const parts = [
+    credentials,
+    login,
+    password,
+    tryDecode(password, decodeURIComponent),
+    unescapeJson(value),
+    ...cookies,
+  ];
   // With a scheme, only the credentials are secret.
   const isScheme = /^(?:basic|bearer)$/i.test(scheme);
   for (const each of parts) if (!isScheme || each !== value) addSecret(each);
   if (!isScheme && !/^\$\{?\w+\}?$/.test(written)) addSecret(written);
+}
+
+function tryDecode(text: string, decode: (text: string) => string): string {
+  try {
+    return decode(text);
+  } catch {
+    return text;
+  }
+}
+
+function decodeBase64(text: string): string {
+  return new TextDecoder().decode(Uint8Array.from(atob(text), (byte) => byte.charCodeAt(0)));
 }
 
 function unescapeJson(text: string): string {

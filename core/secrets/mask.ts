@@ -227,11 +227,14 @@ function listSpellings(secret: string): readonly string[] {
  * on its offset. The characters at the ends also depend on its neighbors, and are left out.
  */
 function listBase64Spellings(secret: string): readonly string[] {
-  const bytes = Buffer.from(secret);
+  const bytes = Array.from(new TextEncoder().encode(secret), (byte) =>
+    String.fromCharCode(byte),
+  ).join('');
   const inner = [0, 1, 2].map((offset) =>
-    Buffer.concat([Buffer.alloc(offset), bytes])
-      .toString('base64')
-      .slice(Math.ceil((offset * 4) / 3), Math.floor(((offset + bytes.length) * 4) / 3)),
+    btoa(' '.repeat(offset) + bytes).slice(
+      Math.ceil((offset * 4) / 3),
+      Math.floor(((offset + bytes.length) * 4) / 3),
+    ),
   );
-  return [bytes.toString('base64'), ...inner];
+  return [btoa(bytes), ...inner];
 }

@@ -79,7 +79,7 @@ function readPosition(found: Label, isSecret: (name: string) => boolean): Secret
     const argument = readArgument(found, isSecret);
     return argument && { name, ...argument, isAmbiguous: separator !== '=' };
   }
-  if (!isSecret(name) && !(name === 'BY' && /IDENTIFIED $/.test(text.slice(0, found.index)))) {
+  if (!isSecret(name) && !(name === 'BY' && text.endsWith('IDENTIFIED ', found.index))) {
     return null;
   }
   const word = readWord(text, end);

@@ -162,7 +162,7 @@ function classifyReply(completed: CompletedRequest): Outcome {
 }
 
 function classifyAnswer(completed: CompletedRequest, answer: HttpResponse): Outcome {
-  const { request, path, client } = completed;
+  const { request, path } = completed;
   return classifyResponse({
     ...describeResponse(completed, answer),
     ...findCaveat(completed, answer),

@@ -4,22 +4,26 @@ import type { Launch } from '../../core/system.ts';
 import type { ComposeProject } from './compose/project.ts';
 import type { SystemDefinition } from './definition.ts';
 
+/** These have prose and names. Requests and settings report their own secrets. */
+const skippedFields = [
+  'name',
+  'summary',
+  'settings',
+  'workloads',
+  'nemeses',
+  'expectedExits',
+  'client',
+];
+
 /** Learns the secrets that a definition states, and the names and paths that masking must spare. */
 export function discoverInDefinition(
   definition: SystemDefinition<unknown>,
   paths: readonly string[],
 ): void {
-  // These have prose and names. Requests and settings report their own secrets.
-  const {
-    name,
-    summary,
-    settings,
-    workloads,
-    nemeses,
-    expectedExits = [],
-    client,
-    ...rest
-  } = definition;
+  const { name, expectedExits = [], client } = definition;
+  const rest = Object.entries(definition).flatMap(([field, value]: [string, unknown]) =>
+    skippedFields.includes(field) ? [] : [value],
+  );
   addPublicTexts([name, definition.image ?? '', ...paths, ...expectedExits.map(String)]);
   discoverInEnvironment(process.env);
   discoverSecrets([rest, 'command' in client ? client.command : null], process.env);
@@ -34,15 +38,14 @@ export function discoverInCompose({ nodes, companions }: ComposeProject): void {
 
 /** Learns the secrets in what a definition computes for each node, before the node starts. */
 export function discoverInLaunch(launch: Launch): Launch {
-  const { command, environment, files } = launch;
   const discover = <Value>(value: Value): Value => {
     discoverSecrets(value, process.env);
     return value;
   };
   return {
     ...launch,
-    command: (...place) => discover(command(...place)),
-    ...(environment && { environment: (...place) => discover(environment(...place)) }),
-    ...(files && { files: (...place) => discover(files(...place)) }),
+    command: (...place) => discover(launch.command(...place)),
+    environment: (...place) => discover(launch.environment?.(...place) ?? {}),
+    files: (...place) => discover(launch.files?.(...place) ?? {}),
   };
 }
