@@ -56,6 +56,20 @@ export function listFailoverRoles(topology: Topology): readonly Role[] {
   return listFaultableRoles(topology).filter(({ kind }) => kind === 'quorum');
 }
 
+/** Groups the nodes so that each group depends only on earlier ones. Roles in a cycle start together. */
+export function listStartStages(topology: Topology): readonly (readonly NodeId[])[] {
+  const stages: NodeId[][] = [];
+  let waiting = listRoles(topology);
+  while (waiting.length > 0) {
+    const names = waiting.map(({ name }) => name);
+    const free = waiting.filter(({ dependsOn }) => !dependsOn.some((name) => names.includes(name)));
+    const stage = free.length > 0 ? free : waiting;
+    stages.push(stage.flatMap(({ nodes }) => nodes));
+    waiting = waiting.filter((role) => !stage.includes(role));
+  }
+  return stages;
+}
+
 /** Returns how many of a role's nodes can fail while a majority remains. */
 export function countMinority({ nodes }: Pick<Role, 'nodes'>): number {
   return Math.floor((nodes.length - 1) / 2);

@@ -181,6 +181,26 @@ describe('two replicas with a database', () => {
     expect(new Set(cuts)).toEqual(new Set([links]));
   });
 
+  it('start after the database responds when all nodes are restarted', async () => {
+    const starts = new Map<string, number>();
+    const script: Script = {
+      ...createStore(),
+      system,
+      storesData: true,
+      onStart(node, { nowMs, fullRestarts }) {
+        if (fullRestarts > 0) starts.set(node, nowMs);
+      },
+      inspect(id, { nowMs }) {
+        if (id === 'n1' && nowMs < (starts.get(id) ?? -Infinity) + 3000) throw new Error('loading');
+        return { id, role: 'equal', term: 0 };
+      },
+    };
+    const { valid, reason } = await runScript(script, options);
+    expect(valid, reason).toBe('valid');
+    expect([...starts.keys()]).toEqual(['n1', 'n2', 'n3']);
+    expect(starts.get('n2')! - starts.get('n1')!).toBeGreaterThanOrEqual(3000);
+  });
+
   it('find a target for every partition', async () => {
     const { faults } = await runScript(
       { ...createStore(), system },

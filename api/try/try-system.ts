@@ -13,6 +13,7 @@ import { validateOptions } from '../options/accept.ts';
 import { findSystem } from '../registry/find-system.ts';
 import { listSupportedWorkloads } from '../registry/parts.ts';
 import { plural } from '../../reports/format.ts';
+import { createNodeNamer } from '../../reports/node-names.ts';
 import { getDefaultNodes } from '../../core/system.ts';
 import { maskData } from '../../core/secrets/mask.ts';
 import { parseSetting, resolveSettings } from '../run/settings.ts';
@@ -94,9 +95,20 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
   if (roles !== undefined) onNote?.(`roles: ${formatRoles(roles)}`);
   for (const warning of warnings) onNote?.(`warning: ${warning}`);
   for (const line of await removeLeftovers(world)) onNote?.(line);
+  const nameNodes = createNodeNamer({ nodes, roles });
+  const report = onProgress && ((message: string) => onProgress(nameNodes(message)));
   const workDir = await mkdtemp(join(tmpdir(), 'dtest-try-'));
   try {
-    const request = { system, world, nodes, settings, timeoutMs, workDir, signal, onProgress };
+    const request = {
+      system,
+      world,
+      nodes,
+      settings,
+      timeoutMs,
+      workDir,
+      signal,
+      onProgress: report,
+    };
     const work = () => tryAlternatives({ ...request, changes: [] });
     const tried = await (world.time === undefined ? work() : world.time.run(work));
     const valid = mergeValidity(tried.findings.map(getFindingValidity));

@@ -13,6 +13,7 @@ import {
   unfinished,
 } from './outcomes.ts';
 import { waitForRecovery } from './readiness.ts';
+import { withStartOrder } from '../faults/start-order.ts';
 import { withRestarts } from '../faults/restarts.ts';
 import { type ResumeResult, resumeDeadlineMs, resumeWorkload } from './resume.ts';
 import {
@@ -139,7 +140,7 @@ async function restartAllNodes(context: RunContext, driver: WorkloadDriver): Pro
   const kill = createFaultLoop({
     plan: [{ kind: 'kill', variant: 'all', atMs: 0, durationMs: restartDowntimeMs, draw: 0 }],
     firstId: Math.max(plan.faults.length, findLastFault(context).maxId + 1),
-    nemeses,
+    nemeses: new Map([...nemeses].map(([kind, each]) => [kind, withStartOrder(each, context)])),
     cluster,
     observer,
     clock,

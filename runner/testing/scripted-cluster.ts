@@ -37,6 +37,7 @@ export interface Script {
   latencyMs?(node: string): number;
   /** Default: every node serves clients, and none reports a leader. */
   inspect?(node: string, scene: Scene): NodeStatus;
+  onStart?(node: string, scene: Scene): void;
   readonly storesData?: boolean;
   /** When the world reports that it has lost control, after which links cannot be changed. */
   readonly controlLostMs?: number;
@@ -82,7 +83,11 @@ export async function runScript(
     nodes: [...running].map((id) => ({
       id,
       addresses: {},
-      start: () => Promise.resolve(void running.add(id)),
+      start() {
+        if (!running.has(id)) script.onStart?.(id, getScene());
+        running.add(id);
+        return Promise.resolve();
+      },
       kill() {
         running.delete(id);
         if (running.size === 0) counts.fullRestarts++;
@@ -115,7 +120,9 @@ export async function runScript(
       reportsLeader: script.inspect !== undefined,
       inspect: ({ id }) =>
         running.has(id)
-          ? Promise.resolve(script.inspect?.(id, getScene()) ?? { id, role: 'equal', term: 0 })
+          ? Promise.resolve().then(
+              () => script.inspect?.(id, getScene()) ?? { id, role: 'equal' as const, term: 0 },
+            )
           : Promise.reject(new Error('down')),
       connect: ({ id }) =>
         Promise.resolve({
