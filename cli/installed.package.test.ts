@@ -204,9 +204,11 @@ describe('every command and entry point of the tarball', () => {
   }
 
   it('check reads a large history in a subprocess', async () => {
-    const lines = Array.from({ length: 30_000 }, (_, value) => [
+    const lines = Array.from({ length: 15_000 }, (_, value) => [
       { process: 0, type: 'invoke', f: 'write', value },
       { process: 0, type: 'ok', f: 'write', value },
+      { process: 0, type: 'invoke', f: 'read', value },
+      { process: 0, type: 'ok', f: 'read', value },
     ]);
     writeFileSync(join(cwd, 'large.jsonl'), toJsonLines(lines.flat()));
     expect(await dtest('check large.jsonl')).toMatch(/^VALID .* 30,000 operations/);
