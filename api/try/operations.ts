@@ -19,7 +19,10 @@ export async function tryOperations(trial: Trial, serving: Node): Promise<readon
     wanted.kind === 'answer' && wanted.value === null;
   for (const each of cases.filter(({ steps }) => trial.readsAbsentKeys || !steps.some(readsNull))) {
     trial.signal?.throwIfAborted();
-    findings.push(await tryCase(trial, serving, each, maxAttempts));
+    const finding = await tryCase(trial, serving, each, maxAttempts);
+    const { next, ...withoutAdvice } = finding;
+    const isRepeated = finding.result === 'good' && findings.some((other) => other.next === next);
+    findings.push(isRepeated ? withoutAdvice : finding);
   }
   const covered = cases.flatMap(({ steps }) => steps.map(({ op }) => op));
   return [...findings, ...(await tryUncoveredOperations(trial, covered))];
