@@ -5,6 +5,7 @@ import type { Json, JsonObject } from '../../core/json.ts';
 import { UsageError } from '../failure.ts';
 import { type CheckSettings, openUncheckedHistory } from './check-source.ts';
 import type { PlainSource } from './history-source.ts';
+import { parseRenames } from './reinterpreted-events.ts';
 
 /** The first records are all kept. A later one is kept if it has a new field or a new word. */
 const minSampleRecords = 3_000;
@@ -29,7 +30,11 @@ export async function generateMapping(
   const history = await openUncheckedHistory(source, { ...settings, mappingFunction: sample });
   Array.from(history.events());
   if (records.length === 0) throw new UsageError(`expected records in ${source.name}, found none`);
-  return draftMapping(records, { mapping: settings.mapping, command });
+  return draftMapping(records, {
+    mapping: settings.mapping,
+    rename: parseRenames(settings.options.rename),
+    command,
+  });
 }
 
 function createNoveltyTest(): (record: JsonObject) => boolean {

@@ -1,4 +1,4 @@
-import type { Json } from '../../core/json.ts';
+import type { Json, JsonObject } from '../../core/json.ts';
 import { BadInput, type SourceLocation } from './bad-input.ts';
 import { Batches, batchSize } from './batches.ts';
 import type { ReadOptions } from './format.ts';
@@ -45,8 +45,12 @@ function* prepend(first: string, rest: Iterator<string>): Generator<string> {
 const wrappers = ['history', 'ops', 'operations', 'events', 'entries', 'records'];
 
 function unwrap(records: Batches<HistoryRecord>, options: ReadOptions): Batches<HistoryRecord> {
-  const [first] = records.peek(1);
-  const wrapped = first === undefined ? null : findWrappedHistory(first, options);
+  const [first, second] = records.peek(2);
+  const wrapped =
+    first === undefined
+      ? null
+      : (findWrappedHistory(first, options) ??
+        (second === undefined ? findLists(first, options) : null));
   if (wrapped !== null) records.replaceNext(wrapped);
   return records;
 }
@@ -62,6 +66,45 @@ function findWrappedHistory(
   if (unused.length > 0)
     onNote?.(`fields beside the history, not used: ${unused.map(quote).join(', ')}`);
   return list.map((each) => ({ fields: each, where, text: JSON.stringify(each) }));
+}
+
+/**
+ * In a file that is one object, the records are in its longest array of objects, and in the arrays beside
+ * it that have the same fields, such as one for each client.
+ */
+function findLists(
+  { fields, where }: HistoryRecord,
+  { onNote }: ReadOptions,
+): readonly HistoryRecord[] | null {
+  const visit = (object: JsonObject): readonly (readonly [string, readonly JsonObject[]])[] =>
+    Object.entries(object).flatMap(([name, value]) => {
+      if (isObject(value)) return visit(value);
+      return Array.isArray(value) && value.every(isObject) ? [[name, value] as const] : [];
+    });
+  const lists = visit(fields).toSorted(([, one], [, other]) => other.length - one.length);
+  const [model, next] = lists[0]?.[1] ?? [];
+  if (model === undefined || next === undefined) return null;
+  const names = Object.keys(model);
+  const isAlike = ([first = {}]: readonly JsonObject[]): boolean =>
+    names.filter((name) => name in first).length > names.length / 2;
+  const { true: used = [], false: others = [] } = Object.groupBy(
+    lists,
+    ([, list]) => `${isAlike(list)}`,
+  );
+  const format = (some: typeof lists): string =>
+    some
+      .slice(0, 12)
+      .map(([name]) => quote(name))
+      .join(', ');
+  const rest = others.length === 0 ? '' : `, and not in ${format(others)}`;
+  onNote?.(`guessed that the records are in ${format(used)}${rest}`);
+  return used.flatMap(([name, list]) =>
+    list.map((each) => ({
+      fields: used.length === 1 ? each : { list: name, ...each },
+      where,
+      text: JSON.stringify(each),
+    })),
+  );
 }
 
 /** The maximum length that is read to classify the first line, which may be longer than a chunk. */

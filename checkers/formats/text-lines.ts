@@ -23,8 +23,13 @@ function* readLines(chunks: Iterable<string>, { file }: ReadOptions): Generator<
 
 const quoted = String.raw`"(?:\\.|[^"\\])*"`;
 const dateAndTime = String.raw`\d{4}[-/]\d\d[-/]\d\d \d\d:\d\d:[\d.]+`;
-const bare = String.raw`[^\s,;|(){}[\]]+`;
-const token = new RegExp(`(?:([A-Za-z_][\\w.-]*)=)?(${quoted}|${dateAndTime}|${bare}|(?<==))`, 'g');
+const bare = String.raw`[^\s,;|(){}[\]=][^\s,;|(){}[\]]*`;
+const value = `(${quoted}|${dateAndTime}|${bare})`;
+const token = new RegExp(String.raw`([A-Za-z_][\w.-]*)=${value}?|${value}`, 'g');
+
+/** One or two of these are more likely a label or a key, such as `user:1`. */
+const colonPair = /(?<![^\s,;|({[])([A-Za-z_]\w*): ?(?!(?<= )\w+:\D)(?=[^\s/])/g;
+const minColonPairs = 3;
 
 /** A line may be a JSON array, or end with a JSON object after a logger's prefix. */
 function parseLine(text: string, where: SourceLocation): JsonObject {
@@ -35,7 +40,9 @@ function parseLine(text: string, where: SourceLocation): JsonObject {
   const fields = new Map(isObject(object) ? Object.entries(object) : []);
   const words: Json[] = [];
   const rest = isObject(object) ? text.slice(0, brace) : text;
-  for (const [, name, word = ''] of rest.matchAll(token)) {
+  const hasColons = !rest.includes('"') && (rest.match(colonPair)?.length ?? 0) >= minColonPairs;
+  const pairs = hasColons ? rest.replaceAll(colonPair, '$1=') : rest;
+  for (const [, name, assigned = '', word = assigned] of pairs.matchAll(token)) {
     if (name === undefined || name === 'words' || fields.has(name)) words.push(parseWord(word));
     else fields.set(name, parseWord(word));
   }

@@ -1,6 +1,6 @@
 import type { Json, JsonObject } from '../../../core/json.ts';
 import { isObject } from '../json.ts';
-import { normalizeName } from '../mapping/conventions.ts';
+import { isNotFoundWord, normalizeName, parseEventType } from '../mapping/conventions.ts';
 import { isBlank } from '../mapping/layout.ts';
 import { formatValue } from '../mapping/mapping.ts';
 import { findStandardOpName } from '../op-names.ts';
@@ -77,7 +77,23 @@ function listChildren(parent: Column, values: readonly Json[]): readonly Column[
   const objects = values.filter(isObject);
   const names = [...new Set(objects.flatMap((object) => Object.keys(object)))];
   const isRoot = parent.parent === undefined;
-  if (!isRoot && isTagged(objects, names)) {
+  const [seconds = '', nanos = '', third] = names;
+  if (!isRoot && third === undefined && /nano|nsec/i.test(nanos)) {
+    const [whole, part] = [seconds, nanos].map((name) => `${parent.code}[${formatLiteral(name)}]`);
+    const code = `${parent.code} && \`\${${whole}}.\${String(${part} ?? 0).padStart(9, '0')}\``;
+    const join = (time: JsonObject): string =>
+      `${formatValue(time[seconds])}.${formatValue(time[nanos] ?? 0).padStart(9, '0')}`;
+    return [derive('', `(${code})`, (value) => (isObject(value) ? join(value) : null))];
+  }
+  if (
+    values.length > 0 &&
+    values.every((value) => typeof value === 'string' && /^https?:/.test(value))
+  ) {
+    // Clients of different nodes name one key with different URLs.
+    const code = `new URL(${parent.code}).pathname`;
+    return [derive('*', code, (value) => URL.parse(formatValue(value))?.pathname)];
+  }
+  if (isTagged(objects, names) && (!isRoot || names.length > 1)) {
     return [
       derive('', `tagOf(${parent.code})`, (value) =>
         isObject(value) ? Object.keys(value)[0] : value,
@@ -114,7 +130,9 @@ function listChildren(parent: Column, values: readonly Json[]): readonly Column[
 /** Rust and others write a variant as `"Name"` or `{"Name": payload}`. */
 function isTagged(objects: readonly JsonObject[], names: readonly string[]): boolean {
   const isVariant = (name: string): boolean =>
-    findStandardOpName(name) !== null || (/^[A-Z]/.test(name) && names.length > 1);
+    findStandardOpName(name) !== null ||
+    (names.length > 1 &&
+      (/^[A-Z]/.test(name) || names.some((each) => parseEventType(each) === 'invoke')));
   return (
     objects.length > 0 &&
     objects.every((object) => Object.keys(object).length === 1) &&
@@ -152,6 +170,22 @@ function listIndexes(values: readonly Json[]): readonly number[] {
     fromEnd.push(index);
   }
   return [...fromEnd, ...Array.from({ length }, (_, index) => index)];
+}
+
+/** If no field names the operation, the fields that a record has may. */
+export function createPresenceColumn(column: Column, exchanges: readonly Exchange[]): Column {
+  const absent = [null, '', ...new Set(collect(column, exchanges).filter(isNotFoundWord))];
+  const [missing, present] = ['without', 'with'].map((word) => `${word} ${column.path}`);
+  const test = `[${absent.map(formatLiteral).join(', ')}].includes(${column.code} ?? null)`;
+  return {
+    ...column,
+    path: '',
+    name: '',
+    code: `(${test} ? ${formatLiteral(missing)} : ${formatLiteral(present)})`,
+    parent: undefined,
+    get: (exchange) =>
+      (absent as Json[]).includes(column.get(exchange) ?? null) ? missing : present,
+  };
 }
 
 /** The values of a column that are not blank. */

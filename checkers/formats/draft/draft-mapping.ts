@@ -27,6 +27,7 @@ import { type KindDraft, draftKinds } from './values.ts';
 export interface DraftOptions {
   /** The user's mapping flags. */
   readonly mapping: Mapping;
+  readonly rename: Readonly<Record<string, string>>;
   /** The command that checks the history with the generated file. */
   readonly command: string;
 }
@@ -36,7 +37,7 @@ const minEvidence = 10;
 
 /** Returns the source of a mapping function for these records. */
 export function draftMapping(records: readonly HistoryRecord[], options: DraftOptions): string {
-  const hints = new Hints(tryInferLayout(records, options.mapping));
+  const hints = new Hints(tryInferLayout(records, options.mapping), options.rename);
   const pairing = findEventPairing(records, hints);
   const all = pairing?.exchanges ?? records.map((record) => ({ call: record, reply: record }));
   const columns = [
@@ -202,7 +203,9 @@ function assessUnused(
       const isDetermined = [...groups.values()].every(
         (group) => new Set(group.map((each) => formatValue(column.get(each)))).size === 1,
       );
-      return isDetermined && (groups.size === 1 || exchanges.length >= groups.size + minEvidence);
+      return (
+        isDetermined && (distinct.length === 1 || exchanges.length >= groups.size + minEvidence)
+      );
     });
   const hasKey = drafts.every(({ key }) => key !== undefined);
   const isUnique =

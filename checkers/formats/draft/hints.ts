@@ -8,8 +8,11 @@ import { type Column, findBest } from './columns.ts';
 export class Hints {
   readonly layout: Layout | undefined;
 
-  constructor(layout: Layout | undefined) {
+  private readonly renames: ReadonlyMap<Json, string>;
+
+  constructor(layout: Layout | undefined, renames: Readonly<Record<string, string>>) {
     this.layout = layout;
+    this.renames = new Map(Object.entries(renames));
   }
 
   /** 0 if nothing suggests that the column has the role, and higher for a stronger suggestion. */
@@ -28,6 +31,11 @@ export class Hints {
   translate({ path }: Column, value: Json | undefined): Json | undefined {
     const values = this.layout?.mapping.values?.[path];
     return translateValue({ path, segments: [], source: 'given', values }, value);
+  }
+
+  /** Applies the user's `--rename`. */
+  rename(op: Json): string | undefined {
+    return this.renames.get(op);
   }
 
   isIgnored({ path }: Column): boolean {

@@ -5,15 +5,17 @@ import {
   decidePhase,
   errorValues,
   findSignalTable,
+  guessHttpOutcome,
   isNotFoundWord,
   lookUpValue,
   mayMeanNotFound,
   outcomeFlags,
   outcomes,
+  parseEventType,
   queries,
   statusValues,
 } from '../mapping/conventions.ts';
-import { isBlank } from '../mapping/layout.ts';
+import { isBlank, isZero } from '../mapping/layout.ts';
 import { formatValue } from '../mapping/mapping.ts';
 import { type Column, type Exchange, collect, collectTexts, splitName } from './columns.ts';
 import { formatComment, formatLiteral, gapMarker } from './source-text.ts';
@@ -42,6 +44,7 @@ interface Rule {
 }
 
 const maxValues = 12;
+const minSuccesses = 4;
 /** More unknown values of one column share a gap, so that one edit can settle them. */
 const maxSeparateGaps = 3;
 
@@ -79,10 +82,14 @@ export function findOutcomeColumns(
       hints.rate(column, 'output') > 0 ||
       values.some((value) => value !== true && value !== false && readWords(value) !== undefined) ||
       (drafts.every(({ op }) => op === 'cas') && values.length <= 2);
-    return isError || (isOutcome && values.length <= maxValues)
-      ? [{ column, drafts, isError }]
-      : [];
+    const isFew = new Set(values.map(findStem)).size <= maxValues;
+    return isError || (isOutcome && isFew) ? [{ column, drafts, isError }] : [];
   });
+}
+
+/** Messages that begin with the same word usually report the same problem. */
+function findStem(value: Json): Json {
+  return typeof value === 'string' ? (/^\W*[A-Za-z]{3,}\W/.exec(value)?.[0] ?? value) : value;
 }
 
 /** Understands `ok`, and also `ReadOk` and `put_failed`. */
@@ -109,12 +116,23 @@ function decideOutcome(
   if (isFlag && !isNamed && !isError && !isResult(column, hints)) return undefined;
   const signal =
     lookUpValue(table, value) ?? (isError ? undefined : readWords(value, [op, kind.value]));
+  // A delete may return whether the key existed.
+  if (
+    op === 'delete' &&
+    hints.rate(column, 'output') > 0 &&
+    Number(value) <= 1 &&
+    !isError &&
+    typeof value !== 'string'
+  )
+    return 'ok';
   if (signal === undefined) {
+    const byHttp = guessHttpOutcome(value, op);
+    if (byHttp !== undefined) return byHttp;
     const isOpen = !isError || (isQuery && mayMeanNotFound.test(formatValue(value)));
     return isOpen ? undefined : 'info';
   }
   if (signal === 'not-found') return value === false && !isQuery ? 'ok' : signal;
-  if (signal === 'refused' && op !== 'cas' && (isQuery || isResult(column, hints)))
+  if (signal === 'refused' && op !== 'cas' && (isQuery || hints.rate(column, 'output') > 0))
     return undefined;
   return decidePhase(signal, op);
 }
@@ -148,7 +166,23 @@ export function writeOutcomeRules(
   const isError = ({ column }: Rule): boolean =>
     sources.some((source) => source.isError && source.column === column);
   const erroneous = new Set(select('info').flatMap((rule) => (isError(rule) ? rule.replies : [])));
-  emit(select('info').filter((rule) => !isError(rule)));
+  // A flag beside a status that reports success may mean something else.
+  const confirmed = new Set(
+    select('ok').flatMap(({ values: [value], replies }) =>
+      typeof value === 'string' && readWords(value) === 'ok' && parseEventType(value) !== 'return'
+        ? replies
+        : [],
+    ),
+  );
+  const dispute = (rule: Rule): Rule =>
+    rule.values.includes(true) && rule.replies.some((reply) => confirmed.has(reply))
+      ? { ...rule, outcome: undefined }
+      : rule;
+  emit(
+    select('info')
+      .filter((rule) => !isError(rule))
+      .map(dispute),
+  );
   emit(select('not-found'));
   // "Failed" beside an unknown error may mean that the client only stopped waiting.
   const isDisputed = (reply: Reply): boolean =>
@@ -159,7 +193,13 @@ export function writeOutcomeRules(
     ),
   );
   const isOpen = (rule: Rule): boolean => rule.replies.some((reply) => remaining.has(reply));
-  const gaps = select(undefined).filter(isOpen);
+  const open = [...remaining].filter((reply) => !erroneous.has(reply));
+  const isExplained = ({ values, replies }: Rule): boolean =>
+    values.includes(false) && replies.every((reply) => erroneous.has(reply));
+  // The most specific gap comes first, because an answer to a wider one would hide it.
+  const gaps = select(undefined)
+    .filter((rule) => isOpen(rule) && !isExplained(rule) && !isSuccess(rule, open))
+    .sort((one, other) => one.replies.length - other.replies.length);
   emit(mergeGaps(gaps.filter((rule) => !rule.values.includes(null))));
   for (const source of sources.filter((each) => each.isError)) {
     const harmless = select('ok').filter(({ column }) => column === source.column);
@@ -174,6 +214,27 @@ export function writeOutcomeRules(
     .filter((source) => !source.isError)
     .map((source) => formatGuard(source, [...remaining], drafts.length));
   return [...lines, ...guards];
+}
+
+/** An unknown value means success if reads with it return results, or if no other update can have succeeded. */
+function isSuccess({ column, values, replies }: Rule, open: readonly Reply[]): boolean {
+  const results = replies.flatMap(({ draft: { output, op = '' }, exchange }) => {
+    const value = queries.has(op) && output !== column ? output?.get(exchange) : undefined;
+    return isZero(value) || isNotFoundWord(value ?? null) ? [] : [findStem(value ?? null)];
+  });
+  const drafts = new Set(replies.map(({ draft }) => draft));
+  const own = new Set(replies);
+  const hasFailures = open.filter((reply) => own.has(reply)).length < replies.length;
+  const isOnlyValue =
+    replies.length >= minSuccesses &&
+    open.every(
+      (reply) =>
+        !drafts.has(reply.draft) || (own.has(reply) && (reply.draft.op !== 'cas' || hasFailures)),
+    );
+  const isUndisputed = values.every((value) => value !== false && readWords(value) === undefined);
+  return (
+    isUndisputed && !values.includes(null) && (isOnlyValue || new Set(results).size >= minSuccesses)
+  );
 }
 
 function listRules(source: OutcomeColumn, all: readonly Reply[], hints: Hints): readonly Rule[] {
@@ -229,12 +290,12 @@ function listPlaceholders(
     ),
   );
   const unwritten = collectTexts(column, draft.kind.exchanges).difference(written);
-  const isComputed = drafts.some((each) => /^(?:add|append)/.test(each.op ?? ''));
+  const isComputed = drafts.some((each) => /^(?:add|append|increment)/.test(each.op ?? ''));
   const own = replies.filter((reply) => reply.draft === draft);
   return [...Map.groupBy(own, ({ exchange }) => column.get(exchange) ?? null)].flatMap(
     ([value, matching]) => {
       const isNothing = value === '' || isNotFoundWord(value);
-      const isWord = typeof value === 'string' && readWords(value) !== undefined;
+      const isWord = typeof value === 'string' && readWords(findStem(value)) !== undefined;
       const isSuspect = isNothing || isWord || (!isComputed && unwritten.size <= maxValues);
       if (typeof value === 'object' || written.has(formatValue(value)) || !isSuspect) return [];
       const outcome = isNothing ? 'not-found' : undefined;
@@ -244,18 +305,23 @@ function listPlaceholders(
 }
 
 function mergeGaps(rules: readonly Rule[]): readonly Rule[] {
-  const groups = Map.groupBy(rules, (rule) =>
-    rule.outcome === undefined && !rule.isScoped ? rule.column : rule,
-  );
-  return [...groups.values()].flatMap((group) =>
-    group.length <= maxSeparateGaps
-      ? group
-      : {
-          ...(group[0] as Rule),
-          values: group.flatMap(({ values }) => values),
-          replies: group.flatMap(({ replies }) => replies),
-        },
-  );
+  const merge = (some: readonly Rule[], min: number, toGroup: (value: Json) => Json): Rule[] => {
+    const groups = Map.groupBy(some, (rule) => {
+      const scope = rule.isScoped ? formatScope(rule.replies.map(({ draft }) => draft)) : '';
+      const group = JSON.stringify([rule.column.code, scope, toGroup(rule.values[0] ?? null)]);
+      return rule.outcome === undefined ? group : rule;
+    });
+    return [...groups.values()].flatMap((group) =>
+      group.length < min
+        ? group
+        : {
+            ...(group[0] as Rule),
+            values: group.flatMap(({ values }) => values),
+            replies: group.flatMap(({ replies }) => replies),
+          },
+    );
+  };
+  return merge(merge(rules, maxSeparateGaps, findStem), maxSeparateGaps + 1, () => null);
 }
 
 function formatList(values: readonly Json[]): string {
@@ -270,16 +336,22 @@ function formatScope(drafts: readonly KindDraft[]): string {
     : `${formatList(values)}.includes(kind)`;
 }
 
-function formatRule({ column, values, replies, outcome, isScoped }: Rule): readonly string[] {
+function formatTest({ code }: Column, values: readonly Json[]): string {
   const [value = null] = values;
-  const test =
-    values.length > 1
-      ? `${formatList(values)}.includes(${column.code})`
-      : value === null
-        ? `(${column.code} ?? '') === ''`
-        : typeof value === 'object'
-          ? `JSON.stringify(${column.code}) === ${formatLiteral(JSON.stringify(value))}`
-          : `${column.code} === ${formatLiteral(value)}`;
+  const stem = findStem(value);
+  if (values.length > 1) {
+    return values.every((each) => findStem(each) === stem)
+      ? `String(${code}).startsWith(${formatLiteral(stem)})`
+      : `${formatList(values)}.includes(${code})`;
+  }
+  if (value === null) return `(${code} ?? '') === ''`;
+  return typeof value === 'object'
+    ? `JSON.stringify(${code}) === ${formatLiteral(JSON.stringify(value))}`
+    : `${code} === ${formatLiteral(value)}`;
+}
+
+function formatRule({ column, values, replies, outcome, isScoped }: Rule): readonly string[] {
+  const test = formatTest(column, values);
   const condition = isScoped
     ? `${formatScope(replies.map(({ draft }) => draft))} && ${test}`
     : test;

@@ -1,4 +1,5 @@
 // Finds keys, inputs and outputs without their names: a read returns what was recently written to its key.
+import { lookUpValue, statusValues } from '../mapping/conventions.ts';
 import { isBlank } from '../mapping/layout.ts';
 import { formatValue } from '../mapping/mapping.ts';
 import { parseInstant } from '../times.ts';
@@ -44,7 +45,7 @@ const maxAccesses = 400;
 /** Outcomes are not known yet, so a few later writes may have failed. */
 const maxLaterWrites = 2;
 const maxRecentWrites = 40;
-const minHitRate = 0.75;
+const minHitRate = 0.6;
 
 /** Finds the columns under which the reads of one kind best agree with the writes of another. */
 export function findReadBack(
@@ -89,7 +90,11 @@ export function findReadBack(
         ({ key, hits, keyEvidence }) => hits + keyEvidence + hints.rate(key.written, 'key'),
       ) ?? { key: undefined, ...keyless };
       const { key, hits, total, keyEvidence, valueEvidence } = best;
-      if (hits < minHitRate * total || hits === 0) return [];
+      const isData = [...known].some((text) => lookUpValue(statusValues, text) === undefined);
+      // Unused fields that are always zero agree too.
+      const isChance =
+        valueEvidence <= 0 && (total >= 10 || known.size < Math.min(2, writes.length) || !isData);
+      if (hits < minHitRate * total || hits === 0 || isChance) return [];
       const names =
         Math.min(2, hints.rate(value.written, 'input')) +
         Math.min(2, hints.rate(value.read, 'output')) +

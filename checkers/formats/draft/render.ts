@@ -87,14 +87,14 @@ function renderFunction(draft: Draft): readonly string[] {
         ? [`${choice.code},`]
         : [formatComment(choice.question), `...${gapMarker},`];
   const link = pairing?.link;
-  const isId = link !== undefined && process?.path !== link.path;
-  const isUnique =
-    isId &&
-    collectTexts(link, pairing?.exchanges ?? []).size > (pairing?.exchanges.length ?? 0) / 2;
-  const linkName = process === undefined && !isUnique ? 'process' : 'id';
+  const calls = pairing?.exchanges ?? [];
+  const isId =
+    link !== undefined &&
+    collectTexts(link, calls).size > 0.9 * calls.filter(({ reply }) => reply).length;
+  const client = isId && process?.path !== link.path ? process : (link ?? process);
   const common = [
-    ...(process === undefined ? [] : [`process: ${process.code},`]),
-    ...(isId ? [`${linkName}: ${link.code},`] : []),
+    ...(client === undefined ? [] : [`process: ${client.code},`]),
+    ...(isId && link.path !== client?.path ? [`id: ${link.code},`] : []),
     ...times,
     pairing === undefined
       ? 'outcome: readOutcome(kind, record),'
@@ -104,10 +104,18 @@ function renderFunction(draft: Draft): readonly string[] {
     ...(harmless.length === 0 ? [] : [formatComment(`Not used: ${harmless.join(', ')}`)]),
     ...(pairing === undefined ? [] : renderPairing(pairing)),
     `const kind = ${kindColumn?.code ?? 'null'} ?? null;`.replace('null ?? null', 'null'),
-    ...skipped.flatMap(({ value, exchanges: [first] }) => [
-      ...renderSample('Not an operation, as in line', first?.call),
-      `if (kind === ${formatLiteral(value)}) return null;`,
-    ]),
+    ...skipped.flatMap(({ value, exchanges }) => {
+      const test = `if (kind === ${formatLiteral(value)}) return`;
+      const isRare = drafts.some(
+        ({ kind }) => exchanges.length < Math.max(4, kind.exchanges.length / 2),
+      );
+      return isRare
+        ? [...renderSample('Not an operation, as in line', exchanges[0]?.call), `${test} null;`]
+        : [
+            ...renderSample('Return null if these are not operations. Line', exchanges[0]?.call),
+            `${test} ${gapMarker};`,
+          ];
+    }),
     'const common = {',
     ...indent(common),
     '};',

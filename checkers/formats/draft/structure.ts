@@ -1,6 +1,6 @@
 // Finds how records form operations: which are invocations, what pairs them, and what names the operation.
 import type { Json } from '../../../core/json.ts';
-import { parseEventType } from '../mapping/conventions.ts';
+import { isNotFoundWord, parseEventType } from '../mapping/conventions.ts';
 import { formatValue } from '../mapping/mapping.ts';
 import { findStandardOpName } from '../op-names.ts';
 import type { HistoryRecord } from '../record.ts';
@@ -9,6 +9,7 @@ import {
   type Exchange,
   collect,
   collectTexts,
+  createPresenceColumn,
   findBest,
   isFilled,
   listColumns,
@@ -140,7 +141,7 @@ export function findKindColumn(
   hints: Hints,
 ): Column | undefined {
   const describeShape = (exchange: Exchange): string =>
-    columns.map((column) => (collect(column, [exchange]).length === 0 ? 0 : 1)).join('');
+    columns.map((column) => (collect(column, [exchange]).every(isNotFoundWord) ? 0 : 1)).join('');
   const shapes = new Map(exchanges.map((exchange) => [exchange, describeShape(exchange)]));
   const score = (column: Column): number => {
     const kinds = listKinds(exchanges, column, hints);
@@ -158,7 +159,15 @@ export function findKindColumn(
     (column) =>
       isFilled(column, exchanges, 0.5) && collectTexts(column, exchanges).size <= maxKinds,
   );
-  return findBest(candidates, score);
+  const best = findBest(candidates, score);
+  const count = (column: Column): number => collectTexts(column, exchanges).size;
+  if (best !== undefined && (score(best) > 1.5 || (count(best) > 1 && score(best) > 0.93)))
+    return best;
+  const presences = columns
+    .filter((column) => isFilled(column, exchanges, 0.1))
+    .map((column) => createPresenceColumn(column, exchanges))
+    .filter((column) => count(column) === 2);
+  return presences[0] ?? best;
 }
 
 export function listKinds(
@@ -174,7 +183,8 @@ export function listKinds(
     (parseEventType(word) !== undefined ||
       (names.length > 1 && names.every((words) => words.includes(word))));
   return [...groups].map(([value, group]) => {
-    const given = column === undefined ? undefined : hints.translate(column, value);
+    const given =
+      column === undefined ? undefined : (hints.translate(column, value) ?? hints.rename(value));
     const words = splitName(formatValue(value)).filter((word) => !isNeutral(word));
     const op = typeof given === 'string' ? given : findStandardOpName(words.join(''));
     return { value, op: op ?? undefined, exchanges: group };
@@ -184,6 +194,7 @@ export function listKinds(
 /** The standard name among the words of a name such as `quorum_read`. */
 export function suggestName(value: Json): string | undefined {
   const text = formatValue(value);
+  if (/^with(?:out)? /.test(text)) return undefined;
   const words = [text, ...splitName(text).filter((word) => word.length > 1)];
   return words.map(findStandardOpName).find((name) => name !== null);
 }

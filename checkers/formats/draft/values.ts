@@ -1,4 +1,5 @@
 // Chooses the name, key, input and output of each kind of operation.
+import type { Json } from '../../../core/json.ts';
 import {
   nestedInputNames,
   nestedOutputNames,
@@ -48,7 +49,11 @@ export function draftKinds(kinds: readonly Kind[], search: ReadBackSearch): read
         writer === reader ? [] : (findReadBack(writer, reader, search) ?? []),
       ),
     ),
-    ({ score, hits, writer }) => score + Math.log(hits) / 10 + (takesValue(writer.op) ? 1 : 0),
+    (each) =>
+      each.score +
+      Math.log(each.hits) / 10 +
+      (takesValue(each.writer.op) ? 1 : 0) -
+      (involvesCas(each, search.columns) ? 2 : 0),
   );
   const names = kinds.map(
     (kind) =>
@@ -67,6 +72,22 @@ export function draftKinds(kinds: readonly Kind[], search: ReadBackSearch): read
   );
 }
 
+/** An unnamed operation with two of the written values is more likely a cas than a read or a write. */
+function involvesCas(
+  { writer, reader, value, key }: ReadBack,
+  columns: readonly Column[],
+): boolean {
+  const known = collectTexts(value.written, writer.exchanges);
+  return [writer, reader].some(({ op, exchanges }) => {
+    const parts = columns.filter((column) => {
+      const texts = collectTexts(column, exchanges);
+      const isKey = column === key?.written || column === key?.read;
+      return !isKey && texts.size > 2 && texts.intersection(known).size > 0.7 * texts.size;
+    });
+    return op === undefined && parts.length > 1;
+  });
+}
+
 class KindDrafter {
   private readonly kind: Kind;
   private readonly op: string | undefined;
@@ -75,6 +96,7 @@ class KindDrafter {
   private readonly properties = new Map<string, Choice>();
   /** The columns that have values in this kind and no role yet. */
   private free: readonly Column[];
+  private key: Column | undefined;
 
   constructor(
     kind: Kind,
@@ -95,7 +117,7 @@ class KindDrafter {
       op === undefined
         ? "Which operation is this? Write a name such as 'get', 'put' or 'delete' (see dtest list models), or return null to skip it."
         : `Which operation is this? Perhaps '${op}'`;
-    const key = this.chooseKey();
+    const key = (this.key = this.chooseKey());
     const isCas = op === 'cas' || (op === undefined && this.findCasParts().length === 2);
     const inputs = isCas ? this.chooseCasInput() : this.chooseInput();
     const result = this.findResultOfUpdate();
@@ -104,13 +126,25 @@ class KindDrafter {
       : result && this.take('output', result, true);
     const isSum = op === 'add' && result !== undefined && !this.hasOnly(result, 'boolean');
     const name: Choice =
-      kind.op === undefined
+      kind.op === undefined && !this.isProvenByData()
         ? { question: isCas ? "Which operation is this? Perhaps 'cas'" : question }
         : isSum
           ? { question: "Is the output the new sum? Perhaps 'add-and-get'" }
-          : { code: formatLiteral(op) };
+          : {
+              code: formatLiteral(op),
+              reason: kind.op === undefined ? 'judging by the values' : undefined,
+            };
     const all = new Map([['op', name], ...properties]);
     return { kind, op: isCas ? 'cas' : op, properties: all, key, inputs, output };
+  }
+
+  /** Whether many reads return the latest write, some of them repeatedly, which a queue would not. */
+  private isProvenByData(): boolean {
+    const { kind, readBack } = this;
+    if (readBack === undefined || suggestName(kind.value) !== undefined) return false;
+    const { writer, reader, value, hits, valueEvidence } = readBack;
+    const repeats = hits > 1.1 * collectTexts(value.read, reader.exchanges).size;
+    return (kind === writer || kind === reader) && valueEvidence >= 5 * minHits && repeats;
   }
 
   private hasOnly(column: Column, type: 'boolean' | 'number'): boolean {
@@ -126,7 +160,7 @@ class KindDrafter {
     const isNumber =
       ['add', 'increment', 'acquire'].includes(op) &&
       this.hasOnly(column, 'number') &&
-      collectTexts(column, this.kind.exchanges).size > 1;
+      (op === 'increment' || collectTexts(column, this.kind.exchanges).size > 1);
     return isFlag || isNumber ? column : undefined;
   }
 
@@ -184,7 +218,7 @@ class KindDrafter {
     const { hints } = this.search;
     const { exchanges } = this.kind;
     const rate = (column: Column): number => {
-      const isWrongSide = column.isInCall && role === 'output';
+      const isWrongSide = (column.isInCall && role === 'output') || column.code.startsWith('tagOf');
       const name = Math.max(hints.rate(column, role), nestedNames.includes(column.name) ? 1 : 0);
       // An array or an object that contains a field with a role is only an envelope.
       const isEnvelope = this.search.columns.some(
@@ -261,37 +295,40 @@ class KindDrafter {
   private chooseCasInput(): readonly Column[] {
     const { hints } = this.search;
     const { exchanges } = this.kind;
-    const pair = this.free.find((column) =>
-      exchanges.every((exchange) => {
-        const value = column.get(exchange);
-        const isIntact = this.free.filter(({ parent }) => parent === column).length === 2;
-        return Array.isArray(value) && value.length === 2 && isIntact;
-      }),
+    const isPair = (value: Json | undefined): boolean => Array.isArray(value) && value.length === 2;
+    const pair = this.free.find(
+      (column) =>
+        exchanges.every((each) => isPair(column.get(each))) && !isWithin(this.key, column),
     );
     if (pair !== undefined) return [this.take('input', pair, true)];
     const parts = this.findCasParts();
     const namedExpected = hints.find(this.free, 'expected');
     const namedReplacement = hints.find(this.free, 'replacement');
-    // A named field that holds the value of a write also holds the value that a cas writes.
-    const written = parts.find((each) => each === this.readBack?.value.written && !isElement(each));
-    const known = namedReplacement ?? (written === namedExpected ? undefined : written);
-    const rest = parts.filter((each) => each !== known);
     // A cas expects what others wrote, whereas its replacement is often new.
     const expected =
       namedExpected ??
-      (rest.every(isElement) ? rest[0] : findBest(rest, (each) => this.measureReuse(each)));
+      findBest(
+        parts.filter((column) => column !== namedReplacement),
+        (column) => Math.round(2 * this.measureReuse(column)),
+      );
     const others = parts.filter((column) => column !== expected);
-    const replacement = known ?? others[0] ?? this.findNamed('input', nestedInputNames);
+    const replacement =
+      namedReplacement ??
+      others.find((column) => column === this.readBack?.value.written) ??
+      others[0] ??
+      this.findNamed('input', nestedInputNames);
     if (expected === undefined || replacement === undefined || expected === replacement) {
       this.ask('input', ', as [expected, replacement]');
       return [];
     }
     const code = `[${expected.code} ?? null, ${replacement.code}]`;
+    const isEvident =
+      exchanges.length >= 2 * minHits &&
+      this.measureReuse(expected) - this.measureReuse(replacement) > 0.4;
     const isSure =
-      (namedExpected !== undefined && (namedReplacement !== undefined || others.length <= 1)) ||
-      (parts.length === 2 &&
-        (known !== undefined ||
-          this.measureReuse(expected) - this.measureReuse(replacement) > 0.4));
+      namedReplacement === undefined
+        ? others.length <= 1 && (namedExpected !== undefined || isEvident)
+        : namedExpected !== undefined || parts.length <= 2;
     const question = `What is the input, as [expected, replacement]? Perhaps ${code}`;
     this.properties.set('input', isSure ? { code } : { question });
     return [expected, replacement];

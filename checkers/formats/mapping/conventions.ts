@@ -280,3 +280,13 @@ export function decidePhase(signal: OutcomeSignal, op: string): 'ok' | 'fail' | 
 export function isNotFoundWord(value: Json): value is string {
   return typeof value === 'string' && value.length < 30 && mayMeanNotFound.test(value);
 }
+
+/** After a server error, the outcome is indeterminate. Other statuses mean what the service decides. */
+export function guessHttpOutcome(
+  value: Json | undefined,
+  op: string,
+): 'info' | 'not-found' | undefined {
+  const status = formatValue(value);
+  if (status === '404' && queries.has(op)) return 'not-found';
+  return /^5\d\d$/.test(status) ? 'info' : undefined;
+}

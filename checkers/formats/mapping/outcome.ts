@@ -6,6 +6,7 @@ import {
   decidePhase,
   errorValues,
   findSignalTable,
+  guessHttpOutcome,
   lookUpValue,
   mayMeanNotFound,
   normalizeName,
@@ -286,11 +287,7 @@ export class OutcomeDecoder {
     problem: string,
   ): void {
     const { path } = source.field;
-    // Only HTTP gives these values a meaning. The data cannot tell whether an operation failed.
-    const status = formatValue(value);
-    const meaning = /^5\d\d$/.test(status)
-      ? 'info'
-      : status === '404' && queries.has(op) && 'not-found';
+    const meaning = guessHttpOutcome(value, op);
     this.findings.report(`outcome ${path} ${formatValue(value)}`, {
       field: path,
       line,
