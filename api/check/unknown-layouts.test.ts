@@ -51,7 +51,7 @@ function fillGap(lines: readonly string[], at: number, { outcomes, ops }: Record
   const line = lines[at] ?? '';
   const findMeaning = (words: object, text: string): string | undefined =>
     Object.entries(words).find(([, word]) =>
-      new RegExp(`(?:===|case) '?${word}\\b`, 'i').test(text.split('&&').at(-1) ?? ''),
+      new RegExp(`(?:=== |case |includes\\()'?${word}\\b`, 'i').test(text.split('&&').at(-1) ?? ''),
     )?.[0];
   if (line.trim() === 'TODO;') return '';
   if (line.includes('return TODO'))
@@ -102,5 +102,5 @@ it('an unknown layout reaches its true verdict by the advice or the generated ma
       }
     },
   );
-  await fc.assert(property, { seed: 44, numRuns: tries(25), endOnFailure: true });
+  await fc.assert(property, { seed: 44, numRuns: tries(60), endOnFailure: true });
 });

@@ -17,7 +17,7 @@ export const textLines: HistoryFormat = {
 function* readLines(chunks: Iterable<string>, { file }: ReadOptions): Generator<HistoryRecord> {
   for (const { text, number } of splitLines(chunks, file)) {
     const where = { file, line: number };
-    if (text.trim() !== '') yield { fields: parseLine(text, where), where, text };
+    if (!/^\s*(?:$|# |\/\/ )/.test(text)) yield { fields: parseLine(text, where), where, text };
   }
 }
 
@@ -25,7 +25,7 @@ const quoted = String.raw`"(?:\\.|[^"\\])*"`;
 const dateAndTime = String.raw`\d{4}[-/]\d\d[-/]\d\d \d\d:\d\d:[\d.]+`;
 const bare = String.raw`[^\s,;|(){}[\]=][^\s,;|(){}[\]]*`;
 const value = `(${quoted}|${dateAndTime}|${bare})`;
-const token = new RegExp(String.raw`([A-Za-z_][\w.-]*)=${value}?|${value}`, 'g');
+const token = new RegExp(String.raw`([A-Za-z_][\w.-]*)=(?: +(?=\d))?${value}?|${value}`, 'g');
 
 /** One or two of these are more likely a label or a key, such as `user:1`. */
 const colonPair = /(?<![^\s,;|({[])([A-Za-z_]\w*): ?(?!(?<= )\w+:\D)(?=[^\s/])/g;
@@ -35,6 +35,8 @@ const minColonPairs = 3;
 function parseLine(text: string, where: SourceLocation): JsonObject {
   const array = text.startsWith('[') ? parseJson(text.replace(/,\s*$/, ''), where) : undefined;
   if (Array.isArray(array)) return { words: array as Json };
+  if (/\S\t.*\t/.test(text) && !/=|\w\(/.test(text))
+    return { words: text.split('\t').map(parseCell) };
   const brace = text.indexOf('{"');
   const object = brace < 0 ? undefined : parseJson(text.slice(brace), where);
   const fields = new Map(isObject(object) ? Object.entries(object) : []);
@@ -48,6 +50,11 @@ function parseLine(text: string, where: SourceLocation): JsonObject {
   }
   if (words.length > 0 && !fields.has('words')) fields.set('words', words);
   return Object.fromEntries(fields);
+}
+
+function parseCell(cell: string): Json {
+  const text = cell.trim();
+  return (/^[[{]/.test(text) ? parseJson(text) : undefined) ?? parseWord(text);
 }
 
 /** Only a number's own spelling is converted, so that different words stay different. */

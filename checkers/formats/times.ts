@@ -49,7 +49,11 @@ const minStepNs = 1_000;
 export function inferTimeScale(times: readonly Json[], name: string): TimeScale {
   const named = parseUnitSuffix(name);
   if (named !== undefined) return { unit: named, source: 'stated' };
-  if (times.some((time) => typeof time === 'string' && parseAnyDate(time) !== null)) {
+  if (
+    times.some(
+      (time) => typeof time === 'string' && (parseWithUnit(time) ?? parseAnyDate(time)) !== null,
+    )
+  ) {
     return { unit: 'ns', source: 'stated' };
   }
   const numbers = times
@@ -74,17 +78,30 @@ function findMedianStep(times: readonly number[]): number {
   return steps[Math.floor(steps.length / 2)] ?? 0;
 }
 
+/** A number may have its own unit, as in `1.5ms`. */
+const decimal = /^(-?\d+)(?:\.(\d+))?(?: ?([nuµm]?s))?$/;
+
+/** The nanoseconds of a text such as `1.5ms`. Undefined if it has no unit. */
+export function parseWithUnit(value: Json | undefined): number | undefined {
+  if (typeof value !== 'string' || decimal.exec(value)?.[3] === undefined) return undefined;
+  return Number(parseDecimal(value, 'ns')) / Number(ticksPerNs);
+}
+
 /** Whether a value is a number or starts like a date, in any notation. */
 export function isTimeLike(value: Json): boolean {
   if (typeof value !== 'string') return typeof value === 'number';
-  return /^-?\d+(?:[.,]\d+)*$|^\d{1,4}[-/.:]\d\d?[-/.:]\d/.test(value) || parseDate(value) !== null;
+  return (
+    /^-?\d+(?:[.,]\d+)*$|^\d{1,4}[-/.:]\d\d?[-/.:]\d/.test(value) ||
+    decimal.test(value) ||
+    parseDate(value) !== null
+  );
 }
 
 /** A number, or the microseconds of a date, for approximate comparisons. NaN for any other value. */
 export function parseInstant(value: Json | undefined): number {
   if (typeof value !== 'string') return typeof value === 'number' ? value : NaN;
   if (/^-?\d+(?:\.\d+)?$/.test(value)) return Number(value);
-  return Number(parseAnyDate(value) ?? NaN) / timeUnits.us;
+  return (parseWithUnit(value) ?? Number(parseAnyDate(value) ?? NaN)) / timeUnits.us;
 }
 
 function parseAnyDate(text: string): bigint | null {
@@ -114,9 +131,9 @@ export function createClock(dateOrder?: DateOrder): Clock {
     if (time === undefined || time === null || time === '') return undefined;
     if (typeof time !== 'number' && typeof time !== 'string') return NaN;
     const text = typeof time === 'number' && Math.abs(time) < 1e-6 ? time.toFixed(9) : String(time);
-    const decimal = parseDecimal(text, unit);
-    const dateNs = decimal === null ? parseDate(text, dateOrder) : null;
-    const ticks = dateNs === null ? decimal : dateNs * ticksPerNs;
+    const number = parseDecimal(text, unit);
+    const dateNs = number === null ? parseDate(text, dateOrder) : null;
+    const ticks = dateNs === null ? number : dateNs * ticksPerNs;
     if (ticks === null) return NaN;
     if (originTicks === null && Number.isSafeInteger(time)) {
       origin = time as number;
@@ -134,8 +151,8 @@ export function createClock(dateOrder?: DateOrder): Clock {
 
 /** Works on the digits, so that 0.1 s + 0.2 s is exactly 0.3 s. */
 function parseDecimal(text: string, unit: TimeUnit): bigint | null {
-  const [, whole, fraction = ''] = /^(-?\d+)(?:\.(\d+))?$/.exec(text) ?? [];
+  const [, whole, fraction = '', suffix = ''] = decimal.exec(text) ?? [];
   if (whole === undefined) return null;
-  const digits = Math.log10(timeUnits[unit]) + tickDigits;
+  const digits = Math.log10(timeUnits[parseUnitSuffix(`_${suffix}`) ?? unit]) + tickDigits;
   return BigInt(whole + fraction.slice(0, digits).padEnd(digits, '0'));
 }

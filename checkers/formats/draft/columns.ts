@@ -1,5 +1,5 @@
 import type { Json, JsonObject } from '../../../core/json.ts';
-import { isObject } from '../json.ts';
+import { isObject, parseJson } from '../json.ts';
 import { isNotFoundWord, normalizeName, parseEventType } from '../mapping/conventions.ts';
 import { isBlank } from '../mapping/layout.ts';
 import { formatValue } from '../mapping/mapping.ts';
@@ -103,6 +103,10 @@ function listChildren(parent: Column, values: readonly Json[]): readonly Column[
       ),
     ];
   }
+  const parseText = (value: Json): Json | undefined =>
+    typeof value === 'string' && /^[[{]/.test(value) ? parseJson(value) : undefined;
+  if (values.length > 0 && values.every((value) => parseText(value) !== undefined))
+    return [derive('', `JSON.parse(${parent.code} || 'null')`, parseText)];
   if (isCommandText(parent, values))
     return [derive('*', `wordsOf(${parent.code})`, (value) => splitCommand(formatValue(value)))];
   const fields = (isRoot || names.length <= maxFields ? names : []).map((name) => {

@@ -214,6 +214,7 @@ function assessUnused(
   const isHarmless =
     (!conditionNames.test(column.name) || distinct.length === 1) &&
     (dependsOn(() => undefined) ||
+      (isUnique && distinct.length > 0.98 * values.length) ||
       (hasKey &&
         (isUnique ||
           irrelevantNames.has(column.name) ||

@@ -1,7 +1,7 @@
 // Finds the columns that say when an operation started and ended.
 import { type TimeUnit, findEpochUnit, parseInstant, parseUnitSuffix } from '../times.ts';
 import { type Column, type Exchange, collect, findBest, splitName } from './columns.ts';
-import type { Choice } from './source-text.ts';
+import { type Choice, formatLiteral } from './source-text.ts';
 import type { Hints } from './hints.ts';
 
 export interface Interval {
@@ -56,7 +56,15 @@ export function findInterval(
     const unit = findUnit(start);
     const isStated = unit !== undefined && unit === findUnit(end);
     const suffix = isStated ? `, timeUnit: '${unit}' as const` : '';
-    if (!isEventLog) return `start: ${start.code}, end: ${end.code}${suffix}`;
+    // A word in place of the end means that the operation never returned.
+    const words = [...new Set(collect(end, exchanges))].filter((each) =>
+      Number.isNaN(parseInstant(each)),
+    );
+    const never =
+      words.length === 0
+        ? ''
+        : `[${words.map(formatLiteral).join(', ')}].includes(${end.code}) ? null : `;
+    if (!isEventLog) return `start: ${start.code}, end: ${never}${end.code}${suffix}`;
     const time = start.path === end.path ? end.code : `isCall ? ${start.code} : ${end.code}`;
     return `time: ${time}${suffix}`;
   };
@@ -126,6 +134,6 @@ function findDuration(
     `timeUnit: '${timeUnit ?? durationUnit ?? 'ms'}' as const, durationUnit: '${durationUnit ?? timeUnit ?? 'ms'}' as const`;
   const isSure = [named, namedDuration, timeUnit, durationUnit].every((each) => each !== undefined);
   const question = `Is ${time.code} the start or the end, and what are the units (s, ms, us or ns)? Perhaps { ${code} }, or ${sequential}`;
-  const columns = namedDuration === undefined ? [time] : [time, duration];
+  const columns = [time, duration];
   return { start: time, end: undefined, columns, choice: isSure ? { code } : { question } };
 }

@@ -9,6 +9,7 @@ import {
   isNotFoundWord,
   lookUpValue,
   mayMeanNotFound,
+  nestedOutputNames,
   outcomeFlags,
   outcomes,
   parseEventType,
@@ -41,6 +42,8 @@ interface Rule {
   readonly replies: readonly Reply[];
   readonly outcome: string | undefined;
   readonly isScoped: boolean;
+  /** Whether the column is an array that has the value at any position. */
+  readonly isArray?: boolean;
 }
 
 const maxValues = 12;
@@ -54,14 +57,24 @@ export function findOutcomeColumns(
   type: Column | undefined,
   hints: Hints,
 ): readonly OutcomeColumn[] {
-  const outputs = [...free.keys()].map(({ output }) => output);
+  const all = [...free.keys()];
+  const written = collectWritten(all);
+  const isOutput = (column: Column): boolean =>
+    hints.rate(column, 'output') > 0 ||
+    nestedOutputNames.includes(column.name) ||
+    all.some(({ output }) => output === column);
+  const holdsData = (column: Column, { kind }: KindDraft): boolean => {
+    const unknown = [...new Set(collect(column, kind.exchanges).map(findStem))].filter(
+      (value) => readWords(value) === undefined && !isZero(value) && value !== 1,
+    );
+    const isWritten = (value: Json): boolean => written.has(formatValue(value));
+    return unknown.length > maxSeparateGaps + 1 || unknown.filter(isWritten).length > 1;
+  };
   return [...new Set([...free.values()].flat())].flatMap((column) => {
     const owners = [...free.keys()].filter((draft) => free.get(draft)?.includes(column));
-    // The same position in a line may hold something else in another kind.
-    const drafts = owners.filter(
-      ({ kind }) =>
-        column.name !== '' || collectTexts(column, kind.exchanges).size <= maxValues / 2,
-    );
+    // The same position in a line, or the same result, may hold data in another kind.
+    const mayBeData = column.name === '' || isOutput(column);
+    const drafts = owners.filter((draft) => !mayBeData || !holdsData(column, draft));
     if (drafts.length === 0) return [];
     const exchanges = drafts.flatMap(({ kind }) => kind.exchanges);
     const values = [...new Set(collect(column, exchanges))];
@@ -78,13 +91,20 @@ export function findOutcomeColumns(
       column.path === type?.path ||
       hints.rate(column, 'outcome') > 0 ||
       outcomeFlags.some(({ names }) => names.includes(column.name)) ||
-      outputs.includes(column) ||
-      hints.rate(column, 'output') > 0 ||
+      isOutput(column) ||
       values.some((value) => value !== true && value !== false && readWords(value) !== undefined) ||
       (drafts.every(({ op }) => op === 'cas') && values.length <= 2);
     const isFew = new Set(values.map(findStem)).size <= maxValues;
     return isError || (isOutcome && isFew) ? [{ column, drafts, isError }] : [];
   });
+}
+
+function collectWritten(drafts: readonly KindDraft[]): ReadonlySet<string> {
+  return new Set(
+    drafts.flatMap(({ inputs, kind }) =>
+      inputs.flatMap((input) => collect(input, kind.exchanges).flat().map(formatValue)),
+    ),
+  );
 }
 
 /** Messages that begin with the same word usually report the same problem. */
@@ -186,7 +206,7 @@ export function writeOutcomeRules(
   emit(select('not-found'));
   // "Failed" beside an unknown error may mean that the client only stopped waiting.
   const isDisputed = (reply: Reply): boolean =>
-    erroneous.has(reply) && !queries.has(reply.draft.op ?? '');
+    erroneous.has(reply) && !queries.has(reply.draft.op ?? '') && reply.draft.op !== 'cas';
   emit(
     select('fail').map((rule) =>
       rule.replies.some(isDisputed) ? { ...rule, outcome: undefined } : rule,
@@ -200,7 +220,7 @@ export function writeOutcomeRules(
   const gaps = select(undefined)
     .filter((rule) => isOpen(rule) && !isExplained(rule) && !isSuccess(rule, open))
     .sort((one, other) => one.replies.length - other.replies.length);
-  emit(mergeGaps(gaps.filter((rule) => !rule.values.includes(null))));
+  emit(mergeGaps(mergePositions(gaps.filter((rule) => !rule.values.includes(null)))));
   for (const source of sources.filter((each) => each.isError)) {
     const harmless = select('ok').filter(({ column }) => column === source.column);
     const { code } = source.column;
@@ -208,11 +228,11 @@ export function writeOutcomeRules(
     lines.push(`if (!${values}.includes(${code} ?? null)) return 'info';`);
   }
   for (const reply of erroneous) remaining.delete(reply);
-  emit(gaps);
+  emit(gaps.flatMap((rule) => widenAbsence(rule, [...remaining])));
   emit(mergeGaps(drafts.flatMap((draft) => listPlaceholders(draft, drafts, [...remaining]))));
   const guards = sources
     .filter((source) => !source.isError)
-    .map((source) => formatGuard(source, [...remaining], drafts.length));
+    .flatMap((source) => formatGuard(source, [...remaining], drafts.length));
   return [...lines, ...guards];
 }
 
@@ -235,6 +255,26 @@ function isSuccess({ column, values, replies }: Rule, open: readonly Reply[]): b
   return (
     isUndisputed && !values.includes(null) && (isOnlyValue || new Set(results).size >= minSuccesses)
   );
+}
+
+/** If a missing response is a doubt for one kind of operation, it is one for all that otherwise have it. */
+function widenAbsence(rule: Rule, open: readonly Reply[]): readonly Rule[] {
+  if (!rule.values.includes(null)) return [];
+  const lacks = (column: Column, { exchange }: Reply): boolean =>
+    (column.get(exchange) ?? '') === '';
+  let { column } = rule;
+  for (let { parent } = column; parent?.parent !== undefined; parent = parent.parent) {
+    const outer = parent;
+    if (rule.replies.every((reply) => lacks(outer, reply))) column = outer;
+  }
+  const drafts = new Set(open.filter((reply) => !lacks(column, reply)).map(({ draft }) => draft));
+  const others = open.filter((reply) => drafts.has(reply.draft) && lacks(column, reply));
+  // For a read of this very field, null may also mean that nothing was found.
+  const groups = Map.groupBy(
+    new Set([...rule.replies, ...others]),
+    ({ draft }) => draft.output === column,
+  );
+  return [...groups.values()].map((replies) => ({ ...rule, column, replies }));
 }
 
 function listRules(source: OutcomeColumn, all: readonly Reply[], hints: Hints): readonly Rule[] {
@@ -284,19 +324,17 @@ function listPlaceholders(
 ): readonly Rule[] {
   const { output: column, op = '' } = draft;
   if (column === undefined || !queries.has(op)) return [];
-  const written = new Set(
-    drafts.flatMap(({ inputs, kind }) =>
-      inputs.flatMap((input) => collect(input, kind.exchanges).flat().map(formatValue)),
-    ),
-  );
-  const unwritten = collectTexts(column, draft.kind.exchanges).difference(written);
+  const written = collectWritten(drafts);
+  const texts = collectTexts(column, draft.kind.exchanges);
+  const unwritten = texts.difference(written);
+  const isRare = unwritten.size <= maxSeparateGaps && unwritten.size < texts.size;
   const isComputed = drafts.some((each) => /^(?:add|append|increment)/.test(each.op ?? ''));
   const own = replies.filter((reply) => reply.draft === draft);
   return [...Map.groupBy(own, ({ exchange }) => column.get(exchange) ?? null)].flatMap(
     ([value, matching]) => {
-      const isNothing = value === '' || isNotFoundWord(value);
+      const isNothing = value === '' || isNotFoundWord(value) || (value === 0 && !isComputed);
       const isWord = typeof value === 'string' && readWords(findStem(value)) !== undefined;
-      const isSuspect = isNothing || isWord || (!isComputed && unwritten.size <= maxValues);
+      const isSuspect = isNothing || isWord || (!isComputed && isRare);
       if (typeof value === 'object' || written.has(formatValue(value)) || !isSuspect) return [];
       const outcome = isNothing ? 'not-found' : undefined;
       return [{ column, values: [value], replies: matching, outcome, isScoped: true }];
@@ -304,12 +342,28 @@ function listPlaceholders(
   );
 }
 
+/** The same word has another position in the line of each kind of operation. */
+function mergePositions(rules: readonly Rule[]): readonly Rule[] {
+  const groups = Map.groupBy(rules, (rule) => {
+    const { column, values } = rule;
+    const isWord = column.name === '' && /^\p{L}{3}/u.test(formatValue(values[0]));
+    return isWord ? JSON.stringify([column.parent?.code, values]) : rule;
+  });
+  return [...groups.values()].flatMap((group) => {
+    const [first, second] = group;
+    const column = first?.column.parent;
+    if (first === undefined || column === undefined || second === undefined) return group;
+    const replies = group.flatMap((rule) => rule.replies);
+    return { ...first, column, replies, isScoped: false, isArray: true };
+  });
+}
+
 function mergeGaps(rules: readonly Rule[]): readonly Rule[] {
   const merge = (some: readonly Rule[], min: number, toGroup: (value: Json) => Json): Rule[] => {
     const groups = Map.groupBy(some, (rule) => {
       const scope = rule.isScoped ? formatScope(rule.replies.map(({ draft }) => draft)) : '';
       const group = JSON.stringify([rule.column.code, scope, toGroup(rule.values[0] ?? null)]);
-      return rule.outcome === undefined ? group : rule;
+      return rule.outcome === undefined && rule.isArray !== true ? group : rule;
     });
     return [...groups.values()].flatMap((group) =>
       group.length < min
@@ -350,8 +404,11 @@ function formatTest({ code }: Column, values: readonly Json[]): string {
     : `${code} === ${formatLiteral(value)}`;
 }
 
-function formatRule({ column, values, replies, outcome, isScoped }: Rule): readonly string[] {
-  const test = formatTest(column, values);
+function formatRule(rule: Rule): readonly string[] {
+  const { column, values, replies, outcome, isScoped, isArray = false } = rule;
+  const test = isArray
+    ? `${column.code}.includes(${formatLiteral(values[0])})`
+    : formatTest(column, values);
   const condition = isScoped
     ? `${formatScope(replies.map(({ draft }) => draft))} && ${test}`
     : test;
@@ -373,11 +430,12 @@ function formatGuard(
   { column, drafts }: OutcomeColumn,
   ok: readonly Reply[],
   kinds: number,
-): string {
+): readonly string[] {
   const values = ok
     .filter(({ draft }) => drafts.includes(draft))
     .map(({ exchange }) => column.get(exchange) ?? null);
+  if (values.length === 0) return [];
   const scope = drafts.length < kinds ? `${formatScope(drafts)} && ` : '';
   const test = `!${formatList(values)}.includes(${column.code} ?? null)`;
-  return `if (${scope}${test}) throw new Error(\`unknown outcome \${${column.code}}\`);`;
+  return [`if (${scope}${test}) throw new Error(\`unknown outcome \${${column.code}}\`);`];
 }

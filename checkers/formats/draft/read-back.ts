@@ -57,10 +57,17 @@ export function findReadBack(
   const writes = writer.exchanges.slice(0, maxAccesses);
   const reads = reader.exchanges.slice(0, maxAccesses);
   const written = new Map(columns.map((each) => [each, collectTexts(each, writer.exchanges)]));
+  // After appends, a read ends with the latest write.
+  const resolve = (text: string, known: ReadonlySet<string>): string =>
+    writer.op !== 'append' || known.has(text)
+      ? text
+      : ([...known].find((each) => /\D/.test(each) && text.endsWith(each)) ?? text);
   const links = columns.flatMap((read) => {
     const texts = collectTexts(read, reads);
+    const countShared = (all: ReadonlySet<string>): number =>
+      [...texts].filter((text) => all.has(resolve(text, all))).length;
     return [...written]
-      .filter(([, all]) => texts.intersection(all).size >= Math.max(1, texts.size / 4))
+      .filter(([, all]) => countShared(all) >= Math.max(1, texts.size / 4))
       .map(([column]) => ({ written: column, read }));
   });
   const isEventLog = columns.some(({ isInCall }) => isInCall);
@@ -75,9 +82,9 @@ export function findReadBack(
         measureAgreement(
           listAccesses(writer.exchanges, value.written, key?.written, search),
           // Other values come from a cas, or mean that nothing was found.
-          listAccesses(reads, value.read, key?.read, search).filter((each) =>
-            known.has(each.value),
-          ),
+          listAccesses(reads, value.read, key?.read, search)
+            .map((each) => ({ ...each, value: resolve(each.value, known) }))
+            .filter((each) => known.has(each.value)),
         );
       const keyless = measure(undefined);
       // A column that is no key separates reads from their writes.
@@ -92,8 +99,12 @@ export function findReadBack(
       const { key, hits, total, keyEvidence, valueEvidence } = best;
       const isData = [...known].some((text) => lookUpValue(statusValues, text) === undefined);
       // Unused fields that are always zero agree too.
+      const isNamed =
+        hints.rate(value.written, 'input') > 0 && hints.rate(value.read, 'output') > 0;
       const isChance =
-        valueEvidence <= 0 && (total >= 10 || known.size < Math.min(2, writes.length) || !isData);
+        total >= 10
+          ? valueEvidence <= (isNamed ? 0 : total / 8)
+          : valueEvidence <= 0 && (known.size < Math.min(2, writes.length) || !isData);
       if (hits < minHitRate * total || hits === 0 || isChance) return [];
       const names =
         Math.min(2, hints.rate(value.written, 'input')) +

@@ -86,6 +86,9 @@ function renderFunction(draft: Draft): readonly string[] {
       : 'code' in choice
         ? [`${choice.code},`]
         : [formatComment(choice.question), `...${gapMarker},`];
+  const keys = drafts.map(({ properties }) => properties.get('key'));
+  const sharedKey =
+    new Set(keys.map((key) => JSON.stringify(key))).size === 1 ? keys[0] : undefined;
   const link = pairing?.link;
   const calls = pairing?.exchanges ?? [];
   const isId =
@@ -96,6 +99,7 @@ function renderFunction(draft: Draft): readonly string[] {
     ...(client === undefined ? [] : [`process: ${client.code},`]),
     ...(isId && link.path !== client?.path ? [`id: ${link.code},`] : []),
     ...times,
+    ...(sharedKey === undefined ? [] : renderProperty(['key', sharedKey])),
     pairing === undefined
       ? 'outcome: readOutcome(kind, record),'
       : "type: isCall ? ('invoke' as const) : readOutcome(kind, record, call),",
@@ -121,7 +125,7 @@ function renderFunction(draft: Draft): readonly string[] {
     '};',
     'switch (kind) {',
     ...indent([
-      ...drafts.flatMap(renderKind),
+      ...drafts.flatMap((each) => renderKind(each, sharedKey !== undefined)),
       'default:',
       '  throw new Error(`unknown operation ${kind}`);',
     ]),
@@ -157,24 +161,25 @@ function renderSample(title: string, record: HistoryRecord | undefined): readonl
   return [formatComment(`${title} ${where.line}: ${JSON.stringify(fields)}`)];
 }
 
-function renderKind({ kind, properties, output }: KindDraft): readonly string[] {
+function renderKind(
+  { kind, properties, output }: KindDraft,
+  sharesKey: boolean,
+): readonly string[] {
   const { value, exchanges } = kind;
   const sample =
     exchanges.find((each) => each.reply !== undefined && (output?.get(each) ?? null) !== null) ??
     exchanges[0];
-  const renderProperty = ([name, choice]: readonly [string, Choice]): readonly string[] => {
-    if ('question' in choice) return [formatComment(choice.question), `${name}: ${gapMarker},`];
-    const reason = choice.reason === undefined ? '' : ` ${formatComment(choice.reason)}`;
-    return [`${name}: ${choice.code},${reason}`];
-  };
+  const own = [...properties].filter(([name]) => name !== 'key' || !sharesKey);
   return [
     ...renderSample('Line', sample?.call),
     ...(sample?.reply === sample?.call ? [] : renderSample('Line', sample?.reply)),
     `case ${formatLiteral(value)}:`,
-    ...indent([
-      'return {',
-      ...indent([...[...properties].flatMap(renderProperty), '...common,']),
-      '};',
-    ]),
+    ...indent(['return {', ...indent([...own.flatMap(renderProperty), '...common,']), '};']),
   ];
+}
+
+function renderProperty([name, choice]: readonly [string, Choice]): readonly string[] {
+  if ('question' in choice) return [formatComment(choice.question), `${name}: ${gapMarker},`];
+  const reason = choice.reason === undefined ? '' : ` ${formatComment(choice.reason)}`;
+  return [`${name}: ${choice.code},${reason}`];
 }

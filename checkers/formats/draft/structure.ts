@@ -30,6 +30,7 @@ export interface EventPairing {
 }
 
 const maxKinds = 16;
+const maxUnnamedKinds = 6;
 
 /** Returns undefined unless two columns split the records into invocations and their completions. */
 export function findEventPairing(
@@ -153,21 +154,26 @@ export function findKindColumn(
       return findBest(byShape, ({ length }) => length) ?? [];
     });
     const known = count(named.map((kind) => kind.exchanges));
-    return 8 * known + hints.rate(column, 'operation') + count(commonest) - kinds.length / 100;
+    // Names of operations are few and have no digits.
+    const isNameLike =
+      kinds.length > 1 && kinds.every(({ value }) => !/\d/.test(formatValue(value)));
+    const evidence = 8 * known + hints.rate(column, 'operation');
+    const isData =
+      kinds.length > maxUnnamedKinds || kinds.some(({ value }) => isNotFoundWord(value));
+    if (evidence === 0 && (kinds.length === 1 || isData)) return 0;
+    return evidence + count(commonest) + (isNameLike ? 0.1 : 0) - kinds.length / 100;
   };
   const candidates = columns.filter(
     (column) =>
       isFilled(column, exchanges, 0.5) && collectTexts(column, exchanges).size <= maxKinds,
   );
-  const best = findBest(candidates, score);
-  const count = (column: Column): number => collectTexts(column, exchanges).size;
-  if (best !== undefined && (score(best) > 1.5 || (count(best) > 1 && score(best) > 0.93)))
-    return best;
   const presences = columns
     .filter((column) => isFilled(column, exchanges, 0.1))
     .map((column) => createPresenceColumn(column, exchanges))
-    .filter((column) => count(column) === 2);
-  return presences[0] ?? best;
+    .filter((column) => collectTexts(column, exchanges).size === 2);
+  const rate = (column: Column): number => score(column) - (presences.includes(column) ? 0.25 : 0);
+  const best = findBest([...candidates, ...presences], rate);
+  return best !== undefined && rate(best) > 0 ? best : undefined;
 }
 
 export function listKinds(

@@ -22,8 +22,15 @@ export interface KindDraft {
   readonly output: Column | undefined;
 }
 
+interface ValueSearch extends ReadBackSearch {
+  /** Whether reads should return what was written, but do not in any column. */
+  readonly isUnconfirmed: boolean;
+}
+
 /** With fewer agreeing reads, the data only suggest a column, and the user confirms it. */
 const minHits = 3;
+
+const registerOperations = new Set(['read', 'write', 'get', 'put', 'cas', 'delete']);
 
 const returnsValue = (op: string | undefined): boolean =>
   op !== undefined && (queries.has(op) || ['contains', 'txn', 'add-and-get'].includes(op));
@@ -67,8 +74,12 @@ export function draftKinds(kinds: readonly Kind[], search: ReadBackSearch): read
     ? { get: 'read' }
     : mixed;
   const rename = (op: string | undefined): string | undefined => renames[op ?? ''] ?? op;
+  const isRegister = names.every((op) => op !== undefined && registerOperations.has(op));
+  const reads = readers.reduce((sum, { exchanges }) => sum + exchanges.length, 0);
+  const isUnconfirmed =
+    isRegister && readBack === undefined && writers.length > 0 && reads > minHits;
   return kinds.map((kind, at) =>
-    new KindDrafter(kind, rename(names[at]), search, readBack).draft(),
+    new KindDrafter(kind, rename(names[at]), { ...search, isUnconfirmed }, readBack).draft(),
   );
 }
 
@@ -91,7 +102,7 @@ function involvesCas(
 class KindDrafter {
   private readonly kind: Kind;
   private readonly op: string | undefined;
-  private readonly search: ReadBackSearch;
+  private readonly search: ValueSearch;
   private readonly readBack: ReadBack | undefined;
   private readonly properties = new Map<string, Choice>();
   /** The columns that have values in this kind and no role yet. */
@@ -101,7 +112,7 @@ class KindDrafter {
   constructor(
     kind: Kind,
     op: string | undefined,
-    search: ReadBackSearch,
+    search: ValueSearch,
     readBack: ReadBack | undefined,
   ) {
     this.kind = kind;
@@ -161,7 +172,8 @@ class KindDrafter {
       ['add', 'increment', 'acquire'].includes(op) &&
       this.hasOnly(column, 'number') &&
       (op === 'increment' || collectTexts(column, this.kind.exchanges).size > 1);
-    return isFlag || isNumber ? column : undefined;
+    const isData = op === '' && collectTexts(column, this.kind.exchanges).size > 4;
+    return isFlag || isNumber || isData ? column : undefined;
   }
 
   private take(property: string, column: Column, isSure: boolean, reason?: string): Column {
@@ -249,7 +261,7 @@ class KindDrafter {
     }
     const shared = this.free.find((column) => column === readBack?.value.written);
     const column = shared ?? this.findNamed('input', nestedInputNames);
-    if (column !== undefined) return [this.take('input', column, true)];
+    if (column !== undefined) return [this.take('input', column, !this.search.isUnconfirmed)];
     if (op !== undefined) this.ask('input', ', such as the value that is written');
     return [];
   }
@@ -265,7 +277,7 @@ class KindDrafter {
     }
     const shared = this.free.find((column) => column === readBack?.value.read);
     const column = shared ?? this.findNamed('output', nestedOutputNames);
-    if (column !== undefined) return this.take('output', column, true);
+    if (column !== undefined) return this.take('output', column, !this.search.isUnconfirmed);
     this.ask('output', ', such as the value that was read');
     return undefined;
   }
@@ -301,7 +313,13 @@ class KindDrafter {
         exchanges.every((each) => isPair(column.get(each))) && !isWithin(this.key, column),
     );
     if (pair !== undefined) return [this.take('input', pair, true)];
-    const parts = this.findCasParts();
+    const shared = this.findCasParts();
+    // If every cas failed, the expected values may appear nowhere else.
+    const writes = this.readBack?.writer.exchanges ?? [];
+    const own = this.free.filter(
+      (each) => isFilled(each, exchanges) && collect(each, writes).length === 0,
+    );
+    const parts = shared.length === 1 ? [...new Set([...own.slice(0, 1), ...shared])] : shared;
     const namedExpected = hints.find(this.free, 'expected');
     const namedReplacement = hints.find(this.free, 'replacement');
     // A cas expects what others wrote, whereas its replacement is often new.
@@ -311,11 +329,11 @@ class KindDrafter {
         parts.filter((column) => column !== namedReplacement),
         (column) => Math.round(2 * this.measureReuse(column)),
       );
-    const others = parts.filter((column) => column !== expected);
+    const rest = parts.filter((column) => column !== expected);
     const replacement =
       namedReplacement ??
-      others.find((column) => column === this.readBack?.value.written) ??
-      others[0] ??
+      rest.find((column) => column === this.readBack?.value.written) ??
+      rest[0] ??
       this.findNamed('input', nestedInputNames);
     if (expected === undefined || replacement === undefined || expected === replacement) {
       this.ask('input', ', as [expected, replacement]');
@@ -327,7 +345,7 @@ class KindDrafter {
       this.measureReuse(expected) - this.measureReuse(replacement) > 0.4;
     const isSure =
       namedReplacement === undefined
-        ? others.length <= 1 && (namedExpected !== undefined || isEvident)
+        ? rest.length <= 1 && (namedExpected !== undefined || isEvident)
         : namedExpected !== undefined || parts.length <= 2;
     const question = `What is the input, as [expected, replacement]? Perhaps ${code}`;
     this.properties.set('input', isSure ? { code } : { question });

@@ -27,6 +27,7 @@ export function describeGuesses(
   layout: Layout,
   adopted: readonly (readonly [Role, Field])[],
 ): readonly string[] {
+  if (layout.dialect === 'function') return [];
   const all = roles.flatMap((role) => layout.fields[role].map((field) => [role, field] as const));
   const isImplied = ({ path, isEnvelope }: Field): boolean =>
     isEnvelope === true && layout.fields.output.some((each) => each.path.startsWith(`${path}.`));

@@ -8,6 +8,7 @@ import {
   findEpochUnit,
   inferTimeScale,
   parseUnitSuffix,
+  parseWithUnit,
   timeUnits,
 } from '../times.ts';
 import { type Findings, quote } from './findings.ts';
@@ -65,7 +66,9 @@ export class TimeFields {
   readDuration(value: Json | undefined, line: number): number | undefined {
     if (value === undefined || value === null || value === '' || Number(value) < 0)
       return undefined;
-    const durationNs = Math.round(Number(value) * timeUnits[this.units.duration]);
+    const durationNs = Math.round(
+      parseWithUnit(value) ?? Number(value) * timeUnits[this.units.duration],
+    );
     if (typeof value !== 'object' && typeof value !== 'boolean' && Number.isFinite(durationNs))
       return durationNs;
     this.reportValue('duration', value, line);
