@@ -88,7 +88,7 @@ describe('a violation that another interpretation explains', () => {
       'no read returned',
     ],
     ['a nested input', [['write', { body: 4 }], read(4)], 'unknown', 'part of an input'],
-  ])('is never valid, and names it: %s', async (_, rows, valid, advice, options) => {
+  ])('is never valid, and names it: %s', async (...[, rows, valid, advice, options]) => {
     const { verdict } = await checkRows(rows, { format: 'jepsen-json' });
     expect(verdict.valid).toBe(valid);
     expect(verdict.summary.split('; otherwise ')[0]).toContain(advice);
