@@ -11,6 +11,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
@@ -28,10 +29,11 @@ import { inProcess } from './testing/in-process.ts';
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'dtest-saved-data-')));
 const project = join(root, 'project');
 /** Every payload creates this file if it runs. */
-const marker = join(root, 'ran');
-/** A download that was unpacked in the project. It also brought `evil.ts` and `store/evil.ts`. */
+const marker = join(project, 'ran');
+/** A download that was unpacked in the project. It also brought files beside it and to the root. */
 const download = 'store/downloaded/2026-01-01T00-00-00.000';
-const payloads = ['./evil.ts', `maelstrom:touch ${marker}`, `$(touch ${marker})`];
+/** The first is both a file and a shell command. */
+const payloads = ['./evil$(touch ran).ts', 'maelstrom:touch ran'] as const;
 const originals = { run: '', simulation: '', campaign: '', benchmark: join(root, 'benchmark') };
 let staging: StagingCluster;
 
@@ -63,7 +65,8 @@ export default {
   execFileSync('git', ['init'], { cwd: project, stdio: 'ignore' });
   execFileSync('git', ['add', '.'], { cwd: project });
   const evil = `import { writeFileSync } from 'node:fs';\nwriteFileSync(${JSON.stringify(marker)}, '');\nexport default {};`;
-  for (const file of ['evil.ts', 'store/evil.ts']) writeFileSync(join(project, file), evil);
+  for (const file of [payloads[0], 'evil.ts', 'store/evil.ts'])
+    writeFileSync(join(project, file), evil);
 
   originals.run = await save('run -s ./own.system.ts --nemesis none --ops 6 --keys 1');
   const simulated =
@@ -116,15 +119,16 @@ function unpack(original: string, replace: (path: string, text: string) => strin
 }
 
 /**
- * Lists the ways to tamper with a saved directory: each string of its plan alone, because a
- * rejected field would hide the others, and then all strings of each top-level field or other file.
+ * Lists the ways to tamper with a saved directory: each string of its plan and its history alone,
+ * because a rejected field would hide the others, then each top-level field, then the other files.
  */
 function listTamperings(original: string): readonly ((path: string, text: string) => boolean)[] {
   const units = new Set<string>();
   const toUnit = (path: string, text: string): string => {
     if (path.endsWith('.words')) return `${path} ${text}`;
-    if (/^(?:test\.json\.plan|campaign\.json\.combinations)\./.test(path)) return path;
-    return /^(?:test|campaign|bench)\.json\.\w+|^\w+/.exec(path)?.[0] ?? path;
+    if (/^(?:test\.json\.plan|campaign\.json\.combinations|history\.jsonl)\./.test(path))
+      return path;
+    return /^(?:test|campaign|bench)\.json\.\w+/.exec(path)?.[0] ?? 'other files';
   };
   unpack(original, (path, text) => {
     if (!text.startsWith('--')) units.add(toUnit(path, text));
@@ -146,8 +150,12 @@ const commands = {
 function pasteCommands(output: string): void {
   const lines = [...output.matchAll(/^ *(?:reproduce|resume) +(.*)$/gm)].map(([, line]) => line);
   if (lines.length > 0)
-    execFileSync('sh', ['-c', ['dtest() { :; }', ...lines].join('\n')], { cwd: root });
+    execFileSync('sh', ['-c', ['dtest() { :; }', ...lines].join('\n')], { cwd: project });
 }
+
+const { skipReports } = createRequire(import.meta.url)(
+  './testing/skip-reports.ts',
+) as typeof import('./testing/skip-reports.ts');
 
 it.for([
   ['run', commands.run],
@@ -169,10 +177,12 @@ it.for([
       compare,
     };
     await using server = await startServer(options);
+    using _ = await skipReports();
     const tamperings = listTamperings(originals[kind]);
-    expect(tamperings.length).toBeGreaterThan(5);
+    expect(tamperings.length).toBeGreaterThan(3);
     for (const isSelected of tamperings) {
-      for (const payload of payloads) {
+      // A benchmark's report always draws, and it has no field that selects a system.
+      for (const payload of kind === 'benchmark' ? payloads.slice(0, 1) : payloads) {
         let where = '';
         unpack(originals[kind], (path, text) => {
           if (!isSelected(path, text)) return text;
@@ -205,7 +215,7 @@ describe('a downloaded run', () => {
   );
 
   it('runs its command only if --system names it', async () => {
-    const [, command = ''] = payloads;
+    const [, command] = payloads;
     unpack(originals.run, (_, text) => text);
     const test = JSON.parse(readFileSync(join(project, download, 'test.json'), 'utf8')) as {
       plan: object;
