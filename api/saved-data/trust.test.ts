@@ -14,8 +14,9 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Plan } from '../../core/run.ts';
 import { markAsLocal } from '../../results/local-mark.ts';
-import { systems } from '../../systems/index.ts';
-import { getBundledParts } from '../registry/parts.ts';
+import { createSettingSpecs } from '../../systems/custom/settings.ts';
+import { bundledSystems, systems } from '../../systems/index.ts';
+import { getBundledParts, resolveParts } from '../registry/parts.ts';
 import { defaultRunOptions } from '../run/options.ts';
 import { createPlan } from '../run/plan.ts';
 import { admitSystem, assertValuesTrusted, findOrigin, queueOrigin } from './trust.ts';
@@ -141,6 +142,25 @@ describe('the values of a plan from elsewhere', () => {
   it('are accepted as dtest plans them', () => {
     const faults = [...plan.faults, { ...fault, fault: { ...injected, data: { bits: 1 } } }];
     expect(() => assertValuesTrusted({ ...plan, faults }, parts.system, trust)).not.toThrow();
+  });
+
+  it('are accepted as a wide swarm chooses them for any bundled system', () => {
+    for (const system of Object.values(bundledSystems)) {
+      const own = resolveParts(undefined, system);
+      for (let seed = 1; seed <= 10; seed++) {
+        const options = { ...defaultRunOptions, nemesis: 'all', swarm: 'wide', seed } as const;
+        const drawn = createPlan(own, 'sim', options);
+        expect(() => assertValuesTrusted(drawn, own.system, trust)).not.toThrow();
+      }
+    }
+  });
+
+  it('need --trust-values for a text setting that differs from its default', () => {
+    const settings = createSettingSpecs({ name: 'service', settings: { program: './server' } });
+    const check = (program: string) => () =>
+      assertValuesTrusted({ ...plan, settings: { program } }, { ...parts.system, settings }, trust);
+    expect(check('./server')).not.toThrow();
+    expect(check('reboot')).toThrow('program="reboot"');
   });
 
   it.for<readonly [string, object]>([

@@ -165,7 +165,7 @@ function listUntrustedValues(
   ];
 }
 
-/** A setting that accepts any text may name a program or an image, however plain the name is. */
+/** A text setting may name a program or an image, however plain the name is. */
 function listUntrustedSettings(
   settings: Settings,
   system: System,
@@ -176,8 +176,9 @@ function listUntrustedSettings(
     if (spec === undefined || typeof value !== 'string') return false;
     // The mask never reaches a node, and what replaces it is the user's own.
     if (value === mask || set.includes(`${name}=${value}`)) return true;
-    if (spec.parse(anyText) === undefined) return spec.parse(value) !== undefined;
-    return value === defaultOf(spec, settings);
+    if (spec.form === 'TEXT') return value === defaultOf(spec, settings);
+    const isStrict = spec.parse(anyText) === undefined;
+    return spec.parse(value) !== undefined && (isStrict || isPlain(value));
   };
   return Object.entries(settings).flatMap(([name, value]) =>
     isTrusted(name, value) ? [] : `${name}=${quote(value)}`,
