@@ -37,7 +37,8 @@ afterAll(async () => {
 async function runUntil(event: string) {
   const options = { cwd: folder, reject: false, env: { XDG_STATE_HOME: folder } };
   const ended = await execa(process.execPath, ['run.mjs', event, event], options);
-  return { ...ended, path: realpathSync(join(folder, event, 'latest')) };
+  const { signal, stderr, exitCode } = ended;
+  return { signal, stderr, exitCode, path: realpathSync(join(folder, event, 'latest')) };
 }
 
 async function expectNoCommandToPass(path: string): Promise<void> {

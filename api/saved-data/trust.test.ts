@@ -173,7 +173,7 @@ describe('the values of a plan from elsewhere', () => {
     ['text in place of a number', { timeoutMs: '$(evil)' }],
     ['a field that is not known yet', { future: ['a\nevil'] }],
   ])('need --trust-values for %s', ([, change]) => {
-    const changed = { ...plan, ...change } as Plan;
+    const changed: Plan = { ...plan, ...change };
     expect(() => assertValuesTrusted(changed, parts.system, trust)).toThrow(/evil.*--trust-values/);
     const accepted = { ...trust, trustValues: true };
     expect(() => assertValuesTrusted(changed, parts.system, accepted)).not.toThrow();

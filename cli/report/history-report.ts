@@ -29,7 +29,7 @@ export async function reportHistory(
   const path = toReportPath(file);
   // The user did not name this path, so a link that arrived with the history is not followed.
   const unwritten =
-    page !== undefined && 'result' in page
+    'result' in page
       ? await tryWriteArtifacts({ path: dirname(path) }, [
           { path: basename(path), content: page.result },
         ])
