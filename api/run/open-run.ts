@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { dtestJsonl } from '../../checkers/formats/dtest-jsonl.ts';
 import type { History } from '../../core/history.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
-import type { PlannedOperation, Results, Run } from '../../core/run.ts';
+import type { Plan, PlannedOperation, Results, Run } from '../../core/run.ts';
 import { textChunks } from '../../results/lines.ts';
 import {
   type RunDirectory,
@@ -39,7 +39,9 @@ export async function openRun(store: string, text: string): Promise<SavedRun> {
     await readJson(join(directory.path, planFile)).catch(throwUsageError),
     directory,
   );
-  const { plan } = read;
+  // A damaged plan may lack these.
+  const { settings = {}, faults = [] }: Partial<Plan> = read.plan;
+  const plan = { ...read.plan, settings, faults };
   const isLegacy = plan.world === 'sim' && read.hasRecoveryCheck !== true;
   const migrated = isLegacy ? { ...plan, legacyFinalReads: true as const } : plan;
   const test = await withOperations(
