@@ -43,7 +43,7 @@ const manners = fc.record({
     ['process', 'args', 'response', 'start_time', 'end_time'],
   ),
   /** The end time of an operation that never returned. */
-  never: fc.constantFrom<unknown>(null, -1, '9223372036854775807'),
+  never: fc.constantFrom<unknown>(null, -1, '9223372036854775807', 9223372036.854776),
   startNs: fc.constantFrom(0n, 1_766_070_000_000_000_003n),
 });
 

@@ -192,7 +192,12 @@ function readInterval(
   return { startNs, endNs: undefined };
 }
 
-/** Programs write the largest 64-bit integer for a return that never came. */
+/** The largest 64-bit number of nanoseconds, in microseconds, milliseconds and seconds. */
+const convertedMaxTimes = [1e3, 1e6, 1e9].map((unit) => 2 ** 63 / unit);
+
+/** Programs write the largest 64-bit integer for a return that never came, and may convert its unit. */
 function isNever(time: Json | undefined): boolean {
-  return (typeof time === 'number' || typeof time === 'string') && Number(time) >= 2 ** 62;
+  if (typeof time !== 'number' && typeof time !== 'string') return false;
+  const number = Number(time);
+  return number >= 2 ** 62 || convertedMaxTimes.some((max) => Math.abs(number - max) < 1);
 }
