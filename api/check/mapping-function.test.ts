@@ -84,8 +84,10 @@ describe('a mapping function', () => {
 
   it('gives no verdict if it reads a misspelled field, and names the unused one', async () => {
     const text = sequence({ op: 'write', input: 1 }, { op: 'read', seen: 1 });
-    const mapping: MappingFunction = ({ op, input, sen, start, end }, source) =>
-      unchanged({ op, input, output: sen, start, end, outcome: 'ok' }, source);
+    const mapping: MappingFunction = (
+      { op, input, sen, start, end }: Readonly<Record<string, unknown>>,
+      source,
+    ) => unchanged({ op, input, output: sen, start, end, outcome: 'ok' }, source);
     const { verdict, notes } = await checkText('h.jsonl', text, { mapping });
     expect(verdict.valid).toBe('unknown');
     expect(verdict.summary).toContain("the mapping's output is undefined for every record");

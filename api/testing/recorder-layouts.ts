@@ -64,7 +64,7 @@ export const recordedHistories = fc.noBias(steps).map((drawn) => {
 /** Each choice includes names and words that dtest does not know. */
 export const recorderLayouts = fc.noBias(
   fc.record({
-    syntax: fc.constantFrom('json', 'json', 'json', 'csv', 'headerless', 'words', 'pairs'),
+    syntax: fc.constantFrom('json', 'json', 'json', 'csv', 'rows', 'words', 'pairs'),
     shape: fc.constantFrom('operations', 'operations', 'duration', 'events'),
     nesting: fc.constantFrom('flat', 'flat', 'envelopes', 'arguments', 'tagged'),
     names: fc.record({
@@ -164,7 +164,7 @@ export function writeRecording(
   const formatLine = {
     json: (record: JsonObject) => JSON.stringify(record),
     csv: formatRow,
-    headerless: formatRow,
+    rows: formatRow,
     words: (record: JsonObject) => Object.values(record).map(format).join(' '),
     pairs: (record: JsonObject) =>
       Object.entries(record)
@@ -172,6 +172,6 @@ export function writeRecording(
         .join(' '),
   }[syntax];
   const lines = [...(syntax === 'csv' ? [columns.join(',')] : []), ...records.map(formatLine)];
-  const extension = { json: 'jsonl', csv: 'csv', headerless: 'csv', words: 'log', pairs: 'log' };
+  const extension = { json: 'jsonl', csv: 'csv', rows: 'csv', words: 'log', pairs: 'log' };
   return { name: `h.${extension[syntax]}`, text: `${lines.join('\n')}\n` };
 }

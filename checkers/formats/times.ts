@@ -79,7 +79,7 @@ function findMedianStep(times: readonly number[]): number {
 }
 
 /** A number may have its own unit, as in `1.5ms`. */
-const decimal = /^(-?\d+)(?:\.(\d+))?(?: ?([nuµm]?s))?$/;
+const decimal = /^(-?\d+)(?:\.(\d+))?(?: ?(ns|us|µs|ms|s))?$/;
 
 /** The nanoseconds of a text such as `1.5ms`. Undefined if it has no unit. */
 export function parseWithUnit(value: Json | undefined): number | undefined {

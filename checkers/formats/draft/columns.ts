@@ -78,7 +78,7 @@ function listChildren(parent: Column, values: readonly Json[]): readonly Column[
   const names = [...new Set(objects.flatMap((object) => Object.keys(object)))];
   const isRoot = parent.parent === undefined;
   const [seconds = '', nanos = '', third] = names;
-  if (!isRoot && third === undefined && /nano|nsec/i.test(nanos)) {
+  if (!isRoot && third === undefined && /nano|n_?sec/i.test(nanos)) {
     const [whole, part] = [seconds, nanos].map((name) => `${parent.code}[${formatLiteral(name)}]`);
     const code = `${parent.code} && \`\${${whole}}.\${String(${part} ?? 0).padStart(9, '0')}\``;
     const join = (time: JsonObject): string =>

@@ -1,0 +1,135 @@
+import { describe, expect, it } from 'vitest';
+import { checkText } from '../testing/check-text.ts';
+import type { CheckedFile } from './check-source.ts';
+import type { CheckOptions } from './check.ts';
+
+type Row = Readonly<Record<string, unknown>>;
+
+function checkRecords(records: readonly Row[], call: CheckOptions = {}): Promise<CheckedFile> {
+  return checkText(
+    'h.jsonl',
+    records.map((record) => `${JSON.stringify(record)}\n`).join(''),
+    call,
+  );
+}
+
+/** Whole operations, one after the other. */
+function sequence(...rows: readonly Row[]): readonly Row[] {
+  return rows.map((row, at) => ({ client: at % 2, start: 100 * at, end: 100 * at + 50, ...row }));
+}
+
+const put = (value: unknown, more: Row = {}): Row => ({ op: 'put', key: 'k', value, ...more });
+const get = (value: unknown, more: Row = {}): Row => ({ op: 'get', key: 'k', value, ...more });
+const write = (value: unknown, more: Row = {}): Row => ({ f: 'write', value, ...more });
+const read = (value: unknown, more: Row = {}): Row => ({ f: 'read', value, ...more });
+
+describe('advice', () => {
+  const findAdvice = async (records: readonly Row[]): Promise<unknown> =>
+    (await checkRecords(records)).verdict.details?.advice;
+  const rounds = (make: (n: number) => readonly Row[]): readonly Row[] =>
+    sequence(...Array.from({ length: 12 }, (_, n) => make(n + 1)).flat());
+
+  it('names the field whose values are read back', async () => {
+    const records = rounds((n) => [
+      put(undefined, { serial: n, sent: `v${n}` }),
+      get(`v${n}`, { serial: -n }),
+    ]);
+    expect(await findAdvice(records)).toEqual(['--map input=sent']);
+  });
+
+  it('names the meaning of 0 and 1 for a cas alone', async () => {
+    const cas = (n: number, result: number): Row => ({
+      op: 'cas',
+      key: 'k',
+      old: 0,
+      new: n,
+      result,
+    });
+    const records = sequence(put(0), cas(1, 1), cas(7, 0), get(undefined, { result: 1 }));
+    expect(await findAdvice(records)).toEqual(['--map-value result@cas:0=fail,1=ok']);
+    const mapped = await checkRecords(records, { mapValue: ['result@cas:0=fail,1=ok'] });
+    expect(mapped.counts).toMatchObject({ cas: { ok: 1, fail: 1 }, get: { ok: 1 } });
+    expect(mapped.verdict.valid).toBe('valid');
+  });
+
+  it.each<[string, (n: number) => readonly Row[]]>([
+    [
+      'a flag that could be an outcome',
+      (n) => [put(n, { cached: n % 2 === 0 }), get(n, { cached: true })],
+    ],
+    [
+      'a field that is no key',
+      (n) => [write(n, { zone: 'a' }), read(n, { zone: n % 2 ? 'a' : 'b' })],
+    ],
+    [
+      'an outcome that no write survives',
+      (n) => [put(n, { status: 503 }), get(n, { status: 200 })],
+    ],
+  ])('is to write a mapping for %s', async (_, make) => {
+    expect(await findAdvice(rounds(make))).toEqual(['--write-mapping']);
+  });
+});
+
+it('translates a missing outcome only for the operations that have its field', async () => {
+  const cas = (more: Row): Row => ({ op: 'cas', key: 'k', old: 1, ...more });
+  const records = sequence(put(1), cas({ new: 2, swapped: true }), cas({ new: 3 }), get(2));
+  const { verdict, counts } = await checkRecords(records, { mapValue: ['swapped:null=fail'] });
+  expect(counts).toMatchObject({ put: { ok: 1 }, cas: { ok: 1, fail: 1 }, get: { ok: 1 } });
+  expect(verdict.valid).toBe('valid');
+});
+
+describe('two signals that disagree', () => {
+  const failed = put(2, { status: 'failed', error: 'no reply' });
+  const ok = { status: 'ok' };
+  const late = (value: number): readonly Row[] =>
+    [
+      [0, 'invoke', write(1), 10],
+      [0, 'ok', write(1), 20],
+      [1, 'invoke', write(2), 30],
+      [2, 'invoke', read(null), 50],
+      [2, 'ok', read(value), 60],
+      [1, 'ok', write(2), 40],
+    ].map(([process, type, row, time]) => ({ process, type, ...(row as Row), time }));
+
+  it.each<[readonly Row[], RegExp, readonly Row[], string]>([
+    [
+      sequence(put(1, ok), failed, get(2, ok)),
+      /"status": "failed" and "error": "no reply" disagree/,
+      sequence(put(1, ok), failed, get(3, ok)),
+      'invalid',
+    ],
+    [
+      sequence(put(1, ok), put(2, { ...ok, unknown: true }), get(1, ok)),
+      /"unknown": true and "status": "ok" disagree/,
+      sequence(put(1, ok), put(2, { ...ok, unknown: true }), get(2, ok)),
+      'valid',
+    ],
+    [late(1), /lines and the times disagree.*--sort no.*--sort time/, late(2), 'valid'],
+    [
+      late(1)
+        .map((row, index) => ({ ...row, index }))
+        .toReversed(),
+      /indexes and the times disagree/,
+      late(7),
+      'invalid',
+    ],
+  ])('make the verdict unknown only if they change it: %#', async (open, names, settled, valid) => {
+    const { verdict } = await checkRecords(open);
+    expect(verdict.valid).toBe('unknown');
+    expect(verdict.summary).toMatch(names);
+    expect((await checkRecords(settled)).verdict.valid).toBe(valid);
+  });
+});
+
+it.each<[string, (row: Row, at: number) => unknown]>([
+  ['constant for one operation', ({ op }) => (op === 'get' ? 'quorum' : undefined)],
+  ['determined by the client', ({ client }) => `region ${client as number}`],
+  ['a measurement', (_, at) => 1000 + ((at * 7919) % 997)],
+])('only lists a field that is %s', async (_, make) => {
+  const rows = sequence(...Array.from({ length: 15 }, (__, n) => [put(n), get(n), get(n)]).flat());
+  const { verdict, notes } = await checkRecords(
+    rows.map((row, at) => ({ ...row, extra: make(row, at) })),
+  );
+  expect(verdict.valid).toBe('valid');
+  expect(notes).toContain('fields not used: "extra"');
+});
