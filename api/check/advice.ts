@@ -30,8 +30,6 @@ const maxFlags = 3;
 const minHitRate = 0.8;
 const minSuccessRate = 0.2;
 
-export const writeMappingFlag = '--write-mapping';
-
 /** Returns the flags after which everything is recognized, or else `--write-mapping`. */
 export function findAdvice(history: OpenedHistory, signal?: AbortSignal): readonly string[] {
   let current = history.bytes <= maxBytes ? runTrial(history, {}) : undefined;
@@ -43,7 +41,7 @@ export function findAdvice(history: OpenedHistory, signal?: AbortSignal): readon
     if (isReadBack && !isWipedOut && hits >= minHitRate * reads) return formatRemedy(remedy);
     break;
   }
-  return [writeMappingFlag];
+  return ['--write-mapping'];
 }
 
 export function mergeRemedies(base: Remedy, added: Remedy): Remedy {

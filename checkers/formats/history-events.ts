@@ -3,13 +3,13 @@ import { Batches } from './batches.ts';
 import { type EventReader, createEventReader } from './event-records.ts';
 import type { ReadOptions } from './format.ts';
 import { type LooseItem, isNemesisLine } from './loose-event.ts';
-import { RecordMapper } from './mapping-function.ts';
 import { arrange } from './order/arrange.ts';
 import { sortByTime } from './order/by-time.ts';
 import type { OrderWatch } from './order/order-watch.ts';
 import { TimeConflicts } from './order/time-conflicts.ts';
 import { pairEvents } from './paired-events.ts';
 import { Reading } from './reading.ts';
+import { RecordMapper } from './record-mapper.ts';
 import { type HistoryRecord, sampleRecords, lazily } from './record.ts';
 import { readWholeOperations } from './whole-operations.ts';
 

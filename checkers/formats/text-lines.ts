@@ -25,7 +25,10 @@ const quoted = String.raw`"(?:\\.|[^"\\])*"`;
 const dateAndTime = String.raw`\d{4}[-/]\d\d[-/]\d\d \d\d:\d\d:[\d.]+`;
 const bare = String.raw`[^\s,;|(){}[\]=][^\s,;|(){}[\]]*`;
 const value = `(${quoted}|${dateAndTime}|${bare})`;
-const token = new RegExp(String.raw`([A-Za-z_][\w.-]*)=(?: +(?=\d))?${value}?|${value}`, 'g');
+const token = new RegExp(
+  String.raw`([A-Za-z_][\w.-]*)=(?: +(?=\d)| {2,}(?![ ]|[^\s=]+=))?${value}?|${value}`,
+  'g',
+);
 
 /** One or two of these are more likely a label or a key, such as `user:1`. */
 const colonPair = /(?<![^\s,;|({[])([A-Za-z_]\w*): ?(?!(?<= )\w+:\D)(?=[^\s/])/g;

@@ -109,6 +109,11 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
     process,
     interval,
     drafts,
+    timeless: drafts
+      .filter(({ kind }) => kind.op === undefined)
+      .flatMap(({ kind }) => kind.exchanges)
+      .find((each) => interval.columns.every((column) => (column.get(each) ?? null) === null))
+      ?.call,
     skipped: kinds.filter((kind) => !isOperation(kind)),
     outcomeRules: writeOutcomeRules(sources, drafts, hints),
     unused,

@@ -22,6 +22,8 @@ export interface Draft {
   readonly process: Column | undefined;
   readonly interval: Interval;
   readonly drafts: readonly KindDraft[];
+  /** A record without times among those of an unnamed operation, such as a summary. */
+  readonly timeless: HistoryRecord | undefined;
   readonly skipped: readonly Kind[];
   readonly outcomeRules: readonly string[];
   readonly unused: readonly UnusedColumn[];
@@ -108,6 +110,7 @@ function renderFunction(draft: Draft): readonly string[] {
     ...(harmless.length === 0 ? [] : [formatComment(`Not used: ${harmless.join(', ')}`)]),
     ...(pairing === undefined ? [] : renderPairing(pairing)),
     `const kind = ${kindColumn?.code ?? 'null'} ?? null;`.replace('null ?? null', 'null'),
+    ...(pairing === undefined ? renderTimeless(draft) : []),
     ...skipped.flatMap(({ value, exchanges }) => {
       const test = `if (kind === ${formatLiteral(value)}) return`;
       const isRare = drafts.some(
@@ -142,6 +145,12 @@ function renderFunction(draft: Draft): readonly string[] {
     '',
     'export default mapping;',
   ];
+}
+
+function renderTimeless({ timeless, interval: { columns } }: Draft): readonly string[] {
+  if (timeless === undefined || columns.length === 0) return [];
+  const test = columns.map(({ code }) => `${code} == null`).join(' && ');
+  return [...renderSample('Not an operation, as in line', timeless), `if (${test}) return null;`];
 }
 
 function renderPairing({ type, invocationTypes, link }: EventPairing): readonly string[] {
