@@ -1,7 +1,8 @@
 import type { CheckContext } from '../../core/checker.ts';
 import type { HistoryEvent } from '../../core/event.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import { type Alternative, type InvalidHistory, listAlternatives } from './alternatives.ts';
+import type { Alternative } from './alternative.ts';
+import { type InvalidHistory, listAlternatives } from './alternatives.ts';
 import { createVariant } from './choose-checker.ts';
 
 /** An alternative is only advice, so its search gets a fraction of the default limit. */

@@ -5,7 +5,7 @@ import { formatValue, valueKey } from '../../checkers/models/value.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { hasMicroOperations, isRead, listReads, listWrites } from './accesses.ts';
-import type { Alternative } from './alternatives.ts';
+import type { Alternative } from './alternative.ts';
 import { reinterpretEvents } from './reinterpreted-events.ts';
 
 /** Longer strings are rarely converted, and slow to compare. */
