@@ -33,6 +33,11 @@ export interface Cluster extends AsyncDisposable {
   readonly restartObstacle?: string;
   /** Why its pods must not be deleted or evicted, as a clause. */
   readonly deletionObstacle?: string;
+  /**
+   * Resolves with the system's own load balancer, through which all clients connect, once it accepts
+   * connections. Absent if clients connect to the nodes.
+   */
+  readonly openEntry?: () => Promise<Node>;
   /** Describes each time that Kubernetes has restarted a container of a node. */
   readonly listKubeletRestarts?: () => readonly string[];
 }

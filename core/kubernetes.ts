@@ -1,5 +1,6 @@
 import type { Node } from './cluster.ts';
 import type { NodeId } from './node-id.ts';
+import type { Role } from './roles.ts';
 import type { Settings } from './settings.ts';
 
 /** The cluster that `--world kubernetes` uses. */
@@ -12,14 +13,25 @@ export interface KubernetesOptions {
 
 /** How a system is deployed to Kubernetes. */
 export interface KubernetesDeployment {
-  /** The name of the StatefulSet whose pods are the nodes. */
-  readonly statefulSet: string;
+  readonly workloads: readonly WorkloadReference[];
+  /** The name of the Service through which clients connect. Without one, they connect to each pod. */
+  readonly entry?: string | undefined;
   /** False if the system leaves the client port to the manifest. */
   readonly hasDeclaredPorts: boolean;
   /** Returns the manifest as YAML, with its placeholders replaced. */
   render(values: ManifestValues): Promise<string>;
   /** Records a new pod, so that redirects and leader reports that name it can be resolved. */
   learnPod(pod: PodIdentity): void;
+}
+
+/** A StatefulSet or Deployment whose pods are nodes. */
+export interface WorkloadReference {
+  readonly kind: 'StatefulSet' | 'Deployment';
+  readonly name: string;
+  /** The role whose nodes its pods are. Absent if they are all nodes of the system. */
+  readonly role?: Role | undefined;
+  /** The port on which its pods listen, if the system states one for this workload. */
+  readonly port?: number | undefined;
 }
 
 /** The values of a manifest's placeholders. */
@@ -41,7 +53,7 @@ export interface PodIdentity {
   readonly ports: readonly { readonly name: string; readonly port: number }[];
 }
 
-/** A node whose pod can be removed. Its StatefulSet replaces the pod at once. */
+/** A node whose pod can be removed. Its workload replaces the pod at once. */
 export interface PodControl {
   deletePod(): Promise<PodRemoval>;
   /** Like a deletion, but resolves with null if a PodDisruptionBudget refuses it. */

@@ -22,7 +22,7 @@ const common = {
 export const deletePod: Nemesis = {
   ...common,
   name: 'delete-pod',
-  summary: 'deletes pods gracefully, which their StatefulSet replaces at once',
+  summary: 'deletes pods gracefully, which Kubernetes replaces at once',
   requires: { mechanisms: { kubernetes: 'a deletion through the API' } },
   choose: (variant, context) =>
     chooseProcessFault({ kind: 'delete-pod', variant, done: 'deleted' }, context),

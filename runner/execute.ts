@@ -144,7 +144,8 @@ async function runClients(
   const { test, cluster, listener, stopConditions } = ready;
   const { plan, system, clock } = test;
   await using balancer = await test.openLoadBalancer?.(listClientNodes(system, cluster.nodes));
-  const reachable = balancer === undefined ? cluster : { ...cluster, nodes: [balancer.node] };
+  const entry = balancer?.node ?? (await cluster.openEntry?.());
+  const reachable = entry === undefined ? cluster : { ...cluster, nodes: [entry] };
   const { timeoutMs, settings, concurrency } = plan;
   const clientOptions = { cluster: reachable, system, clock, timeoutMs, settings };
 

@@ -2,10 +2,10 @@ import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { createBalancerNode } from '../../core/balancer-node.ts';
 import type { Node } from '../../core/cluster.ts';
 import { loopback, reservePorts, waitUntilListening } from '../../worlds/local/ports.ts';
 import type { LoadBalancer } from '../../runner/load-balancer.ts';
-import { createBalancerNode } from './balancer-node.ts';
 import { type BalancerProgram, formatAddress } from './programs.ts';
 
 /**

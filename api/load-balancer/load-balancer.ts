@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import type { Server } from 'node:net';
+import { createBalancerNode } from '../../core/balancer-node.ts';
 import type { Address, Node } from '../../core/cluster.ts';
 import { type Policy, createPool } from '../../bundled/protocols/balancer/pool.ts';
 import type { LoadBalancer } from '../../runner/load-balancer.ts';
-import { createBalancerNode } from './balancer-node.ts';
 import { createBackendConnections } from './backend-connections.ts';
 import { startHealthChecks } from './health-checks.ts';
 import { serveHttp } from './serve-http.ts';

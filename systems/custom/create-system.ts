@@ -55,7 +55,7 @@ export function createCustomSystem(
     declaredNames.size > 0 ? declaredNames.size : roles?.flatMap((role) => role.nodes).length;
   const clients = createClients(definition, folder);
   const existing = createExistingCluster(definition, directory);
-  const kubernetes = createKubernetesDeployment(definition, { folder, directory, names });
+  const kubernetes = createKubernetesDeployment(definition, { folder, directory, names, roles });
   const launch = discoverInLaunch(createLaunch(definition, composed, { folder, names }));
   return {
     name,

@@ -91,7 +91,7 @@ export interface SystemDefinition<Connection = undefined> {
    * started alongside them.
    */
   readonly compose?: ComposeNodes;
-  /** The manifest that `--world kubernetes` deploys, and the StatefulSet whose pods are the nodes. */
+  /** The manifest that `--world kubernetes` deploys, and the workloads whose pods are the nodes. */
   readonly kubernetes?: KubernetesNodes;
   /** Environment variables of a node, in every world. Default: none. */
   readonly env?: Variables | ((node: StartingNode) => Variables);
@@ -227,8 +227,15 @@ export interface KubernetesNodes {
    * and each setting's `{name}` are replaced with their values.
    */
   readonly manifest: string | readonly string[];
-  /** The StatefulSet whose pods are the nodes, such as `statefulset/kv`. */
-  readonly nodes: string;
+  /**
+   * The StatefulSet or Deployment whose pods are the nodes, such as `statefulset/kv`, or one for each
+   * of `roles`, such as `{ api: 'deployment/api', db: 'statefulset/db' }`.
+   */
+  readonly nodes: string | Readonly<Record<string, string>>;
+  /** The port of a role's pods, if it is neither `port` nor their only `containerPort`. */
+  readonly ports?: Readonly<Record<string, number>>;
+  /** The Service through which clients connect, such as `service/api`. Default: they connect to each pod. */
+  readonly entry?: string;
 }
 
 /**

@@ -2,10 +2,15 @@ import { execFile } from 'node:child_process';
 import { readFile, readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import type { KubernetesDeployment, ManifestValues } from '../../core/kubernetes.ts';
+import type {
+  KubernetesDeployment,
+  ManifestValues,
+  WorkloadReference,
+} from '../../core/kubernetes.ts';
 import { messageOf } from '../../core/message-of.ts';
 import { assertKnown } from '../../core/nearest.ts';
 import { nodeIds } from '../../core/node-id.ts';
+import type { Role } from '../../core/roles.ts';
 import { parseCommand } from './commands.ts';
 import type { KubernetesNodes, SystemDefinition } from './definition.ts';
 import type { Directory } from './directory.ts';
@@ -16,6 +21,7 @@ interface DeploymentContext {
   readonly folder: string;
   readonly directory: Directory;
   readonly names: NodeNames;
+  readonly roles: readonly Role[] | undefined;
 }
 
 const manifestFile = /\.(?:ya?ml|json)$/i;
@@ -25,41 +31,98 @@ const maxManifestBytes = 64 << 20;
 /** Converts the definition's `kubernetes` field. Returns undefined if it has none. */
 export function createKubernetesDeployment(
   { kubernetes, port, nodes = 3 }: SystemDefinition<unknown>,
-  { folder, directory, names }: DeploymentContext,
+  { folder, directory, names, roles }: DeploymentContext,
 ): KubernetesDeployment | undefined {
   if (kubernetes === undefined) return undefined;
-  const statefulSet = validate(kubernetes);
+  validate(kubernetes);
+  const workloads = listWorkloads(kubernetes, roles);
+  const allNodes = nodeIds(roles?.flatMap((role) => role.nodes).length ?? nodes);
   // The threads of a benchmark load the system again, and start no cluster.
-  names.learn(
-    nodeIds(nodes).map((id, index) => ({
-      id,
-      address: `${statefulSet}-${index}`,
-      hasUnknownPorts: true,
-    })),
-  );
+  for (const { name, role } of workloads.filter(({ kind }) => kind === 'StatefulSet')) {
+    names.learn(
+      (role?.nodes ?? allNodes).map((id, index) => ({
+        id,
+        address: `${name}-${index}`,
+        hasUnknownPorts: true,
+      })),
+    );
+  }
   return {
-    statefulSet,
+    workloads,
+    entry: kubernetes.entry === undefined ? undefined : parseService(kubernetes.entry),
     hasDeclaredPorts: port !== undefined,
     render: (values) => renderManifest(kubernetes.manifest, folder, values),
     learnPod: (pod) => directory.learnPod(pod),
   };
 }
 
-/** Throws if the field is malformed, and returns the name of the StatefulSet. */
-function validate(kubernetes: KubernetesNodes): string {
+function validate(kubernetes: KubernetesNodes): void {
   const example = "{ manifest: 'kv.yaml', nodes: 'statefulset/kv' }";
-  const { manifest, nodes } = Object(kubernetes) as Partial<Record<string, unknown>>;
+  const { manifest } = Object(kubernetes) as Partial<Record<string, unknown>>;
   const words = [manifest].flat();
   if (words.length === 0 || words.some((word) => typeof word !== 'string' || word.trim() === '')) {
     throw new Error(
       `expected \`kubernetes\` to have files or a command as \`manifest\`, as in ${example}`,
     );
   }
-  assertKnown(Object.keys(kubernetes), ['manifest', 'nodes'], 'fields of `kubernetes`');
-  const [, name] = /^(?:statefulsets?(?:\.apps)?|sts)\/([a-z\d.-]+)$/i.exec(String(nodes)) ?? [];
+  const fields = ['manifest', 'nodes', 'ports', 'entry'];
+  assertKnown(Object.keys(kubernetes), fields, 'fields of `kubernetes`');
+}
+
+function listWorkloads(
+  { nodes, ports = {} }: KubernetesNodes,
+  roles: readonly Role[] = [],
+): readonly WorkloadReference[] {
+  if (typeof nodes !== 'object') {
+    if (Object.keys(ports).length > 0) {
+      throw new Error('expected `kubernetes.ports` only with a workload for each role; set `port`');
+    }
+    return [{ ...parseWorkload(nodes), role: roles.length === 1 ? roles[0] : undefined }];
+  }
+  const roleNames = roles.map(({ name }) => name);
+  const given = Object.keys(nodes);
+  if (given.length === 0 || given.toSorted().join() !== roleNames.toSorted().join()) {
+    throw new Error(
+      `expected \`kubernetes.nodes\` to have a workload for each of \`roles\` (${roleNames.join(', ') || 'there are none'}), got ${JSON.stringify(nodes)}`,
+    );
+  }
+  assertKnown(Object.keys(ports), roleNames, 'the roles in `kubernetes.ports`');
+  if (!Object.values(ports).every((port) => Number.isInteger(port) && port > 0 && port < 65_536)) {
+    throw new Error(
+      `expected \`kubernetes.ports\` to have ports from 1 to 65535, got ${JSON.stringify(ports)}`,
+    );
+  }
+  const workloads = roles.map((role) => ({
+    ...parseWorkload(nodes[role.name]),
+    role,
+    port: ports[role.name],
+  }));
+  if (new Set(workloads.map(({ kind, name }) => `${kind}/${name}`)).size < roles.length) {
+    throw new Error(
+      `expected each role in \`kubernetes.nodes\` to have its own workload, got ${JSON.stringify(nodes)}`,
+    );
+  }
+  return workloads;
+}
+
+/** Accepts kubectl's spellings of the kinds. */
+function parseWorkload(text: unknown): WorkloadReference {
+  const pattern =
+    /^(?:(statefulsets?(?:\.apps)?|sts)|deployments?(?:\.apps)?|deploy)\/([a-z\d.-]+)$/i;
+  const [, statefulSet, name] = pattern.exec(String(text)) ?? [];
+  if (name === undefined) {
+    throw new Error(
+      `expected \`kubernetes.nodes\` to name a StatefulSet or a Deployment, such as 'statefulset/kv' or 'deployment/api', got ${JSON.stringify(text)}`,
+    );
+  }
+  return { kind: statefulSet === undefined ? 'Deployment' : 'StatefulSet', name };
+}
+
+function parseService(text: unknown): string {
+  const [, name] = /^(?:services?|svc)\/([a-z\d-]+)$/i.exec(String(text)) ?? [];
   if (name !== undefined) return name;
   throw new Error(
-    `expected \`kubernetes.nodes\` to name a StatefulSet, as in ${example}, got ${JSON.stringify(nodes)}`,
+    `expected \`kubernetes.entry\` to name a Service, such as 'service/api', got ${JSON.stringify(text)}`,
   );
 }
 

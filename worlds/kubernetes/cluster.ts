@@ -3,25 +3,28 @@ import { type Address, type Cluster, type Node, healthyLinks } from '../../core/
 import type { JsonObject } from '../../core/json.ts';
 import type { KubernetesDeployment } from '../../core/kubernetes.ts';
 import { messageOf } from '../../core/message-of.ts';
-import type { WorldOptions } from '../../core/system.ts';
+import type { PortSpec, WorldOptions } from '../../core/system.ts';
 import { openClusters } from '../existing/open-clusters.ts';
 import { reservePorts } from '../local/ports.ts';
-import { createClientPorts } from './client-ports.ts';
+import { type ClientPorts, createClientPorts } from './client-ports.ts';
 import { createContainerHistory } from './container-history.ts';
 import { type Deployment, prepareDeployment } from './deployment.ts';
 import { assertReachable } from './direct-access.ts';
+import { openEntry } from './entry.ts';
 import { type HelperImage, relayName } from './instrument.ts';
 import { type Kubectl, createKubectl } from './kubectl.ts';
 import { type Lifecycle, createLifecycle } from './lifecycle.ts';
-import { type Manifest, hasPersistentVolume } from './manifest.ts';
+import { losesDataWithPod } from './manifest.ts';
 import { createNamespace, createNamespaceName, deleteNamespace } from './namespace.ts';
 import { type NamespaceState, type WatchedNode, watchNamespace } from './namespace-state.ts';
 import { createPodNetwork } from './network.ts';
 import { createPodNode, createVersionControl } from './node.ts';
+import { formatObject } from './objects.ts';
 import { type NodeContext, type NodeState, reconcileNode } from './reconciler.ts';
 import { type Relay, createRelay, getRelayCommand } from './relay.ts';
 import { isContainerRunning, listContainerStatuses } from './resources.ts';
 import { rollOut } from './rollout.ts';
+import { findStorage } from './workloads.ts';
 
 export interface ClusterOptions {
   readonly context: string;
@@ -42,6 +45,7 @@ export async function startCluster(options: ClusterOptions): Promise<Cluster> {
   const deployment = await prepareDeployment({ ...options, kubectl });
   const serverVersion = await readServerVersion(kubectl);
   run.signal?.throwIfAborted();
+  for (const warning of listWarnings(deployment, run)) run.onWarning?.(warning);
 
   let isStarted = false;
   const lifecycle = createLifecycle(kubectl, (error) => {
@@ -120,7 +124,11 @@ async function deploy(start: StartContext): Promise<Omit<Cluster, typeof Symbol.
     onAddress: (node, address) => announcePod(node, address, start),
   };
   let relay: Relay | undefined;
-  const watched = await createNodeStates(start, { forward: (...args) => relay?.forward(...args) });
+  const createPorts = (ports: readonly PortSpec[]): Promise<ClientPorts | undefined> =>
+    reserveClientPorts(ports, { forward: (...args) => relay?.forward(...args) }, start);
+  const watched = await createNodeStates(start, createPorts);
+  const { entry } = deployment.manifest;
+  const entryPorts = entry && (await createPorts(entry.ports));
   const namespace = await watchNamespace(watched, context);
   for (const { state } of watched) reconcileNode(state, context).catch(lifecycle.fail);
   await rollOut(watched, { ...context, namespace, onProgress: run.onProgress });
@@ -134,16 +142,23 @@ async function deploy(start: StartContext): Promise<Omit<Cluster, typeof Symbol.
       ...context,
       state,
       history,
-      describe: () => namespace.describePod(state.podName),
+      describe: () => namespace.describeNode(state),
     }),
     ...(run.upgrade === undefined ? {} : createVersionControl(state)),
-    addresses: state.clientPorts?.addresses ?? (await findPodAddresses(state, deployment.manifest)),
+    addresses: state.clientPorts?.addresses ?? (await findPodAddresses(state)),
   });
+  const nodes = watched.map(({ state }) => state);
   return {
     world: 'kubernetes',
     nodes: await Promise.all(watched.map(createNode)),
     network,
     ...findObstacles(start),
+    ...(entry === undefined || entryPorts === undefined
+      ? {}
+      : {
+          openEntry: () =>
+            openEntry(entry, { ...context, namespace, nodes, clientPorts: entryPorts }),
+        }),
     listKubeletRestarts: () => watched.flatMap(({ history }) => history.listRestarts()),
     facts: {
       ...describeDeployment(watched, start),
@@ -153,38 +168,50 @@ async function deploy(start: StartContext): Promise<Omit<Cluster, typeof Symbol.
   };
 }
 
-async function createNodeStates(
-  { run, lifecycle, deployment: { manifest }, resources }: StartContext,
+/** Returns undefined if clients connect to the pods' own addresses. */
+async function reserveClientPorts(
+  ports: readonly PortSpec[],
   relay: Pick<Relay, 'forward'>,
+  { run, resources }: StartContext,
+): Promise<ClientPorts | undefined> {
+  if (run.directClients === true) return undefined;
+  const reserved = resources.use(await reservePorts(ports.length));
+  const clientPorts = createClientPorts(relay, ports, reserved.ports);
+  resources.defer(() => clientPorts.reset());
+  return clientPorts;
+}
+
+/** Returns the nodes of all workloads, in the order of their IDs. */
+async function createNodeStates(
+  { run, lifecycle, deployment }: StartContext,
+  createPorts: (ports: readonly PortSpec[]) => Promise<ClientPorts | undefined>,
 ): Promise<WatchedNode[]> {
-  const { ports, podNames, container } = manifest;
-  const reserved = resources.use(await reservePorts(run.nodes.length * ports.length));
-  return run.nodes.map((id, index) => {
-    const localPorts = reserved.ports.slice(index * ports.length);
-    const clientPorts =
-      run.directClients === true ? undefined : createClientPorts(relay, ports, localPorts);
-    resources.defer(() => clientPorts?.reset());
-    return {
-      state: {
-        id,
-        podName: podNames[index] ?? '',
-        isHeld: false,
-        version: 'original',
-        clientPorts,
-      },
-      history: createContainerHistory(container.name, lifecycle),
-    };
-  });
+  const watched: WatchedNode[] = [];
+  for (const workload of deployment.manifest.workloads) {
+    for (const [index, id] of workload.nodes.entries()) {
+      watched[run.nodes.indexOf(id)] = {
+        state: {
+          id,
+          workload,
+          podName: workload.podNames[index] ?? '',
+          isHeld: false,
+          version: 'original',
+          clientPorts: await createPorts(workload.ports),
+        },
+        history: createContainerHistory(workload.container.name, lifecycle),
+      };
+    }
+  }
+  return watched;
 }
 
 /** Tells the system's client the names under which nodes refer to a pod, as in redirects. */
 function announcePod(
-  { id, podName }: NodeState,
+  { id, podName, workload: { object, ports } }: NodeState,
   address: string,
-  { source, kubectl, deployment }: StartContext,
+  { source, kubectl }: StartContext,
 ): void {
-  const { statefulSet, ports } = deployment.manifest;
-  const { serviceName } = statefulSet.spec;
+  const { serviceName } = object.spec;
   const host = serviceName ? `${podName}.${serviceName}.${kubectl.namespace}.svc` : address;
   source.learnPod({ id, name: podName, address, host, ports });
 }
@@ -216,10 +243,10 @@ async function connectToRelay(namespace: NamespaceState, lifecycle: Lifecycle): 
   return relay;
 }
 
-async function findPodAddresses(
-  { current }: NodeState,
-  { ports }: Manifest,
-): Promise<Record<string, Address>> {
+async function findPodAddresses({
+  current,
+  workload: { ports },
+}: NodeState): Promise<Record<string, Address>> {
   const host = current?.pod.status.podIP ?? '';
   const shell = current?.sidecar?.shell;
   if (shell === undefined) throw new Error('expected a running pod, but it has been replaced');
@@ -236,20 +263,39 @@ function findObstacles({
       'it replaces a pod, and the clients of a benchmark cannot follow the pod to its new address';
     return { restartObstacle: obstacle, deletionObstacle: obstacle };
   }
-  if (hasPersistentVolume(deployment.manifest)) return {};
+  const fragile = deployment.manifest.workloads.find(
+    (workload) => losesDataWithPod(workload) && workload.role?.hasFaults !== false,
+  );
+  if (fragile === undefined) return {};
   return {
-    restartObstacle:
-      "it replaces a pod, which would erase the node's data because the pod mounts no persistent volume; add volumeClaimTemplates, or use --nemesis partition,pause",
+    restartObstacle: `it replaces a pod, which would erase the node's data because ${formatObject(fragile.object)} mounts only volumes that end with their pod, such as an emptyDir; add a persistent volume, give its role \`kind: 'replicas'\` if it is stateless, or use --nemesis partition,pause`,
   };
+}
+
+function listWarnings({ manifest: { workloads, entry } }: Deployment, run: WorldOptions): string[] {
+  if (run.directClients === true) {
+    return entry === undefined
+      ? []
+      : [`a benchmark connects to each pod, and not to ${formatObject(entry.service)}`];
+  }
+  return workloads
+    .filter(({ object, role }) => findStorage(object) === 'container' && role?.kind !== 'replicas')
+    .filter(({ role }) => role?.hasFaults !== false)
+    .map(
+      ({ object }) =>
+        `${formatObject(object)} mounts no volume for data, so a node that is killed loses its files, as it would in a crash`,
+    );
 }
 
 function describeDeployment(
   nodes: readonly WatchedNode[],
   { kubectl, deployment, helper, run }: StartContext,
 ): JsonObject {
-  const { container } = deployment.manifest;
-  const pod = nodes[0]?.state.current?.pod;
-  const status = pod && listContainerStatuses(pod).find(({ name }) => name === container.name);
+  const { entry } = deployment.manifest;
+  const { workload, current } = nodes[0]?.state ?? {};
+  const container = workload?.container;
+  const pod = current?.pod;
+  const status = pod && listContainerStatuses(pod).find(({ name }) => name === container?.name);
   const { context, namespace } = kubectl;
   const kept = nodes.map(({ state }) => [state.id, { namespace, pod: state.podName }] as const);
   return {
@@ -258,9 +304,12 @@ function describeDeployment(
     pods: Object.fromEntries(nodes.map(({ state }) => [state.id, state.podName])),
     images: {
       helper: { reference: helper.image },
-      system: { reference: container.image ?? '', id: status?.imageID ?? '' },
+      system: { reference: container?.image ?? '', id: status?.imageID ?? '' },
     },
     reach: run.directClients === true ? 'pod addresses' : 'relay',
+    ...(entry === undefined || run.directClients === true
+      ? {}
+      : { entry: formatObject(entry.service) }),
     ...(run.keep ? { kept: Object.fromEntries(kept) } : {}),
   };
 }

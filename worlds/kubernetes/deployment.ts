@@ -12,17 +12,17 @@ import {
   allowHelperTraffic,
   createHelperCheckPod,
   createRelayPod,
-  instrumentStatefulSet,
+  instrumentWorkload,
 } from './instrument.ts';
 import type { Kubectl } from './kubectl.ts';
-import { type Manifest, readManifest, replaceImage } from './manifest.ts';
+import { type Manifest, type Workload, readManifest, replaceImage } from './manifest.ts';
 import { type KubernetesObject, formatObject } from './objects.ts';
 
 export interface Deployment {
   readonly manifest: Manifest;
-  /** Creates all objects, with the first `replicas` nodes. */
-  create(replicas: number): Promise<void>;
-  scale(replicas: number): Promise<void>;
+  /** Creates all objects. A workload whose pods start in order gets only its first. */
+  create(): Promise<void>;
+  scale(workload: Workload, replicas: number): Promise<void>;
   /** Rejects if the cluster would refuse the upgrade, for example because it changes an immutable field. */
   assertUpgradeAccepted(): Promise<void>;
   /** Selects the version of the pods that are created from now on. */
@@ -48,14 +48,18 @@ export async function prepareDeployment(options: DeploymentOptions): Promise<Dep
   let current: Version = 'original';
   let isUnconfined = false;
 
-  const createNodes = (version: Version, replicas = run.nodes.length): KubernetesObject => {
-    const statefulSet = instrumentStatefulSet(manifests[version].statefulSet, {
+  const createNodes = (
+    { object, nodes }: Workload,
+    version: Version,
+    replicas = nodes.length,
+  ): KubernetesObject => {
+    const instrumented = instrumentWorkload(object, {
       helper,
       linkFaults: run.linkFaults,
       isUnconfined,
       version: run.upgrade === undefined ? undefined : version,
     });
-    return { ...statefulSet, spec: { ...statefulSet.spec, replicas } };
+    return { ...instrumented, spec: { ...instrumented.spec, replicas } };
   };
   const listOthers = (version: Version): KubernetesObject[] =>
     allowHelperTraffic(manifests[version].others).toSorted(
@@ -65,20 +69,28 @@ export async function prepareDeployment(options: DeploymentOptions): Promise<Dep
     const before = listOthers(version === 'original' ? 'upgraded' : 'original');
     const isChanged = (object: KubernetesObject): boolean =>
       !before.some((each) => isDeepStrictEqual(each, object));
-    return [...listOthers(version).filter(isChanged), createNodes(version)];
+    const workloads = manifests[version].workloads.map((each) => createNodes(each, version));
+    return [...listOthers(version).filter(isChanged), ...workloads];
   };
 
   return {
     manifest,
-    async create(replicas) {
+    async create() {
+      const { workloads } = manifest;
+      const front = workloads.find(({ role }) => role?.hasClients !== false);
       isUnconfined = await acceptsUnconfinedSidecar(kubectl, helper);
       await applyObjects(kubectl, [
         ...listOthers('original'),
-        createNodes('original', replicas),
-        ...(run.directClients === true ? [] : [createRelayPod(manifest.statefulSet, helper)]),
+        ...workloads.map((each) =>
+          createNodes(each, 'original', startsInOrder(each) ? 1 : undefined),
+        ),
+        ...(run.directClients === true || front === undefined
+          ? []
+          : [createRelayPod(front.object, helper)]),
       ]);
     },
-    scale: (replicas) => applyObjects(kubectl, [createNodes('original', replicas)]),
+    scale: (workload, replicas) =>
+      applyObjects(kubectl, [createNodes(workload, 'original', replicas)]),
     assertUpgradeAccepted: () =>
       applyObjects(kubectl, listChanges('upgraded'), ['--dry-run=server']),
     setVersion: (version) =>
@@ -87,6 +99,11 @@ export async function prepareDeployment(options: DeploymentOptions): Promise<Dep
         current = version;
       }),
   };
+}
+
+/** Whether each pod of a workload is created only when its predecessor is ready. */
+export function startsInOrder({ object }: Workload): boolean {
+  return object.kind === 'StatefulSet' && object.spec.podManagementPolicy !== 'Parallel';
 }
 
 /** Kubernetes 1.29 lacks the field, and the Pod Security level or another policy may forbid it. */
@@ -102,10 +119,11 @@ async function loadManifest(
   { kubectl, source, run }: DeploymentOptions,
   settings: Settings,
 ): Promise<Manifest> {
-  const nodes = run.nodes.length;
-  const text = await source.render({ namespace: kubectl.namespace, nodes, settings });
+  const { nodes } = run;
+  const text = await source.render({ namespace: kubectl.namespace, nodes: nodes.length, settings });
   const manifest = readManifest(text, { ...source, nodes, ports: run.system.launch.ports });
-  await assertSafeToDeploy(kubectl, [manifest.statefulSet, ...manifest.others]);
+  const workloads = manifest.workloads.map(({ object }) => object);
+  await assertSafeToDeploy(kubectl, [...workloads, ...manifest.others]);
   return manifest;
 }
 
@@ -113,6 +131,7 @@ async function loadManifest(
 async function loadUpgrade(options: DeploymentOptions, original: Manifest): Promise<Manifest> {
   const { upgrade, settings } = options.run;
   if (upgrade === undefined) return original;
+  assertUpgradable(original, upgrade.image);
   let upgraded = original;
   if (Object.keys(upgrade.settings).length > 0) {
     const changed = await loadManifest(options, { ...settings, ...upgrade.settings });
@@ -127,7 +146,23 @@ async function loadUpgrade(options: DeploymentOptions, original: Manifest): Prom
       others: changed.others.map((object) => keepOriginal(object, original, repeated)),
     };
   }
-  return upgrade.image === undefined ? upgraded : replaceImage(upgraded, upgrade.image);
+  const { image } = upgrade;
+  if (image === undefined) return upgraded;
+  return { ...upgraded, workloads: upgraded.workloads.map((each) => replaceImage(each, image)) };
+}
+
+function assertUpgradable({ workloads }: Manifest, image: string | undefined): void {
+  const names = workloads.map(({ object }) => formatObject(object)).join(', ');
+  if (workloads.some(({ object }) => object.kind === 'Deployment')) {
+    throw new Error(
+      `expected only StatefulSets as the nodes of an upgrade, got ${names}; a Deployment replaces its pods in its own order, so remove --upgrade-to`,
+    );
+  }
+  if (image !== undefined && workloads.length > 1) {
+    throw new Error(
+      `expected one workload for --upgrade-to image=${image}, got ${names}; make the image a setting, and use --upgrade-to SETTING=VALUE`,
+    );
+  }
 }
 
 /**

@@ -1,7 +1,7 @@
 /* What dtest adds to a user's manifest: a sidecar in each node's pod, and a relay pod for clients. */
 import { probePort } from '../links/link-rules.ts';
-import type { KubernetesObject } from './objects.ts';
-import type { Container, Pod, StatefulSet } from './resources.ts';
+import { type KubernetesObject, formatObject } from './objects.ts';
+import type { Container, Pod, WorkloadObject } from './resources.ts';
 
 export const sidecarName = 'dtest-sidecar';
 export const relayName = 'dtest-relay';
@@ -9,6 +9,7 @@ export const relayName = 'dtest-relay';
 export const gateFile = '/tmp/dtest-gate';
 
 const versionAnnotation = 'dtest.version';
+const workloadAnnotation = 'dtest.workload';
 const relayLabels = { 'dtest.role': 'relay' };
 
 /** The version of the system in a pod. `upgraded` is the target of the fault `upgrade`. */
@@ -71,12 +72,12 @@ export function createHelperCheckPod(options: InstrumentOptions): KubernetesObje
 }
 
 /** Adds the sidecar to the nodes' pods, and takes over the order in which they are replaced. */
-export function instrumentStatefulSet(
-  statefulSet: StatefulSet,
+export function instrumentWorkload(
+  workload: WorkloadObject,
   options: InstrumentOptions,
-): StatefulSet {
+): WorkloadObject {
   const { version } = options;
-  const { template } = statefulSet.spec;
+  const { template } = workload.spec;
   const sidecar: Container = {
     ...createHelperContainer(options),
     command: ['sleep', 'infinity'],
@@ -91,14 +92,18 @@ export function instrumentStatefulSet(
   const annotations = {
     ...template.metadata?.annotations,
     [versionAnnotation]: version ?? 'original',
+    [workloadAnnotation]: formatObject(workload),
+  };
+  const ordering = {
+    // With OrderedReady, a pod that one fault keeps unready would block the healing of another.
+    podManagementPolicy: 'Parallel',
+    ...(version === undefined ? {} : { updateStrategy: { type: 'OnDelete' } }),
   };
   return {
-    ...statefulSet,
+    ...workload,
     spec: {
-      ...statefulSet.spec,
-      // With OrderedReady, a pod that one fault keeps unready would block the healing of another.
-      podManagementPolicy: 'Parallel',
-      ...(version === undefined ? {} : { updateStrategy: { type: 'OnDelete' } }),
+      ...workload.spec,
+      ...(workload.kind === 'StatefulSet' ? ordering : {}),
       template: {
         metadata: { ...template.metadata, annotations },
         spec: {
@@ -112,13 +117,17 @@ export function instrumentStatefulSet(
   };
 }
 
+export function isPodOf(workload: WorkloadObject, { metadata }: Pod): boolean {
+  return metadata.annotations?.[workloadAnnotation] === formatObject(workload);
+}
+
 export function getVersion({ metadata }: Pod): Version {
   return metadata.annotations?.[versionAnnotation] === 'upgraded' ? 'upgraded' : 'original';
 }
 
 /** Creates the pod through which clients connect. It may run wherever the nodes may. */
-export function createRelayPod(statefulSet: StatefulSet, helper: HelperImage): KubernetesObject {
-  const { imagePullSecrets, nodeSelector, tolerations } = statefulSet.spec.template.spec;
+export function createRelayPod(workload: WorkloadObject, helper: HelperImage): KubernetesObject {
+  const { imagePullSecrets, nodeSelector, tolerations } = workload.spec.template.spec;
   const container: Container = {
     name: relayName,
     ...helper,

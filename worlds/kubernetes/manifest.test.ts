@@ -1,7 +1,15 @@
 import { expect, it } from 'vitest';
+import type { Role } from '../../core/roles.ts';
 import { allowHelperTraffic } from './instrument.ts';
-import { type Expectations, hasPersistentVolume, readManifest, replaceImage } from './manifest.ts';
+import {
+  type Expectations,
+  type Workload,
+  losesDataWithPod,
+  readManifest,
+  replaceImage,
+} from './manifest.ts';
 import { parseManifest } from './objects.ts';
+import { findStorage } from './workloads.ts';
 
 const manifest = `
 apiVersion: v1
@@ -33,22 +41,29 @@ spec:
 `;
 
 const expected: Expectations = {
-  statefulSet: 'db',
-  nodes: 2,
+  workloads: [{ kind: 'StatefulSet', name: 'db' }],
+  nodes: ['n1', 'n2'],
   hasDeclaredPorts: true,
   ports: [{ name: 'port', port: 7000, reachedBy: 'both' }],
 };
 
+function readOnly(text: string, change: Partial<Expectations> = {}): Workload {
+  const [workload] = readManifest(text, { ...expected, ...change }).workloads;
+  if (workload === undefined) throw new Error('expected a workload');
+  return workload;
+}
+
 it('the node is the container with the client port, and test hooks are not deployed', () => {
-  const { container, podNames, others } = readManifest(manifest, expected);
+  const { container, podNames } = readOnly(manifest);
+  const { others } = readManifest(manifest, expected);
   expect(container.name).toBe('db');
   expect(podNames).toEqual(['db-1', 'db-2']);
   expect(others.map(({ kind }) => kind)).toEqual(['ConfigMap']);
 });
 
 it('scalars mean what they mean to Kubernetes', () => {
-  const { statefulSet, others } = readManifest(manifest, expected);
-  expect(statefulSet.spec.template.spec.volumes).toMatchObject([
+  const { others } = readManifest(manifest, expected);
+  expect(readOnly(manifest).object.spec.template.spec.volumes).toMatchObject([
     { secret: { defaultMode: 0o440 } },
   ]);
   expect(others[0]?.data).toEqual({ since: '2030-01-31', at: '12:30' });
@@ -57,13 +72,16 @@ it('scalars mean what they mean to Kubernetes', () => {
 it('the only TCP port of the manifest is the default client port', () => {
   const onePort = manifest.replace('containerPort: 9100', 'containerPort: 9100, protocol: UDP');
   const ports = [{ name: 'port', port: 8080, reachedBy: 'both' }] as const;
-  const read = readManifest(onePort, { ...expected, ports, hasDeclaredPorts: false });
+  const read = readOnly(onePort, { ports, hasDeclaredPorts: false });
   expect(read.ports).toMatchObject([{ port: 7000 }]);
 });
 
 it.each<[Partial<Expectations>, string]>([
-  [{ statefulSet: 'cache' }, 'expected statefulset/cache in the manifest, got statefulset/db'],
-  [{ nodes: 3 }, 'set `nodes: 2`'],
+  [
+    { workloads: [{ kind: 'Deployment', name: 'db' }] },
+    'expected deployment/db in the manifest, got statefulset/db',
+  ],
+  [{ nodes: ['n1', 'n2', 'n3'] }, 'set `nodes: 2`'],
   [{ hasDeclaredPorts: false }, 'got 9100, 7000; set `port`'],
 ])('a manifest that does not match %j is refused', (change, message) => {
   expect(() => readManifest(manifest, { ...expected, ...change })).toThrow(message);
@@ -74,8 +92,8 @@ it('a claim counts as storage only if a container mounts it', () => {
     'volumeMounts: [{ name: data }]',
     'volumeMounts: [{ name: keys }]',
   );
-  expect(hasPersistentVolume(readManifest(manifest, expected))).toBe(true);
-  expect(hasPersistentVolume(readManifest(unmounted, expected))).toBe(false);
+  expect(findStorage(readOnly(manifest).object)).toBe('persistent');
+  expect(findStorage(readOnly(unmounted).object)).toBe('container');
 });
 
 it('what Helm prints about a pulled chart is skipped, but only before the objects', () => {
@@ -85,7 +103,7 @@ it('what Helm prints about a pulled chart is skipped, but only before the object
 });
 
 it("an upgrade replaces the node's image wherever the pod uses it", () => {
-  const { spec } = replaceImage(readManifest(manifest, expected), 'db:2').statefulSet.spec.template;
+  const { spec } = replaceImage(readOnly(manifest), 'db:2').object.spec.template;
   const images = [...(spec.initContainers ?? []), ...spec.containers].map(({ image }) => image);
   expect(images).toEqual(['db:2', 'metrics:1', 'db:2']);
 });
@@ -106,4 +124,70 @@ spec: { podSelector: {}, ingress: [{ ports: [{ port: 7000 }] }] }`),
       { from: [{ podSelector: {} }], ports: [{ protocol: 'UDP', port: 61_999 }] },
     ],
   });
+});
+
+const application = `${manifest}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: web }
+spec:
+  template:
+    metadata: { labels: { app: web } }
+    spec:
+      volumes: [{ name: tmp, emptyDir: {} }]
+      containers: [{ name: web, ports: [{ name: http, containerPort: 4000 }], volumeMounts: [{ name: tmp }] }]
+---
+apiVersion: v1
+kind: Service
+metadata: { name: web }
+spec: { selector: { app: web }, ports: [{ port: 80, targetPort: http }] }
+`;
+
+function expectRoles(web: Partial<Role> = {}, dbPort?: number): Expectations {
+  const role = { nodeNames: [], dependsOn: [], hasClients: true, hasFaults: true };
+  const db: Role = { ...role, name: 'db', kind: 'quorum', nodes: ['n2', 'n3'], hasClients: false };
+  return {
+    workloads: [
+      {
+        kind: 'Deployment',
+        name: 'web',
+        role: { ...role, name: 'web', kind: 'replicas', nodes: ['n1'], ...web },
+      },
+      { kind: 'StatefulSet', name: 'db', role: db, port: dbPort },
+    ],
+    entry: 'web',
+    nodes: ['n1', 'n2', 'n3'],
+    hasDeclaredPorts: true,
+    ports: [{ name: 'port', port: 4000, reachedBy: 'both' }],
+  };
+}
+
+it("each role has its own workload and port, and the entry has the Service's port", () => {
+  const { workloads, others, entry } = readManifest(application, expectRoles({}, 7000));
+  expect(workloads).toMatchObject([
+    { nodes: ['n1'], podNames: [], ports: [{ port: 4000 }] },
+    { nodes: ['n2', 'n3'], podNames: ['db-1', 'db-2'], ports: [{ port: 7000 }] },
+  ]);
+  expect(others.map(({ kind }) => kind)).toEqual(['ConfigMap', 'Service']);
+  expect(entry?.ports).toMatchObject([{ name: 'port', port: 80 }]);
+});
+
+it('a role without clients needs its port if its pods have several', () => {
+  expect(() => readManifest(application, expectRoles())).toThrow('set `kubernetes.ports.db`');
+});
+
+it.each([
+  ['spec: { selector', 'spec: { clusterIP: None, selector', 'it is headless'],
+  ['targetPort: http', 'targetPort: 9100', 'to lead to port 4000 of deployment/web'],
+  ['selector: { app: web }', 'selector: { app: db }', 'its selector or its ports do not'],
+  ['kind: Service', 'kind: Secret', 'got no Service'],
+])('an entry is refused if %s becomes %s', (before, after, message) => {
+  const changed = application.replace(before, after);
+  expect(() => readManifest(changed, expectRoles({}, 7000))).toThrow(message);
+});
+
+it('only stateless replicas may lose an emptyDir', () => {
+  expect(losesDataWithPod(readOnly(application, expectRoles({}, 7000)))).toBe(false);
+  expect(losesDataWithPod(readOnly(application, expectRoles({ kind: 'server' }, 7000)))).toBe(true);
 });

@@ -1,8 +1,10 @@
 /* Watches the run's namespace, and passes what happens there on to the nodes. */
 import type { ContainerHistory } from './container-history.ts';
 import { sidecarName } from './instrument.ts';
+import { formatObject } from './objects.ts';
+import { createPodAssignment } from './pod-assignment.ts';
 import { createProblemContext, findEventProblem, findPodProblem, formatEvent } from './problems.ts';
-import { type NodeContext, type NodeState, updatePodState } from './reconciler.ts';
+import type { NodeContext, NodeState } from './reconciler.ts';
 import { type ClusterEvent, type Pod, listContainerStatuses } from './resources.ts';
 import { watchScheduling } from './scheduling.ts';
 import { watchResources } from './watch.ts';
@@ -16,6 +18,8 @@ export interface NamespaceState {
   getPod(name: string): Pod | undefined;
   /** Describes a pod's state and the latest warning that may explain it. */
   describePod(name: string): string;
+  /** Like `describePod`, for a node that may not have a pod yet. */
+  describeNode(node: NodeState): string;
 }
 
 /** Starts the watches. A pod that can never start makes the cluster fail. */
@@ -26,8 +30,9 @@ export async function watchNamespace(
   const pods = new Map<string, Pod>();
   const warnings: ClusterEvent[] = [];
   const problemContext = createProblemContext(context.deployment.manifest.others);
-  const findNode = (podName: string): WatchedNode | undefined =>
-    nodes.find(({ state }) => state.podName === podName);
+  const assignment = createPodAssignment(nodes.map(({ state }) => state));
+  const findHistory = (node: NodeState | undefined): ContainerHistory | undefined =>
+    nodes.find(({ state }) => state === node)?.history;
   const report = (problem: string | null): void => {
     if (problem !== null) context.lifecycle.fail(new Error(problem));
   };
@@ -36,16 +41,16 @@ export async function watchNamespace(
     const { name } = pod.metadata;
     if (isDeleted) pods.delete(name);
     else pods.set(name, pod);
-    const node = findNode(name);
-    if (node !== undefined) updatePodState(node.state, pod, isDeleted);
-    node?.history.observePod(pod, isDeleted);
+    for (const change of assignment.observe(pod, isDeleted)) {
+      findHistory(change.node)?.observePod(change.pod, change.isDeleted);
+    }
     scheduling.observePod(pod, isDeleted);
     if (!isDeleted) report(findPodProblem(pod, problemContext));
   };
   const onEvent = (event: ClusterEvent, isDeleted: boolean): void => {
     if (isDeleted) return;
     const { name, fieldPath = '' } = event.involvedObject;
-    findNode(name)?.history.observeEvent(event);
+    findHistory(assignment.findNode(name))?.observeEvent(event);
     scheduling.observeEvent(event);
     // The closed gate is a failing probe.
     if (event.type === 'Warning' && !fieldPath.includes(sidecarName)) warnings.push(event);
@@ -56,16 +61,19 @@ export async function watchNamespace(
     watchResources('pods', context, onPod),
     watchResources('events', context, onEvent),
   ]);
+  const describePod = (name: string): string => {
+    const pod = pods.get(name);
+    const isRelevant = ({ involvedObject: { kind, uid } }: ClusterEvent): boolean =>
+      kind !== 'Pod' || uid === pod?.metadata.uid;
+    const warning = warnings.findLast(isRelevant);
+    const state = pod === undefined ? 'does not exist' : describeStatus(pod);
+    return `pod/${name} ${state}${warning === undefined ? '' : ` (${formatEvent(warning)})`}`;
+  };
   return {
     getPod: (name) => pods.get(name),
-    describePod(name) {
-      const pod = pods.get(name);
-      const isRelevant = ({ involvedObject: { kind, uid } }: ClusterEvent): boolean =>
-        kind !== 'Pod' || uid === pod?.metadata.uid;
-      const warning = warnings.findLast(isRelevant);
-      const state = pod === undefined ? 'does not exist' : describeStatus(pod);
-      return `pod/${name} ${state}${warning === undefined ? '' : ` (${formatEvent(warning)})`}`;
-    },
+    describePod,
+    describeNode: ({ podName, workload }) =>
+      podName === '' ? `${formatObject(workload.object)} has too few pods` : describePod(podName),
   };
 }
 

@@ -5,7 +5,7 @@ import type { PodControl, PodRemoval } from '../../core/kubernetes.ts';
 import type { DataDirectory, Stoppable, Upgradable } from '../../core/real-node.ts';
 import { type ContainerHistory, type ContainerRun, wasKilled } from './container-history.ts';
 import { KubectlError } from './kubectl.ts';
-import { hasPersistentVolume } from './manifest.ts';
+import { losesDataWithPod } from './manifest.ts';
 import {
   type NodeContext,
   type NodeState,
@@ -13,6 +13,7 @@ import {
   deletePod,
   isLeaving,
 } from './reconciler.ts';
+import { findStorage } from './workloads.ts';
 
 export interface PodNodeOptions extends NodeContext {
   readonly state: NodeState;
@@ -35,6 +36,10 @@ const terminationMarginMs = 60_000;
 /** Creates the controls of a node whose pods `reconcileNode` looks after. */
 export function createPodNode(options: PodNodeOptions): PodNode {
   const { state: node, history, kubectl, lifecycle, deployment } = options;
+  // Stored data makes the run end with a restart of all nodes, which must erase nothing.
+  const storesData =
+    findStorage(node.workload.object) === 'persistent' &&
+    !deployment.manifest.workloads.some(losesDataWithPod);
   const findRun = (): ContainerRun | undefined => findLiveRun(options);
   const deleteGracefully = async (): Promise<PodRemoval> => {
     const state = await waitForPod(options);
@@ -47,7 +52,7 @@ export function createPodNode(options: PodNodeOptions): PodNode {
     isRunning: () => Promise.resolve(findRun() !== undefined),
     logs: () => history.readLogs(),
     incarnations: () => history.listIncarnations(),
-    storesData: () => Promise.resolve(hasPersistentVolume(deployment.manifest)),
+    storesData: () => Promise.resolve(storesData),
     start: () => startNode(options),
     kill: () => killNode(options),
     async stop() {
@@ -108,7 +113,7 @@ async function startNode(options: PodNodeOptions): Promise<void> {
       .slice(earlierRuns)
       .some(({ endedBy }) => endedBy !== 'kill' && endedBy !== 'deletion');
   await lifecycle.waitUntil(() => node.isHeld || isUp() || hasStarted(), {
-    expected: `pod/${node.podName} to start`,
+    expected: `a pod of ${node.id} to start`,
     timeoutMs: startTimeoutMs,
     describe,
   });
@@ -179,7 +184,7 @@ async function evictPod(options: PodNodeOptions): Promise<PodRemoval | null> {
 /** Returns the node's pod, or waits for the next one if it is being replaced. */
 async function waitForPod({ state: node, lifecycle, describe }: PodNodeOptions): Promise<PodState> {
   const deadline = {
-    expected: `pod/${node.podName} to exist`,
+    expected: `a pod of ${node.id} to exist`,
     timeoutMs: startTimeoutMs,
     describe,
   };

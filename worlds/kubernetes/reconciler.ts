@@ -11,6 +11,7 @@ import type { Deployment } from './deployment.ts';
 import { type Version, getVersion, sidecarName } from './instrument.ts';
 import type { Kubectl } from './kubectl.ts';
 import type { Lifecycle } from './lifecycle.ts';
+import type { Workload } from './manifest.ts';
 import type { PodEnd, PodNetwork } from './network.ts';
 import { type Pod, isContainerRunning, isTerminating } from './resources.ts';
 import { type Sidecar, connectToSidecar } from './sidecar.ts';
@@ -33,7 +34,9 @@ export interface PodState {
 /** The desired and the observed state of one node. */
 export interface NodeState {
   readonly id: NodeId;
-  readonly podName: string;
+  readonly workload: Workload;
+  /** In a Deployment, it changes with each pod, and is empty before the first. */
+  podName: string;
   /** Whether new pods must wait at the gate. */
   isHeld: boolean;
   version: Version;
@@ -132,7 +135,7 @@ async function reconcilePod(node: NodeState, state: PodState, context: NodeConte
       `expected pod/${node.podName} to have an IPv4 address, got ${address}; dtest does not support IPv6 clusters`,
     );
   }
-  const sidecar = await connectToSidecar(node.podName, lifecycle);
+  const sidecar = await connectToSidecar(state.pod.metadata.name, lifecycle);
   const isGone = (): boolean => state.isDeleted || !sidecar.shell.alive();
   try {
     context.onAddress(node, address);
@@ -140,7 +143,7 @@ async function reconcilePod(node: NodeState, state: PodState, context: NodeConte
       id: node.id,
       address,
       shell: sidecar.shell,
-      ...describeClientPorts(node, deployment),
+      ...describeClientPorts(node),
       isGone,
       isTerminating: () => isLeaving(state),
     });
@@ -154,7 +157,7 @@ async function reconcilePod(node: NodeState, state: PodState, context: NodeConte
     state.sidecar = sidecar;
     await sidecar.openGate();
     while (!isGone()) {
-      await reconcileClientPorts(node, state, context);
+      await reconcileClientPorts(node, state);
       await sleep(pollIntervalMs, undefined, { signal: lifecycle.signal });
     }
     const errors = await Promise.race([sidecar.ended, sleep(pollIntervalMs, '')]);
@@ -168,30 +171,26 @@ async function reconcilePod(node: NodeState, state: PodState, context: NodeConte
   }
 }
 
-function describeClientPorts(
-  { clientPorts }: NodeState,
-  { manifest }: Deployment,
-): Pick<PodEnd, 'forClients'> {
+function describeClientPorts({ clientPorts, workload }: NodeState): Pick<PodEnd, 'forClients'> {
   const [at] = Object.values(clientPorts?.addresses ?? {});
   return at === undefined
     ? {}
-    : { forClients: { at, ports: manifest.ports.map(({ port }) => port) } };
+    : { forClients: { at, ports: workload.ports.map(({ port }) => port) } };
 }
 
 async function reconcileClientPorts(
-  { clientPorts }: NodeState,
+  { clientPorts, workload }: NodeState,
   state: PodState,
-  { deployment: { manifest } }: NodeContext,
 ): Promise<void> {
   const isUp = (): boolean =>
-    !state.isKilled && isContainerRunning(state.pod, manifest.container.name);
+    !state.isKilled && isContainerRunning(state.pod, workload.container.name);
   if (!isUp()) {
     clientPorts?.close();
     return;
   }
   if (clientPorts?.isOpen() ?? state.hasListened) return;
   const address = state.pod.status.podIP ?? '';
-  const isListening = await state.sidecar?.isListening(address, manifest.ports[0]?.port ?? 0);
+  const isListening = await state.sidecar?.isListening(address, workload.ports[0]?.port ?? 0);
   if (isListening !== true || !isUp()) return;
   await clientPorts?.open(address);
   state.hasListened = true;

@@ -1,7 +1,8 @@
 /* The fields of Kubernetes resources that dtest reads or writes. All others pass through unchanged. */
 import type { KubernetesObject, ObjectMetadata } from './objects.ts';
 
-export interface StatefulSet extends KubernetesObject {
+/** A StatefulSet or a Deployment. Only the former has more than `replicas` and `template`. */
+export interface WorkloadObject extends KubernetesObject {
   readonly spec: {
     readonly replicas?: number;
     readonly serviceName?: string;
@@ -16,15 +17,40 @@ export interface StatefulSet extends KubernetesObject {
 export interface PodSpec {
   readonly containers: readonly Container[];
   readonly initContainers?: readonly Container[];
-  readonly volumes?: readonly { readonly name: string; readonly persistentVolumeClaim?: object }[];
+  readonly volumes?: readonly Volume[];
   readonly terminationGracePeriodSeconds?: number;
   readonly [field: string]: unknown;
+}
+
+interface Volume {
+  readonly name: string;
+  readonly persistentVolumeClaim?: object;
+}
+
+export interface Service extends KubernetesObject {
+  readonly spec?: {
+    readonly type?: string;
+    readonly clusterIP?: string;
+    readonly selector?: Readonly<Record<string, string>>;
+    readonly publishNotReadyAddresses?: boolean;
+    readonly ports?: readonly {
+      readonly port: number;
+      readonly targetPort?: number | string;
+      readonly protocol?: string;
+    }[];
+  };
+}
+
+export interface ContainerPort {
+  readonly name?: string;
+  readonly containerPort: number;
+  readonly protocol?: string;
 }
 
 export interface Container {
   readonly name: string;
   readonly image?: string;
-  readonly ports?: readonly { readonly containerPort: number; readonly protocol?: string }[];
+  readonly ports?: readonly ContainerPort[];
   readonly volumeMounts?: readonly { readonly name: string }[];
   readonly volumeDevices?: readonly { readonly name: string }[];
   readonly livenessProbe?: object;

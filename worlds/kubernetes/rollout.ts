@@ -1,5 +1,7 @@
 /* The first start of the nodes. */
 import type { WorldOptions } from '../../core/system.ts';
+import { startsInOrder } from './deployment.ts';
+import type { Workload } from './manifest.ts';
 import type { NamespaceState, WatchedNode } from './namespace-state.ts';
 import type { NodeContext } from './reconciler.ts';
 import { hasCondition } from './resources.ts';
@@ -23,25 +25,34 @@ export async function rollOut(
   nodes: readonly WatchedNode[],
   context: RolloutContext,
 ): Promise<void> {
-  const { deployment, namespace } = context;
-  const { statefulSet, ports } = deployment.manifest;
-  const isOrdered = statefulSet.spec.podManagementPolicy !== 'Parallel';
-  await deployment.create(isOrdered ? 1 : nodes.length);
-  // The deployed StatefulSet is Parallel, so dtest adds each pod when its predecessor is ready.
-  for (const [index, node] of (isOrdered ? nodes.slice(0, -1) : []).entries()) {
-    const isReady = ({ state }: WatchedNode): boolean => {
-      const pod = namespace.getPod(state.podName);
-      return pod !== undefined && hasCondition(pod, 'Ready');
-    };
-    const goal = 'be ready before the next pod is created (podManagementPolicy: OrderedReady)';
-    await waitForNodes([node], { goal, isDone: isReady }, context);
-    await deployment.scale(index + 2);
-  }
-  const goal = `accept connections on port ${ports[0]?.port ?? 0} of its IP address`;
+  const { deployment } = context;
+  const { workloads } = deployment.manifest;
+  await deployment.create();
+  await Promise.all(workloads.filter(startsInOrder).map((each) => scaleUp(each, nodes, context)));
+  const ports = new Set(workloads.map((each) => each.ports[0]?.port));
+  const goal = `accept connections on port ${[...ports].join(' or ')} of its IP address`;
   const isListening = ({ state }: WatchedNode): boolean =>
     state.clientPorts?.isOpen() ?? state.current?.hasListened === true;
   await waitForNodes(nodes, { goal, isDone: isListening }, context);
   for (const { history } of nodes) history.endDeployment();
+}
+
+/** The deployed StatefulSet is Parallel, so dtest adds each pod when its predecessor is ready. */
+async function scaleUp(
+  workload: Workload,
+  nodes: readonly WatchedNode[],
+  context: RolloutContext,
+): Promise<void> {
+  const isReady = ({ state }: WatchedNode): boolean => {
+    const pod = context.namespace.getPod(state.podName);
+    return pod !== undefined && hasCondition(pod, 'Ready');
+  };
+  const goal = 'be ready before the next pod is created (podManagementPolicy: OrderedReady)';
+  const own = workload.nodes.flatMap((id) => nodes.filter(({ state }) => state.id === id));
+  for (const [index, node] of own.slice(0, -1).entries()) {
+    await waitForNodes([node], { goal, isDone: isReady }, context);
+    await context.deployment.scale(workload, index + 2);
+  }
 }
 
 async function waitForNodes(
@@ -49,8 +60,10 @@ async function waitForNodes(
   { goal, isDone }: { readonly goal: string; readonly isDone: (node: WatchedNode) => boolean },
   { lifecycle, namespace, onProgress }: RolloutContext,
 ): Promise<void> {
-  const describe = (): string =>
-    namespace.describePod(nodes.find((node) => !isDone(node))?.state.podName ?? '');
+  const describe = (): string => {
+    const waiting = nodes.find((node) => !isDone(node));
+    return waiting === undefined ? '' : namespace.describeNode(waiting.state);
+  };
   const startMs = performance.now();
   const check = async (): Promise<void> => {
     const isSlow = performance.now() - startMs > slowStartMs;

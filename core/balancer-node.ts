@@ -1,4 +1,4 @@
-import type { Node } from '../../core/cluster.ts';
+import type { Node } from './cluster.ts';
 
 /** Presents a load balancer to clients as a node. Faults never stop it. */
 export function createBalancerNode(addresses: Node['addresses']): Node {
