@@ -45,7 +45,7 @@ export default class Init extends BaseCommand {
       helpValue: 'PATH',
       exclusive: ['start'],
       description:
-        'A Helm chart, a kustomization, or a file or directory of Kubernetes manifests. The pods of its StatefulSet are the nodes.',
+        'A Helm chart, a kustomization, or a file or directory of Kubernetes manifests. The pods of its workloads are the nodes.',
     }),
     nodes: Flags.integer({
       helpValue: 'N',

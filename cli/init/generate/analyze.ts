@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { messageOf } from '../../../api/failure.ts';
 import { findNamespaceSupport } from '../../../worlds/local/network-mode.ts';
+import { formatObject } from '../../../worlds/kubernetes/objects.ts';
 import { countNodes } from '../sources/compose-roles.ts';
 import { findComposeCluster } from '../sources/compose.ts';
 import { type HttpExample, parseCurl } from '../sources/curl.ts';
@@ -12,7 +13,7 @@ import {
   isJoinRequest,
   parseStartSteps,
 } from '../sources/given-commands.ts';
-import { findKubernetesSource, readGivenSource } from '../sources/kubernetes.ts';
+import { describesCluster, findKubernetesSource, readGivenSource } from '../sources/kubernetes.ts';
 import { listOpenApiExamples } from '../sources/openapi.ts';
 import type { Project } from '../sources/project.ts';
 import { parseServices } from '../sources/protos.ts';
@@ -152,13 +153,12 @@ async function findStart(
   const { source, problems: unused } = await findKubernetesSource(project);
   notes.push(...problems, ...unused);
   if (source !== null) {
-    const isReplicated = source.statefulSet.replicas > 1 || source.replicasKey !== undefined;
-    if (cluster === null && !hasPeers && (isReplicated || best === undefined)) {
+    if (cluster === null && !hasPeers && (describesCluster(source) || best === undefined)) {
       notes.push(...describeAlternatives(groups));
       return generateKubernetesLaunch(source, examples, nodes);
     }
     notes.push(
-      `to test statefulset/${source.statefulSet.name} on Kubernetes instead, use --force --manifest ${source.path}`,
+      `to test ${formatObject(source.entry.object)} on Kubernetes instead, use --force --manifest ${source.path}`,
     );
   }
   if (cluster !== null && !hasPeers) {

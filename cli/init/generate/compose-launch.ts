@@ -1,13 +1,9 @@
 /* Generates the fields of a system file that start its nodes from a Compose file. */
-import {
-  type ComposeApplication,
-  type ComposeRole,
-  type ServiceGroup,
-  findApplication,
-} from '../sources/compose-roles.ts';
+import { type ServiceGroup, findApplication } from '../sources/compose-roles.ts';
 import type { ComposeCluster } from '../sources/compose.ts';
-import { type Line, formatProperty, indent, quote } from './code.ts';
+import { formatProperty, quote } from './code.ts';
 import type { Launch } from './launch.ts';
+import { describeKinds, formatRoles } from './roles.ts';
 
 /** Generates `compose` for one tier of a Compose file, and `roles` if that tier uses other services. */
 export function generateComposeLaunch(
@@ -37,7 +33,13 @@ export function generateComposeLaunch(
         code: `compose: { ${fields.join(', ')} },`,
         origin: isGuess ? `Guessed from ${file}: its largest tier.` : `From ${file}.`,
       },
-      ...(application === null ? [] : formatRoles(application, file)),
+      ...(application === null
+        ? []
+        : formatRoles(
+            application.roles,
+            ({ services }) => formatList(listNodeNames(services)),
+            `From \`depends_on\` and \`ports\` in ${file}.`,
+          )),
     ],
     found: [
       ...(isGuess ? [] : [cluster]),
@@ -47,7 +49,7 @@ export function generateComposeLaunch(
     ],
     guessed: [
       ...(isGuess ? [cluster] : []),
-      ...(application === null ? [] : listGuesses(application)),
+      ...(application === null ? [] : [describeKinds(application.roles)]),
     ],
     open: [
       ...(isGuess
@@ -63,32 +65,6 @@ export function generateComposeLaunch(
     isSizeOpen: false,
     hasPeers: true,
   };
-}
-
-function formatRoles({ roles }: ComposeApplication, file: string): Line[] {
-  const lines = roles.map((role): Line => {
-    const { name, services, kind, dependsOn, isEntry, isProxy } = role;
-    const fields = [
-      `kind: ${quote(kind)}`,
-      `nodes: ${formatList(listNodeNames(services))}`,
-      `dependsOn: ${formatList(dependsOn)}`,
-      ...(isEntry ? [] : ['clients: false']),
-      ...(isProxy ? ['faults: false'] : []),
-    ];
-    return { code: `${formatProperty(name)}: { ${fields.join(', ')} },` };
-  });
-  return [
-    { code: 'roles: {', origin: `From \`depends_on\` and \`ports\` in ${file}.` },
-    ...indent(lines),
-    { code: '},' },
-  ];
-}
-
-function listGuesses({ roles }: ComposeApplication): string[] {
-  const meanings = { quorum: 'a quorum', replicas: 'stateless', server: 'a single server' };
-  const describe = ({ name, kind, isProxy }: ComposeRole): string =>
-    `${name} is ${isProxy ? 'a proxy, which gets no faults' : meanings[kind]}`;
-  return [roles.map(describe).join('; ')];
 }
 
 function listNames(services: ServiceGroup): string[] {

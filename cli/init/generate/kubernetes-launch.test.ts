@@ -7,6 +7,20 @@ kind: StatefulSet
 metadata: { name: ${name} }
 spec: { replicas: ${replicas}, template: { spec: { ${pod} } } }
 `;
+/** A workload, and a Service that leads from port 80 to its port 8000. */
+const tier = (kind: string, name: string, replicas: number, container: string): string => `
+apiVersion: apps/v1
+kind: ${kind}
+metadata: { name: ${name} }
+spec:
+  replicas: ${replicas}
+  template: { metadata: { labels: { app: ${name} } }, spec: { containers: [{ ${container} }] } }
+---
+apiVersion: v1
+kind: Service
+metadata: { name: ${name} }
+spec: { selector: { app: ${name} }, ports: [{ port: 80, targetPort: 8000 }] }
+`;
 const ledger = statefulSet(
   'ledger',
   5,
@@ -29,6 +43,63 @@ describe('dtest init with Kubernetes manifests', () => {
     expect(world).toBe('kubernetes');
   });
 
+  it('writes roles for a proxy, an application and its database', async () => {
+    const { text, guessed } = await initProject({
+      'deploy/all.yaml': [
+        tier(
+          'Deployment',
+          'edge',
+          1,
+          'ports: [{ containerPort: 8000 }], envFrom: [{ configMapRef: { name: edge } }]',
+        ),
+        '{ apiVersion: v1, kind: ConfigMap, metadata: { name: edge }, data: { upstream: "http://orders" } }',
+        tier(
+          'Deployment',
+          'orders',
+          2,
+          'env: [{ name: URL, value: "postgres://app@pg:80/orders" }]',
+        ),
+        tier(
+          'StatefulSet',
+          'pg',
+          1,
+          'ports: [{ containerPort: 9187 }, { containerPort: 8000 }], env: [{ name: DB, value: orders }]',
+        ),
+        tier('Deployment', 'mail', 1, 'args: [--relay, "smtp.example.com:25"]'),
+      ].join('\n---\n'),
+    });
+    for (const line of [
+      "nodes: { edge: 'deployment/edge', orders: 'deployment/orders', pg: 'statefulset/pg' },",
+      'ports: { orders: 8000, pg: 8000 },',
+      "entry: 'service/edge',",
+      "edge: { kind: 'server', nodes: 1, dependsOn: ['orders'], faults: false },",
+      "orders: { kind: 'replicas', nodes: 2, dependsOn: ['pg'], clients: false },",
+      "pg: { kind: 'server', nodes: 1, dependsOn: [], clients: false },",
+    ]) {
+      expect(text).toContain(line);
+    }
+    expect(guessed).toContainEqual(expect.stringContaining('also has deployment/mail'));
+  });
+
+  it('guesses that replicas use a store whose address is not in the manifest', async () => {
+    const { text, guessed } = await initProject({
+      'deploy/web.yaml': tier('Deployment', 'web', 2, 'name: web'),
+      'deploy/store.yaml': tier('StatefulSet', 'store', 3, 'name: store'),
+    });
+    expect(text).toContain("web: { kind: 'replicas', nodes: 2, dependsOn: ['store'] },");
+    expect(text).toContain("store: { kind: 'quorum', nodes: 3, dependsOn: [], clients: false },");
+    expect(guessed).toContain('web uses store, although deploy gives it no address');
+  });
+
+  it('tests a cluster, and not the single console that uses it', async () => {
+    const { text } = await initProject({
+      'deploy/console.yaml': tier('Deployment', 'console', 1, 'args: ["store:80"]'),
+      'deploy/store.yaml': tier('StatefulSet', 'store', 3, 'name: store'),
+    });
+    expect(text).toContain("nodes: 'statefulset/store',");
+    expect(text).not.toMatch(/roles:|entry:/);
+  });
+
   it('prefers a Compose cluster, unless --manifest is given', async () => {
     const files = {
       'compose.yaml': 'services: { a: { image: ledger }, b: { image: ledger } }',
@@ -41,8 +112,8 @@ describe('dtest init with Kubernetes manifests', () => {
     expect(given.text).toContain("manifest: ['ledger.yaml'],");
   });
 
-  it('rejects a --manifest without a StatefulSet', async () => {
-    const files = { 'a.yaml': '{ apiVersion: apps/v1, kind: Deployment, metadata: { name: a } }' };
+  it('rejects a --manifest without a workload', async () => {
+    const files = { 'a.yaml': '{ apiVersion: apps/v1, kind: DaemonSet, metadata: { name: a } }' };
     await expect(initProject(files, { manifest: 'a.yaml' })).rejects.toThrow('has no StatefulSet');
   });
 });

@@ -1,24 +1,28 @@
-/* Generates the fields of a system file that deploy a StatefulSet. */
+/* Generates the fields of a system file that deploy a manifest. */
 import { findHostAccess } from '../../../worlds/kubernetes/host-access.ts';
 import { formatObject } from '../../../worlds/kubernetes/objects.ts';
+import { listTcpPorts } from '../../../worlds/kubernetes/workloads.ts';
 import type { HttpExample } from '../sources/curl.ts';
+import { type KubernetesRole, findService } from '../sources/kubernetes-roles.ts';
 import { type KubernetesSource, sampleNamespace } from '../sources/kubernetes.ts';
-import { type Section, indent, quote } from './code.ts';
+import { type Line, type Section, formatProperty, indent, quote } from './code.ts';
 import type { Launch } from './launch.ts';
+import { describeKinds, formatRoles } from './roles.ts';
 
 const empty: Section = { lines: [], found: [], guessed: [], open: [] };
 const defaultNodes = 3;
 
-/** Generates `kubernetes`, `nodes` and `port`. `nodes` is the number that the user gave. */
+/** Generates `kubernetes`, `nodes` or `roles`, and `port`. `nodes` is the number that the user gave. */
 export function generateKubernetesLaunch(
   source: KubernetesSource,
   examples: readonly HttpExample[],
   nodes: number | undefined,
 ): Launch {
+  const port = choosePort(source, examples);
   const sections = [
-    generateDeployment(source),
-    generateSize(source, nodes),
-    generatePort(source, examples),
+    generateDeployment(source, port),
+    source.roles.length > 0 ? generateRoles(source, nodes) : generateSize(source, nodes),
+    generatePort(source, port, examples),
   ];
   return {
     lines: sections.flatMap(({ lines }) => lines),
@@ -31,29 +35,91 @@ export function generateKubernetesLaunch(
   };
 }
 
-function generateDeployment(source: KubernetesSource): Section {
-  const { path, location, manifest, statefulSet, others } = source;
+function generateDeployment(source: KubernetesSource, port: number | undefined): Section {
+  const { path, location, manifest, entry, roles, others } = source;
   const isInChart = path === '.' && 'command' in manifest && manifest.command[0] === 'helm';
-  const nodes = `statefulset/${statefulSet.name}`;
+  const tested = roles.length > 0 ? roles.map(({ workload }) => workload) : [entry];
+  const nodes =
+    roles.length > 0
+      ? formatByRole(roles, ({ workload }) => quote(formatObject(workload.object)))
+      : quote(formatObject(entry.object));
   const isGuess = others.length > 0;
-  const origin = isGuess
-    ? `Guessed from ${location}: it has the most replicas.`
-    : `From ${location}.`;
-  const fact = `the nodes are the pods of ${nodes}, from ${location}`;
+  const origin = `${isGuess ? 'Guessed from' : 'From'} ${location}.`;
+  const fact = `the nodes are the pods of ${formatWorkloads(tested)}, from ${location}`;
+  // The clients of a StatefulSet's peers address each of them, which also shows who responded.
+  const isBalanced = roles.length > 0 || entry.object.kind === 'Deployment';
+  const service = isBalanced && port !== undefined ? findService(entry, port) : undefined;
+  const entries = service === undefined ? [] : [formatObject(service)];
   return {
     lines: [
       { code: 'kubernetes: {' },
       ...indent([
         { code: `manifest: ${formatManifest(source)},`, origin: `From ${location}.` },
-        { code: `nodes: ${quote(nodes)},`, origin },
+        { code: `nodes: ${nodes},`, origin },
+        ...formatPorts(source),
+        ...entries.map((name) => ({ code: `entry: ${quote(name)},`, origin: `From ${location}.` })),
       ]),
       { code: '},' },
     ],
-    found: isGuess ? [] : [fact],
-    guessed: isGuess ? [`${fact}; it also has ${others.join(', ')}`] : [],
+    found: [
+      ...(isGuess ? [] : [fact]),
+      ...entries.map((name) => `clients connect through ${name}, from ${location}`),
+    ],
+    guessed: isGuess ? [`${fact}; it also has ${formatWorkloads(others)}, without faults`] : [],
     open: isInChart
       ? ['Helm reads every file of a chart: add node_modules/ and store/ to .helmignore']
       : [],
+  };
+}
+
+function formatWorkloads(workloads: KubernetesSource['others']): string {
+  return workloads.map(({ object }) => formatObject(object)).join(', ');
+}
+
+function formatByRole(
+  roles: readonly KubernetesRole[],
+  format: (role: KubernetesRole) => string,
+): string {
+  return `{ ${roles.map((role) => `${formatProperty(role.name)}: ${format(role)}`).join(', ')} }`;
+}
+
+/** A run finds the port of a role without clients if its pods declare exactly one. */
+function formatPorts({ roles, location }: KubernetesSource): Line[] {
+  const ambiguous = roles.filter(
+    ({ isEntry, workload }) =>
+      !isEntry && listTcpPorts(workload.object.spec.template.spec.containers).length !== 1,
+  );
+  if (ambiguous.length === 0) return [];
+  const isStated = ambiguous.every(
+    ({ usedPort, workload }) => usedPort !== undefined || workload.ports.length === 1,
+  );
+  const ports = formatByRole(ambiguous, ({ usedPort, workload }) =>
+    String(usedPort ?? workload.ports[0]?.containerPort),
+  );
+  return [
+    { code: `ports: ${ports},`, origin: `${isStated ? 'From' : 'Guessed from'} ${location}.` },
+  ];
+}
+
+function generateRoles({ roles, location }: KubernetesSource, given: number | undefined): Section {
+  const total = roles.reduce((sum, { workload }) => sum + workload.replicas, 0);
+  const guessedUses = roles
+    .filter(({ isGuess }) => isGuess)
+    .map(
+      ({ name, dependsOn }) =>
+        `${name} uses ${dependsOn.join(' and ')}, although ${location} gives it no address`,
+    );
+  const origin = `From the replicas, volumes and addresses in ${location}.`;
+  return {
+    ...empty,
+    lines: formatRoles(roles, ({ workload }) => String(workload.replicas), origin),
+    guessed: [describeKinds(roles), ...guessedUses],
+    open:
+      given === undefined || given === total
+        ? []
+        : [
+            `${location} has ${total} replicas, not ${given}: change \`replicas\` there, and \`roles\``,
+          ],
   };
 }
 
@@ -65,7 +131,7 @@ function formatManifest({ manifest, replicasKey }: KubernetesSource): string {
 }
 
 function generateSize(
-  { location, statefulSet: { replicas }, replicasKey }: KubernetesSource,
+  { location, entry: { replicas }, replicasKey }: KubernetesSource,
   given: number | undefined,
 ): Section {
   const canScale = replicasKey !== undefined;
@@ -95,15 +161,23 @@ function generateSize(
   };
 }
 
+function choosePort(
+  { entry: { ports } }: KubernetesSource,
+  examples: readonly HttpExample[],
+): number | undefined {
+  const chosen =
+    ports.find(({ containerPort }) => examples.some(({ port }) => port === containerPort)) ??
+    ports.find(({ name = '' }) => /client|^(?:http|api|grpc)$/.test(name)) ??
+    ports[0];
+  return chosen?.containerPort;
+}
+
 function generatePort(
-  { location, statefulSet: { ports } }: KubernetesSource,
+  { location, entry: { ports } }: KubernetesSource,
+  chosen: number | undefined,
   examples: readonly HttpExample[],
 ): Section {
   const documented = examples.flatMap(({ port }) => port ?? []);
-  const chosen =
-    ports.find(({ containerPort }) => documented.includes(containerPort)) ??
-    ports.find(({ name = '' }) => /client|^(?:http|api|grpc)$/.test(name)) ??
-    ports[0];
   if (chosen === undefined) {
     return {
       ...empty,
@@ -113,13 +187,13 @@ function generatePort(
       open: [`the port for clients: ${location} declares no containerPort; set \`port\``],
     };
   }
-  const code = `port: ${chosen.containerPort},`;
+  const code = `port: ${chosen},`;
   if (ports.length === 1) return { ...empty, lines: [{ code, origin: `From ${location}.` }] };
   const all = ports.map(({ containerPort }) => containerPort).join(', ');
   return {
     ...empty,
     lines: [{ code, origin: `Guessed from ${location}, which has the ports ${all}.` }],
-    guessed: [`clients use port ${chosen.containerPort}, of ${all}`],
+    guessed: [`clients use port ${chosen}, of ${all}`],
   };
 }
 

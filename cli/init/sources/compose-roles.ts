@@ -1,19 +1,13 @@
 /* Derives the roles of an application from the dependencies, ports and volumes in its Compose file. */
 import type { RoleKind } from '../../../core/roles.ts';
 import type { Service } from '../../../systems/custom/compose/compose-file.ts';
+import { type InferredRole, inferKind, listReachableTiers } from './roles.ts';
 
 /** Services that run the same program. Never empty. */
 export type ServiceGroup = readonly Service[];
 
-export interface ComposeRole {
-  readonly name: string;
+interface ComposeRole extends InferredRole {
   readonly services: ServiceGroup;
-  readonly kind: RoleKind;
-  readonly dependsOn: readonly string[];
-  /** Clients connect to these nodes. */
-  readonly isEntry: boolean;
-  /** It stands between the clients and the application. */
-  readonly isProxy: boolean;
 }
 
 export interface ComposeApplication {
@@ -58,7 +52,7 @@ export function findApplication(
       return {
         name: nameRole(group),
         services: group,
-        kind: isProxy && countNodes(group) === 1 ? 'server' : findKind(group, groups),
+        kind: findKind(group, groups, isProxy),
         dependsOn: listDependencies(group, members).map(nameRole),
         isEntry: group === entry,
         isProxy,
@@ -101,12 +95,8 @@ function listDependencies(group: ServiceGroup, groups: readonly ServiceGroup[]):
   );
 }
 
-/** Returns a group and all on which it depends, nearest first. */
 function listReachable(start: ServiceGroup, groups: readonly ServiceGroup[]): Set<ServiceGroup> {
-  const reached = new Set([start]);
-  for (const group of reached)
-    for (const each of listDependencies(group, groups)) reached.add(each);
-  return reached;
+  return listReachableTiers(start, (group) => listDependencies(group, groups));
 }
 
 /** Clients enter where they are known to connect, or else through the only published service. */
@@ -149,10 +139,11 @@ function listWords({ container: { command = [], environment } }: Service): strin
   return text.match(/[\w.-]+(?::\d+)?/g) ?? [];
 }
 
-/** Services that use others are replicas, unless they know each other or each have a volume. */
-function findKind(group: ServiceGroup, groups: readonly ServiceGroup[]): RoleKind {
-  const usesOthers = listDependencies(group, groups).length > 0;
-  if (countNodes(group) === 1) return usesOthers ? 'replicas' : 'server';
+function findKind(
+  group: ServiceGroup,
+  groups: readonly ServiceGroup[],
+  isProxy: boolean,
+): RoleKind {
   const knowsPeers = group.some((service) => {
     const hosts = listWords(service).map((word) => word.split(':')[0]);
     return group.some((other) => other !== service && hosts.includes(other.name));
@@ -161,5 +152,10 @@ function findKind(group: ServiceGroup, groups: readonly ServiceGroup[]): RoleKin
     mounts.flatMap((mount) => (mount.kind === 'volume' ? (mount.name ?? []) : [])),
   );
   const hasOwnVolumes = group.length > 1 && new Set(volumes).size >= group.length;
-  return usesOthers && !knowsPeers && !hasOwnVolumes ? 'replicas' : 'quorum';
+  return inferKind({
+    nodes: countNodes(group),
+    isProxy,
+    usesOthers: listDependencies(group, groups).length > 0,
+    hasOwnState: knowsPeers || hasOwnVolumes,
+  });
 }

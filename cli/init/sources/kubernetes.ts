@@ -4,11 +4,20 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { execa } from 'execa';
 import { parse } from 'yaml';
 import { UsageError, messageOf } from '../../../api/failure.ts';
-import { type KubernetesObject, parseManifest } from '../../../worlds/kubernetes/objects.ts';
+import {
+  type KubernetesObject,
+  formatObject,
+  parseManifest,
+} from '../../../worlds/kubernetes/objects.ts';
+import {
+  type KubernetesApplication,
+  findApplication,
+  listWorkloadFacts,
+} from './kubernetes-roles.ts';
 import type { Project } from './project.ts';
 
-/** A manifest that has at least one StatefulSet. */
-export interface KubernetesSource {
+/** A manifest that has at least one StatefulSet or Deployment. */
+export interface KubernetesSource extends KubernetesApplication {
   /** The chart, directory or file, relative to the project. */
   readonly path: string;
   /** The same, for messages. */
@@ -17,29 +26,8 @@ export interface KubernetesSource {
   readonly manifest: { readonly command: readonly string[] } | { readonly files: string[] };
   /** The objects, rendered for `sampleNamespace`. */
   readonly objects: readonly KubernetesObject[];
-  /** The StatefulSet with the most replicas. */
-  readonly statefulSet: StatefulSetFacts;
-  /** The names of the other StatefulSets. */
-  readonly others: readonly string[];
-  /** The chart value that sets the replicas of `statefulSet`, if there is one. */
+  /** The chart value that sets the replicas of `entry`, if there is one and it has no roles. */
   readonly replicasKey?: string | undefined;
-}
-
-export interface StatefulSetFacts {
-  readonly name: string;
-  readonly replicas: number;
-  readonly ports: readonly ContainerPort[];
-}
-
-export interface ContainerPort {
-  readonly name?: string;
-  readonly containerPort: number;
-  readonly protocol?: string;
-}
-
-interface StatefulSetSpec {
-  readonly replicas?: number;
-  readonly template?: { spec?: { containers?: { ports?: readonly ContainerPort[] }[] } };
 }
 
 export interface KubernetesSearch {
@@ -56,17 +44,35 @@ const kustomizationFiles = ['kustomization.yaml', 'kustomization.yml'];
 const maxCandidates = 8;
 const renderTimeoutMs = 30_000;
 
-/** Finds the first chart, kustomization or directory of manifests that has a StatefulSet. */
+/**
+ * Finds the first chart, kustomization or directory of manifests with a StatefulSet or with roles, or else
+ * the first that has a Deployment.
+ */
 export async function findKubernetesSource(project: Project): Promise<KubernetesSearch> {
   const problems: string[] = [];
+  let fallback: KubernetesSource | null = null;
   for (const path of listCandidates(project).slice(0, maxCandidates)) {
     try {
-      return { source: await readSource(project.folder, path), problems };
+      const source = await readSource(project.folder, path);
+      if (hasState(source)) return { source, problems };
+      fallback ??= source;
     } catch (error) {
       problems.push(`${describePath(path)} was not used: ${messageOf(error).split('\n')[0] ?? ''}`);
     }
   }
-  return { source: null, problems };
+  return { source: fallback, problems };
+}
+
+/** Whether a manifest has several nodes, or can be given them, and a place for their state. */
+export function describesCluster(source: KubernetesSource): boolean {
+  const { entry, roles, replicasKey } = source;
+  const isReplicated = entry.replicas > 1 || replicasKey !== undefined;
+  return roles.length > 0 || (hasState(source) && isReplicated);
+}
+
+/** A Deployment on its own may be an operator, or may use a database elsewhere. */
+function hasState({ entry, roles }: KubernetesSource): boolean {
+  return roles.length > 0 || entry.object.kind === 'StatefulSet';
 }
 
 /** Reads the chart, directory or file that `--manifest` names. */
@@ -78,7 +84,7 @@ export async function readGivenSource(
     return await readSource(folder, relative(folder, resolve(folder, path)) || '.');
   } catch (error) {
     throw new UsageError(
-      `expected --manifest to name a Helm chart, a kustomization or manifests with a StatefulSet, got ${path}: ${messageOf(error)}`,
+      `expected --manifest to name a Helm chart, a kustomization or manifests with a StatefulSet or a Deployment, got ${path}: ${messageOf(error)}`,
     );
   }
 }
@@ -87,11 +93,14 @@ function listCandidates({ folder, paths }: Project): readonly string[] {
   const charts = paths.filter((path) => basename(path) === 'Chart.yaml').map(dirname);
   const isInChart = (path: string): boolean =>
     charts.some((chart) => chart !== path && !relative(chart, path).startsWith('..'));
-  const withStatefulSet = paths
-    .filter((path) => yamlFile.test(path) && !isInChart(path))
-    .filter((path) => /^\s*kind:\s*["']?StatefulSet\b/m.test(readText(folder, path)));
+  const files = paths.filter((path) => yamlFile.test(path) && !isInChart(path));
+  const withWorkload = ['StatefulSet', 'Deployment'].flatMap((kind) =>
+    files.filter((path) =>
+      new RegExp(`^\\s*kind:\\s*["']?${kind}\\b`, 'm').test(readText(folder, path)),
+    ),
+  );
   return [
-    ...new Set([...charts.filter((chart) => !isInChart(chart)), ...withStatefulSet.map(dirname)]),
+    ...new Set([...charts.filter((chart) => !isInChart(chart)), ...withWorkload.map(dirname)]),
   ];
 }
 
@@ -128,17 +137,20 @@ async function readChart(folder: string, path: string): Promise<KubernetesSource
     .replaceAll(/[^a-z\d]+/g, '-');
   const command = ['helm', 'template', release, toArgument(path), '-n', '{namespace}'];
   const source = createSource(path, { command }, await render(folder, command));
+  if (source.roles.length > 0) return source;
   const values = join(path, 'values.yaml');
   const keys = existsSync(join(folder, values))
     ? listReplicaKeys(parse(readText(folder, values)))
     : [];
   // An odd number stays odd, which some charts require.
-  const replicas = source.statefulSet.replicas + 2;
+  const replicas = source.entry.replicas + 2;
   for (const key of keys.slice(0, maxCandidates)) {
     const objects = await render(folder, [...command, '--set', `${key}=${replicas}`]).catch(
       () => [],
     );
-    const scaled = listStatefulSets(objects).find((each) => each.name === source.statefulSet.name);
+    const scaled = listWorkloadFacts(objects).find(
+      ({ object }) => formatObject(object) === formatObject(source.entry.object),
+    );
     if (scaled?.replicas === replicas) return { ...source, replicasKey: key };
   }
   return source;
@@ -178,32 +190,9 @@ function createSource(
   manifest: KubernetesSource['manifest'],
   objects: readonly KubernetesObject[],
 ): KubernetesSource {
-  const [statefulSet, ...others] = listStatefulSets(objects).toSorted(
-    (one, other) => other.replicas - one.replicas,
-  );
-  if (statefulSet === undefined) throw new Error('it has no StatefulSet');
-  return {
-    path,
-    location: describePath(path),
-    manifest,
-    objects,
-    statefulSet,
-    others: others.map(({ name }) => name),
-  };
-}
-
-function listStatefulSets(objects: readonly KubernetesObject[]): readonly StatefulSetFacts[] {
-  return objects
-    .filter(({ apiVersion, kind }) => apiVersion === 'apps/v1' && kind === 'StatefulSet')
-    .map(({ metadata, spec }) => {
-      const { replicas, template } = (spec ?? {}) as StatefulSetSpec;
-      const ports = (template?.spec?.containers ?? []).flatMap((each) => each.ports ?? []);
-      return {
-        name: metadata.name,
-        replicas: typeof replicas === 'number' ? replicas : 1,
-        ports: ports.filter(({ protocol }) => (protocol ?? 'TCP') === 'TCP'),
-      };
-    });
+  const application = findApplication(objects);
+  if (application === null) throw new Error('it has no StatefulSet or Deployment with pods');
+  return { path, location: describePath(path), manifest, objects, ...application };
 }
 
 function describePath(path: string): string {
