@@ -46,8 +46,9 @@ function generateDeployment(source: KubernetesSource, port: number | undefined):
   const isGuess = others.length > 0;
   const origin = `${isGuess ? 'Guessed from' : 'From'} ${location}.`;
   const fact = `the nodes are the pods of ${formatWorkloads(tested)}, from ${location}`;
-  // The clients of a StatefulSet's peers address each of them, which also shows who responded.
-  const isBalanced = roles.length > 0 || entry.object.kind === 'Deployment';
+  // Clients address each peer of a quorum, so that they reach a minority and can follow redirects.
+  const isBalanced =
+    roles.length > 0 ? roles[0]?.kind !== 'quorum' : entry.object.kind === 'Deployment';
   const service = isBalanced && port !== undefined ? findService(entry, port) : undefined;
   const entries = service === undefined ? [] : [formatObject(service)];
   return {

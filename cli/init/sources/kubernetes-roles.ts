@@ -100,7 +100,9 @@ export function findApplication(
   const roles = members.map((workload): KubernetesRole => {
     const isProxy = !behindCore.has(workload) && leadsToCore(workload);
     const used = listUsed(workload);
-    const hasOwnState = findStorage(workload.object) === 'persistent' || knowsPeers(workload);
+    const { object } = workload;
+    const hasOwnVolumes = object.kind === 'StatefulSet' && findStorage(object) === 'persistent';
+    const hasOwnState = hasOwnVolumes || knowsPeers(workload);
     return {
       name: nameRole(workload),
       workload,
