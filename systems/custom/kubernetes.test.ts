@@ -43,7 +43,7 @@ it.each([
 });
 
 it.each([
-  [{ manifest: 'a.yaml', nodes: 'daemonset/db' }, 'to name a StatefulSet or a Deployment'],
+  [{ manifest: 'a.yaml', nodes: 'pod/db' }, 'to name a StatefulSet or a Deployment'],
   [{ manifest: 'a.yaml', nodes: { db: 'sts/db' } }, 'a workload for each of `roles`'],
   [{ manifest: 'a.yaml', nodes: 'sts/db', ports: { db: 5432 } }, 'set `port`'],
   [{ manifest: 'a.yaml', nodes: 'sts/db', entry: 'ingress/db' }, 'to name a Service'],
