@@ -109,7 +109,7 @@ function renderFunction(draft: Draft): readonly string[] {
   const statements = [
     ...(harmless.length === 0 ? [] : [formatComment(`Not used: ${harmless.join(', ')}`)]),
     ...(pairing === undefined ? [] : renderPairing(pairing)),
-    `const kind = ${kindColumn?.code ?? 'null'} ?? null;`.replace('null ?? null', 'null'),
+    `const kind = ${kindColumn?.code ?? 'null'}${kindColumn?.parent === undefined ? '' : ' ?? null'};`,
     ...(pairing === undefined ? renderTimeless(draft) : []),
     ...skipped.flatMap(({ value, exchanges }) => {
       const test = `if (kind === ${formatLiteral(value)}) return`;
