@@ -109,15 +109,21 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
     process,
     interval,
     drafts,
-    timeless: drafts
-      .filter(({ kind }) => kind.op === undefined)
-      .flatMap(({ kind }) => kind.exchanges)
-      .find((each) => interval.columns.every((column) => (column.get(each) ?? null) === null))
-      ?.call,
+    timeless: findTimeless(drafts, interval),
     skipped: kinds.filter((kind) => !isOperation(kind)),
     outcomeRules: writeOutcomeRules(sources, drafts, hints),
     unused,
   });
+}
+
+function findTimeless(
+  drafts: readonly KindDraft[],
+  { columns }: Interval,
+): HistoryRecord | undefined {
+  return drafts
+    .filter(({ kind }) => kind.op === undefined)
+    .flatMap(({ kind }) => kind.exchanges)
+    .find((each) => columns.every((column) => (column.get(each) ?? null) === null))?.call;
 }
 
 function tryInferLayout(records: readonly HistoryRecord[], mapping: Mapping): Hints['layout'] {
