@@ -14,7 +14,7 @@ type Fields = Partial<SystemDefinition<unknown>>;
 
 function createSystem(fields: Fields) {
   const client = http({ read: 'GET /{key}', write: 'PUT /{key} {value}' });
-  const definition = { name: 'shop', command: 'shop', client, ...fields };
+  const definition = { name: 'shop', image: 'shop', command: 'shop', client, ...fields };
   return createCustomSystem(definition, { folder: '.' }, null);
 }
 
