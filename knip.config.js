@@ -8,6 +8,7 @@ export default {
     'scripts/perf/compare/*.ts',
     'scripts/perf/simulator/compare/checkout-process.ts',
     'docker/images/build.ts',
+    '.ci/summarize.js',
     'examples/**',
     '**/*.{test,bench}.ts',
   ],
