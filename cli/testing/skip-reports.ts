@@ -1,6 +1,7 @@
 /**
  * Leaves out the reports of runs until disposal, since drawing takes most of a command's time.
  * Node.js itself must load this file, to get the same modules as `inProcess`.
+ * @public
  */
 export async function skipReports(): Promise<Disposable> {
   const { reporters } = await import('../../reports/index.ts');
