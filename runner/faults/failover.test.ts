@@ -72,6 +72,21 @@ it.each([{ nemesis: 'partition,kill' }, { nemesisInterval: '5s' }])(
   },
 );
 
+it('a new leader ends the isolation if the workload has no writes', async () => {
+  const run = await runScript(
+    {
+      respond: () => ({ phase: 'ok', value: null }),
+      inspect(id, scene) {
+        const isOver = scene.heals > 0 || scene.isolatedMs('n3') > 3000;
+        const [leader, term] = isOver ? ['n1', 2] : ['n3', 1];
+        return { id, role: id === leader ? 'leader' : 'follower', term, leader };
+      },
+    },
+    { workload: 'leader' },
+  );
+  expect(listIsolations(run)).toEqual([{ targets: ['n3'], to: 'n1', afterS: 3 }]);
+});
+
 it('the isolation fits into a short --time', async () => {
   const run = await runScript(primaryBackup(20_000, { keepsData: false }), { time: '5s' });
   expect(listIsolations(run)).toEqual([{ targets: ['n3'], to: null, afterS: 4 }]);

@@ -26,7 +26,7 @@ export interface Writers {
   readonly isLeader: boolean;
 }
 
-/** Another node has acknowledged a write that began after the isolation. */
+/** Another node has acknowledged a write that began after the isolation, or leads if clients only read. */
 export interface Takeover {
   readonly to: NodeId;
   readonly afterMs: number;
@@ -90,6 +90,11 @@ export async function waitForTakeover(
   const collect = createWriteCollector(context);
   let index = recorder.since(0).length;
   let write: Write | undefined;
+  const reads = listReads(context.reads);
+  const hasUpdate = (events: readonly HistoryEvent[]): boolean =>
+    events.some((event) => !isFaultEvent(event) && isUpdate(event, reads));
+  // In a workload that only reads, as in an election, no write can confirm the successor.
+  let needsWrite = !isolated.isLeader || hasUpdate(recorder.since(0));
   while (!signal.aborted && recorder.nowNs() < endNs) {
     await clock.sleep(pollMs, signal);
     const events = recorder.since(index);
@@ -97,8 +102,9 @@ export async function waitForTakeover(
     write ??= collect(events).find(
       ({ node }) => node === undefined || (node !== isolated.node && isolated.nodes.includes(node)),
     );
-    if (write === undefined) continue;
-    if (!isolated.isLeader && write.node !== undefined) {
+    needsWrite ||= hasUpdate(events);
+    if (write === undefined && needsWrite) continue;
+    if (!isolated.isLeader && write?.node !== undefined) {
       return { to: write.node, afterMs: (write.timeNs - startNs) / 1e6 };
     }
     // A driver may send a write to the old leader although its client is bound to another node.
