@@ -12,6 +12,8 @@ export interface Settling {
   /** From the end of the workload to the start of the last poll. */
   readonly afterMs: number;
   readonly polls: number;
+  /** Present if the guarantee is not eventual, so that a later deadline would not satisfy it. */
+  readonly isStrict?: true;
 }
 
 export interface FinalState {
@@ -103,7 +105,11 @@ async function pollUntilSettled(
     if (outcome !== null) {
       const stage = isFinal(outcome) ? 'recovery' : 'readback';
       for (const event of poll.events) recorder.append({ ...event, stage });
-      return { reads: poll.reads, settling: { outcome, afterMs: Math.round(afterMs), polls } };
+      const isStrict = test.workload.guarantee?.(test.plan).mayHoldLater === undefined;
+      return {
+        reads: poll.reads,
+        settling: { outcome, afterMs: Math.round(afterMs), polls, ...(isStrict && { isStrict }) },
+      };
     }
     if (before === undefined) {
       for (const event of poll.events) recorder.append({ ...event, stage: 'readback' });

@@ -4,7 +4,8 @@ import type { Settling } from '../phases/settle.ts';
 /** Adds how the wait for convergence ended to the reason for a run's verdict, if that is about the history. */
 export function addSettling(reason: string, history: Verdict, settling?: Settling): string {
   if (settling === undefined || !reason.includes(history.summary)) return reason;
-  const { outcome, afterMs, polls } = settling;
+  const { outcome, afterMs, polls, isStrict } = settling;
+  if (isStrict === true && outcome === 'timed-out') return reason;
   if (outcome === 'abandoned' || (outcome === 'converged') !== (history.valid === 'valid')) {
     return reason;
   }
