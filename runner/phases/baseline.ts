@@ -120,11 +120,16 @@ async function probeEachNode(
 }
 
 /** The verdict on a cluster whose nodes never became ready. */
-export function createNotReadyVerdict(why: string): Verdict {
+export function createNotReadyVerdict(why: string, { system }: Pick<Test, 'system'>): Verdict {
+  const hasBackend = system.traits?.roles?.some(({ hasClients }) => !hasClients) === true;
+  const aboutRoles =
+    hasBackend && system.driver.reportsLeader === true
+      ? '. If a role takes no part in the election, move `leader` into the roles that do'
+      : '';
   return toVerdict({
     what: `the cluster never formed: ${why}`,
     exchanges: [],
-    advice: 'Check the logs of the nodes, and `ready`, `leader` and `client` in the system file',
+    advice: `Check the logs of the nodes, and \`ready\`, \`leader\` and \`client\` in the system file${aboutRoles}`,
   });
 }
 

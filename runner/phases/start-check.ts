@@ -54,7 +54,7 @@ export async function checkStart(
     await waitForReadiness(test, cluster, startListener);
   } catch (error) {
     if (error instanceof NotReady && system.traits?.needsBaseline === true) {
-      return { notReady: error.message, baseline: createNotReadyVerdict(error.message) };
+      return { notReady: error.message, baseline: createNotReadyVerdict(error.message, test) };
     }
     if (!worldTraits[plan.world].hasControlledEnvironment) throw error;
     if (error instanceof SeveralLeaders) return { notReady: error.message };

@@ -4,7 +4,7 @@ import type { NodeId } from '../../core/node-id.ts';
 import type { Client, NodeStatus } from '../../core/system.ts';
 import { needsCondition } from './classify.ts';
 import { createDeadline } from './deadline.ts';
-import type { SystemDefinition } from './definition.ts';
+import type { RoleDefinition, SystemDefinition } from './definition.ts';
 import { isNotLeaderText } from './failure-signals.ts';
 import { runGuarded } from './guarded.ts';
 import { parseRequest } from './http-requests.ts';
@@ -52,7 +52,7 @@ export function createInspector({
     const { role, queries = commonQueries } = roles.get(target.role ?? '') ?? {};
     const { isReady, queryLeader } = queries;
     if (isReady !== null) await runGuarded(signal, () => isReady(target)).result;
-    if (queryLeader !== null) {
+    if (queryLeader !== null && !isOutsideElection(role)) {
       const reported = await runGuarded(signal, () => queryLeader(target)).result;
       const status = parseLeadership(node.id, reported, resolveNode);
       return role?.leader === undefined ? status : scopeToRole(status, target.role ?? '');
@@ -65,7 +65,7 @@ export function createInspector({
         return { id: node.id, role: 'other', term: 0, obstacle: `cannot be read: ${readError}` };
       }
     }
-    return { id: node.id, role: 'equal', term: 0 };
+    return { id: node.id, role: queryLeader === null ? 'equal' : 'other', term: 0 };
   };
   return (node) =>
     inspect(node).catch((error: unknown) => {
@@ -73,6 +73,11 @@ export function createInspector({
       if (!isOutOfPorts(error)) throw error;
       return { id: node.id, role: 'other', term: 0, obstacle: explainConnectionError(error) };
     });
+}
+
+/** A server behind the other roles, such as their database, is not asked for the system's `leader`. */
+function isOutsideElection(role: RoleDefinition | undefined): boolean {
+  return role?.kind === 'server' && role.clients === false && role.leader === undefined;
 }
 
 type NodeQuery = (node: QueryTarget) => unknown;

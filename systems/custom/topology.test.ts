@@ -137,6 +137,17 @@ describe('roles', () => {
     });
   });
 
+  it("do not ask a server without clients for the system's leader", async () => {
+    await using server = await oddServer();
+    const { system, node } = await attachSystem({
+      addresses: { db: getAddress(server), web: '127.0.0.1:1' },
+      client,
+      leader: () => Promise.reject(new Error('a database has no leader')),
+      roles: { db: { nodes: ['db'], kind: 'server', clients: false }, web: { nodes: 1 } },
+    });
+    expect(await system.driver.inspect(node)).toEqual({ id: 'n1', role: 'other', term: 0 });
+  });
+
   it.each<[Partial<SystemDefinition<unknown>>, string]>([
     [{ nodes: 4, roles: { a: { nodes: 3 } } }, "cover the system's 4 nodes, got 3"],
     [{ roles: { a: { nodes: 0 } } }, 'a positive integer'],
