@@ -7,6 +7,7 @@ import { models } from './checkers/models/index.ts';
 import { formatWorld } from './core/cluster.ts';
 import { type SettingSpec, formatDefault } from './core/settings.ts';
 import type { Dialect } from './core/workload.ts';
+import { defects, listEntries, matrix, shapes } from './examples/matrix/cells.ts';
 import { faultsInAll } from './nemesis/catalog.ts';
 import { nemeses, groupMechanisms } from './nemesis/index.ts';
 import { systems } from './systems/index.ts';
@@ -78,6 +79,25 @@ const tables: Readonly<Record<string, () => Table>> = {
         .join('; '),
       nemesis.requires?.prerequisites ?? '–',
     ]),
+  }),
+  matrix: () => ({
+    columns: ['workload', ...Object.values(shapes)],
+    rows: Object.keys(matrix).map((name) => [
+      name,
+      ...listEntries()
+        .filter(({ row }) => row === name)
+        .map(({ entry }) => (typeof entry === 'string' ? 'does not apply' : code(entry.defect))),
+    ]),
+  }),
+  'matrix-defects': () => ({
+    columns: ['defect', 'description'],
+    rows: Object.entries(defects).map(([name, description]) => [code(name), description]),
+  }),
+  'matrix-gaps': () => ({
+    columns: ['workload', 'shape', 'reason'],
+    rows: listEntries().flatMap(({ row, shape, entry }) =>
+      typeof entry === 'string' ? [[row, shapes[shape], entry]] : [],
+    ),
   }),
 };
 

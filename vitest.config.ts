@@ -6,6 +6,8 @@ import { defineConfig } from 'vitest/config';
 const endings: Readonly<Record<string, string>> = {
   // Real clusters, browsers, many processes, and seed searches.
   long: '**/*.long.test.ts',
+  // The verdict matrix: a correct and a broken service for each workload and shape.
+  matrix: '**/*.matrix.test.ts',
   // Database servers.
   databases: '**/*.databases.test.ts',
   // A Docker daemon.
@@ -31,6 +33,17 @@ const chosen = names.map((name) => {
 const cores = availableParallelism();
 
 export default defineConfig({
+  plugins: [
+    {
+      // The examples import the package by its name, which resolves only after a build.
+      name: 'dtest-in-examples',
+      enforce: 'pre',
+      resolveId: (id, importer) =>
+        id === 'dtest' && importer?.startsWith(join(import.meta.dirname, 'examples')) === true
+          ? join(import.meta.dirname, 'index.ts')
+          : null,
+    },
+  ],
   test: {
     include: chosen.flatMap(({ include }) => include),
     exclude: ['node_modules/**', 'dist/**', ...chosen.flatMap(({ exclude }) => exclude)],

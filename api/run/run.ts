@@ -11,6 +11,7 @@ import { readFaultSchedule } from './fault-schedule.ts';
 import { type RunResult, cleanAndRun } from './run-result.ts';
 import { type RunFlags, runOptions } from './options.ts';
 import { createPlan } from './plan.ts';
+import type { RunRequest } from './saved-run.ts';
 
 /** The options of `run`: the flags of `dtest run` in camel case, and progress callbacks. */
 export interface RunOptions extends Omit<RunFlags, 'system'>, ProgressOptions {
@@ -32,7 +33,20 @@ export interface RunOptions extends Omit<RunFlags, 'system'>, ProgressOptions {
  * the harness.
  */
 export async function run(call: RunOptions = {}): Promise<RunResult> {
-  const { workload, system: wanted, signal, onProgress, onNote, ...given } = call;
+  const { signal, onProgress, ...options } = call;
+  const { onNote } = options;
+  return cleanAndRun(await createRunRequest(options), {
+    ...(signal && { signal }),
+    ...(onProgress && { onProgress }),
+    ...(onNote && { onNote }),
+  });
+}
+
+/** Validates the options of a run, loads its system, chooses a world and creates its plan. */
+export async function createRunRequest(
+  call: Omit<RunOptions, 'signal' | 'onProgress'>,
+): Promise<RunRequest> {
+  const { workload, system: wanted, onNote, ...given } = call;
   const accepted = validateOptions(runOptions, given);
   const file = accepted.nemesisFile;
   const schedule = file === undefined ? undefined : await readFaultSchedule(file);
@@ -48,10 +62,5 @@ export async function run(call: RunOptions = {}): Promise<RunResult> {
     `dtest run ${plan.workload} · ${plan.system}${planted} · ${formatWorld(plan.world)} (${why}) · ${plural(plan.nodes, 'node')} · seed ${plan.seed}`,
   );
   if (plan.roles !== undefined) onNote?.(`roles: ${formatRoles(plan.roles)}`);
-  const request = { plan, parts, world, store: options.store, keep: options.keep };
-  return cleanAndRun(request, {
-    ...(signal && { signal }),
-    ...(onProgress && { onProgress }),
-    ...(onNote && { onNote }),
-  });
+  return { plan, parts, world, store: options.store, keep: options.keep };
 }
