@@ -20,7 +20,6 @@ export default {
     'dtest-node',
     '@nats-io/transport-node',
     'amqplib',
-    'iovalkey',
     'mongodb',
     'socks',
     'tslib',

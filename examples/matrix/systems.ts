@@ -3,6 +3,8 @@ import { type SystemDefinition, defineSystem, defineWorkload, http } from 'dtest
 import seats from '../models/seats.ts';
 import { type Row, type Shape, defects } from './cells.ts';
 
+type Request = `${'GET' | 'POST'} /${string}`;
+
 interface Subject {
   /** A name from `service/objects.js`. */
   readonly object: string;
@@ -75,7 +77,7 @@ const topologies = {
 
 function createClient({ bodies }: Subject, shape: Shape) {
   const key = shape === 'keyless' ? '' : '/{key}';
-  const requests = Object.entries(bodies).map(([name, body]) => [
+  const requests = Object.entries(bodies).map(([name, body]): [string, Request] => [
     name,
     body === null ? `GET /${name}${key} -> result` : `POST /${name}${key} ${body} -> result`,
   ]);

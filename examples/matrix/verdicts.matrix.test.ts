@@ -47,7 +47,7 @@ async function runCase({ row, shape, defect }: Case): Promise<Run> {
     set: [`defect=${defect}`],
     world: 'local',
     store,
-    seed: Number(process.env['DTEST_PROPERTY_SEED'] ?? 1),
+    seed: Number(process.env.DTEST_PROPERTY_SEED ?? 1),
     // Later writes cannot hide a lost one in a key that is retired.
     opsPerKey: 20,
     ...loads[shape],

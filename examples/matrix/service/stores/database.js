@@ -18,7 +18,7 @@ export function open(object, { database, defect }) {
     enableOfflineQueue: false,
     autoResendUnfulfilledCommands: false,
   });
-  redis.on('error', (error) => console.log(`database: ${error.message}`));
+  redis.on('error', (error) => process.stderr.write(`database: ${error.message}\n`));
   const cache = new Map();
 
   async function executeInDatabase(key, operation) {
