@@ -50,10 +50,16 @@ const subjects: Readonly<Record<Row, Subject>> = {
   },
 };
 
-/** Peers cannot compare and set, nor book a seat only once. */
-const subjectsOfPeers: Partial<typeof subjects> = {
-  register: { object: 'register', bodies: { read: null, write: value } },
-  custom: { object: 'score', workloads: [highScore], bodies: { read: null, submit: value } },
+const readWrite: Subject = { object: 'register', bodies: { read: null, write: value } };
+
+const subjectsByShape: Partial<Record<Shape, Partial<typeof subjects>>> = {
+  // Peers cannot compare and set, nor book a seat only once.
+  peers: {
+    register: readWrite,
+    custom: { object: 'score', workloads: [highScore], bodies: { read: null, submit: value } },
+  },
+  // On one contended key, it is not certain that any `cas` succeeds.
+  keyless: { register: readWrite },
 };
 
 const roles: SystemDefinition['roles'] = {
@@ -86,7 +92,7 @@ function createClient({ bodies }: Subject, shape: Shape) {
 
 /** Returns the system of a cell. Its service is correct unless the setting `defect` is changed. */
 export function createSystem(row: Row, shape: Shape) {
-  const subject = (shape === 'peers' ? subjectsOfPeers[row] : undefined) ?? subjects[row];
+  const subject = subjectsByShape[shape]?.[row] ?? subjects[row];
   const { store, ...topology } = topologies[shape];
   return defineSystem({
     name: `${row}-${shape}`,
