@@ -2,7 +2,7 @@
 import { type Access, isRecentWrite } from '../../checkers/formats/draft/read-back.ts';
 import type { Remedy, Unrecognized } from '../../checkers/formats/mapping/findings.ts';
 import { formatValue, mergeMappings } from '../../checkers/formats/mapping/mapping.ts';
-import { type OpEvent, isFaultEvent } from '../../core/event.ts';
+import { type Operation, operationsOf } from '../../core/history.ts';
 import type { Json } from '../../core/json.ts';
 import { shellQuote } from '../shell-quote.ts';
 import { isRead } from './accesses.ts';
@@ -93,29 +93,21 @@ function improve(history: OpenedHistory, current: Trial): Trial | undefined {
 function runTrial(history: OpenedHistory, remedy: Remedy): Trial | undefined {
   const problems: Unrecognized[] = [];
   const onUnrecognized = (problem: Unrecognized): void => void problems.push(problem);
-  const open = new Map<number, OpEvent>();
-  const pairs: (readonly [OpEvent, OpEvent | undefined])[] = [];
   try {
-    for (const event of ensureOrdered(history.reread(remedy)).events({ onUnrecognized })) {
-      if (isFaultEvent(event)) continue;
-      const call = open.get(event.process);
-      if (event.phase === 'invoke') open.set(event.process, event);
-      else if (call !== undefined && open.delete(event.process)) pairs.push([call, event]);
-    }
+    const ordered = ensureOrdered(history.reread(remedy));
+    const operations = operationsOf({ events: () => ordered.events({ onUnrecognized }) });
+    return { remedy, problems, ...measure(operations) };
   } catch (error) {
     if (isInputError(error)) return undefined;
     throw error;
   }
-  for (const call of open.values()) pairs.push([call, undefined]);
-  return { remedy, problems, ...measure(pairs) };
 }
 
-function measure(
-  pairs: readonly (readonly [OpEvent, OpEvent | undefined])[],
-): Omit<Trial, 'remedy' | 'problems'> {
+function measure(operations: readonly Operation[]): Omit<Trial, 'remedy' | 'problems'> {
   const reads: Access[] = [];
   const writes: Access[] = [];
-  for (const [{ op, key, value, index }, completion] of pairs) {
+  for (const { invoke, complete: completion } of operations) {
+    const { op, key, value, index } = invoke;
     const isOk = completion?.phase === 'ok';
     const access = { key: formatValue(key), start: index, end: isOk ? completion.index : Infinity };
     const written = op === 'cas' && Array.isArray(value) ? (value[1] as Json) : value;
@@ -123,17 +115,14 @@ function measure(
     else if (!isRead(op) && completion?.phase !== 'fail')
       writes.push({ ...access, value: formatResult(op === 'delete' ? null : written) });
   }
-  const byKey = Map.groupBy(
-    writes.sort((one, other) => one.start - other.start),
-    ({ key }) => key,
-  );
+  const byKey = Map.groupBy(writes, ({ key }) => key);
   for (const [key, all] of byKey) all.unshift({ key, value: nothing, start: -1, end: -1 });
   const hits = reads.filter((read) => {
     const all = byKey.get(read.key);
     return all === undefined ? read.value === nothing : isRecentWrite(read, all, 0);
   });
-  const isWipedOut = [...Map.groupBy(pairs, ([{ op }]) => op)].some(([op, all]) => {
-    const successes = all.filter(([, completion]) => completion?.phase === 'ok').length;
+  const isWipedOut = [...Map.groupBy(operations, ({ invoke }) => invoke.op)].some(([op, all]) => {
+    const successes = all.filter(({ complete }) => complete?.phase === 'ok').length;
     // It is normal that most attempts of a cas fail.
     return op === 'cas'
       ? successes === 0 && all.length > 1

@@ -408,6 +408,15 @@ describe('integers beyond 2^53', () => {
   });
 });
 
+it('lists the guessed meanings of operations and outcomes in one note', async () => {
+  const { notes } = await checkRecords(
+    sequence({ Input: { Op: 1, Key: 'k', Value: 'v' }, Output: { Err: 'EOF' } }),
+  );
+  expect(notes.filter((note) => note.startsWith('guessed values'))).toEqual([
+    'guessed values (change with --map-value): Input.Op:0=get,1=put,2=append, Output.Err:EOF=info',
+  ]);
+});
+
 it('names a misspelled field of --map-value', async () => {
   const { notes } = await checkRecords(sequence(put(1), get(1)), { mapValue: ['val:none=null'] });
   expect(notes).toContain('none of the first records has the mapped field "val"');

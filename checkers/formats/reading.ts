@@ -1,14 +1,12 @@
-import type { Json, JsonObject } from '../../core/json.ts';
+import type { Json } from '../../core/json.ts';
 import { BadInput, type SourceLocation } from './bad-input.ts';
 import { Batches } from './batches.ts';
 import type { ReadOptions } from './format.ts';
-import { quote } from './mapping/findings.ts';
 import { inferLayout } from './mapping/infer-layout.ts';
-import { type Layout, readPath } from './mapping/layout.ts';
+import type { Layout } from './mapping/layout.ts';
 import { matchLetterCase, respellLateFields } from './mapping/letter-case.ts';
-import { splitScope } from './mapping/mapping.ts';
 import { RecordDecoder } from './mapping/record-decoder.ts';
-import { describeGuesses, reportFindings } from './mapping/report-findings.ts';
+import { recordGuesses, reportFindings } from './mapping/report-findings.ts';
 import { TimeFields } from './mapping/time-fields.ts';
 import { createProcessNumbers } from './process-numbers.ts';
 import type { HistoryRecord } from './record.ts';
@@ -30,17 +28,14 @@ export class Reading {
     const sample = beginning.map(({ fields }) => fields);
     this.options = options;
     this.onRecord = options.onRecord;
-    const { mapping, notes, absent } = matchLetterCase(options.mapping ?? {}, beginning);
+    const given = layout === undefined ? options.mapping : undefined;
+    const { mapping, notes, absent } = matchLetterCase(given ?? {}, beginning);
     this.absentPaths = absent;
     this.layout = layout ?? inferLayout(beginning, mapping);
     this.decoder = new RecordDecoder(this.layout, options);
     this.times = new TimeFields(this.layout, sample, this.decoder.findings);
     for (const note of notes) this.decoder.findings.notes.add(note);
-    for (const path of layout === undefined ? findAbsentFields(this.layout, sample) : []) {
-      this.decoder.findings.notes.add(
-        `none of the first records has the mapped field ${quote(path)}`,
-      );
-    }
+    if (layout === undefined) recordGuesses(this.layout, this.decoder.findings);
     options.onLayout?.(this.layout);
   }
 
@@ -72,7 +67,6 @@ export class Reading {
   finish(): void {
     const { decoder, options, skipped, firstSkipped } = this;
     decoder.finish();
-    for (const note of describeGuesses(this.layout, decoder.adopted)) options.onNote?.(note);
     reportFindings(decoder.findings, options);
     const names = this.processes.guesses();
     if (names !== null) options.onNote?.(names);
@@ -88,19 +82,4 @@ export class Reading {
       yield batch.map((record) => respellLateFields(record, this.absentPaths, notes));
     }
   }
-}
-
-/** The fields that the user's mapping names but the sample lacks. They may be misspelled. */
-function findAbsentFields(
-  { fields, mapping }: Layout,
-  sample: readonly JsonObject[],
-): readonly string[] {
-  const withRole = Object.values(fields).flat();
-  const translated = Object.keys(mapping.values ?? {})
-    .map((name) => splitScope(name)[0])
-    .filter((path) => withRole.every((field) => field.path !== path))
-    .map((path) => ({ path, segments: path.split('.') }));
-  return [...withRole.filter(({ source }) => source === 'given'), ...translated]
-    .filter(({ segments }) => sample.every((record) => readPath(record, segments) === undefined))
-    .map(({ path }) => path);
 }

@@ -56,9 +56,6 @@ export class RecordMapper {
       shape,
       dialect: 'function',
       fields: Object.fromEntries(roles.map((role) => [role, listFields(role)])) as Layout['fields'],
-      request: undefined,
-      response: undefined,
-      hasNumberedOperations: false,
       mapping: { timeUnit, durationUnit },
     };
   }

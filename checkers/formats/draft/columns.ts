@@ -213,13 +213,15 @@ export function isWithin(column: Column | undefined, ancestor: Column): boolean 
   return column !== undefined && (column === ancestor || isWithin(column.parent, ancestor));
 }
 
-/** The item with the highest score, or the first of several. */
+/** The item with the highest score, or the first of several. The score must exceed `threshold`. */
 export function findBest<Item>(
   items: readonly Item[],
   score: (item: Item) => number,
+  threshold = -Infinity,
 ): Item | undefined {
   const scores = items.map(score);
-  return items[scores.indexOf(Math.max(...scores))];
+  const max = Math.max(...scores);
+  return max > threshold ? items[scores.indexOf(max)] : undefined;
 }
 
 /** Splits `ReadOk` and `invoke_read` into words. */

@@ -99,7 +99,7 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
       const assessed = assessUnused(column, owners, process ?? columns.find(isLink));
       // What an operation returned is never a mere id.
       const isResult =
-        hints.rate(column, 'output') > 0 || drafts.some(({ output }) => output === column);
+        hints.suggests(column, 'output') || drafts.some(({ output }) => output === column);
       return isResult && assessed.values.length > 1 ? { ...assessed, isHarmless: false } : assessed;
     });
   return renderMapping({

@@ -1,5 +1,5 @@
 import type { Json } from '../../../core/json.ts';
-import { conventionalNames } from '../mapping/conventions.ts';
+import { conventionalNames, nestedOutputNames, outcomes } from '../mapping/conventions.ts';
 import { type Layout, translateValue } from '../mapping/layout.ts';
 import type { Role } from '../mapping/mapping.ts';
 import { type Column, findBest } from './columns.ts';
@@ -22,15 +22,25 @@ export class Hints {
     return (conventionalNames[role] as readonly string[]).includes(name) ? 1 : 0;
   }
 
+  suggests(column: Column, role: Role): boolean {
+    return this.rate(column, role) > 0;
+  }
+
+  isOutput(column: Column): boolean {
+    return this.suggests(column, 'output') || nestedOutputNames.includes(column.name);
+  }
+
   find(columns: readonly Column[], role: Role): Column | undefined {
-    const best = findBest(columns, (column) => this.rate(column, role));
-    return best !== undefined && this.rate(best, role) > 0 ? best : undefined;
+    return findBest(columns, (column) => this.rate(column, role), 0);
   }
 
   /** Applies the user's `--map-value`. */
   translate({ path }: Column, value: Json | undefined): Json | undefined {
-    const values = this.layout?.mapping.values?.[path];
-    return translateValue({ path, segments: [], source: 'given', values }, value);
+    return translateValue({ values: this.layout?.mapping.values?.[path] }, value);
+  }
+
+  translateOutcome(column: Column, value: Json): string | undefined {
+    return outcomes.find((outcome) => outcome === this.translate(column, value));
   }
 
   /** Applies the user's `--rename`. */

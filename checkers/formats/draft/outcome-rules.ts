@@ -9,9 +9,7 @@ import {
   isNotFoundWord,
   lookUpValue,
   mayMeanNotFound,
-  nestedOutputNames,
   outcomeFlags,
-  outcomes,
   parseEventType,
   queries,
   statusValues,
@@ -42,6 +40,7 @@ interface Rule {
   readonly replies: readonly Reply[];
   readonly outcome: string | undefined;
   readonly isScoped: boolean;
+  readonly isError?: boolean;
   /** Whether the column is an array that has the value at any position. */
   readonly isArray?: boolean;
 }
@@ -60,9 +59,7 @@ export function findOutcomeColumns(
   const all = [...free.keys()];
   const written = collectWritten(all);
   const isOutput = (column: Column): boolean =>
-    hints.rate(column, 'output') > 0 ||
-    nestedOutputNames.includes(column.name) ||
-    all.some(({ output }) => output === column);
+    hints.isOutput(column) || all.some(({ output }) => output === column);
   const holdsData = (column: Column, { kind }: KindDraft): boolean => {
     const unknown = [...new Set(collect(column, kind.exchanges).map(findStem))].filter(
       (value) => readWords(value) === undefined && !isZero(value) && value !== 1,
@@ -78,19 +75,15 @@ export function findOutcomeColumns(
     if (drafts.length === 0) return [];
     const exchanges = drafts.flatMap(({ kind }) => kind.exchanges);
     const values = [...new Set(collect(column, exchanges))];
-    const isError = hints.rate(column, 'error') > 0;
+    const isError = hints.suggests(column, 'error');
     if (column.isInCall || values.some((value) => typeof value === 'object' && !isError)) return [];
+    const isType = column.path === type?.path;
     // The only type of completion says nothing, unless it is a word for an outcome.
-    if (
-      column.path === type?.path &&
-      values.length === 1 &&
-      readWords(values[0] ?? null) === undefined
-    )
-      return [];
+    if (isType && values.length === 1 && readWords(values[0] ?? null) === undefined) return [];
     const isOutcome =
-      column.path === type?.path ||
-      hints.rate(column, 'outcome') > 0 ||
-      outcomeFlags.some(({ names }) => names.includes(column.name)) ||
+      isType ||
+      hints.suggests(column, 'outcome') ||
+      outcomeFlags.has(column.name) ||
       isOutput(column) ||
       values.some((value) => value !== true && value !== false && readWords(value) !== undefined) ||
       (drafts.every(({ op }) => op === 'cas') && values.length <= 2);
@@ -126,25 +119,19 @@ function decideOutcome(
   { op = '', kind }: KindDraft,
   hints: Hints,
 ): string | undefined {
-  const given = outcomes.find((outcome) => outcome === hints.translate(column, value));
+  const given = hints.translateOutcome(column, value);
   if (given !== undefined) return given;
   const isQuery = queries.has(op);
   const table = isError ? errorValues : findSignalTable(column.name);
-  const isFlag = typeof value === 'boolean';
-  const isNamed = outcomeFlags.some(({ names }) => names.includes(column.name));
+  const isOutput = hints.suggests(column, 'output');
+  const isNamed = isError || isOutput || hints.suggests(column, 'outcome');
   // The name of a flag decides whether true is good.
-  if (isFlag && !isNamed && !isError && !isResult(column, hints)) return undefined;
+  if (typeof value === 'boolean' && !isNamed && !outcomeFlags.has(column.name)) return undefined;
   const signal =
     lookUpValue(table, value) ?? (isError ? undefined : readWords(value, [op, kind.value]));
   // A delete may return whether the key existed.
-  if (
-    op === 'delete' &&
-    hints.rate(column, 'output') > 0 &&
-    Number(value) <= 1 &&
-    !isError &&
-    typeof value !== 'string'
-  )
-    return 'ok';
+  const isExistence = typeof value !== 'string' && Number(value) <= 1;
+  if (op === 'delete' && isOutput && !isError && isExistence) return 'ok';
   if (signal === undefined) {
     const byHttp = guessHttpOutcome(value, op);
     if (byHttp !== undefined) return byHttp;
@@ -152,13 +139,8 @@ function decideOutcome(
     return isOpen ? undefined : 'info';
   }
   if (signal === 'not-found') return value === false && !isQuery ? 'ok' : signal;
-  if (signal === 'refused' && op !== 'cas' && (isQuery || hints.rate(column, 'output') > 0))
-    return undefined;
+  if (signal === 'refused' && op !== 'cas' && (isQuery || isOutput)) return undefined;
   return decidePhase(signal, op);
-}
-
-function isResult(column: Column, hints: Hints): boolean {
-  return hints.rate(column, 'output') > 0 || hints.rate(column, 'outcome') > 0;
 }
 
 /** Returns the statements of the function, except for its final `return 'ok'`. */
@@ -183,9 +165,7 @@ export function writeOutcomeRules(
   };
   const select = (outcome: string | undefined): readonly Rule[] =>
     rules.filter((rule) => rule.outcome === outcome);
-  const isError = ({ column }: Rule): boolean =>
-    sources.some((source) => source.isError && source.column === column);
-  const erroneous = new Set(select('info').flatMap((rule) => (isError(rule) ? rule.replies : [])));
+  const erroneous = new Set(select('info').flatMap((rule) => (rule.isError ? rule.replies : [])));
   // A flag beside a status that reports success may mean something else.
   const confirmed = new Set(
     select('ok').flatMap(({ values: [value], replies }) =>
@@ -198,11 +178,8 @@ export function writeOutcomeRules(
     rule.values.includes(true) && rule.replies.some((reply) => confirmed.has(reply))
       ? { ...rule, outcome: undefined }
       : rule;
-  emit(
-    select('info')
-      .filter((rule) => !isError(rule))
-      .map(dispute),
-  );
+  const indeterminate = select('info').filter(({ isError }) => !isError);
+  emit(indeterminate.map(dispute));
   emit(select('not-found'));
   // "Failed" beside an unknown error may mean that the client only stopped waiting.
   const isDisputed = (reply: Reply): boolean =>
@@ -292,12 +269,11 @@ function listRules(source: OutcomeColumn, all: readonly Reply[], hints: Hints): 
       .filter((reply) => readWords(readValue(reply)) === 'ok' || readValue(reply) === true)
       .map(({ draft }) => draft),
   );
-  const isPositive = findSignalTable(column.name).get('true') !== 'info';
+  const isPositive = outcomeFlags.get(column.name) !== 'doubt';
   const decide = (reply: Reply): string | undefined => {
     const value = readValue(reply);
     if (value !== null) return decideOutcome(source, value, reply.draft, hints);
-    const given = outcomes.find((outcome) => outcome === hints.translate(column, null));
-    return stated.has(reply.draft) && isPositive ? given : 'ok';
+    return stated.has(reply.draft) && isPositive ? hints.translateOutcome(column, null) : 'ok';
   };
   const isEverywhere = all.every(
     ({ draft, exchange }) => drafts.includes(draft) || isBlank(column.get(exchange)),
@@ -312,6 +288,7 @@ function listRules(source: OutcomeColumn, all: readonly Reply[], hints: Hints): 
       replies: matching,
       outcome,
       isScoped,
+      isError,
     }));
   });
 }

@@ -14,16 +14,20 @@ interface Link {
   readonly read: Column;
 }
 
-export interface ReadBack {
+interface Agreement {
+  readonly total: number;
+  /** The number of reads that return a recent write of their key. */
+  readonly hits: number;
+  /** The hits that are lost if the reads exchange their keys, and if they exchange their values. */
+  readonly keyEvidence: number;
+  readonly valueEvidence: number;
+}
+
+export interface ReadBack extends Agreement {
   readonly writer: Kind;
   readonly reader: Kind;
   readonly value: Link;
   readonly key: Link | undefined;
-  /** The number of reads that return a recent write of their key. */
-  readonly hits: number;
-  /** How many of them would not if the key, or the value, were an unrelated column. */
-  readonly keyEvidence: number;
-  readonly valueEvidence: number;
   readonly score: number;
 }
 
@@ -75,7 +79,7 @@ export function findReadBack(
     column.isInCall === isEventLog && isFilled(column, exchanges);
   const keys = links.filter(({ written, read }) => isKey(written, writes) && isKey(read, reads));
   const results = links
-    .filter(({ read, written }) => !read.isInCall && hints.rate(written, 'key') === 0)
+    .filter(({ read, written }) => !read.isInCall && !hints.suggests(written, 'key'))
     .flatMap((value) => {
       const known = written.get(value.written) ?? new Set<string>();
       const measure = (key: Link | undefined): Agreement =>
@@ -96,11 +100,11 @@ export function findReadBack(
         keyed,
         ({ key, hits, keyEvidence }) => hits + keyEvidence + hints.rate(key.written, 'key'),
       ) ?? { key: undefined, ...keyless };
-      const { key, hits, total, keyEvidence, valueEvidence } = best;
+      const { key, hits, total, valueEvidence } = best;
       const isData = [...known].some((text) => lookUpValue(statusValues, text) === undefined);
       // Unused fields that are always zero agree too.
       const isNamed =
-        hints.rate(value.written, 'input') > 0 && hints.rate(value.read, 'output') > 0;
+        hints.suggests(value.written, 'input') && hints.suggests(value.read, 'output');
       const isChance =
         total >= 10
           ? valueEvidence <= (isNamed ? 0 : total / 8)
@@ -113,17 +117,9 @@ export function findReadBack(
       // Values are more diverse than keys, and an input is best taken from the invocation.
       const diversity = known.size / writer.exchanges.length + (value.written.isInCall ? 0.1 : 0);
       const score = hits / total + valueEvidence / Math.max(total, 20) + names / 4 + diversity / 2;
-      return [{ writer, reader, value, key, hits, keyEvidence, valueEvidence, score }];
+      return [{ ...best, writer, reader, value, score }];
     });
   return findBest(results, ({ score }) => score);
-}
-
-interface Agreement {
-  readonly total: number;
-  readonly hits: number;
-  /** The hits that are lost if the reads exchange their keys, and if they exchange their values. */
-  readonly keyEvidence: number;
-  readonly valueEvidence: number;
 }
 
 function measureAgreement(writes: readonly Access[], reads: readonly Access[]): Agreement {

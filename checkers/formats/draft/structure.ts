@@ -46,15 +46,11 @@ export function findEventPairing(
     const isOperation = texts.every((text) => findStandardOpName(text) !== null);
     return texts.length > 1 && texts.length <= maxKinds && !isOperation;
   });
-  const hasInterval =
-    findInterval(
-      singles,
-      columns.filter(
-        (each) =>
-          isFilled(each, singles, 0.9) && collectTexts(each, singles).size > 0.7 * records.length,
-      ),
-      hints,
-    ).end !== undefined;
+  const distinct = columns.filter(
+    (each) =>
+      isFilled(each, singles, 0.9) && collectTexts(each, singles).size > 0.7 * records.length,
+  );
+  const hasInterval = findInterval(singles, distinct, hints).end !== undefined;
   const rateLink = ({ link }: EventPairing): number =>
     link === undefined ? -1 : Math.max(hints.rate(link, 'process'), hints.rate(link, 'id'));
   const pairings = types
@@ -172,8 +168,7 @@ export function findKindColumn(
     .map((column) => createPresenceColumn(column, exchanges))
     .filter((column) => collectTexts(column, exchanges).size === 2);
   const rate = (column: Column): number => score(column) - (presences.includes(column) ? 0.25 : 0);
-  const best = findBest([...candidates, ...presences], rate);
-  return best !== undefined && rate(best) > 0 ? best : undefined;
+  return findBest([...candidates, ...presences], rate, 0);
 }
 
 export function listKinds(

@@ -30,6 +30,9 @@ interface ValueSearch extends ReadBackSearch {
 /** With fewer agreeing reads, the data only suggest a column, and the user confirms it. */
 const minHits = 3;
 
+const unknownNameHint =
+  "Write a name such as 'get', 'put' or 'delete' (see dtest list models), or return null to skip it.";
+
 const registerOperations = new Set(['read', 'write', 'get', 'put', 'cas', 'delete']);
 
 const returnsValue = (op: string | undefined): boolean =>
@@ -124,29 +127,28 @@ class KindDrafter {
 
   draft(): KindDraft {
     const { kind, op, properties } = this;
-    const question =
-      op === undefined
-        ? "Which operation is this? Write a name such as 'get', 'put' or 'delete' (see dtest list models), or return null to skip it."
-        : `Which operation is this? Perhaps '${op}'`;
     const key = (this.key = this.chooseKey());
     const isCas = op === 'cas' || (op === undefined && this.findCasParts().length === 2);
     const inputs = isCas ? this.chooseCasInput() : this.chooseInput();
     const result = this.findResultOfUpdate();
     const output = returnsValue(op)
-      ? this.chooseOutput()
+      ? this.chooseValue('output')
       : result && this.take('output', result, true);
     const isSum = op === 'add' && result !== undefined && !this.hasOnly(result, 'boolean');
-    const name: Choice =
-      kind.op === undefined && !this.isProvenByData()
-        ? { question: isCas ? "Which operation is this? Perhaps 'cas'" : question }
-        : isSum
-          ? { question: "Is the output the new sum? Perhaps 'add-and-get'" }
-          : {
-              code: formatLiteral(op),
-              reason: kind.op === undefined ? 'judging by the values' : undefined,
-            };
+    const name = this.chooseName(isCas, isSum);
     const all = new Map([['op', name], ...properties]);
     return { kind, op: isCas ? 'cas' : op, properties: all, key, inputs, output };
+  }
+
+  private chooseName(isCas: boolean, isSum: boolean): Choice {
+    const isKnown = this.kind.op !== undefined;
+    const op = isCas ? 'cas' : this.op;
+    if (!isKnown && !this.isProvenByData()) {
+      const hint = op === undefined ? unknownNameHint : `Perhaps '${op}'`;
+      return { question: `Which operation is this? ${hint}` };
+    }
+    if (isSum) return { question: "Is the output the new sum? Perhaps 'add-and-get'" };
+    return { code: formatLiteral(this.op), reason: isKnown ? undefined : 'judging by the values' };
   }
 
   /** Whether many reads return the latest write, some of them repeatedly, which a queue would not. */
@@ -165,7 +167,7 @@ class KindDrafter {
   /** Sets report whether they changed, counters their new sum, and locks a token. */
   private findResultOfUpdate(): Column | undefined {
     const { op = '' } = this;
-    const column = this.findNamed('output', nestedOutputNames);
+    const column = this.findNamed('output');
     if (column === undefined) return undefined;
     const isFlag = ['add', 'remove'].includes(op) && this.hasOnly(column, 'boolean');
     const isNumber =
@@ -203,8 +205,7 @@ class KindDrafter {
         (column === model ? (isElement(model) ? 0.1 : 0.6) : 0)
       );
     };
-    const best = findBest(columns, measure);
-    return best !== undefined && measure(best) > 0.5 ? best : undefined;
+    return findBest(columns, measure, 0.5);
   }
 
   private chooseKey(): Column | undefined {
@@ -219,14 +220,12 @@ class KindDrafter {
       this.ask('key', '');
       return undefined;
     }
-    return this.take(
-      'key',
-      column,
-      keyEvidence >= minHits || search.hints.rate(key.written, 'key') > 0,
-    );
+    const isSure = keyEvidence >= minHits || search.hints.suggests(key.written, 'key');
+    return this.take('key', column, isSure);
   }
 
-  private findNamed(role: 'input' | 'output', nestedNames: readonly string[]): Column | undefined {
+  private findNamed(role: 'input' | 'output'): Column | undefined {
+    const nestedNames = role === 'input' ? nestedInputNames : nestedOutputNames;
     const { hints } = this.search;
     const { exchanges } = this.kind;
     const rate = (column: Column): number => {
@@ -241,44 +240,36 @@ class KindDrafter {
       );
       return isWrongSide || isEnvelope ? 0 : name;
     };
-    const best = findBest(this.free, rate);
-    return best !== undefined && rate(best) > 0 ? best : undefined;
+    return findBest(this.free, rate, 0);
   }
 
   private chooseInput(): readonly Column[] {
-    const { kind, op, readBack, search } = this;
+    const { op } = this;
     if (op === 'increment') {
       const amount = this.free.find(({ name }) => nestedInputNames.includes(name));
-      const isOutput = amount === this.findNamed('output', nestedOutputNames);
+      const isOutput = amount === this.findNamed('output');
       return amount === undefined || isOutput ? [] : [this.take('input', amount, true)];
     }
     if (op !== undefined && !takesValue(op)) return [];
-    if (kind === readBack?.writer) {
-      const { written } = readBack.value;
-      const isNamed = search.hints.rate(written, 'input') > 0;
-      const reason = isNamed ? undefined : 'reads return these values';
-      return [this.take('input', written, isNamed || readBack.valueEvidence >= minHits, reason)];
-    }
-    const shared = this.free.find((column) => column === readBack?.value.written);
-    const column = shared ?? this.findNamed('input', nestedInputNames);
-    if (column !== undefined) return [this.take('input', column, !this.search.isUnconfirmed)];
-    if (op !== undefined) this.ask('input', ', such as the value that is written');
-    return [];
+    const column = this.chooseValue('input');
+    return column === undefined ? [] : [column];
   }
 
-  private chooseOutput(): Column | undefined {
+  /** Prefers the column in which values are read back to one that only has a conventional name. */
+  private chooseValue(role: 'input' | 'output'): Column | undefined {
     const { kind, readBack, search } = this;
-    if (kind === readBack?.reader) {
-      const { read } = readBack.value;
-      const isNamed =
-        search.hints.rate(read, 'output') > 0 || nestedOutputNames.includes(read.name);
-      const reason = isNamed ? undefined : 'these values were written before';
-      return this.take('output', read, isNamed || readBack.valueEvidence >= minHits, reason);
+    const isInput = role === 'input';
+    const linked = readBack?.value[isInput ? 'written' : 'read'];
+    if (linked !== undefined && kind === readBack?.[isInput ? 'writer' : 'reader']) {
+      const reason = isInput ? 'reads return these values' : 'these values were written before';
+      const isNamed = isInput ? search.hints.suggests(linked, role) : search.hints.isOutput(linked);
+      const isSure = isNamed || readBack.valueEvidence >= minHits;
+      return this.take(role, linked, isSure, isNamed ? undefined : reason);
     }
-    const shared = this.free.find((column) => column === readBack?.value.read);
-    const column = shared ?? this.findNamed('output', nestedOutputNames);
-    if (column !== undefined) return this.take('output', column, !this.search.isUnconfirmed);
-    this.ask('output', ', such as the value that was read');
+    const column = this.free.find((each) => each === linked) ?? this.findNamed(role);
+    if (column !== undefined) return this.take(role, column, !search.isUnconfirmed);
+    if (this.op !== undefined)
+      this.ask(role, `, such as the value that was ${isInput ? 'written' : 'read'}`);
     return undefined;
   }
 
@@ -334,7 +325,7 @@ class KindDrafter {
       namedReplacement ??
       rest.find((column) => column === this.readBack?.value.written) ??
       rest[0] ??
-      this.findNamed('input', nestedInputNames);
+      this.findNamed('input');
     if (expected === undefined || replacement === undefined || expected === replacement) {
       this.ask('input', ', as [expected, replacement]');
       return [];

@@ -133,8 +133,7 @@ export const nonEventTypes: ReadonlySet<string> = new Set(
 );
 
 /** `return` means that a response arrived, without stating whether the operation succeeded. */
-export const eventTypes = ['invoke', 'ok', 'fail', 'info', 'return'] as const;
-export type EventType = (typeof eventTypes)[number];
+export type EventType = 'invoke' | 'ok' | 'fail' | 'info' | 'return';
 
 /** The outcomes that a user can map a value to. */
 export const outcomes = ['ok', 'fail', 'info', 'not-found'] as const;
@@ -191,18 +190,18 @@ export const errorValues: SignalTable = tabulate<OutcomeSignal>({
 export const mayMeanNotFound =
   /no.?key|not.?found|no.?such|not.?exist|missing|absent|empty|\b(?:nil|null|none|undefined)\b|\D404\b/i;
 
-/** Boolean fields that report an outcome. */
-export const outcomeFlags: readonly { names: readonly string[]; values: SignalTable }[] = [
-  { names: splitWords('ok success succeeded applied swapped'), values: statusValues },
-  {
-    names: splitWords('found exists'),
-    values: tabulate<OutcomeSignal>({ none: 'true', 'not-found': 'false' }),
-  },
-  {
-    names: splitWords('unknown indeterminate timeout timed-out partial-response persisted'),
-    values: tabulate<OutcomeSignal>({ info: 'true', none: 'false' }),
-  },
-];
+/** The boolean fields that report an outcome, with what `true` asserts. */
+export const outcomeFlags = tabulate({
+  success: 'ok success succeeded applied swapped',
+  presence: 'found exists',
+  doubt: 'unknown indeterminate timeout timed-out partial-response persisted',
+});
+
+const flagValues = {
+  success: statusValues,
+  presence: tabulate<OutcomeSignal>({ none: 'true', 'not-found': 'false' }),
+  doubt: tabulate<OutcomeSignal>({ info: 'true', none: 'false' }),
+};
 
 /** The `Op` numbers of the key-value model in Porcupine's tests and in courses that use it. */
 export const porcupineOperations = { 0: 'get', 1: 'put', 2: 'append' } as const;
@@ -259,7 +258,13 @@ export const definiteRefusals: ReadonlySet<string> = new Set(
 
 /** The meanings of the values of an outcome field with this normalized name. */
 export function findSignalTable(name: string): SignalTable {
-  return outcomeFlags.find(({ names }) => names.includes(name))?.values ?? statusValues;
+  return flagValues[outcomeFlags.get(name) ?? 'success'];
+}
+
+/** Whether a field is an outcome, judging by its normalized name and its values. */
+export function isOutcomeField(name: string, values: readonly (Json | undefined)[]): boolean {
+  const isFlag = values.length > 0 && values.every((value) => typeof value === 'boolean');
+  return conventionalNames.outcome.includes(name) || (isFlag && outcomeFlags.has(name));
 }
 
 export function decidePhase(signal: OutcomeSignal, op: string): 'ok' | 'fail' | 'info' {

@@ -2,18 +2,15 @@ import type { Json, JsonObject } from '../../../core/json.ts';
 import { isObject } from '../json.ts';
 import { etcdNames, irrelevantNames, normalizeName } from './conventions.ts';
 import { type Findings, quote } from './findings.ts';
-import { type Layout, isBlank } from './layout.ts';
+import { type Field, type Layout, isBlank } from './layout.ts';
 import { type FileTotals, type RecordContext, UnknownField } from './unknown-field.ts';
 
-export interface AuditOptions {
+interface AuditOptions {
   readonly dialect: Layout['dialect'];
-  /** The paths of the fields that are used as a whole. */
-  readonly used: readonly string[];
-  /** The paths of objects and arrays that contain used fields. */
-  readonly containers: readonly string[];
-  /** The paths that are used as a whole unless they are objects. */
-  readonly envelopes: readonly string[];
-  readonly ignored: readonly string[];
+  /** The fields that have a role. */
+  readonly fields: readonly Field[];
+  /** The paths of other fields that are used or ignored. */
+  readonly settled: readonly string[];
   /** Called with each new top-level name. Returns true if it has given the field a role. */
   readonly adopt?: (name: string, value: Json | undefined) => boolean;
 }
@@ -22,14 +19,14 @@ export interface AuditOptions {
 const maxUnknownFields = 200;
 const maxListedFields = 12;
 
-/** With the right field in one of these roles, reads agree with writes. */
-const testableRoles: ReadonlySet<string> = new Set(['key', 'input', 'output', 'time']);
-
 /** Accounts for every field of every record: it is used, irrelevant, or reported. */
 export class FieldAudit {
   private readonly options: AuditOptions;
   private readonly settled: Set<string>;
-  private readonly containers: ReadonlySet<string>;
+  /** The paths of objects and arrays that contain used fields. */
+  private readonly containers = new Set<string>();
+  /** The containers that are used as a whole unless they are objects. */
+  private readonly envelopes = new Set<string>();
   private readonly irrelevant = new Set<string>();
   private readonly unknown = new Map<string, UnknownField>();
   /** The settled names of recent records by position, so that most names cost one comparison. */
@@ -37,8 +34,12 @@ export class FieldAudit {
 
   constructor(options: AuditOptions) {
     this.options = options;
-    this.settled = new Set([...options.used, ...options.ignored]);
-    this.containers = new Set([...options.containers, ...options.envelopes]);
+    this.settled = new Set(options.settled);
+    for (const { path, segments, isEnvelope = false } of options.fields) {
+      (isEnvelope ? this.envelopes : this.settled).add(path);
+      const depth = isEnvelope ? segments.length : segments.length - 1;
+      for (let end = 1; end <= depth; end++) this.containers.add(segments.slice(0, end).join('.'));
+    }
   }
 
   /** Whether the record has a field that `inspect` must see. This is called for every record. */
@@ -84,22 +85,10 @@ export class FieldAudit {
     const harmless = [...this.irrelevant];
     const paths = [...this.unknown.keys()];
     for (const [path, field] of this.unknown) {
-      const risk = field.assess(totals, this.options.dialect);
-      if (risk === null) {
-        // An object that is sometimes null is listed by its fields.
-        if (!paths.some((other) => other.startsWith(`${path}.`))) harmless.push(path);
-      } else {
-        findings.report(`unknown ${path}`, {
-          field: path,
-          line: field.line,
-          problem: `unrecognized field ${quote(path)} (${quote(field.example)}) ${risk.reason}`,
-          candidates: risk.roles
-            .filter((role) =>
-              role === 'outcome' ? field.isOutcomeWord() : testableRoles.has(role),
-            )
-            .map((role) => ({ fields: { [role]: path } })),
-        });
-      }
+      const problem = field.assess(totals, this.options.dialect);
+      if (problem !== null) findings.report(`unknown ${path}`, problem);
+      // An object that is sometimes null is listed by its fields.
+      else if (!paths.some((other) => other.startsWith(`${path}.`))) harmless.push(path);
     }
     if (harmless.length === 0) return;
     const rest = harmless.length - maxListedFields;
@@ -116,22 +105,21 @@ export class FieldAudit {
 
   private visit(path: string, name: string, value: Json | undefined, context: RecordContext): void {
     if (this.settled.has(path)) return;
-    if (!isObject(value) && this.options.envelopes.includes(path)) return;
+    if (!isObject(value) && this.envelopes.has(path)) return;
     const isContainer = this.containers.has(path);
     if (!isContainer && !this.unknown.has(path) && irrelevantNames.has(normalizeName(name))) {
       this.irrelevant.add(path);
       this.settled.add(path);
-    } else if (isContainer && typeof value === 'object' && value !== null) {
-      this.visitChildren(path, value as JsonObject, context);
-    } else if (isObject(value) && !isBlank(value) && this.unknown.size < maxUnknownFields) {
-      this.visitChildren(path, value, context);
+    } else if (isContainer ? typeof value === 'object' && value !== null : this.hasFields(value)) {
+      const object = value as JsonObject;
+      for (const inner in object) this.visit(`${path}.${inner}`, inner, object[inner], context);
     } else {
       this.observe(path, value, context);
     }
   }
 
-  private visitChildren(path: string, object: JsonObject, context: RecordContext): void {
-    for (const name in object) this.visit(`${path}.${name}`, name, object[name], context);
+  private hasFields(value: Json | undefined): boolean {
+    return isObject(value) && !isBlank(value) && this.unknown.size < maxUnknownFields;
   }
 
   private observe(path: string, value: Json | undefined, context: RecordContext): void {

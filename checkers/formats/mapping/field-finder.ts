@@ -1,8 +1,9 @@
 import type { Json, JsonObject } from '../../../core/json.ts';
 import { isObject } from '../json.ts';
-import { normalizeName, standardNames } from './conventions.ts';
+import { normalizeName, parseEventType, standardNames } from './conventions.ts';
 import { type Field, compileGetter, readPath } from './layout.ts';
 import { type Mapping, type Role, roles } from './mapping.ts';
+import { type Side, expandField } from './shorthand.ts';
 
 interface NamedField {
   readonly field: Field;
@@ -60,20 +61,23 @@ export class FieldFinder {
       .map(({ field }) => field);
   }
 
-  /** The translated values of some fields in the sample, without missing ones and nulls. */
+  /** The distinct translated values of some fields in the sample, without missing ones and nulls. */
   collect(fields: Field | readonly Field[], records = this.sample): readonly Json[] {
-    const get = compileGetter('path' in fields ? [fields] : fields);
-    const values: Json[] = [];
-    for (const record of records) {
-      const value = get(record) ?? null;
-      if (value !== null) values.push(value);
-    }
-    return values;
+    const values = new Set(records.map(compileGetter('path' in fields ? [fields] : fields)));
+    return [...values].filter((value) => value !== undefined && value !== null);
   }
 
-  /** Like `collect`, but without repetitions, for questions about a field that has few values. */
-  collectDistinct(fields: Field | readonly Field[]): readonly Json[] {
-    return [...new Set(this.collect(fields))];
+  /** The invocations or the completions of the sample. */
+  select(side: Side): readonly JsonObject[] {
+    return this.sample.filter(this.createSideTest(side));
+  }
+
+  /** Expands the shorthand in one field of the invocations or the completions. */
+  expand(name: string, side: Side): void {
+    const isOnSide = this.createSideTest(side);
+    this.sample = this.sample.map((each) =>
+      isOnSide(each) ? expandField(each, name, side) : each,
+    );
   }
 
   /** Adds a field to a role, unless the user has mapped that role. */
@@ -104,6 +108,12 @@ export class FieldFinder {
       source,
       values: Object.hasOwn(values, path) ? values[path] : undefined,
     };
+  }
+
+  private createSideTest(side: Side): (record: JsonObject) => boolean {
+    if (!this.has('type')) return () => true;
+    const getType = compileGetter(this.fields.type);
+    return (record) => (parseEventType(getType(record)) === 'invoke') === (side === 'request');
   }
 
   /** Inference asks for the same fields dozens of times. */

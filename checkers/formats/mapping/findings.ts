@@ -32,6 +32,8 @@ const maxGuessedValues = 12;
 export class Findings {
   readonly unrecognized = new Map<string, Unrecognized>();
   readonly rivals = new Map<string, Rival>();
+  /** `ROLE=FIELD`, as `--map` takes it. */
+  readonly guessedFields = new Set<string>();
   /** `FIELD:VALUE=MEANING`, as `--map-value` takes it. */
   readonly guessedValues = new Set<string>();
   readonly notes = new Set<string>();

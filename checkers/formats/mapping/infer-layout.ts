@@ -1,11 +1,11 @@
-import type { Json, JsonObject } from '../../../core/json.ts';
+import type { Json } from '../../../core/json.ts';
 import { BadInput } from '../bad-input.ts';
 import { findStandardOpName } from '../op-names.ts';
 import type { HistoryRecord } from '../record.ts';
 import { isTimeLike } from '../times.ts';
 import { conventionalNames, parseEventType, porcupineKinds } from './conventions.ts';
 import { FieldFinder } from './field-finder.ts';
-import { inferValues } from './infer-values.ts';
+import { type Envelopes, inferEtcd, inferValues } from './infer-values.ts';
 import { type Field, type Layout, compileGetter, isBlank, readPath } from './layout.ts';
 import { type Mapping, formatValue, splitScope } from './mapping.ts';
 
@@ -19,31 +19,22 @@ export function inferLayout(beginning: readonly HistoryRecord[], mapping: Mappin
   const finder = new FieldFinder(clients.length === 0 ? all : clients, mapping);
   const shape = inferShape(finder);
   if (shape === null) throw describeUnknownLayout(beginning);
-  const getType = compileGetter(finder.fields.type);
-  const values = inferValues(finder, {
-    isInvocation: (record) =>
-      shape === 'operations' || parseEventType(getType(record)) === 'invoke',
-    isCompletion: (record) =>
-      shape === 'operations' || parseEventType(getType(record)) !== 'invoke',
-  });
+  const isEtcd = inferEtcd(finder);
+  const envelopes: Envelopes = isEtcd ? {} : inferValues(finder);
   inferProcess(finder);
   const remaining = shape === 'events' ? (['time', 'index', 'node'] as const) : (['node'] as const);
   for (const role of remaining) {
     finder.assign(role, finder.find(conventionalNames[role])[0]);
     finder.assignStandard(role);
   }
-  const { isEtcd, ...envelopes } = values;
-  const isJepsen = shape === 'events' && values.request === undefined && hasJepsenNames(finder);
+  const isJepsen = shape === 'events' && envelopes.request === undefined && hasJepsenNames(finder);
   const dialect = isEtcd ? 'etcd' : isJepsen ? 'jepsen' : 'custom';
   const scoped = scopeOutcomes(finder, mapping);
   return { shape, dialect, fields: finder.fields, scoped, mapping, ...envelopes };
 }
 
 /** Limits translations to the operations that they name, or that have their field. */
-function scopeOutcomes(
-  finder: FieldFinder,
-  { values = {} }: Mapping,
-): NonNullable<Layout['scoped']> {
+function scopeOutcomes(finder: FieldFinder, { values = {} }: Mapping): readonly Field[] {
   const getOperation = compileGetter(finder.fields.operation);
   const nameOperation = (name: string): string => findStandardOpName(name) ?? name;
   finder.fields.outcome = finder.fields.outcome.map((field) => {
@@ -57,22 +48,18 @@ function scopeOutcomes(
   return Object.entries(values).flatMap(([name, meanings]) => {
     const [path, op] = splitScope(name);
     if (op === undefined) return [];
-    finder
-      .list()
-      .filter((field) => field.path === path)
-      .forEach((field) => finder.add('outcome', field));
-    const field = {
-      ...finder.createField(path.split('.'), 'given'),
-      values: meanings,
-      isData: true,
-    };
-    return [{ op: nameOperation(op), field }];
+    const unassigned = finder.list().find((field) => field.path === path);
+    if (unassigned !== undefined) finder.add('outcome', unassigned);
+    const field = finder.createField(path.split('.'), 'given');
+    return { ...field, values: meanings, isData: true, op: nameOperation(op) };
   });
 }
 
+const intervalRoles = ['start', 'end', 'duration'] as const;
+
 function inferShape(finder: FieldFinder): Layout['shape'] | null {
   if (finder.has('type')) return 'events';
-  const isTimed = (['start', 'end', 'duration'] as const).some((role) => finder.has(role));
+  const isTimed = intervalRoles.some((role) => finder.has(role));
   if (!isTimed && inferType(finder)) return 'events';
   if (inferInterval(finder)) return 'operations';
   if (isTimed) return null;
@@ -107,14 +94,13 @@ function inferPorcupineEvents(finder: FieldFinder): boolean {
 
 /** Finds two of start, end and duration. */
 function inferInterval(finder: FieldFinder): boolean {
-  const countFound = (): number =>
-    (['start', 'end', 'duration'] as const).filter((role) => finder.has(role)).length;
+  const countFound = (): number => intervalRoles.filter((role) => finder.has(role)).length;
   // One field that is not a time is reported later; a field without any time has another meaning.
   const hasTimes = (field: Field): boolean => {
     const values = finder.collect(field).filter((value) => value !== '');
     return values.length === 0 || values.some(isTimeLike);
   };
-  const found = (['start', 'end', 'duration'] as const)
+  const found = intervalRoles
     .filter((role) => !finder.has(role))
     .map((role) => ({ role, field: finder.find(conventionalNames[role]).find(hasTimes) }))
     .filter(({ field }) => field !== undefined);
@@ -154,11 +140,11 @@ function hasJepsenNames(finder: FieldFinder): boolean {
     .every(({ source }) => source === 'standard');
   const hasJepsenType = (value: Json): boolean =>
     jepsenTypes.includes(formatValue(value).toLowerCase());
-  return isStandard && finder.collectDistinct(type).every(hasJepsenType);
+  return isStandard && finder.collect(type).every(hasJepsenType);
 }
 
 function describeUnknownLayout([first]: readonly HistoryRecord[]): BadInput {
-  const fields: JsonObject = first?.fields ?? {};
+  const fields = first?.fields ?? {};
   const expected =
     'valid?' in fields || 'valid' in fields
       ? 'a history, not the results of a check (the history is beside them, as history.edn or history.jsonl)'

@@ -1,10 +1,11 @@
 // Finds the operation, key, input, output and outcome of a record, at the top level or in request
 // and response objects.
-import type { Json, JsonObject } from '../../../core/json.ts';
+import type { Json } from '../../../core/json.ts';
 import { isObject } from '../json.ts';
 import { findStandardOpName } from '../op-names.ts';
 import {
   conventionalNames,
+  isOutcomeField,
   lookUpValue,
   nestedInputNames,
   nestedOutputNames,
@@ -18,38 +19,23 @@ import {
 import type { FieldFinder } from './field-finder.ts';
 import { type Field, type Layout, compileGetter } from './layout.ts';
 import { formatValue } from './mapping.ts';
-import { expandField, expandRequest, expandResponse } from './shorthand.ts';
 
-/** A whole operation is both. */
-export interface RecordKinds {
-  readonly isInvocation: (record: JsonObject) => boolean;
-  readonly isCompletion: (record: JsonObject) => boolean;
-}
-
-export interface InferredValues extends Pick<
-  Layout,
-  'request' | 'response' | 'hasNumberedOperations'
-> {
-  readonly isEtcd: boolean;
-}
+export type Envelopes = Pick<Layout, 'request' | 'response'>;
 
 /** Infers which fields of a history's records hold the operation, its input, outcome and output. */
-export function inferValues(finder: FieldFinder, kinds: RecordKinds): InferredValues {
-  if (inferEtcd(finder)) {
-    return { isEtcd: true, request: undefined, response: undefined, hasNumberedOperations: false };
-  }
-  const request = inferOperation(finder, kinds);
-  const hasNumberedOperations = inferOperationNumbers(finder, request);
+export function inferValues(finder: FieldFinder): Envelopes {
+  const request = inferOperation(finder);
+  inferOperationNumbers(finder, request);
   inferInput(finder, request);
   // `result` may be either, so outcomes come first.
   inferOutcome(finder, undefined);
-  const response = inferOutput(finder, request, kinds);
+  const response = inferOutput(finder, request);
   for (const role of ['operation', 'key', 'error'] as const) finder.assignStandard(role);
-  return { isEtcd: false, request, response, hasNumberedOperations };
+  return { request, response };
 }
 
 /** The etcd model interprets whole requests and responses itself. */
-function inferEtcd(finder: FieldFinder): boolean {
+export function inferEtcd(finder: FieldFinder): boolean {
   const isRequest = (value: Json): boolean =>
     isObject(value) && typeof value.Type === 'string' && 'Txn' in value && 'LeaseGrant' in value;
   const input = finder.find(['input']).find((field) => finder.collect(field).some(isRequest));
@@ -63,34 +49,31 @@ function inferEtcd(finder: FieldFinder): boolean {
 }
 
 /** Returns the name of the request object, if there is one. */
-function inferOperation(finder: FieldFinder, kinds: RecordKinds): string | undefined {
-  const { isInvocation } = kinds;
-  const invocations = finder.sample.filter(isInvocation);
+function inferOperation(finder: FieldFinder): string | undefined {
+  const invocations = finder.select('request');
   const isScalar = (field: Field): boolean =>
     finder.collect(field, invocations).every((value) => typeof value !== 'object');
   const candidates = finder.find(conventionalNames.operation);
-  const hasKnownName = (field: Field): boolean =>
-    finder.collect(field).some((value) => findStandardOpName(formatValue(value)) !== null);
   const scalars = candidates.filter(isScalar);
-  finder.assign(
-    'operation',
-    scalars.find(({ path }) => path === 'f') ?? scalars.find(hasKnownName),
-  );
+  const named = scalars.find((field) => finder.collect(field).some(isStandardName));
+  finder.assign('operation', scalars.find(({ path }) => path === 'f') ?? named);
   if (!finder.has('operation')) {
     const containers = [...candidates, ...finder.find([...conventionalNames.input, 'request'])];
     for (const { path } of containers) {
-      if (inferNestedOperation(finder, path, kinds)) return path;
+      if (inferNestedOperation(finder, path)) return path;
     }
     finder.assign('operation', scalars[0]);
   }
-  return findParameterObject(finder, invocations);
+  return findParameterObject(finder);
 }
 
-function inferNestedOperation(finder: FieldFinder, parent: string, kinds: RecordKinds): boolean {
+function isStandardName(value: Json | undefined): boolean {
+  return findStandardOpName(formatValue(value)) !== null;
+}
+
+function inferNestedOperation(finder: FieldFinder, parent: string): boolean {
   const original = finder.sample;
-  finder.sample = original.map((record) =>
-    kinds.isInvocation(record) ? expandField(record, parent, expandRequest) : record,
-  );
+  finder.expand(parent, 'request');
   const [operation] = finder.find(conventionalNames.operation, parent);
   if (operation === undefined) finder.sample = original;
   finder.assign('operation', operation);
@@ -98,10 +81,8 @@ function inferNestedOperation(finder: FieldFinder, parent: string, kinds: Record
 }
 
 /** Finds the request object of `{"op": "put", "args": {"key": "a", "value": 1}}`. */
-function findParameterObject(
-  finder: FieldFinder,
-  invocations: readonly JsonObject[],
-): string | undefined {
+function findParameterObject(finder: FieldFinder): string | undefined {
+  const invocations = finder.select('request');
   const [operation] = finder.fields.operation;
   if (operation === undefined) return undefined;
   const [parent = '', nested] = operation.segments;
@@ -114,9 +95,7 @@ function findParameterObject(
   // A field called `value` is the value, whatever it contains.
   if (requestMarkers.includes(normalizeName(input.path))) return undefined;
   const getOperation = compileGetter([operation]);
-  const known = invocations.filter(
-    (record) => findStandardOpName(formatValue(getOperation(record))) !== null,
-  );
+  const known = invocations.filter((record) => isStandardName(getOperation(record)));
   const isRequest = finder.collect(input, known).some((value) => hasName(value, requestMarkers));
   return isRequest ? input.path : undefined;
 }
@@ -126,21 +105,18 @@ function hasName(value: Json, names: readonly string[]): boolean {
 }
 
 /** If the user has translated any number, the others are not guessed. */
-function inferOperationNumbers(finder: FieldFinder, request: string | undefined): boolean {
+function inferOperationNumbers(finder: FieldFinder, request: string | undefined): void {
   const [operation] = finder.fields.operation;
-  if (operation === undefined || request === undefined || operation.values !== undefined) {
-    return false;
-  }
+  if (operation === undefined || request === undefined || operation.values !== undefined) return;
   const isNumbered = finder.collect(operation).some((value) => typeof value === 'number');
-  if (!isNumbered || finder.find(['key'], request).length === 0) return false;
+  if (!isNumbered || finder.find(['key'], request).length === 0) return;
   finder.fields.operation = [{ ...operation, values: porcupineOperations }];
-  return true;
 }
 
 function inferInput(finder: FieldFinder, request: string | undefined): void {
   const scopes = request === undefined ? [undefined] : [request, undefined];
   const hasCas = finder
-    .collectDistinct(finder.fields.operation)
+    .collect(finder.fields.operation)
     .some((value) => findStandardOpName(formatValue(value)) === 'cas');
   for (const parent of scopes) {
     finder.assign('key', finder.find(conventionalNames.key, parent)[0]);
@@ -159,40 +135,30 @@ function inferInput(finder: FieldFinder, request: string | undefined): void {
   if (request !== 'value') finder.assignStandard('input');
 }
 
+const outcomeNames = [...conventionalNames.outcome, ...outcomeFlags.keys()];
+
 function inferOutcome(finder: FieldFinder, parent: string | undefined): void {
-  const names = [...conventionalNames.outcome, ...outcomeFlags.flatMap((flag) => flag.names)];
-  const isFlag = (value: Json): boolean => typeof value === 'boolean' || value === '';
   // A word that clients write is data.
   const written = new Set(finder.collect(finder.fields.input));
   const isWord = (value: Json): boolean =>
     typeof value === 'string' &&
     lookUpValue(statusValues, value) !== undefined &&
     !written.has(value);
-  for (const field of finder.find([...names, ...possibleOutcomeNames], parent)) {
+  for (const field of finder.find([...outcomeNames, ...possibleOutcomeNames], parent)) {
     const name = normalizeName(field.segments.at(-1) ?? '');
     const values = finder.collect(field).filter((value) => value !== '');
-    const isOutcome =
-      conventionalNames.outcome.includes(name) ||
-      (values.length > 0 && values.every(names.includes(name) ? isFlag : isWord));
+    const hasWords =
+      possibleOutcomeNames.includes(name) && values.length > 0 && values.every(isWord);
     // Several fields can report parts of the outcome, so these add to the user's.
-    if (isOutcome) finder.add('outcome', field);
+    if (hasWords || isOutcomeField(name, values)) finder.add('outcome', field);
   }
   for (const field of finder.find(conventionalNames.error, parent)) finder.assign('error', field);
 }
 
-const responseMarkers = [
-  ...nestedOutputNames,
-  ...conventionalNames.outcome,
-  ...conventionalNames.error,
-  ...outcomeFlags.flatMap(({ names }) => names),
-];
+const responseMarkers = [...nestedOutputNames, ...outcomeNames, ...conventionalNames.error];
 
 /** Returns the name of the response object, if there may be one. */
-function inferOutput(
-  finder: FieldFinder,
-  request: string | undefined,
-  kinds: RecordKinds,
-): string | undefined {
+function inferOutput(finder: FieldFinder, request: string | undefined): string | undefined {
   const [given] = finder.fields.output;
   if (given !== undefined) {
     const [parent = '', nested] = given.segments;
@@ -209,12 +175,7 @@ function inferOutput(
   const reused =
     hasEvents && request !== undefined ? finder.createField([request], 'guessed') : undefined;
   const output = dedicated ?? reused ?? (hasEvents ? undefined : shared[0]);
-  if (output !== undefined) {
-    finder.sample = finder.sample.map((record) =>
-      kinds.isCompletion(record) ? expandField(record, output.path, expandResponse) : record,
-    );
-    inferResponse(finder, output, kinds);
-  }
+  if (output !== undefined) inferResponse(finder, output);
   // The order matters only if both fields have a value, and then the reader reports a conflict.
   // Only a field such as `value` can be the input of a write and the output of a read.
   for (const field of shared) {
@@ -226,9 +187,10 @@ function inferOutput(
   return output?.path;
 }
 
-function inferResponse(finder: FieldFinder, output: Field, kinds: RecordKinds): void {
-  const outputs = finder.collect(output, finder.sample.filter(kinds.isCompletion));
-  const inputs = finder.collect(finder.fields.input, finder.sample.filter(kinds.isInvocation));
+function inferResponse(finder: FieldFinder, output: Field): void {
+  finder.expand(output.path, 'response');
+  const outputs = finder.collect(output, finder.select('response'));
+  const inputs = finder.collect(finder.fields.input, finder.select('request'));
   const isResponse = (value: Json): boolean => hasName(value, responseMarkers);
   const isRequest = finder.fields.operation[0]?.segments[0] === output.path;
   // If clients write such objects, they are values.
@@ -236,12 +198,8 @@ function inferResponse(finder: FieldFinder, output: Field, kinds: RecordKinds): 
   if (isEnvelope) {
     inferOutcome(finder, output.path);
     const sameAsInput = finder.fields.input.filter(({ segments }) => segments[0] === output.path);
-    for (const field of [
-      ...finder.find(nestedOutputNames, output.path).slice(0, 1),
-      ...sameAsInput,
-    ]) {
-      finder.assign('output', field);
-    }
+    finder.assign('output', finder.find(nestedOutputNames, output.path)[0]);
+    for (const field of sameAsInput) finder.assign('output', field);
     finder.assign('key', finder.find(['key'], output.path)[0]);
   }
   finder.assign('output', { ...output, isEnvelope });

@@ -19,6 +19,8 @@ export interface Field {
   readonly isData?: boolean;
   /** The operations that have this outcome field, if its absence is translated. Default: all. */
   readonly owners?: ReadonlySet<string> | undefined;
+  /** The only kind of operation to which the translations apply. */
+  readonly op?: string;
 }
 
 /** The complete mapping of one file: the user's, plus what was inferred from the first records. */
@@ -32,12 +34,10 @@ export interface Layout {
   readonly dialect: 'jepsen' | 'etcd' | 'custom' | 'function';
   readonly fields: Readonly<Record<Role, readonly Field[]>>;
   /** The top-level fields that contain request and response objects, if any. */
-  readonly request: string | undefined;
-  readonly response: string | undefined;
-  /** Whether the operations are numbers whose meaning was guessed. */
-  readonly hasNumberedOperations: boolean;
-  /** The translations to outcomes that apply to one kind of operation. */
-  readonly scoped?: readonly { readonly op: string; readonly field: Field }[];
+  readonly request?: string | undefined;
+  readonly response?: string | undefined;
+  /** The fields whose translations give the outcomes of one kind of operation, their `op`. */
+  readonly scoped?: readonly Field[];
   readonly mapping: Mapping;
 }
 
@@ -58,29 +58,17 @@ export function readPath(record: JsonObject, segments: readonly string[]): Json 
  * the value. Unless the value is data, entries that differ only in letter case match too, if they agree.
  */
 export function translateValue(
-  { values, isData }: Field,
+  { values, isData }: Pick<Field, 'values' | 'isData'>,
   value: Json | undefined,
 ): Json | undefined {
   if (values === undefined) return undefined;
   const text = formatValue(value);
   if (Object.hasOwn(values, text)) return values[text];
-  return isData === true ? undefined : foldCase(values).get(text.toLowerCase());
-}
-
-const foldedValueMaps = new WeakMap<ValueMap, ReadonlyMap<string, Json | undefined>>();
-
-/** The translations by lowercase text. Undefined where several disagree. */
-function foldCase(values: ValueMap): ReadonlyMap<string, Json | undefined> {
-  const known = foldedValueMaps.get(values);
-  if (known !== undefined) return known;
-  const folded = new Map<string, Json | undefined>();
-  for (const [text, translation] of Object.entries(values)) {
-    const lower = text.toLowerCase();
-    const isAgreed = !folded.has(lower) || folded.get(lower) === translation;
-    folded.set(lower, isAgreed ? translation : undefined);
-  }
-  foldedValueMaps.set(values, folded);
-  return folded;
+  if (isData === true) return undefined;
+  const lower = text.toLowerCase();
+  const [first, ...others] = Object.keys(values).filter((each) => each.toLowerCase() === lower);
+  const translation = first === undefined ? undefined : values[first];
+  return others.every((other) => values[other] === translation) ? translation : undefined;
 }
 
 export type Getter = (record: JsonObject) => Json | undefined;

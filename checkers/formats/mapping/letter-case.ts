@@ -8,7 +8,7 @@ import { type Mapping, type ValueMap, splitScope } from './mapping.ts';
 /** A mapping whose fields are spelled as in one file. */
 export interface RespelledMapping {
   readonly mapping: Mapping;
-  /** One for each field that the file spells differently. */
+  /** One for each field that the file spells differently or lacks. */
   readonly notes: readonly string[];
   /** The paths that the first records do not have in any spelling. */
   readonly absent: readonly string[];
@@ -25,11 +25,13 @@ export function matchLetterCase(
 ): RespelledMapping {
   const notes = new Set<string>();
   const absent = new Set<string>();
-  const respell = (path: string): string => {
+  const respell = (path: string, isExpected = true): string => {
     const spelling = findSpelling(path, beginning);
     if (spelling === undefined) {
       const expected = respellParents(path, beginning);
       absent.add(expected);
+      if (isExpected)
+        notes.add(`none of the first records has the mapped field ${quote(expected)}`);
       return expected;
     }
     if (spelling !== path) notes.add(describeSpelling(path, spelling));
@@ -37,15 +39,15 @@ export function matchLetterCase(
   };
   // `add:result` names an operation and a field, unless a field has that name.
   const respellIgnored = (name: string): string => {
-    const whole = respell(name);
+    const whole = respell(name, false);
     const field = name.indexOf(':') + 1;
     return whole !== name || field === 0
       ? whole
-      : name.slice(0, field) + respell(name.slice(field));
+      : name.slice(0, field) + respell(name.slice(field), false);
   };
   const fields = Object.entries(mapping.fields ?? {}).map(
     ([role, paths]: [string, string | readonly string[] | undefined]) =>
-      [role, [paths ?? []].flat().map(respell)] as const,
+      [role, [paths ?? []].flat().map((path) => respell(path))] as const,
   );
   const values = new Map<string, ValueMap>();
   for (const [name, translations] of Object.entries(mapping.values ?? {})) {

@@ -37,10 +37,8 @@ export function createNativeAudit(options: ReadOptions): NativeAudit {
   const totals = new FileTotals();
   const audit = new FieldAudit({
     dialect: 'jepsen',
-    used: Object.keys(eventFields),
-    containers: [],
-    envelopes: [],
-    ignored: options.mapping?.ignore ?? [],
+    fields: [],
+    settled: [...Object.keys(eventFields), ...(options.mapping?.ignore ?? [])],
   });
   return {
     take(record, line) {

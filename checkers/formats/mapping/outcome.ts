@@ -3,10 +3,12 @@ import {
   type EventType,
   type OutcomeSignal,
   type SignalTable,
+  conventionalNames,
   decidePhase,
   errorValues,
   findSignalTable,
   guessHttpOutcome,
+  isOutcomeField,
   lookUpValue,
   mayMeanNotFound,
   normalizeName,
@@ -34,7 +36,7 @@ export interface DecodedOutcome {
   readonly error: string | undefined;
 }
 
-export interface Completion {
+interface Completion {
   readonly type: Exclude<EventType, 'invoke'>;
   readonly op: string;
   readonly line: number;
@@ -44,8 +46,6 @@ interface Source {
   readonly field: Field;
   readonly get: Getter;
   readonly signals: SignalTable;
-  /** Set for a translation that applies to one kind of operation. */
-  readonly op?: string | undefined;
   /**
    * The operations for which the field has reported `ok`, and the first line without it, by
    * operation.
@@ -54,10 +54,15 @@ interface Source {
   readonly omitted: Map<string, number>;
 }
 
-/** The outcome that one field of a completion reports. */
-interface Statement {
+/** The value of one field in a completion. */
+interface Observation {
   readonly source: Source;
   readonly value: Json | undefined;
+  readonly completion: Completion;
+}
+
+/** The outcome that an observation reports. */
+interface Statement extends Observation {
   readonly signal: OutcomeSignal;
   readonly isGiven: boolean;
 }
@@ -80,36 +85,41 @@ const unqualified: Readonly<Record<Completion['type'], DecodedOutcome>> = {
 
 /** Combines the type, the outcome fields and the error of a completion. */
 export class OutcomeDecoder {
-  private readonly sources: Source[] = [];
-  private readonly errorSources: Source[] = [];
+  private readonly layout: Layout;
+  private readonly findings: Findings;
+  private readonly sources: Source[];
+  private readonly errorSources: Source[];
   private readonly scopedSources: readonly Source[];
   private readonly known: KnownOutcome[] = [];
-  private readonly isJepsen: boolean;
-  private readonly findings: Findings;
 
   constructor(layout: Layout, findings: Findings) {
-    this.isJepsen = layout.dialect === 'jepsen';
+    this.layout = layout;
     this.findings = findings;
-    for (const field of layout.fields.outcome) this.addField('outcome', field);
-    for (const field of layout.fields.error) this.addField('error', field);
-    this.scopedSources = (layout.scoped ?? []).map(({ op, field }) => ({
-      ...createSource(field, new Map()),
-      op,
-    }));
+    this.sources = layout.fields.outcome.map((field) => createSource(field));
+    this.errorSources = layout.fields.error.map((field) => createSource(field, errorValues));
+    this.scopedSources = (layout.scoped ?? []).map((field) => createSource(field));
   }
 
-  addField(role: 'outcome' | 'error', field: Field): void {
-    const name = normalizeName(field.segments.at(-1) ?? '');
-    if (role === 'error') this.errorSources.push(createSource(field, errorValues));
-    else this.sources.push(createSource(field, findSignalTable(name)));
+  /** Errors are rare, so their field often first appears late in a file. Returns whether this is one. */
+  adopt(path: string, value: Json | undefined): boolean {
+    const { fields, mapping } = this.layout;
+    const name = normalizeName(path);
+    const isError = conventionalNames.error.includes(name);
+    if (isError ? fields.error[0]?.source === 'given' : !isOutcomeField(name, [value]))
+      return false;
+    const values = mapping.values?.[path];
+    const field: Field = { path, segments: [path], source: 'guessed', values };
+    if (isError) this.errorSources.push(createSource(field, errorValues));
+    else this.sources.push(createSource(field));
+    this.findings.guessedFields.add(`${isError ? 'error' : 'outcome'}=${path}`);
+    return true;
   }
 
   decode(record: JsonObject, completion: Completion): DecodedOutcome {
     for (const source of this.scopedSources) {
-      const value = source.get(record);
-      const signal = source.op === completion.op && this.readGiven(source, value, completion);
-      if (signal)
-        return this.resolve({ source, value, signal, isGiven: true }, completion, undefined);
+      if (source.field.op !== completion.op) continue;
+      const given = this.readGiven({ source, value: source.get(record), completion });
+      if (given !== undefined) return this.resolve(given, undefined);
     }
     const error = this.readError(record, completion);
     if (error === undefined && this.sources.length === 0) return unqualified[completion.type];
@@ -135,7 +145,8 @@ export class OutcomeDecoder {
   ): DecodedOutcome {
     const statements: Statement[] = [];
     for (const source of this.sources) {
-      const statement = this.readStatement(source, record, completion);
+      const statement = this.readStatement({ source, value: source.get(record), completion });
+      if (statement?.signal === 'ok') source.confirmed.add(completion.op);
       if (statement !== undefined) statements.push(statement);
       else if (error === undefined && completion.type === 'return') {
         if (!source.omitted.has(completion.op)) source.omitted.set(completion.op, completion.line);
@@ -144,24 +155,20 @@ export class OutcomeDecoder {
     const text = error === undefined ? undefined : formatValue(error.value);
     const decisive = chooseStatement(statements, error, completion.op);
     const isDeclared = completion.type !== 'return' && decisive?.isGiven !== true;
-    if (decisive === undefined || (isDeclared && !this.overridesType(decisive, completion))) {
+    if (decisive === undefined || (isDeclared && !this.overridesType(decisive))) {
       return { ...unqualified[completion.type], error: text };
     }
-    this.compareSignals(decisive, [...statements, ...(error ? [error] : [])], completion);
-    return this.resolve(decisive, completion, text);
+    this.compareSignals(decisive, error === undefined ? statements : [...statements, error]);
+    return this.resolve(decisive, text);
   }
 
   /** Reports a second field that contradicts the one that decides the outcome. */
-  private compareSignals(
-    decisive: Statement,
-    all: readonly Statement[],
-    completion: Completion,
-  ): void {
-    const { signal, value, isGiven } = decisive;
+  private compareSignals(decisive: Statement, all: readonly Statement[]): void {
+    const { signal, value, isGiven, completion } = decisive;
     if (isGiven || (signal !== 'fail' && signal !== 'info')) return;
     const success = all.find((each) => each.signal === 'ok');
     if (success !== undefined && typeof value !== 'boolean') {
-      this.reportValue(decisive, completion, `contradicts ${describe(success)}`);
+      this.reportValue(decisive, `contradicts ${describe(success)}`);
       return;
     }
     // A flag may only qualify a success, and "failed" may only mean that the client stopped waiting.
@@ -202,106 +209,91 @@ export class OutcomeDecoder {
     for (const source of this.errorSources) {
       const value = source.get(record);
       if (isBlank(value)) continue;
-      const given = this.readGiven(source, value, completion);
-      const signal = given ?? lookUpValue(source.signals, value) ?? 'info';
-      if (signal === 'none' || signal === 'ok') continue;
-      const statement = { source, value, signal, isGiven: given !== undefined };
-      const isOpen = given === undefined && signal === 'info' && completion.type === 'return';
+      const observed = { source, value, completion };
+      const signal = lookUpValue(source.signals, value) ?? 'info';
+      const statement = this.readGiven(observed) ?? { ...observed, signal, isGiven: false };
+      if (statement.signal === 'none' || statement.signal === 'ok') continue;
+      const isOpen = !statement.isGiven && signal === 'info' && completion.type === 'return';
       if (isOpen && queries.has(completion.op) && mayMeanNotFound.test(formatValue(value))) {
-        this.reportValue(statement, completion, 'may mean that the key has no value');
+        this.reportValue(statement, 'may mean that the key has no value');
       }
       return statement;
     }
     return undefined;
   }
 
-  private readStatement(
-    source: Source,
-    record: JsonObject,
-    completion: Completion,
-  ): Statement | undefined {
-    const value = source.get(record);
+  private readStatement(observed: Observation): Statement | undefined {
+    const { source, value, completion } = observed;
     // The meaning of a missing value concerns only the operations that can have the field.
-    const { owners } = source.field;
-    if (isBlank(value) && owners?.has(completion.op) === false) return undefined;
-    const given = this.readGiven(source, value, completion);
-    if (given === undefined && isBlank(value)) return undefined;
-    const signal = given ?? lookUpValue(source.signals, value);
-    const statement = { source, value, signal: signal ?? 'info', isGiven: given !== undefined };
-    if (signal === 'ok') source.confirmed.add(completion.op);
-    if (signal !== undefined) return statement;
+    if (isBlank(value) && source.field.owners?.has(completion.op) === false) return undefined;
+    const given = this.readGiven(observed);
+    if (given !== undefined || isBlank(value)) return given;
+    const signal = lookUpValue(source.signals, value);
+    if (signal !== undefined) return { source, value, completion, signal, isGiven: false };
     if (completion.type === 'fail' || completion.type === 'info') return undefined;
     // Jepsen's type is the outcome; only an HTTP error status casts doubt on it.
-    if (this.isJepsen && !/^[45]\d\d$/.test(formatValue(value))) return undefined;
-    this.reportValue(statement, completion, 'is not a known outcome');
-    return { ...statement, isGiven: true };
+    if (this.layout.dialect === 'jepsen' && !/^[45]\d\d$/.test(formatValue(value)))
+      return undefined;
+    this.reportValue(observed, 'is not a known outcome');
+    return { ...observed, signal: 'info', isGiven: true };
   }
 
-  private readGiven(
-    source: Source,
-    value: Json | undefined,
-    completion: Completion,
-  ): OutcomeSignal | undefined {
+  /** Applies the user's translation, if there is one. */
+  private readGiven(observed: Observation): Statement | undefined {
+    const { source, value, completion } = observed;
     const translated = translateValue(source.field, value);
     if (translated === undefined) return undefined;
     const signal = outcomes.find((outcome) => outcome === translated);
-    if (signal !== undefined) return signal;
-    const problem = `is mapped to ${quote(translated)}, which is not an outcome`;
-    this.reportValue({ source, value }, completion, problem);
-    return 'info';
+    if (signal === undefined)
+      this.reportValue(observed, `is mapped to ${quote(translated)}, which is not an outcome`);
+    return { source, value, completion, signal: signal ?? 'info', isGiven: true };
   }
 
   /** An explicit type takes precedence. A field that contradicts `ok` is reported. */
-  private overridesType(statement: Statement, completion: Completion): boolean {
-    const { source, signal } = statement;
+  private overridesType(statement: Statement): boolean {
+    const { source, signal, completion } = statement;
     if (completion.type !== 'ok' || signal === 'ok') return false;
-    if (this.isJepsen && this.errorSources.includes(source)) return false;
+    if (this.layout.dialect === 'jepsen' && this.errorSources.includes(source)) return false;
     if (signal === 'not-found' || signal === 'refused') return true;
-    this.reportValue(statement, completion, 'contradicts the type ok');
+    this.reportValue(statement, 'contradicts the type ok');
     return false;
   }
 
-  private resolve(
-    statement: Statement,
-    completion: Completion,
-    error: string | undefined,
-  ): DecodedOutcome {
-    const { source, value, signal, isGiven } = statement;
+  private resolve(statement: Statement, error: string | undefined): DecodedOutcome {
+    const { source, value, signal, isGiven, completion } = statement;
     const { op } = completion;
     const isAmbiguous = signal === 'refused' && (queries.has(op) || op === 'contains');
     if (isAmbiguous) {
-      this.reportValue(statement, completion, `may mean that the ${op} failed or found nothing`);
+      this.reportValue(statement, `may mean that the ${op} failed or found nothing`);
     }
     const phase = decidePhase(signal, op);
     const meaning = signal === 'not-found' ? signal : phase;
     if (!isGiven && !isAmbiguous && value !== meaning)
       this.findings.guessValue(source.field.path, value, meaning);
     const explanation = phase === 'ok' ? undefined : `${source.field.path}: ${formatValue(value)}`;
-    const hasNoOutput = queries.has(op) ? signal === 'not-found' : source.op !== undefined;
+    const hasNoOutput = queries.has(op) ? signal === 'not-found' : source.field.op !== undefined;
     return { phase, hasNoOutput, isAssumed: false, error: error ?? explanation };
   }
 
-  private reportValue(
-    { source, value }: Pick<Statement, 'source' | 'value'>,
-    { op, line }: Completion,
-    problem: string,
-  ): void {
+  private reportValue(observed: Observation, problem: string): void {
+    const { source, value, completion } = observed;
     const { path } = source.field;
-    const meaning = guessHttpOutcome(value, op);
+    const meaning = guessHttpOutcome(value, completion.op);
     this.findings.report(`outcome ${path} ${formatValue(value)}`, {
       field: path,
-      line,
-      problem: `${describe({ source, value })} ${problem}`,
+      line: completion.line,
+      problem: `${describe(observed)} ${problem}`,
       candidates: meaning ? [translate(path, value, meaning)] : [],
     });
   }
 }
 
-function createSource(field: Field, signals: SignalTable): Source {
+function createSource(field: Field, table?: SignalTable): Source {
+  const signals = table ?? findSignalTable(normalizeName(field.segments.at(-1) ?? ''));
   return { field, get: compileRawGetter(field), signals, confirmed: new Set(), omitted: new Map() };
 }
 
-function describe({ source, value }: Pick<Statement, 'source' | 'value'>): string {
+function describe({ source, value }: Observation): string {
   return `${quote(source.field.path)}: ${quote(value)}`;
 }
 

@@ -4,15 +4,7 @@ import { BadInput } from '../bad-input.ts';
 import type { ReadOptions } from '../format.ts';
 import { type OpNames, createOpNames } from '../op-names.ts';
 import type { HistoryRecord } from '../record.ts';
-import {
-  type EventType,
-  conventionalNames,
-  normalizeName,
-  operationsWithInput,
-  outcomeFlags,
-  queries,
-  updates,
-} from './conventions.ts';
+import { type EventType, operationsWithInput, queries, updates } from './conventions.ts';
 import { FieldAudit } from './field-audit.ts';
 import { Findings, quote } from './findings.ts';
 import {
@@ -27,12 +19,12 @@ import {
 } from './layout.ts';
 import { type Role, formatValue, roles } from './mapping.ts';
 import { type DecodedOutcome, OutcomeDecoder } from './outcome.ts';
-import { expandField, expandRequest, expandResponse } from './shorthand.ts';
+import { expandField } from './shorthand.ts';
 import { FileTotals, type RecordContext } from './unknown-field.ts';
 import { ValueAudit } from './value-audit.ts';
 
 /** `whole` is a completed operation in one record, and `pending` one that never returned. */
-export type RecordKind = EventType | 'whole' | 'pending';
+type RecordKind = EventType | 'whole' | 'pending';
 
 /** The parts of a client operation that one record contains. */
 export interface DecodedRecord {
@@ -49,16 +41,11 @@ export interface DecodedRecord {
 /** The invocation that a completion belongs to. */
 export type Invocation = Pick<DecodedRecord, 'op' | 'key' | 'input'>;
 
-/** Fields of Jepsen and of dtest's export that the event reader uses directly. */
-const eventFields = ['final?', 'final', 'keyed', 'due'];
-
 /** Applies a layout to the records of one file, and audits whatever the layout does not cover. */
 export class RecordDecoder {
   readonly findings = new Findings();
   readonly outcomes: OutcomeDecoder;
   readonly get: Readonly<Record<Role, Getter>>;
-  /** Error and outcome fields that first appeared after the sample. */
-  readonly adopted: (readonly [Role, Field])[] = [];
   private readonly layout: Layout;
   private readonly names: OpNames;
   private readonly fieldAudit: FieldAudit;
@@ -66,8 +53,6 @@ export class RecordDecoder {
   private readonly valueAudit: ValueAudit | undefined;
   /** Reads the output of an update, which is its input field only if no other field is an output. */
   private readonly getOwnOutput: Getter;
-  private readonly isEtcd: boolean;
-  private readonly isMapped: boolean;
   private readonly nodes = new Set<Json | undefined>();
   private readonly totals = new FileTotals();
 
@@ -80,21 +65,25 @@ export class RecordDecoder {
     const isOwn = ({ path }: Field): boolean => input.every((field) => field.path !== path);
     this.getOwnOutput = compileGetter(output.some(isOwn) ? output.filter(isOwn) : output);
     this.outcomes = new OutcomeDecoder(layout, this.findings);
-    this.fieldAudit = createFieldAudit(layout, (name, value) => this.adopt(name, value));
+    this.fieldAudit = new FieldAudit({
+      dialect: layout.dialect,
+      fields: Object.values(layout.fields).flat(),
+      settled: [...listEventFields(layout), ...(layout.mapping.ignore ?? [])],
+      adopt: (name, value) => this.outcomes.adopt(name, value),
+    });
     this.valueAudit =
       options.hasCustomModel === true ? undefined : new ValueAudit(layout, this.findings);
-    this.isEtcd = layout.dialect === 'etcd';
-    this.isMapped = layout.dialect === 'function';
   }
 
   decode(record: HistoryRecord, kind: RecordKind, invocation?: Invocation): DecodedRecord {
     const { get } = this;
+    const { dialect } = this.layout;
     const isInvocation = kind === 'invoke' || kind === 'whole' || kind === 'pending';
     const isCompletion = kind !== 'invoke' && kind !== 'pending';
     const fields = this.expand(record.fields, isInvocation, isCompletion);
     // This may adopt a new outcome field, so it comes first.
     const needsInspection =
-      !this.isMapped && (this.fieldAudit.needsInspection(fields) || this.isEtcd);
+      dialect !== 'function' && (this.fieldAudit.needsInspection(fields) || dialect === 'etcd');
     const { line } = record.where;
     const written = this.readOperation(fields, line);
     const named = written ?? invocation?.op;
@@ -146,8 +135,7 @@ export class RecordDecoder {
     this.outcomes.finish();
     this.valueAudit?.finish(this.totals);
     const [node] = this.layout.fields.node;
-    const { hasNumberKeys, hasStringKeys } = this.totals;
-    if (node === undefined || node.source === 'given' || hasNumberKeys || hasStringKeys) return;
+    if (node === undefined || node.source === 'given' || this.totals.hasKeys) return;
     if (this.layout.dialect !== 'custom' || this.nodes.size < 2) return;
     const problem = `no field is the key, and ${quote(node.path)} was taken for a server`;
     const remedy = { fields: { key: node.path } };
@@ -168,13 +156,12 @@ export class RecordDecoder {
 
   private expand(fields: JsonObject, isInvocation: boolean, isCompletion: boolean): JsonObject {
     const { request, response } = this.layout;
-    if (request === undefined && response === undefined) return fields;
-    const expanded = isInvocation ? expandField(fields, request, expandRequest) : fields;
-    return isCompletion ? expandField(expanded, response, expandResponse) : expanded;
+    const expanded = isInvocation ? expandField(fields, request, 'request') : fields;
+    return isCompletion ? expandField(expanded, response, 'response') : expanded;
   }
 
   private readOperation(fields: JsonObject, line: number): string | undefined {
-    if (this.isEtcd) return 'request';
+    if (this.layout.dialect === 'etcd') return 'request';
     const op = this.get.operation(fields) ?? undefined;
     if (op === undefined || typeof op === 'string') return op;
     const field = nameField(this.layout, 'operation');
@@ -219,7 +206,7 @@ export class RecordDecoder {
   private inspect(fields: JsonObject, context: RecordContext): void {
     const { fieldAudit, layout } = this;
     fieldAudit.inspect(fields, context);
-    if (!this.isEtcd) return;
+    if (layout.dialect !== 'etcd') return;
     fieldAudit.inspectEtcd(nameField(layout, 'input'), context.input, context);
     fieldAudit.inspectEtcd(nameField(layout, 'output'), context.output, context);
   }
@@ -234,49 +221,12 @@ export class RecordDecoder {
       problem: `this completion has the key ${quote(key)}, but its invocation has ${invoked}`,
     });
   }
-
-  /** Errors are rare, so their field often first appears late in a file. */
-  private adopt(name: string, value: Json | undefined): boolean {
-    const role = findOutcomeRole(normalizeName(name), value);
-    if (role === undefined || (role === 'error' && this.layout.fields.error[0]?.source === 'given'))
-      return false;
-    const field: Field = {
-      path: name,
-      segments: [name],
-      source: 'guessed',
-      values: this.layout.mapping.values?.[name],
-    };
-    this.outcomes.addField(role, field);
-    this.adopted.push([role, field]);
-    return true;
-  }
 }
 
-function findOutcomeRole(name: string, value: Json | undefined): 'outcome' | 'error' | undefined {
-  if (conventionalNames.error.includes(name)) return 'error';
-  const isFlag =
-    typeof value === 'boolean' && outcomeFlags.some(({ names }) => names.includes(name));
-  return isFlag || conventionalNames.outcome.includes(name) ? 'outcome' : undefined;
-}
-
-function createFieldAudit(
-  layout: Layout,
-  adopt: (name: string, value: Json | undefined) => boolean,
-): FieldAudit {
-  const fields = Object.values(layout.fields).flat();
-  const listPaths = (isEnvelope: boolean): readonly string[] =>
-    fields.filter((field) => (field.isEnvelope ?? false) === isEnvelope).map(({ path }) => path);
-  const direct = layout.shape === 'events' ? eventFields : [];
-  return new FieldAudit({
-    dialect: layout.dialect,
-    used: [...listPaths(false), ...direct, ...(layout.dialect === 'jepsen' ? ['reason'] : [])],
-    envelopes: listPaths(true),
-    containers: fields.flatMap(({ segments }) =>
-      segments.slice(1).map((_, depth) => segments.slice(0, depth + 1).join('.')),
-    ),
-    ignored: layout.mapping.ignore ?? [],
-    adopt,
-  });
+/** The fields of Jepsen and of dtest's export that the event reader uses directly. */
+function listEventFields({ shape, dialect }: Layout): readonly string[] {
+  if (shape !== 'events') return [];
+  return ['final?', 'final', 'keyed', 'due', ...(dialect === 'jepsen' ? ['reason'] : [])];
 }
 
 function expectKey(key: Json | undefined, { where }: HistoryRecord): Key | undefined {

@@ -1,17 +1,18 @@
 import type { ReadOptions } from '../format.ts';
 import type { Findings } from './findings.ts';
-import type { Field, Layout } from './layout.ts';
-import { type Role, roles } from './mapping.ts';
+import type { Layout } from './layout.ts';
+import { formatValue, roles } from './mapping.ts';
 
 /**
  * Reports the guesses, notes, rival readings and unrecognized input found while reading a file to the
  * callbacks in `options`.
  */
 export function reportFindings(findings: Findings, options: ReadOptions): void {
-  if (findings.guessedValues.size > 0) {
-    const guesses = [...findings.guessedValues].join(', ');
-    options.onNote?.(`guessed values (change with --map-value): ${guesses}`);
-  }
+  const listGuesses = (title: string, guesses: ReadonlySet<string>): void => {
+    if (guesses.size > 0) options.onNote?.(`${title}: ${[...guesses].join(', ')}`);
+  };
+  listGuesses('guessed fields (change with --map)', findings.guessedFields);
+  listGuesses('guessed values (change with --map-value)', findings.guessedValues);
   for (const note of findings.notes) options.onNote?.(note);
   for (const rival of findings.rivals.values()) options.onRival?.(rival);
   // An unknown field often explains the other problems, so those come second.
@@ -22,28 +23,16 @@ export function reportFindings(findings: Findings, options: ReadOptions): void {
   for (const [, problem] of [...fields, ...others]) options.onUnrecognized?.(problem);
 }
 
-/** Lists the guesses in a layout, in the syntax of the options that would change them. */
-export function describeGuesses(
-  layout: Layout,
-  adopted: readonly (readonly [Role, Field])[],
-): readonly string[] {
-  if (layout.dialect === 'function') return [];
-  const all = roles.flatMap((role) => layout.fields[role].map((field) => [role, field] as const));
-  const isImplied = ({ path, isEnvelope }: Field): boolean =>
-    isEnvelope === true && layout.fields.output.some((each) => each.path.startsWith(`${path}.`));
-  const guessed = [...all, ...adopted].filter(
-    ([, field]) => field.source === 'guessed' && !isImplied(field),
-  );
-  const fields = guessed.map(([role, { path }]) => `${role}=${path}`);
-  const values = all
-    .filter(
-      ([, { path, values }]) => values !== undefined && layout.mapping.values?.[path] === undefined,
-    )
-    .map(([, { path, values = {} }]) => {
-      const pairs = Object.entries(values).map(([from, to]) => `${from}=${to as string}`);
-      return `guessed values (change with --map-value): ${path}:${pairs.join(',')}`;
-    });
-  const notes =
-    fields.length === 0 ? [] : [`guessed fields (change with --map): ${fields.join(', ')}`];
-  return [...notes, ...values];
+/** Adds the guesses in an inferred layout to the findings. */
+export function recordGuesses({ fields, mapping }: Layout, findings: Findings): void {
+  for (const role of roles) {
+    for (const { path, source, isEnvelope, values = {} } of fields[role]) {
+      const isImplied =
+        isEnvelope && fields.output.some((each) => each.path.startsWith(`${path}.`));
+      if (source === 'guessed' && !isImplied) findings.guessedFields.add(`${role}=${path}`);
+      const pairs = Object.entries(values).map(([from, to]) => `${from}=${formatValue(to)}`);
+      if (pairs.length > 0 && mapping.values?.[path] === undefined)
+        findings.guessedValues.add(`${path}:${pairs.join(',')}`);
+    }
+  }
 }

@@ -5,11 +5,14 @@ import { isObject } from '../json.ts';
 import { findStandardOpName } from '../op-names.ts';
 import { queries } from './conventions.ts';
 
+/** A whole operation has both sides in one record. */
+export type Side = 'request' | 'response';
+
 /**
  * Expands a shorthand request, such as `"read"`, `["write", "a", 1]` or `{"Put": {"key": "a",
  * "value": 1}}`, into an object with an `op` field. Returns any other value unchanged.
  */
-export function expandRequest(request: Json): Json {
+function expandRequest(request: Json): Json {
   if (typeof request === 'string')
     return findStandardOpName(request) === null ? request : { op: request };
   if (Array.isArray(request)) return expandTuple(request as readonly Json[]) ?? request;
@@ -32,7 +35,7 @@ function expandTuple([op, ...parameters]: readonly Json[]): JsonObject | null {
 }
 
 /** Unwraps `"WriteOk"` and `{"ReadOk": 1}`, which is how Rust serializes enums. */
-export function expandResponse(response: Json): Json {
+function expandResponse(response: Json): Json {
   if (typeof response === 'string') return isSuccessTag(response) ? null : response;
   const [tag, payload = null] = splitTag(response) ?? [];
   return tag !== undefined && isSuccessTag(tag) ? payload : response;
@@ -50,13 +53,9 @@ function isSuccessTag(tag: string): boolean {
 }
 
 /** Returns the record with one field expanded, or the record itself if nothing changes. */
-export function expandField(
-  record: JsonObject,
-  name: string | undefined,
-  expand: (value: Json) => Json,
-): JsonObject {
+export function expandField(record: JsonObject, name: string | undefined, side: Side): JsonObject {
   const value = name === undefined ? undefined : record[name];
   if (name === undefined || value === undefined) return record;
-  const expanded = expand(value);
+  const expanded = side === 'request' ? expandRequest(value) : expandResponse(value);
   return expanded === value ? record : { ...record, [name]: expanded };
 }

@@ -37,17 +37,12 @@ export class TimeFields {
       given === undefined
         ? inferTimeScale(times, nameField(layout, main))
         : { unit: given, source: 'stated' };
-    let duration = scale.unit;
-    if (layout.fields.duration.length > 0) {
-      const epochUnit = findEpochUnit(Number(times[0]));
-      if (scale.source !== 'stated' && epochUnit !== undefined)
-        scale = { unit: epochUnit, source: 'guessed' };
-      duration = this.chooseDurationUnit(
-        scale,
-        main,
-        scale.source === 'stated' || epochUnit !== undefined,
-      );
-    }
+    const hasDuration = layout.fields.duration.length > 0;
+    const epochUnit = hasDuration ? findEpochUnit(Number(times[0])) : undefined;
+    if (scale.source !== 'stated' && epochUnit !== undefined)
+      scale = { unit: epochUnit, source: 'guessed' };
+    const isKnown = scale.source === 'stated' || epochUnit !== undefined;
+    const duration = hasDuration ? this.chooseDurationUnit(scale, main, isKnown) : scale.unit;
     if (scale.source === 'guessed') findings.notes.add(`guessed --time-unit ${scale.unit}`);
     const end = given ?? parseUnitSuffix(nameField(layout, 'end')) ?? scale.unit;
     this.units = { time: scale.unit, start: scale.unit, end, duration };

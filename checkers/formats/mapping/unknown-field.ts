@@ -12,6 +12,7 @@ import {
   scopeNames,
   statusValues,
 } from './conventions.ts';
+import { type Unrecognized, quote } from './findings.ts';
 import { type Layout, isZero } from './layout.ts';
 import { type Role, formatValue } from './mapping.ts';
 
@@ -41,43 +42,49 @@ class Tally {
   readonly output = { isFilled: false, isMissing: false };
 }
 
-function findTally(tallies: Map<string, Tally>, op = 'txn'): Tally {
-  let tally = tallies.get(op);
-  if (tally === undefined) tallies.set(op, (tally = new Tally()));
-  return tally;
+/** Counts all records of a file, or those that have some field. */
+class Counts {
+  records = 0;
+  invocations = 0;
+  readonly byOperation = new Map<string, Tally>();
+
+  /** Returns the tally of the record's operation. */
+  add({ op = 'txn', isInvocation, isCompletion }: RecordContext): Tally {
+    let tally = this.byOperation.get(op);
+    if (tally === undefined) this.byOperation.set(op, (tally = new Tally()));
+    this.records++;
+    if (isInvocation) this.invocations++;
+    if (isInvocation) tally.invocations++;
+    if (isCompletion) tally.completions++;
+    return tally;
+  }
 }
 
 /** Totals over all records of a file. */
-export class FileTotals {
-  records = 0;
-  invocations = 0;
+export class FileTotals extends Counts {
   hasTimes = false;
   hasResults = false;
   hasNumberKeys = false;
   hasStringKeys = false;
-  readonly byOperation = new Map<string, Tally>();
+
+  get hasKeys(): boolean {
+    return this.hasNumberKeys || this.hasStringKeys;
+  }
 
   count(context: RecordContext): void {
     const { op, key, input = null, output = null } = context;
-    const tally = findTally(this.byOperation, op);
-    this.records++;
+    const tally = this.add(context);
     if (typeof key === 'number') this.hasNumberKeys = true;
     else if (key !== undefined) this.hasStringKeys = true;
     if (context.missingTime !== 'time') this.hasTimes = true;
-    if (context.isInvocation) this.invocations++;
-    if (context.isInvocation) tally.invocations++;
-    if (context.isCompletion) tally.completions++;
     if (input !== null) tally.input.isFilled = true;
     if (output !== null) tally.output.isFilled = true;
     this.hasResults ||= queries.has(op ?? '') && !isZero(output);
   }
 }
 
-export interface Risk {
-  readonly reason: string;
-  /** The roles that the field may have. */
-  readonly roles: readonly Role[];
-}
+/** With the right field in one of these roles, reads agree with writes. */
+const testableRoles: ReadonlySet<Role> = new Set(['key', 'input', 'output', 'time']);
 
 /** With this many records, distinct values or a dependency on another field are not chance. */
 const minEvidence = 20;
@@ -88,11 +95,11 @@ const maxTrackedValues = 1_000;
  * verdict. It could if it might supply something that the recognized fields leave open.
  */
 export class UnknownField {
-  line = 0;
-  example: Json = null;
+  private readonly path: string;
   private readonly name: string;
-  private count = 0;
-  private readonly byOperation = new Map<string, Tally>();
+  private line = 0;
+  private example: Json = null;
+  private readonly counts = new Counts();
   private readonly texts = new Set<string>();
   /** The fields that determine its value so far, each with that value by its own. */
   private readonly determinants = new Map(
@@ -107,24 +114,26 @@ export class UnknownField {
   private isSorted = true;
 
   constructor(path: string) {
+    this.path = path;
     this.name = normalizeName(path.split('.').at(-1) ?? '');
   }
 
   observe(value: Json, context: RecordContext): void {
     const { op, missingTime } = context;
-    if (this.count++ === 0) {
+    const tally = this.counts.add(context);
+    if (this.counts.records === 1) {
       this.line = context.line;
       this.example = value;
     }
     const text = formatValue(value);
-    if (this.count <= maxTrackedValues || this.texts.size < minEvidence) {
+    if (this.counts.records <= maxTrackedValues || this.texts.size < minEvidence) {
       this.texts.add(text);
       const isFailure = (lookUpValue(statusValues, value) ?? 'ok') !== 'ok';
       this.hasFailure ||= isFailure || value === true || /^[45]\d\d$/.test(text);
     }
     for (const [by, known] of this.determinants) {
-      if ((known.get(context[by]) ?? text) !== text) this.determinants.delete(by);
-      else if (known.size < maxTrackedValues) known.set(context[by], text);
+      const agrees = (known.get(context[by]) ?? text) === text;
+      if (agrees && known.size < maxTrackedValues) known.set(context[by], text);
       else this.determinants.delete(by);
     }
     this.isTime &&= isTimeLike(value);
@@ -135,7 +144,6 @@ export class UnknownField {
       this.min = Math.min(this.min, value);
       this.max = Math.max(this.max, value);
     }
-    const tally = findTally(this.byOperation, op);
     const isCustom = op !== undefined && findStandardOpName(op) === null;
     const compare = (role: 'input' | 'output'): void => {
       const other = context[role];
@@ -144,39 +152,32 @@ export class UnknownField {
       else if (other === undefined || typeof value !== 'boolean') tally[role].isMissing = true;
     };
     if (context.isInvocation) {
-      tally.invocations++;
       this.findOpenRoles(value, context);
       if (isCustom || operationsWithInput.has(op ?? '')) compare('input');
     }
-    if (!context.isCompletion) return;
-    tally.completions++;
     if (context.isOutcomeAssumed) this.openRoles.add('outcome');
     const hasOutput = isCustom || queries.has(op ?? '') || op === 'contains' || op === 'txn';
     if (context.isOk && hasOutput) compare('output');
   }
 
   /** Returns null if the field cannot change the verdict. */
-  assess(totals: FileTotals, dialect: Layout['dialect']): Risk | null {
-    const { name, count, texts, example } = this;
+  assess(totals: FileTotals, dialect: Layout['dialect']): Unrecognized | null {
+    const { name, texts, example } = this;
+    const { records: count, invocations, byOperation } = this.counts;
     if (count === 0) return null;
-    const tallies = [...this.byOperation];
-    const invocations = tallies.reduce((sum, [, tally]) => sum + tally.invocations, 0);
     // A field that only some operations of a kind have varies by its presence.
-    const isRegular = tallies.every(([op, own]) =>
+    const isRegular = [...byOperation].every(([op, own]) =>
       (['invocations', 'completions'] as const).every(
         (side) => own[side] === 0 || own[side] === totals.byOperation.get(op)?.[side],
       ),
     );
-    const isInAll = isRegular && tallies.length === totals.byOperation.size;
+    const isInAll = isRegular && byOperation.size === totals.byOperation.size;
     const isConstant = isRegular && texts.size === 1;
-    if ((dialect !== 'jepsen' || invocations > 0) && conditionNames.test(name))
-      return { reason: 'may be a version or a condition, which dtest does not check', roles: [] };
-    if (
-      (dialect !== 'jepsen' || invocations > 0) &&
-      scopeNames.has(name) &&
-      !(isConstant && isInAll)
-    )
-      return { reason: 'may be a part of the key', roles: [] };
+    const mayBeRequest = dialect !== 'jepsen' || invocations > 0;
+    if (mayBeRequest && conditionNames.test(name))
+      return this.describe('may be a version or a condition, which dtest does not check');
+    if (mayBeRequest && scopeNames.has(name) && !(isConstant && isInAll))
+      return this.describe('may be a part of the key');
     const sampled = Math.min(count, maxTrackedValues);
     // An invocation and its completion may have the same value.
     const operations = (sampled * Math.min(count, totals.invocations)) / count;
@@ -212,19 +213,27 @@ export class UnknownField {
     const roles = (Object.keys(conditions) as Role[])
       .filter((role) => conditions[role])
       .filter((role) => (redundant ?? role) === role || role === 'input' || role === 'output');
-    const hasKeys = totals.hasNumberKeys || totals.hasStringKeys;
-    const isOccasional = invocations < totals.invocations && !hasKeys;
+    const isOccasional = invocations < totals.invocations && !totals.hasKeys;
     if (commentNames.has(name) && roles.every((role) => role === 'key' && isOccasional))
       return null;
-    if (roles.length > 0) return { reason: `could be the ${roles.join(' or the ')}`, roles };
+    if (roles.length > 0) return this.describe(`could be the ${roles.join(' or the ')}`, roles);
     if (redundant !== undefined || dialect === 'jepsen' || isId) return null;
     if (dialect !== 'etcd' && (isConstant || isDerived || (isDiverse && totals.hasResults)))
       return null;
-    return { reason: 'could change the meaning of an operation', roles: [] };
+    return this.describe('could change the meaning of an operation');
+  }
+
+  private describe(risk: string, roles: readonly Role[] = []): Unrecognized {
+    const { path, line, example } = this;
+    const candidates = roles
+      .filter((role) => (role === 'outcome' ? this.isOutcomeWord() : testableRoles.has(role)))
+      .map((role) => ({ fields: { [role]: path } }));
+    const problem = `unrecognized field ${quote(path)} (${quote(example)}) ${risk}`;
+    return { field: path, line, problem, candidates };
   }
 
   /** Whether its first value is a word for an outcome. */
-  isOutcomeWord(): boolean {
+  private isOutcomeWord(): boolean {
     return (
       typeof this.example === 'string' && lookUpValue(statusValues, this.example) !== undefined
     );
@@ -241,7 +250,7 @@ export class UnknownField {
   /** Whether it appears only where a value is missing. A custom operation may have none at all. */
   private fillsGap(role: 'input' | 'output', totals: FileTotals): boolean {
     const isEverFilled = [...totals.byOperation.values()].some((tally) => tally[role].isFilled);
-    return [...this.byOperation].some(
+    return [...this.counts.byOperation].some(
       ([op, { [role]: gap }]) =>
         gap.isMissing && !gap.isFilled && (findStandardOpName(op) !== null || !isEverFilled),
     );

@@ -4,11 +4,12 @@ import {
   isNotFoundWord,
   lookUpValue,
   operationsWithInput,
+  porcupineOperations,
   queries,
   statusValues,
   updates,
 } from './conventions.ts';
-import { type Findings, quote, translate } from './findings.ts';
+import { type Findings, type Unrecognized, quote, translate } from './findings.ts';
 import {
   type Getter,
   type Layout,
@@ -18,15 +19,8 @@ import {
   isZero,
   nameField,
 } from './layout.ts';
+import type { Role } from './mapping.ts';
 import type { FileTotals, RecordContext } from './unknown-field.ts';
-
-/** The parts of an operation whose values must fit together. */
-interface AuditedOperation {
-  readonly op: string;
-  readonly input: Json;
-  readonly output: Json;
-  readonly line: number;
-}
 
 /** Finds inputs and outputs that the built-in checkers would drop or misread. */
 export class ValueAudit {
@@ -41,7 +35,7 @@ export class ValueAudit {
   private readonly missingInputs = new Map<string, number>();
   private writesScalars = false;
   private writesStructures = false;
-  private structuredRead: AuditedOperation | undefined;
+  private structuredRead: RecordContext | undefined;
   private readonly writtenWords = new Set<string>();
   /** Each with the operation that returned it. */
   private readonly readWords = new Map<string, string>();
@@ -56,23 +50,19 @@ export class ValueAudit {
     this.getOtherValue = isGuessed ? compileGetter(layout.fields.input) : undefined;
   }
 
-  check(
-    { isInvocation, isOk, op, input, output = null, line }: RecordContext,
-    fields: JsonObject,
-  ): void {
+  check(context: RecordContext, fields: JsonObject): void {
+    const { isInvocation, isOk, op, input, line } = context;
     if (op === undefined) {
       // Only transactions go without a name.
-      if (isInvocation && !Array.isArray(input))
-        this.reportMissing('operation', 'the name of the operation', line);
+      if (!isInvocation || Array.isArray(input)) return;
+      const problem = 'no field contains the name of the operation';
+      this.report('operation', 'missing', { line, problem });
       return;
     }
     if (isInvocation) this.checkInput(op, input, line);
     if (!isOk) return;
-    if (queries.has(op))
-      this.checkQuery({ op, input: this.getOtherValue?.(fields) ?? null, output, line });
-    else if (output !== input && output !== null && this.updatesHaveOutput && updates.has(op)) {
-      this.checkUpdate({ op, input: input ?? null, output, line });
-    }
+    if (queries.has(op)) this.checkQuery(op, context, this.getOtherValue?.(fields) ?? null);
+    else if (this.updatesHaveOutput && updates.has(op)) this.checkUpdate(op, context);
   }
 
   /** Takes the input of an invocation. Undefined means that the record has no input field. */
@@ -89,63 +79,33 @@ export class ValueAudit {
       for (const word of [input].flat()) if (isWord(word)) this.writtenWords.add(word);
     // Porcupine's numbers are only a convention: 2 may be a get or a delete.
     const isMisnumbered = op === 'get' ? !isZero(input) : op === 'append' && isBlank(input);
-    if (this.layout.hasNumberedOperations && isMisnumbered) {
-      this.reportNumbering(`this ${op} has the input ${quote(input)}`, line);
+    if (isMisnumbered && this.layout.fields.operation[0]?.values === porcupineOperations) {
+      const field = quote(nameField(this.layout, 'operation'));
+      const problem = `the numbers in ${field} may not mean 0=get, 1=put, 2=append: this ${op} has the input ${quote(input)}`;
+      this.report('operation', 'numbering', { line, problem });
     }
   }
 
-  private checkQuery(operation: AuditedOperation): void {
-    const { op, input, output } = operation;
+  /** `input` is the value of the input field in the completion, which may be the real output. */
+  private checkQuery(op: string, context: RecordContext, input: Json): void {
+    const { output = null, line } = context;
     // An array is a transaction or a [key value] pair if it has room for the result.
     const isTemplate =
       Array.isArray(input) && (Array.isArray(output) || input.flat().includes(null));
-    if (!isZero(input) && !isTemplate && !sameData(input, output)) this.reportArgument(operation);
+    if (!isZero(input) && !isTemplate && !sameData(input, output)) {
+      const field = nameField(this.layout, 'input');
+      const problem = `this ${op} has ${quote(input)} in ${quote(field)}, but its output is ${quote(output)}`;
+      const candidates = [{ fields: { output: field } }];
+      this.report('input', 'argument', { line, problem, candidates });
+    }
     if (!this.isCustom || output === null) return;
     if (isWord(output)) this.readWords.set(output, op);
     else if (typeof output === 'object' && (op === 'read' || op === 'get'))
-      this.structuredRead ??= operation;
+      this.structuredRead ??= context;
   }
 
-  /** Reports a read whose input field has a value that differs from its output. */
-  private reportArgument({ op, input, output, line }: AuditedOperation): void {
-    const field = nameField(this.layout, 'input');
-    this.findings.report('argument', {
-      field,
-      line,
-      problem: `this ${op} has ${quote(input)} in ${quote(field)}, but its output is ${quote(output)}`,
-      candidates: [{ fields: { output: field } }],
-    });
-  }
-
-  finish({ byOperation }: FileTotals): void {
-    const { findings, layout, structuredRead } = this;
-    const field = nameField(layout, 'output');
-    for (const [op, line] of this.missingInputs) {
-      // In an event log, a client that chooses the value itself records it in the completion.
-      const { input, output } = byOperation.get(op) ?? {};
-      if (input?.isFilled || (layout.shape === 'events' && output?.isFilled)) continue;
-      this.reportMissing('input', `the input of ${op}`, line);
-    }
-    if (structuredRead !== undefined && this.writesScalars && !this.writesStructures) {
-      const { op, output, line } = structuredRead;
-      findings.report('structured read', {
-        field,
-        line,
-        problem: `this ${op} returns ${quote(output)}, but only single values are written`,
-      });
-    }
-    for (const [word, op] of layout.dialect === 'function' ? [] : this.readWords) {
-      if (this.writtenWords.has(word)) continue;
-      findings.addRival({
-        problem: `${op} returned ${quote(word)}, which was never written and may not be a value`,
-        remedy: translate(`${field}@${op}`, word, isNotFoundWord(word) ? 'not-found' : 'info'),
-        threatens: 'invalid',
-      });
-    }
-  }
-
-  private checkUpdate({ op, input, output, line }: AuditedOperation): void {
-    if (input === null && op !== 'delete') return;
+  private checkUpdate(op: string, { input = null, output = null, line }: RecordContext): void {
+    if (output === input || (input === null && op !== 'delete')) return;
     if (isAcknowledgement(output) || sameData(input, output)) return;
     const field = nameField(this.layout, 'output');
     if (this.layout.mapping.ignore?.includes(`${op}:${field}`) === true) return;
@@ -154,31 +114,38 @@ export class ValueAudit {
       this.findings.notes.add(`the output of ${op} differs from its input and is not checked`);
       return;
     }
-    this.findings.report(`output of ${op}`, {
-      field,
-      line,
-      problem: `${op} ${quote(input)} returned ${quote(output)} in ${quote(field)}, which dtest would not check`,
-      candidates: (op === 'cas' && output === 1 ? casFlags : []).map((meanings) => ({
-        values: { [`${field}@cas`]: meanings },
-      })),
-    });
+    const problem = `${op} ${quote(input)} returned ${quote(output)} in ${quote(field)}, which dtest would not check`;
+    const flags = op === 'cas' && output === 1 ? casFlags : [];
+    const candidates = flags.map((meanings) => ({ values: { [`${field}@cas`]: meanings } }));
+    this.report('output', `of ${op}`, { line, problem, candidates });
   }
 
-  private reportMissing(role: 'operation' | 'input', what: string, line: number): void {
-    this.findings.report(`missing ${role}`, {
-      field: nameField(this.layout, role),
-      line,
-      problem: `no field contains ${what}`,
-    });
+  finish({ byOperation }: FileTotals): void {
+    const { layout, structuredRead } = this;
+    for (const [op, line] of this.missingInputs) {
+      // In an event log, a client that chooses the value itself records it in the completion.
+      const { input, output } = byOperation.get(op) ?? {};
+      if (input?.isFilled || (layout.shape === 'events' && output?.isFilled)) continue;
+      this.report('input', 'missing', { line, problem: `no field contains the input of ${op}` });
+    }
+    if (structuredRead !== undefined && this.writesScalars && !this.writesStructures) {
+      const { op, output, line } = structuredRead;
+      const problem = `this ${op} returns ${quote(output)}, but only single values are written`;
+      this.report('output', 'structured', { line, problem });
+    }
+    const field = nameField(layout, 'output');
+    for (const [word, op] of layout.dialect === 'function' ? [] : this.readWords) {
+      if (this.writtenWords.has(word)) continue;
+      this.findings.addRival({
+        problem: `${op} returned ${quote(word)}, which was never written and may not be a value`,
+        remedy: translate(`${field}@${op}`, word, isNotFoundWord(word) ? 'not-found' : 'info'),
+        threatens: 'invalid',
+      });
+    }
   }
 
-  private reportNumbering(evidence: string, line: number): void {
-    const field = nameField(this.layout, 'operation');
-    this.findings.report('numbering', {
-      field,
-      line,
-      problem: `the numbers in ${quote(field)} may not mean 0=get, 1=put, 2=append: ${evidence}`,
-    });
+  private report(role: Role, kind: string, problem: Omit<Unrecognized, 'field'>): void {
+    this.findings.report(`${kind} ${role}`, { field: nameField(this.layout, role), ...problem });
   }
 }
 
