@@ -53,6 +53,12 @@ describe('input that could change the verdict', () => {
       'invalid',
     ],
     [
+      'a constant result beside the zero value of a read',
+      sequence(put('x'), get('', { seen: 'x' })),
+      '--map output=seen',
+      'valid',
+    ],
+    [
       'a missing outcome',
       sequence(put(1, { status: 'ok' }), put(2), get(1, { status: 'ok' })),
       '--map-value status:null=info',

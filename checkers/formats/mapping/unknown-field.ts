@@ -107,6 +107,8 @@ export class UnknownField {
   );
   private readonly openRoles = new Set<Role>();
   private hasFailure = false;
+  private isInRead = false;
+  private repeatsInput = false;
   private untimed = 0;
   private isTime = true;
   private min = Infinity;
@@ -158,6 +160,8 @@ export class UnknownField {
     if (context.isOutcomeAssumed) this.openRoles.add('outcome');
     const hasOutput = isCustom || queries.has(op ?? '') || op === 'contains' || op === 'txn';
     if (context.isOk && hasOutput) compare('output');
+    this.isInRead ||= context.isOk && queries.has(op ?? '');
+    this.repeatsInput ||= value === context.input;
   }
 
   /** Returns null if the field cannot change the verdict. */
@@ -196,10 +200,12 @@ export class UnknownField {
     const fillsTime =
       this.untimed === count &&
       (totals.hasTimes || isEverywhere || (count >= totals.invocations && !this.isSorted));
+    // If every read seems to return a zero value, its result may be in this field instead.
+    const replacesZeros = this.isInRead && !totals.hasResults && (!isInAll || this.repeatsInput);
     const conditions: Partial<Record<Role, boolean>> = {
       operation: this.openRoles.has('operation'),
       input: this.fillsGap('input', totals),
-      output: !isId && this.fillsGap('output', totals),
+      output: !isId && (this.fillsGap('output', totals) || replacesZeros),
       outcome: this.openRoles.has('outcome') && !isNoOutcome,
       time: this.isTime && !isConstant && fillsTime && !(isId && this.max - this.min < count),
       end: this.openRoles.has('end') && !isId,
