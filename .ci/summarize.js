@@ -11,19 +11,21 @@ const steps = readdirSync(directory)
 const failures = steps.flatMap((step) => step.failures);
 
 const slowest = steps.flatMap((step) => step.files).sort((a, b) => b.seconds - a.seconds);
-if (slowest.length > 0) console.log(`\n== the slowest test files (reports: ${directory})`);
+if (slowest.length > 0) print(`\n== the slowest test files (reports: ${directory})`);
 for (const { seconds, path, step } of slowest.slice(0, maxSlowFiles)) {
-  console.log(`${String(seconds).padStart(5)} s  ${path} (${step})`);
+  print(`${String(seconds).padStart(5)} s  ${path} (${step})`);
 }
-console.log();
+print('');
 for (const { name, skipped } of steps) {
-  if (skipped > 0) console.log(`skipped in ${name}: ${skipped}`);
+  if (skipped > 0) print(`skipped in ${name}: ${skipped}`);
 }
-for (const failure of failures) console.log(`FAILED: ${failure.split('\n')[0]}`);
-console.log(
-  `${steps.reduce((sum, step) => sum + step.passed, 0)} passed, ${failures.length} failed`,
-);
+for (const failure of failures) print(`FAILED: ${failure.split('\n')[0]}`);
+print(`${steps.reduce((sum, step) => sum + step.passed, 0)} passed, ${failures.length} failed`);
 process.exitCode = failures.length === 0 ? 0 : 1;
+
+function print(line) {
+  process.stdout.write(`${line}\n`);
+}
 
 function readStep(name) {
   const status = readFileSync(join(directory, `${name}.status`), 'utf8').trim();

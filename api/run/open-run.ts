@@ -40,8 +40,8 @@ export async function openRun(store: string, text: string): Promise<SavedRun> {
     directory,
   );
   // A damaged plan may lack these.
-  const { settings = {}, faults = [] }: Partial<Plan> = read.plan;
-  const plan = { ...read.plan, settings, faults };
+  const saved: Partial<Plan> = read.plan;
+  const plan = { ...read.plan, settings: saved.settings ?? {}, faults: saved.faults ?? [] };
   const isLegacy = plan.world === 'sim' && read.hasRecoveryCheck !== true;
   const migrated = isLegacy ? { ...plan, legacyFinalReads: true as const } : plan;
   const test = await withOperations(
