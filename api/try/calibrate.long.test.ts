@@ -64,7 +64,7 @@ it('proposes no condition for a response that also follows a dropped write', asy
   const { findings } = await tryPrimary('DROP=1 ');
   const last = findings.at(-1);
   expect([last?.did, last?.change]).toEqual(['write 7341', undefined]);
-  expect(last?.next).toContain("others: { nodes: ['n2'], clients: false }");
+  expect(last?.next).toContain("others: { kind: 'quorum', nodes: ['n2'], clients: false }");
 });
 
 /** Tries one node through a Bash client. `report` prints its result, given the response in `$r`. */
