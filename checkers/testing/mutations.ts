@@ -82,8 +82,11 @@ export const mutations: readonly Mutation[] = [
       if (at === null) return null;
       const { op, value } = events[at]!;
       const answers = returns(events, 'ok').filter((each) => events[each]!.op === op);
-      if (value === null && answers.length === 0) return null;
-      const answer = value ?? events[rng.pick(answers)]!.value;
+      // An update repeats its input, unless it has a result of its own.
+      const hasResult =
+        value === null || answers.some((each) => typeof events[each]!.value === 'boolean');
+      if (hasResult && answers.length === 0) return null;
+      const answer = hasResult ? events[rng.pick(answers)]!.value : value;
       return open(events.with(at, { ...events[at]!, phase: 'ok', value: answer }));
     },
   },
