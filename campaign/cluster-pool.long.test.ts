@@ -13,12 +13,14 @@ it('a campaign on real clusters keeps only the failing runs', async () => {
   const { outcomes, failures } = await campaign({
     world: 'local',
     nodes: 3,
-    concurrency: 10,
-    rate: 500,
-    time: '3s',
+    workloads: 'bank',
+    keys: 5,
+    rate: 50,
+    time: '2s',
     nemesis: 'none',
     swarm: 'off',
-    reads: 'index,local',
+    // The five accounts hold 500, so the second run is invalid whatever its timing.
+    total: '500,499',
     seeds: '1',
     save: 1,
     store,
@@ -26,9 +28,7 @@ it('a campaign on real clusters keeps only the failing runs', async () => {
   expect(outcomes).toEqual({ valid: 1, invalid: 1, crashed: 0, unknown: 0 });
   const saved = failures.flatMap(({ examples }) => examples.flatMap(({ path }) => path ?? []));
   expect(saved).toHaveLength(failures.length);
-  const left = readdirSync(join(store, 'register-raft')).map((name) =>
-    join(store, 'register-raft', name),
-  );
+  const left = readdirSync(join(store, 'bank-raft')).map((name) => join(store, 'bank-raft', name));
   expect(left.sort()).toEqual(saved.sort());
   expect(existsSync(join(saved[0] ?? '', 'report.html'))).toBe(true);
 });
