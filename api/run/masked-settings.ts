@@ -73,7 +73,7 @@ export function assertUnmasked(settings: Settings): void {
   const names = Object.keys(settings).filter((name) => isMasked(settings[name] ?? ''));
   if (names.length === 0) return;
   throw new UsageError(
-    `expected the real value of ${names.join(' and ')}, got the mask ${mask}, because secrets are not saved; give it again, as in --set ${names[0] ?? ''}=…`,
+    `expected the real value of ${names.join(' and ')}, got the mask ${mask}, because secrets are not saved; give it again with --set NAME=VALUE`,
   );
 }
 

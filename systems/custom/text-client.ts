@@ -206,7 +206,7 @@ function describeResponse(reply: TextResponse, { op, request, client }: Sent): C
     json,
     meaning: isAbsent ? { kind: 'not-found' } : meaning,
     isUnacknowledged: isDoubtful,
-    summarize: () => excerpt(status === 0 ? text : formatResponse(reply)),
+    summarize: () => excerpt(status === 0 ? text : formatResponse(reply)) || 'an empty response',
   };
 }
 
