@@ -67,6 +67,16 @@ describe('a violation that another interpretation explains', () => {
       '--model set',
       { model: 'set' },
     ],
+    [
+      'elements dequeued inside an object',
+      [
+        ['enqueue', 4],
+        ['dequeue', null, { item: 4 }],
+        ['dequeue', null, { isEmpty: true }],
+      ],
+      'unknown',
+      'only that part of a result',
+    ],
     ['a number read as a string', [['write', 4], read('4')], 'invalid', 'as the string "4"'],
     ['a string read as a number', [['write', '4'], read(4)], 'invalid', 'as the number 4'],
     ['a string read in quotes', [['write', 'a'], read('"a"')], 'invalid', 'read as the string'],

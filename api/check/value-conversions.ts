@@ -35,7 +35,8 @@ export function* listValueConversions(events: Iterable<HistoryEvent>): Generator
     };
   }
   // A read of a set, a list or appended strings also differs from the written values.
-  if (unwritten.length === 0 || !isOnlyOverwritten(events)) return;
+  const isRegister = isOnlyOverwritten(events);
+  if (unwritten.length === 0 || !(isRegister || returnsSingleElements(events))) return;
   const inResult = findPart(unwritten, isWritten);
   if (inResult !== null) {
     yield {
@@ -49,10 +50,12 @@ export function* listValueConversions(events: Iterable<HistoryEvent>): Generator
     yield {
       effect: 'doubt',
       advice: `${formatValue(inInput.whole)} was written and ${formatValue(inInput.part)} was read; if only that part of an input is the value, select it with --write-mapping`,
-      rewrite: convertValues(isOverwrite, (input) => selectPart(input, inInput.name)),
+      rewrite: convertValues(isRegister ? isOverwrite : isInsertion, (input) =>
+        selectPart(input, inInput.name),
+      ),
     };
   }
-  if (!hasReadBack && new Set(unwritten.map(valueKey)).size >= minUnrelatedResults) {
+  if (isRegister && !hasReadBack && new Set(unwritten.map(valueKey)).size >= minUnrelatedResults) {
     const [input = null] = written.values();
     yield {
       effect: 'doubt',
@@ -105,6 +108,19 @@ function isOnlyOverwritten(events: Iterable<HistoryEvent>): boolean {
 
 function isOverwrite({ op }: OpEvent): boolean {
   return op === 'write' || op === 'put';
+}
+
+/** Whether the history is of a queue or a stack that is never read as a whole. */
+function returnsSingleElements(events: Iterable<HistoryEvent>): boolean {
+  for (const event of events) {
+    if (isFaultEvent(event) || isInsertion(event)) continue;
+    if (event.op !== 'dequeue' && event.op !== 'pop') return false;
+  }
+  return true;
+}
+
+function isInsertion({ op }: OpEvent): boolean {
+  return op === 'enqueue' || op === 'push';
 }
 
 function convertResults(convert: (result: Json) => Json): NonNullable<Alternative['rewrite']> {
