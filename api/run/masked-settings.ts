@@ -6,7 +6,7 @@ import type { System } from '../../core/system.ts';
 import { UsageError } from '../failure.ts';
 import { parseSetting, resolveSettings } from './settings.ts';
 
-/** The system file has this value, so nobody needs to give it again. */
+/** The system file has this value, so the user need not give it again. */
 const maskedDefault = `${mask} (default)`;
 /** Introduces a setting of `--upgrade-to` in `--set`. */
 const upgradePrefix = 'upgrade-to.';

@@ -13,7 +13,7 @@ import {
 
 /**
  * dbcop's histories: an array of sessions, alone or as the field `data`. A session is an array of
- * `{"events": […], "committed": true}`. A read of null, or of a version 0 that nobody writes, is a
+ * `{"events": […], "committed": true}`. A read of null, or of a version 0 that is never written, is a
  * read of the initial value.
  */
 export const dbcopJson: HistoryFormat = {

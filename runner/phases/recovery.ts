@@ -61,7 +61,7 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
   let early: FinalState | null = null;
   const isReady = (): boolean => notRecovered === null && !stopConditions.violated();
   const listPhases = (finished: Partial<Recovery['phases']>): Recovery['phases'] => ({
-    // After a violation, nobody waits for the nodes to become ready.
+    // After a violation, the run does not wait for the nodes to become ready.
     healing: isReady() || notRecovered !== null ? finishPhase(notRecovered) : unfinished,
     resume: unfinished,
     finalReads: unfinished,
