@@ -1,6 +1,7 @@
 import type { Json } from './json.ts';
 import type { NodeId } from './node-id.ts';
 import type { Administration } from './protocol.ts';
+import type { StatementProxies } from './statement.ts';
 
 /** The environment in which nodes run. `there` is an existing cluster that dtest did not start. */
 export type WorldName = 'docker' | 'kubernetes' | 'local' | 'sim' | 'there';
@@ -25,6 +26,8 @@ export interface Cluster extends AsyncDisposable {
    * Details of the environment for the run's record, such as image digests and fault mechanisms.
    */
   readonly facts: Readonly<Record<string, Json>>;
+  /** Present if the cluster was started with `statements`. */
+  readonly statements?: StatementProxies;
   /** The prefix of every key, in a cluster that may hold other data. */
   readonly keyPrefix?: string;
   /** The first exceptions that its nodes threw. Only the simulator reports them. */

@@ -5,6 +5,8 @@ import type { Settings } from './settings.ts';
  * What a world must prepare before the cluster starts, so that the planned faults can be injected.
  */
 export interface FaultNeeds {
+  /** Calls between roles go through statement proxies (`Cluster.statements`). Default: false. */
+  readonly statements?: boolean;
   /** Links that can be cut. */
   readonly linkFaults: boolean;
   /** Links that can be slow or lossy. Default: false. */
