@@ -58,10 +58,12 @@ export type {
   NamedNode,
   Peer,
   QueryTarget,
+  RoleEndpoint,
   SetupTarget,
   StartingNode,
   Target,
 } from './systems/custom/peer.ts';
+export { type DatabaseOptions, postgres, redis } from './systems/databases/roles.ts';
 export { secret } from './systems/custom/secret.ts';
 export { program } from './systems/custom/program.ts';
 export {

@@ -5,6 +5,7 @@ import type { Clock } from './clock.ts';
 import type { Address, Cluster, Link, Node, WorldName } from './cluster.ts';
 import type { Companion, Container } from './container.ts';
 import type { Conditions } from './conditions.ts';
+import type { Database } from './database.ts';
 import type { Op, OpName, Outcome } from './event.ts';
 import type { Exchange, ExchangeOptions } from './exchange.ts';
 import type { FaultNeeds } from './fault-needs.ts';
@@ -241,6 +242,10 @@ export interface Launch {
   readonly ports: readonly PortSpec[];
   /** The image that contains the program, for the `docker` world. */
   readonly image: ImageSpec;
+  /** The image of a node that does not run in `image`. The launch command starts it. */
+  getImage?(node: NodeId): ImageSpec | undefined;
+  /** The roles that are databases, which are prepared before the other nodes start. */
+  readonly databases?: readonly Database[];
   /** The program and its arguments for the node at `place`. */
   command(place: NodeConfig, settings: Settings): readonly string[];
   /** The program's environment variables, in addition to the inherited ones. */

@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { randomBytes } from 'node:crypto';
 import { type Cluster, type Node, type Pausable, healthyLinks } from '../core/cluster.ts';
+import { startDatabases } from '../core/database.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { NodeId } from '../core/node-id.ts';
 import type { WorldOptions } from '../core/system.ts';
@@ -68,7 +69,13 @@ async function prepareImages(streams: Docker, options: WorldOptions): Promise<Re
   for (const reference of [options.upgrade?.image, ...others.map(({ image }) => image)]) {
     if (reference !== undefined) await ensurePulled(streams, { reference }, report);
   }
-  return images;
+  const byNode = new Map<string, string>();
+  for (const id of options.nodes) {
+    const spec = launch.getImage?.(id);
+    if (spec !== undefined)
+      byNode.set(id, (await ensureImages(streams, spec, report)).system.reference);
+  }
+  return { ...images, byNode };
 }
 
 async function bringUp(start: StartContext): Promise<Cluster> {
@@ -131,6 +138,7 @@ async function bringUp(start: StartContext): Promise<Cluster> {
       container: node.container(),
       start: () => node.start(),
     }));
+    await startDatabases(options.system.launch.databases, nodes, options.signal);
     await startInOrder(members, companions, options);
     const facts = {
       engine: engine.version,

@@ -101,7 +101,8 @@ function systemSpec(
   canPatch: boolean,
 ): SystemSpec {
   const { launch } = options.system;
-  const startsItself = launch.image.kind === 'registry' && launch.image.startsItself === true;
+  const imageSpec = launch.getImage?.(place.id) ?? launch.image;
+  const startsItself = imageSpec.kind === 'registry' && imageSpec.startsItself === true;
   return {
     name: pod.name,
     image,

@@ -35,12 +35,15 @@ export function planNodes(
   );
   return options.nodes.map((id, index) => {
     const place = createNodeConfig({ cluster: options.runId, id }, addresses, getPorts);
-    const container = isHostProgram
-      ? createHostContainer(systemImage, launch.command(place, options.settings), {
-          folder: launch.folder ?? process.cwd(),
-          searchPath: launch.environment?.(place, options.settings).PATH ?? process.env.PATH ?? '',
-        })
-      : declared[index];
+    const roleImage = images.byNode?.get(id);
+    const container =
+      isHostProgram && roleImage === undefined
+        ? createHostContainer(systemImage, launch.command(place, options.settings), {
+            folder: launch.folder ?? process.cwd(),
+            searchPath:
+              launch.environment?.(place, options.settings).PATH ?? process.env.PATH ?? '',
+          })
+        : declared[index];
     // The system's image stands for the first node's, which a definition can override.
     const ownImage = declared[index]?.image;
     const hasOwnImage = ownImage !== undefined && ownImage !== declared[0]?.image;
@@ -54,7 +57,7 @@ export function planNodes(
       id,
       place,
       ports: getPorts(id),
-      image: hasOwnImage ? ownImage : systemImage,
+      image: roleImage ?? (hasOwnImage ? ownImage : systemImage),
       aliases: [...new Set(aliases)],
       container,
     };

@@ -197,7 +197,7 @@ function assertWorkloadSupported(
   const fitting = listSupportedWorkloads(system).map(({ name }) => name);
   const choice = fitting.length === 0 ? '' : `; its workloads are ${fitting.join(', ')}`;
   throw new UsageError(
-    `the workload "${workload.name}" needs ${missing.join(', ')}, which the system "${system.name}" does not support (it has ${system.driver.operations.join(', ')})${choice}`,
+    `the workload "${workload.name}" needs ${missing.join(', ')}, which the system "${system.name}" does not support (it has ${system.driver.operations.join(', ') || 'no `client`'})${choice}`,
   );
 }
 

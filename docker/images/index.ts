@@ -29,6 +29,8 @@ export interface ReadyImages {
   readonly helper: ReadyImage;
   /** Runs the system under test. */
   readonly system: ReadyImage;
+  /** The images of the nodes that do not run in the system's, such as databases. */
+  readonly byNode?: ReadonlyMap<string, string>;
 }
 
 /**

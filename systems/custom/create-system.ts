@@ -7,6 +7,7 @@ import type { ImageSpec, Launch, SourceFile, System, SystemTraits } from '../../
 import type { ComposeProject } from './compose/project.ts';
 import { bindNemesis } from './bound-nemesis.ts';
 import { parseCommand } from './commands.ts';
+import { findDatabaseImage, listDatabases } from './database-role.ts';
 import type { SystemDefinition } from './definition.ts';
 import { createDirectory } from './directory.ts';
 import { createClients, createDriver, findHttpClient } from './driver.ts';
@@ -83,7 +84,7 @@ export function createCustomSystem(
     ...(composed === null ? {} : { warnings: composed.warnings }),
     settings: markSecretSettings(createSettingSpecs(definition), definition),
     constraints: {
-      checkWorld: (world) => findUnsupportedReason(definition, world),
+      checkWorld: (world) => findUnsupportedReason(resolved, world),
       checkSettings: (_, ids) =>
         checkOpenItems(origin.file) ??
         checkNodeCount(roles, ids.length) ??
@@ -93,6 +94,9 @@ export function createCustomSystem(
     },
     launch: {
       ...launch,
+      databases: listDatabases(definition, roles, folder),
+      getImage: (id) =>
+        findDatabaseImage(definition, roles?.find((role) => role.nodes.includes(id))?.name),
       // Every world asks for a node's environment, including those in which an image starts itself.
       environment(config, settings) {
         directory.learnConfig(config);
@@ -115,18 +119,22 @@ function describeClient({
 }
 
 function findUnsupportedReason(
-  { image, packages, command, compose, nodePorts }: SystemDefinition<unknown>,
+  { image, packages, command, compose, nodePorts, roles = {} }: SystemDefinition<unknown>,
   world: WorldName,
 ): string | null {
+  const parts = Object.values(roles);
+  const hasNoCommand =
+    command === undefined &&
+    (parts.length === 0 || parts.some((role) => (role.command ?? role.database) === undefined));
   if (world === 'docker' && nodePorts !== undefined && (image ?? compose) === undefined)
     return 'its nodes expect each other on one host (`nodePorts`); use --world local';
   if (world === 'docker' && (image ?? packages ?? compose) === undefined) {
-    if (command === undefined) return 'its definition has neither `image` nor `compose`';
+    if (hasNoCommand) return 'its definition has neither `image` nor `compose`';
     if (!isLinux()) {
       return "its definition has neither `image` nor `compose`, and only on Linux can a container run this machine's programs; add `image`, or use --world local";
     }
   }
-  if (world === 'local' && command === undefined) return 'its definition has no `command`';
+  if (world === 'local' && hasNoCommand) return 'its definition has no `command`';
   return null;
 }
 

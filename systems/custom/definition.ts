@@ -1,11 +1,12 @@
 import type { DeclaredCheckerOptions } from '../../core/checker.ts';
+import type { Address } from '../../core/cluster.ts';
+import type { Database } from '../../core/database.ts';
 import { assertKnown } from '../../core/nearest.ts';
 import type { Nemesis } from '../../core/nemesis.ts';
-import type { SystemTraits } from '../../core/system.ts';
+import type { ImageSpec, SystemTraits } from '../../core/system.ts';
 import type { WorkloadDefinition } from '../../core/workload.ts';
 import type { GrpcClient } from './grpc.ts';
 import type { HttpClient, HttpRequest } from './http-requests.ts';
-import { hasLeader } from './leadership.ts';
 import type { Operations } from './operations.ts';
 import type { ExistingNode, QueryTarget, SetupTarget, StartingNode } from './peer.ts';
 import type { ProgramClient } from './program.ts';
@@ -204,6 +205,21 @@ export interface RoleDefinition extends Pick<
   readonly clients?: boolean;
   /** Set to `false` to keep faults from choosing these nodes as targets. Default: `true`. */
   readonly faults?: boolean;
+  /** @internal Set by `postgres` and `redis`. */
+  readonly database?: DatabaseEngine;
+}
+
+/** @internal What dtest knows about a role that is a database. */
+export interface DatabaseEngine extends Pick<
+  Database,
+  'protocol' | 'formatUrl' | 'checkInstalled'
+> {
+  /** The address of a server that the user started. Such a role has no nodes. */
+  readonly address?: Address;
+  readonly image: ImageSpec;
+  /** Rejects unless the server answers. */
+  ping(url: string): Promise<void>;
+  setUp(url: string, folder: string): Promise<void>;
 }
 
 /** The services of a Compose file that are the nodes. */
@@ -296,22 +312,18 @@ export interface DescribedChoice {
 
 /**
  * Defines a custom system for `--system ./this-file.ts` or `run({ system })`. Throws on an unknown
- * field, so that a misspelled one is not silently ignored. A system with `leader` needs no `client`
- * for the workload `leader`.
+ * field, so that a misspelled one is not silently ignored. A system needs no `client` for
+ * `explore`, or for the workload `leader`.
  */
 export function defineSystem<Connection = undefined>(
   definition: Omit<SystemDefinition<Connection>, 'client'> &
     Partial<Pick<SystemDefinition<Connection>, 'client'>>,
 ): SystemDefinition<unknown> {
-  const complete =
-    definition.client === undefined && hasLeader(definition)
-      ? { ...definition, client: {} }
-      : definition;
+  const complete = { ...definition, client: definition.client ?? {} };
   assertKnown(Object.keys(complete), fields, 'fields of a system');
   // JavaScript callers have no compiler to check required fields.
-  for (const name of ['name', 'client']) {
-    if (Object.hasOwn(complete, name)) continue;
-    throw new Error(`expected a system with a ${name}, got one without; see defineSystem`);
+  if (!Object.hasOwn(complete, 'name')) {
+    throw new Error('expected a system with a name, got one without; see defineSystem');
   }
   validateExpectedExits(complete.expectedExits);
   validateNodePorts(complete);

@@ -60,6 +60,7 @@ export function toStartingNode(config: NodeConfig, settings: Settings): Starting
     ...toPeer(id, listen, nodes),
     dataDir,
     settings,
+    roles: {},
     nodes: all,
     peers: all.filter((each) => each.id !== id),
   };

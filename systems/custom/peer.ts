@@ -40,6 +40,16 @@ export interface StartingNode extends Peer {
   readonly nodes: readonly Peer[];
   /** The values of the system's settings. */
   readonly settings: Readonly<Record<string, string>>;
+  /** Where this node reaches each role, as in `roles.db.url`. Of several nodes, it is the first. */
+  readonly roles: Readonly<Record<string, RoleEndpoint>>;
+}
+
+/** The address of a role. */
+export interface RoleEndpoint extends Address {
+  /** `host:port` */
+  readonly address: string;
+  /** The connection URL of a database, and otherwise `http://host:port`. */
+  readonly url: string;
 }
 
 /** The node to which a request is sent. */

@@ -1,6 +1,7 @@
 import { assertKnown } from '../../core/nearest.ts';
 import { type NodeId, nodeIds } from '../../core/node-id.ts';
 import { type Role, type RoleKind, roleKinds } from '../../core/roles.ts';
+import { listRoleEndpoints } from './database-role.ts';
 import type { RoleDefinition, SystemDefinition } from './definition.ts';
 import type { Directory } from './directory.ts';
 import type { StartingNode } from './peer.ts';
@@ -46,7 +47,10 @@ export function assignRoles(
     throw new Error(`expected each node to have one role, but ${repeated} is listed twice`);
   }
   const unlisted = [...ids].flatMap(([name, id]) => (listed.includes(name) ? [] : id));
-  const assigned = entries.map(([name, role]): Role => {
+  // A server that the user started is not part of the cluster.
+  const started = entries.filter(([, role]) => countNodes(role) > 0);
+  const isStarted = (name: string): boolean => started.some(([other]) => other === name);
+  const assigned = started.map(([name, role]): Role => {
     const nodes =
       typeof role.nodes === 'number'
         ? unlisted.splice(0, role.nodes)
@@ -61,11 +65,14 @@ export function assignRoles(
       kind: inferKind(role, definition),
       nodes,
       nodeNames,
-      dependsOn: role.dependsOn ?? inferDependencies(role, definition),
+      dependsOn: (role.dependsOn ?? inferDependencies(role, definition)).filter(isStarted),
       hasClients: role.clients ?? true,
       hasFaults: role.faults ?? true,
     };
   });
+  // A scenario of `explore` may itself be the only user of the databases.
+  if (entries.every(([, role]) => role.database !== undefined) && entries.length > 0)
+    return assigned;
   if (!assigned.some(({ hasClients }) => hasClients)) {
     throw new Error('expected a role that clients talk to, but all have `clients: false`');
   }
@@ -95,7 +102,7 @@ function inferKind(role: RoleDefinition, definition: Definition): RoleKind {
   const backends = listBackends(role, definition);
   const isInFront =
     role.clients === false
-      ? !isSingle && backends.some(([, other]) => countNodes(other) === 1)
+      ? !isSingle && backends.some(([, other]) => countNodes(other) <= 1)
       : backends.length > 0;
   if (role.dependsOn === undefined ? isInFront : role.dependsOn.length > 0) return 'replicas';
   return isSingle ? 'server' : 'quorum';
@@ -112,14 +119,16 @@ function inferDependencies(role: RoleDefinition, definition: Definition): readon
 }
 
 function validateRole(name: string, role: RoleDefinition, names: readonly string[]): void {
-  assertKnown(Object.keys(role), fields, `fields of the role ${name}`);
+  const { database, ...documented } = role;
+  assertKnown(Object.keys(documented), fields, `fields of the role ${name}`);
   const reject = (field: keyof RoleDefinition, wanted: string): never => {
     throw new Error(
       `expected \`${field}\` of the role ${name} to be ${wanted}, got ${JSON.stringify(role[field])}`,
     );
   };
   const { nodes, kind, dependsOn = [] } = role;
-  if (!(Number.isInteger(nodes) || Array.isArray(nodes)) || countNodes(role) <= 0) {
+  const minNodes = database?.address === undefined ? 1 : 0;
+  if (!(Number.isInteger(nodes) || Array.isArray(nodes)) || countNodes(role) < minNodes) {
     reject('nodes', 'a positive integer or an array of names');
   }
   if (kind !== undefined && !roleKinds.includes(kind)) {
@@ -146,15 +155,18 @@ export function checkNodeCount(roles: readonly Role[] | undefined, count: number
  */
 export function applyRoles(definition: Definition, { complete }: Directory): Definition {
   const roles = Object.entries(definition.roles ?? {});
-  const lacking = roles.filter(([, role]) => (role.command ?? definition.command) === undefined);
-  if (lacking.length > 0 && lacking.length < roles.length) {
+  const programs = roles.filter(([, role]) => role.database === undefined);
+  const lacking = programs.filter(([, role]) => (role.command ?? definition.command) === undefined);
+  if (lacking.length > 0 && lacking.length < programs.length) {
     const names = lacking.map(([name]) => name).join(', ');
     throw new Error(`expected a \`command\` for every role or for none, got none for ${names}`);
   }
   const evaluate = (field: LaunchField, starting: StartingNode): unknown => {
+    const nodes = starting.nodes.map(complete);
     const node = {
       ...complete(starting),
-      nodes: starting.nodes.map(complete),
+      nodes,
+      roles: listRoleEndpoints(definition, { nodes }),
       peers: starting.peers.map(complete),
     };
     const value = definition.roles?.[node.role ?? '']?.[field] ?? definition[field] ?? {};

@@ -3,7 +3,8 @@ import type { Peer, StartingNode } from '../custom/peer.ts';
 import { defineProcedure, waitFor } from './procedure.ts';
 import { postgresqlClient, schema } from './postgresql-client.ts';
 import { type Postgresql, queryOnce, user } from './postgresql-connection.ts';
-import { asPostgres, postgresqlSettings, serverOptions } from './postgresql.ts';
+import { postgresqlSettings } from './postgresql.ts';
+import { asPostgres, serverOptions } from './postgresql-server.ts';
 
 /**
  * Patroni daemonizes the server. The shell adopts it (PR_SET_CHILD_SUBREAPER), so that it remains

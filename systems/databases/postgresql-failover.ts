@@ -1,17 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Member, defineProcedure, waitFor } from './procedure.ts';
 import { queryOnce } from './postgresql-connection.ts';
+import { demoted } from './postgresql-server.ts';
 
 /**
  * Artificial replication lag. On one machine a standby never falls behind as it does over a real
  * network.
  */
 const lagMs = 500;
-
-/**
- * A marker in the old primary's configuration, which makes it restart as a replica of the new one.
- */
-export const demoted = 'demoted';
 
 export const failover = defineProcedure({
   name: 'failover',

@@ -1,58 +1,10 @@
-import { isLinux } from '../../core/platform.ts';
 import { defineSystem } from '../custom/definition.ts';
 import { consistency } from './consistency.ts';
 import { waitFor } from './procedure.ts';
 import { postgresqlClient, schema } from './postgresql-client.ts';
 import { type Postgresql, queryOnce, user } from './postgresql-connection.ts';
-import { demoted, failover } from './postgresql-failover.ts';
-
-/**
- * Sets `$as`. The server refuses to run as root, and its user cannot enter every directory of
- * root's.
- */
-export const asPostgres = `
-PATH=$(ls -d /usr/lib/postgresql/*/bin | tail -n 1):$PATH
-as=
-if [ "$(id -u)" = 0 ]; then
-  chown -R postgres .
-  entry='--inh-caps=+dac_override --ambient-caps=+dac_override'
-  as="setpriv --reuid=postgres --regid=postgres --clear-groups $entry env HOME=/tmp"
-fi`;
-
-/**
- * Initialization may be killed midway, so the data directory is renamed into place only when
- * complete. The first node initializes the data. The others, and a demoted primary, copy it from
- * the primary.
- */
-const start = `
-cd "$1" || exit
-${asPostgres}
-# After a kill its children go on for a moment, and no other server may start meanwhile.
-while [ -e data ] && ls -l /proc/[0-9]*/cwd 2>/dev/null | grep -q "$PWD/data$"; do sleep 0.1; done
-if grep -qs ${demoted} data/postgresql.auto.conf; then rm -rf old; mv data old; fi
-while [ ! -e data ]; do
-  rm -rf new
-  if [ "$2" = 0 ] && [ ! -e old ]; then
-    $as initdb -D new -U ${user} --auth=trust -E UTF8 --locale=C >initdb.log && mv new data || exit
-  else
-    $as pg_basebackup -d "$3" -U ${user} -D new -R -X stream -c fast && mv new data || sleep 0.2
-  fi
-done
-shift 3
-exec $as postgres -D data "$@"`;
-
-export const serverOptions = {
-  unix_socket_directories: '',
-  // Crash recovery syncs about a thousand files first. On Linux, `syncfs` does that in one call.
-  recovery_init_sync_method: isLinux() ? 'syncfs' : 'fsync',
-  // Deadlocks are frequent, because transactions access the same keys in different orders.
-  deadlock_timeout: '10ms',
-  client_connection_check_interval: '500ms',
-  wal_retrieve_retry_interval: '300ms',
-  wal_keep_size: '128MB',
-  // A killed server would leave its segments in /dev/shm.
-  dynamic_shared_memory_type: 'mmap',
-};
+import { failover } from './postgresql-failover.ts';
+import { accessRules, createStartScript, serverOptions } from './postgresql-server.ts';
 
 export const postgresqlSettings = {
   isolation: {
@@ -96,13 +48,7 @@ export const postgresql = defineSystem<Postgresql>({
     },
     fsync: { choice: ['on', 'off'], description: 'Whether a commit waits for the disk.' },
   },
-  files: () => ({
-    'access.conf': [
-      'local all all trust',
-      'host all all all trust',
-      'host replication all all trust',
-    ].join('\n'),
-  }),
+  files: { 'access.conf': accessRules },
   command({ index, peers, dataDir, host, port, settings }) {
     const hosts = peers.map((each) => each.host);
     const ports = peers.map((each) => each.port);
@@ -119,7 +65,7 @@ export const postgresql = defineSystem<Postgresql>({
     return [
       'sh',
       '-c',
-      start,
+      createStartScript(user),
       'sh',
       dataDir,
       String(index),

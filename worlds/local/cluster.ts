@@ -3,6 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../../core/cluster.ts';
+import { startDatabases } from '../../core/database.ts';
 import { getOs } from '../../core/platform.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { WorldOptions } from '../../core/system.ts';
@@ -143,7 +144,8 @@ async function startNodes(
   links: ClusterNetwork,
   { system, signal }: WorldOptions,
 ): Promise<void> {
-  const { startIntervalMs } = system.launch;
+  const { startIntervalMs, databases } = system.launch;
+  await startDatabases(databases, nodes, signal);
   const started =
     startIntervalMs === undefined
       ? settleAll(nodes.map((node) => node.start()))

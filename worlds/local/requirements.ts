@@ -11,6 +11,10 @@ export async function assertSupported({ system, keep }: WorldOptions): Promise<v
     );
   }
   await assertProgramInstalled(system);
+  for (const database of system.launch.databases ?? []) {
+    const problem = database.checkInstalled();
+    if (problem !== null) throw new Error(problem);
+  }
 }
 
 async function assertProgramInstalled({ name, launch: { program } }: System): Promise<void> {

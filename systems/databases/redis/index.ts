@@ -7,6 +7,7 @@ import { openResp } from '../../resp/connection.ts';
 import { createRespLoadClient } from '../../resp/load-client.ts';
 import { operationNames } from '../../resp/operations.ts';
 import { transactionNames } from '../../resp/transactions.ts';
+import { createRedisCommand } from './command.ts';
 import { inspectRedis } from './inspect.ts';
 import { redisOperation } from './operations.ts';
 
@@ -39,25 +40,12 @@ export const redis: System = {
   launch: {
     ports: [{ name: 'client', port: 6379, reachedBy: 'clients' }],
     image: { kind: 'registry', reference: 'redis:7.0', packages: ['redis-server'] },
-    command: ({ listen, dataDir }, settings) => [
-      'redis-server',
-      '--bind',
-      listen.client?.host ?? '127.0.0.1',
-      '--port',
-      String(listen.client?.port ?? 6379),
-      '--protected-mode',
-      'no',
-      '--dir',
-      dataDir,
-      '--appendonly',
-      'yes',
-      '--appendfsync',
-      readSettings([fsyncSetting], settings).fsync,
-      '--save',
-      '',
-      '--maxclients',
-      '10000',
-    ],
+    command: ({ listen, dataDir }, settings) =>
+      createRedisCommand(
+        listen.client ?? { host: '127.0.0.1', port: 6379 },
+        dataDir,
+        readSettings([fsyncSetting], settings).fsync,
+      ),
     program: {
       name: 'redis-server',
       remedy: 'Install it (on Debian: apt-get install redis-server), or use --world docker.',

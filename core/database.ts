@@ -1,0 +1,43 @@
+import type { Address, Node } from './cluster.ts';
+import type { NodeId } from './node-id.ts';
+
+/** A role that `postgres()` or `redis()` defines. */
+export interface Database {
+  readonly role: string;
+  readonly protocol: 'postgres' | 'redis';
+  /** The node that dtest starts, or the address of a server that the user started. */
+  readonly server: NodeId | Address;
+  /** Returns the URL for a client that reaches the server at this address. */
+  formatUrl(address: Address): string;
+  /** Returns how to install the server's program if this machine lacks it, or else null. */
+  checkInstalled(): string | null;
+  /** Waits until the server answers, and applies the role's `setup`. */
+  prepare(address: Address, isWorthWaiting: () => Promise<boolean>): Promise<void>;
+}
+
+/** Returns the address at which dtest itself reaches a database. */
+export function findDatabaseAddress({ role, server }: Database, nodes: readonly Node[]): Address {
+  if (typeof server !== 'string') return server;
+  const [address] = Object.values(nodes.find(({ id }) => id === server)?.addresses ?? {});
+  if (address === undefined) throw new Error(`expected a node for the role ${role}, got none`);
+  return address;
+}
+
+/** Starts the databases and applies their schemas. A world calls it before it starts other nodes. */
+export async function startDatabases(
+  databases: readonly Database[] = [],
+  nodes: readonly Node[],
+  signal?: AbortSignal,
+): Promise<void> {
+  for (const database of databases) {
+    const node = nodes.find(({ id }) => id === database.server);
+    await node?.start();
+    await database.prepare(findDatabaseAddress(database, nodes), async () => {
+      signal?.throwIfAborted();
+      if (node === undefined) return false;
+      if (await node.isRunning()) return true;
+      const log = (await node.logs()).trimEnd().split('\n').slice(-10).join('\n');
+      throw new Error(`expected ${database.role} to start, but it exited; its log:\n${log}`);
+    });
+  }
+}

@@ -1,0 +1,65 @@
+import { isLinux } from '../../core/platform.ts';
+
+/**
+ * A marker in the old primary's configuration, which makes it restart as a replica of the new one.
+ */
+export const demoted = 'demoted';
+
+/** The contents of `pg_hba.conf`. */
+export const accessRules = [
+  'local all all trust',
+  'host all all all trust',
+  'host replication all all trust',
+].join('\n');
+
+/**
+ * Sets `$as`. The server refuses to run as root, and its user cannot enter every directory of
+ * root's.
+ */
+export const asPostgres = `
+for bin in /usr/lib/postgresql/*/bin; do PATH=$bin:$PATH; done
+as=
+if [ "$(id -u)" = 0 ]; then
+  owner=postgres
+  id postgres >/dev/null 2>&1 || owner=nobody
+  chown -R $owner .
+  entry='--inh-caps=+dac_override --ambient-caps=+dac_override'
+  as="setpriv --reuid=$owner --regid=$(id -g $owner) --clear-groups $entry env HOME=/tmp"
+fi`;
+
+/**
+ * Initialization may be killed midway, so the data directory is renamed into place only when
+ * complete. The first node initializes the data. The others, and a demoted primary, copy it from
+ * the primary.
+ */
+export function createStartScript(user: string, initdbOptions = ''): string {
+  return `
+cd "$1" || exit
+${asPostgres}
+# After a kill its children go on for a moment, and no other server may start meanwhile.
+while [ -e data ] && ls -l /proc/[0-9]*/cwd 2>/dev/null | grep -q "$PWD/data$"; do sleep 0.1; done
+if grep -qs ${demoted} data/postgresql.auto.conf; then rm -rf old; mv data old; fi
+while [ ! -e data ]; do
+  rm -rf new
+  if [ "$2" = 0 ] && [ ! -e old ]; then
+    $as initdb -D new -U ${user} --auth=trust -E UTF8 --locale=C ${initdbOptions} >initdb.log && mv new data || exit
+  else
+    $as pg_basebackup -d "$3" -U ${user} -D new -R -X stream -c fast && mv new data || sleep 0.2
+  fi
+done
+shift 3
+exec $as postgres -D data "$@"`;
+}
+
+export const serverOptions = {
+  unix_socket_directories: '',
+  // Crash recovery syncs about a thousand files first. On Linux, `syncfs` does that in one call.
+  recovery_init_sync_method: isLinux() ? 'syncfs' : 'fsync',
+  // Deadlocks are frequent, because transactions access the same keys in different orders.
+  deadlock_timeout: '10ms',
+  client_connection_check_interval: '500ms',
+  wal_retrieve_retry_interval: '300ms',
+  wal_keep_size: '128MB',
+  // A killed server would leave its segments in /dev/shm.
+  dynamic_shared_memory_type: 'mmap',
+};
