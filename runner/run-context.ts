@@ -32,10 +32,10 @@ export function createPhaseSource(
   { test, recorder }: RunContext,
   label: string,
   generator: OpGenerator,
-  maxOps: number,
+  { maxOps = 0, createSource = createOpSource } = {},
 ): OpSource {
   const { plan, clock } = test;
-  return createOpSource({
+  return createSource({
     generator,
     clock,
     nowNs: recorder.nowNs,

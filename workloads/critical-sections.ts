@@ -56,7 +56,11 @@ function sections(options: SectionOptions, stages: readonly Stage[]): OpGenerato
   const self: OpGenerator = {
     next(context) {
       let untilNs = Infinity;
-      for (const worker of context.free) {
+      const readySinceNs = (worker: number): number => {
+        const stage = stages[worker] ?? outside;
+        return stage.at === 'inside' ? stage.fromNs : Infinity;
+      };
+      for (const worker of prioritizeHolders(context, options, readySinceNs)) {
         const next = step(options, stages[worker] ?? outside, context);
         if (next.kind === 'wait') {
           untilNs = Math.min(untilNs, next.untilNs);
@@ -79,6 +83,21 @@ function sections(options: SectionOptions, stages: readonly Stage[]): OpGenerato
     },
   };
   return self;
+}
+
+/**
+ * Orders the free workers so that a holder comes first once it has waited for a tenth of its lease.
+ * Under a low rate, the attempts of the others would outlast the lease. `readySinceNs` is infinite
+ * for a worker that holds no lock.
+ */
+export function prioritizeHolders(
+  { free, timeNs }: GeneratorContext,
+  { leaseMs }: SectionOptions,
+  readySinceNs: (worker: number) => number,
+): readonly number[] {
+  if (free.length === 1) return free;
+  const isLate = (worker: number): boolean => timeNs - readySinceNs(worker) > (leaseMs * 1e6) / 10;
+  return free.toSorted((one, other) => Number(isLate(other)) - Number(isLate(one)));
 }
 
 type Step =

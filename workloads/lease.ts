@@ -4,7 +4,7 @@ import type { OpGenerator } from '../core/generator.ts';
 import type { Json } from '../core/json.ts';
 import type { Rng } from '../core/rng.ts';
 import type { Workload } from '../core/workload.ts';
-import type { SectionOptions } from './critical-sections.ts';
+import { type SectionOptions, prioritizeHolders } from './critical-sections.ts';
 import { createLockTest } from './lock-smoke-test.ts';
 import { lock, getSectionOptions } from './lock.ts';
 
@@ -49,9 +49,14 @@ const retryDelayNs = 50e6;
 
 function holders(options: SectionOptions, all: readonly Holder[]): OpGenerator {
   const self: OpGenerator = {
-    next({ free, timeNs, rng }) {
+    next(context) {
+      const { free, timeNs, rng } = context;
       const dueOf = (worker: number): number => all[worker]?.fromNs ?? Infinity;
-      const worker = free.find((each) => dueOf(each) <= timeNs);
+      const readySinceNs = (worker: number): number =>
+        all[worker]?.steps.length === 0 ? Infinity : dueOf(worker);
+      const worker = prioritizeHolders(context, options, readySinceNs).find(
+        (each) => dueOf(each) <= timeNs,
+      );
       if (worker === undefined) {
         const untilNs = Math.min(...free.map(dueOf));
         return { kind: 'pending', ...(untilNs < Infinity && { untilNs }), then: self };

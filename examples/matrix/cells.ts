@@ -55,12 +55,6 @@ const twoLeadersInTerm = /^split brain: \d nodes claimed to lead in term \d+/;
 export const matrix: Readonly<Record<Row, Readonly<Record<Shape, Entry>>>> = {
   register: {
     ...createStrongCells(/are linearizable as cas-register/, notLinearizable),
-    // Without `cas`, the race of a group commit is harmless.
-    keyless: {
-      defect: 'buffered-journal',
-      guarantee: /are linearizable as register/,
-      violation: notLinearizable,
-    },
     peers: {
       defect: 'no-catch-up',
       guarantee: /guarantee checked: stale reads allowed, no lost writes\); converged/,

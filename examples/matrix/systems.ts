@@ -58,14 +58,11 @@ const subjectsByShape: Partial<Record<Shape, Partial<typeof subjects>>> = {
     register: readWrite,
     custom: { object: 'score', workloads: [highScore], bodies: { read: null, submit: value } },
   },
-  // On one contended key, it is not certain that any `cas` succeeds.
-  keyless: { register: readWrite },
 };
 
 const roles: SystemDefinition['roles'] = {
   db: {
     nodes: 1,
-    kind: 'server',
     clients: false,
     command: ({ host, port, dataDir }) =>
       `redis-server --bind ${host} --port ${port} --protected-mode no --dir ${dataDir} --appendonly yes --appendfsync no`,

@@ -14,16 +14,13 @@ import { createSystem } from './systems.ts';
 const concurrentRuns = 10;
 const deadlineMs = 30 * 60_000;
 
-/**
- * `time` covers one round of the shape's default faults. A race needs many updates at once. With
- * group commit, a holder must get its turns often enough to release a lock within the lease.
- */
+/** `time` covers one round of the shape's default faults. A race needs many updates at once. */
 const loads = {
-  single: { time: '8s', rate: 50, concurrency: 6 },
+  single: { time: '5s', rate: 25 },
   replicas: { time: '17s', rate: 25 },
   quorum: { time: '12s', rate: 25 },
   peers: { time: '12s', rate: 25 },
-  keyless: { time: '8s', rate: 60, readRatio: 0.2, concurrency: 5 },
+  keyless: { time: '5s', rate: 60, readRatio: 0.2 },
 } satisfies Record<Shape, RunOptions>;
 
 const cases = listEntries().flatMap(({ row, shape, entry }) => {

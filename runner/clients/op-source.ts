@@ -34,7 +34,6 @@ export function createOpSource(options: OpSourceOptions): OpSource {
   const { clock, nowNs, rng, workers } = options;
   let { generator } = options;
   let handedOut = 0;
-  const everyWorker = Array.from({ length: workers }, (_, worker) => worker);
   let isOver = false;
   // A function, because the source may be stopped during an `await`.
   const stopped = (): boolean => isOver;
@@ -61,7 +60,7 @@ export function createOpSource(options: OpSourceOptions): OpSource {
         if (next.kind === 'done') return null;
         generator = next.then;
         if (next.kind === 'pending') {
-          await sleepUntil(next.untilNs ?? nowNs() + longWaitNs, idle);
+          await sleepUntil(next.untilNs ?? nowNs() + maxIdleNs, idle);
           continue;
         }
         if (++handedOut === options.maxOps) wakeAll(idle);
@@ -71,14 +70,7 @@ export function createOpSource(options: OpSourceOptions): OpSource {
       }
       return null;
     },
-    overdue(untilNs) {
-      let count = 0;
-      for (let rest = generator; ; count++) {
-        const next = rest.next({ timeNs: untilNs - 1, free: everyWorker, workers, rng });
-        if (next.kind !== 'op' || (next.draw.dueNs ?? untilNs) >= untilNs) return count;
-        rest = next.then;
-      }
-    },
+    overdue: (untilNs) => countOverdue(generator, untilNs, options),
     update(event) {
       const before = generator;
       generator = generator.update(event);
@@ -93,6 +85,21 @@ export function createOpSource(options: OpSourceOptions): OpSource {
   };
 }
 
+/** Counts the remaining operations of a generator that were due before a time. */
+export function countOverdue(
+  generator: OpGenerator,
+  untilNs: number,
+  { workers, rng }: OpSourceOptions,
+): number {
+  const free = Array.from({ length: workers }, (_, worker) => worker);
+  let count = 0;
+  for (let rest = generator; ; count++) {
+    const next = rest.next({ timeNs: untilNs - 1, free, workers, rng });
+    if (next.kind !== 'op' || (next.draw.dueNs ?? untilNs) >= untilNs) return count;
+    rest = next.then;
+  }
+}
+
 type Sleepers = Set<() => void>;
 
 function wakeAll(sleepers: Sleepers): void {
@@ -101,4 +108,4 @@ function wakeAll(sleepers: Sleepers): void {
 }
 
 /** A pending generator without a time is polled after the next event, or after this long. */
-const longWaitNs = 100e6;
+export const maxIdleNs = 100e6;

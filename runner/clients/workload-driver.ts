@@ -3,7 +3,8 @@ import type { Plan, PlannedOperation } from '../../core/run.ts';
 import { arrivals, timeLimit } from '../../workloads/generators/combinators.ts';
 import { recorded } from '../../workloads/generators/recorded.ts';
 import type { FaultLoop } from '../faults/fault-loop.ts';
-import type { OpSource } from './op-source.ts';
+import { type OpSource, createOpSource } from './op-source.ts';
+import { createPacedSource } from './paced-source.ts';
 import { type RunContext, createPhaseSource } from '../run-context.ts';
 import type { Test } from '../test.ts';
 
@@ -35,7 +36,13 @@ export function createWorkloadDriver(context: RunContext, faults: FaultProgress)
   let resumptions = 0;
   const endNs = (): number => resumedUntilNs ?? findMainEndNs(test, faults);
   const operations = listPlanned(plan) ?? pace(plan, test.workload.generator(plan), 0);
-  const main = createPhaseSource(context, 'main', timeLimit(endNs, operations), plan.ops);
+  // In the simulator, the order of the draws is part of what a seed reproduces.
+  const isPaced = plan.rate > 0 && plan.operations === undefined && test.world.time === undefined;
+  const createSource = isPaced ? createPacedSource : createOpSource;
+  const main = createPhaseSource(context, 'main', timeLimit(endNs, operations), {
+    maxOps: plan.ops,
+    createSource,
+  });
   let last = main;
   return {
     main,
@@ -44,7 +51,7 @@ export function createWorkloadDriver(context: RunContext, faults: FaultProgress)
       const planned = listPlanned(plan, { name, startNs: nowNs });
       resumedUntilNs = untilNs;
       const generator = planned ?? timeLimit(endNs, pace(plan, last.remaining(), nowNs));
-      last = createPhaseSource(context, `${name}/${resumptions++}`, generator, 0);
+      last = createPhaseSource(context, `${name}/${resumptions++}`, generator, { createSource });
       return last;
     },
   };

@@ -18,7 +18,7 @@ export async function runFinalOperations(context: RunContext, retry: boolean): P
   for (;;) {
     const generator = workload.finalGenerator?.(plan, recorder.history());
     if (generator === undefined) return;
-    const source = createPhaseSource(context, 'final', generator, 0);
+    const source = createPhaseSource(context, 'final', generator);
     const cancel = clock.after((endNs - clock.nowNs()) / 1e6, () => source.stop());
     await exhaustSource(source, context, 'recovery').finally(cancel);
     if (!retry || !hasOnlyFailed(recorder.counts) || stopConditions.violated()) return;

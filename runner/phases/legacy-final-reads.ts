@@ -51,7 +51,7 @@ async function readUntilResponse(context: RunContext, isRecovered: boolean): Pro
     ok === before.ok && fail + info > before.fail + before.info;
   const createSource = (): OpSource => {
     const generator = createLegacyFinalGenerator(workload, plan, recorder.history());
-    return createPhaseSource(context, 'final', generator, 0);
+    return createPhaseSource(context, 'final', generator);
   };
   let source = createSource();
   const endNs = clock.nowNs() + deadlineMs * 1e6;
