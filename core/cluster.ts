@@ -325,8 +325,6 @@ export interface LinkEvidence {
 export interface LinkTraffic extends Link {
   readonly delivered: number;
   readonly blocked: number;
-  /** The sender also reaches the receiver on a path that faults do not affect. Default: false. */
-  readonly isBypassed?: boolean;
 }
 
 export interface Network {
@@ -347,6 +345,11 @@ export interface Network {
   carried?(): Promise<number>;
   /** Counts what nodes have sent over each link since the cluster started. Absent if the world cannot. */
   traffic?(): Promise<readonly LinkTraffic[]>;
+  /**
+   * Lists the links whose sender is now connected to the receiver on a path that faults do not
+   * affect. It may take seconds. Absent if there is no such path.
+   */
+  findBypasses?(): Promise<readonly Link[]>;
   /** Counts the messages between nodes. Absent if the world sees only packets. */
   messages?(): Promise<number>;
 }

@@ -10,7 +10,7 @@ import {
   findNodesThatWentDown,
 } from './verdict/crashes.ts';
 import { listFaultWindows } from './faults/fault-windows.ts';
-import { type LinkSample, sampleLinks } from './faults/link-use.ts';
+import { type LinkRecord, sampleLinks } from './faults/link-use.ts';
 import type { RunContext } from './run-context.ts';
 import type { Test } from './test.ts';
 import { findUncaughtExceptions } from './verdict/uncaught-exceptions.ts';
@@ -20,7 +20,7 @@ export interface Monitoring {
   readonly lifetimes?: readonly Lifetime[] | undefined;
   /** Exits in the order of time, then the crashes that only a log shows. */
   readonly crashes?: readonly Crash[] | undefined;
-  readonly linkSamples?: readonly LinkSample[] | undefined;
+  readonly links?: LinkRecord | undefined;
 }
 
 export interface Monitor extends Disposable {
@@ -42,12 +42,12 @@ export function monitorCluster(context: MonitorContext): Monitor {
   const sampler = sampleLinks(cluster.network, test, recorder.nowNs);
   return {
     async finish() {
-      const linkSamples = await sampler?.finish();
-      if (nodes.length === 0) return { linkSamples };
+      const links = await sampler?.finish();
+      if (nodes.length === 0) return { links };
       // Logs first: an exit after this point has no exception in them that would count twice.
       const logs = { startup: await startupLogs, final: await readLogs(nodes) };
       const lifetimes = await listLifetimes(nodes, recorder.nowNs);
-      return { linkSamples, lifetimes, crashes: findCrashes(context, lifetimes, logs) };
+      return { links, lifetimes, crashes: findCrashes(context, lifetimes, logs) };
     },
     [Symbol.dispose]: () => sampler?.stop(),
   };

@@ -40,15 +40,23 @@ export interface LinkSample {
   readonly links: readonly LinkTraffic[];
 }
 
+/** What was seen of the links during a run. */
+export interface LinkRecord {
+  readonly samples: readonly LinkSample[];
+  /** The links that a connection bypassed. One that was open only between two scans is missed. */
+  readonly bypassed: readonly Link[];
+}
+
 export interface LinkSampler {
   stop(): void;
   /** Takes a last sample, and returns all. Returns undefined if a count could not be read. */
-  finish(): Promise<readonly LinkSample[] | undefined>;
+  finish(): Promise<LinkRecord | undefined>;
 }
 
 const sampleIntervalMs = 200;
 /** In containers, each sample starts a process in every node. */
 const containerSampleIntervalMs = 500;
+const bypassScanIntervalMs = 1000;
 
 /** Starts to sample the traffic between nodes. Returns undefined if the run has no use for it. */
 export function sampleLinks(
@@ -65,9 +73,11 @@ export function sampleLinks(
     : sampleIntervalMs;
   const stopped = new AbortController();
   const collect = async (): Promise<LinkSample[]> => {
-    const samples: LinkSample[] = [];
     let before = await readTraffic();
     let fromNs = nowNs();
+    // On a busy machine, a partition may precede the first count. Only faults block traffic.
+    const blocked = before.map((link) => ({ ...link, delivered: 0 }));
+    const samples = [{ fromNs: 0, toNs: fromNs, links: subtractTraffic(blocked, []) }];
     while (!stopped.signal.aborted) {
       await clock.sleep(intervalMs, stopped.signal);
       const after = await readTraffic();
@@ -78,26 +88,41 @@ export function sampleLinks(
     }
     return samples;
   };
-  const samples = collect().catch(() => undefined);
+  // A scan is slow, and must not delay the samples.
+  const scan = async (): Promise<Link[]> => {
+    const bypassed = new Map<string, Link>();
+    while (network.findBypasses !== undefined && !stopped.signal.aborted) {
+      for (const link of await network.findBypasses()) bypassed.set(nameLink(link), link);
+      await clock.sleep(bypassScanIntervalMs, stopped.signal);
+    }
+    return [...bypassed.values()];
+  };
+  const record = Promise.all([collect(), scan()]).then(
+    ([samples, bypassed]) => ({ samples, bypassed }),
+    () => undefined,
+  );
   return {
     stop: () => stopped.abort(),
     finish() {
       stopped.abort();
-      return samples;
+      return record;
     },
   };
+}
+
+function nameLink({ from, to }: Link): string {
+  return `${from} ${to}`;
 }
 
 function subtractTraffic(
   after: readonly LinkTraffic[],
   before: readonly LinkTraffic[],
 ): LinkTraffic[] {
-  const nameLink = ({ from, to }: Link): string => `${from} ${to}`;
   const earlier = new Map(before.map((link) => [nameLink(link), link]));
   return after
     .map((link) => {
       const { delivered = 0, blocked = 0 } = earlier.get(nameLink(link)) ?? {};
       return { ...link, delivered: link.delivered - delivered, blocked: link.blocked - blocked };
     })
-    .filter(({ delivered, blocked, isBypassed }) => delivered + blocked > 0 || isBypassed === true);
+    .filter(({ delivered, blocked }) => delivered + blocked > 0);
 }

@@ -40,6 +40,7 @@ function listLifetimes([downAt, upAt]: readonly number[]): Lifetime[] {
 }
 
 const blocked = sample(13, 'blocked');
+const slow = { ...blocked, toNs: 20 * second };
 const heartbeats = [1, 2, 3, 4].map((at) => sample(at, 'delivered'));
 const joins = [-0.9, 15.1, 15.3, 17].map((at) => sample(at, 'delivered'));
 
@@ -52,8 +53,9 @@ it.each([
   { result: 'reconnects', of: 'a rejoin just after a kill', samples: [blocked], down: [8, 9] },
   { result: 'flowing', of: 'a busy link', samples: [blocked, ...heartbeats], down: [11, 12] },
   { result: 'flowing', of: 'traffic before a kill', samples: [blocked], down: [14, 16] },
+  { result: 'flowing', of: 'a slow count that spans a kill', samples: [slow], down: [17, 18] },
   { result: 'reconnects', of: 'a dead node', samples: [blocked, ...heartbeats], down: [9, 16] },
 ])('a partition blocked $result in the case of $of', ({ result, samples, down }) => {
-  const record = { samples, lifetimes: listLifetimes(down), windows: [partition] };
+  const record = { samples, bypassed: [], lifetimes: listLifetimes(down), windows: [partition] };
   expect(classifyBlockedTraffic(partition, record)).toBe(result);
 });

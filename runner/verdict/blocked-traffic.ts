@@ -1,10 +1,9 @@
 import type { Link } from '../../core/cluster.ts';
 import type { Lifetime } from './crashes.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
-import type { LinkSample } from '../faults/link-use.ts';
+import type { LinkRecord, LinkSample } from '../faults/link-use.ts';
 
-export interface TrafficRecord {
-  readonly samples: readonly LinkSample[];
+export interface TrafficRecord extends LinkRecord {
   readonly lifetimes: readonly Lifetime[];
   readonly windows: readonly FaultWindow[];
 }
@@ -34,16 +33,18 @@ export function classifyBlockedTraffic(
 ): BlockedTraffic {
   const { beginNs, healNs = Infinity, endNs, cut } = partition;
   const isCut = (link: Link): boolean => cut?.some((each) => isSamePair(each, link)) !== false;
-  const isBypassed = record.samples.some(({ links }) =>
-    links.some((link) => link.isBypassed === true && isCut(link)),
-  );
-  if (isBypassed) return 'bypassed';
+  if (record.bypassed.some(isCut)) return 'bypassed';
   let result: BlockedTraffic = 'nothing';
   for (const sample of record.samples) {
     if (sample.toNs < beginNs || sample.fromNs > Math.min(healNs, endNs)) continue;
+    // On a busy machine a sample is long, and may include a kill before or after the partition.
+    const period = {
+      fromNs: Math.max(sample.fromNs, beginNs),
+      toNs: Math.min(sample.toNs, healNs, endNs),
+    };
     for (const link of sample.links) {
       if (link.blocked === 0 || !isCut(link)) continue;
-      const startNs = findLatestStart(link, sample, record);
+      const startNs = findLatestStart(link, period, record);
       if (startNs !== null) {
         const isRejoining = startNs > 0 && startNs > beginNs - rejoinNs;
         if (!isRejoining || isInRegularUse(link, record)) return 'flowing';
@@ -54,10 +55,10 @@ export function classifyBlockedTraffic(
   return result;
 }
 
-/** Returns when the younger of the link's two processes started; null if a node was down during the sample. */
+/** Returns when the younger of the link's two processes started; null if a node was down during the period. */
 function findLatestStart(
   { from, to }: Link,
-  { fromNs, toNs }: LinkSample,
+  { fromNs, toNs }: Omit<LinkSample, 'links'>,
   { lifetimes }: TrafficRecord,
 ): number | null {
   const running = lifetimes.filter(

@@ -118,9 +118,9 @@ function adviseOnIdleLinks({ facts }: RunRecord): string {
 const minStallNs = 0.5e9;
 
 function assessPartition(window: FaultWindow, run: RunRecord): Finding {
-  const { linkSamples: samples, lifetimes, windows } = run;
-  if (samples !== undefined && lifetimes !== undefined) {
-    const blocked = classifyBlockedTraffic(window, { samples, lifetimes, windows });
+  const { links, lifetimes, windows } = run;
+  if (links !== undefined && lifetimes !== undefined) {
+    const blocked = classifyBlockedTraffic(window, { ...links, lifetimes, windows });
     if (blocked === 'flowing') return true;
     if (blocked === 'bypassed') {
       return 'nodes connected to each other directly, bypassing the proxies that cut links. Give them network namespaces (`dtest doctor` says how), or an image and --world docker';

@@ -23,20 +23,15 @@ async function openConnection() {
 
 it("a link is bypassed if its sender is connected to the receiver's own port", async () => {
   await using connection = await openConnection();
-  const other = { from: 'n1', to: 'n3', delivered: 4, blocked: 2 };
-  const proxied = { traffic: () => Promise.resolve([other]) } as unknown as Network;
   const network = detectBypasses(
-    proxied,
+    {} as Network,
     [
       { id: 'n1', pids: () => Promise.resolve([process.pid]) },
       { id: 'n3', pids: () => Promise.resolve([process.ppid]) },
     ],
     { n2: { peer: connection.address }, n3: { peer: { host: '127.0.0.1', port: 1 } } },
   );
-  expect(await network.traffic?.()).toEqual([
-    other,
-    { from: 'n1', to: 'n2', delivered: 0, blocked: 0, isBypassed: true },
-  ]);
+  expect(await network.findBypasses?.()).toEqual([{ from: 'n1', to: 'n2' }]);
 });
 
 it.skipIf(spawnSync('lsof', ['-v']).error !== undefined)(

@@ -1,49 +1,31 @@
 import { readFile } from 'node:fs/promises';
-import type { Link, LinkTraffic, Network } from '../../core/cluster.ts';
+import type { Link, Network } from '../../core/cluster.ts';
 import { isLinux, procPath } from '../../core/platform.ts';
 import { askLsofForSockets, listOpenFiles } from './listening-ports.ts';
 import type { LocalNode } from './node.ts';
 import type { PortsByNode } from './node-config.ts';
 
-const scanIntervalMs = 1000;
-
 /**
- * Marks a link in the network's traffic as bypassed once a node has been seen with a connection to
- * its peer's own port instead of the proxy. A cut of such a link proves nothing, even if it blocks
- * other traffic. Connections that are open only between two scans are missed.
+ * Adds the search for nodes that have a connection to a peer's own port instead of the proxy. A cut
+ * of such a link proves nothing, even if it blocks other traffic.
  */
 export function detectBypasses(
   network: Network,
   nodes: readonly Pick<LocalNode, 'id' | 'pids'>[],
   listens: PortsByNode,
 ): Network {
-  const bypassed: Link[] = [];
-  const includes = (links: readonly Link[], { from, to }: Link): boolean =>
-    links.some((link) => link.from === from && link.to === to);
-  const scan = async (): Promise<void> => {
-    for (const { id: from, pids } of nodes) {
-      const dialled = await listRemotePorts(await pids());
-      for (const [to, ports] of Object.entries(listens)) {
-        const isDirect = to !== from && Object.values(ports).some(({ port }) => dialled.has(port));
-        if (isDirect && !includes(bypassed, { from, to })) bypassed.push({ from, to });
-      }
-    }
-  };
-  let nextScanMs = 0;
   return {
     ...network,
-    async traffic(): Promise<readonly LinkTraffic[]> {
-      if (performance.now() >= nextScanMs) {
-        await scan();
-        nextScanMs = performance.now() + scanIntervalMs;
+    async findBypasses() {
+      const bypassed: Link[] = [];
+      for (const { id: from, pids } of nodes) {
+        const dialled = await listRemotePorts(await pids());
+        for (const [to, ports] of Object.entries(listens)) {
+          const isDirect = Object.values(ports).some(({ port }) => dialled.has(port));
+          if (isDirect && to !== from) bypassed.push({ from, to });
+        }
       }
-      const counted = (await network.traffic?.()) ?? [];
-      const idle = bypassed
-        .filter((link) => !includes(counted, link))
-        .map((link) => ({ ...link, delivered: 0, blocked: 0 }));
-      return [...counted, ...idle].map((link) =>
-        includes(bypassed, link) ? { ...link, isBypassed: true } : link,
-      );
+      return bypassed;
     },
   };
 }
