@@ -1,15 +1,23 @@
 import { type WorldName, formatWorld } from '../../core/cluster.ts';
 import { findNearest } from '../../core/nearest.ts';
 import { type Nemesis, isAvailableIn, listSupportingWorlds } from '../../core/nemesis.ts';
-import { type Topology, listFaultableRoles } from '../../core/roles.ts';
+import {
+  type Role,
+  type Topology,
+  listFaultableRoles,
+  listRoles,
+  mapNodeNames,
+  mapNodeReferences,
+} from '../../core/roles.ts';
 import type { Mode } from '../../core/run.ts';
 import { faultAliases, faultGroups, faultsInAll, findFaultGroup } from '../../nemesis/catalog.ts';
 import { nemeses } from '../../nemesis/index.ts';
 import type { NemesisChoice } from '../../runner/faults/fault-plan.ts';
 import { UsageError } from '../failure.ts';
+import { targetsExactly } from './named-targets.ts';
 
-/** The roles at which a fault is aimed. */
-type Aim = Pick<NemesisChoice, 'role' | 'peerRole'>;
+/** The role or the node at which a fault is aimed, and the role at the other end of its links. */
+type Aim = Pick<NemesisChoice, 'role' | 'nodes' | 'peerRole'>;
 
 /** The context that determines which faults are available. */
 export interface NemesisScope {
@@ -40,7 +48,7 @@ export function chooseNemeses(text: string | undefined, scope: NemesisScope): Ne
   return parseNemesis(text ?? (possible.join(',') || 'none'), scope);
 }
 
-/** Parses `--nemesis`, such as `partition,kill:leader`, `kill:db,reset:web/db`, `all` or `none`. */
+/** Parses `--nemesis`, such as `partition,kill:leader`, `kill:web-2,reset:web/db`, `all` or `none`. */
 export function parseNemesis(text: string, scope: NemesisScope): NemesisChoice[] {
   if (text.trim() === 'none') return [];
   const requested = text.split(',').map((part) => part.trim());
@@ -56,7 +64,9 @@ export function parseNemesis(text: string, scope: NemesisScope): NemesisChoice[]
  * a seed gives the same plan however they were listed.
  */
 export function mergeChoices(choices: readonly NemesisChoice[]): NemesisChoice[] {
-  const groups = Map.groupBy(choices, (choice) => `${choice.nemesis.name}:${formatAim(choice)}`);
+  const groups = Map.groupBy(choices, ({ nemesis, role, nodes, peerRole }) =>
+    JSON.stringify([nemesis.name, role, nodes, peerRole]),
+  );
   return [...groups.values()].map((group) => {
     const [first] = group as [NemesisChoice];
     const chosen = new Set(group.flatMap(({ variants }) => variants));
@@ -64,7 +74,7 @@ export function mergeChoices(choices: readonly NemesisChoice[]): NemesisChoice[]
   });
 }
 
-/** Parses `KIND[:VARIANT][:ROLE[/ROLE]]`. A variant takes precedence over a role of the same name. */
+/** Parses `KIND[:VARIANT][:ROLE[/ROLE]]`, in which a node may replace the first role. A variant takes precedence over a role of the same name. */
 function parseFault(text: string, scope: NemesisScope): NemesisChoice {
   const [kind = '', second, ...rest] = text.split(':');
   if (rest.length > 0) {
@@ -73,28 +83,43 @@ function parseFault(text: string, scope: NemesisScope): NemesisChoice {
   const namesRoles =
     second !== undefined &&
     findNemesis(kind, scope)?.variants.includes(second) !== true &&
-    (second.includes('/') || listRoleNames(scope).includes(second));
+    (second.includes('/') || mapNodeReferences(scope.topology).has(second));
   const parts = namesRoles ? parseAim(second, scope) : { variant: second };
   return chooseFaultOfRole({ kind, ...parts }, scope);
 }
 
 function parseAim(text: string, scope: NemesisScope): Aim {
   const names = listRoleNames(scope);
-  if (names.length === 0) {
+  const parts = text.split('/');
+  const [first = '', peerRole] = parts;
+  const nodes = names.includes(first) ? undefined : mapNodeReferences(scope.topology).get(first);
+  if (names.length === 0 && (nodes === undefined || peerRole !== undefined)) {
     throw new UsageError(`expected no role in a fault, because the system has none, got "${text}"`);
   }
-  const parts = text.split('/');
-  const [role = '', peerRole] = parts;
-  if (parts.length > 2 || role === peerRole || parts.some((part) => !names.includes(part))) {
+  const role = scope.topology.roles?.find(
+    ({ name, nodes: own }) => name === first || own.some((node) => nodes?.includes(node)),
+  )?.name;
+  const isPeerValid = peerRole === undefined || (peerRole !== role && names.includes(peerRole));
+  if (parts.length > 2 || (role ?? nodes) === undefined || !isPeerValid) {
     throw new UsageError(
-      `expected a role (${names.join(', ')}), or two different ones as ROLE/ROLE, got "${text}"`,
+      `expected a role (${names.join(', ')}) or a node, or two different ones as ROLE/ROLE, got "${text}"`,
     );
   }
-  return peerRole === undefined ? { role } : { role, peerRole };
+  if (nodes !== undefined && scope.mode === 'liveness') {
+    throw new UsageError(
+      `expected no node in a fault, because --mode liveness needs a majority without faults, got "${text}"`,
+    );
+  }
+  return {
+    ...(role === undefined ? {} : { role }),
+    ...(nodes === undefined ? {} : { nodes }),
+    ...(peerRole === undefined ? {} : { peerRole }),
+  };
 }
 
-function formatAim({ role, peerRole }: Aim): string {
-  return [role, peerRole].filter((name) => name !== undefined).join('/');
+function formatAim({ role, nodes, peerRole }: Aim, { topology }: NemesisScope): string {
+  const target = nodes?.map((node) => mapNodeNames(topology).get(node)).join() ?? role;
+  return [target, peerRole].filter((name) => name !== undefined).join('/');
 }
 
 function listRoleNames({ topology: { roles = [] } }: NemesisScope): string[] {
@@ -127,7 +152,22 @@ export function chooseFaultOfRole(named: NamedFault, scope: NemesisScope): Nemes
 function assertFitsRoles({ nemesis, variants, ...aim }: NemesisChoice, scope: NemesisScope): void {
   const { name, selection: { betweenRoles } = {} } = nemesis;
   if (aim.peerRole !== undefined && betweenRoles === undefined) {
-    throw new UsageError(`expected one role after the fault "${name}", got "${formatAim(aim)}"`);
+    throw new UsageError(
+      `expected one role after the fault "${name}", got "${formatAim(aim, scope)}"`,
+    );
+  }
+  if (!meetsClients(nemesis, aim, scope)) {
+    const served = listRoles(scope.topology).filter(({ hasClients }) => hasClients);
+    throw new UsageError(
+      `the fault "${name}" needs a role that clients talk to, such as ${name}:${served[0]?.name ?? ''}`,
+    );
+  }
+  if (
+    aim.nodes !== undefined &&
+    (variants.length === 0 || !variants.every((variant) => fitsNodes(nemesis, variant, aim, scope)))
+  ) {
+    const what = [name, ...variants].join(':');
+    throw new UsageError(`the fault "${what}" cannot target ${formatAim(aim, scope)}`);
   }
   for (const variant of variants) {
     if (aim.peerRole !== undefined && betweenRoles?.variants.includes(variant) === false) {
@@ -143,15 +183,33 @@ function assertFitsRoles({ nemesis, variants, ...aim }: NemesisChoice, scope: Ne
 function hasEnoughNodes(
   { selection }: Nemesis,
   variant: string,
-  { role }: Aim,
-  { topology }: NemesisScope,
+  aim: Aim,
+  scope: NemesisScope,
 ): boolean {
   if (selection?.threeNodeVariants?.includes(variant) !== true) return true;
-  const roles =
-    role === undefined
-      ? listFaultableRoles(topology)
-      : (topology.roles ?? []).filter(({ name }) => name === role);
-  return roles.some(({ nodes }) => nodes.length >= 3);
+  return listTargetRoles(aim, scope).some(({ nodes }) => nodes.length >= 3);
+}
+
+function meetsClients({ requires }: Nemesis, aim: Aim, scope: NemesisScope): boolean {
+  return (
+    requires?.cutsClients !== true ||
+    listTargetRoles(aim, scope).some(({ hasClients }) => hasClients)
+  );
+}
+
+function fitsNodes(
+  nemesis: Nemesis,
+  variant: string,
+  { nodes }: Aim,
+  { topology }: NemesisScope,
+): boolean {
+  return nodes === undefined || targetsExactly(nodes, { nemesis, variant, topology });
+}
+
+function listTargetRoles({ role }: Aim, { topology }: NemesisScope): readonly Role[] {
+  return role === undefined
+    ? listFaultableRoles(topology)
+    : listRoles(topology).filter(({ name }) => name === role);
 }
 
 /** Selects the first available fault of an alias, or throws with the reason for each. */
@@ -216,10 +274,11 @@ export function formatNemesisChoice(
   scope: NemesisScope,
 ): string[] {
   const defaults = listDefaultVariants(nemesis, aim, { ...scope, mode: 'safety' });
-  const roles = aim.role === undefined ? [] : [formatAim(aim)];
+  const target = formatAim(aim, scope);
+  const roles = target === '' ? [] : [target];
   const isAll =
     variants.length === defaults.length && defaults.every((each) => variants.includes(each));
-  const isAmbiguous = nemesis.variants.includes(formatAim(aim));
+  const isAmbiguous = nemesis.variants.includes(target);
   if (isAll && !isAmbiguous) return [[nemesis.name, ...roles].join(':')];
   return variants.map((variant) => [nemesis.name, variant, ...roles].join(':'));
 }
@@ -232,6 +291,7 @@ function listAllFaults(scope: NemesisScope): readonly string[] {
       isAvailableIn(scope.world, nemesis) &&
       scope.impossible(nemesis.name) === null &&
       listAllowedVariants(nemesis, scope).length > 0 &&
+      meetsClients(nemesis, {}, scope) &&
       (nemesis.selection?.isStateTriggered !== true || scope.aims === true) &&
       scope.outside(nemesis.name) === null,
   );
@@ -241,11 +301,13 @@ function listAllFaults(scope: NemesisScope): readonly string[] {
 /** The variants that a fault's name alone selects. */
 function listDefaultVariants(nemesis: Nemesis, aim: Aim, scope: NemesisScope): readonly string[] {
   const { optInVariants = [], betweenRoles } = nemesis.selection ?? {};
-  return listAllowedVariants(nemesis, scope).filter((variant) =>
-    aim.peerRole === undefined
-      ? !optInVariants.includes(variant) && hasEnoughNodes(nemesis, variant, aim, scope)
-      : betweenRoles?.defaults.includes(variant),
-  );
+  return listAllowedVariants(nemesis, scope)
+    .filter((variant) =>
+      aim.peerRole === undefined
+        ? !optInVariants.includes(variant) && hasEnoughNodes(nemesis, variant, aim, scope)
+        : betweenRoles?.defaults.includes(variant),
+    )
+    .filter((variant) => fitsNodes(nemesis, variant, aim, scope));
 }
 
 function listAllowedVariants(nemesis: Nemesis, scope: NemesisScope): readonly string[] {
@@ -293,7 +355,7 @@ function assertVariantAvailable(nemesis: Nemesis, variant: string, scope: Nemesi
   const { name, variants, requires: { unavailableVariants: unavailable } = {} } = nemesis;
   if (!variants.includes(variant)) {
     const roles = listRoleNames(scope);
-    const orRole = roles.length === 0 ? '' : ` or a role (${roles.join(', ')})`;
+    const orRole = roles.length === 0 ? '' : `, a node or a role (${roles.join(', ')})`;
     throw new UsageError(
       `expected a variant of ${name} (${variants.join(', ')})${orRole}, got "${variant}"`,
     );

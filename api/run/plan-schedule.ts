@@ -1,12 +1,12 @@
-import type { Nemesis } from '../../core/nemesis.ts';
 import { assertKnown } from '../../core/nearest.ts';
-import { type NodeId, nodeIds } from '../../core/node-id.ts';
-import { type Rng, rngOf } from '../../core/rng.ts';
+import type { NodeId } from '../../core/node-id.ts';
+import type { Rng } from '../../core/rng.ts';
 import { mapNodeNames, mapNodeReferences } from '../../core/roles.ts';
 import type { PlannedFault } from '../../core/run.ts';
 import { type NemesisChoice, planFaults } from '../../runner/faults/fault-plan.ts';
 import { formatDuration, parseDuration } from '../durations.ts';
 import { type FaultSchedule, type ScheduledFault, withEntryContext } from './fault-schedule.ts';
+import { targetsExactly } from './named-targets.ts';
 import { type NemesisScope, parseNemesis } from './nemesis-choice.ts';
 
 export interface ScheduleContext {
@@ -108,50 +108,27 @@ function restrictToTargets(
 ): readonly NemesisChoice[] {
   if (choices.length === 0) throw new Error('expected a fault, got none');
   if (named === undefined) return choices;
-  const { nodes, roles } = scope.topology;
-  const all = nodeIds(nodes);
+  const { topology } = scope;
+  const { nodes, roles } = topology;
   const names = named.map((node) => mapNodeNames(scope.topology).get(node)).join(', ');
   if (scope.mode === 'liveness' && 2 * named.length >= nodes) {
     throw new Error('expected a minority of the nodes, because --mode liveness needs a majority');
   }
   return choices.map((choice) => {
     const { nemesis, variants } = choice;
+    if (choice.nodes !== undefined)
+      throw new Error('expected a node in "fault" or "nodes", got both');
     const role = roles?.find(({ name }) => name === choice.role);
     if (role !== undefined && named.some((node) => !role.nodes.includes(node))) {
       throw new Error(`expected "nodes" of the role ${role.name}, got ${names}`);
     }
-    const fitting = variants.filter((variant) => targetsExactly(named, { nemesis, variant, all }));
+    const fitting = variants.filter((variant) =>
+      targetsExactly(named, { nemesis, variant, topology }),
+    );
     if (fitting.length > 0) return { ...choice, variants: fitting };
     const what = [nemesis.name, ...(variants.length === 1 ? variants : [])].join(':');
     throw new Error(`the fault "${what}" cannot target ${names}; leave out "nodes"`);
   });
-}
-
-interface Candidate {
-  readonly nemesis: Nemesis;
-  readonly variant: string;
-  readonly all: readonly NodeId[];
-}
-
-/** `choose` is pure, so it can be called speculatively. */
-function targetsExactly(named: readonly NodeId[], { nemesis, variant, all }: Candidate): boolean {
-  if (/leader|follower/.test(variant)) return false;
-  const fault = nemesis.choose(variant, {
-    nodes: all,
-    leader: undefined,
-    named,
-    afflicted: new Set<NodeId>(),
-    maxAfflicted: all.length,
-    rng: rngOf(0),
-  });
-  // Clock faults do not stop a node, so their nodes are in `data` and not in `targets`.
-  const clocks = nemesis.name.endsWith('clock')
-    ? (fault?.data.nodes ?? fault?.data.target)
-    : undefined;
-  const targets = new Set<unknown>(
-    clocks === undefined ? fault?.targets : ([] as unknown[]).concat(clocks),
-  );
-  return targets.size === new Set(named).size && named.every((node) => targets.has(node));
 }
 
 /** Parses a time, which unlike a duration may be zero. */

@@ -155,3 +155,25 @@ it.each([{ nodes: 1 }, { nodes: 7 }, shop])(
     }
   },
 );
+
+describe('a fault that names a node', () => {
+  it.each([
+    ['kill:web-2', shop, 'kill:web-2', 'n3'],
+    ['kill:n3', shop, 'kill:web-2', 'n3'],
+    ['partition:web-1/db', shop, 'partition:web-1/db', 'n2'],
+    ['pause:n2', {}, 'pause:n2', 'n2'],
+  ])('always hits it: %s', (nemesis, fields, name, node) => {
+    const { faults, nemesis: names } = plan(fields, { nemesis });
+    expect(names).toEqual([name]);
+    expect(new Set(faults.map(({ nodes }) => nodes?.join()))).toEqual(new Set([node]));
+  });
+
+  it.each([
+    ['kill:leader:web-2', '"kill:leader" cannot target web-2'],
+    ['kill:web-3', 'a node or a role (db, web), got "web-3"'],
+    ['partition:web-1/web', 'two different ones'],
+    ['unreachable:n1', 'needs a role that clients talk to, such as unreachable:web'],
+  ])('is rejected as %s', (nemesis, message) => {
+    expect(() => plan(shop, { nemesis })).toThrow(message);
+  });
+});

@@ -1,19 +1,18 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { WorldName } from '../../core/cluster.ts';
-import type { Nemesis } from '../../core/nemesis.ts';
 import { rngOf } from '../../core/rng.ts';
 import type { System } from '../../core/system.ts';
 import type { Subject } from '../analysis/cells.ts';
 import { UsageError } from '../../api/failure.ts';
 import { parseNemesis } from '../../api/run/nemesis-choice.ts';
 import { whyFaultUnsupported, whyTooFewNodes } from '../../api/worlds/compatibility.ts';
+import type { NemesisChoice } from '../../runner/faults/fault-plan.ts';
 import { isNullSystem } from './null-systems.ts';
 import type { RoundFault } from './measure.ts';
 
 /** A fault type, or one variant of it, as given by the user. */
-export interface FaultChoice {
+export interface FaultChoice extends NemesisChoice {
   readonly name: string;
-  readonly nemesis: Nemesis;
-  readonly variants: readonly string[];
 }
 
 export interface FaultScope {
@@ -32,7 +31,10 @@ export function parseFaultChoices(
   scope: FaultScope,
 ): readonly (FaultChoice | null)[] {
   const { world, systems, subjects, nodes } = scope;
-  const topology = { nodes: Math.min(...nodes) };
+  const [roles, ...otherRoles] = systems.map(({ traits }) => traits?.roles);
+  // A fault can name a role only if all systems have it.
+  const isShared = otherRoles.every((other) => isDeepStrictEqual(other, roles));
+  const topology = { nodes: Math.min(...nodes), roles: isShared ? roles : undefined };
   const outside = (kind: string): string | null => {
     const clauses = subjects.map(({ settings }, at) =>
       systems[at]?.constraints?.violatedAssumption?.(kind, settings),
@@ -46,10 +48,9 @@ export function parseFaultChoices(
   const found = [...new Set(wanted)].flatMap((name): (FaultChoice | null)[] => {
     if (name === 'none') return [null];
     const choices = parseNemesis(name, { world, mode: 'safety', topology, outside, impossible });
-    return choices.map(({ nemesis, variants }) => ({
-      name: name === 'all' ? nemesis.name : name,
-      nemesis,
-      variants,
+    return choices.map((choice) => ({
+      ...choice,
+      name: name === 'all' ? choice.nemesis.name : name,
     }));
   });
   // A fault that is given both by name and through `all` gets one cell.
@@ -77,7 +78,7 @@ const endsAt = 2 / 3;
  * Plans the fault of a round. Its variant and targets are random, but the same for all subjects.
  */
 export function planRoundFault(
-  { nemesis, variants }: FaultChoice,
+  { name: _, nemesis, variants, ...aim }: FaultChoice,
   {
     seed,
     round,
@@ -93,6 +94,7 @@ export function planRoundFault(
       kind: nemesis.name,
       variant: rng.pick(variants),
       draw: rng.int(0, 2 ** 32 - 1),
+      ...aim,
     },
   };
 }

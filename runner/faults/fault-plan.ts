@@ -2,8 +2,11 @@ import type { Nemesis } from '../../core/nemesis.ts';
 import type { Plan, PlannedFault } from '../../core/run.ts';
 import type { Rng } from '../../core/rng.ts';
 
-/** A kind of fault, the variants of it to use, and the roles at which it is aimed. */
-export interface NemesisChoice extends Pick<PlannedFault, 'role' | 'peerRole' | 'isOptional'> {
+/** A kind of fault, the variants of it to use, and the roles or nodes at which it is aimed. */
+export interface NemesisChoice extends Pick<
+  PlannedFault,
+  'role' | 'peerRole' | 'nodes' | 'isOptional'
+> {
   readonly nemesis: Nemesis;
   readonly variants: readonly string[];
 }

@@ -46,7 +46,9 @@ export function listFaultScopes(
   const allowed =
     planned.role === undefined ? listFaultableRoles(topology) : [getRole(planned.role, options)];
   const scopes = rngOf(planned.draw, 'role')
-    .shuffle(allowed)
+    .shuffle(
+      allowed.filter(({ hasClients }) => hasClients || nemesis.requires?.cutsClients !== true),
+    )
     .map((role): FaultScope => {
       const scope = createScope(role, planned, options);
       // The other roles are this leader's clients. They must reach it to observe a split brain.

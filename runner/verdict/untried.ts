@@ -1,4 +1,4 @@
-import { listFailoverRoles } from '../../core/roles.ts';
+import { listFailoverRoles, mapNodeReferences } from '../../core/roles.ts';
 import type { FaultEffect, Plan } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Failovers } from './failovers.ts';
@@ -66,9 +66,9 @@ function describeMissedFaults(effect: FaultEffect, { plan, windows }: UntriedFac
     .map(({ variant }) => variant);
   const missedVariants = plan.nemesis.filter((name) => {
     const [kind, variant] = name.split(':');
-    const isRole = plan.roles?.some((role) => role.name === variant?.split('/')[0]) === true;
+    const isTarget = mapNodeReferences(plan).has(variant?.split('/')[0] ?? '');
     return (
-      kind === fault && variant !== undefined && !isRole && !injectedVariants.includes(variant)
+      kind === fault && variant !== undefined && !isTarget && !injectedVariants.includes(variant)
     );
   });
   return [
