@@ -111,6 +111,8 @@ export interface SystemTraits {
   readonly maxNodes?: number;
   /** Its membership may change, but it has no leadership to transfer. */
   readonly hasNoLeader?: boolean;
+  /** A former leader may go on claiming to lead until an operator demotes it. */
+  readonly mayKeepFormerLeader?: boolean;
   /** Its clients speak HTTP/1.1, so a load balancer can route each request separately. */
   readonly isHttp?: boolean;
   /** Its clients choose the nodes themselves, so the node that served an operation is unknown. */

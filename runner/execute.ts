@@ -26,6 +26,7 @@ import { explainInterruption, waitForRecovery } from './phases/readiness.ts';
 import { createRecorder } from './recorder.ts';
 import { checkRecovery } from './phases/recovery.ts';
 import type { Settling } from './phases/settle.ts';
+import { detectSplitBrain } from './phases/split-brain.ts';
 import { mustServeEverything } from './phases/final-checks/applicability.ts';
 import { waitForReplicas } from './phases/replica-catch-up.ts';
 import { withRestarts } from './faults/restarts.ts';
@@ -71,6 +72,8 @@ export interface Execution extends Monitoring {
   readonly recovery?: Verdict | undefined;
   /** How the wait for an eventual guarantee ended, if there was one. */
   readonly settling?: Settling | undefined;
+  /** Present if several nodes kept leading after all faults were healed. */
+  readonly splitBrain?: Verdict | undefined;
   /** The assumptions of the system that the faults violated. */
   readonly outside: readonly string[];
   /**
@@ -183,6 +186,9 @@ async function runPhases(
     mainEndNs,
     notRecovered,
   });
+  const isHealed = unhealed === null && stopConditions.explainLostControl() === null;
+  const splitBrain =
+    isHealed && phases.healing.status === 'failed' ? await detectSplitBrain(context) : undefined;
   const catchUp = stopConditions.violated()
     ? unfinished
     : finishPhase(await waitForReplicas(test, cluster, observer));
@@ -213,6 +219,7 @@ async function runPhases(
     },
     recovery: stuck ?? recovery,
     settling,
+    splitBrain,
     kubeletRestarts: cluster.listKubeletRestarts?.().length,
     outside: listViolatedAssumptions(test),
     areLinksIdle,

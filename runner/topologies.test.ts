@@ -1,10 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../core/json.ts';
 import type { Role, RoleKind } from '../core/roles.ts';
+import { unreachable } from '../nemesis/unreachable.ts';
 import { formatSummary } from '../reports/summary.ts';
 import { parseLeadership } from '../systems/custom/leadership.ts';
+import { listFaultScopes } from './faults/fault-scopes.ts';
 import { listFaultWindows } from './faults/fault-windows.ts';
-import { isSettled } from './observer.ts';
+import { type Observer, isSettled } from './observer.ts';
 import { type Scene, type Script, apply, runScript } from './testing/scripted-cluster.ts';
 
 const toStatus = (node: string, reported: unknown) => parseLeadership(node, reported, String);
@@ -258,3 +260,83 @@ it('a quorum behind a replica fails over before the other default faults begin',
       .join(),
   ).toBe('kill,kill,partition,partition');
 });
+
+it('`unreachable` hits only nodes that clients talk to', () => {
+  const roles = [
+    { ...role('db', 'server', ['n1']), hasClients: false },
+    role('web', 'replicas', ['n2', 'n3']),
+  ];
+  const observer = { leaders: () => [], countShards: () => 0 } as unknown as Observer;
+  const planned = { kind: 'unreachable', variant: 'one', atMs: 0, durationMs: 1, draw: 1 };
+  const options = { nodes: ['n1', 'n2', 'n3'], roles, afflicted: new Set<string>(), observer };
+  const scopes = listFaultScopes(planned, unreachable, options);
+  expect(scopes.map(({ nodes }) => nodes)).toEqual([['n2', 'n3']]);
+});
+
+describe('several leaders after healing', () => {
+  /** n2 takes over in the first partition. n1 goes on claiming to lead until the given time. */
+  function runUntilStepDown(stepDownMs: number, script: Partial<Script> = {}, shards = ['', '']) {
+    const inspect: Script['inspect'] = (node, { heals, nowMs }) => {
+      const leads = { n1: nowMs < stepDownMs, n2: heals > 0 }[node] ?? false;
+      const shard = node === 'n2' && heals > 0 ? shards[1] : shards[0];
+      // n3 never becomes ready, so that only the leaders decide between invalid and unknown.
+      if (node === 'n3' && heals > 0) throw new Error('down');
+      return toStatus(node, { leader: leads, ...(shard === '' ? {} : { shard }) });
+    };
+    const options = { nemesis: 'partition', time: '5s', nemesisInterval: '2s', rate: 20 };
+    return runScript({ ...createStore(), inspect, ...script }, options);
+  }
+
+  it('are a violation under any workload', async () => {
+    const { valid, reason } = await runUntilStepDown(Infinity);
+    expect(valid).toBe('invalid');
+    expect(reason).toMatch(/^split brain: n1, n2 claimed to lead since .* still 120 s after/);
+  });
+
+  it('are none if one steps down before the deadline', async () => {
+    expect((await runUntilStepDown(100_000)).valid).toBe('unknown');
+  });
+
+  it('are none in different shards', async () => {
+    expect((await runUntilStepDown(Infinity, {}, ['a', 'b'])).valid).toBe('unknown');
+  });
+
+  it('are none if the system leaves the demotion to an operator', async () => {
+    const system = { traits: { defaultNodes: 3, mayKeepFormerLeader: true } };
+    expect((await runUntilStepDown(Infinity, { system })).valid).toBe('unknown');
+  });
+});
+
+it.each(['register', 'lock'])(
+  'every operation of %s succeeds on one contended key at a low rate',
+  async (workload) => {
+    const data = new Map<unknown, Json>();
+    const mismatch = { phase: 'fail', reason: 'mismatch', error: 'no' } as const;
+    let lease = { token: 0, endMs: 0 };
+    const respond: Script['respond'] = (_, { op, key, value }, { nowMs }) => {
+      if (op === 'read' || op === 'write') return apply(data, { op, key: key ?? 0, value });
+      if (op === 'cas') {
+        const [from, to = null] = value as Json[];
+        if (from !== (data.get(key) ?? null)) return mismatch;
+        data.set(key, to);
+      } else if (op === 'acquire') {
+        if (nowMs < lease.endMs) return mismatch;
+        lease = { token: lease.token + 1, endMs: nowMs + 1000 };
+        return { phase: 'ok', value: lease.token };
+      } else {
+        const token = op === 'release' ? value : (value as { token: number }).token;
+        if (token !== lease.token || nowMs >= lease.endMs) return mismatch;
+        if (op === 'release') lease.endMs = 0;
+      }
+      return { phase: 'ok', value };
+    };
+    const operations = ['read', 'write', 'cas', 'acquire', 'release', 'guarded-write'];
+    const { stats } = await runScript(
+      { respond, operations, system: { traits: { defaultNodes: 3 } } },
+      { workload, keys: 1, concurrency: 30, rate: 20, time: '10s', nemesis: 'none' },
+    );
+    const successes = Object.values(stats.byOp).map(({ ok }) => ok);
+    expect(successes).toHaveLength(3);
+    expect(Math.min(...successes)).toBeGreaterThan(5);
+  },
+);

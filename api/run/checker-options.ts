@@ -10,10 +10,8 @@ import { parseDuration } from '../durations.ts';
 import { UsageError, messageOf } from '../failure.ts';
 import { validateOptions, toFlagName } from '../options/accept.ts';
 import type { Completed } from '../options/option.ts';
+import { defaultDeadlineMs } from '../../runner/phases/settle.ts';
 import type { RunOption, RunOptionTable } from './run-option.ts';
-
-/** BullMQ retries a stalled job after 60 to 90 s, and other job queues have similar defaults. */
-const defaultDeadlineMs = 120_000;
 
 /**
  * The options of `dtest check` that state a guarantee, as options of a run. Campaigns do not vary

@@ -6,7 +6,7 @@ import type { NodeStatus } from '../../core/node-status.ts';
 import { type Observer, isSettled, isSettledByMajority, observe } from '../observer.ts';
 import { listViolatedAssumptions } from '../faults/violated-assumptions.ts';
 import type { Recorder } from '../recorder.ts';
-import { isSharded, splitByShard } from '../shards.ts';
+import { isSharded } from '../shards.ts';
 import type { Test, RunListener } from '../test.ts';
 import { worldTraits } from '../world-traits.ts';
 
@@ -98,19 +98,10 @@ export async function waitForRecovery(
       const missing = observer.statusSamples.some(reportsRoles)
         ? 'did not follow one leader'
         : 'were not all ready';
-      return `${seconds} s after all faults were healed, the nodes still ${missing} (${formatSample(statusSample)})${suggestLeaderWorkload(test, statusSample)}`;
+      return `${seconds} s after all faults were healed, the nodes still ${missing} (${formatSample(statusSample)})`;
     }
     await clock.sleep(pollIntervalMs);
   }
-}
-
-/** Only that workload takes several lasting leaders for a violation. */
-function suggestLeaderWorkload({ system, workload }: Test, statusSample: StatusSample): string {
-  const isSplit = [...splitByShard(statusSample).values()].some(
-    ({ statuses }) => Object.values(statuses).filter((each) => each?.role === 'leader').length > 1,
-  );
-  const isUseful = isSplit && system.driver.reportsLeader === true && workload.name !== 'leader';
-  return isUseful ? '; `dtest run leader` checks that only one leader remains' : '';
 }
 
 /** Throws if a node has exited before the run began, quoting its last log line. */

@@ -178,7 +178,8 @@ async function restartAllNodes(context: RunContext, driver: WorkloadDriver): Pro
   return { isDone: true, load, notRecovered };
 }
 
-function findLastFault({ recorder }: RunContext): {
+/** Returns the time of the last fault event, and the highest ID of a fault. */
+export function findLastFault({ recorder }: RunContext): {
   readonly timeNs: number;
   readonly maxId: number;
 } {

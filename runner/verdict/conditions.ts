@@ -50,6 +50,7 @@ export const correctnessConditions: readonly CorrectnessCondition[] = [
   // Before the history, because a crash, and dtest's restart after it, can be the cause of an anomaly.
   { id: 'no-node-crashed', check: ({ execution }) => checkCrashes(execution.crashes ?? []) },
   { id: 'history-is-correct', check: checkHistory },
+  { id: 'one-leader-remained', check: ({ execution }) => execution.splitBrain ?? null },
   {
     id: 'no-protocol-threw',
     check: ({ execution: { thrown = [], outside } }) => checkExceptions(thrown, outside),

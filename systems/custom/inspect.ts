@@ -12,6 +12,7 @@ import { parseLeadership, scopeToRole } from './leadership.ts';
 import type { CreateTarget } from './node-requests.ts';
 import type { QueryTarget } from './peer.ts';
 import { probeNode } from './reachable.ts';
+import { countNodes } from './roles.ts';
 import { systemClock } from './system-clock.ts';
 import { explainConnectionError, isOutOfPorts } from './tls.ts';
 
@@ -45,6 +46,7 @@ export function createInspector({
     ]),
   );
   const probeRead = createReadProbe(reader, definition.commands !== undefined);
+  const askElector = createElectorQuery();
   const inspect = async (node: Node): Promise<NodeStatus> => {
     using deadline = createDeadline(systemClock, deadlineMs);
     const { signal } = deadline;
@@ -52,10 +54,14 @@ export function createInspector({
     const { role, queries = commonQueries } = roles.get(target.role ?? '') ?? {};
     const { isReady, queryLeader } = queries;
     if (isReady !== null) await runGuarded(signal, () => isReady(target)).result;
-    if (queryLeader !== null && !isOutsideElection(role)) {
-      const reported = await runGuarded(signal, () => queryLeader(target)).result;
-      const status = parseLeadership(node.id, reported, resolveNode);
-      return role?.leader === undefined ? status : scopeToRole(status, target.role ?? '');
+    if (queryLeader !== null) {
+      const status = await askElector(node.id, role, async () => {
+        const reported = await runGuarded(signal, () => queryLeader(target)).result;
+        return parseLeadership(node.id, reported, resolveNode);
+      });
+      if (status !== null) {
+        return role?.leader === undefined ? status : scopeToRole(status, target.role ?? '');
+      }
     }
     if (isReady === null) {
       const obstacle = await probeNode(node, target, signal);
@@ -75,9 +81,36 @@ export function createInspector({
     });
 }
 
-/** A server behind the other roles, such as their database, is not asked for the system's `leader`. */
-function isOutsideElection(role: RoleDefinition | undefined): boolean {
-  return role?.kind === 'server' && role.clients === false && role.leader === undefined;
+/**
+ * Creates a function that asks a node for the leader, or resolves with null if the node takes no
+ * part in the election. A declared server without clients never does. A single node without clients
+ * and without a `kind` is usually a database, but may be a coordinator. Until it has named a
+ * leader, it is asked only while no other node leads, and may fail.
+ */
+function createElectorQuery() {
+  const electors = new Set<NodeId>();
+  const leaders = new Set<NodeId>();
+  return async (
+    id: NodeId,
+    role: RoleDefinition | undefined,
+    query: () => Promise<NodeStatus>,
+  ): Promise<NodeStatus | null> => {
+    const isBackend =
+      role?.clients === false && role.leader === undefined && countNodes(role) === 1;
+    const isUncertain = isBackend && role.kind === undefined && !electors.has(id);
+    if ((isBackend && role.kind === 'server') || (isUncertain && leaders.size > 0)) return null;
+    try {
+      const status = await query();
+      if (isUncertain && (status.role === 'leader' || status.role === 'follower')) electors.add(id);
+      if (status.role === 'leader' && role?.leader === undefined) leaders.add(id);
+      else leaders.delete(id);
+      return isUncertain && !electors.has(id) ? null : status;
+    } catch (error) {
+      leaders.delete(id);
+      if (isUncertain) return null;
+      throw error;
+    }
+  };
 }
 
 type NodeQuery = (node: QueryTarget) => unknown;

@@ -84,7 +84,8 @@ export function assignRoles(
   return assigned;
 }
 
-function countNodes({ nodes }: RoleDefinition): number {
+/** Returns the number of a role's nodes. */
+export function countNodes({ nodes }: RoleDefinition): number {
   return typeof nodes === 'number' ? nodes : nodes.length;
 }
 
@@ -97,8 +98,12 @@ function listBackends(role: RoleDefinition, { roles = {} }: Definition) {
 function inferKind(role: RoleDefinition, definition: Definition): RoleKind {
   if (role.kind !== undefined) return role.kind;
   const isSingle = countNodes(role) === 1;
-  // The system's `leader` is one election among the nodes of all roles.
-  if (definition.leader !== undefined || (!isSingle && role.leader !== undefined)) return 'quorum';
+  // The system's `leader` is one election among all roles except the servers behind them.
+  const isElecting =
+    definition.leader === undefined
+      ? !isSingle && role.leader !== undefined
+      : !isSingle || role.clients !== false;
+  if (isElecting) return 'quorum';
   const backends = listBackends(role, definition);
   const isInFront =
     role.clients === false

@@ -148,6 +148,25 @@ describe('roles', () => {
     expect(await system.driver.inspect(node)).toEqual({ id: 'n1', role: 'other', term: 0 });
   });
 
+  it.each([
+    ['a database', () => Promise.reject(new Error('unknown command')), 'other'],
+    ['a database that returns nothing', () => undefined, 'other'],
+    ['a coordinator', () => true, 'leader'],
+  ])(
+    'find out whether a single backend takes part in the election: %s',
+    async (_, leader, role) => {
+      await using server = await oddServer();
+      const { system, node } = await attachSystem({
+        addresses: { backend: getAddress(server), web: '127.0.0.1:1' },
+        client,
+        leader,
+        roles: { backend: { nodes: ['backend'], clients: false }, web: { nodes: 1 } },
+      });
+      expect(await system.driver.inspect(node)).toMatchObject({ role });
+      expect(system.traits?.roles?.map(({ kind }) => kind)).toEqual(['server', 'quorum']);
+    },
+  );
+
   it.each<[Partial<SystemDefinition<unknown>>, string]>([
     [{ nodes: 4, roles: { a: { nodes: 3 } } }, "cover the system's 4 nodes, got 3"],
     [{ roles: { a: { nodes: 0 } } }, 'a positive integer'],

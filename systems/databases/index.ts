@@ -59,7 +59,12 @@ export const databases: Readonly<Record<string, System>> = Object.fromEntries(
     const defined = createCustomSystem(definition, { folder: '.' }, null);
     const system = {
       ...defined,
-      traits: { ...defined.traits, mayHoldOldKeys: false, needsBaseline: false },
+      traits: {
+        ...defined.traits,
+        mayHoldOldKeys: false,
+        needsBaseline: false,
+        mayKeepFormerLeader: true,
+      },
     };
     const library = librariesBySystem[system.name];
     const ready = library === undefined ? system : withRequiredLibrary(system, library);
