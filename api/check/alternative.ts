@@ -12,6 +12,8 @@ export interface Alternative {
   readonly effect: 'doubt' | 'hint' | 'note';
   /** A condition and what to do if it holds: `if the initial value was 0, use --init 0`. */
   readonly advice: string;
+  /** The flags that the advice names, quoted for a shell. */
+  readonly flags?: string;
   /** Replaces the checker, the model or some options. */
   readonly checker?: string;
   readonly model?: string;

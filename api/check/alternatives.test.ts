@@ -30,6 +30,13 @@ describe('a violation that another interpretation explains', () => {
     ],
     ['another initial value', [read(9), ['write', 4], read(4)], 'invalid', '--init 9', { init: 9 }],
     [
+      'reads of "" beside appends',
+      [read(''), ['append', 'a'], read('a'), ['delete', null], read('')],
+      'unknown',
+      '--model kv-string',
+      { model: 'kv-string', rename: 'read=get,write=put' },
+    ],
+    [
       'a priority queue',
       [
         ...tenToOne.map((n): Row => ['enqueue', n]),
@@ -118,6 +125,30 @@ it('gives no advice that would leave the history invalid', async () => {
   const { verdict, notes } = await checkRows([['write', 4], ['write', 5], read('4')]);
   expect(verdict.summary).toMatch(/^not linearizable/);
   expect(notes).toEqual([]);
+});
+
+it.each<[string, readonly Row[], string, string]>([
+  ['an initial value', [read(9), ['write', 4], read(4)], 'unknown', '--init 9'],
+  ['a value from the future', [read(9), ['write', 9]], 'invalid', '--init 9'],
+  ['a marker for an error', [['write', 4], read(-1), read(4)], 'unknown', '-1 was read'],
+  [
+    'a marker for an empty queue',
+    [
+      ['enqueue', 4],
+      ['dequeue', null, 4],
+      ['dequeue', null, 'VOID'],
+    ],
+    'unknown',
+    '"VOID" was read',
+  ],
+  ['a value like the written ones', [['write', 4], read(4), read(7)], 'invalid', ''],
+])('in a custom layout, judges %s', async (_, rows, valid, advice) => {
+  const events = rows.map(([op, input, output = null], at) => {
+    return { client: at % 2, op, input, output, start: at, end: at + 0.5 };
+  });
+  const [{ verdict }] = (await check({ events })).files as [CheckedFile];
+  expect(verdict.valid).toBe(valid);
+  expect(verdict.summary.split('; otherwise ')[0]).toContain(advice);
 });
 
 it('shows the violation that remains if the registers start as zero', async () => {

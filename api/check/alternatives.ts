@@ -3,9 +3,12 @@
 import type { CheckerOptions } from '../../checkers/index.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
+import { valueKey } from '../../checkers/models/value.ts';
+import { shellQuote } from '../shell-quote.ts';
 import type { Alternative } from './alternative.ts';
 import type { ChosenChecker } from './choose-checker.ts';
 import { inferFirstValues, insertInitialWrites } from './first-values.ts';
+import { collectWrittenValues, listPlaceholderMeanings } from './placeholders.ts';
 import { reinterpretEvents } from './reinterpreted-events.ts';
 import { listValueConversions } from './value-conversions.ts';
 
@@ -14,6 +17,8 @@ export interface InvalidHistory {
   readonly events: Iterable<HistoryEvent>;
   readonly operations: number;
   readonly format: string;
+  /** False for the layouts of dtest and Jepsen, in which objects start empty and null means "nothing". */
+  readonly isCustomLayout: boolean;
   readonly chosen: ChosenChecker;
   /** The checker options that the user gave. */
   readonly options: CheckerOptions;
@@ -27,6 +32,8 @@ export function* listAlternatives(history: InvalidHistory): Generator<Alternativ
     yield* listInitialValues(history);
   }
   if (chosen.guessed) yield* listSiblings(history);
+  if (mayBeMisread(history) && verbatimModels.has(chosen.model))
+    yield* listPlaceholderMeanings(events);
   const isRegister = chosen.model === 'register' || chosen.model === 'cas-register';
   if (isRegister && format.startsWith('jepsen') && hasLateNilRead(events, options.init)) {
     yield {
@@ -47,29 +54,49 @@ const singleValueModels: ReadonlySet<string | null> = new Set([
   'multi-register',
 ]);
 
+/** Models whose results are values that were written, unless the history has appends. */
+const verbatimModels: ReadonlySet<string | null> = new Set([
+  ...singleValueModels,
+  'fifo-queue',
+  'stack',
+]);
+
+/** Whether neither the user nor the layout says what a value that was never written means. */
+function mayBeMisread({ chosen, isCustomLayout }: InvalidHistory): boolean {
+  return chosen.guessed && isCustomLayout;
+}
+
 /** What clients in typed languages return for an absent key. */
 const zeroValues: readonly Json[] = [0, '', false];
 
 /** A value that is read before any write may be the initial value. */
-function* listInitialValues({ events, chosen }: InvalidHistory): Generator<Alternative> {
+function* listInitialValues(history: InvalidHistory): Generator<Alternative> {
+  const { events, chosen } = history;
   const first = inferFirstValues({ events: () => events });
   const [value, ...others] = first.values;
   const isAssumed = chosen.model === 'kv-string' && value === '' && others.length === 0;
   if (value === undefined || isAssumed) return;
   const rewrite: Alternative['rewrite'] = (some) => insertInitialWrites(some, first);
+  // A value that is written later may be a read from the future. Any other came from an unrecorded setup.
+  const written = collectWrittenValues(events);
+  const isUnrecorded =
+    mayBeMisread(history) && first.values.some((each) => !written.has(valueKey(each)));
   if (others.length > 0 || first.hasEmptyKey || first.transaction !== null) {
-    const advice =
-      'if the first value read from each key was its initial value, use --first-values unknown';
-    yield { effect: 'hint', advice, rewrite };
+    const condition = 'the first value read from each key was its initial value';
+    const effect = isUnrecorded ? 'doubt' : 'hint';
+    yield { effect, ...advise(condition, '--first-values unknown'), rewrite };
     return;
   }
   const text = JSON.stringify(value);
-  const argument = /^[\w.]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
   yield {
-    effect: chosen.guessed && zeroValues.includes(value) ? 'doubt' : 'hint',
-    advice: `if the initial value was ${text}, use --init ${argument}`,
+    effect: isUnrecorded || (chosen.guessed && zeroValues.includes(value)) ? 'doubt' : 'hint',
+    ...advise(`the initial value was ${text}`, `--init ${shellQuote(text)}`),
     options: { init: value },
   };
+}
+
+function advise(condition: string, flags: string): Pick<Alternative, 'advice' | 'flags'> {
+  return { advice: `if ${condition}, use ${flags}`, flags };
 }
 
 /**
@@ -83,12 +110,21 @@ function* listSiblings({ chosen, events, operations }: InvalidHistory): Generato
   const effect = operations >= minOperationsForOtherModel ? 'doubt' : 'hint';
   const useModel = (model: string, condition: string) => ({
     model,
-    advice: `if ${condition}, use --model ${model}`,
+    ...advise(condition, `--model ${model}`),
   });
   switch (chosen.model) {
     case 'kv-string':
       if (!someEvent(events, ({ op }) => op === 'cas')) break;
       yield { effect: 'doubt', ...useModel('kv', 'an absent key is null and not ""') };
+      break;
+    case 'kv':
+      if (!someEvent(events, ({ phase, value }) => phase === 'ok' && value === '')) break;
+      yield {
+        effect: 'doubt',
+        model: 'kv-string',
+        rewrite: (some) => reinterpretEvents(some, { read: 'get', write: 'put' }, 'nothing'),
+        ...advise('an absent key is ""', '--model kv-string --rename read=get,write=put'),
+      };
       break;
     case 'fifo-queue':
       yield { effect, ...useModel('priority-queue', 'dequeue returns the smallest element') };
@@ -103,7 +139,7 @@ function* listSiblings({ chosen, events, operations }: InvalidHistory): Generato
         effect,
         model: 'fifo-queue',
         rewrite: (some) => reinterpretEvents(some, { push: 'enqueue', pop: 'dequeue' }, 'nothing'),
-        advice: 'if this is a queue, use --rename push=enqueue,pop=dequeue',
+        ...advise('this is a queue', '--rename push=enqueue,pop=dequeue'),
       };
       break;
     case 'mutex':

@@ -1,4 +1,5 @@
 import { EventTable } from '../../checkers/event-table.ts';
+import type { Layout } from '../../checkers/formats/mapping/layout.ts';
 import { checkers } from '../../checkers/index.ts';
 import type { CheckContext, Checker } from '../../core/checker.ts';
 import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
@@ -38,8 +39,12 @@ export async function checkInMemory(
   const usesTable = history.bytes >= minTableBytes && history.format !== 'dtest-jsonl';
   const collected = usesTable ? new EventTable() : new BlockList<HistoryEvent>();
   const clients = new Set<number>();
+  let isCustomLayout = false;
+  const onLayout = ({ dialect }: Layout): void => {
+    isCustomLayout = dialect === 'custom' || dialect === 'function';
+  };
   const visit = await visitEvents(
-    history.events(diagnostics),
+    history.events({ ...diagnostics, onLayout }),
     createReadWatch(history, request),
     (event) => {
       collected.push(event);
@@ -70,7 +75,14 @@ export async function checkInMemory(
   const { selection } = request;
   const { verdict, notes: advice } = await explainVerdict(
     found,
-    { events, operations, format: history.format, chosen, options: selection.options },
+    {
+      events,
+      operations,
+      format: history.format,
+      isCustomLayout,
+      chosen,
+      options: selection.options,
+    },
     request,
   );
   const qualified = qualifyVerdict(verdict, {

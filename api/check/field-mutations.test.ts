@@ -202,7 +202,9 @@ function mutate(records: readonly JsonObject[], mutation: Mutation): readonly Js
 async function findResult(file: string, records: readonly JsonObject[]): Promise<string> {
   try {
     const { verdict } = await checkText(file, syntaxes[file]?.(records) ?? '');
-    return verdict.checker === 'input' ? 'message' : verdict.valid;
+    if (verdict.checker === 'input') return 'message';
+    // In a custom layout, a value that was never written also gets a question.
+    return verdict.details?.choices === undefined ? verdict.valid : 'invalid';
   } catch (error) {
     if (isInputError(error)) return 'message';
     throw error;

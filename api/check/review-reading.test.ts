@@ -94,7 +94,7 @@ describe('two signals that disagree', () => {
   it.each<[readonly Row[], RegExp, readonly Row[], string]>([
     [
       sequence(put(1, ok), failed, get(2, ok)),
-      /"status": "failed" and "error": "no reply" disagree/,
+      /"status": "failed" may not be definite, given "error": "no reply"/,
       sequence(put(1, ok), failed, get(3, ok)),
       'invalid',
     ],

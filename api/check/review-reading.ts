@@ -1,5 +1,6 @@
 // Checks a history, and then what its reader left open: unrecognized input and signals that disagree.
 import type { Rival } from '../../checkers/formats/mapping/findings.ts';
+import type { Validity } from '../../core/verdict.ts';
 import { checkHistory } from './check-history.ts';
 import type { CheckOutcome, CheckRequest } from './check-request.ts';
 import { isInputError } from './input-errors.ts';
@@ -13,7 +14,8 @@ export async function checkAndReview(
 ): Promise<CheckOutcome> {
   const rivals: Rival[] = [];
   const outcome = await checkHistory(collectRivals(history, rivals), request);
-  const { checker, valid } = outcome.verdict;
+  const { checker } = outcome.verdict;
+  const valid = findValidity(outcome);
   const threats = rivals.filter(({ threatens }) => threatens === valid);
   const [first] = threats;
   if (checker !== 'input' && first === undefined) return outcome;
@@ -34,7 +36,7 @@ export async function checkAndReview(
     throw error;
   });
   if (other === undefined) return outcome;
-  if (other.verdict.valid === valid) {
+  if (findValidity(other) === valid) {
     // A violation that does not depend on the doubt is the better evidence.
     const note = `${first.problem}; the verdict is the same with ${flags}`;
     const { verdict } = valid === 'invalid' ? other : outcome;
@@ -43,8 +45,17 @@ export async function checkAndReview(
   const own = remedy.sort === undefined ? 'as it was read' : 'with --sort no';
   const summary = `${first.problem}; the history is ${valid} ${own}, but ${other.verdict.valid} with ${flags}`;
   const advice = remedy.sort === undefined ? ['--write-mapping'] : [];
-  const details = { unrecognized: [], advice };
+  const choices = [
+    { condition: 'if all times come from one clock', flags },
+    { condition: 'otherwise', flags: '--sort no' },
+  ];
+  const details = { unrecognized: [], advice, ...(remedy.sort === 'time' && { choices }) };
   return { ...outcome, verdict: { checker: 'input', valid: 'unknown', summary, details } };
+}
+
+/** A violation that an alternative would explain is still one, for the comparison of two readings. */
+function findValidity({ verdict }: CheckOutcome): Validity {
+  return verdict.details?.choices === undefined ? verdict.valid : 'invalid';
 }
 
 function collectRivals(history: OpenedHistory, rivals: Rival[]): OpenedHistory {

@@ -405,7 +405,7 @@ describe('integers beyond 2^53', () => {
   const [even, odd] = ['9007199254740992', '9007199254740993'];
 
   it.each(Object.entries(files))('stay exact in %s', async (name, format) => {
-    const call = { firstValues: `{"${even}": ${even}}` };
+    const call = { model: 'kv', firstValues: `{"${even}": ${even}}` };
     const findVerdict = async (key: string, value: string): Promise<string> =>
       (await checkText(name, format(key, value), call)).verdict.valid;
     expect(await findVerdict(even, even)).toBe('valid');

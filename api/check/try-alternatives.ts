@@ -61,9 +61,11 @@ export function applyAlternatives(
     const note = `${advice}; the history is invalid either way, and the evidence is for that case`;
     return { verdict: refuted.verdict, notes: [note] };
   }
-  const { effect, advice } = explanation;
+  const { effect, advice, flags } = explanation;
   if (effect === 'note') return { verdict, notes: [advice] };
   const valid = effect === 'doubt' ? 'unknown' : 'invalid';
   const summary = `${advice}; otherwise ${verdict.summary}`;
-  return { verdict: { ...verdict, valid, summary }, notes: [] };
+  const choices = flags === undefined ? [] : [{ condition: 'if so', flags }];
+  const details = { ...verdict.details, choices };
+  return { verdict: { ...verdict, valid, summary, details }, notes: [] };
 }

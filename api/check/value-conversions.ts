@@ -31,6 +31,7 @@ export function* listValueConversions(events: Iterable<HistoryEvent>): Generator
     yield {
       effect: 'hint',
       advice: `${formatValue(original)} was written as a ${typeof original} and read as the ${typeof sample} ${formatValue(sample)}; if these are the same value, convert the results with --write-mapping`,
+      flags: '--write-mapping',
       rewrite: convertResults((result) => (isList(result) ? result.map(convert) : convert(result))),
     };
   }
@@ -42,6 +43,7 @@ export function* listValueConversions(events: Iterable<HistoryEvent>): Generator
     yield {
       effect: 'doubt',
       advice: `${formatValue(inResult.part)} was written and ${formatValue(inResult.whole)} was read; if only that part of a result is the value, select it with --write-mapping`,
+      flags: '--write-mapping',
       rewrite: convertResults((result) => selectPart(result, inResult.name)),
     };
   }
@@ -50,6 +52,7 @@ export function* listValueConversions(events: Iterable<HistoryEvent>): Generator
     yield {
       effect: 'doubt',
       advice: `${formatValue(inInput.whole)} was written and ${formatValue(inInput.part)} was read; if only that part of an input is the value, select it with --write-mapping`,
+      flags: '--write-mapping',
       rewrite: convertValues(isRegister ? isOverwrite : isInsertion, (input) =>
         selectPart(input, inInput.name),
       ),
@@ -60,6 +63,7 @@ export function* listValueConversions(events: Iterable<HistoryEvent>): Generator
     yield {
       effect: 'doubt',
       advice: `no read returned a value that was written, such as ${formatValue(input)}; if the inputs or results are misread or encoded, convert them with --write-mapping`,
+      flags: '--write-mapping',
       rewrite: (some) => reinterpretEvents(convertResults(() => null)(some), {}, 'unknown'),
     };
   }

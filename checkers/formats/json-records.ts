@@ -51,21 +51,57 @@ function unwrap(records: Batches<HistoryRecord>, options: ReadOptions): Batches<
       ? null
       : (findWrappedHistory(first, options) ??
         (second === undefined ? findLists(first, options) : null));
-  if (wrapped !== null) records.replaceNext(wrapped);
+  if (first !== undefined && wrapped !== null) {
+    const lines = findLinesOfObjects(first);
+    records.replaceNext(
+      wrapped.map(({ list, item }) => ({
+        fields: list === undefined ? item : { list, ...item },
+        where: { ...first.where, line: lines.get(item) ?? first.where.line },
+        text: JSON.stringify(item),
+      })),
+    );
+  }
   return records;
 }
 
+/** A record inside another, with the name of its array if there are several. */
+interface InnerRecord {
+  readonly list?: string | undefined;
+  readonly item: JsonObject;
+}
+
+/** Pairs the objects inside a record with the lines of their opening braces, which have the same order. */
+function findLinesOfObjects({ fields, where, text }: HistoryRecord): ReadonlyMap<Json, number> {
+  const lines = new Map<Json, number>();
+  if (!text.includes('\n')) return lines;
+  const tokens = text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|[{\n]/g);
+  let { line } = where;
+  const visit = (value: Json | undefined): void => {
+    if (typeof value !== 'object' || value === null) return;
+    if (isObject(value)) {
+      for (let token = tokens.next(); token.done !== true; token = tokens.next()) {
+        if (token.value[0] === '{') break;
+        if (token.value[0] === '\n') line++;
+      }
+      lines.set(value, line);
+    }
+    Object.values(value as JsonObject).forEach(visit);
+  };
+  visit(fields);
+  return lines;
+}
+
 function findWrappedHistory(
-  { fields, where }: HistoryRecord,
+  { fields }: HistoryRecord,
   { onNote }: ReadOptions,
-): readonly HistoryRecord[] | null {
+): readonly InnerRecord[] | null {
   const lists = wrappers.map((name) => fields[name]).filter((value) => Array.isArray(value));
   const [list = []] = lists as readonly (readonly Json[])[];
   if (list.length === 0 || !list.every(isObject)) return null;
   const unused = Object.keys(fields).filter((name) => fields[name] !== list);
   if (unused.length > 0)
     onNote?.(`fields beside the history, not used: ${unused.map(quote).join(', ')}`);
-  return list.map((each) => ({ fields: each, where, text: JSON.stringify(each) }));
+  return list.map((item) => ({ item }));
 }
 
 /**
@@ -73,9 +109,9 @@ function findWrappedHistory(
  * it that have the same fields, such as one for each client.
  */
 function findLists(
-  { fields, where }: HistoryRecord,
+  { fields }: HistoryRecord,
   { onNote }: ReadOptions,
-): readonly HistoryRecord[] | null {
+): readonly InnerRecord[] | null {
   const visit = (object: JsonObject): readonly (readonly [string, readonly JsonObject[]])[] =>
     Object.entries(object).flatMap(([name, value]) => {
       if (isObject(value)) return visit(value);
@@ -99,11 +135,7 @@ function findLists(
   const rest = others.length === 0 ? '' : `, and not in ${format(others)}`;
   onNote?.(`guessed that the records are in ${format(used)}${rest}`);
   return used.flatMap(([name, list]) =>
-    list.map((each) => ({
-      fields: used.length === 1 ? each : { list: name, ...each },
-      where,
-      text: JSON.stringify(each),
-    })),
+    list.map((item) => ({ list: used.length === 1 ? undefined : name, item })),
   );
 }
 

@@ -39,6 +39,9 @@ export function formatFileResult(
     .join('\n');
 }
 
+/** Flags that are right under a condition which only the user can decide. */
+type Choice = Readonly<Record<'condition' | 'flags', string>>;
+
 function suggestNextSteps(checked: CheckedFile, typed = ''): string[] {
   const { file, verdict, operations, guessed, model, checkers, stoppedBy } = checked;
   if (stoppedBy !== undefined) return stoppedBy === 'timeout' ? ['raise --timeout'] : [];
@@ -48,16 +51,27 @@ function suggestNextSteps(checked: CheckedFile, typed = ''): string[] {
     model === null
       ? '--checker NAME chooses another checker (dtest list checkers)'
       : '--model NAME and --init JSON choose another model (dtest list models)';
+  const name = file === standardInput ? '-' : quoteForShell(file);
+  const base = typed.startsWith('dtest check ') ? typed : `dtest check ${name}`;
+  const choices = ((verdict.details?.choices ?? []) as readonly Choice[]).map(
+    ({ condition, flags }) =>
+      flags === '--write-mapping' && base.includes(' --mapping')
+        ? `${condition}, change the mapping`
+        : `${condition}: ${base} ${flags}`,
+  );
   if (verdict.valid === 'invalid') {
     return [
+      ...choices,
       ...(model === 'multi-register' ? [initialRegistersHint] : []),
       all,
       ...(guessed ? [other] : []),
     ];
   }
+  if (choices.length > 0) {
+    const confirm = guessed && model !== null && verdict.checker !== 'input';
+    return [...choices, ...(confirm ? [`otherwise: ${base} --model ${model}`] : [])];
+  }
   if (verdict.checker === 'input') {
-    const name = file === standardInput ? '-' : quoteForShell(file);
-    const base = typed.startsWith('dtest check ') ? typed : `dtest check ${name}`;
     const advice = (verdict.details?.advice ?? []) as readonly string[];
     if (advice.length > 0) return [[base, ...advice].join(' ')];
     return [`${base} --explain-input shows how the records were understood`];

@@ -18,7 +18,7 @@ function writeHistory(name: string, values: readonly (number | null)[]): void {
 }
 
 writeHistory('valid.json', [null]);
-writeHistory('invalid.json', [1, 2]);
+writeHistory('invalid.json', [9, 9]);
 
 it.each([
   [['valid.json'], 0],

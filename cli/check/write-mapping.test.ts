@@ -46,6 +46,61 @@ it('keeps the text of a history as text', async () => {
   expect(checked.text).toMatch(/^VALID .* all 16 operations/);
 });
 
+it.each<[string, (client: number, n: number, isReply: boolean) => object]>([
+  ['a client and its request number', (client, n) => ({ client, n })],
+  [
+    'a reference in the response',
+    (client, n, isReply) => (isReply ? { re: `${client}.${n}` } : { ticket: `${client}.${n}` }),
+  ],
+])('pairs pipelined requests by %s', async (name, identify) => {
+  const records = Array.from({ length: 20 }, (_, round) => {
+    const client = round % 2;
+    const n = round - client;
+    const value = `v${round}`;
+    return [
+      { event: 'call', op: 'put', value, ...identify(client, n, false) },
+      { event: 'call', op: 'get', ...identify(client, n + 1, false) },
+      { event: 'return', ...identify(client, n, true) },
+      { event: 'return', seen: value, ...identify(client, n + 1, true) },
+    ].map((record) => JSON.stringify({ level: 'INFO', ...record }));
+  });
+  const [file, output] = [join(directory, `${name}.jsonl`), join(directory, `${name}.ts`)];
+  writeFileSync(file, records.flat().join('\n'));
+  expect((await writeMapping([file], { output })).json).toMatchObject({ gaps: [] });
+  const checked = await checkFiles([file], checkFlagsFor({ mapping: output }));
+  expect(checked.text).toMatch(/^VALID .* all 40 operations/);
+});
+
+it('takes an input from the request, even if the response repeats it', async () => {
+  const rows = [1, 2, 3, 4, 5, 6].flatMap((n) => [
+    { op: 'put', body: `v${n}`, result: { body: `v${n}`, version: n } },
+    { op: 'get', result: { body: `v${n}`, version: n } },
+  ]);
+  const { file, output } = save('echo', rows);
+  await writeMapping([file], { output });
+  expect(readFileSync(output, 'utf8')).toContain('input: record.body,');
+});
+
+it('leaves a single gap if it recognizes no operation', async () => {
+  const rows = ['0a01', '0b', '0a02', '0b'].map((payload, at) => ({
+    client: at % 2,
+    payload: `${payload}ff${at}`,
+  }));
+  const { file, output } = save('opaque', rows);
+  expect((await writeMapping([file], { output })).json).toMatchObject({
+    gaps: [expect.any(Number)],
+  });
+  expect(readFileSync(output, 'utf8')).toContain('return TODO;');
+});
+
+it('names the line of a record inside an indented object', async () => {
+  const [file, output] = [join(directory, 'indented.json'), join(directory, 'indented.ts')];
+  const ops = [put, get].map((row, at) => ({ ...row, start: at, end: at + 0.5 }));
+  writeFileSync(file, JSON.stringify({ meta: { title: '{' }, ops }, null, 2));
+  await writeMapping([file], { output });
+  expect(readFileSync(output, 'utf8')).toMatch(/Line 6: \{"op":"put"[^]*Line 13: \{"op":"get"/);
+});
+
 it('finds an outcome that first appears late', async () => {
   const rows = [...Array.from({ length: 1600 }, () => [put, get]).flat(), { ...put, lost: true }];
   const { file, output } = save('late', rows);

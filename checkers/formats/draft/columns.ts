@@ -24,6 +24,8 @@ export interface Column {
   /** Whether it is in the invocation of an event log. */
   readonly isInCall: boolean;
   readonly parent: Column | undefined;
+  /** The columns from which this one is computed, if there are several. */
+  readonly parts?: readonly Column[];
   get(exchange: Exchange): Json | undefined;
 }
 
@@ -190,6 +192,23 @@ export function createPresenceColumn(column: Column, exchanges: readonly Exchang
     get: (exchange) =>
       (absent as Json[]).includes(column.get(exchange) ?? null) ? missing : present,
   };
+}
+
+/** A column with the values of two others. */
+export function joinColumns(one: Column, other: Column): Column {
+  return combineColumns([one, other], `[${one.code}, ${other.code}].join()`, (exchange) =>
+    [one, other].map((part) => formatValue(part.get(exchange))).join(),
+  );
+}
+
+/** A column with the value of the first, or else that of the second. */
+export function coalesceColumns(one: Column, other: Column): Column {
+  const code = `(${one.code} ?? ${other.code})`;
+  return combineColumns([one, other], code, (each) => one.get(each) ?? other.get(each));
+}
+
+function combineColumns(parts: readonly Column[], code: string, get: Column['get']): Column {
+  return { path: code, name: '', code, isInCall: false, parent: undefined, parts, get };
 }
 
 /** The values of a column that are not blank. */

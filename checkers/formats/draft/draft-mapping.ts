@@ -1,6 +1,7 @@
 // Generates a mapping function from sample records. It relies on the data where names are unknown, and
 // leaves a gap wherever the data allow several readings.
 import { BadInput } from '../bad-input.ts';
+import { isObject } from '../json.ts';
 import { irrelevantNames, conditionNames } from '../mapping/conventions.ts';
 import { inferLayout } from '../mapping/infer-layout.ts';
 import { isBlank } from '../mapping/layout.ts';
@@ -19,7 +20,7 @@ import {
 } from './columns.ts';
 import { type Interval, findInterval } from './interval.ts';
 import { findOutcomeColumns, writeOutcomeRules } from './outcome-rules.ts';
-import { type UnusedColumn, renderMapping } from './render.ts';
+import { type UnusedColumn, renderMapping, renderOutline } from './render.ts';
 import { Hints } from './hints.ts';
 import { findEventPairing, findKindColumn, listKinds } from './structure.ts';
 import { type KindDraft, draftKinds } from './values.ts';
@@ -37,6 +38,7 @@ const minEvidence = 10;
 
 /** Returns the source of a mapping function for these records. */
 export function draftMapping(records: readonly HistoryRecord[], options: DraftOptions): string {
+  if (containOperations(records)) return renderOutline(options.command, records);
   const hints = new Hints(tryInferLayout(records, options.mapping), options.rename);
   const pairing = findEventPairing(records, hints);
   const all = pairing?.exchanges ?? records.map((record) => ({ call: record, reply: record }));
@@ -44,7 +46,8 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
     ...(pairing === undefined ? [] : listColumns(all, 'call')),
     ...listColumns(all, 'reply'),
   ].filter((column) => !hints.isIgnored(column));
-  const isLink = ({ path }: Column): boolean => path === pairing?.link?.path;
+  const links = pairing?.link?.parts ?? [pairing?.link];
+  const isLink = ({ path }: Column): boolean => links.some((link) => link?.path === path);
   const ofCalls = columns.filter((each) => each.isInCall === (pairing !== undefined));
   const kindColumn = findKindColumn(
     all,
@@ -81,6 +84,8 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
     interval,
     hints,
   });
+  const hasNames = kindColumn?.parent !== undefined || drafts.some(({ op }) => op !== undefined);
+  if (!hasNames && pairing === undefined) return renderOutline(options.command, records, interval);
   const used = [...structural, ...interval.columns];
   const free = new Map(drafts.map((draft) => [draft, listFree(draft, columns, used)]));
   const sources = findOutcomeColumns(free, pairing?.type, hints);
@@ -114,6 +119,12 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
     outcomeRules: writeOutcomeRules(sources, drafts, hints),
     unused,
   });
+}
+
+/** Whether the records are lists of operations, such as one for each thread. */
+function containOperations(records: readonly HistoryRecord[]): boolean {
+  const items = records.flatMap(({ fields }) => Object.values(fields).flat().filter(isObject));
+  return items.length > minEvidence * records.length;
 }
 
 function findTimeless(

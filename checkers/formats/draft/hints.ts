@@ -30,6 +30,13 @@ export class Hints {
     return this.suggests(column, 'output') || nestedOutputNames.includes(column.name);
   }
 
+  /** Whether the column is a response or a part of one, so that it is unlikely to be an input. */
+  isInResponse(column: Column): boolean {
+    if (column.isInCall) return false;
+    const isResult = this.suggests(column, 'output') && !this.suggests(column, 'input');
+    return isResult || (column.parent !== undefined && this.isInResponse(column.parent));
+  }
+
   find(columns: readonly Column[], role: Role): Column | undefined {
     return findBest(columns, (column) => this.rate(column, role), 0);
   }

@@ -42,12 +42,15 @@ export function findInterval(
     hints.rate(start, 'start') +
     hints.rate(end, 'end') +
     (isEventLog ? hints.rate(end, 'time') : 0);
-  // Clocks advance faster than counters and ids.
-  const maxSpan = Math.max(...pairs.map(({ span }) => span));
+  // Clocks advance faster than counters and ids, and all events usually have the same one.
   const maxRate = Math.max(...pairs.map(rate));
-  const [pair, ...rivals] = pairs.filter((each) =>
-    maxRate > 0 ? rate(each) === maxRate : each.span > maxSpan / 2,
-  );
+  const alike = pairs.filter(({ start, end }) => start.path === end.path);
+  const unnamed = alike.length > 0 ? alike : pairs;
+  const maxSpan = Math.max(...unnamed.map(({ span }) => span));
+  const [pair, ...rivals] =
+    maxRate > 0
+      ? pairs.filter((each) => rate(each) === maxRate)
+      : unnamed.filter(({ span }) => span > maxSpan / 2);
   if (pair === undefined) {
     if (isEventLog) return { start: undefined, end: undefined, columns: [], choice: undefined };
     return findDuration(exchanges, timed, hints);

@@ -228,10 +228,12 @@ function isSuccess({ column, values, replies }: Rule, open: readonly Reply[]): b
       (reply) =>
         !drafts.has(reply.draft) || (own.has(reply) && (reply.draft.op !== 'cas' || hasFailures)),
     );
-  const isUndisputed = values.every((value) => value !== false && readWords(value) === undefined);
-  return (
-    isUndisputed && !values.includes(null) && (isOnlyValue || new Set(results).size >= minSuccesses)
-  );
+  if (values.includes(null) || values.includes(false)) return false;
+  const hasResults = new Set(results).size >= minSuccesses;
+  const signals = values.map((value) => readWords(value));
+  return signals.every((signal) => signal === undefined)
+    ? isOnlyValue || hasResults
+    : hasResults && signals.every((signal) => signal === 'info') && !values.includes(true);
 }
 
 /** If a missing response is a doubt for one kind of operation, it is one for all that otherwise have it. */
@@ -282,11 +284,14 @@ function listRules(source: OutcomeColumn, all: readonly Reply[], hints: Hints): 
     const byOutcome = Map.groupBy(group, decide);
     const value = readValue(group[0] as Reply);
     const isScoped = byOutcome.size > 1 || !isEverywhere || value === null;
+    // A word that most records have is more likely a log level than their outcome.
+    const isCommon =
+      !isError && !hints.suggests(column, 'outcome') && group.length > all.length / 2;
     return [...byOutcome].map(([outcome, matching]) => ({
       column,
       values: [value],
       replies: matching,
-      outcome,
+      outcome: isCommon && outcome === 'info' ? undefined : outcome,
       isScoped,
       isError,
     }));

@@ -6,7 +6,7 @@ import { parseInstant } from '../times.ts';
 import { type Column, type Exchange, collectTexts, findBest, isFilled } from './columns.ts';
 import type { Interval } from './interval.ts';
 import type { Hints } from './hints.ts';
-import type { Kind } from './structure.ts';
+import { type Kind, suggestName } from './structure.ts';
 
 /** A column of writes and a column of reads that have values in common. */
 interface Link {
@@ -28,6 +28,8 @@ export interface ReadBack extends Agreement {
   readonly reader: Kind;
   readonly value: Link;
   readonly key: Link | undefined;
+  /** Whether the written values were found only in the responses to the writes. */
+  readonly isEcho: boolean;
   readonly score: number;
 }
 
@@ -63,7 +65,7 @@ export function findReadBack(
   const written = new Map(columns.map((each) => [each, collectTexts(each, writer.exchanges)]));
   // After appends, a read ends with the latest write.
   const resolve = (text: string, known: ReadonlySet<string>): string =>
-    writer.op !== 'append' || known.has(text)
+    (writer.op ?? suggestName(writer.value)) !== 'append' || known.has(text)
       ? text
       : ([...known].find((each) => /\D/.test(each) && text.endsWith(each)) ?? text);
   const links = columns.flatMap((read) => {
@@ -78,8 +80,15 @@ export function findReadBack(
   const isKey = (column: Column, exchanges: readonly Exchange[]): boolean =>
     column.isInCall === isEventLog && isFilled(column, exchanges);
   const keys = links.filter(({ written, read }) => isKey(written, writes) && isKey(read, reads));
+  const repeatsCall = (read: Column): boolean =>
+    columns.some(
+      (column) =>
+        column.isInCall &&
+        reads.every((each) => isBlank(read.get(each)) || read.get(each) === column.get(each)),
+    );
   const results = links
     .filter(({ read, written }) => !read.isInCall && !hints.suggests(written, 'key'))
+    .filter(({ read }) => !repeatsCall(read))
     .flatMap((value) => {
       const known = written.get(value.written) ?? new Set<string>();
       const measure = (key: Link | undefined): Agreement =>
@@ -114,10 +123,12 @@ export function findReadBack(
         Math.min(2, hints.rate(value.written, 'input')) +
         Math.min(2, hints.rate(value.read, 'output')) +
         (key === undefined ? 0 : hints.rate(key.written, 'key'));
-      // Values are more diverse than keys, and an input is best taken from the invocation.
-      const diversity = known.size / writer.exchanges.length + (value.written.isInCall ? 0.1 : 0);
-      const score = hits / total + valueEvidence / Math.max(total, 20) + names / 4 + diversity / 2;
-      return [{ ...best, writer, reader, value, score }];
+      // Values are more diverse than keys.
+      const diversity = known.size / writer.exchanges.length;
+      const isEcho = isEventLog ? !value.written.isInCall : hints.isInResponse(value.written);
+      const agreement = hits / total + valueEvidence / Math.max(total, 20);
+      const score = agreement + names / 4 + diversity / 2 - (isEcho ? 1 : 0);
+      return [{ ...best, writer, reader, value, isEcho, score }];
     });
   return findBest(results, ({ score }) => score);
 }

@@ -39,12 +39,41 @@ export function renderMapping(draft: Draft): string {
   const definitions = Object.entries(helpers).flatMap(([name, code]) =>
     isCalled(name) ? [code, ''] : [],
   );
+  return renderModule(draft.command, 'MappedOutcome, MappingFunction', [...definitions, ...body]);
+}
+
+/** For records in which no operation was recognized, a function with one gap is better than guesses. */
+export function renderOutline(
+  command: string,
+  records: readonly HistoryRecord[],
+  interval?: Interval,
+): string {
+  const { choice = { question: '' } } = interval ?? {};
+  const times = 'code' in choice ? choice.code : 'start: …, end: …';
+  return renderModule(command, 'MappingFunction', [
+    'const mapping: MappingFunction = (record, { line, text }) => {',
+    ...indent([
+      ...records.slice(0, maxListedValues).flatMap((each) => renderSample('Line', each)),
+      '// dtest recognized no operation in these records. Return one, an array of them, or null to skip a record:',
+      formatComment(
+        `  { process: …, op: 'put', key: …, input: …, output: …, outcome: 'ok', ${times} }`,
+      ),
+      "// The outcome is 'ok', 'fail' (certainly no effect), 'info' (it may have had one) or 'not-found'.",
+      "// For a log of events, return { process, type: 'invoke', op, key, input } or { process, type: OUTCOME, output }.",
+      `return ${gapMarker};`,
+    ]),
+    '};',
+    '',
+    'export default mapping;',
+  ]);
+}
+
+function renderModule(command: string, types: string, body: readonly string[]): string {
   const lines = [
     `// Converts the records of a history for dtest. Review it, replace each ${gapMarker}, and run:`,
-    formatComment(`  ${draft.command}`),
-    "import type { MappedOutcome, MappingFunction } from 'dtest';",
+    formatComment(`  ${command}`),
+    `import type { ${types} } from 'dtest';`,
     '',
-    ...definitions,
     ...body,
   ];
   return `${lines.join('\n')}\n`;
@@ -99,7 +128,7 @@ function renderFunction(draft: Draft): readonly string[] {
   const client = isId && process?.path !== link.path ? process : (link ?? process);
   const common = [
     ...(client === undefined ? [] : [`process: ${client.code},`]),
-    ...(isId && link.path !== client?.path ? [`id: ${link.code},`] : []),
+    ...(isId && link.path !== client?.path ? ['id: link,'] : []),
     ...times,
     ...(sharedKey === undefined ? [] : renderProperty(['key', sharedKey])),
     pairing === undefined
@@ -154,9 +183,10 @@ function renderTimeless({ timeless, interval: { columns } }: Draft): readonly st
 }
 
 function renderPairing({ type, invocationTypes, link }: EventPairing): readonly string[] {
-  const id = link?.code ?? 'null';
+  const id = link === undefined ? 'null' : 'link';
   const isForeign = link === undefined ? '' : ` || ${id} == null || ${id} === 'nemesis'`;
   return [
+    ...(link === undefined ? [] : [`const link = ${link.code};`]),
     `if (${type.code} == null${isForeign}) return null;`,
     `const isCall = [${invocationTypes.map(formatLiteral).join(', ')}].includes(${type.code});`,
     `if (isCall) calls.set(${id}, record);`,

@@ -7,11 +7,13 @@ import type { HistoryRecord } from '../record.ts';
 import {
   type Column,
   type Exchange,
+  coalesceColumns,
   collect,
   collectTexts,
   createPresenceColumn,
   findBest,
   isFilled,
+  joinColumns,
   listColumns,
   splitName,
 } from './columns.ts';
@@ -31,6 +33,7 @@ export interface EventPairing {
 
 const maxKinds = 16;
 const maxUnnamedKinds = 6;
+const maxLinkSamples = 200;
 
 /** Returns undefined unless two columns split the records into invocations and their completions. */
 export function findEventPairing(
@@ -52,10 +55,13 @@ export function findEventPairing(
   );
   const hasInterval = findInterval(singles, distinct, hints).end !== undefined;
   const rateLink = ({ link }: EventPairing): number =>
-    link === undefined ? -1 : Math.max(hints.rate(link, 'process'), hints.rate(link, 'id'));
+    link === undefined || link.parts !== undefined
+      ? -1
+      : Math.max(hints.rate(link, 'process'), hints.rate(link, 'id'));
+  const links = [...columns, undefined, ...listCombinedLinks(singles)];
   const pairings = types
     .flatMap((type) =>
-      [...columns, undefined].flatMap((link) =>
+      links.flatMap((link) =>
         link === type ? [] : (pairRecords(singles, type, link, hints) ?? []),
       ),
     )
@@ -68,6 +74,29 @@ export function findEventPairing(
     pairings,
     (pairing) => pairing.share + hints.rate(pairing.type, 'type') / 10 + rateLink(pairing) / 100,
   );
+}
+
+/**
+ * Lists ids that need two fields: a client and its own request number, or a response's reference to a request
+ * and that request's id. An id appears in at most two records.
+ */
+function listCombinedLinks(singles: readonly Exchange[]): readonly Column[] {
+  const sample = singles.slice(0, maxLinkSamples);
+  const columns = listColumns(sample, 'reply').filter((each) => isFilled(each, sample, 0.3));
+  const isId = (column: Column): boolean => {
+    const groups = [...Map.groupBy(sample, (each) => column.get(each) ?? null).values()];
+    const pairs = groups.filter(({ length }) => length === 2).length;
+    return pairs > sample.length / 3 && groups.every(({ length }) => length <= 2);
+  };
+  const parts = columns.filter((column) => !isId(column));
+  return parts
+    .flatMap((one, at) =>
+      parts.flatMap((other, to) => {
+        if (!isFilled(one, sample, 0.7)) return at === to ? [] : coalesceColumns(one, other);
+        return at < to && isFilled(other, sample, 0.7) ? joinColumns(one, other) : [];
+      }),
+    )
+    .filter(isId);
 }
 
 /** A completion cannot name another operation than its invocation. */
@@ -155,8 +184,10 @@ export function findKindColumn(
       kinds.length > 1 && kinds.every(({ value }) => !/\d/.test(formatValue(value)));
     const evidence = 8 * known + hints.rate(column, 'operation');
     const isData =
-      kinds.length > maxUnnamedKinds || kinds.some(({ value }) => isNotFoundWord(value));
-    if (evidence === 0 && (kinds.length === 1 || isData)) return 0;
+      kinds.length > Math.min(maxUnnamedKinds, Math.max(2, exchanges.length / 3)) ||
+      kinds.some(({ value }) => isNotFoundWord(value));
+    if (evidence === 0 && (kinds.length === 1 || isData || hints.suggests(column, 'process')))
+      return 0;
     return evidence + count(commonest) + (isNameLike ? 0.1 : 0) - kinds.length / 100;
   };
   const candidates = columns.filter(
@@ -166,7 +197,10 @@ export function findKindColumn(
   const presences = columns
     .filter((column) => isFilled(column, exchanges, 0.1))
     .map((column) => createPresenceColumn(column, exchanges))
-    .filter((column) => collectTexts(column, exchanges).size === 2);
+    .filter((column) => {
+      const groups = [...Map.groupBy(exchanges, (each) => column.get(each)).values()];
+      return groups.every(({ length }) => length <= 0.9 * exchanges.length);
+    });
   const rate = (column: Column): number => score(column) - (presences.includes(column) ? 0.25 : 0);
   return findBest([...candidates, ...presences], rate, 0);
 }

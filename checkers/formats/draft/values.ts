@@ -263,7 +263,8 @@ class KindDrafter {
     if (linked !== undefined && kind === readBack?.[isInput ? 'writer' : 'reader']) {
       const reason = isInput ? 'reads return these values' : 'these values were written before';
       const isNamed = isInput ? search.hints.suggests(linked, role) : search.hints.isOutput(linked);
-      const isSure = isNamed || readBack.valueEvidence >= minHits;
+      const isSure =
+        (isNamed || readBack.valueEvidence >= minHits) && !(isInput && readBack.isEcho);
       return this.take(role, linked, isSure, isNamed ? undefined : reason);
     }
     const column = this.free.find((each) => each === linked) ?? this.findNamed(role);

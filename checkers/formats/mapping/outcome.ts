@@ -175,8 +175,12 @@ export class OutcomeDecoder {
     const other = success ?? all.find((each) => each.signal === 'info' && signal === 'fail');
     if (other === undefined || lookUpValue(statusValues, other.value) === signal) return;
     const { source, value: changed } = success === undefined ? other : decisive;
+    const problem =
+      success === undefined
+        ? `${describe(decisive)} may not be definite, given ${describe(other)}`
+        : `${describe(decisive)} and ${describe(other)} disagree`;
     this.findings.addRival({
-      problem: `line ${completion.line}: ${describe(decisive)} and ${describe(other)} disagree`,
+      problem: `line ${completion.line}: ${problem}`,
       remedy: translate(source.field.path, changed, other.signal),
       threatens: success === undefined ? 'invalid' : 'valid',
     });
