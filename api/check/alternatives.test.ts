@@ -30,13 +30,6 @@ describe('a violation that another interpretation explains', () => {
     ],
     ['another initial value', [read(9), ['write', 4], read(4)], 'invalid', '--init 9', { init: 9 }],
     [
-      'reads of "" beside appends',
-      [read(''), ['append', 'a'], read('a'), ['delete', null], read('')],
-      'unknown',
-      '--model kv-string',
-      { model: 'kv-string', rename: 'read=get,write=put' },
-    ],
-    [
       'a priority queue',
       [
         ...tenToOne.map((n): Row => ['enqueue', n]),
@@ -149,6 +142,20 @@ it.each<[string, readonly Row[], string, string]>([
   const [{ verdict }] = (await check({ events })).files as [CheckedFile];
   expect(verdict.valid).toBe(valid);
   expect(verdict.summary.split('; otherwise ')[0]).toContain(advice);
+});
+
+it('takes a read of "" during the first append for the initial value', async () => {
+  const events = [
+    { process: 0, type: 'invoke', f: 'append', value: 'a' },
+    { process: 1, type: 'invoke', f: 'read', value: null },
+    { process: 1, type: 'ok', f: 'read', value: '' },
+    { process: 0, type: 'ok', f: 'append', value: 'a' },
+  ];
+  const [{ verdict }] = (await check({ events })).files as [CheckedFile];
+  expect(verdict).toMatchObject({
+    valid: 'unknown',
+    details: { choices: [{ flags: `--init '""'` }] },
+  });
 });
 
 it('shows the violation that remains if the registers start as zero', async () => {

@@ -117,15 +117,6 @@ function* listSiblings({ chosen, events, operations }: InvalidHistory): Generato
       if (!someEvent(events, ({ op }) => op === 'cas')) break;
       yield { effect: 'doubt', ...useModel('kv', 'an absent key is null and not ""') };
       break;
-    case 'kv':
-      if (!someEvent(events, ({ phase, value }) => phase === 'ok' && value === '')) break;
-      yield {
-        effect: 'doubt',
-        model: 'kv-string',
-        rewrite: (some) => reinterpretEvents(some, { read: 'get', write: 'put' }, 'nothing'),
-        ...advise('an absent key is ""', '--model kv-string --rename read=get,write=put'),
-      };
-      break;
     case 'fifo-queue':
       yield { effect, ...useModel('priority-queue', 'dequeue returns the smallest element') };
       yield {

@@ -170,7 +170,7 @@ function observe(object: KeyState, value: Json): void {
     // cycles.
     begun.set(key, undefined);
     if (before !== undefined) observe(object, before);
-  } else if (appended.length === 0 || value === null) object.first = value;
+  } else if (appended.length === 0 || value === null || value === '') object.first = value;
   else if (appended.some((text) => stringify(value).startsWith(text))) object.first = null;
   else object.isUnclear = true;
 }

@@ -11,14 +11,14 @@ afterAll(() => rmSync(directory, { recursive: true }));
 function writeHistory(name: string, values: readonly (number | null)[]): void {
   const rows = values.flatMap((value, key) => [
     { op: 'get', key, value, start: 0, end: 1 },
-    { op: 'put', key, value: 9, start: 2, end: 3 },
-    { op: 'get', key, value: 9, start: 4, end: 5 },
+    { op: 'put', key, value: 9 + key, start: 2, end: 3 },
+    { op: 'get', key, value: 9 + key, start: 4, end: 5 },
   ]);
   writeFileSync(join(directory, name), JSON.stringify(rows));
 }
 
 writeHistory('valid.json', [null]);
-writeHistory('invalid.json', [9, 9]);
+writeHistory('invalid.json', [9, 10]);
 
 it.each([
   [['valid.json'], 0],
