@@ -15,8 +15,40 @@ export {
   type ConcurrencyOptions,
   forEachConcurrent,
 } from './core/concurrent/for-each-concurrent.ts';
-export type { Json } from './core/json.ts';
-export type { OperationDraw, WorkloadDefinition } from './core/workload.ts';
+export type { Json, JsonObject } from './core/json.ts';
+export type { Rng } from './core/rng.ts';
+export type {
+  FinalState,
+  KeyRead,
+  OperationDraw,
+  Probe,
+  Workload,
+  WorkloadDefinition,
+  WorkloadOptions,
+} from './core/workload.ts';
+export type { SmokeProblem, SmokeSession, SmokeTest } from './core/smoke-test.ts';
+export type { GeneratorContext, OpGenerator } from './core/generator.ts';
+export { generators } from './workloads/generators/index.ts';
+export type { Checker } from './core/checker.ts';
+export {
+  type CheckerDefinition,
+  type CheckerResult,
+  defineChecker,
+} from './checkers/define-checker.ts';
+export {
+  type FaultEvent,
+  type HistoryEvent,
+  type Key,
+  type Op,
+  type OpEvent,
+  type Outcome,
+  isFaultEvent,
+} from './core/event.ts';
+export { type History, type Operation, historyOf, operationsOf } from './core/history.ts';
+export type { Fault, FaultContext, FaultTime, Nemesis } from './core/nemesis.ts';
+export type { FaultCluster, FaultNode } from './core/fault-cluster.ts';
+export type { DiskFault, Link, LinkImpairments } from './core/cluster.ts';
+export type { NodeId } from './core/node-id.ts';
 export type { Plan, Results } from './core/run.ts';
 export type { Validity, Verdict } from './core/verdict.ts';
 export type { CampaignSummary } from './reports/campaign/campaign-summary.ts';

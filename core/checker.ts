@@ -17,9 +17,9 @@ export interface CheckContext {
   readonly timeoutMs?: number;
   /** The number of worker threads that check keys in parallel; 0 or 1 means none. */
   readonly threads?: number;
-  /** Asks `linearizable` for the order that explains a valid history: all of it, or its beginning. */
+  /** @internal Asks `linearizable` for the order that explains a valid history: all of it, or its beginning. */
   readonly linearization?: 'all' | 'preview';
-  /** The whole history, if the checker is given a filtered one. It is used only to name anomalies. */
+  /** @internal The whole history, if the checker is given a filtered one. It is used only to name anomalies. */
   readonly unfiltered?: History;
   /** Ends the check early with `unknown`. */
   readonly signal?: AbortSignal;
@@ -32,8 +32,10 @@ export interface Checker {
   readonly name: string;
   /** One sentence that states what `valid` from this checker guarantees. */
   readonly summary: string;
+  /** Whether the property may take time to hold; see `CheckerDefinition`. Default, for a custom checker that is a plain object: `true`. */
+  readonly isEventual?: boolean;
   check(history: History, context?: CheckContext): Promise<Verdict> | Verdict;
-  /** Checks a history incrementally. Absent if the checker needs the whole history. */
+  /** @internal Checks a history incrementally. Absent if the checker needs the whole history. */
   stream?(context?: CheckContext): CheckStream;
 }
 

@@ -191,11 +191,6 @@ export interface Administrable {
   ): Promise<{ readonly done: boolean; readonly isRefused: boolean; readonly said: string }>;
 }
 
-/** Whether the cluster accepts membership changes and leadership transfers. */
-export function isAdministrable(cluster: Cluster): cluster is Cluster & Administrable {
-  return 'administer' in cluster;
-}
-
 /** A simulated cluster that can be brought to rest, so that its replicas can be compared. */
 export interface Quiescence {
   /** Stops the background message loss and reordering of its links. */

@@ -107,8 +107,10 @@ export interface FaultEvent {
   readonly value: Json;
 }
 
+/** An event of a history: of a client or of a fault. */
 export type HistoryEvent = OpEvent | FaultEvent;
 
+/** Whether an event is that of a fault, and not of a client. */
 export function isFaultEvent(event: HistoryEvent): event is FaultEvent {
   return event.process === 'nemesis';
 }

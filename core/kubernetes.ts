@@ -66,10 +66,5 @@ export interface PodRemoval {
   waitForExit(): Promise<boolean>;
 }
 
-/** Returns whether the node is a pod that can be deleted and evicted. */
-export function hasPodControl(node: Node): node is Node & PodControl {
-  return 'evictPod' in node;
-}
-
 /** This machine cannot connect to pods directly, so no round of a benchmark can be measured. */
 export class UnreachablePodsError extends Error {}

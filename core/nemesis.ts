@@ -1,5 +1,6 @@
 import type { Clock } from './clock.ts';
-import type { Cluster, Node, WorldName } from './cluster.ts';
+import type { Cluster, WorldName } from './cluster.ts';
+import type { FaultCluster, FaultNode } from './fault-cluster.ts';
 import type { JsonObject } from './json.ts';
 import type { NodeId } from './node-id.ts';
 import type { Tally } from './real-node.ts';
@@ -24,9 +25,9 @@ export interface FaultContext {
   readonly initialMembers?: readonly NodeId[];
   /** The nodes that active faults have killed, paused or partitioned. */
   readonly afflicted: ReadonlySet<NodeId>;
-  /** The number of nodes that faults may affect at once; see `countMaxAffected`. */
+  /** The number of nodes that faults may affect at once. */
   readonly maxAfflicted: number;
-  /** The protocol states in which a power failure can be triggered; see `PowerControl`. */
+  /** @internal The protocol states in which a power failure can be triggered; see `PowerControl`. */
   readonly moments?: readonly string[];
   /** The targets that the user named. Otherwise the fault chooses them. */
   readonly named?: readonly NodeId[];
@@ -51,7 +52,17 @@ export interface FaultTime {
   /**
    * Waits until a node is ready. Resolves with false if it exits, times out, or the signal aborts.
    */
-  readonly waitUntilReady: (node: Node, signal?: AbortSignal) => Promise<boolean>;
+  readonly waitUntilReady: (node: FaultNode, signal?: AbortSignal) => Promise<boolean>;
+}
+
+/** A way of acting on a real node that depends on the user, the kernel, the engine or the image. */
+export type NodeMechanism =
+  'pause' | 'cpu-limit' | 'memory-limit' | 'open-files-limit' | 'disk-throttle' | 'wall-clock';
+
+interface PreflightContext {
+  /** Tries a mechanism on every node, and rejects with the first reason why it does not work. */
+  readonly tryMechanism: (mechanism: NodeMechanism) => Promise<void>;
+  readonly rng: Rng;
 }
 
 /** A fault with its targets chosen: plain data, enough to inject it again. */
@@ -83,20 +94,20 @@ export interface Nemesis {
   readonly requires?: FaultRequirements;
   readonly effects?: FaultEffects;
   /** Returns why this cluster does not support the fault, or null if it does. */
-  unsupportedReason(cluster: Cluster): string | null;
+  unsupportedReason(cluster: FaultCluster): string | null;
   /**
    * Checks, without affecting the system, that a variant can work on a real cluster whose nodes are
    * ready. Rejects with the reason and the remedy.
    */
-  preflight?(cluster: Cluster, variant: string): Promise<void>;
+  preflight?(cluster: FaultCluster, variant: string, context: PreflightContext): Promise<void>;
   /** Chooses the targets of a variant, or returns null if none is available. Pure. */
   choose(variant: string, context: FaultContext): Fault | null;
   /** Injects the fault and verifies that it is active. Resolves with what was observed. */
-  inject(fault: Fault, cluster: Cluster): Promise<JsonObject>;
+  inject(fault: Fault, cluster: FaultCluster): Promise<JsonObject>;
   /** Keeps acting on real nodes while the fault is active. The fault is healed when this resolves. */
-  sustain?(fault: Fault, cluster: Cluster, time: FaultTime): Promise<Tally>;
+  sustain?(fault: Fault, cluster: FaultCluster, time: FaultTime): Promise<Tally>;
   /** Heals the fault from any state and verifies that. Idempotent. */
-  heal(fault: Fault, cluster: Cluster): Promise<JsonObject>;
+  heal(fault: Fault, cluster: FaultCluster): Promise<JsonObject>;
 }
 
 /** The rules by which a plan selects a fault and its variants. */

@@ -1,10 +1,7 @@
 import type { Cluster, Node } from './cluster.ts';
 import { messageOf } from './message-of.ts';
-import type { Nemesis } from './nemesis.ts';
-
-/** A way of acting on a real node that depends on the user, the kernel, the engine or the image. */
-export type NodeMechanism =
-  'pause' | 'cpu-limit' | 'memory-limit' | 'open-files-limit' | 'disk-throttle' | 'wall-clock';
+import type { Nemesis, NodeMechanism } from './nemesis.ts';
+import { rngOf } from './rng.ts';
 
 /**
  * Harmless trials of the mechanisms of a running node. Each rejects with the reason and the remedy
@@ -45,7 +42,10 @@ export async function assertFaultsWork(
     const planned = faults.filter(({ kind }) => kind === nemesis.name);
     for (const variant of new Set(planned.map((fault) => fault.variant))) {
       try {
-        await nemesis.preflight?.(cluster, variant);
+        await nemesis.preflight?.(cluster, variant, {
+          tryMechanism: (mechanism) => tryMechanism(cluster, mechanism),
+          rng: rngOf(0),
+        });
       } catch (cause) {
         const fault = `${nemesis.name}:${variant}`;
         throw new Error(`the fault "${fault}" cannot be injected: ${messageOf(cause)}`, { cause });

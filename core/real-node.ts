@@ -65,11 +65,6 @@ export interface Stoppable {
 
 export const stopGraceMs = 10_000;
 
-/** Returns whether the node has a `stop` method for a graceful shutdown, as opposed to a kill. */
-export function isStoppable(node: Node): node is Node & Stoppable {
-  return 'stop' in node;
-}
-
 export type Resource = 'memory' | 'open-files';
 
 /** A node whose use of memory and files can be limited. */
@@ -78,21 +73,11 @@ export interface Limited {
   limit(resource: Resource, share: number | null): Promise<void>;
 }
 
-/** Returns whether the node supports resource limits. */
-export function supportsResourceLimits(node: Node): node is Node & Limited {
-  return 'limit' in node;
-}
-
 /** A node that can run in a second version, on the same data. */
 export interface Upgradable {
   /** Selects the version for the next start. The node must not be running. */
   setUpgraded(isUpgraded: boolean): void;
   isUpgraded(): boolean;
-}
-
-/** Returns whether the node can switch between two versions of the system, for upgrade tests. */
-export function isUpgradable(node: Node): node is Node & Upgradable {
-  return 'setUpgraded' in node;
 }
 
 /** A node whose data directory dtest can inspect. */

@@ -13,6 +13,7 @@ export interface SmokeTest {
   run(session: SmokeSession): Promise<SmokeProblem | null>;
 }
 
+/** An unexpected result of a smoke test, and what to do about it. */
 export interface SmokeProblem {
   readonly what: string;
   readonly advice: string;

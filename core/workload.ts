@@ -1,7 +1,7 @@
 import type { Checker } from './checker.ts';
-import type { Key, Op, OpName } from './event.ts';
+import type { Key, Op, OpEvent, OpName } from './event.ts';
 import type { OpGenerator } from './generator.ts';
-import type { History } from './history.ts';
+import type { History, Operation } from './history.ts';
 import type { Json, JsonObject } from './json.ts';
 import type { Rng } from './rng.ts';
 import type { Settings } from './settings.ts';
@@ -27,12 +27,12 @@ export interface Workload {
   readonly reads?: readonly OpName[];
   /** Operations of which one must succeed before all others. Shrinking keeps them. */
   readonly setup?: readonly OpName[];
-  /** The vocabulary of its operations, if it is not dtest's; `any` if it is the same in all. */
+  /** @internal The vocabulary of its operations, if it is not dtest's; `any` if it is the same in all. */
   readonly dialect?: Dialect | 'any';
   /** The kinds of faults to inject if the user names none. Default: `partition` and `kill`. */
   readonly defaultFaults?: readonly string[];
   /** Creates the generator of the main phase. It may be infinite: the runner stops it in time. */
-  generator(options: WorkloadOptions): OpGenerator;
+  readonly generator: (options: WorkloadOptions) => OpGenerator;
   /** Lists the reads that cover every key that clients tried to write, most recently written first. */
   finalReads?(options: WorkloadOptions, history: History): readonly KeyRead[];
   /** The final operations of a workload that needs more than reads, such as draining a queue. */
@@ -41,16 +41,21 @@ export interface Workload {
   readonly probe?: (key: number, value: number) => Probe;
   /** Creates its smoke test. Default: one that is derived from its probe, or else its generator. */
   readonly smokeTest?: (options: WorkloadOptions) => SmokeTest;
-  checker(options: WorkloadOptions): Checker;
+  /** Creates the checker of the history. */
+  readonly checker: (options: WorkloadOptions) => Checker;
   /** Describes what the checker verifies with these options. */
-  guarantee?(options: WorkloadOptions): Guarantee;
-  /** Absent if its checker is not a registered one, and therefore takes no options. */
+  readonly guarantee?: (options: WorkloadOptions) => Guarantee;
+  /** @internal Absent if its checker is not a registered one, and therefore takes no options. */
   readonly checkerSpec?: CheckerSpec;
   /**
    * Whether clients broke the workload's rules. Shrinking can cause that, because requests no
    * longer follow from responses.
    */
   isMisused?(options: WorkloadOptions, history: History): boolean;
+  /** @internal Its generator is a user's. It may end, stop using some operations, or assume an empty system. */
+  readonly hasCustomGenerator?: boolean;
+  /** @internal Its checker is a user's, and may need the final phase. */
+  readonly hasCustomChecker?: boolean;
 }
 
 /** The property that a run checks. */
@@ -88,6 +93,8 @@ export interface Probe {
 export interface CheckerSpec {
   readonly name: string;
   readonly model?: string;
+  /** The further registered checkers that it is composed with. */
+  readonly otherNames?: readonly string[];
   /** Options that the workload understands in addition to that checker's own. */
   readonly extraOptions: readonly string[];
 }
@@ -99,6 +106,7 @@ export type PlannedCheckerOptions = JsonObject & {
   readonly settleMs?: number;
 };
 
+/** The options of a run that concern its workload. */
 export interface WorkloadOptions {
   /** The number of keys in use at one time. */
   readonly keys: number;
@@ -108,6 +116,7 @@ export interface WorkloadOptions {
   readonly firstValue?: number;
   /** The fraction of reads, from 0 to 1. */
   readonly readRatio: number;
+  /** The number of workers, each of which performs one operation at a time. */
   readonly concurrency: number;
   /** The number of nodes, if it is known. */
   readonly nodes?: number;
@@ -116,19 +125,22 @@ export interface WorkloadOptions {
   readonly checkerOptions?: PlannedCheckerOptions;
 }
 
-/** A custom workload: the operations that clients perform, and the property that must hold. */
-export interface WorkloadDefinition {
+/** A custom workload. It may have any field of a bundled one, and has short forms for some. */
+export interface WorkloadDefinition extends Partial<
+  Omit<
+    Workload,
+    'operations' | 'checker' | 'checkerSpec' | 'dialect' | 'hasCustomGenerator' | 'hasCustomChecker'
+  >
+> {
   readonly name: string;
-  /** One sentence for `dtest list workloads`. */
-  readonly summary?: string;
   /**
    * The client's operations, each with its argument: a constant, null for none, or a function that
-   * generates it.
+   * generates it. With a `generator`, an array of their names.
    */
-  readonly operations: Readonly<Record<string, Json | ((draw: OperationDraw) => Json)>>;
+  readonly operations: OperationValues | readonly string[];
   /**
-   * The read-only operations. They make up `--read-ratio` of all operations, and are run on every
-   * key at the end.
+   * The read-only operations. Without a `generator`, they make up `--read-ratio` of all operations.
+   * Without a `finalGenerator`, they are run on every key and node at the end.
    */
   readonly reads?: readonly string[];
   /**
@@ -136,8 +148,28 @@ export interface WorkloadDefinition {
    * list models`.
    */
   readonly model?: string | NamedModel;
-  /** A checker to use instead of a model: a name from `dtest list checkers`, or an object. */
-  readonly checker?: string | Checker;
+  /**
+   * A name from `dtest list checkers`, the result of `defineChecker`, an array of these, or a function
+   * that creates a checker. All must accept the history.
+   */
+  readonly checker?: string | Checker | readonly (string | Checker)[] | Workload['checker'];
+  /**
+   * Checks the results of the final phase, once for each node. Returns `true`, or a string that
+   * describes the violation.
+   */
+  readonly finalState?: (state: FinalState) => boolean | string | Promise<boolean | string>;
+}
+
+export type OperationValues = Readonly<Record<string, Json | ((draw: OperationDraw) => Json)>>;
+
+/** What one node returned in the final phase, and the operations that led to it. */
+export interface FinalState {
+  /** Absent if the client chooses the nodes itself. */
+  readonly node?: string;
+  /** The latest successful completion of each final operation: on this node if it has one, or else on another. */
+  readonly results: readonly OpEvent[];
+  /** All operations of the run. One that is not `ok` or `fail` may or may not have taken effect. */
+  readonly operations: readonly Operation[];
 }
 
 /** The inputs for generating an operation's argument. The same seed gives the same inputs. */

@@ -4,7 +4,7 @@ import {
   ambushVariants,
   isAmbushable,
 } from '../core/ambush.ts';
-import type { Cluster } from '../core/cluster.ts';
+import type { FaultCluster } from '../core/fault-cluster.ts';
 import type { Nemesis } from '../core/nemesis.ts';
 
 /**
@@ -61,7 +61,7 @@ function parseVariant(variant: string): AmbushVariant {
   return shape;
 }
 
-function requireAmbushable(cluster: Cluster): Ambushable {
+function requireAmbushable(cluster: FaultCluster): Ambushable {
   if (isAmbushable(cluster)) return cluster;
   throw new Error(`expected a simulated cluster, got one in the ${cluster.world} world`);
 }

@@ -1,4 +1,6 @@
-import type { WorldName } from '../core/cluster.ts';
+import type { FaultCluster } from '../core/fault-cluster.ts';
+
+export type WorldName = FaultCluster['world'];
 
 /** The bundled faults, by what they affect. */
 export const faultGroups: Readonly<Record<string, readonly string[]>> = {

@@ -1,9 +1,8 @@
-import { type ClockControl, type Cluster, type Node, hasClockControl } from '../core/cluster.ts';
 import type { Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
-import { chooseHealthy, getNode } from './targets.ts';
 import { chooseAmount } from './intensity.ts';
 import { countRunning, isReal, tallyEvidence } from './tally.ts';
+import { allNodesHave, chooseHealthy, requireNode } from './targets.ts';
 
 const serverClock = 'the monotonic clock of the bundled server';
 
@@ -22,7 +21,7 @@ export const clock: Nemesis = {
     changes: 'clock',
   },
   unsupportedReason: (cluster) =>
-    cluster.nodes.every(hasClockControl)
+    allNodesHave(cluster, 'jumpClock')
       ? null
       : 'only the monotonic clocks of bundled systems can be set; use wall-clock',
   choose(variant, context) {
@@ -41,14 +40,14 @@ export const clock: Nemesis = {
     return { ...common, summary: `${target} runs at ${rate} of true time`, data: { target, rate } };
   },
   async inject({ data }, cluster) {
-    const node = requireClockControl(cluster, data.target as NodeId);
+    const node = requireNode(cluster, data.target as NodeId, 'jumpClock', 'setClockRate');
     if (typeof data.forwardMs === 'number') await node.jumpClock(data.forwardMs);
     if (typeof data.rate === 'number') await node.setClockRate(data.rate);
     if (!isReal(cluster)) return data;
     return { ...data, ...tallyEvidence(cluster, { clocksSet: await countRunning([node]) }) };
   },
   async heal({ data }, cluster) {
-    await requireClockControl(cluster, data.target as NodeId).setClockRate(1);
+    await requireNode(cluster, data.target as NodeId, 'setClockRate').setClockRate(1);
     return { rate: 1 };
   },
 };
@@ -59,9 +58,3 @@ const rates = {
   medium: [0.9, 1.1],
   high: [0.5, 2],
 };
-
-function requireClockControl(cluster: Cluster, id: NodeId): Node & ClockControl {
-  const node = getNode(cluster, id);
-  if (!hasClockControl(node)) throw new Error(`expected ${id} to have a clock that can be set`);
-  return node;
-}

@@ -37,7 +37,7 @@ export const congestion: Nemesis = {
     impairsLinks: true,
   },
   unsupportedReason: explainNotImpairable,
-  preflight: (cluster, variant) => tryImpairments(congestion, cluster, variant),
+  preflight: (cluster, variant, { rng }) => tryImpairments(congestion, cluster, variant, rng),
   choose(variant, context) {
     const chooseImpairments = impairmentsByVariant[variant];
     if (chooseImpairments === undefined)

@@ -2,9 +2,10 @@ import type { FaultContext, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { damageFiles, repairFiles, startOnDamage } from './damage-files.ts';
 import { chooseAmount } from './intensity.ts';
+import { nodesWithDisks } from './simulated-machines.ts';
 import { fileMechanisms } from './storage.ts';
 import { isReal } from './tally.ts';
-import { chooseOne, formatNodes, nodesWithDisks } from './targets.ts';
+import { chooseOne, formatNodes } from './targets.ts';
 
 /**
  * Flips bits on the disk of a stopped node, so that it reads different data than it synced. A

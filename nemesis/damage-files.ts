@@ -1,21 +1,21 @@
-import type { Cluster } from '../core/cluster.ts';
+import type { FaultCluster } from '../core/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { Fault, FaultTime } from '../core/nemesis.ts';
-import type { Damage, Tally } from '../core/real-node.ts';
+import type { Tally } from '../core/real-node.ts';
 import { hasStoredData, requireStorage } from './storage.ts';
 import { tallyEvidence } from './tally.ts';
 
 /** Kills real nodes and corrupts one file on each. */
 export async function damageFiles(
   { targets, variant, data }: Fault,
-  cluster: Cluster,
+  cluster: FaultCluster,
 ): Promise<JsonObject> {
-  const damage: Damage = {
+  const damage = {
     kind: variant === 'truncate' ? 'truncate' : 'flip',
     amount: Number(data.bits ?? data.bytes),
     seed: Number(data.seed ?? 0),
     ...(typeof data.file === 'string' ? { file: data.file } : {}),
-  };
+  } as const;
   const files: Record<string, string> = {};
   const hasData = await hasStoredData(cluster, targets);
   let damagedBytes = 0;
@@ -34,7 +34,7 @@ export async function damageFiles(
  */
 export async function startOnDamage(
   { targets }: Fault,
-  cluster: Cluster,
+  cluster: FaultCluster,
   { waitUntilReady }: FaultTime,
 ): Promise<Tally> {
   const refusals = requireStorage(cluster, targets).map(async (node) => {
@@ -48,7 +48,7 @@ export async function startOnDamage(
  * Restores the corrupted file of each target node that is not running and starts the node, so that
  * later faults find a complete cluster. Returns the repaired nodes.
  */
-export async function repairFiles({ targets }: Fault, cluster: Cluster): Promise<JsonObject> {
+export async function repairFiles({ targets }: Fault, cluster: FaultCluster): Promise<JsonObject> {
   const repaired: string[] = [];
   for (const node of requireStorage(cluster, targets)) {
     if (await node.isRunning()) continue;

@@ -1,16 +1,10 @@
-import {
-  type Cluster,
-  type DiskControl,
-  type DiskFault,
-  type Node,
-  healthyDisk,
-  hasDiskControl,
-} from '../core/cluster.ts';
+import type { DiskFault } from '../core/cluster.ts';
+import type { FaultCluster } from '../core/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { Nemesis } from '../core/nemesis.ts';
-import { tryMechanism } from '../core/preflight.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { chooseAmount } from './intensity.ts';
+import { nodesWithDisks, requireDiskControl } from './simulated-machines.ts';
 import {
   hasStoredData,
   diskMechanisms,
@@ -19,7 +13,9 @@ import {
   requireStorage,
 } from './storage.ts';
 import { countRunning, isReal, tallyEvidence } from './tally.ts';
-import { chooseOne, getNode, startNodes } from './targets.ts';
+import { chooseOne, startNodes } from './targets.ts';
+
+const healthyDisk: DiskFault = { slowMs: 0, full: false, failingSyncs: 0 };
 
 /**
  * Temporarily makes a disk slow, full, read-only or unable to sync. A node that exits as a result
@@ -39,9 +35,9 @@ export const disk: Nemesis = {
   },
   effects: { mayCrashNodes: true },
   unsupportedReason: (cluster) =>
-    cluster.nodes.every(hasDiskControl) ? null : explainNoDiskFaults(cluster),
-  async preflight(cluster, variant) {
-    if (variant === 'slow') await tryMechanism(cluster, 'disk-throttle');
+    nodesWithDisks(cluster) !== null ? null : explainNoDiskFaults(cluster),
+  async preflight(_cluster, variant, { tryMechanism }) {
+    if (variant === 'slow') await tryMechanism('disk-throttle');
   },
   choose(variant, context) {
     const targets = chooseOne(context);
@@ -78,19 +74,10 @@ const faultsByVariant: Readonly<Record<string, (slowMs: number) => DiskFault>> =
   'read-only': () => ({ ...healthyDisk, readOnly: true }),
 };
 
-async function healReal(cluster: Cluster, targets: readonly NodeId[]): Promise<JsonObject> {
+async function healReal(cluster: FaultCluster, targets: readonly NodeId[]): Promise<JsonObject> {
   const nodes = requireStorage(cluster, targets);
   const endedNodes = nodes.length - (await countRunning(nodes));
   const tallies = await Promise.all(nodes.map(({ storage }) => storage.trouble(healthyDisk)));
   await startNodes(cluster, targets);
   return { healthy: targets, ...tallyEvidence(cluster, { endedNodes }, ...tallies) };
-}
-
-function requireDiskControl(cluster: Cluster, targets: readonly NodeId[]): (Node & DiskControl)[] {
-  return targets.map((id) => {
-    const node = getNode(cluster, id);
-    if (!hasDiskControl(node))
-      throw new Error(`expected ${id} to have a disk that supports fault injection`);
-    return node;
-  });
 }

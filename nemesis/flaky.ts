@@ -1,5 +1,6 @@
 import type { LinkImpairments } from '../core/cluster.ts';
 import type { Fault, FaultContext, Nemesis } from '../core/nemesis.ts';
+import { chooseAmount } from './intensity.ts';
 import {
   healImpairments,
   injectImpairments,
@@ -8,7 +9,6 @@ import {
   tryImpairments,
 } from './link-impairments.ts';
 import { chooseNodes, formatNodes, listLinkedNodes } from './targets.ts';
-import { chooseAmount } from './intensity.ts';
 
 /**
  * Makes some or all links drop, duplicate, corrupt or delay messages. With `lag`, the incoming
@@ -37,7 +37,7 @@ export const flaky: Nemesis = {
     impairsLinks: true,
   },
   unsupportedReason: explainNotImpairable,
-  preflight: (cluster, variant) => tryImpairments(flaky, cluster, variant),
+  preflight: (cluster, variant, { rng }) => tryImpairments(flaky, cluster, variant, rng),
   choose(variant, context) {
     if (variant === 'lag') return chooseLag(context);
     const { rng } = context;

@@ -1,6 +1,6 @@
-import type { WorldName } from '../core/cluster.ts';
 import type { Nemesis } from '../core/nemesis.ts';
 import { ambush } from './ambush.ts';
+import type { WorldName } from './catalog.ts';
 import { clock } from './clock.ts';
 import { congestion } from './congestion.ts';
 import { corrupt } from './corrupt.ts';

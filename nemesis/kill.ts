@@ -1,6 +1,6 @@
 import type { Nemesis } from '../core/nemesis.ts';
 import { countRunning, isReal, tallyEvidence } from './tally.ts';
-import { getNode, nodeVariants, chooseProcessFault, rareVariants } from './targets.ts';
+import { chooseProcessFault, getNode, nodeVariants, rareVariants } from './targets.ts';
 
 /** Kills nodes with SIGKILL, and restarts them on the same data on heal. Synced data survives. */
 export const kill: Nemesis = {

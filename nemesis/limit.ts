@@ -1,10 +1,17 @@
-import type { Cluster } from '../core/cluster.ts';
+import type { FaultCluster } from '../core/fault-cluster.ts';
 import type { Fault, Nemesis } from '../core/nemesis.ts';
-import { tryMechanism } from '../core/preflight.ts';
-import { type Resource, supportsResourceLimits } from '../core/real-node.ts';
 import { chooseAllowance } from './intensity.ts';
 import { countRunning, tallyEvidence } from './tally.ts';
-import { chooseOne, formatNodes, getNode, startNodes } from './targets.ts';
+import {
+  allNodesHave,
+  chooseOne,
+  formatNodes,
+  getNode,
+  requireNode,
+  startNodes,
+} from './targets.ts';
+
+type Resource = 'memory' | 'open-files';
 
 /**
  * Limits memory or open files. The limit is relative to the node's current usage, because no fixed
@@ -23,11 +30,11 @@ export const limit: Nemesis = {
     prerequisites: 'Linux; for open files in containers, also root on the Docker host',
   },
   effects: { mayCrashNodes: true },
-  unsupportedReason: ({ nodes }) =>
-    nodes.every(supportsResourceLimits)
+  unsupportedReason: (cluster) =>
+    allNodesHave(cluster, 'limit')
       ? null
       : 'limits of running processes can be set only on Linux; run dtest in a Linux container (`dtest doctor` prints the command), or for limit:memory use an image and --world docker',
-  preflight: (cluster, variant) => tryMechanism(cluster, `${variant as Resource}-limit`),
+  preflight: (_cluster, variant, { tryMechanism }) => tryMechanism(`${variant as Resource}-limit`),
   choose(variant, context) {
     const targets = chooseOne(context);
     if (targets === null) return null;
@@ -52,9 +59,9 @@ export const limit: Nemesis = {
 
 async function setLimits(
   { targets, variant }: Fault,
-  cluster: Cluster,
+  cluster: FaultCluster,
   share: number | null,
 ): Promise<void> {
-  const nodes = targets.map((id) => getNode(cluster, id)).filter(supportsResourceLimits);
-  for (const node of nodes) await node.limit(variant as Resource, share);
+  for (const id of targets)
+    await requireNode(cluster, id, 'limit').limit(variant as Resource, share);
 }

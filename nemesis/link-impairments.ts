@@ -1,14 +1,9 @@
-import {
-  type Cluster,
-  type ImpairedLink,
-  type Link,
-  type LinkImpairments,
-  isImpairable,
-} from '../core/cluster.ts';
+import type { Link, LinkImpairments } from '../core/cluster.ts';
+import type { FaultCluster } from '../core/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { Fault, FaultContext, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
-import { rngOf } from '../core/rng.ts';
+import type { Rng } from '../core/rng.ts';
 import { chooseNodes, formatNodes, listLinkedNodes } from './targets.ts';
 
 const packetMechanism =
@@ -21,15 +16,18 @@ export const impairmentMechanisms = {
 };
 
 /** Returns why the cluster's links cannot be impaired, or null if they can. */
-export function explainNotImpairable({ network, world }: Cluster): string | null {
-  return isImpairable(network) ? null : `the ${world} world cannot impair the links of this system`;
+export function explainNotImpairable({ network, world }: FaultCluster): string | null {
+  return network.impair !== undefined
+    ? null
+    : `the ${world} world cannot impair the links of this system`;
 }
 
 /** Rejects if the network lacks a mechanism for the impairments of a sample fault of this variant. */
 export async function tryImpairments(
   nemesis: Nemesis,
-  { nodes, network }: Cluster,
+  { nodes, network }: FaultCluster,
   variant: string,
+  rng: Rng,
 ): Promise<void> {
   const sample = nemesis.choose(variant, {
     nodes: nodes.map(({ id }) => id),
@@ -37,26 +35,32 @@ export async function tryImpairments(
     afflicted: new Set(),
     maxAfflicted: 1,
     intensity: 'high',
-    rng: rngOf(0),
+    rng,
   });
-  if (sample === null || !isImpairable(network)) return;
-  await network.assertCanImpair?.(sample.data.links as unknown as readonly ImpairedLink[]);
+  if (sample === null) return;
+  await network.assertCanImpair?.(
+    sample.data.links as unknown as readonly (Link & LinkImpairments)[],
+  );
 }
 
 /** Applies the fault's impairments to its links. */
 export async function injectImpairments(
   { data }: Fault,
-  { network }: Cluster,
+  { network }: FaultCluster,
 ): Promise<JsonObject> {
-  if (!isImpairable(network)) throw new Error('expected a network whose links can be impaired');
-  const links = data.links as unknown as readonly ImpairedLink[];
+  if (network.impair === undefined)
+    throw new Error('expected a network whose links can be impaired');
+  const links = data.links as unknown as readonly (Link & LinkImpairments)[];
   const evidence = await network.impair(links);
   return { links: links.length, ...evidence };
 }
 
 /** Removes all link impairments from the network. */
-export async function healImpairments(_fault: Fault, { network }: Cluster): Promise<JsonObject> {
-  const evidence = isImpairable(network) ? await network.impair([]) : undefined;
+export async function healImpairments(
+  _fault: Fault,
+  { network }: FaultCluster,
+): Promise<JsonObject> {
+  const evidence = await network.impair?.([]);
   return { links: 0, ...evidence };
 }
 

@@ -1,16 +1,13 @@
-import {
-  type Administrable,
-  type Cluster,
-  type LinkState,
-  healthyLinks,
-  isAdministrable,
-} from '../core/cluster.ts';
+import type { Link } from '../core/cluster.ts';
+import type { FaultCluster } from '../core/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { Fault, FaultContext, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
-import { tallyEvidence } from './tally.ts';
 import { chooseChange } from './member-changes.ts';
+import { tallyEvidence } from './tally.ts';
 import { nodeVariants } from './targets.ts';
+
+type Administer = NonNullable<FaultCluster['administer']>;
 
 /** Timeouts of a membership change during injection and during healing. */
 const injectMs = 2000;
@@ -50,7 +47,7 @@ export const membership: Nemesis = {
     return createEvidence(cluster, answer);
   },
   async heal(fault, cluster) {
-    if (['torn', 'halfway'].includes(fault.variant)) await cluster.network.apply(healthyLinks);
+    if (['torn', 'halfway'].includes(fault.variant)) await cluster.network.apply({ cut: [] });
     const members = getMembers(fault, 'before');
     const { done, said } = await changeMembers(cluster, members, healMs);
     if (done) return { members };
@@ -66,14 +63,14 @@ export const membership: Nemesis = {
  * may have started a change; only one that was always rejected had no effect.
  */
 export function createEvidence(
-  cluster: Cluster,
-  { done, isRefused, said }: Awaited<ReturnType<Administrable['administer']>>,
+  cluster: FaultCluster,
+  { done, isRefused, said }: Awaited<ReturnType<Administer>>,
 ): JsonObject {
   const tally = { grantedRequests: Number(done), openRequests: Number(!done && !isRefused) };
   return { done, said, ...tallyEvidence(cluster, tally) };
 }
 
-async function churn({ data }: Fault, cluster: Cluster): Promise<JsonObject> {
+async function churn({ data }: Fault, cluster: FaultCluster): Promise<JsonObject> {
   const steps = data.steps as readonly (readonly NodeId[])[];
   const answers = [];
   for (const nodes of steps) {
@@ -87,7 +84,10 @@ async function churn({ data }: Fault, cluster: Cluster): Promise<JsonObject> {
   });
 }
 
-function isolateGroup(side: readonly NodeId[], { nodes }: Cluster): LinkState {
+function isolateGroup(
+  side: readonly NodeId[],
+  { nodes }: FaultCluster,
+): { readonly cut: readonly Link[] } {
   const rest = nodes.map(({ id }) => id).filter((id) => !side.includes(id));
   const pairs = side.flatMap((one) => rest.map((other) => [one, other] as const));
   return {
@@ -103,25 +103,25 @@ function getMembers({ data }: Fault, when: 'before' | 'after' | 'side'): readonl
 }
 
 function changeMembers(
-  cluster: Cluster,
+  cluster: FaultCluster,
   nodes: readonly NodeId[],
   withinMs: number,
-): ReturnType<Administrable['administer']> {
-  return requireAdministrable(cluster).administer({ op: 'members', nodes }, withinMs);
+): ReturnType<Administer> {
+  return administer(cluster, { op: 'members', nodes }, withinMs);
 }
 
-/**
- * Returns the cluster's interface for membership changes and leadership transfers. Throws if it has
- * none.
- */
-export function requireAdministrable(cluster: Cluster): Administrable {
-  if (isAdministrable(cluster)) return cluster;
+/** Requests a membership change or a leadership transfer. Throws if the system supports neither. */
+export function administer(
+  cluster: FaultCluster,
+  ...request: Parameters<Administer>
+): ReturnType<Administer> {
+  if (cluster.administer !== undefined) return cluster.administer(...request);
   throw new Error(`expected a cluster that can be administered, got one of ${cluster.world}`);
 }
 
 /** Returns why the cluster does not support membership changes, or null if it does. */
-export function explainNotAdministrable(cluster: Cluster): string | null {
-  return isAdministrable(cluster) ? null : 'the system does not support membership changes';
+export function explainNotAdministrable(cluster: FaultCluster): string | null {
+  return cluster.administer !== undefined ? null : 'the system does not support membership changes';
 }
 
 /**

@@ -1,5 +1,4 @@
-import type { Cluster, Link } from '../core/cluster.ts';
-import { healthyLinks } from '../core/cluster.ts';
+import type { Link } from '../core/cluster.ts';
 import type { Fault, FaultContext, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { chooseAmount } from './intensity.ts';
@@ -48,7 +47,7 @@ export const partition: Nemesis = {
     const cut = fault.data.cut as unknown as readonly Link[];
     return { ...(await cluster.network.apply({ cut })) };
   },
-  heal: async (_fault, cluster: Cluster) => ({ ...(await cluster.network.apply(healthyLinks)) }),
+  heal: async (_fault, cluster) => ({ ...(await cluster.network.apply({ cut: [] })) }),
 };
 
 function choose(variant: string, context: FaultContext): Fault | null {

@@ -1,10 +1,12 @@
-import { type Node, type Pausable, isPausable } from '../core/cluster.ts';
-import type { Cluster } from '../core/cluster.ts';
-import type { NodeId } from '../core/node-id.ts';
 import type { Nemesis } from '../core/nemesis.ts';
-import { tryMechanism } from '../core/preflight.ts';
 import { tallyEvidence } from './tally.ts';
-import { getNode, nodeVariants, chooseProcessFault, rareVariants } from './targets.ts';
+import {
+  allNodesHave,
+  chooseProcessFault,
+  nodeVariants,
+  rareVariants,
+  requireNode,
+} from './targets.ts';
 
 /** Pauses nodes, as a long garbage collection or a suspended machine would. */
 export const pause: Nemesis = {
@@ -26,24 +28,16 @@ export const pause: Nemesis = {
     },
   },
   unsupportedReason: (cluster) =>
-    cluster.nodes.every(isPausable) ? null : `the ${cluster.world} world cannot pause nodes`,
-  preflight: (cluster) => tryMechanism(cluster, 'pause'),
+    allNodesHave(cluster, 'pause') ? null : `the ${cluster.world} world cannot pause nodes`,
+  preflight: (_cluster, _variant, { tryMechanism }) => tryMechanism('pause'),
   choose: (variant, context) =>
     chooseProcessFault({ kind: 'pause', variant, done: 'paused' }, context),
   async inject({ targets }, cluster) {
-    await Promise.all(requirePausable(cluster, targets).map((node) => node.pause()));
+    await Promise.all(targets.map((id) => requireNode(cluster, id, 'pause').pause()));
     return { paused: targets, ...tallyEvidence(cluster, { pausedNodes: targets.length }) };
   },
   async heal({ targets }, cluster) {
-    await Promise.all(requirePausable(cluster, targets).map((node) => node.resume()));
+    await Promise.all(targets.map((id) => requireNode(cluster, id, 'resume').resume()));
     return { resumed: targets };
   },
 };
-
-function requirePausable(cluster: Cluster, targets: readonly NodeId[]): (Node & Pausable)[] {
-  return targets.map((id) => {
-    const node = getNode(cluster, id);
-    if (!isPausable(node)) throw new Error(`expected ${id} to be pausable, it is not`);
-    return node;
-  });
-}

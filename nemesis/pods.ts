@@ -1,18 +1,29 @@
 /* Faults that remove pods through the Kubernetes API, as operators and node drains do. */
-import type { Cluster, Node } from '../core/cluster.ts';
-import { type PodControl, type PodRemoval, hasPodControl } from '../core/kubernetes.ts';
+import type { FaultCluster, FaultNode } from '../core/fault-cluster.ts';
 import type { Fault, Nemesis } from '../core/nemesis.ts';
 import { type Tally, sumTallies } from '../core/real-node.ts';
 import { settleAll } from '../core/settle-all.ts';
-import { chooseProcessFault, getNode, nodeVariants, rareVariants, startNodes } from './targets.ts';
+import {
+  type NodeWith,
+  allNodesHave,
+  chooseProcessFault,
+  nodeVariants,
+  rareVariants,
+  requireNode,
+  startNodes,
+} from './targets.ts';
+
+type Pod = NodeWith<'deletePod' | 'evictPod'>;
 
 const evictionRetryMs = 1000;
 
 const common = {
   variants: [...nodeVariants, ...rareVariants],
   selection: { optInVariants: rareVariants, leaderVariant: 'leader' },
-  unsupportedReason: ({ nodes, deletionObstacle }) =>
-    nodes.every(hasPodControl) ? (deletionObstacle ?? null) : 'its nodes are not pods',
+  unsupportedReason: (cluster) =>
+    allNodesHave(cluster, 'evictPod')
+      ? (cluster.deletionObstacle ?? null)
+      : 'its nodes are not pods',
   // A removal takes up to a grace period, which `sustain` waits for without delaying other faults.
   inject: () => Promise.resolve({}),
   heal: ({ targets }, cluster) => startNodes(cluster, targets),
@@ -59,14 +70,17 @@ export const evict: Nemesis = {
 
 async function tallyTargets(
   { targets }: Fault,
-  cluster: Cluster,
-  act: (node: Node & PodControl) => Promise<Tally>,
+  cluster: FaultCluster,
+  act: (node: Pod) => Promise<Tally>,
 ): Promise<Tally> {
-  const nodes = targets.map((id) => getNode(cluster, id)).filter(hasPodControl);
+  const nodes = targets.map((id) => requireNode(cluster, id, 'deletePod', 'evictPod'));
   return sumTallies(await settleAll(nodes.map(act)));
 }
 
-async function waitForReplacement(node: Node, removal: PodRemoval): Promise<Tally> {
+async function waitForReplacement(
+  node: FaultNode,
+  removal: Awaited<ReturnType<Pod['deletePod']>>,
+): Promise<Tally> {
   const isGraceful = await removal.waitForExit();
   await node.start();
   return { killedAfterGracePeriod: isGraceful ? 0 : 1 };

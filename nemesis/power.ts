@@ -1,16 +1,12 @@
-import { type Cluster, type PowerMoment, hasPowerControl } from '../core/cluster.ts';
+import type { FaultCluster } from '../core/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { Fault, FaultContext, Nemesis } from '../core/nemesis.ts';
+import { hasSimulatedPower, requirePowerControl } from './simulated-machines.ts';
 import { cutRealPower, diskMechanisms, diskPrerequisites, explainNoDiskFaults } from './storage.ts';
 import { isReal } from './tally.ts';
-import {
-  chooseNodes,
-  formatNodes,
-  getNode,
-  nodeVariants,
-  startNodes,
-  requirePowerControl,
-} from './targets.ts';
+import { chooseNodes, formatNodes, getNode, nodeVariants, startNodes } from './targets.ts';
+
+type PowerMoment = 'sending' | 'syncing';
 
 const simulatorOnly = {
   variants: ['after-sending', 'after-syncing', 'in-the-act'],
@@ -42,7 +38,7 @@ export const power: Nemesis = {
     changes: 'disk',
   },
   unsupportedReason: (cluster) =>
-    cluster.nodes.every(hasPowerControl) ? null : explainNoDiskFaults(cluster),
+    hasSimulatedPower(cluster) ? null : explainNoDiskFaults(cluster),
   choose(variant, context) {
     if (variant === 'after-sending') return chooseTriggered('sending', context);
     if (variant === 'after-syncing') return chooseTriggered('syncing', context);
@@ -119,7 +115,7 @@ function chooseInTheAct({ moments = [], rng }: FaultContext): Fault {
   return { ...fault, summary: `power fails where a node is found ${found}`, data: { found } };
 }
 
-async function armAllNodes(cluster: Cluster, found: unknown): Promise<JsonObject> {
+async function armAllNodes(cluster: FaultCluster, found: unknown): Promise<JsonObject> {
   const all = cluster.nodes.map(({ id }) => id);
   const moment = typeof found === 'string' ? found : null;
   for (const node of requirePowerControl(cluster, all)) await node.failWhen(moment);

@@ -33,7 +33,7 @@ export const reset: Nemesis = {
     impairsLinks: true,
   },
   unsupportedReason: explainNotImpairable,
-  preflight: (cluster, variant) => tryImpairments(reset, cluster, variant),
+  preflight: (cluster, variant, { rng }) => tryImpairments(reset, cluster, variant, rng),
   choose(variant, context) {
     const chosen = chooseLinks(context);
     if (chosen === null) return null;

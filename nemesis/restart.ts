@@ -1,4 +1,4 @@
-import type { Node } from '../core/cluster.ts';
+import type { FaultNode } from '../core/fault-cluster.ts';
 import type { Fault, FaultContext, FaultTime, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { chooseAllowance } from './intensity.ts';
@@ -71,7 +71,7 @@ function chooseLoop(variant: string, context: FaultContext): Fault | null {
 }
 
 async function killRepeatedly(
-  node: Node,
+  node: FaultNode,
   { variant, data }: Fault,
   time: FaultTime,
 ): Promise<number> {

@@ -1,18 +1,17 @@
-import type { Node } from '../core/cluster.ts';
+import type { FaultNode } from '../core/fault-cluster.ts';
 import type { FaultTime } from '../core/nemesis.ts';
-import { isStoppable } from '../core/real-node.ts';
 
 /**
  * Restarts the nodes one at a time. Like an operator, it stops at the first node that does not
  * recover. Resolves with the number of nodes restarted.
  */
-export async function rollingRestart<TargetNode extends Node>(
+export async function rollingRestart<TargetNode extends FaultNode>(
   nodes: readonly TargetNode[],
   { waitUntilReady }: FaultTime,
   whileDown?: (node: TargetNode) => void,
 ): Promise<number> {
   for (const [at, node] of nodes.entries()) {
-    await (isStoppable(node) ? node.stop() : node.kill());
+    await (node.stop?.() ?? node.kill());
     whileDown?.(node);
     await node.start();
     if (await waitUntilReady(node)) continue;

@@ -1,9 +1,7 @@
-import { type Cluster, type Node, type CpuLimit, hasCpuLimit } from '../core/cluster.ts';
 import type { Nemesis } from '../core/nemesis.ts';
-import { tryMechanism } from '../core/preflight.ts';
-import { chooseNodes, formatNodes, getNode, nodeVariants } from './targets.ts';
 import { chooseAllowance } from './intensity.ts';
 import { tallyEvidence } from './tally.ts';
+import { allNodesHave, chooseNodes, formatNodes, nodeVariants, requireNode } from './targets.ts';
 
 /** Throttles the CPU of nodes, as noisy neighbours do: they keep running, but slowly. */
 export const starve: Nemesis = {
@@ -21,8 +19,8 @@ export const starve: Nemesis = {
     },
   },
   unsupportedReason: (cluster) =>
-    cluster.nodes.every(hasCpuLimit) ? null : `the ${cluster.world} world cannot limit CPU`,
-  preflight: (cluster) => tryMechanism(cluster, 'cpu-limit'),
+    allNodesHave(cluster, 'limitCpu') ? null : `the ${cluster.world} world cannot limit CPU`,
+  preflight: (_cluster, _variant, { tryMechanism }) => tryMechanism('cpu-limit'),
   choose(variant, context) {
     const targets = chooseNodes(variant, context);
     if (targets === null) return null;
@@ -32,12 +30,12 @@ export const starve: Nemesis = {
   },
   async inject({ targets, data }, cluster) {
     const share = Number(data.share);
-    await Promise.all(targets.map((id) => requireCpuLimit(cluster, id).limitCpu(share)));
+    await Promise.all(targets.map((id) => requireNode(cluster, id, 'limitCpu').limitCpu(share)));
     return { share };
   },
   async heal({ targets }, cluster) {
     const counts = await Promise.all(
-      targets.map((id) => requireCpuLimit(cluster, id).limitCpu(null)),
+      targets.map((id) => requireNode(cluster, id, 'limitCpu').limitCpu(null)),
     );
     return {
       share: null,
@@ -45,9 +43,3 @@ export const starve: Nemesis = {
     };
   },
 };
-
-function requireCpuLimit(cluster: Cluster, id: string): Node & CpuLimit {
-  const node = getNode(cluster, id);
-  if (!hasCpuLimit(node)) throw new Error(`expected ${id} to support CPU limits`);
-  return node;
-}

@@ -1,9 +1,15 @@
 import type { Nemesis } from '../core/nemesis.ts';
-import { isStoppable, stopGraceMs } from '../core/real-node.ts';
 import { countRunning, tallyEvidence } from './tally.ts';
-import { getNode, nodeVariants, chooseProcessFault, rareVariants, startNodes } from './targets.ts';
+import {
+  allNodesHave,
+  chooseProcessFault,
+  nodeVariants,
+  rareVariants,
+  requireNode,
+  startNodes,
+} from './targets.ts';
 
-const mechanism = `SIGTERM, and SIGKILL after ${stopGraceMs / 1000} s`;
+const mechanism = 'SIGTERM, and SIGKILL after 10 s';
 
 /**
  * A graceful shutdown runs code that a kill never reaches: leader transfer, flushing and closing.
@@ -23,12 +29,14 @@ export const stop: Nemesis = {
       kubernetes: 'a graceful deletion, and a new pod that waits until the fault is healed',
     },
   },
-  unsupportedReason: ({ nodes, world, restartObstacle }) =>
-    nodes.every(isStoppable) ? (restartObstacle ?? null) : `the ${world} world cannot stop nodes`,
+  unsupportedReason: (cluster) =>
+    allNodesHave(cluster, 'stop')
+      ? (cluster.restartObstacle ?? null)
+      : `the ${cluster.world} world cannot stop nodes`,
   choose: (variant, context) =>
     chooseProcessFault({ kind: 'stop', variant, done: 'stopped' }, context),
   async inject({ targets }, cluster) {
-    const nodes = targets.map((id) => getNode(cluster, id)).filter(isStoppable);
+    const nodes = targets.map((id) => requireNode(cluster, id, 'stop'));
     const running = await countRunning(nodes);
     const graceful = await Promise.all(nodes.map((node) => node.stop()));
     const killedNodes = graceful.filter((isGraceful) => !isGraceful).length;

@@ -1,10 +1,9 @@
-import type { Cluster, Node } from '../core/cluster.ts';
-import type { Fault } from '../core/nemesis.ts';
+import type { FaultCluster } from '../core/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
+import type { Fault } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
-import { type Storage, hasStorage } from '../core/real-node.ts';
 import { countRunning, tallyEvidence } from './tally.ts';
-import { getNode } from './targets.ts';
+import { type NodeWith, allNodesHave, requireNode } from './targets.ts';
 
 const byVolume = "a dedicated file system on a loop device, or the bundled server's storage layer";
 const byFiles = 'editing the data files of the node';
@@ -16,25 +15,21 @@ export const diskPrerequisites =
 
 /** Returns the target nodes. Throws if dtest cannot modify the files of one of them. */
 export function requireStorage(
-  cluster: Cluster,
+  cluster: FaultCluster,
   targets: readonly NodeId[],
-): (Node & { readonly storage: Storage })[] {
-  return targets.map((id) => {
-    const node = getNode(cluster, id);
-    if (!hasStorage(node)) throw new Error(`expected ${id} to have data that dtest can change`);
-    return node;
-  });
+): NodeWith<'storage'>[] {
+  return targets.map((id) => requireNode(cluster, id, 'storage'));
 }
 
 /** Returns why a real cluster does not support power loss and disk faults, or null if it does. */
-export function explainNoDiskFaults({ nodes, world }: Cluster): string | null {
-  if (!nodes.every(hasStorage)) return `the ${world} world cannot access disks`;
-  return nodes.find(({ storage }) => storage.obstacle !== null)?.storage.obstacle ?? null;
+export function explainNoDiskFaults(cluster: FaultCluster): string | null {
+  if (!allNodesHave(cluster, 'storage')) return `the ${cluster.world} world cannot access disks`;
+  return cluster.nodes.flatMap(({ storage }) => storage?.obstacle ?? [])[0] ?? null;
 }
 
 /** Whether any target has data in its data directory. Otherwise a disk fault has no effect. */
 export async function hasStoredData(
-  cluster: Cluster,
+  cluster: FaultCluster,
   targets: readonly NodeId[],
 ): Promise<boolean> {
   const nodes = requireStorage(cluster, targets);
@@ -44,7 +39,7 @@ export async function hasStoredData(
 /** Cuts the power of real nodes simultaneously. */
 export async function cutRealPower(
   { targets, data }: Fault,
-  cluster: Cluster,
+  cluster: FaultCluster,
 ): Promise<JsonObject> {
   const nodes = requireStorage(cluster, targets);
   const hasData = await hasStoredData(cluster, targets);

@@ -1,4 +1,4 @@
-import type { Cluster, Node } from '../core/cluster.ts';
+import type { FaultCluster, FaultNode } from '../core/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
 import { type Tally, sumTallies } from '../core/real-node.ts';
 
@@ -6,7 +6,7 @@ import { type Tally, sumTallies } from '../core/real-node.ts';
  * Whether the nodes are real processes started by dtest, so that the effects of a fault can be
  * counted.
  */
-export function isReal({ world }: Cluster): boolean {
+export function isReal({ world }: FaultCluster): boolean {
   return world === 'local' || world === 'docker' || world === 'kubernetes';
 }
 
@@ -14,10 +14,10 @@ export function isReal({ world }: Cluster): boolean {
  * Sums the counters of a fault's effects into `{ tally }`, from which dtest decides whether the
  * fault was effective. Returns an empty object unless the nodes are real processes.
  */
-export function tallyEvidence(cluster: Cluster, ...all: readonly Tally[]): JsonObject {
+export function tallyEvidence(cluster: FaultCluster, ...all: readonly Tally[]): JsonObject {
   return isReal(cluster) ? { tally: sumTallies(all) } : {};
 }
 
-export async function countRunning(nodes: readonly Node[]): Promise<number> {
+export async function countRunning(nodes: readonly FaultNode[]): Promise<number> {
   return (await Promise.all(nodes.map((node) => node.isRunning()))).filter(Boolean).length;
 }

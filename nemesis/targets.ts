@@ -1,11 +1,4 @@
-import {
-  type Cluster,
-  type DiskControl,
-  type Node,
-  type PowerControl,
-  hasDiskControl,
-  hasPowerControl,
-} from '../core/cluster.ts';
+import type { FaultCluster, FaultNode } from '../core/fault-cluster.ts';
 import type { Fault, FaultContext } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
 
@@ -82,31 +75,27 @@ export function listLinkedNodes({
   return peers ?? [...nodes, ...otherNodes];
 }
 
-/** Returns the target nodes. Throws if one of them does not support power loss. */
-export function requirePowerControl(
-  cluster: Cluster,
-  targets: readonly NodeId[],
-): (Node & PowerControl)[] {
-  return targets.map((id) => {
-    const node = getNode(cluster, id);
-    if (!hasPowerControl(node)) throw new Error(`expected ${id} to support power loss`);
-    return node;
-  });
+/** A node that has these optional capabilities. */
+export type NodeWith<Name extends keyof FaultNode> = FaultNode & Required<Pick<FaultNode, Name>>;
+
+/** Whether every node of the cluster has a capability. */
+export function allNodesHave({ nodes }: FaultCluster, capability: keyof FaultNode): boolean {
+  return nodes.every((node) => capability in node);
 }
 
-/**
- * Returns the targets (default: all nodes), or null if one of them does not support disk faults.
- */
-export function nodesWithDisks(
-  { nodes }: Cluster,
-  targets?: readonly NodeId[],
-): (Node & DiskControl)[] | null {
-  const chosen = nodes.filter(({ id }) => targets?.includes(id) ?? true);
-  const found = chosen.filter(hasDiskControl);
-  return found.length === chosen.length ? found : null;
+/** Returns a node of the cluster. Throws if it lacks one of the capabilities. */
+export function requireNode<Name extends keyof FaultNode>(
+  cluster: FaultCluster,
+  id: NodeId,
+  ...capabilities: readonly Name[]
+): NodeWith<Name> {
+  const node = getNode(cluster, id);
+  const missing = capabilities.find((capability) => !(capability in node));
+  if (missing === undefined) return node as NodeWith<Name>;
+  throw new Error(`expected ${id} to support "${missing}", but in this world it does not`);
 }
 
-export function getNode(cluster: Cluster, id: NodeId): Node {
+export function getNode(cluster: FaultCluster, id: NodeId): FaultNode {
   const node = cluster.nodes.find((each) => each.id === id);
   if (node === undefined) throw new Error(`expected a node of the cluster, got ${id}`);
   return node;
@@ -119,7 +108,7 @@ export function formatNodes(targets: readonly NodeId[], leader: NodeId | undefin
 
 /** Concurrently starts the given nodes that are not running. */
 export async function startNodes(
-  cluster: Cluster,
+  cluster: FaultCluster,
   ids: readonly NodeId[],
 ): Promise<{ readonly running: readonly NodeId[] }> {
   await Promise.all(ids.map((id) => getNode(cluster, id).start()));

@@ -1,6 +1,6 @@
 import type { Nemesis } from '../core/nemesis.ts';
 import {
-  requireAdministrable,
+  administer,
   chooseSuccessor,
   createEvidence,
   requestMechanisms,
@@ -31,10 +31,7 @@ export const transfer: Nemesis = {
     return { kind: 'transfer', variant, targets: [], summary, data: { to } };
   },
   async inject({ data }, cluster) {
-    const response = await requireAdministrable(cluster).administer(
-      { op: 'transfer', to: data.to as string },
-      withinMs,
-    );
+    const response = await administer(cluster, { op: 'transfer', to: data.to as string }, withinMs);
     return createEvidence(cluster, response);
   },
   heal: () => Promise.resolve({}),

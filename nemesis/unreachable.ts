@@ -1,4 +1,3 @@
-import { canCutClients } from '../core/cluster.ts';
 import type { Nemesis } from '../core/nemesis.ts';
 import { chooseNodes, formatNodes, nodeVariants } from './targets.ts';
 
@@ -18,7 +17,9 @@ export const unreachable: Nemesis = {
     cutsClients: true,
   },
   unsupportedReason: ({ network, world }) =>
-    canCutClients(network) ? null : `the ${world} world cannot cut the client links of this system`,
+    network.cutClients !== undefined
+      ? null
+      : `the ${world} world cannot cut the client links of this system`,
   choose(variant, context) {
     const targets = chooseNodes(variant, context);
     if (targets === null) return null;
@@ -26,9 +27,9 @@ export const unreachable: Nemesis = {
     return { kind: 'unreachable', variant, targets, summary, data: {} };
   },
   async inject({ targets }, { network }) {
-    if (!canCutClients(network)) throw new Error('expected a network that can cut client links');
+    if (network.cutClients === undefined)
+      throw new Error('expected a network that can cut client links');
     return { ...(await network.cutClients(targets)) };
   },
-  heal: async (_fault, { network }) =>
-    canCutClients(network) ? { ...(await network.cutClients([])) } : {},
+  heal: async (_fault, { network }) => ({ ...(await network.cutClients?.([])) }),
 };

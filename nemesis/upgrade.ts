@@ -1,9 +1,8 @@
-import type { Cluster, Node } from '../core/cluster.ts';
+import type { FaultCluster } from '../core/fault-cluster.ts';
 import type { Fault, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
-import { type Upgradable, isUpgradable } from '../core/real-node.ts';
 import { rollingRestart } from './rolling.ts';
-import { formatNodes, getNode, startNodes } from './targets.ts';
+import { type NodeWith, allNodesHave, formatNodes, requireNode, startNodes } from './targets.ts';
 
 /**
  * A rolling upgrade of all or half of the nodes, followed by a rolling downgrade. `for-good` skips
@@ -22,9 +21,9 @@ export const upgrade: Nemesis = {
     },
     prerequisites: '`--upgrade-to`',
   },
-  unsupportedReason: ({ nodes, restartObstacle }) =>
-    nodes.every(isUpgradable)
-      ? (restartObstacle ?? null)
+  unsupportedReason: (cluster) =>
+    allNodesHave(cluster, 'setUpgraded')
+      ? (cluster.restartObstacle ?? null)
       : 'it needs a second version: dtest run --upgrade-to name=value',
   choose(variant, { nodes: all, leader, rng }) {
     const count = variant === 'half' ? Math.ceil(all.length / 2) : all.length;
@@ -60,6 +59,11 @@ export const upgrade: Nemesis = {
   },
 };
 
-function getTargets({ data }: Fault, cluster: Cluster): (Node & Upgradable)[] {
-  return (data.nodes as readonly NodeId[]).map((id) => getNode(cluster, id)).filter(isUpgradable);
+function getTargets(
+  { data }: Fault,
+  cluster: FaultCluster,
+): NodeWith<'isUpgraded' | 'setUpgraded'>[] {
+  return (data.nodes as readonly NodeId[]).map((id) =>
+    requireNode(cluster, id, 'isUpgraded', 'setUpgraded'),
+  );
 }

@@ -1,14 +1,8 @@
-import {
-  type Cluster,
-  type Node,
-  type WallClockControl,
-  hasWallClockControl,
-} from '../core/cluster.ts';
+import type { FaultCluster } from '../core/fault-cluster.ts';
 import type { FaultContext, Nemesis } from '../core/nemesis.ts';
-import { tryMechanism } from '../core/preflight.ts';
-import { formatNodes, getNode } from './targets.ts';
 import { chooseAmount } from './intensity.ts';
 import { tallyEvidence } from './tally.ts';
+import { allNodesHave, formatNodes, requireNode } from './targets.ts';
 
 const mechanism = 'patching the time functions of the process (vDSO), or libfaketime';
 const stepMs = 100;
@@ -31,11 +25,11 @@ export const wallClock: Nemesis = {
     changes: 'wall-clock',
   },
   effects: { violatesAssumption: 'wall clocks jump' },
-  unsupportedReason: ({ nodes }) =>
-    nodes.every(hasWallClockControl)
+  unsupportedReason: (cluster) =>
+    allNodesHave(cluster, 'setWallClock')
       ? null
       : 'wall clocks can be set only on Linux; run dtest in a Linux container (`dtest doctor` prints the command), or use an image with libfaketime and --world docker',
-  preflight: (cluster) => tryMechanism(cluster, 'wall-clock'),
+  preflight: (_cluster, _variant, { tryMechanism }) => tryMechanism('wall-clock'),
   choose(variant, context) {
     const nodes = context.named ?? chooseTargets(variant, context);
     const { does, ...data } = chooseSkew(variant, context);
@@ -87,16 +81,15 @@ function chooseTargets(variant: string, { nodes, rng }: FaultContext): readonly 
   return rng.shuffle(nodes).slice(0, count).sort();
 }
 
-async function setWallClocks(cluster: Cluster, nodes: unknown, aheadMs: number): Promise<number> {
-  const targets = (nodes as readonly string[]).map((id) => requireWallClock(cluster, id));
+async function setWallClocks(
+  cluster: FaultCluster,
+  nodes: unknown,
+  aheadMs: number,
+): Promise<number> {
+  const targets = (nodes as readonly string[]).map((id) =>
+    requireNode(cluster, id, 'setWallClock'),
+  );
   let clocks = 0;
   for (const node of targets) clocks += await node.setWallClock(aheadMs);
   return clocks;
-}
-
-function requireWallClock(cluster: Cluster, id: string): Node & WallClockControl {
-  const node = getNode(cluster, id);
-  if (!hasWallClockControl(node))
-    throw new Error(`expected ${id} to have a wall clock that can be set`);
-  return node;
 }

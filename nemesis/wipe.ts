@@ -1,10 +1,11 @@
-import type { Cluster } from '../core/cluster.ts';
+import type { FaultCluster } from '../core/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
 import { messageOf } from '../core/message-of.ts';
 import type { Nemesis } from '../core/nemesis.ts';
-import { chooseNodes, formatNodes, nodeVariants, nodesWithDisks, startNodes } from './targets.ts';
+import { nodesWithDisks } from './simulated-machines.ts';
 import { hasStoredData, fileMechanisms, requireStorage } from './storage.ts';
 import { isReal, tallyEvidence } from './tally.ts';
+import { chooseNodes, formatNodes, nodeVariants, startNodes } from './targets.ts';
 
 /**
  * Restarts a node under its old identity with an empty disk, so that it has lost all its votes and
@@ -45,7 +46,7 @@ export const wipe: Nemesis = {
   },
 };
 
-async function wipeReal(cluster: Cluster, targets: readonly string[]): Promise<JsonObject> {
+async function wipeReal(cluster: FaultCluster, targets: readonly string[]): Promise<JsonObject> {
   const hasData = await hasStoredData(cluster, targets);
   let wipedFiles = 0;
   for (const node of requireStorage(cluster, targets)) {

@@ -37,6 +37,12 @@ const guarantees: Readonly<Record<string, (options: CheckerOptions) => Guarantee
   }),
 };
 
+/** Creates a registered checker that the run's options do not change. */
+export function createNamedChecker(name: string, options: CheckerOptions = {}): Checker {
+  assertKnown([name], Object.keys(checkers), 'a checker');
+  return (checkers[name] as CheckerEntry).create(options);
+}
+
 /** Checks a workload with a registered checker. The run's checker options override the workload's `defaults`. */
 export function checkedBy(
   name: string,
@@ -66,17 +72,17 @@ export function checkedByModel(
   };
 }
 
-/** Checks a workload with a user's checker, whose guarantee may be eventual for all that dtest knows. */
-export function checkedByCustom(checker: Checker): Checking {
-  return { checker: () => checker, guarantee: () => ({ mayHoldLater: always }) };
-}
-
 /** Checks registers for linearizability or, with `staleReads: 'allow'`, only for lost and invented values. */
 export function checkedAsRegisters(model: string): Checking {
   const guarantee = { name: 'stale reads allowed, no lost writes', mayHoldLater: always };
   return linearizableOr(model, guarantee, (strict, { settleMs = defaultSettleMs, init = null }) =>
     allowStaleReads(strict, { settleMs, init }),
   );
+}
+
+/** Checks grow-only sets for lost elements and, unless the run allows them, stale reads. */
+export function checkedAsSets(): Checking {
+  return checkedBy('set-full', () => ({ settleMs: defaultSettleMs }));
 }
 
 /** Checks counters for linearizability or, with `staleReads: 'allow'`, for convergence. */

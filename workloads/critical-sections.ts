@@ -1,5 +1,5 @@
-import { type HistoryEvent, type Key, isFaultEvent } from '../core/event.ts';
-import type { GeneratorContext, Next, OpGenerator } from '../core/generator.ts';
+import { type HistoryEvent, type Key, type Op, isFaultEvent } from '../core/event.ts';
+import type { GeneratorContext, OpGenerator } from '../core/generator.ts';
 import type { Json } from '../core/json.ts';
 import type { Rng } from '../core/rng.ts';
 import { toToken } from './fencing-token.ts';
@@ -104,7 +104,7 @@ type Step =
   | { readonly kind: 'wait'; readonly untilNs: number }
   | {
       readonly kind: 'op';
-      readonly op: (Next & { readonly kind: 'op' })['draw']['op'];
+      readonly op: Op;
       readonly then: Stage;
     };
 

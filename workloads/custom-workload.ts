@@ -1,72 +1,62 @@
-import { createModel } from '../checkers/models/index.ts';
-import type { ModelEntry } from '../checkers/models/model.ts';
-import { registerOperations } from '../checkers/stale-reads.ts';
-import { type HistoryEvent, isFaultEvent } from '../core/event.ts';
+import { formatGiven, isObject } from '../core/definitions.ts';
+import { type HistoryEvent, type Op, isFaultEvent } from '../core/event.ts';
+import type { OpGenerator } from '../core/generator.ts';
 import type { Json } from '../core/json.ts';
 import { assertKnown } from '../core/nearest.ts';
-import type { Workload, WorkloadDefinition } from '../core/workload.ts';
-import {
-  type Checking,
-  checkedAsCounters,
-  checkedAsRegisters,
-  checkedBy,
-  checkedByCustom,
-  checkedByModel,
-} from './checked-by.ts';
+import type { OperationValues, Workload, WorkloadDefinition } from '../core/workload.ts';
+import { chooseChecking } from './custom-checking.ts';
+import { defineWorkload, listOperations } from './define-workload.ts';
 import { listKeyReads } from './final-reads.ts';
 import { type Slot, rotatingKeys } from './rotating-keys.ts';
 
 /**
- * Converts a `defineWorkload` definition into a `Workload`. Throws if its model or checker is
- * unknown.
+ * Completes a `defineWorkload` definition with defaults. Throws if it is invalid, or if its model
+ * or checker is unknown.
  */
 export function createCustomWorkload(definition: WorkloadDefinition): Workload {
-  const { name, summary, operations, reads = [] } = definition;
-  const changes = Object.keys(operations).filter((op) => !reads.includes(op));
+  const { model: _model, finalState: _finalState, ...given } = defineWorkload(definition);
+  const { name, generator, finalGenerator, guarantee, reads = [] } = given;
+  const operations = listOperations(definition);
+  const checked = (field: string, made: unknown): OpGenerator =>
+    checkGenerator(made, `\`${field}\` of the workload ${name}`, operations);
   return {
-    name,
-    summary: summary ?? `${Object.keys(operations).join(', ')}, a custom workload`,
-    operations: Object.keys(operations),
+    ...(finalGenerator === undefined && {
+      finalReads: (_, history) => listKeyReads(history, reads),
+    }),
+    ...given,
+    summary: given.summary ?? `${operations.join(', ')}, a custom workload`,
+    operations,
     reads,
-    generator: (options) =>
-      rotatingKeys(options, {
-        op(slot, fresh, random) {
-          const isRead = changes.length === 0 || random.float() < options.readRatio;
-          const op = random.pick(isRead && reads.length > 0 ? reads : changes);
-          const value = operations[op] ?? null;
-          const draw = { fresh, random, answers: answersIn(slot) };
-          return { op, key: slot.key, value: typeof value === 'function' ? value(draw) : value };
-        },
-        seen: answered,
-      }),
-    finalReads: (_, history) => listKeyReads(history, reads),
+    generator:
+      generator === undefined
+        ? createDefaultGenerator(given.operations as OperationValues, reads)
+        : (options) => checked('generator', generator(options)),
+    ...(generator && { hasCustomGenerator: true }),
+    ...(finalGenerator && {
+      finalGenerator: (...input) => checked('finalGenerator', finalGenerator(...input)),
+    }),
     ...chooseChecking(definition),
+    ...(guarantee && { guarantee }),
   };
 }
 
-/** Returns the definition's model if it is an object and not a name. */
-function modelOf({ model }: WorkloadDefinition): ModelEntry | undefined {
-  // `defineModel` returns only this type.
-  return typeof model === 'object' ? (model as ModelEntry) : undefined;
-}
-
-function chooseChecking(definition: WorkloadDefinition): Checking {
-  const { checker, operations, reads = [] } = definition;
-  const model = modelOf(definition) ?? (definition.model as string | undefined);
-  if (typeof checker === 'object') return checkedByCustom(checker);
-  if (checker !== undefined) {
-    return model === undefined ? checkedBy(checker) : checkedByModel(model, checker);
-  }
-  const made = createModel(model ?? '');
-  const names = Object.keys(operations);
-  assertKnown(names, made.operations, `operations of the model ${made.name}`);
-  if (model === 'counter' && reads.includes('read')) return checkedAsCounters();
-  const isRegister =
-    typeof model === 'string' &&
-    ['register', 'cas-register', 'kv'].includes(model) &&
-    reads.includes('read') &&
-    names.every((name) => registerOperations.includes(name));
-  return isRegister ? checkedAsRegisters(model) : checkedByModel(model ?? '');
+/** Draws independent operations on rotating keys. */
+function createDefaultGenerator(
+  operations: OperationValues,
+  reads: readonly string[],
+): Workload['generator'] {
+  const changes = Object.keys(operations).filter((op) => !reads.includes(op));
+  return (options) =>
+    rotatingKeys(options, {
+      op(slot, fresh, random) {
+        const isRead = changes.length === 0 || random.float() < options.readRatio;
+        const op = random.pick(isRead && reads.length > 0 ? reads : changes);
+        const value = operations[op] ?? null;
+        const draw = { fresh, random, answers: answersIn(slot) };
+        return { op, key: slot.key, value: typeof value === 'function' ? value(draw) : value };
+      },
+      seen: answered,
+    });
 }
 
 /** Adds an event's result to the latest results by operation. */
@@ -76,4 +66,36 @@ function answered(event: HistoryEvent, before: Json): Json {
 
 function answersIn({ seen }: Pick<Slot, 'seen'>): Readonly<Record<string, Json>> {
   return (seen ?? {}) as Readonly<Record<string, Json>>;
+}
+
+/** Throws unless a value is a generator. The result throws if it generates an undeclared operation. */
+function checkGenerator(made: unknown, source: string, names: readonly string[]): OpGenerator {
+  if (!isObject(made) || typeof made.next !== 'function' || typeof made.update !== 'function') {
+    throw new Error(
+      `expected ${source} to return a generator, such as generators.stateful(…), got ${formatGiven(made)}`,
+    );
+  }
+  const inner = made as unknown as OpGenerator;
+  const around = (then: OpGenerator): OpGenerator =>
+    then === inner ? self : checkGenerator(then, source, names);
+  const self: OpGenerator = {
+    next(context) {
+      const next = inner.next(context);
+      if (next.kind === 'done') return next;
+      if (next.kind === 'pending') return { ...next, then: around(next.then) };
+      const op = checkOperation(next.draw.op, source, names);
+      return { kind: 'op', draw: { ...next.draw, op }, then: around(next.then) };
+    },
+    update: (event) => around(inner.update(event)),
+  };
+  return self;
+}
+
+function checkOperation(op: unknown, source: string, names: readonly string[]): Op {
+  if (!isObject(op) || typeof op.op !== 'string') {
+    throw new Error(`expected ${source} to generate { op, key, value }, got ${formatGiven(op)}`);
+  }
+  assertKnown(Object.keys(op), ['op', 'key', 'value'], `a field of an operation from ${source}`);
+  assertKnown([op.op], names, `${source} to generate one of its \`operations\``);
+  return { ...op, value: op.value ?? null } as Op;
 }

@@ -1,23 +1,82 @@
+import { type Shape, assertShape, isObject, shapes } from '../core/definitions.ts';
 import { assertKnown } from '../core/nearest.ts';
 import type { WorkloadDefinition } from '../core/workload.ts';
 
-const fields = ['name', 'summary', 'operations', 'reads', 'model', 'checker'];
+/** Whether a value is the result of `defineChecker`, or an object of the same form. */
+export function isChecker(value: unknown): boolean {
+  return isObject(value) && typeof value.name === 'string' && typeof value.check === 'function';
+}
 
-/**
- * Defines a custom workload for `workloads` of `defineSystem`. Clients use several keys at a time,
- * and the history of each key is checked separately. Throws if the definition is invalid.
- */
+const isCheckerOrName = (value: unknown): boolean => shapes.name.matches(value) || isChecker(value);
+
+const required = {
+  name: shapes.name,
+  operations: {
+    expected: 'an object with the value of each operation, or an array of their names',
+    matches: (value) =>
+      (isObject(value) || shapes.names.matches(value)) && Object.keys(value as object).length > 0,
+  },
+} satisfies Record<string, Shape>;
+
+/** The type makes the compiler check that the list is complete. */
+const optional: Record<Exclude<keyof WorkloadDefinition, keyof typeof required>, Shape> = {
+  summary: shapes.text,
+  reads: shapes.names,
+  setup: shapes.names,
+  generator: { ...shapes.function, expected: 'a function that returns a generator' },
+  finalGenerator: { ...shapes.function, expected: 'a function that returns a generator' },
+  finalReads: shapes.function,
+  model: {
+    expected: 'the name of a model or the result of defineModel',
+    matches: (value) =>
+      shapes.name.matches(value) || (isObject(value) && typeof value.create === 'function'),
+  },
+  checker: {
+    expected: 'the name of a checker, the result of defineChecker, or an array of these',
+    matches: (value) =>
+      Array.isArray(value)
+        ? value.length > 0 && value.every(isCheckerOrName)
+        : isCheckerOrName(value) || typeof value === 'function',
+  },
+  finalState: shapes.function,
+  guarantee: shapes.function,
+  defaultFaults: shapes.names,
+  probe: shapes.function,
+  smokeTest: shapes.function,
+  optional: shapes.object,
+  isMisused: shapes.function,
+};
+
+/** Defines a custom workload for `workloads` of `defineSystem`. Throws if the definition is invalid. */
 export function defineWorkload(definition: WorkloadDefinition): WorkloadDefinition {
-  const { name, operations, reads = [], model, checker } = definition;
-  assertKnown(Object.keys(definition), fields, 'a field of a workload');
-  assertKnown(reads, Object.keys(operations), `\`reads\` to name operations of ${name}`);
-  if (model === undefined && checker === undefined) {
+  assertShape(definition, 'workload', { required, optional });
+  const { name, operations, reads = [], setup = [], model, checker, finalState } = definition;
+  const names = listOperations(definition);
+  assertKnown(reads, names, `\`reads\` to name operations of ${name}`);
+  assertKnown(setup, names, `\`setup\` to name operations of ${name}`);
+  if (Array.isArray(operations) !== (definition.generator !== undefined)) {
     throw new Error(
-      `expected the workload ${name} to have a model or a checker, which say what must hold; got neither`,
+      `expected the workload ${name} to have either \`operations\` with their values, or an array of their names and a \`generator\``,
+    );
+  }
+  if ((model ?? checker ?? finalState) === undefined) {
+    throw new Error(
+      `expected the workload ${name} to have a model or a checker or \`finalState\`, which say what must hold; got neither`,
+    );
+  }
+  const hasFinalPhase = reads.length > 0 || (definition.finalGenerator ?? definition.finalReads);
+  if (finalState !== undefined && hasFinalPhase === undefined) {
+    throw new Error(
+      `expected the workload ${name} to have \`reads\` or a \`finalGenerator\`, whose results \`finalState\` receives; got neither`,
     );
   }
   if (typeof model === 'object') {
-    assertKnown(Object.keys(operations), model.operations, `operations of the model ${model.name}`);
+    assertKnown(names, model.operations, `operations of the model ${model.name}`);
   }
   return definition;
+}
+
+/** Lists the names of a custom workload's operations. */
+export function listOperations({ operations }: WorkloadDefinition): readonly string[] {
+  return Array.isArray(operations) ? (operations as readonly string[]) : Object.keys(operations);
 }

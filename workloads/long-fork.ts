@@ -1,6 +1,6 @@
-import { longFork as noFork } from '../checkers/transactions/long-fork.ts';
 import type { OpGenerator } from '../core/generator.ts';
 import type { Workload, WorkloadOptions } from '../core/workload.ts';
+import { createNamedChecker } from './checked-by.ts';
 import { listTransactionReads } from './final-reads.ts';
 import { probeTransaction } from './probes.ts';
 
@@ -16,7 +16,7 @@ export const longFork: Workload = {
   generator: (options) => traffic(options, 0),
   finalReads: (options, history) => listTransactionReads(history, groupSize(options)),
   probe: probeTransaction('w'),
-  checker: () => noFork,
+  checker: () => createNamedChecker('long-fork'),
 };
 
 function groupSize({ keys }: WorkloadOptions): number {

@@ -1,6 +1,6 @@
-import { placement as placementChecker } from '../checkers/placement.ts';
 import type { Op } from '../core/event.ts';
 import type { Workload } from '../core/workload.ts';
+import { createNamedChecker } from './checked-by.ts';
 import { endless, sequence } from './generators/combinators.ts';
 
 /**
@@ -18,5 +18,5 @@ export const placement: Workload = {
   defaultFaults: ['membership'],
   generator: () => endless((rng) => rng.pick(lookups)),
   finalGenerator: () => sequence(lookups),
-  checker: () => placementChecker,
+  checker: () => createNamedChecker('placement'),
 };

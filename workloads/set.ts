@@ -1,6 +1,5 @@
-import { defaultSettleMs } from '../checkers/final-reads.ts';
 import type { Workload } from '../core/workload.ts';
-import { checkedBy } from './checked-by.ts';
+import { checkedAsSets } from './checked-by.ts';
 import { listKeyReads } from './final-reads.ts';
 import { probeCollection } from './probes.ts';
 import { rotatingKeys } from './rotating-keys.ts';
@@ -20,5 +19,5 @@ export const set: Workload = {
     }),
   finalReads: (_, history) => listKeyReads(history),
   probe: probeCollection('add'),
-  ...checkedBy('set-full', () => ({ settleMs: defaultSettleMs })),
+  ...checkedAsSets(),
 };

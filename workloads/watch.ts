@@ -1,8 +1,8 @@
-import { watch as noneMissed } from '../checkers/watch.ts';
 import { type Op, isFaultEvent } from '../core/event.ts';
 import type { OpGenerator } from '../core/generator.ts';
 import type { History } from '../core/history.ts';
 import type { Workload, WorkloadOptions } from '../core/workload.ts';
+import { createNamedChecker } from './checked-by.ts';
 import { byEachWorker } from './by-each-worker.ts';
 
 /**
@@ -16,7 +16,7 @@ export const watch: Workload = {
   generator: (options) => traffic(options, { issued: 0, cursors: {} }),
   finalGenerator: ({ keys, concurrency }, history) =>
     byEachWorker(lastKeysFromTheStart(history, keys), concurrency),
-  checker: () => noneMissed,
+  checker: () => createNamedChecker('watch'),
 };
 
 interface State {

@@ -151,10 +151,14 @@ function parseChoices(workload: Workload, choices: Choices): PlannedCheckerOptio
 
 /** The flags of `dtest check` that a workload's checker understands. */
 export function listCheckerFlags({ checkerSpec }: Workload): readonly string[] {
-  const { name = '', extraOptions = [] } = checkerSpec ?? {};
+  const { name = '', otherNames = [], extraOptions = [] } = checkerSpec ?? {};
+  const names = [name, ...otherNames];
   const options = ['settleMs', ...extraOptions];
   return Object.entries(checkerOptions)
-    .filter(([, { option, checkers }]) => checkers.includes(name) || options.includes(option))
+    .filter(
+      ([, { option, checkers }]) =>
+        checkers.some((each) => names.includes(each)) || options.includes(option),
+    )
     .map(([flag]) => flag);
 }
 

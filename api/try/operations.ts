@@ -1,5 +1,6 @@
 import type { Node } from '../../core/cluster.ts';
 import type { Op, OpName, Outcome } from '../../core/event.ts';
+import { listOperations } from '../../workloads/define-workload.ts';
 import { findDeviation, formatExpected, formatOutcome } from './deviation.ts';
 import { type Exchange, type Finding, toExchanges, unknownCause } from './finding.ts';
 import { type ProbeCase, type ProbeStep, listProbeCases } from './probe-cases.ts';
@@ -34,7 +35,7 @@ export async function tryUncoveredOperations(
   covered: readonly OpName[],
 ): Promise<readonly Finding[]> {
   const { driver, extensions } = trial.system;
-  const custom = (extensions?.workloads ?? []).flatMap(({ operations }) => Object.keys(operations));
+  const custom = (extensions?.workloads ?? []).flatMap(listOperations);
   const { findings, sent } = await trySmokeTests(trial, [...covered, ...custom]);
   const left = driver.operations.filter((op) => !sent.includes(op));
   return [...findings, ...left.map(describeUnknownOperation)];

@@ -1,3 +1,4 @@
+import { assertFaultsWork } from '../../core/preflight.ts';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -73,7 +74,7 @@ export async function startWitnessCluster(
         intensity: 'high',
         ...more,
       })!;
-      await nemesis.preflight?.(cluster, variant);
+      await assertFaultsWork([{ kind: nemesis.name, variant }], [nemesis], cluster);
       const ended = new AbortController();
       const over = Promise.withResolvers<undefined>();
       let going: Promise<unknown> | undefined;

@@ -20,8 +20,12 @@ const sections: readonly (readonly [title: string, paths: RegExp])[] = [
   ['Checking histories', /^(api\/(check\/|record)|checkers\/formats\/|core\/verdict)/],
   ['Campaigns', /^(reports\/)?campaign\//],
   ['Benchmarks', /^(benchmark|reports\/comparison)\//],
+  ['Defining faults', /nemesis|faults\/|cluster\.ts/],
   ['Defining a system', /^systems\//],
-  ['Defining workloads, models and faults', /workload|models\/|nemesis/],
+  [
+    'Defining workloads, checkers and models',
+    /workload|models\/|checker|core\/(generator|event|history|smoke-test)/,
+  ],
   ['Defining a protocol', /protocol/],
   ['Configuration and utilities', /./],
 ];

@@ -81,6 +81,8 @@ function readItem(checker: ts.TypeChecker, symbol: ts.Symbol, root: string): Api
   const path = relative(root, node.getSourceFile().fileName);
   const item = { name, path, comment: readComment(checker, symbol) };
   if (!ts.isInterfaceDeclaration(node) && !ts.isTypeAliasDeclaration(node)) {
+    const members = listMembers(checker, node);
+    if (members.length > 0) return { ...item, kind: 'value', declaration: '', fields: members };
     return { ...item, kind: 'value', declaration: printValue(checker, symbol), fields: [] };
   }
   const parameters = node.typeParameters?.map((each) => print(each));
@@ -99,6 +101,15 @@ function readItem(checker: ts.TypeChecker, symbol: ts.Symbol, root: string): Api
   }
   const declaration = parameters === undefined ? '' : `interface ${heading}`;
   return { ...item, kind: 'type', declaration, fields };
+}
+
+/** Returns the members of a constant that groups functions, and none for any other value. */
+function listMembers(checker: ts.TypeChecker, node: ts.Declaration): Field[] {
+  const value = ts.isVariableDeclaration(node) ? node.initializer : undefined;
+  if (value === undefined || !ts.isObjectLiteralExpression(value)) return [];
+  return checker
+    .getPropertiesOfType(checker.getTypeAtLocation(value))
+    .map((member) => readField(checker, member));
 }
 
 /** Prints from the syntax tree, so that the result does not depend on how the source is formatted. */

@@ -42,7 +42,7 @@ describe('combinators', () => {
   });
 
   it('phases run one after another, each to its end', () => {
-    const generator = phases(sequence([read(1), read(2)]), none, sequence([read(3)]));
+    const generator = phases([sequence([read(1), read(2)]), none, sequence([read(3)])]);
     expect(drawn(generator, 10).map(({ op }) => op.key)).toEqual([1, 2, 3]);
   });
 

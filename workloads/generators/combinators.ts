@@ -1,5 +1,5 @@
-import type { HistoryEvent, Op } from '../../core/event.ts';
-import type { GeneratorContext, Next, OpGenerator } from '../../core/generator.ts';
+import { type HistoryEvent, type Op, isFaultEvent } from '../../core/event.ts';
+import type { GeneratorContext, OpGenerator } from '../../core/generator.ts';
 import type { Rng } from '../../core/rng.ts';
 
 /** The empty generator. */
@@ -15,11 +15,15 @@ export function endless(draw: (rng: Rng) => Op): OpGenerator {
 }
 
 /** Generates these operations once, in order. */
-export function sequence(ops: readonly Op[], from = 0): OpGenerator {
+export function sequence(ops: readonly Op[]): OpGenerator {
+  return sequenceFrom(ops, 0);
+}
+
+function sequenceFrom(ops: readonly Op[], from: number): OpGenerator {
   const op = ops[from];
   if (op === undefined) return none;
   const self: OpGenerator = {
-    next: () => ({ kind: 'op', draw: { op }, then: sequence(ops, from + 1) }),
+    next: () => ({ kind: 'op', draw: { op }, then: sequenceFrom(ops, from + 1) }),
     update: () => self,
   };
   return self;
@@ -37,37 +41,117 @@ export function limit(count: number, inner: OpGenerator): OpGenerator {
 
 /** Chooses a random generator for each operation. Finished generators drop out. */
 export function mix(parts: readonly OpGenerator[]): OpGenerator {
-  return {
+  const self: OpGenerator = {
     next(context) {
-      let pending: Next | undefined;
-      let left = parts;
-      for (const at of context.rng.shuffle(parts.map((_, index) => index))) {
+      const after = [...parts];
+      const rest = (): OpGenerator => mix(after.filter((part) => part !== none));
+      let untilNs = Infinity;
+      for (const at of context.rng.shuffle([...parts.keys()])) {
         const next = (parts[at] as OpGenerator).next(context);
-        const replace = (then: OpGenerator): OpGenerator =>
-          mix(left.map((part) => (part === parts[at] ? then : part)));
-        if (next.kind === 'op') return { ...next, then: replace(next.then) };
-        if (next.kind === 'pending') pending ??= { ...next, then: replace(next.then) };
-        else left = left.filter((part) => part !== parts[at]);
+        after[at] = next.kind === 'done' ? none : next.then;
+        if (next.kind === 'op') return { ...next, then: rest() };
+        if (next.kind === 'pending') untilNs = Math.min(untilNs, next.untilNs ?? Infinity);
       }
-      return pending ?? { kind: 'done' };
+      if (after.every((part) => part === none)) return { kind: 'done' };
+      return { kind: 'pending', ...(untilNs < Infinity && { untilNs }), then: rest() };
     },
-    update: (event) => mix(parts.map((part) => part.update(event))),
+    update(event) {
+      const after = parts.map((part) => part.update(event));
+      return after.every((part, at) => part === parts[at]) ? self : mix(after);
+    },
   };
+  return self;
 }
 
-/** Runs generators one after another, each to its end. */
-export function phases(...parts: readonly OpGenerator[]): OpGenerator {
+/** Runs generators one after another. Each begins when all operations of the previous one have completed. */
+export function phases(parts: readonly OpGenerator[]): OpGenerator {
+  return phasesFrom(parts, [], Infinity);
+}
+
+/** `busy` has the workers with an operation of the first phase. */
+function phasesFrom(
+  parts: readonly OpGenerator[],
+  busy: readonly number[],
+  workers: number,
+): OpGenerator {
   const [first, ...rest] = parts;
   if (first === undefined) return none;
   const self: OpGenerator = {
     next(context) {
+      // A worker that asks again has dropped its operation, because its stage of the run ended.
+      const others = busy.filter((worker) => !context.free.includes(worker));
       const next = first.next(context);
-      if (next.kind === 'done') return phases(...rest).next(context);
-      return { ...next, then: phases(next.then, ...rest) };
+      if (next.kind === 'done') {
+        if (others.length === 0) return phases(rest).next(context);
+        return { kind: 'pending', then: phasesFrom([none, ...rest], others, workers) };
+      }
+      const chosen = next.kind === 'op' ? [next.draw.worker ?? context.free[0] ?? 0] : [];
+      const then = phasesFrom([next.then, ...rest], [...others, ...chosen], context.workers);
+      return { ...next, then };
     },
-    update: (event) => updated(self, first, event, (inner) => phases(inner, ...rest)),
+    update(event) {
+      const after = first.update(event);
+      const isCompletion = !isFaultEvent(event) && event.phase !== 'invoke';
+      const left = busy.filter((worker) => !isCompletion || worker !== event.process % workers);
+      if (after === first && left.length === busy.length) return self;
+      return phasesFrom([after, ...rest], left, workers);
+    },
   };
   return self;
+}
+
+/** Gives every worker its own copy of a generator. */
+export function eachWorker(inner: OpGenerator): OpGenerator {
+  const self: OpGenerator = {
+    next: (context) => byWorker(Array.from({ length: context.workers }, () => inner)).next(context),
+    update: () => self,
+  };
+  return self;
+}
+
+function byWorker(copies: readonly OpGenerator[]): OpGenerator {
+  const self: OpGenerator = {
+    next(context) {
+      const after = [...copies];
+      let untilNs = Infinity;
+      for (const worker of context.free) {
+        const next = (copies[worker] ?? none).next({ ...context, free: [worker] });
+        after[worker] = next.kind === 'done' ? none : next.then;
+        if (next.kind === 'op') {
+          return { kind: 'op', draw: { ...next.draw, worker }, then: byWorker(after) };
+        }
+        if (next.kind === 'pending') untilNs = Math.min(untilNs, next.untilNs ?? Infinity);
+      }
+      // `done` has no successor, so the other workers would not learn that this one has finished.
+      if (after.every((copy) => copy === none))
+        return { kind: 'pending', untilNs: context.timeNs, then: none };
+      return { kind: 'pending', ...(untilNs < Infinity && { untilNs }), then: byWorker(after) };
+    },
+    update(event) {
+      if (isFaultEvent(event)) return self;
+      const worker = event.process % copies.length;
+      return updated(self, copies[worker] ?? none, event, (copy) =>
+        byWorker(copies.with(worker, copy)),
+      );
+    },
+  };
+  return self;
+}
+
+/** Ends a generator this long after it was first asked for an operation. */
+export function forDuration(durationMs: number, inner: OpGenerator): OpGenerator {
+  const self: OpGenerator = {
+    next: (context) => timeLimit(context.timeNs + durationMs * 1e6, inner).next(context),
+    update: (event) => updated(self, inner, event, (then) => forDuration(durationMs, then)),
+  };
+  return self;
+}
+
+const idle: OpGenerator = { next: () => ({ kind: 'pending', then: idle }), update: () => idle };
+
+/** Generates nothing for this long. */
+export function sleep(durationMs: number): OpGenerator {
+  return forDuration(durationMs, idle);
 }
 
 /**

@@ -1,10 +1,10 @@
-import { setFull } from '../../checkers/set-full.ts';
 import type { Checker } from '../../core/checker.ts';
 import { type Op, isFaultEvent } from '../../core/event.ts';
 import type { OpGenerator } from '../../core/generator.ts';
 import { type History, historyOf } from '../../core/history.ts';
 import type { Json } from '../../core/json.ts';
 import type { Workload, WorkloadOptions } from '../../core/workload.ts';
+import { createNamedChecker } from '../checked-by.ts';
 import { convergingReads } from './converging-reads.ts';
 import { onEveryNode } from './every-node.ts';
 import { withDefaultRateLimit } from '../generators/default-rate.ts';
@@ -58,7 +58,7 @@ function hasAll(value: Json, added: ReadonlySet<Json>): boolean {
  * Checks that every acknowledged element eventually reaches every node. Earlier reads may be stale.
  */
 function allAdded(adding: string): Checker {
-  const checker = onEveryNode(setFull({ staleReads: 'allow' }));
+  const checker = onEveryNode(createNamedChecker('set-full', { staleReads: 'allow' }));
   if (adding === 'add') return checker;
   return {
     ...checker,

@@ -1,8 +1,8 @@
-import { counterBounds } from '../../checkers/counter-bounds.ts';
 import type { Checker } from '../../core/checker.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import { type History, historyOf, operationsOf } from '../../core/history.ts';
 import type { Workload } from '../../core/workload.ts';
+import { createNamedChecker } from '../checked-by.ts';
 import { endless } from '../generators/combinators.ts';
 import { convergingReads } from './converging-reads.ts';
 import { withDefaultRateLimit } from '../generators/default-rate.ts';
@@ -60,7 +60,7 @@ function sumsOf(history: History): { readonly least: number; readonly greatest: 
   return { least, greatest };
 }
 
-const bounds = counterBounds();
+const bounds = createNamedChecker('counter-bounds');
 
 const lastReads: Checker = {
   name: bounds.name,

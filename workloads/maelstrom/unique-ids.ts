@@ -1,5 +1,5 @@
-import { uniqueIds as noneTwice } from '../../checkers/unique-ids.ts';
 import type { Workload } from '../../core/workload.ts';
+import { createNamedChecker } from '../checked-by.ts';
 import { endless } from '../generators/combinators.ts';
 
 /** Nodes need not communicate for this, so a partition may have nothing to cut. */
@@ -10,5 +10,5 @@ export const uniqueIds: Workload = {
   dialect: 'any',
   defaultFaults: ['pause'],
   generator: () => endless(() => ({ op: 'generate', value: null })),
-  checker: () => noneTwice,
+  checker: () => createNamedChecker('unique-ids'),
 };

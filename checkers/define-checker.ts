@@ -1,0 +1,89 @@
+import type { CheckContext, Checker } from '../core/checker.ts';
+import { assertShape, formatGiven, isObject, shapes } from '../core/definitions.ts';
+import type { History } from '../core/history.ts';
+import type { Json } from '../core/json.ts';
+import { messageOf } from '../core/message-of.ts';
+import type { Validity, Verdict } from '../core/verdict.ts';
+
+/** A custom checker: a function from a history to a verdict. */
+export interface CheckerDefinition {
+  readonly name: string;
+  /** One sentence that states what a valid history guarantees. */
+  readonly summary?: string;
+  /**
+   * Set to `true` if the property may take time to hold, as convergence does. A run then repeats its
+   * final phase until the history is valid or `--settle` has passed. Default: only with `--settle`.
+   */
+  readonly isEventual?: boolean;
+  /** Checks a history. If it throws or returns anything else, the verdict is `unknown`. */
+  readonly check: (
+    history: History,
+    context: CheckContext,
+  ) => CheckerResult | Promise<CheckerResult>;
+}
+
+/** What a custom checker found. */
+export interface CheckerResult {
+  /** `unknown` if the history does not decide, for example because the final read failed. */
+  readonly valid: boolean | Validity;
+  /** One sentence that says what was found, and where. */
+  readonly summary: string;
+  /** Plain data for `results.json` and the report. */
+  readonly evidence?: Json;
+}
+
+/** Defines a custom checker for `checker` of `defineWorkload`. Throws if the definition is invalid. */
+export function defineChecker(definition: CheckerDefinition): Checker {
+  assertShape(definition, 'checker', {
+    required: { name: shapes.name, check: shapes.function },
+    optional: { summary: shapes.text, isEventual: shapes.boolean },
+  });
+  const { name, summary = `${name}, a custom checker`, isEventual = false } = definition;
+  return guardChecker({
+    name,
+    summary,
+    isEventual,
+    async check(history, context = {}) {
+      const result = await definition.check(history, context);
+      if (!isObject(result as unknown)) return result as Verdict;
+      const { valid, summary: found, evidence } = result;
+      const validity = typeof valid === 'boolean' ? (valid ? 'valid' : 'invalid') : valid;
+      // Reports read the other fields of `details`, whose forms are internal.
+      const details = { isCustom: true, ...(evidence !== undefined && { evidence }) };
+      return { checker: name, valid: validity, summary: found, details };
+    },
+  });
+}
+
+const validities: readonly unknown[] = ['valid', 'invalid', 'unknown'] satisfies Validity[];
+
+/** Makes a user's checker return `unknown` if it throws or returns something that is not a verdict. */
+export function guardChecker(checker: Checker): Checker {
+  const { name } = checker;
+  return {
+    ...checker,
+    async check(history, context) {
+      try {
+        return toVerdict(name, await checker.check(history, context));
+      } catch (error) {
+        const summary = `the checker ${name} failed: ${messageOf(error)}`;
+        return { checker: name, valid: 'unknown', summary };
+      }
+    },
+  };
+}
+
+function toVerdict(checker: string, result: unknown): Verdict {
+  if (!isObject(result)) {
+    throw new Error(`expected it to return { valid, summary }, got ${formatGiven(result)}`);
+  }
+  if (!validities.includes(result.valid)) {
+    throw new Error(
+      `expected \`valid\` to be 'valid', 'invalid' or 'unknown', or with defineChecker a boolean, got ${formatGiven(result.valid)}`,
+    );
+  }
+  if (typeof result.summary !== 'string') {
+    throw new Error(`expected \`summary\` to be a string, got ${formatGiven(result.summary)}`);
+  }
+  return JSON.parse(JSON.stringify({ checker, ...result })) as Verdict;
+}
