@@ -16,6 +16,7 @@ const outside = [
   'worlds/links/',
   'worlds/local/',
   'worlds/shared/',
+  'worlds/statements/',
   'benchmark/run/',
   'benchmark/load/',
   'benchmark/compare/command/',

@@ -1,0 +1,100 @@
+import type {
+  Statement,
+  StatementFailure,
+  StatementMoment,
+  StatementReply,
+  TransactionState,
+} from '../../core/statement.ts';
+
+/**
+ * - `partial`: the caller sends more without waiting for the server.
+ * - `open`: the request can be described, and the caller may or may not wait before it sends the rest.
+ * - `waiting`: the caller waits for the server before it sends the rest.
+ */
+export type RequestProgress = 'partial' | 'open' | 'waiting' | 'complete';
+
+/** `urgent`: the caller needs the bytes so far, although they are not the answer. */
+export type ReplyProgress = 'partial' | 'urgent' | 'answered';
+
+/**
+ * Follows both streams of one connection. It sees every byte once, in pieces of any size, and never
+ * changes or retains the buffer that it is given.
+ */
+export interface Codec {
+  /** Why the statements cannot be seen, as a clause. Once it is set, nothing more is scanned. */
+  readonly opaqueReason: string | null;
+  readonly transaction: TransactionState;
+  readonly backendPid?: number | undefined;
+  /** The number of requests whose reply is not complete. */
+  readonly unanswered: number;
+  /** The state at the position that `scanRequest` returned last. */
+  readonly requestProgress: RequestProgress;
+  /** The state at the position that `scanReply` returned last. */
+  readonly replyProgress: ReplyProgress;
+  /** Whether this byte, if it is the caller's next, may begin a statement. */
+  beginsRequest(byte: number): boolean;
+  /** Scans the caller's bytes from `start`, at most to the end of a request. Returns where it stopped. */
+  scanRequest(data: Buffer, start: number): number;
+  /** The same for the server's bytes. With `isObserved`, it keeps what `describeReply` needs. */
+  scanReply(data: Buffer, start: number, isObserved: boolean): number;
+  /** Describes the request just scanned, which may lack its end. Returns null if it is no statement. */
+  describeRequest(request: Buffer): RequestDescription | null;
+  describeReply(): ReplyDescription;
+}
+
+export interface RequestDescription extends Pick<
+  Statement,
+  'text' | 'shape' | 'parameters' | 'canDuplicate'
+> {
+  readonly failures: Readonly<Record<StatementMoment, Failures>>;
+}
+
+export type ReplyDescription = Omit<StatementReply, 'transaction'>;
+
+/** The failures that are possible, and how to cause each. */
+export type Failures = Readonly<Partial<Record<StatementFailure, Disconnection | Substitution>>>;
+
+/** The proxy sends these bytes to the caller, and closes both connections. */
+interface Disconnection {
+  readonly lastReply: Buffer;
+}
+
+/** The server receives another request with one reply, which puts it into the state after the error. */
+export interface Substitution {
+  readonly request: Buffer;
+  /** Converts the reply to that request to the one that the caller receives. */
+  rewrite(reply: Buffer): Buffer;
+  /** Default: that of the server's reply. */
+  readonly description?: ReplyDescription;
+}
+
+/** The first byte of a TLS handshake. No plain request begins with it. */
+export const tlsHandshake = 0x16;
+
+export const encrypted = 'the connection is encrypted';
+
+/** Copies the beginning of something that arrives in pieces. */
+export class Prefix {
+  readonly #maxBytes: number;
+  #pieces: Buffer[] = [];
+  #size = 0;
+
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes;
+  }
+
+  add(data: Buffer, start: number, end: number): void {
+    const size = Math.min(end - start, this.#maxBytes - this.#size);
+    if (size <= 0) return;
+    this.#pieces.push(Buffer.from(data.subarray(start, start + size)));
+    this.#size += size;
+  }
+
+  /** Returns the bytes, and starts again. */
+  take(): Buffer {
+    const bytes = Buffer.concat(this.#pieces);
+    this.#pieces = [];
+    this.#size = 0;
+    return bytes;
+  }
+}

@@ -1,0 +1,362 @@
+import { once } from 'node:events';
+import { type AddressInfo } from 'node:net';
+import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { addSecret } from '../../core/secrets/mask.ts';
+import type { Statement, StatementDecision, StatementProtocol } from '../../core/statement.ts';
+import { eventually } from '../../core/testing/eventually.ts';
+import { tries } from '../../core/testing/tries.ts';
+import { createProxySet } from './proxies.ts';
+import {
+  type Turn,
+  conversations,
+  postgresHandshake,
+  toCommand,
+  toInt32,
+  toMessage,
+} from './testing/conversations.ts';
+import { type ProxiedPair, openProxiedPair, recordInto } from './testing/proxied-pair.ts';
+
+const protocols = ['postgres', 'redis', 'http'] as const;
+
+/** Plays both ends, and expects each to receive exactly what the other has sent. */
+async function play(
+  { caller, server }: ProxiedPair,
+  turns: readonly Turn[],
+  sizes?: readonly number[],
+) {
+  for (const { request, reply } of turns) {
+    await caller.send(request, sizes);
+    expect((await server.receive(request.length)).equals(request)).toBe(true);
+    await server.send(reply, sizes);
+    expect((await caller.receive(reply.length)).equals(reply)).toBe(true);
+  }
+}
+
+const toTurn = (request: string | Buffer, reply: string | Buffer): Turn => ({
+  request: Buffer.from(request),
+  reply: Buffer.from(reply),
+});
+
+describe.each(protocols)('a proxy for %s', (protocol) => {
+  const pieces = fc.array(fc.integer({ min: 1, max: 60 }), { minLength: 1 });
+
+  it.each([
+    ['at every byte', fc.constant([1]), 60],
+    ['at random', pieces, 200],
+  ])('finds the statements of streams that are split %s', async (_, splits, runs) => {
+    const conversation = conversations[protocol];
+    const property = fc.asyncProperty(
+      conversation,
+      conversation,
+      splits,
+      async (early, late, sizes) => {
+        await using pair = await openProxiedPair(protocol);
+        await play(pair, early, sizes);
+        const lines: string[] = [];
+        pair.proxies.intercept(recordInto(lines));
+        const intercepted = late.slice(protocol === 'postgres' ? postgresHandshake.length : 0);
+        await play(pair, intercepted, sizes);
+        // A body that takes long to arrive is not waited for.
+        const normalize = (line: string): string =>
+          protocol === 'http' ? line.replace(/\|.*?\|/, '|') : line;
+        const expected = intercepted.flatMap((turn) => turn.expected ?? []);
+        expect(lines.map(normalize)).toEqual(expected.map(normalize));
+        expect(pair.proxies.listOpaqueConnections()).toEqual([]);
+      },
+    );
+    await fc.assert(property, { numRuns: tries(runs) });
+  });
+
+  it.each([
+    ['\x16\x03\x01 hello', 'the connection is encrypted'],
+    ['*\0\x01\x02', 'the connection does not follow'],
+  ])('forwards %j, and says that it cannot see the statements', async (request, reason) => {
+    await using pair = await openProxiedPair(protocol);
+    pair.proxies.intercept({ before: () => ({ kind: 'reset' }) });
+    await play(pair, [toTurn(request, '\x01\x02'), toTurn(toCommand('GET', 'a'), '?')]);
+    expect(pair.proxies.listOpaqueConnections()).toEqual([
+      {
+        protocol,
+        caller: 'n2',
+        callee: 'n1',
+        reason: expect.stringContaining(reason) as string,
+        count: 1,
+      },
+    ]);
+  });
+
+  it('delivers any bytes, and the end of the stream after them', async () => {
+    const damaged = fc.tuple(conversations[protocol], fc.nat(), fc.uint8Array({ maxLength: 9 }));
+    const property = fc.asyncProperty(damaged, async ([turns, position, noise]) => {
+      await using pair = await openProxiedPair(protocol);
+      pair.proxies.intercept({});
+      const [first = toTurn('', '')] = turns;
+      const at = position % first.request.length;
+      const sent = Buffer.concat([first.request.subarray(0, at), noise]);
+      pair.server.socket.on('data', () => pair.server.socket.write(first.reply));
+      pair.caller.socket.end(sent);
+      expect((await pair.server.receive(Infinity)).equals(sent)).toBe(true);
+    });
+    await fc.assert(property, { numRuns: tries(200) });
+  });
+});
+
+describe('what is not a statement', () => {
+  it.each<[string, StatementProtocol, Turn[], string[]]>([
+    [
+      'a cancel request',
+      'postgres',
+      [toTurn(toMessage('', toInt32(80_877_102), '12345678'), '')],
+      [],
+    ],
+    [
+      'TLS after an SSLRequest',
+      'postgres',
+      [toTurn(toMessage('', toInt32(80_877_103)), 'S'), toTurn('\x16abc', '\x16def')],
+      ['the connection is encrypted'],
+    ],
+    [
+      'a subscription',
+      'redis',
+      [toTurn(toCommand('SUBSCRIBE', 'a', 'b'), ':1\r\n:2\r\n'), toTurn('PING\r\n', '+PONG\r\n')],
+      [],
+    ],
+    [
+      'a command after a subscription',
+      'redis',
+      [toTurn('psubscribe a\r\n', ':1\r\n'), toTurn('GET a\r\n', '_\r\n')],
+      ['the connection sends commands after it has subscribed'],
+    ],
+    [
+      'a command without a reply',
+      'redis',
+      [toTurn(toCommand('client', 'reply', 'off'), ''), toTurn('GET a\r\nGET b\r\n', '')],
+      ['the connection uses CLIENT REPLY'],
+    ],
+  ])('passes unchanged: %s', async (_, protocol, turns, reasons) => {
+    await using pair = await openProxiedPair(protocol);
+    pair.proxies.intercept({ before: () => ({ kind: 'reset' }) });
+    await play(pair, turns, [1]);
+    expect(pair.proxies.listOpaqueConnections().map(({ reason }) => reason)).toEqual(reasons);
+  });
+});
+
+describe('an interceptor', () => {
+  it('holds a statement and its reply, and sees a pipeline one statement at a time', async () => {
+    await using pair = await openProxiedPair('redis');
+    const { proxies, caller, server } = pair;
+    const waiting: ((decision: StatementDecision) => void)[] = [];
+    const hold = () => new Promise<StatementDecision>((resolve) => waiting.push(resolve));
+    const expectPending = async (text: string, phase: string, transaction: string) => {
+      const resume = await eventually('a held statement', () => waiting.shift());
+      expect(proxies.listBusyConnections()).toMatchObject([
+        { transaction, pending: { phase, statement: { text } } },
+      ]);
+      return resume;
+    };
+    proxies.intercept({ before: hold, after: hold });
+    await caller.send('MULTI\r\nINCR a\r\n');
+    const send = await expectPending('MULTI', 'before', 'idle');
+    expect(server.socket.bytesRead).toBe(0);
+    send(undefined);
+    await server.receive(7);
+    await server.send('+OK\r\n');
+    const deliver = await expectPending('MULTI', 'after', 'open');
+    expect([server.socket.bytesRead, caller.socket.bytesRead]).toEqual([7, 0]);
+    deliver({ kind: 'delay', delayMs: 1 });
+    await expectPending('INCR a', 'before', 'open');
+    expect(String(await caller.receive(5))).toBe('+OK\r\n');
+  });
+
+  it('waits for the replies to statements that were sent before it was set', async () => {
+    await using pair = await openProxiedPair('redis');
+    const lines: string[] = [];
+    await play(pair, [toTurn('BLPOP a 0\r\n', '')]);
+    pair.proxies.intercept(recordInto(lines));
+    await pair.caller.send('GET b\r\n');
+    await pair.server.send('*-1\r\n');
+    await pair.server.receive(7);
+    await pair.server.send(':2\r\n');
+    await pair.caller.receive(9);
+    expect(lines).toEqual(['GET b |  | 2 | idle']);
+  });
+
+  it.each([
+    ['before', 'reset', 'RST', ''],
+    ['before', 'close', 'FIN', ''],
+    ['after', 'reset', 'RST', 'INCR a\r\n'],
+    ['after', 'close', 'FIN', 'INCR a\r\n'],
+  ] as const)(
+    '%s a statement, %s ends the connection with %s',
+    async (moment, kind, ending, sent) => {
+      await using pair = await openProxiedPair('redis');
+      const lost: Statement[] = [];
+      pair.proxies.intercept({
+        [moment]: () => ({ kind }),
+        onLost: (each) => void lost.push(each),
+      });
+      pair.server.socket.on('data', () => pair.server.socket.write(':1\r\n'));
+      await pair.caller.send('INCR a\r\nINCR b\r\n');
+      expect(await pair.caller.ending).toBe(ending);
+      expect(pair.caller.socket.bytesRead).toBe(0);
+      expect(String(await pair.server.receive(Infinity))).toBe(sent);
+      expect(lost).toHaveLength(moment === 'before' ? 1 : 0);
+    },
+  );
+
+  it('learns that the server has ended a connection with a pending statement', async () => {
+    await using pair = await openProxiedPair('redis');
+    const lines: string[] = [];
+    pair.proxies.intercept(recordInto(lines));
+    await play(pair, [toTurn('GET a\r\n', '')]);
+    pair.server.socket.resetAndDestroy();
+    expect(await pair.caller.ending).toBe('RST');
+    expect(lines).toEqual(['GET a | lost']);
+  });
+
+  it('that throws resets the connection, and fails the disposal', async () => {
+    const pair = await openProxiedPair('redis');
+    pair.proxies.intercept({ before: () => Promise.reject(new Error('broken')) });
+    await pair.caller.send('GET a\r\n');
+    expect(await pair.caller.ending).toBe('RST');
+    await expect(pair[Symbol.asyncDispose]()).rejects.toThrow('broken');
+  });
+
+  it('withholds the end of a large reply, after a large request', async () => {
+    await using pair = await openProxiedPair('redis');
+    const value = 'x'.repeat(3_000_000);
+    pair.proxies.intercept({ after: () => ({ kind: 'close' }) });
+    await play(pair, [toTurn(toCommand('SET', 'a', value), '')]);
+    await pair.server.send(`$${value.length}\r\n${value}\r\n`);
+    const { length } = await pair.caller.receive(Infinity);
+    expect(length).toBeGreaterThan(1_000_000);
+    expect(length).toBeLessThan(value.length + 12);
+  });
+
+  it('sees an upgrade, after which the connection is opaque', async () => {
+    await using pair = await openProxiedPair('http');
+    const lines: string[] = [];
+    pair.proxies.intercept(recordInto(lines));
+    const upgrade = toTurn(
+      'GET /ws HTTP/1.1\r\nUpgrade: websocket\r\n\r\n',
+      'HTTP/1.1 101 Go\r\n\r\n\x01',
+    );
+    await play(pair, [upgrade, toTurn('GET / HTTP/1.1\r\n', '\x02')]);
+    expect(lines).toEqual(['GET /ws |  | 101 Go | idle']);
+    expect(pair.proxies.listOpaqueConnections()).toHaveLength(1);
+  });
+
+  it('does not stall bodies that stream in both directions', async () => {
+    await using pair = await openProxiedPair('http');
+    pair.proxies.intercept({});
+    const head = 'Transfer-Encoding: chunked\r\n\r\n1\r\na\r\n';
+    const first = toTurn(`POST / HTTP/1.1\r\n${head}`, `HTTP/1.1 200 OK\r\n${head}`);
+    await play(pair, [first, toTurn('1\r\nb\r\n', '1\r\nc\r\n')]);
+  });
+
+  it.each<[string, StatementDecision, number, number]>([
+    ['before', { kind: 'duplicate' }, 202, 2],
+    ['after', { kind: 'duplicate' }, 201, 1],
+    ['before', { kind: 'fail', failure: 'failover' }, 503, 0],
+    ['after', { kind: 'fail', failure: 'failover' }, 502, 1],
+    ['before', { kind: 'fail', failure: 'conflict' }, 201, 1],
+  ])(
+    '%s an HTTP request, %j gives status %d after %d calls',
+    async (moment, action, status, calls) => {
+      const bodies: string[] = [];
+      await using server = createServer((request, response) => {
+        void text(request).then((body) => response.writeHead(200 + bodies.push(body)).end());
+      }).listen(0, '127.0.0.1');
+      await once(server, 'listening');
+      await using proxies = createProxySet();
+      const target = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+      const { port } = await proxies.open({ protocol: 'http', caller: 'n2', callee: 'n1' }, target);
+      proxies.intercept({ [moment]: () => action });
+      const response = await fetch(`http://127.0.0.1:${port}/`, { method: 'POST', body: 'pay' });
+      expect([response.status, await response.text()]).toEqual([status, '']);
+      expect(bodies).toEqual(Array.from({ length: calls }, () => 'pay'));
+    },
+  );
+});
+
+it.each([null, {}])(
+  'stops reading while the receiver does not, with the interceptor %j',
+  async (interceptor) => {
+    await using pair = await openProxiedPair('redis');
+    const { caller, server } = pair;
+    pair.proxies.intercept(interceptor);
+    await play(pair, [toTurn('GET a\r\n', '')]);
+    caller.socket.pause();
+    const reply = Buffer.concat([
+      Buffer.from('$40000000\r\n'),
+      Buffer.alloc(40_000_002, 'abcdefg'),
+    ]);
+    await server.send(reply);
+    // An unlimited proxy would read all of it in far fewer iterations of the event loop.
+    for (let turn = 0; turn < 500; turn++) await new Promise(setImmediate);
+    expect(server.socket.writableLength).toBeGreaterThan(0);
+    caller.socket.resume();
+    expect((await caller.receive(reply.length)).equals(reply)).toBe(true);
+  },
+);
+
+describe('the description of a statement', () => {
+  const query = (sql: string): Buffer => toMessage('Q', `${sql}\0`);
+  const bind = (sql: string, value: string): Buffer =>
+    Buffer.concat([
+      toMessage('P', `\0${sql}\0\0\0`),
+      toMessage('B', '\0\0\0\0\0\x02', toInt32(value.length), value, toInt32(-1), '\0\0'),
+      toMessage('S'),
+    ]);
+  const post = (target: string, body: string): string =>
+    `POST ${target} HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n${body.length.toString(16)}\r\n${body}\r\n0\r\n\r\n`;
+
+  it.each<[StatementProtocol, string | Buffer, Partial<Statement>]>([
+    [
+      'postgres',
+      query(
+        `/* id 7 */ UPDATE "t 1"\n SET a2 = 'it''s;', b = E'\\'', c = $x$ ' $x$ WHERE d > 1.5e-3; -- e`,
+      ),
+      { shape: 'UPDATE "t 1" SET a2 = ?, b = ?, c = ? WHERE d > ?' },
+    ],
+    ['postgres', query('rollback to savepoint trx17'), { shape: 'rollback to savepoint ?' }],
+    ['postgres', query("ALTER ROLE a PASSWORD 'pw'"), { text: "ALTER ROLE a PASSWORD '***'" }],
+    ['postgres', bind('UPDATE u SET pwd = $1, b = $2', 'pw'), { parameters: ['***', null] }],
+    [
+      'postgres',
+      bind('SELECT $1, $2', `${'x'.repeat(195)}kn0wn-s3cret`),
+      { shape: 'SELECT ?, ?', parameters: [`${'x'.repeat(195)}***`, null] },
+    ],
+    ['postgres', query('BEGIN'), { failures: { before: ['failover'], after: ['failover'] } }],
+    [
+      'redis',
+      toCommand('set', 'order:a1:state', 'a b', '\0'),
+      { text: 'SET order:a1:state "a b" "(1 bytes)"', shape: 'SET order:?:state' },
+    ],
+    ['redis', toCommand('EVALSHA', 'abc', '1', 'job:7', 'x'), { shape: 'EVAL job:?' }],
+    ['redis', 'CONFIG SET requirepass pw\r\n', { text: 'CONFIG SET requirepass ***' }],
+    ['redis', 'ACL SETUSER a >pw\r\n', { text: 'ACL SETUSER a ***' }],
+    ['redis', 'SET a kn0wn-s3cret\r\n', { text: 'SET a ***' }],
+    [
+      'http',
+      post('/orders/17/pay?api_key=pw', '{"password":"pw","n":1}'),
+      {
+        text: 'POST /orders/17/pay?api_key=***',
+        shape: 'POST /orders/?/pay',
+        parameters: ['{"password":"***","n":1}'],
+      },
+    ],
+  ])('of %s, case %#', async (protocol, request, expected) => {
+    addSecret('kn0wn-s3cret');
+    await using pair = await openProxiedPair(protocol);
+    if (protocol === 'postgres') await play(pair, postgresHandshake);
+    const statement = new Promise((resolve) => {
+      pair.proxies.intercept({ before: (each) => void resolve(each) });
+    });
+    await pair.caller.send(request);
+    expect(await statement).toMatchObject(expected);
+  });
+});
