@@ -7,7 +7,7 @@ import { parseLeadership } from '../systems/custom/leadership.ts';
 import { listFaultScopes } from './faults/fault-scopes.ts';
 import { listFaultWindows } from './faults/fault-windows.ts';
 import { type Observer, isSettled } from './observer.ts';
-import { type Scene, type Script, apply, runScript } from './testing/scripted-cluster.ts';
+import { type Scene, type Script, apply, rejected, runScript } from './testing/scripted-cluster.ts';
 
 const toStatus = (node: string, reported: unknown) => parseLeadership(node, reported, String);
 
@@ -182,6 +182,31 @@ describe('two replicas with a database', () => {
     );
     expect(new Set(cuts)).toEqual(new Set([links]));
   });
+
+  it.each([
+    ['unknown', 'keeps', /^no \w+ succeeded within 30 s after all faults were healed/],
+    ['invalid', 'has lost', /^not linearizable/],
+  ])(
+    'are restarted if they hang, and are %s if the database %s the data',
+    async (expected, fate, why) => {
+      const data = new Map<unknown, Json>();
+      const restarted = new Set<string>();
+      const script: Script = {
+        system,
+        storesData: true,
+        onStart(node, { nowMs }) {
+          if (nowMs < 30_000) return;
+          restarted.add(node);
+          if (fate === 'has lost') data.clear();
+        },
+        respond: (node, op, { heals }) =>
+          heals > 0 && !restarted.has(node) ? rejected : apply(data, op),
+      };
+      const { valid, reason } = await runScript(script, options);
+      expect([valid, [...restarted].sort()]).toEqual([expected, ['n2', 'n3']]);
+      expect(reason).toMatch(why);
+    },
+  );
 
   it('start after the database responds when all nodes are restarted', async () => {
     const starts = new Map<string, number>();

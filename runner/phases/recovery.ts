@@ -1,7 +1,9 @@
 import { isFaultEvent } from '../../core/event.ts';
 import { hasDataDirectory } from '../../core/real-node.ts';
+import { listFaultableRoles } from '../../core/roles.ts';
+import type { PlannedFault } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import { createFaultLoop } from '../faults/fault-loop.ts';
+import { type FaultLoop, createFaultLoop } from '../faults/fault-loop.ts';
 import { type KeyReadResult, readKeysOnEveryNode } from './key-reads.ts';
 import { runLegacyFinalReads } from './legacy-final-reads.ts';
 import { listViolatedAssumptions } from '../faults/violated-assumptions.ts';
@@ -91,6 +93,8 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
     resumed = await resumeWorkload(context, driver, { stage: 'resume', sinceNs });
   }
   if (stopConditions.violated()) return { phases: listPhases({}) };
+  if (isReady() && resumed !== undefined && resumed.failing.length > 0)
+    await restartReplicas(context);
 
   const retry = notRecovered === null;
   const { reads, settling: last } = await readFinalState(context, retry);
@@ -133,21 +137,11 @@ interface Restart {
  * before any write, which could trigger a lazy recovery.
  */
 async function restartAllNodes(context: RunContext, driver: WorkloadDriver): Promise<Restart> {
-  const { test, cluster, recorder, observer, meter, stopConditions } = context;
-  const { plan, clock, nemeses } = test;
+  const { test, recorder, observer, meter, stopConditions } = context;
+  const { plan } = test;
   meter.say('restarting all nodes');
   await readKeysOnEveryNode(context, { stage: 'readback', retry: true });
-  const kill = createFaultLoop({
-    plan: [{ kind: 'kill', variant: 'all', atMs: 0, durationMs: restartDowntimeMs, draw: 0 }],
-    firstId: Math.max(plan.faults.length, findLastFault(context).maxId + 1),
-    nemeses: new Map([...nemeses].map(([kind, each]) => [kind, withStartOrder(each, context)])),
-    cluster,
-    observer,
-    clock,
-    recorder,
-    signal: stopConditions.signal,
-    traits: test.system.traits,
-  });
+  const kill = createRestart(context);
   let killing: Promise<string | null> | undefined;
   const startKilling = (): Promise<string | null> => (killing ??= kill.run());
   let load: ResumeResult;
@@ -176,6 +170,40 @@ async function restartAllNodes(context: RunContext, driver: WorkloadDriver): Pro
   }
   await readKeysOnEveryNode(context, { stage: 'readback', retry: true });
   return { isDone: true, load, notRecovered };
+}
+
+/**
+ * Restarts the replicas of a system that no longer serves clients. They hold no state, and the final
+ * reads can then check what they did to it before they got stuck. The run cannot become valid.
+ */
+async function restartReplicas(context: RunContext): Promise<void> {
+  const { test, recorder, observer, meter, stopConditions } = context;
+  const nodes = listFaultableRoles(test.plan).flatMap((role) =>
+    role.kind === 'replicas' ? role.nodes : [],
+  );
+  if (nodes.length === 0 || test.plan.fullRestart !== true || stopConditions.signal.aborted) return;
+  meter.say('restarting the replicas, which no longer serve clients');
+  await createRestart(context, { nodes }).run();
+  await withRestarts(context, () => waitForRecovery(test, recorder, observer));
+}
+
+/** Creates a loop that kills all nodes, or the given ones, and starts them again. */
+function createRestart(context: RunContext, targets: Pick<PlannedFault, 'nodes'> = {}): FaultLoop {
+  const { test, cluster, recorder, observer, stopConditions } = context;
+  const { plan, clock, nemeses } = test;
+  return createFaultLoop({
+    plan: [
+      { kind: 'kill', variant: 'all', atMs: 0, durationMs: restartDowntimeMs, draw: 0, ...targets },
+    ],
+    firstId: Math.max(plan.faults.length, findLastFault(context).maxId + 1),
+    nemeses: new Map([...nemeses].map(([kind, each]) => [kind, withStartOrder(each, context)])),
+    cluster,
+    observer,
+    clock,
+    recorder,
+    signal: stopConditions.signal,
+    traits: test.system.traits,
+  });
 }
 
 /** Returns the time of the last fault event, and the highest ID of a fault. */
