@@ -248,6 +248,8 @@ export interface LinkImpairments {
   readonly resets?: number;
   /** The same, but the receiver sees the connection end with FIN instead of RST. */
   readonly closes?: number;
+  /** The fraction of messages that arrive, and are followed by FIN. */
+  readonly idleCloses?: number;
 }
 
 export type ImpairedLink = Link & LinkImpairments;
@@ -267,7 +269,7 @@ export interface ImpairableNetwork {
   flawed?(): Promise<ImpairmentCounts>;
 }
 
-/** The numbers of messages or packets that each impairment affected. `resets` includes `closes`. */
+/** The numbers of messages or packets that each impairment affected. `resets` includes both kinds of closes. */
 export type ImpairmentCounts = Readonly<
   Partial<Record<'delayed' | 'lost' | 'duplicated' | 'corrupted' | 'resets', number>>
 >;

@@ -10,11 +10,12 @@ import {
 } from './link-impairments.ts';
 
 /** The fraction of messages that are lost together with their connection. */
-const fractions: Readonly<Record<string, number>> = { rare: 0.02, frequent: 0.3, fin: 0.1 };
+const fractions: Readonly<Record<string, number>> = { rare: 0.02, frequent: 0.3, fin: 0.05 };
 
 /**
  * Repeatedly ends connections between nodes: with RST, like a firewall that loses its connection
- * state, or with FIN, like a proxy or a connection pooler that shuts down.
+ * state, or with FIN, like a proxy or a connection pooler that shuts down. A FIN also arrives
+ * between requests, when no call of the receiver fails because of it.
  */
 export const reset: Nemesis = {
   name: 'reset',
@@ -40,9 +41,11 @@ export const reset: Nemesis = {
     const fraction = fractions[variant];
     if (fraction === undefined) throw new Error(`expected a variant of reset, got ${variant}`);
     const isGraceful = variant === 'fin';
-    const ending = isGraceful ? { closes: fraction } : { resets: fraction };
+    const ending = isGraceful ? { closes: fraction, idleCloses: fraction } : { resets: fraction };
     const impairments = { loss: 0, duplication: 0, slowMs: 0, ...ending };
-    const does = `lose ${100 * fraction} % of messages with their connections${isGraceful ? ' (FIN)' : ''}`;
+    const does = isGraceful
+      ? `end their connections (FIN) in place of ${100 * fraction} % of messages, and after as many`
+      : `lose ${100 * fraction} % of messages with their connections`;
     return createImpairmentFault(chosen, impairments, { kind: 'reset', variant, does });
   },
   inject: injectImpairments,

@@ -94,6 +94,15 @@ sub checksum {
 
 my ($FIN, $RST) = (0x11, 0x14);    # both with ACK
 
+sub wrap_in_ip {
+    my ($addresses, $tcp) = @_;
+    substr $tcp, 16, 2, "\0\0";
+    substr $tcp, 16, 2, pack 'n', checksum($addresses . pack('n n', 6, length $tcp) . $tcp);
+    my $ip = pack 'C C n n n C C n a8', 0x45, 0, 20 + length $tcp, 0, 0, 64, 6, 0, $addresses;
+    substr $ip, 10, 2, pack 'n', checksum($ip);
+    return $ip . $tcp;
+}
+
 # Returns a segment that ends the connection in the packet's place, or undef if the packet belongs to no
 # open connection. The sender learns of it when it sends again, or when the receiver closes its end.
 sub ending_for {
@@ -106,11 +115,20 @@ sub ending_for {
     my $header = $at + 4 * (ord(substr $packet, $at + 12, 1) >> 4);
     return undef if $flags == $FIN && length($packet) <= $header;
     my $window = $flags == $FIN ? unpack('n', substr $packet, $at + 14, 2) : 0;
-    my $tcp = pack 'a4 a8 C C n n n', $ports, $numbers, 5 << 4, $flags, $window, 0, 0;
-    substr $tcp, 16, 2, pack 'n', checksum($addresses . pack('n n', 6, 20) . $tcp);
-    my $ip = pack 'C C n n n C C n a8', 0x45, 0, 40, 0, 0, 64, 6, 0, $addresses;
-    substr $ip, 10, 2, pack 'n', checksum($ip);
-    return $ip . $tcp;
+    return wrap_in_ip($addresses, pack 'a4 a8 C C n n n', $ports, $numbers, 5 << 4, $flags, $window, 0, 0);
+}
+
+# Returns the packet with FIN, and a reset for its sender, which would ignore the acknowledgment of a FIN
+# that it never sent. Returns nothing unless the packet ends a message (PSH) of an open connection.
+sub last_packet_for {
+    my ($packet) = @_;
+    my $tcp = substr $packet, 4 * (ord($packet) & 15);
+    return () if ord(substr $packet, 9, 1) != 6 || (ord(substr $tcp, 13, 1) & 15) != 8;
+    my ($from, $to) = unpack 'x12 a4 a4', $packet;
+    my ($from_port, $to_port, $acknowledged) = unpack 'n n x4 N', $tcp;
+    substr $tcp, 13, 1, chr(ord(substr $tcp, 13, 1) | $FIN);
+    my $reset = pack 'n n N N C C n n n', $to_port, $from_port, $acknowledged, 0, 5 << 4, 4, 0, 0, 0;
+    return (wrap_in_ip($from . $to, $tcp), wrap_in_ip($to . $from, $reset));
 }
 
 sub decide {
@@ -130,6 +148,11 @@ sub decide {
     if ($flags && defined(my $ending = ending_for($packet, $flags))) {
         $counts{resets}++;
         return let_go([ 0, $id, $ending ]);
+    }
+    if (rand() < $flaw->{idleCloses} && (my ($last, $reset) = last_packet_for($packet))) {
+        $counts{resets}++;
+        let_go([ 0, $id, $last ]);
+        return let_go([ 0, undef, $reset ]);
     }
     my $changed;
     if (rand() < $flaw->{corruption}) {
@@ -179,7 +202,7 @@ sub obey {
     my ($verb, $peer, @words) = split ' ', $_[0];
     if ($verb eq 'flaw') {
         my %none = map { $_ => 0 }
-            qw(loss duplication slowMs backlog afterMs delayMs correlation corruption bytesPerSecond resets closes);
+            qw(loss duplication slowMs backlog afterMs delayMs correlation corruption bytesPerSecond resets closes idleCloses);
         my %flaw = (%none, free => 0, share => rand(), map { split /=/ } @words);
         $flaws{$peer} = { %flaw, begins => now_ms() + $flaw{afterMs} };
         return 'ok';

@@ -42,8 +42,8 @@ tc filter add dev lo parent 1: protocol ip prio 1 u32 match ip dst 192.0.2.1/32 
 result=$?
 tc qdisc del dev lo root
 (exit $result)`,
-  supports: ({ duplication, resets = 0, closes = 0, backlog = 0, afterMs = 0 }) =>
-    duplication + resets + closes + backlog + afterMs === 0,
+  supports: ({ duplication, resets = 0, closes = 0, idleCloses = 0, backlog = 0, afterMs = 0 }) =>
+    duplication + resets + closes + idleCloses + backlog + afterMs === 0,
   apply: (peers) =>
     [
       'tc qdisc del dev eth0 root 2> /dev/null',

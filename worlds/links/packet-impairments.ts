@@ -25,7 +25,15 @@ export interface PacketImpairments {
 }
 
 const packetImpairments = [
-  ...(['loss', 'duplication', 'corruption', 'resets', 'closes', 'bytesPerSecond'] as const),
+  ...([
+    'loss',
+    'duplication',
+    'corruption',
+    'resets',
+    'closes',
+    'idleCloses',
+    'bytesPerSecond',
+  ] as const),
   ...(['delayMs', 'slowMs', 'correlation', 'backlog', 'afterMs'] as const),
 ];
 

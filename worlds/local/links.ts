@@ -128,7 +128,7 @@ function createProxiedNetwork(
 
 const streamImpairments = [
   ...(['delayMs', 'slowMs', 'correlation', 'backlog', 'afterMs'] as const),
-  ...(['bytesPerSecond', 'pieceBytes', 'resets', 'closes'] as const),
+  ...(['bytesPerSecond', 'pieceBytes', 'resets', 'closes', 'idleCloses'] as const),
 ];
 
 /** Creates the network of a cluster without proxies, whose links cannot be cut. */

@@ -37,6 +37,11 @@ export function createFlow(from: Socket, to: Socket, way: ProxyLink): Flow {
   from.on('data', (bytes: Buffer) => {
     stages.push({ kind: 'bytes', bytes });
     if (stages.isFull()) from.pause();
+    if (Math.random() < (way.lane?.()?.impairments.idleCloses ?? 0)) {
+      way.onReset?.();
+      stages.push({ kind: 'end' });
+      closeGracefully(from);
+    }
   });
   from.on('end', () => stages.push({ kind: 'end' }));
   from.on('close', (hadError) => {

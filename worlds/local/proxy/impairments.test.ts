@@ -100,6 +100,16 @@ describe('an impaired link', () => {
     expect([heard(), pair.mesh.counts.resets]).toEqual(['', 1]);
   });
 
+  it('closes a connection at both ends after delivering a message', async () => {
+    const pair = await openPair();
+    const { near, far, heard } = await connected(pair);
+    await pair.mesh.impair([{ ...forward, ...impairments({ idleCloses: 1 }) }]);
+    const ends = [near, far].map((end) => once(end.resume(), 'end'));
+    near.write('answer');
+    await Promise.all(ends);
+    expect([heard(), pair.mesh.counts.resets]).toEqual(['answer', 1]);
+  });
+
   it('can lag increasingly, and then stall until the heal', async () => {
     const pair = await openPair();
     const { near, far, heard } = await connected(pair);
