@@ -7,6 +7,8 @@ import type { Settings } from './settings.ts';
 export interface FaultNeeds {
   /** Calls between roles go through statement proxies (`Cluster.statements`). Default: false. */
   readonly statements?: boolean;
+  /** With `statements`, the `addresses` of all nodes but databases are those of proxies. Default: false. */
+  readonly clientStatements?: boolean;
   /** Links that can be cut. */
   readonly linkFaults: boolean;
   /** Links that can be slow or lossy. Default: false. */

@@ -1,6 +1,5 @@
 // The topology of a system. Whatever depends on a majority, a leader or a tier reads it from here.
 import { type NodeId, nodeIds } from './node-id.ts';
-import type { StatementProtocol } from './statement.ts';
 
 export const roleKinds = ['quorum', 'replicas', 'server'] as const;
 
@@ -24,8 +23,6 @@ export interface Role {
   readonly hasClients: boolean;
   /** Whether faults may choose these nodes as targets. */
   readonly hasFaults: boolean;
-  /** What its nodes speak on their first port, if a statement proxy understands it. */
-  readonly protocol?: StatementProtocol;
 }
 
 /** The size of a cluster, and its roles if the system declares any. A plan is one. */

@@ -1,9 +1,9 @@
 /*
  * Statements, as the proxies in `worlds/statements/` see them.
  *
- * A world starts the proxies if `WorldOptions.statements` is true, and then offers them as
- * `Cluster.statements`. Each node gets one for every node that it may call whose role has a
- * `protocol`, so every statement has a known caller.
+ * The local world starts the proxies if `WorldOptions.statements` is true, and then offers them as
+ * `Cluster.statements`. Each pair of caller and callee has its own (`statement-routes.ts`), so every
+ * statement has a known caller. A node's `roles`, `nodes` and `peers` have their addresses.
  */
 import type { NodeId } from './node-id.ts';
 
@@ -151,7 +151,8 @@ export interface StatementProxies {
   listOpaqueConnections(): readonly OpaqueConnections[];
   /**
    * Returns the proxy through which dtest's clients call a callee as `clientCaller`, or undefined
-   * if it has none. `Node.addresses` bypasses the proxies, which suits probes and assertions.
+   * if it has none. Without `clientStatements`, `Node.addresses` bypasses the proxies, which suits
+   * probes and assertions.
    */
   getClientAddress(callee: NodeId): { readonly host: string; readonly port: number } | undefined;
 }

@@ -345,6 +345,8 @@ export interface NodeConfig {
   readonly listen: Readonly<Record<string, Address>>;
   /** Where the others are, by node and port name, over links that faults may cut. */
   readonly peers: Readonly<Record<NodeId, Readonly<Record<string, Address>>>>;
+  /** The proxies in front of the servers that the user started, by role. Default: none. */
+  readonly externalServers?: Readonly<Record<string, Address>>;
   /** The node's data directory, which survives restarts. */
   readonly dataDir: string;
   /**

@@ -42,6 +42,11 @@ interface StartContext {
 
 /** Starts a cluster. A failed start leaves nothing behind. */
 export async function startCluster(engine: Engine, given: WorldOptions): Promise<Cluster> {
+  if (given.statements === true) {
+    throw new Error(
+      'expected the local world, because containers cannot reach the statement proxies; use --world local. A database may still run in a container: pass its URL to postgres() or redis()',
+    );
+  }
   const { signal } = given;
   const streams = signal === undefined ? engine.streams : withAbortSignal(engine.streams, signal);
   const cluster = randomBytes(6).toString('hex');

@@ -53,14 +53,20 @@ export function findDatabaseImage(
   return roles[role ?? '']?.database?.image;
 }
 
-/** Returns where a node reaches each role: its first node, or the server that the user started. */
+/**
+ * Returns where a node reaches each role: its first node, or the server that the user started.
+ * `roles` has the proxies in front of such servers.
+ */
 export function listRoleEndpoints(
   { roles = {} }: SystemDefinition<unknown>,
-  { nodes }: Pick<StartingNode, 'nodes'>,
+  {
+    nodes,
+    roles: proxies = {},
+  }: Pick<StartingNode, 'nodes'> & Partial<Pick<StartingNode, 'roles'>>,
 ): StartingNode['roles'] {
   const endpoints = Object.entries(roles).flatMap(([name, { database }]) => {
     const first = nodes.find(({ role }) => role === name);
-    const address = database?.address ?? first;
+    const address = proxies[name] ?? database?.address ?? first;
     if (address === undefined) return [];
     return [[name, toRoleEndpoint(address, database?.formatUrl(address) ?? first?.url)] as const];
   });

@@ -51,7 +51,7 @@ export function toPeers(nodes: readonly Node[]): readonly Peer[] {
 
 /** Converts a node's configuration to the argument of a user-defined start command. */
 export function toStartingNode(config: NodeConfig, settings: Settings): StartingNode {
-  const { id, nodes, host, listen, peers, dataDir } = config;
+  const { id, nodes, host, listen, peers, dataDir, externalServers = {} } = config;
   const own = Object.entries(listen).map(([name, { port }]) => [name, { host, port }] as const);
   const all = nodes.map((each) =>
     toPeer(each, each === id ? Object.fromEntries(own) : (peers[each] ?? {}), nodes),
@@ -60,7 +60,9 @@ export function toStartingNode(config: NodeConfig, settings: Settings): Starting
     ...toPeer(id, listen, nodes),
     dataDir,
     settings,
-    roles: {},
+    roles: Object.fromEntries(
+      Object.entries(externalServers).map(([role, at]) => [role, toPeer(role, { at })]),
+    ),
     nodes: all,
     peers: all.filter((each) => each.id !== id),
   };

@@ -171,7 +171,7 @@ export function applyRoles(definition: Definition, { complete }: Directory): Def
     const node = {
       ...complete(starting),
       nodes,
-      roles: listRoleEndpoints(definition, { nodes }),
+      roles: listRoleEndpoints(definition, { nodes, roles: starting.roles }),
       peers: starting.peers.map(complete),
     };
     const value = definition.roles?.[node.role ?? '']?.[field] ?? definition[field] ?? {};

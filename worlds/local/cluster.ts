@@ -79,10 +79,12 @@ async function attemptStart(
       : { kind: 'proxies', fallback: { reason: fallbackReason } };
   const warning = mode.kind === 'namespaces' ? undefined : mode.warning;
   if (warning !== undefined) options.onProgress?.(warning);
-  const links = undo.use(await startNetwork({ options, mark, folder, runFile, reserved }, mode));
+  const context = { options, mark, folder, runFile, reserved };
+  const links = undo.use(await startNetwork(context, mode));
+  const statements = undo.use(await startStatements(context, links));
 
   const nodes = ids.map((id, at) =>
-    createNode(id, { options, mark, links, runFile, exchange, data: data[at] }),
+    createNode(id, { options, mark, links, statements, runFile, exchange, data: data[at] }),
   );
   undo.defer(() => settleAll(nodes.map((node) => node.kill())));
   undo.defer(
@@ -104,6 +106,7 @@ async function attemptStart(
     network:
       exchange?.network ??
       (mayBypass ? detectBypasses(links.network, nodes, reserved) : links.network),
+    ...(statements && { statements: statements.proxies }),
     facts: {
       ...links.facts,
       ...(exchange === undefined ? {} : { links: 'exchange' }),
@@ -170,6 +173,12 @@ async function startNetwork(context: NetworkContext, mode: NetworkMode): Promise
       return startNamespaces(context, mode.tools, mode.addressing);
     }
   }
+}
+
+async function startStatements(context: NetworkContext, links: ClusterNetwork) {
+  if (context.options.statements !== true) return undefined;
+  const { startStatementProxies } = await import('./statement-proxies.ts');
+  return startStatementProxies(context, links);
 }
 
 /** Opens each node's data for disk faults, if any are planned. `undo` unmounts the volumes. */

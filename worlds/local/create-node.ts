@@ -18,6 +18,7 @@ import { dataDirOf, selectPorts, createNodeConfig, getClientAddresses } from './
 import type { Program } from './node-start.ts';
 import { markedEnvironment } from './run-mark.ts';
 import type { RunFile } from './run-record.ts';
+import type { LocalStatementProxies } from './statement-proxies.ts';
 import type { DataAccess } from './storage/disk-tool.ts';
 import { createLocalThrottle } from './storage/throttle.ts';
 import { canSetWallClocks } from './wall-clock.ts';
@@ -27,6 +28,7 @@ export interface NodeContext {
   readonly options: WorldOptions;
   readonly mark: string;
   readonly links: ClusterNetwork;
+  readonly statements: LocalStatementProxies | undefined;
   readonly runFile: RunFile;
   readonly exchange: Exchange | undefined;
   readonly data: DataAccess | undefined;
@@ -36,7 +38,8 @@ export interface NodeContext {
 export function createNode(id: NodeId, context: NodeContext): LocalNode {
   const { options, mark, data } = context;
   const folder = join(options.workDir, id);
-  const node = createBaseNode(id, folder, context);
+  const base = createBaseNode(id, folder, context);
+  const node = context.statements?.attach(base) ?? base;
   const { pids, isAwake } = node;
   const tryLimits = async (): Promise<void> => tryProcessLimits(await pids());
   const limits = {
@@ -74,9 +77,9 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
 function configFor(
   id: NodeId,
   folder: string,
-  { options, links: { listens, dial } }: NodeContext,
+  { options, links: { listens, dial }, statements }: NodeContext,
 ): NodeConfig {
-  return createNodeConfig({
+  const config = createNodeConfig({
     cluster: options.runId,
     id,
     nodes: options.nodes,
@@ -84,6 +87,7 @@ function configFor(
     dial,
     folder,
   });
+  return statements?.redirectNode(config) ?? config;
 }
 
 function createBaseNode(id: NodeId, folder: string, context: NodeContext): LocalNode {

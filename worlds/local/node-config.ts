@@ -87,9 +87,19 @@ export function getClientAddresses(
 }
 
 /**
- * Builds a node's configuration. A peer's client-only ports have no peer proxy, since their
- * addresses are used only to redirect clients.
+ * Returns the addresses at which a node reaches a peer. Client-only ports have no peer proxy, since
+ * their addresses are used only to redirect clients.
  */
+export function getPeerAddresses(
+  { from, to }: Link,
+  listens: PortsByNode,
+  dial: readonly Route[],
+): Ports {
+  const route = dial.find(({ link }) => link.from === from && link.to === to);
+  return { ...getClientAddresses(to, listens, dial), ...route?.ports };
+}
+
+/** Builds a node's configuration. */
 export function createNodeConfig({
   cluster,
   id,
@@ -100,10 +110,7 @@ export function createNodeConfig({
 }: NodeConfigOptions): NodeConfig {
   const peers = nodes
     .filter((other) => other !== id)
-    .map((other) => {
-      const route = dial.find(({ link }) => link.from === id && link.to === other);
-      return [other, { ...getClientAddresses(other, listens, dial), ...route?.ports }] as const;
-    });
+    .map((to) => [to, getPeerAddresses({ from: id, to }, listens, dial)] as const);
   return {
     cluster,
     id,

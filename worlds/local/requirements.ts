@@ -4,10 +4,15 @@ import { delimiter, join } from 'node:path';
 import type { System, WorldOptions } from '../../core/system.ts';
 
 /** Rejects, with the remedy, if the system cannot run in this world with these options. */
-export async function assertSupported({ system, keep }: WorldOptions): Promise<void> {
+export async function assertSupported({ system, keep, statements }: WorldOptions): Promise<void> {
   if (keep && system.launch.exchange !== undefined) {
     throw new Error(
       `expected a cluster that ends with the run, but was asked to keep one of ${system.name}, whose nodes communicate only through dtest; omit --keep`,
+    );
+  }
+  if (keep && statements === true) {
+    throw new Error(
+      'expected a cluster that ends with the run, because its statement proxies run inside dtest; omit --keep, or choose no statement faults',
     );
   }
   await assertProgramInstalled(system);

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, type Server, createServer } from 'node:net';
 import type { Address } from '../../core/cluster.ts';
+import type { NodeId } from '../../core/node-id.ts';
 import {
   type OpaqueConnections,
   type StatementInterceptor,
@@ -9,6 +10,7 @@ import {
   type StatementRoute,
   clientCaller,
 } from '../../core/statement.ts';
+import { createSerializer } from '../links/serializer.ts';
 import type { Codec } from './codec.ts';
 import { Connection, type ConnectionHost } from './connection.ts';
 import { HttpCodec } from './http/codec.ts';
@@ -21,19 +23,28 @@ const codecs: Readonly<Record<StatementProtocol, () => Codec>> = {
   http: () => new HttpCodec(),
 };
 
+/** Resolves with a listening server. `setListening` needs the same address each time. */
+type Listen = () => Promise<Server>;
+
+interface Listener {
+  readonly route: StatementRoute;
+  readonly listen: Listen;
+  server: Server | null;
+}
+
 /** The statement proxies of one cluster. They run in this process, like their interceptor. */
 export interface ProxySet extends StatementProxies, AsyncDisposable {
-  /**
-   * Opens the proxy of a route, and resolves with its address. Without a listening `server`, it
-   * listens on a free port of the loopback interface.
-   */
-  open(route: StatementRoute, target: Address, server?: Server): Promise<Address>;
+  /** Opens the proxy of a route, and resolves with its address. Default: a free port on loopback. */
+  open(route: StatementRoute, target: Address, listen?: Listen): Promise<Address>;
+  /** Makes the proxies of a callee refuse new connections, as it does while it is down, or accept them. */
+  setListening(callee: NodeId, isListening: boolean): Promise<void>;
 }
 
 /** Creates a set without proxies. Disposing of it resets their connections. */
 export function createProxySet(): ProxySet {
   const routes: StatementRoute[] = [];
-  const servers: Server[] = [];
+  const listeners: Listener[] = [];
+  const serialize = createSerializer();
   const clientAddresses = new Map<string, Address>();
   const connections = new Set<Connection>();
   const opaque = new Map<string, OpaqueConnections>();
@@ -52,39 +63,49 @@ export function createProxySet(): ProxySet {
   } satisfies ConnectionHost;
   return {
     routes,
-    async open(route, target, given) {
-      const server = given ?? (await listenOnLoopback());
+    async open(route, target, listen = () => listenOn({ host: '127.0.0.1', port: 0 })) {
       const createCodec = codecs[route.protocol];
-      // A server that arrives over IPC has default options, and reads this one for each connection.
-      Object.assign(server, { pauseOnConnect: true }).on('connection', (socket) => {
-        const id = ++connectionCount;
-        connections.add(new Connection(socket, { id, route, target, createCodec, host }));
-      });
-      // A failed accept, for example without a free file descriptor, affects only that caller.
-      server.on('error', () => undefined);
-      servers.push(server);
+      const serve: Listen = async () =>
+        // A server that arrives over IPC has default options, and reads this one for each connection.
+        Object.assign(await listen(), { pauseOnConnect: true })
+          .on('connection', (socket) => {
+            const id = ++connectionCount;
+            connections.add(new Connection(socket, { id, route, target, createCodec, host }));
+          })
+          // A failed accept, for example without a free file descriptor, affects only that caller.
+          .on('error', () => undefined);
+      const server = await serve();
+      listeners.push({ route, listen: serve, server });
       routes.push(route);
       const { address, port } = server.address() as AddressInfo;
       if (route.caller === clientCaller) clientAddresses.set(route.callee, { host: address, port });
       return { host: address, port };
     },
+    setListening: (callee, isListening) =>
+      serialize(async () => {
+        for (const listener of listeners.filter(({ route }) => route.callee === callee)) {
+          if (!isListening) listener.server?.close();
+          listener.server = isListening ? (listener.server ?? (await listener.listen())) : null;
+        }
+      }),
     intercept(interceptor) {
       host.interceptor = interceptor;
     },
     listBusyConnections: () => [...connections].flatMap((each) => each.describeIfBusy() ?? []),
     listOpaqueConnections: () => [...opaque.values()],
     getClientAddress: (callee) => clientAddresses.get(callee),
-    async [Symbol.asyncDispose]() {
-      const closed = servers.splice(0).map((server) => once(server.close(), 'close'));
-      for (const connection of connections) connection.reset();
-      await Promise.all(closed);
-      if (errors.length > 0) throw errors.pop();
-    },
+    [Symbol.asyncDispose]: () =>
+      serialize(() => {
+        for (const { server } of listeners.splice(0)) server?.close();
+        for (const connection of connections) connection.reset();
+        if (errors.length > 0) throw errors.pop();
+        return Promise.resolve();
+      }),
   };
 }
 
-async function listenOnLoopback(): Promise<Server> {
-  const server = createServer().listen({ host: '127.0.0.1', port: 0 });
+export async function listenOn(address: Address): Promise<Server> {
+  const server = createServer().listen({ ...address, exclusive: true });
   await once(server, 'listening');
   return server;
 }
