@@ -152,7 +152,12 @@ async function runClients(
   const { timeoutMs, settings, concurrency } = plan;
   const clientOptions = { cluster: reachable, system, clock, timeoutMs, settings };
 
-  const search = findUnusedKeys({ ...clientOptions, workload: test.workload });
+  const search = findUnusedKeys({
+    ...clientOptions,
+    workload: test.workload,
+    concurrency,
+    onProgress: (message) => ready.meter.say(message),
+  });
   const keys = await unlessCrashed(search, test, cluster);
   if ('crashes' in keys) {
     return { ...createEmptyExecution(cluster, stopConditions, 'a node crashed'), ...keys };

@@ -31,6 +31,7 @@ async function found(
     settings: {},
     timeoutMs: 1000,
     clock: undefined as never,
+    concurrency: 4,
   });
   return firstKey;
 }

@@ -15,6 +15,7 @@ const sampledKeys = [
   ...Array.from({ length: precheckedKeys }, (_, key) => key),
   ...Array.from({ length: 72 }, (_, step) => Math.floor(precheckedKeys * 1.1 ** step)),
 ];
+const maxReaders = 10;
 /** Services may store keys as 32-bit integers. */
 const maxRuns = 2 ** 14;
 /** Two keys above those of all runs and baselines. */
@@ -24,6 +25,10 @@ export interface KeyOptions extends ConnectOptions {
   readonly system: System;
   readonly cluster: Cluster;
   readonly workload?: Pick<Workload, 'operations' | 'probe'> | undefined;
+  /** How many clients may read at once. Default: 1. */
+  readonly concurrency?: number;
+  /** Called with what the search is doing. */
+  readonly onProgress?: (message: string) => void;
 }
 
 /** Whether the run's keys may already hold data, and dtest can read them. */
@@ -47,7 +52,12 @@ export interface KeyStart {
  */
 export async function findUnusedKeys(options: KeyOptions): Promise<KeyStart> {
   if (!mayMeetOldKeys(options)) return { firstKey: 0, readsAbsentKeys: false };
-  await using reader = createReader(options);
+  await using stack = new AsyncDisposableStack();
+  const reader = stack.use(createReader(options));
+  const others = Array.from({ length: Math.min(options.concurrency ?? 1, maxReaders) - 1 }, () =>
+    stack.use(createReader(options)),
+  );
+  options.onProgress?.('looking for unused keys');
   const isUnreadable = async (key: number): Promise<boolean> =>
     (await reader.valueAt(key)) === undefined;
   const readsAbsentKeys = !((await isUnreadable(0)) && (await isUnreadable(keysPerRun)));
@@ -57,7 +67,10 @@ export async function findUnusedKeys(options: KeyOptions): Promise<KeyStart> {
   const isUnused = await learnInitialValue(options, reader);
   const isSlow = options.system.traits?.startsProcessPerOperation === true;
   const search = readsAbsentKeys && !isSlow ? fullSearch : highRangeSearch;
-  const run = await firstUnusedRun({ ...search, isUnused }, reader);
+  const run = await firstUnusedRun(search, (each) => {
+    options.onProgress?.(`looking for unused keys from ${each * keysPerRun}`);
+    return isRangeUsed(each, { ...search, isUnused }, [reader, ...others]);
+  });
   if (run !== null)
     return { firstKey: run * keysPerRun, readsAbsentKeys, ...(isUnused && { isUnused }) };
   throw new Error(
@@ -105,29 +118,41 @@ const highRangeSearch: Search = {
 };
 
 /** Returns the index of the first unused range, or null if there is none. */
-async function firstUnusedRun(search: Search, reader: Reader): Promise<number | null> {
+async function firstUnusedRun(
+  search: Search,
+  isUsed: (run: number) => Promise<boolean>,
+): Promise<number | null> {
   const { firstRun } = search;
-  if (!(await isUsed(firstRun, search, reader))) return firstRun;
+  if (!(await isUsed(firstRun))) return firstRun;
   let [used, unused] = [0, 1];
-  while (await isUsed(firstRun + unused, search, reader)) {
+  while (await isUsed(firstRun + unused)) {
     [used, unused] = [unused, 2 * unused];
     if (unused > search.maxRuns) return null;
   }
   while (unused - used > 1) {
     const middle = Math.floor((used + unused) / 2);
-    if (await isUsed(firstRun + middle, search, reader)) used = middle;
+    if (await isUsed(firstRun + middle)) used = middle;
     else unused = middle;
   }
   return firstRun + unused;
 }
 
-async function isUsed(run: number, search: Search, reader: Reader): Promise<boolean> {
-  for (const key of search.sampledKeys) {
-    const value = await reader.valueAt(run * keysPerRun + key);
-    if (value === undefined ? search.isSilenceUsed : !(search.isUnused ?? isEmpty)(value))
-      return true;
-  }
-  return false;
+async function isRangeUsed(
+  run: number,
+  search: Search,
+  readers: readonly Reader[],
+): Promise<boolean> {
+  const { isUnused = isEmpty, isSilenceUsed } = search;
+  const unread = [...search.sampledKeys];
+  let isUsed = false;
+  const readKeys = async (reader: Reader): Promise<void> => {
+    for (let key = unread.shift(); key !== undefined && !isUsed; key = unread.shift()) {
+      const value = await reader.valueAt(run * keysPerRun + key);
+      if (value === undefined ? isSilenceUsed : !isUnused(value)) isUsed = true;
+    }
+  };
+  await Promise.all(readers.map(readKeys));
+  return isUsed;
 }
 
 interface Reader extends AsyncDisposable {
