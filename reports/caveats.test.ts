@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { isFaultEvent } from '../core/event.ts';
+import { listRoles } from '../core/roles.ts';
 import type { Run } from '../core/run.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { listCaveats } from './caveats.ts';
@@ -50,6 +51,12 @@ describe('caveats of an invalid run', () => {
     ]);
     expect(listCaveats(createRun(firstKillNs - 1, parts))).toEqual([]);
     expect(listCaveats(createRun(firstKillNs + 1, [baseline, recovery(true)]))).toEqual([]);
+  });
+
+  it('do not excuse the kill of a stateless replica', () => {
+    const run = createRun(firstKillNs + 1, [baseline, recovery(false)]);
+    const roles = listRoles(run.plan).map((role) => ({ ...role, kind: 'replicas' as const }));
+    expect(listCaveats({ ...run, plan: { ...run.plan, roles } })).toEqual([]);
   });
 
   it('mention a missing baseline only if no fault preceded the violation', () => {

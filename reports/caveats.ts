@@ -11,14 +11,27 @@ export function listCaveats(run: Run): string[] {
   const untilNs = witness.atNs ?? Infinity;
   const recovery = findPart(run, 'recovery');
   const storesNoData = recovery?.valid === 'valid' && recovery.details?.restarted === false;
-  if (storesNoData && listFaultsUntil(run, untilNs).includes('kill')) {
+  const faults = listFaultsUntil(run, untilNs);
+  // Replicas keep their state in other roles, so a kill must not lose any.
+  const stateless = (run.plan.roles ?? []).flatMap(({ kind, nodes }) =>
+    kind === 'replicas' ? nodes : [],
+  );
+  const mayLoseData = ({ fault, value }: FaultEvent): boolean => {
+    const { targets } = (value ?? {}) as { readonly targets?: readonly string[] };
+    return fault === 'kill' && targets?.every((node) => stateless.includes(node)) !== true;
+  };
+  if (storesNoData && faults.some(mayLoseData)) {
+    const why =
+      run.plan.world === 'kubernetes'
+        ? 'Some pods have no persistent volume'
+        : 'The nodes wrote nothing to their data directories';
     return [
-      'The nodes wrote nothing to their data directories, and one was killed before the violation. If the system is not designed to survive restarts, run with --nemesis partition.',
+      `${why}, and one was killed before the violation. If the system is not designed to survive restarts, run with --nemesis partition.`,
     ];
   }
   const lacksBaseline =
     run.plan.systemFile !== undefined && findPart(run, 'baseline') === undefined;
-  if (lacksBaseline && listFaultsUntil(run, untilNs).length === 0) {
+  if (lacksBaseline && faults.length === 0) {
     return [
       'The violation occurred before any fault, and this run had no baseline. A wrong client or a cluster that never formed would look the same: check both with dtest try.',
     ];
@@ -26,12 +39,12 @@ export function listCaveats(run: Run): string[] {
   return [];
 }
 
-function listFaultsUntil({ history }: Run, timeNs: number): string[] {
+function listFaultsUntil({ history }: Run, timeNs: number): FaultEvent[] {
   const events: FaultEvent[] = [];
   for (const event of history.events()) if (isFaultEvent(event)) events.push(event);
   return collectFaultSpans(events)
     .filter(({ begin }) => begin.timeNs <= timeNs)
-    .map(({ begin }) => begin.fault);
+    .map(({ begin }) => begin);
 }
 
 function findPart({ results }: Run, name: string): Verdict | undefined {

@@ -1,4 +1,4 @@
-import { listFailoverRoles, mapNodeReferences } from '../../core/roles.ts';
+import { listFailoverRoles, listFaultableRoles, mapNodeReferences } from '../../core/roles.ts';
 import type { FaultEffect, Plan } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Failovers } from './failovers.ts';
@@ -45,10 +45,16 @@ function describeMissedRoles({ plan, assessment }: UntriedFacts): string[] {
     });
 }
 
-function describeMissedRestart({ mayHaveRestarted, recovery }: UntriedFacts): string[] {
-  if (recovery?.valid === 'valid' && recovery.details?.restarted === false) {
+function describeMissedRestart({ plan, mayHaveRestarted, recovery }: UntriedFacts): string[] {
+  // Replicas have no data to recover, so their kills have tested what a final restart would.
+  const isStateless = listFaultableRoles(plan).every(({ kind }) => kind === 'replicas');
+  if (recovery?.valid === 'valid' && recovery.details?.restarted === false && !isStateless) {
+    const why =
+      plan.world === 'kubernetes'
+        ? "some pods have no persistent volume, and are not declared as `kind: 'replicas'`"
+        : 'they wrote nothing to their data directories';
     return [
-      'final restart of all nodes (they wrote nothing to their data directories; --nemesis restart:rolling restarts them one by one)',
+      `final restart of all nodes (${why}; --nemesis restart:rolling restarts them one by one)`,
     ];
   }
   return mayHaveRestarted ? [] : ['restart (no node was restarted)'];
