@@ -1,8 +1,10 @@
 import { countMismatches } from '../core/errors.ts';
 import { type HistoryEvent, isFaultEvent } from '../core/event.ts';
 import type { History } from '../core/history.ts';
+import type { Topology } from '../core/roles.ts';
 import type { Results } from '../core/run.ts';
 import type { Validity } from '../core/verdict.ts';
+import { createNodeNamer } from '../reports/node-names.ts';
 import { exceptionsChecker } from '../runner/verdict/exceptions.ts';
 import { classifyFailure, classifyReason } from '../runner/verdict/failure-kind.ts';
 import { messageOf } from '../api/failure.ts';
@@ -48,12 +50,15 @@ export interface CompletedRun {
   readonly virtualNs: number;
   readonly events: number;
   readonly reached?: readonly string[];
+  /** Gives the nodes their names in the reason. Default: they keep their IDs. */
+  readonly plan?: Topology;
 }
 
 /** Summarizes a completed run. `threw` is the exception from a node's log, if any. */
 export function createDigest(ended: CompletedRun, threw: string | null): Digest {
   const { results, virtualNs, events, history, reached } = ended;
   const { counts } = results.stats;
+  const nameNodes = createNodeNamer(ended.plan ?? { nodes: 0 });
   const faults = results.faults.map(({ fault, injected, bit }) => [fault, { injected, bit }]);
   const metrics = {
     ...counts,
@@ -70,14 +75,20 @@ export function createDigest(ended: CompletedRun, threw: string | null): Digest 
     const toViolation = countInvocations(history.events(), failure?.atNs ?? Infinity);
     const kind = failure?.signature ?? classifyReason(results.reason);
     const reason = failure?.summary ?? results.reason;
-    return { outcome: 'invalid', kind, ...truncateReason(reason), ...metrics, toViolation };
+    return {
+      outcome: 'invalid',
+      kind,
+      ...truncateReason(nameNodes(reason)),
+      ...metrics,
+      toViolation,
+    };
   }
   if (threw !== null) return { ...describeCrash(threw), ...metrics };
   if (results.valid === 'valid') return { outcome: 'valid', ...metrics };
   return {
     outcome: 'unknown',
     kind: classifyReason(results.reason),
-    ...truncateReason(results.reason),
+    ...truncateReason(nameNodes(results.reason)),
     ...metrics,
   };
 }

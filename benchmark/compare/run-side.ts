@@ -2,6 +2,7 @@ import { errorPercent } from '../../core/errors.ts';
 import { type OpEvent, isFaultEvent } from '../../core/event.ts';
 import { isError } from '../../core/reason.ts';
 import type { LatencyStats, Run, RunStats } from '../../core/run.ts';
+import { createNodeNamer } from '../../reports/node-names.ts';
 import { mergeValidity } from '../../core/verdict.ts';
 import { type Latencies, createLatencies } from '../../core/latencies.ts';
 import { isRatio, quantiles } from './metrics.ts';
@@ -213,13 +214,15 @@ function blocksToRounds(blocks: readonly Block[], blockNs: number): Rounds {
   return rounds;
 }
 
-function collectCaveats({ results }: Run): readonly string[] {
+function collectCaveats({ plan, results }: Run): readonly string[] {
   const { unissued, counts } = results.stats;
   return [
     ...(unissued > 0
       ? [`${unissued} operations were due but never sent, so real latencies are worse than shown`]
       : []),
-    ...(results.valid === 'valid' ? [] : [`the run is ${results.valid}: ${results.reason}`]),
+    ...(results.valid === 'valid'
+      ? []
+      : [`the run is ${results.valid}: ${createNodeNamer(plan)(results.reason)}`]),
     ...(counts.ok === 0 ? ['no operation succeeded'] : []),
   ];
 }

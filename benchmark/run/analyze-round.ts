@@ -12,6 +12,7 @@ import { checkHashTable } from '../load/check/check-hash-table.ts';
 import { isHashTable } from '../load/key-operations.ts';
 import { type InjectedFault, measureFaultCost } from '../analysis/fault-cost.ts';
 import { detectWarmUpMs } from '../analysis/warm-up.ts';
+import { createNodeNamer } from '../../reports/node-names.ts';
 import type { CpuUsage } from './server-cpu.ts';
 
 /** The raw record of a round. Times are nanoseconds on the round's clock. */
@@ -122,12 +123,19 @@ function findFailingOperation({ mix }: BenchCell, measured: Measurement): string
 }
 
 /** Lists the injected faults with their start and end times. */
-function listInjectedFaults({ events, fromNs, roundMs }: RoundRecord): InjectedFault[] {
+function listInjectedFaults({
+  events,
+  fromNs,
+  roundMs,
+  system,
+  cell,
+}: AnalyzeRoundOptions): InjectedFault[] {
+  const nameNodes = createNodeNamer({ nodes: cell.nodes, roles: system.traits?.roles });
   const atMs = ({ timeNs }: FaultEvent): number => Math.round((timeNs - fromNs) / 1e6);
   return events.flatMap((event): InjectedFault[] => {
     if (event.phase === 'failed') {
       const { why = '' } = event.value as { readonly why?: string };
-      throw new Error(`the fault "${event.fault}" could not be injected: ${why}`);
+      throw new Error(`the fault "${event.fault}" could not be injected: ${nameNodes(why)}`);
     }
     if (event.phase !== 'begin') return [];
     const { summary, targets, variant } = event.value as unknown as Fault;
@@ -135,7 +143,7 @@ function listInjectedFaults({ events, fromNs, roundMs }: RoundRecord): InjectedF
     return [
       {
         kind: `${event.fault}:${variant}`,
-        summary,
+        summary: nameNodes(summary),
         targets,
         beginMs: atMs(event),
         endMs: end === undefined ? roundMs : atMs(end),

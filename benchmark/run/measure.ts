@@ -21,6 +21,7 @@ import { observe } from '../../runner/observer.ts';
 import { waitForReadiness } from '../../runner/phases/readiness.ts';
 import { monitorStart } from '../../runner/phases/start-monitor.ts';
 import { type Recorder, createRecorder } from '../../runner/recorder.ts';
+import { createNodeNamer } from '../../reports/node-names.ts';
 import { writeJson } from '../../results/run-directory.ts';
 import { ownerMark } from '../../api/owner.ts';
 import { realClock } from '../../api/real-clock.ts';
@@ -127,7 +128,12 @@ async function prepareCluster(
   cluster: Cluster,
   { system, signal, onSlowStart }: MeasureContext,
 ): Promise<void> {
-  using monitor = monitorStart(cluster.nodes, realClock, onSlowStart);
+  const nameNodes = createNodeNamer({ nodes: cluster.nodes.length, roles: system.traits?.roles });
+  using monitor = monitorStart(
+    cluster.nodes,
+    realClock,
+    onSlowStart && ((line) => onSlowStart(nameNodes(line))),
+  );
   await system.driver.setup?.(cluster.nodes, undefined, { signal, onProgress: monitor.update });
   const listener = { signal, onUnready: monitor.update };
   await waitForReadiness({ system, clock: realClock }, cluster, listener);
