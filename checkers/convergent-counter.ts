@@ -1,12 +1,7 @@
 import type { Checker } from '../core/checker.ts';
 import type { OpEvent } from '../core/event.ts';
 import { type Operation, operationsOf } from '../core/history.ts';
-import {
-  describeEarlyRead,
-  isPastDeadline,
-  listLastRecoveryReads,
-  nameReader,
-} from './final-reads.ts';
+import { describeEarlyRead, isSettledRead, listLastFinalReads, nameReader } from './final-reads.ts';
 import {
   type Finding,
   type Tally,
@@ -155,7 +150,7 @@ function checkFinalReads(analysis: Analysis, operations: readonly Operation[]): 
     } else widen(range, amount);
   }
 
-  const reads = listLastRecoveryReads(operations.filter(({ invoke }) => invoke.op === 'read'));
+  const reads = listLastFinalReads(operations.filter(({ invoke }) => invoke.op === 'read'));
   const results = reads.flatMap((read) => successOf(read) ?? []);
   analysis.finalReads += results.length;
   const [first] = results;
@@ -165,7 +160,7 @@ function checkFinalReads(analysis: Analysis, operations: readonly Operation[]): 
     inconclusiveReasons.push(`there is no final read${formatKeySuffix(acknowledged.invoke)}`);
     return;
   }
-  const isDue = reads.every(({ invoke }) => isPastDeadline(invoke, lastUpdateNs, settleMs));
+  const isDue = reads.every((read) => isSettledRead(read, lastUpdateNs, settleMs));
   const report = (tally: Tally, finding: Finding): void => {
     if (isDue) tally.add(finding);
     else inconclusiveReasons.push(describeEarlyRead(finding.words, settleMs));

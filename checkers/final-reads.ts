@@ -18,6 +18,27 @@ export function listLastRecoveryReads<Read extends Operation>(reads: readonly Re
   return [...new Map(succeeded.map((read) => [nameReader(read.invoke), read])).values()];
 }
 
+/** Like `listLastRecoveryReads`, but also counts the reads that the history marks as final. */
+export function listLastFinalReads(reads: readonly Operation[]): Operation[] {
+  return [
+    ...new Map(reads.filter(isFinalRead).map((read) => [nameReader(read.invoke), read])).values(),
+  ];
+}
+
+/** Whether a read succeeded, and belongs to a run's recovery stage or is marked as final. */
+export function isFinalRead({ invoke, complete }: Operation): boolean {
+  return complete?.phase === 'ok' && (invoke.stage === 'recovery' || complete.final === true);
+}
+
+/** Whether a final read must show an update. A mark states that the replicas had time to converge. */
+export function isSettledRead(
+  { invoke, complete }: Operation,
+  updateNs: number,
+  settleMs: number,
+): boolean {
+  return isPastDeadline(invoke, updateNs, complete?.final === true ? 0 : settleMs);
+}
+
 /** Returns the node of an event, or its process if the history names no nodes. */
 export function nameReader({ node, process }: OpEvent): string {
   return node ?? `process ${process}`;

@@ -4,11 +4,14 @@ import { type BankOptions, bank } from './bank.ts';
 import type { Algorithm, FailedCas } from './linearizability/index.ts';
 import { linearizable } from './linearizability/index.ts';
 import { type ConvergenceOptions, convergence } from './convergence.ts';
+import { convergentCounter } from './convergent-counter.ts';
 import { counterBounds } from './counter-bounds.ts';
 import { placement } from './placement.ts';
 import { dht } from './dht.ts';
 import { echo } from './echo.ts';
+import { defaultSettleMs } from './final-reads.ts';
 import { kafka } from './kafka.ts';
+import { leaderElection } from './leader-election.ts';
 import { type LockOptions, lock } from './lock.ts';
 import { type LogPatternsOptions, logPatterns } from './log-patterns.ts';
 import { createModel } from './models/index.ts';
@@ -19,6 +22,7 @@ import { sessions } from './sessions.ts';
 import { type MonotonicOptions, monotonic } from './monotonic.ts';
 import { sequential } from './sequential.ts';
 import { type SetFullOptions, setFull } from './set-full.ts';
+import { allowStaleReads } from './stale-reads.ts';
 import { stats } from './stats.ts';
 import { type IsolationOptions, isolation } from './transactions/isolation.ts';
 import { type ListAppendOptions, listAppend } from './transactions/list-append.ts';
@@ -104,6 +108,14 @@ const entries: readonly CheckerEntry[] = [
   entry('n log n', (options) => lock(options)),
   entry('n log n', () => watch),
   entry('n log n', (options) => convergence(options)),
+  entry('that of `linearizable`', ({ init = null, settleMs = defaultSettleMs } = {}) => ({
+    ...allowStaleReads(linearizable(resolveModel('cas-register', init), {}), { init, settleMs }),
+    name: 'convergent-register',
+  })),
+  entry('n log n', ({ init = 0, settleMs = defaultSettleMs } = {}) =>
+    convergentCounter({ settleMs, init: requireNumber(init, 'the initial value') }),
+  ),
+  entry('n', () => leaderElection),
   entry('n', () => placement),
   entry('n', () => dht()),
   entry('size of the logs', (options) => logPatterns(options)),

@@ -1,7 +1,7 @@
 import type { Checker } from '../core/checker.ts';
 import type { OpEvent } from '../core/event.ts';
-import { operationsOf } from '../core/history.ts';
-import { listLastRecoveryReads, nameReader } from './final-reads.ts';
+import { type Operation, operationsOf } from '../core/history.ts';
+import { listLastFinalReads, nameReader } from './final-reads.ts';
 import {
   type Finding,
   createEventTimeFormatter,
@@ -11,6 +11,7 @@ import {
   inconclusive,
   successOf,
 } from './findings.ts';
+import { formatValue } from './models/value.ts';
 
 /** A node's report that it leads. The result of `leader` is an array of these. */
 interface Leadership {
@@ -37,11 +38,11 @@ export const leaderElection: Checker = {
   summary: 'no term had two leaders, and one leader remained after all faults were healed',
   check(history) {
     const operations = operationsOf(history);
-    const problem = describeUnsupportedOps(operations, ['leader']);
+    const problem = describeUnsupportedOps(operations, ['leader']) ?? validateResults(operations);
     if (problem !== null) return inconclusive(name, problem);
     const at = createEventTimeFormatter(operations);
     const claims = operations.flatMap((operation) => listClaims(successOf(operation)));
-    const finalClaims = listLastRecoveryReads(operations).flatMap((read) =>
+    const finalClaims = listLastFinalReads(operations).flatMap((read) =>
       listClaims(successOf(read)),
     );
 
@@ -73,9 +74,24 @@ export const leaderElection: Checker = {
   },
 };
 
+/** A node may have many clients, so a process does not identify a leader. */
+function validateResults(operations: readonly Operation[]): string | null {
+  const isLeadership = (item: unknown): boolean =>
+    typeof (item as Partial<Leadership> | null)?.term === 'number';
+  for (const { node, value } of operations.flatMap((operation) => successOf(operation) ?? [])) {
+    if (node === undefined) return 'expected each `leader` operation to name its `node`, got none';
+    if (Array.isArray(value) && value.every(isLeadership)) continue;
+    return `expected \`leader\` to return what its node leads, such as [] or [{"term": 3}], got ${formatValue(value)}`;
+  }
+  return null;
+}
+
 function listClaims(event: OpEvent | null): Claim[] {
-  if (event === null || !Array.isArray(event.value)) return [];
-  return (event.value as readonly Leadership[]).map((leadership) => ({ ...leadership, event }));
+  if (event === null) return [];
+  return (event.value as unknown as readonly Leadership[]).map((leadership) => ({
+    ...leadership,
+    event,
+  }));
 }
 
 /** Returns, for each group in which several nodes lead, the last claim of each node. */

@@ -3,7 +3,7 @@ import { type Key, type OpEvent, isFaultEvent } from '../core/event.ts';
 import { type History, type Operation, operationsOf } from '../core/history.ts';
 import type { Json } from '../core/json.ts';
 import type { Verdict } from '../core/verdict.ts';
-import { describeEarlyRead, isPastDeadline } from './final-reads.ts';
+import { describeEarlyRead, isFinalRead, isSettledRead } from './final-reads.ts';
 import { valueKey } from './models/value.ts';
 
 export interface StaleReadOptions {
@@ -89,8 +89,8 @@ function classifyReads(
     const reads = operations.filter(
       ({ invoke, complete }) => invoke.op === 'read' && complete?.phase === 'ok',
     );
-    const last = reads.filter(({ invoke }) => invoke.stage === 'recovery');
-    const settled = last.filter(({ invoke }) => isPastDeadline(invoke, lastUpdateNs, settleMs));
+    const last = reads.filter(isFinalRead);
+    const settled = last.filter((read) => isSettledRead(read, lastUpdateNs, settleMs));
     const finalReads = settled.length > 0 || earlyReads === 'excuse' ? settled : last;
     hasEarlyReads ||= finalReads.length > settled.length;
     for (const read of reads) {

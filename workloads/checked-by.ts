@@ -1,7 +1,5 @@
-import { convergentCounter } from '../checkers/convergent-counter.ts';
 import { defaultSettleMs } from '../checkers/final-reads.ts';
 import { type CheckerEntry, type CheckerOptions, checkers } from '../checkers/index.ts';
-import { requireNumber } from '../checkers/models/value.ts';
 import { allowStaleReads } from '../checkers/stale-reads.ts';
 import type { Checker } from '../core/checker.ts';
 import { assertKnown } from '../core/nearest.ts';
@@ -11,12 +9,21 @@ import type { Guarantee, Workload, WorkloadOptions } from '../core/workload.ts';
 export type Checking = Pick<Workload, 'checker' | 'checkerSpec' | 'guarantee'>;
 
 /** Returns a test of whether a checker found violations of any of these kinds. */
-export function hasFindings(...kinds: readonly string[]): (verdict: Verdict) => boolean {
+function hasFindings(...kinds: readonly string[]): (verdict: Verdict) => boolean {
   return ({ details = {} }) =>
     kinds.some((kind) => ((details[kind] as { count?: number } | undefined)?.count ?? 0) > 0);
 }
 
 const always = (): boolean => true;
+
+const convergentRegisters: Guarantee = {
+  name: 'stale reads allowed, no lost writes',
+  mayHoldLater: always,
+};
+const convergentCounters: Guarantee = {
+  name: 'convergent, stale reads allowed',
+  mayHoldLater: (verdict) => !hasFindings('impossible')(verdict),
+};
 
 /** The guarantees of the registered checkers that have several, or an eventual one. */
 const guarantees: Readonly<Record<string, (options: CheckerOptions) => Guarantee>> = {
@@ -27,6 +34,9 @@ const guarantees: Readonly<Record<string, (options: CheckerOptions) => Guarantee
   'counter-bounds': ({ staleReads }) =>
     staleReads === 'allow' ? { name: 'convergent, stale reads allowed', mayHoldLater: always } : {},
   convergence: () => ({ mayHoldLater: always }),
+  'convergent-register': () => convergentRegisters,
+  'convergent-counter': () => convergentCounters,
+  'leader-election': () => ({ mayHoldLater: (verdict) => !hasFindings('sameTerm')(verdict) }),
   'total-queue': ({ delivery = 'exactly-once' }) => ({
     name: `${delivery} delivery`,
     ...(delivery !== 'at-most-once' && { mayHoldLater: hasFindings('lost') }),
@@ -74,9 +84,11 @@ export function checkedByModel(
 
 /** Checks registers for linearizability or, with `staleReads: 'allow'`, only for lost and invented values. */
 export function checkedAsRegisters(model: string): Checking {
-  const guarantee = { name: 'stale reads allowed, no lost writes', mayHoldLater: always };
-  return linearizableOr(model, guarantee, (strict, { settleMs = defaultSettleMs, init = null }) =>
-    allowStaleReads(strict, { settleMs, init }),
+  return linearizableOr(
+    model,
+    convergentRegisters,
+    (strict, { settleMs = defaultSettleMs, init = null }) =>
+      allowStaleReads(strict, { settleMs, init }),
   );
 }
 
@@ -87,12 +99,8 @@ export function checkedAsSets(): Checking {
 
 /** Checks counters for linearizability or, with `staleReads: 'allow'`, for convergence. */
 export function checkedAsCounters(): Checking {
-  const guarantee = {
-    name: 'convergent, stale reads allowed',
-    mayHoldLater: (verdict: Verdict) => !hasFindings('impossible')(verdict),
-  };
-  return linearizableOr('counter', guarantee, (_, { settleMs = defaultSettleMs, init }) =>
-    convergentCounter({ settleMs, init: requireNumber(init ?? 0, 'the initial value') }),
+  return linearizableOr('counter', convergentCounters, (_, options) =>
+    createNamedChecker('convergent-counter', options),
   );
 }
 

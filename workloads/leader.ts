@@ -1,7 +1,6 @@
-import { leaderElection } from '../checkers/leader-election.ts';
 import type { Op } from '../core/event.ts';
 import type { Workload } from '../core/workload.ts';
-import { hasFindings } from './checked-by.ts';
+import { checkedBy } from './checked-by.ts';
 import { endless } from './generators/combinators.ts';
 import { withDefaultRateLimit } from './generators/default-rate.ts';
 
@@ -15,6 +14,5 @@ export const leader: Workload = {
   reads: ['leader'],
   generator: () => withDefaultRateLimit(endless(() => query)),
   finalReads: () => [{ op: query, key: 'leader', written: 'ok' }],
-  checker: () => leaderElection,
-  guarantee: () => ({ mayHoldLater: (verdict) => !hasFindings('sameTerm')(verdict) }),
+  ...checkedBy('leader-election'),
 };

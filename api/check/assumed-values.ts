@@ -47,7 +47,10 @@ export function listAssumedValues(
 }
 
 function describeInitialValue(chosen: ChosenChecker, selection: CheckerSelection): string {
-  if (chosen.model === null) return chosen.names.includes('counter-bounds') ? '0' : 'null';
+  if (chosen.model === null)
+    return chosen.names.some((name) => name === 'counter-bounds' || name === 'convergent-counter')
+      ? '0'
+      : 'null';
   const model = createModel(selection.model ?? chosen.model);
   return model.describeState(model.init);
 }

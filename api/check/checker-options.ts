@@ -77,6 +77,8 @@ export const checkerOptions: Readonly<Record<string, CheckerOption>> = {
       'monotonic-writes',
       'writes-follow-reads',
       'counter-bounds',
+      'convergent-register',
+      'convergent-counter',
       'isolation',
       'rw-register',
     ],
@@ -213,7 +215,7 @@ export const checkerOptions: Readonly<Record<string, CheckerOption>> = {
     weaker: ['ignored'],
   },
   settle: {
-    checkers: ['convergence'],
+    checkers: ['convergence', 'convergent-register', 'convergent-counter'],
     option: 'settleMs',
     valueName: 'DURATION',
     description:

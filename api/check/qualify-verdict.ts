@@ -18,7 +18,12 @@ export interface VerdictContext {
 const needNoResponses: ReadonlySet<string> = new Set(['stats', 'log-patterns']);
 
 /** These checkers compare reads with each other, so the writes need not be in the history. */
-const needNoWrites: ReadonlySet<string> = new Set([...needNoResponses, 'monotonic', 'convergence']);
+const needNoWrites: ReadonlySet<string> = new Set([
+  ...needNoResponses,
+  'monotonic',
+  'convergence',
+  'leader-election',
+]);
 
 /**
  * Changes a verdict to `unknown` if the history proves nothing, or if missing information could
