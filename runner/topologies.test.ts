@@ -208,6 +208,22 @@ describe('two replicas with a database', () => {
     },
   );
 
+  it('get every planned fault even if they are slow to start', async () => {
+    const starts = new Map<string, number>();
+    const script: Script = {
+      ...createStore(),
+      system,
+      onStart: (node, { nowMs }) => starts.set(node, nowMs),
+      inspect(id, { nowMs }) {
+        if (nowMs < (starts.get(id) ?? -Infinity) + 20_000) throw new Error('starting');
+        return { id, role: 'equal', term: 0 };
+      },
+    };
+    const { plan, execution } = await runScript(script, { ...options, time: '30s' });
+    const kills = listFaultWindows(execution.history).filter(({ fault }) => fault === 'kill');
+    expect(kills).toHaveLength(plan.faults.filter(({ kind }) => kind === 'kill').length);
+  });
+
   it('start after the database responds when all nodes are restarted', async () => {
     const starts = new Map<string, number>();
     const script: Script = {

@@ -24,6 +24,8 @@ export interface WorkloadDriver {
 
 const minOvertimeNs = 5e9;
 const maxOvertimeNs = 30e9;
+/** Each serial fault waits for the restarts before it, and tests something that the others do not. */
+const maxOvertimePerSerialFaultNs = 15e9;
 
 /**
  * Creates the source of a run's workload operations, for the main phase and for resuming after
@@ -68,6 +70,8 @@ export function findMainEndNs(
 ): number {
   const endNs = plan.timeMs * 1e6;
   if (world.time !== undefined || !faults.isKindPending()) return endNs;
+  const serial = plan.faults.filter(({ isSerial }) => isSerial === true);
+  if (serial.length > 0) return endNs + serial.length * maxOvertimePerSerialFaultNs;
   const graceNs = Math.max(endNs / 2, minOvertimeNs);
   return endNs + Math.min(graceNs + faults.delayNs(), maxOvertimeNs);
 }

@@ -153,7 +153,7 @@ async function injectAndHeal(planned: PlannedFault, id: number, loop: Loop): Pro
         await sustainAndHeal(injected, planned.durationMs, loop);
         return true;
       }
-      await clock.sleep(planned.durationMs, signal);
+      await holdFault(planned, injected.nemesis, loop.options);
       if (injected.nemesis.effects?.needsQuorumToHeal === true) await healOrDefer(injected, loop);
       else await loop.oneAtATime(() => heal(injected, loop));
       return true;
@@ -169,6 +169,29 @@ async function injectAndHeal(planned: PlannedFault, id: number, loop: Loop): Pro
       recorder.fault({ fault: kind, faultId: id, phase: 'failed', value: { variant, why } });
       return false;
     }
+  }
+}
+
+const minImpairedOperations = 40;
+const maxStretch = 4;
+
+/**
+ * Waits for a fault's duration. An impairment acts only on traffic, so at a low rate or on a busy
+ * machine a serial one lasts longer, until enough operations have met it.
+ */
+async function holdFault(
+  { durationMs, isSerial }: PlannedFault,
+  { requires }: Nemesis,
+  { clock, recorder, signal }: FaultLoopOptions,
+): Promise<void> {
+  if (isSerial !== true || requires?.impairsLinks !== true) return clock.sleep(durationMs, signal);
+  const countCompleted = (): number =>
+    recorder.counts.ok + recorder.counts.fail + recorder.counts.info;
+  const wanted = countCompleted() + minImpairedOperations;
+  const endNs = clock.nowNs() + maxStretch * durationMs * 1e6;
+  await clock.sleep(durationMs, signal);
+  while (!isOver(signal) && countCompleted() < wanted && clock.nowNs() < endNs) {
+    await clock.sleep(retryMs, signal);
   }
 }
 

@@ -56,6 +56,9 @@ export interface LinkSampler {
 const sampleIntervalMs = 200;
 /** In containers, each sample starts a process in every node. */
 const containerSampleIntervalMs = 500;
+/** This many samples show which links are in regular use. Later ones may be rarer, which saves CPU. */
+const maxFrequentSamples = 60;
+const lateSampleIntervalMs = 1000;
 const bypassScanIntervalMs = 1000;
 
 /** Starts to sample the traffic between nodes. Returns undefined if the run has no use for it. */
@@ -79,7 +82,8 @@ export function sampleLinks(
     const blocked = before.map((link) => ({ ...link, delivered: 0 }));
     const samples = [{ fromNs: 0, toNs: fromNs, links: subtractTraffic(blocked, []) }];
     while (!stopped.signal.aborted) {
-      await clock.sleep(intervalMs, stopped.signal);
+      const isLate = samples.length > maxFrequentSamples;
+      await clock.sleep(isLate ? lateSampleIntervalMs : intervalMs, stopped.signal);
       const after = await readTraffic();
       const toNs = nowNs();
       samples.push({ fromNs, toNs, links: subtractTraffic(after, before) });

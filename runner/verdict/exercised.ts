@@ -34,6 +34,7 @@ export function summarizeExercised(
   const untried = listUntried({
     plan,
     windows,
+    begunIds: listFaultIds(history),
     assessment,
     failovers: observed,
     mayHaveRestarted,
@@ -49,6 +50,12 @@ export function summarizeExercised(
     idleNodes: findIdleNodes(history, listReads(reads)),
     notTried: [...untried, ...unsupported],
   };
+}
+
+function listFaultIds(history: History): ReadonlySet<number> {
+  const ids = new Set<number>();
+  for (const event of history.events()) if (isFaultEvent(event)) ids.add(event.faultId);
+  return ids;
 }
 
 const restartingFaults = new Set(['kill', 'power', 'wipe', 'corrupt']);

@@ -9,6 +9,8 @@ import type { FaultAssessment } from './fault-effects.ts';
 export interface UntriedFacts {
   readonly plan: Plan;
   readonly windows: readonly FaultWindow[];
+  /** The IDs of the faults that the history records. */
+  readonly begunIds: ReadonlySet<number>;
   readonly assessment: FaultAssessment;
   readonly failovers: Failovers;
   readonly mayHaveRestarted: boolean;
@@ -24,10 +26,18 @@ export function listUntried(facts: UntriedFacts): string[] {
   return [
     ...replication,
     ...assessment.faults.flatMap((effect) => describeMissedFaults(effect, facts)),
+    ...describeMissedRounds(facts),
     ...describeMissedRoles(facts),
     ...(listFailoverRoles(plan).length === 0 ? [] : describeMissedFailover(facts)),
     ...describeMissedRestart(facts),
   ];
+}
+
+/** Counts the serial faults whose turn never came, because the earlier ones took too long. */
+function describeMissedRounds({ plan, begunIds }: UntriedFacts): string[] {
+  const missed = plan.faults.filter(({ isSerial }, id) => isSerial === true && !begunIds.has(id));
+  if (missed.length === 0) return [];
+  return [`${missed.length} of ${plan.faults.length} planned faults (they never began)`];
 }
 
 function describeMissedRoles({ plan, assessment }: UntriedFacts): string[] {
