@@ -1,0 +1,36 @@
+import { expect, it } from 'vitest';
+import type { Network } from '../../core/cluster.ts';
+import type { Plan } from '../../core/run.ts';
+import { createSimulation } from '../../worlds/simulator/virtual-time.ts';
+import { sampleLinks } from './link-use.ts';
+
+const plan = { world: 'local', faults: [{ kind: 'partition' }] } as unknown as Plan;
+const link = { from: 'n1', to: 'n2' };
+
+/** Samples for a second a link that had blocked one packet before the first count. */
+function sample(changes: (sleep: (ms: number) => Promise<void>) => Partial<Network>) {
+  const time = createSimulation();
+  const { clock } = time;
+  const network = {
+    traffic: () => Promise.resolve([{ ...link, delivered: 7, blocked: 1 }]),
+    ...changes((ms) => clock.sleep(ms)),
+  } as Network;
+  return time.run(async () => {
+    const sampler = sampleLinks(network, { plan, clock }, () => clock.nowNs());
+    await clock.sleep(1000);
+    return sampler?.finish();
+  });
+}
+
+it('a slow scan for bypasses delays no sample, and its result is not lost', async () => {
+  const record = await sample((sleep) => ({ findBypasses: () => sleep(9000).then(() => [link]) }));
+  expect(record?.samples.length).toBeGreaterThan(4);
+  expect(record?.bypassed).toEqual([link]);
+});
+
+it('traffic that was blocked before the first count is kept', async () => {
+  const record = await sample(() => ({}));
+  expect(record?.samples.flatMap(({ links }) => links)).toEqual([
+    { ...link, delivered: 0, blocked: 1 },
+  ]);
+});
