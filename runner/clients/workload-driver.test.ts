@@ -9,5 +9,13 @@ it.each<[string, object, boolean, number, number]>([
   ['at the planned time in the simulator', { time: {} }, true, 0, 10],
 ])('the main phase ends %s', (_, ...[world, isKindPending, delayS, endS]) => {
   const faults = { isKindPending: () => isKindPending, delayNs: () => delayS * 1e9 };
-  expect(findMainEndNs({ plan: { timeMs: 10_000 }, world } as never, faults)).toBe(endS * 1e9);
+  expect(findMainEndNs({ plan: { timeMs: 10_000, faults: [] }, world } as never, faults)).toBe(
+    endS * 1e9,
+  );
+});
+
+it('the main phase waits up to 15 s for each serial fault', () => {
+  const plan = { timeMs: 10_000, faults: [{ isSerial: true }, { isSerial: true }, {}] };
+  const faults = { isKindPending: () => true, delayNs: () => 0 };
+  expect(findMainEndNs({ plan, world: {} } as never, faults)).toBe(40e9);
 });
