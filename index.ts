@@ -132,11 +132,10 @@ export type { CompareOptions, CompareResult } from './benchmark/compare/command/
 export type { CampaignStep } from './campaign/simulate-seeds.ts';
 export { type DtestConfig, defineConfig } from './api/define-config.ts';
 export { UsageError } from './api/failure.ts';
-export {
-  type NemesisDefinition,
-  type NemesisContext,
-  defineNemesis,
-} from './api/registry/define-nemesis.ts';
+export { type NemesisDefinition, defineNemesis } from './systems/custom/faults/define-nemesis.ts';
+export type { NemesisContext, NemesisNode } from './systems/custom/faults/nemesis-context.ts';
+export type { DataFiles } from './core/real-node.ts';
+export type { MembershipHooks } from './systems/custom/faults/administration.ts';
 export type { ReplayOptions, ReplayResult } from './api/replay/replay.ts';
 export type { ScheduledFault } from './api/run/fault-schedule.ts';
 export type { RunResult } from './api/run/run-result.ts';
@@ -197,7 +196,7 @@ export type { ReplayResult as Replayed } from './api/replay/replay.ts';
 export type { TryResult as TriedOut } from './api/try/try-system.ts';
 export type { WorkerResult as Worked } from './campaign/queue/worker.ts';
 export type { ProgressOptions as Watching } from './api/progress-options.ts';
-export type { NemesisContext as Struck } from './api/registry/define-nemesis.ts';
+export type { NemesisContext as Struck } from './systems/custom/faults/nemesis-context.ts';
 export type { ConcurrencyOptions as Crew } from './core/concurrent/for-each-concurrent.ts';
 export { forEachConcurrent as shareOut } from './core/concurrent/for-each-concurrent.ts';
 export { DefiniteFailure as NotDone } from './systems/custom/operations.ts';

@@ -28,7 +28,7 @@ const mayImport: Record<string, readonly string[]> = {
   reports: ['core'],
   results: ['core'],
   worlds: ['core', 'bundled'],
-  systems: ['core', 'bundled'],
+  systems: ['core', 'bundled', 'nemesis'],
   docker: ['core', 'worlds'],
   workloads: ['core', 'checkers'],
   runner: ['core', 'workloads'],

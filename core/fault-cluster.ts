@@ -27,6 +27,8 @@ export interface FaultNode
     Partial<PodControl> {
   /** Its data directory. Present only if a planned fault `changes` disks or files. */
   readonly storage?: Storage;
+  /** Runs a program in the node. Resolves with its output, or rejects with it if it fails. */
+  exec?(command: readonly string[], signal: AbortSignal): Promise<string>;
 }
 
 /** A running cluster as a `Nemesis` sees it. An optional member is absent if it is not supported. */

@@ -102,8 +102,11 @@ export interface Nemesis {
   preflight?(cluster: FaultCluster, variant: string, context: PreflightContext): Promise<void>;
   /** Chooses the targets of a variant, or returns null if none is available. Pure. */
   choose(variant: string, context: FaultContext): Fault | null;
-  /** Injects the fault and verifies that it is active. Resolves with what was observed. */
-  inject(fault: Fault, cluster: FaultCluster): Promise<JsonObject>;
+  /**
+   * Injects the fault and verifies that it is active. Resolves with what was observed. The signal aborts
+   * if the user interrupts the run.
+   */
+  inject(fault: Fault, cluster: FaultCluster, signal?: AbortSignal): Promise<JsonObject>;
   /** Keeps acting on real nodes while the fault is active. The fault is healed when this resolves. */
   sustain?(fault: Fault, cluster: FaultCluster, time: FaultTime): Promise<Tally>;
   /** Heals the fault from any state and verifies that. Idempotent. */
@@ -133,12 +136,16 @@ export interface FaultSelection {
 export interface FaultRequirements {
   /** The mechanism in each world that supports the fault. Default: every world supports it. */
   readonly mechanisms?: Partial<Readonly<Record<WorldName, string>>>;
+  /** The bundled faults that need the same of a system. It is refused wherever one of them is. */
+  readonly like?: readonly string[];
   /** Further prerequisites, for the manual and `dtest list`. */
   readonly prerequisites?: string;
   /** The variants that a world lacks although it supports others. */
   readonly unavailableVariants?: Partial<Readonly<Record<WorldName, UnavailableVariants>>>;
   /** It changes the links between nodes. */
   readonly cutsLinks?: boolean;
+  /** It calls `network.apply`, which replaces all cuts, so two such faults never overlap. */
+  readonly setsCuts?: boolean;
   /** It degrades those links without cutting them. */
   readonly impairsLinks?: boolean;
   /** It cuts the links between clients and nodes. */

@@ -31,10 +31,26 @@ export interface Storage {
   wipe(): Promise<number>;
   /** Whether the volume has a non-empty file other than logs, lock files and the files that dtest wrote. */
   holdsData(): Promise<boolean>;
+  readonly files: DataFiles;
   /** Makes everything durable that was written so far. */
   sync(): Promise<void>;
   /** Writes and syncs a file; rejects where that fails. */
   probe(): Promise<void>;
+}
+
+/** The files in a node's data directory. Paths are relative to it, and links are not followed. */
+export interface DataFiles {
+  /** Lists the paths of all regular files. */
+  list(): Promise<string[]>;
+  read(path: string): Promise<Uint8Array>;
+  /** Replaces or creates a file, with its directories. */
+  write(path: string, content: Uint8Array | string): Promise<void>;
+  /** Removes a file or a directory. */
+  remove(path: string): Promise<void>;
+  /** Keeps a copy of the whole directory until the run ends. The node must be paused or killed. */
+  save(name?: string): Promise<void>;
+  /** Replaces the whole directory with a saved copy. With `defineNemesis`, it kills the node first. */
+  restore(name?: string): Promise<void>;
 }
 
 export interface Damage {

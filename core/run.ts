@@ -54,6 +54,8 @@ export interface Plan {
   readonly nemesisIntervalMs: number;
   /** The user's fault schedule. Absent if the seed determines the faults. */
   readonly nemesisFile?: string;
+  /** The fault schedule as JSON, if it was given as a value. */
+  readonly nemesisSchedule?: string;
   /** The intensity of faults for which the schedule sets none. Default: random for each fault. */
   readonly nemesisIntensity?: Intensity;
   /** The second version, for the fault `upgrade`. */

@@ -10,6 +10,7 @@ import type { DataAccess } from '../worlds/local/storage/disk-tool.ts';
 import { canSetWallClocks } from '../worlds/local/wall-clock.ts';
 import { type ContainerNode, createContainerNode } from './container-node.ts';
 import { createCpuControl } from './cpu-control.ts';
+import { execute } from './execute.ts';
 import { surveyContainer } from './faketime-survey.ts';
 import { limitMemory } from './limits.ts';
 import { createListeningQueries } from './listening.ts';
@@ -74,25 +75,31 @@ export async function createNode(docker: Docker, spec: NodeSpec): Promise<Contai
   const storesData = async (): Promise<boolean> =>
     includesData(await listVolumeFiles(docker, pod), options, spec.place);
   const trials = createContainerTrials(docker, holder.container, node.container);
+  const exec = (command: readonly string[]): Promise<string> => execute(node.container(), command);
   const cpu = createCpuControl(node.container);
   const queries = pod.reach.kind === 'published' ? createListeningQueries(holder) : {};
-  return addFaultControls({ ...node, ...cpu, ...queries, limit, storesData, trials }, options, {
-    canPatch,
-    isLinux: true,
-    pids,
-    survey: () => surveyContainer(node.container()),
-    data,
-    place: spec.place,
-    throttle: (device, perSecond) => throttleContainer(node.container(), device, perSecond),
-    async put(path, content) {
-      const archive = createTar([{ path, mode: 0o644, content }]);
-      for (const each of [first, second]) await each?.container.putArchive(archive, { path: '/' });
+  return addFaultControls(
+    { ...node, ...cpu, ...queries, limit, storesData, trials, exec },
+    options,
+    {
+      canPatch,
+      isLinux: true,
+      pids,
+      survey: () => surveyContainer(node.container()),
+      data,
+      place: spec.place,
+      throttle: (device, perSecond) => throttleContainer(node.container(), device, perSecond),
+      async put(path, content) {
+        const archive = createTar([{ path, mode: 0o644, content }]);
+        for (const each of [first, second])
+          await each?.container.putArchive(archive, { path: '/' });
+      },
+      async isAwake() {
+        const { State: state } = await node.container().inspect();
+        return state.Running && !state.Paused;
+      },
     },
-    async isAwake() {
-      const { State: state } = await node.container().inspect();
-      return state.Running && !state.Paused;
-    },
-  });
+  );
 }
 
 function systemSpec(

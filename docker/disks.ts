@@ -17,7 +17,7 @@ export interface DisksSpec {
 }
 
 /** Capabilities that allow changing the files of any user. */
-const fileCapabilities = ['DAC_OVERRIDE', 'FOWNER'];
+const fileCapabilities = ['CHOWN', 'DAC_OVERRIDE', 'FOWNER'];
 
 /** The only devices that the container may open are loop devices and `/dev/loop-control`. */
 const mountPrivileges = {

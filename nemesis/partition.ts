@@ -39,6 +39,7 @@ export const partition: Nemesis = {
     },
     prerequisites: 'nodes that connect to each other',
     cutsLinks: true,
+    setsCuts: true,
   },
   unsupportedReason: ({ nodes }) =>
     nodes.length < 2 ? 'a partition needs at least 2 nodes' : null,

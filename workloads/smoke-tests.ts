@@ -162,7 +162,8 @@ async function findRejection(
   events: SmokeSession['events'],
 ): Promise<SmokeProblem | null> {
   // Such a checker decides by final reads, which only a run has.
-  if (workload.guarantee?.(options).mayHoldLater !== undefined) return null;
+  const isEventual = workload.guarantee?.(options).mayHoldLater !== undefined;
+  if (isEventual || workload.hasCustomChecker === true) return null;
   const { valid, summary } = await workload.checker(options).check(historyOf(events));
   if (valid !== 'invalid') return null;
   return {

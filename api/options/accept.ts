@@ -48,7 +48,8 @@ function normalizeText(
   if (typeof value === 'string') {
     return Object.hasOwn(valueAliases, value) ? valueAliases[value] : value;
   }
-  if (accepts === 'json') return JSON.stringify(value);
+  if (accepts === 'json' || (accepts === 'objects' && Array.isArray(value)))
+    return JSON.stringify(value);
   if (accepts === 'number' && typeof value === 'number') return String(value);
   if (typeof value === 'boolean' && values?.includes('off') === true) return value ? 'on' : 'off';
   return value;

@@ -49,7 +49,7 @@ export interface TextOption extends BaseOption {
   /** Maps other accepted spellings to the value that the program uses. */
   readonly valueAliases?: Readonly<Record<string, string>>;
   /** A further type that is accepted and converted to a string. */
-  readonly accepts?: 'number' | 'json';
+  readonly accepts?: 'number' | 'json' | 'objects';
 }
 
 /** An integer. */
@@ -111,6 +111,7 @@ interface InputTypes {
   readonly list: string;
   readonly several: string | number | readonly (string | number)[];
   readonly json: number | boolean | null | object;
+  readonly objects: readonly object[];
   readonly number: number;
   readonly record: Readonly<Record<string, string | number>>;
 }

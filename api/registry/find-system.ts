@@ -9,6 +9,7 @@ import { nemeses } from '../../nemesis/index.ts';
 import { systems } from '../../systems/index.ts';
 import { ComposeError } from '../../systems/custom/compose/compose-error.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
+import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { workloads } from '../../workloads/index.ts';
 import { UsageError, messageOf } from '../failure.ts';
 import { lookUp } from '../lookup.ts';
@@ -62,6 +63,9 @@ export function isPath(text: string): boolean {
  */
 const sharedNames = new Set(['consul', 'mongodb', 'valkey-cluster']);
 
+/** Faults that depend on a system's own API, so that a custom system supplies them. */
+const suppliedFaults = new Set(['membership', 'transfer']);
+
 /** Masking these words would change a command or a verdict. */
 const vocabulary = [
   ...Object.keys({ ...workloads, ...nemeses }),
@@ -79,8 +83,12 @@ async function loadAndValidate(
     addPublicTexts(vocabulary);
     const system = await load();
     if (!sharedNames.has(system.name)) assertNamesAvailable(systems, [system]);
-    assertNamesAvailable(workloads, system.extensions?.workloads);
-    assertNamesAvailable(nemeses, system.extensions?.nemeses);
+    const { workloads: ownWorkloads = [], nemeses: ownFaults = [] } = system.extensions ?? {};
+    assertNamesAvailable(workloads, ownWorkloads.map(createCustomWorkload));
+    assertNamesAvailable(
+      nemeses,
+      ownFaults.filter(({ name }) => !suppliedFaults.has(name)),
+    );
     return system;
   } catch (error) {
     if (error instanceof ComposeError) throw new UsageError(error.message);

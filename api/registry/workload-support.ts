@@ -3,6 +3,7 @@ import type { System } from '../../core/system.ts';
 import type { Workload } from '../../core/workload.ts';
 import { withDerivedOperations } from '../../systems/bundled/derived.ts';
 import { withLeaderOperation } from '../../systems/custom/leader-operation.ts';
+import { withPrefixedLogs } from '../../systems/custom/log-keys.ts';
 import { lockOperations } from '../../systems/locks/lock-client.ts';
 import { withPlainLocks } from '../../systems/locks/with-locks.ts';
 
@@ -36,7 +37,8 @@ const derivedLockOperations: readonly string[] = lockOperations;
  * Wraps a system so that it supports the workload's operations that can be built from its own.
  * Locks are added only if needed, so that nothing else wraps a custom client.
  */
-export function adaptToWorkload({ operations }: Workload, system: System): System {
+export function adaptToWorkload({ name, operations }: Workload, system: System): System {
+  if (name === 'kafka' && system.existing !== undefined) return withPrefixedLogs(system);
   const { reportsLeader = false, operations: offered } = system.driver;
   if (reportsLeader && operations.includes('leader') && !offered.includes('leader')) {
     return withLeaderOperation(system);

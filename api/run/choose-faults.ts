@@ -49,7 +49,10 @@ export interface FaultPlanContext {
   readonly swarm: Swarm | null;
 }
 
-type FaultDraft = Pick<Plan, 'nemesis' | 'nemesisFile' | 'faults' | 'fullRestart'> &
+type FaultDraft = Pick<
+  Plan,
+  'nemesis' | 'nemesisFile' | 'nemesisSchedule' | 'faults' | 'fullRestart'
+> &
   Partial<Pick<Plan, 'nemesisIntervalMs'>>;
 
 /** Creates the fault fields of a plan. */
@@ -79,7 +82,12 @@ function draftFaults(options: FaultOptions, frame: FaultPlanContext): FaultDraft
     const faults = planSchedule(schedule, { scope, timeMs, hasNoLeader, rng });
     if (faults.some((fault) => fault.nodes === undefined)) assertMajorityRemains(scope);
     const kinds = new Set(faults.map(({ kind }) => kind));
-    return { nemesis: [...kinds].sort(), nemesisFile: schedule.path, faults };
+    const { path } = schedule;
+    const source =
+      path === undefined
+        ? { nemesisSchedule: JSON.stringify(schedule.faults) }
+        : { nemesisFile: path };
+    return { nemesis: [...kinds].sort(), ...source, faults };
   }
   const nemesis = options.nemesis?.trim() === 'default' ? undefined : options.nemesis;
   // Maelstrom's exercises assume that nodes never crash.

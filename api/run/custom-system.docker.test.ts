@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ensureImages } from '../../docker/images/index.ts';
+import { everyAction } from '../../systems/custom/testing/every-action.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
 import { run } from '../../index.ts';
 
@@ -63,4 +64,17 @@ it('the default faults restart containers that wrote to their volumes', async ()
   expect(valid, reason).toBe('valid');
   const recovery = verdict.parts?.find(({ checker }) => checker === 'recovery');
   expect(recovery?.details).toMatchObject({ restarted: true, readOn: ['n1', 'n2', 'n3'] });
+});
+
+it('a custom fault can use every action in containers', async () => {
+  const { valid, reason } = await run({
+    system: { ...defineComposed(), nemeses: [everyAction] },
+    workload: 'rw',
+    store: folder,
+    world: 'docker',
+    nemesis: [{ fault: 'every-action', nodes: ['n2'], for: '200ms' }],
+    time: '1s',
+    rate: 30,
+  });
+  expect(valid, reason).toBe('valid');
 });

@@ -5,7 +5,7 @@ import { type Intensity, intensities } from '../../core/nemesis.ts';
 import { UsageError, messageOf } from '../failure.ts';
 import { importFile } from '../import-file.ts';
 
-/** One entry of a fault schedule (`--nemesis-file`). Times are strings such as `5s` or `500ms`. */
+/** One entry of a fault schedule (`--nemesis-file`, or an array as `nemesis`). Times are strings such as `5s` or `500ms`. */
 export interface ScheduledFault {
   /**
    * A fault as in `--nemesis`: `kill`, `kill:leader`, `kill:db` or `partition:web/db`. Without a
@@ -34,34 +34,60 @@ export interface ScheduledFault {
 }
 
 export interface FaultSchedule {
-  readonly path: string;
+  /** Its file. Absent if it was given as a value. */
+  readonly path?: string;
   readonly faults: readonly ScheduledFault[];
 }
 
 const example = '[{ "fault": "kill:leader", "at": "5s", "for": "3s" }]';
 
 /**
- * Reads and validates a fault schedule. Throws `UsageError` before the run starts if it is invalid.
+ * Reads and validates the fault schedule of a run, if it has one: a file, or a JSON array in place of
+ * the names of faults. Throws `UsageError` before the run starts if it is invalid.
  */
+export async function findFaultSchedule(options: {
+  readonly nemesis?: string | undefined;
+  readonly nemesisFile?: string | undefined;
+  readonly nemesisInterval?: string | undefined;
+}): Promise<FaultSchedule | undefined> {
+  const { nemesis = '', nemesisFile, nemesisInterval } = options;
+  if (nemesisFile !== undefined) return readFaultSchedule(nemesisFile);
+  if (!nemesis.trimStart().startsWith('[')) return undefined;
+  if (nemesisInterval !== undefined) {
+    throw new UsageError(
+      'expected a fault schedule or --nemesis-interval, got both; use "every" in the schedule',
+    );
+  }
+  return { faults: parseSchedule(parseJson(nemesis, valueName)) };
+}
+
+/** Reads and validates the fault schedule in a file. */
 export async function readFaultSchedule(given: string): Promise<FaultSchedule> {
   const path = resolve(given);
-  const found = await readContent(path);
+  return { path, faults: parseSchedule(await readContent(path), path) };
+}
+
+/** How messages refer to a schedule that has no file. */
+const valueName = '--nemesis';
+
+function parseSchedule(found: unknown, path = valueName): ScheduledFault[] {
   if (!Array.isArray(found) || found.length === 0) {
     const got = Array.isArray(found) ? 'an empty one' : describeValue(found);
     throw new UsageError(`${path}: expected an array of faults, such as ${example}, got ${got}`);
   }
-  return {
-    path,
-    faults: found.map((fault: unknown, at) => withEntryContext(path, at, () => parseEntry(fault))),
-  };
+  return found.map((fault: unknown, at) => withEntryContext(path, at, () => parseEntry(fault)));
 }
 
 /** Runs `work`, and prefixes any error with the file name and the entry's number. */
-export function withEntryContext<Result>(path: string, at: number, work: () => Result): Result {
+export function withEntryContext<Result>(
+  path: string | undefined,
+  at: number,
+  work: () => Result,
+): Result {
   try {
     return work();
   } catch (error) {
-    throw new UsageError(`${path}, fault ${at + 1}: ${messageOf(error)}`);
+    throw new UsageError(`${path ?? valueName}, fault ${at + 1}: ${messageOf(error)}`);
   }
 }
 
@@ -74,6 +100,10 @@ async function readContent(path: string): Promise<unknown> {
   const text = await readFile(path, 'utf8').catch((error: unknown) => {
     throw new UsageError(`expected a fault schedule in ${path}: ${messageOf(error)}`);
   });
+  return parseJson(text, path);
+}
+
+function parseJson(text: string, path: string): unknown {
   try {
     // Some editors add a byte order mark.
     return JSON.parse(text.replace(/^\uFEFF/, '')) as unknown;

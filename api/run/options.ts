@@ -161,8 +161,9 @@ export const runOptions = describeFallbacks({
     kind: 'text',
     group: 'Fault',
     valueName: 'FAULTS',
+    accepts: 'objects',
     description:
-      'Faults to inject, comma-separated: names (partition, latency), variants (kill:leader), roles (kill:db, partition:web/db), nodes (kill:web-2), all, none or default. See `dtest list faults`. In a quorum, the default isolates the node that accepts writes until another takes over (at most 25s), injects partition,kill at random, and finally restarts all nodes if they store data. With --world sim or --nemesis-interval it is partition,kill. A system with roles gets faults for each role.',
+      'Faults to inject, comma-separated: names (partition, latency), variants (kill:leader), roles (kill:db, partition:web/db), nodes (kill:web-2), all, none or default; or a schedule, as an array like that of --nemesis-file. See `dtest list faults`. In a quorum, the default isolates the node that accepts writes until another takes over (at most 25s), injects partition,kill at random, and finally restarts all nodes if they store data. With --world sim or --nemesis-interval it is partition,kill. A system with roles gets faults for each role.',
     campaign: 'none',
     format: formatNemesisFlag,
   },

@@ -13,12 +13,14 @@ export function formatSystemFlag({ system, systemFile }: Plan): FlagValue {
 }
 
 export function formatNemesisFlag(plan: Plan): FlagValue {
+  if (plan.nemesisSchedule !== undefined) return plan.nemesisSchedule;
   if (hasDefaultFaults(plan) || hasRoleFaults(plan)) return 'default';
   return plan.nemesisFile === undefined ? plan.nemesis.join(',') || 'none' : undefined;
 }
 
 export function formatNemesisIntervalFlag(plan: Plan): FlagValue {
-  if (hasDefaultFaults(plan) || plan.nemesisFile !== undefined) return undefined;
+  if (hasDefaultFaults(plan) || (plan.nemesisFile ?? plan.nemesisSchedule) !== undefined)
+    return undefined;
   if (hasRoleFaults(plan)) return formatDuration(plan.nemesisIntervalMs);
   const isDefault = plan.nemesisIntervalMs === worldTraits[plan.world].faultIntervalMs;
   return isDefault && plan.mode !== 'liveness' ? undefined : formatDuration(plan.nemesisIntervalMs);

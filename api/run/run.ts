@@ -1,20 +1,24 @@
 import { formatWorld } from '../../core/cluster.ts';
+import { rngOf } from '../../core/rng.ts';
 import { formatRoles } from '../../core/roles.ts';
+import type { Plan } from '../../core/run.ts';
+import type { Workload } from '../../core/workload.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { plural } from '../../reports/format.ts';
+import { UsageError, messageOf } from '../failure.ts';
 import { validateOptions } from '../options/accept.ts';
 import { findSystem } from '../registry/find-system.ts';
 import { resolveParts } from '../registry/parts.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { chooseWorld, guessWorld } from '../worlds/worlds.ts';
-import { readFaultSchedule } from './fault-schedule.ts';
+import { type ScheduledFault, findFaultSchedule } from './fault-schedule.ts';
 import { type RunResult, cleanAndRun } from './run-result.ts';
 import { type RunFlags, runOptions } from './options.ts';
 import { createPlan } from './plan.ts';
 import type { RunRequest } from './saved-run.ts';
 
 /** The options of `run`: the flags of `dtest run` in camel case, and progress callbacks. */
-export interface RunOptions extends Omit<RunFlags, 'system'>, ProgressOptions {
+export interface RunOptions extends Omit<RunFlags, 'system' | 'nemesis'>, ProgressOptions {
   /**
    * A name from `dtest list systems`, a file such as `./my-system.ts`, or the result of
    * `defineSystem`.
@@ -25,6 +29,8 @@ export interface RunOptions extends Omit<RunFlags, 'system'>, ProgressOptions {
    * supports.
    */
   readonly workload?: string | undefined;
+  /** The faults to inject, as in `--nemesis`, or a schedule with their times and targets. */
+  readonly nemesis?: string | readonly ScheduledFault[] | undefined;
 }
 
 /**
@@ -48,12 +54,12 @@ export async function createRunRequest(
 ): Promise<RunRequest> {
   const { workload, system: wanted, onNote, ...given } = call;
   const accepted = validateOptions(runOptions, given);
-  const file = accepted.nemesisFile;
-  const schedule = file === undefined ? undefined : await readFaultSchedule(file);
+  const schedule = await findFaultSchedule(accepted);
   const options = { ...accepted, schedule };
   const parts = resolveParts(workload, await findSystem(wanted ?? options.system));
   // Validate the options before any slow work.
   const first = createPlan(parts, guessWorld(options.world, parts.system), options);
+  assertGeneratorsWork(parts.workload, first);
   const { world, why } = await chooseWorld(options.world, parts.system, options);
   const plan = createPlan(parts, world.name, { ...options, seed: first.seed });
   const { bug = 'none' } = plan.settings;
@@ -63,4 +69,15 @@ export async function createRunRequest(
   );
   if (plan.roles !== undefined) onNote?.(`roles: ${formatRoles(plan.roles)}`);
   return { plan, parts, world, store: options.store, keep: options.keep };
+}
+
+/** A custom generator is first created after the cluster has started, which is too late to refuse it. */
+function assertGeneratorsWork(workload: Workload, plan: Plan): void {
+  try {
+    if (workload.hasCustomGenerator !== true) return;
+    const { concurrency: workers, seed } = plan;
+    workload.generator(plan).next({ timeNs: 0, free: [0], workers, rng: rngOf(seed) });
+  } catch (error) {
+    throw new UsageError(`the workload "${workload.name}": ${messageOf(error)}`);
+  }
 }

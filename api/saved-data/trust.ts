@@ -140,6 +140,7 @@ const exemptFields: ReadonlySet<string> = new Set([
   'workload',
   'nemesis',
   'nemesisFile',
+  'nemesisSchedule',
   'checkerOptions',
   'thresholds',
   'expectedExits',

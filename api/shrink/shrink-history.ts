@@ -1,7 +1,7 @@
 import { basename, dirname, join } from 'node:path';
 import type { Checker } from '../../core/checker.ts';
 import type { History, Operation } from '../../core/history.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import { type Verdict, findDecidingPart } from '../../core/verdict.ts';
 import { plural } from '../../reports/format.ts';
 import { ddmin } from '../../runner/shrink/ddmin.ts';
 import { type HistoryParts, splitHistory } from '../../runner/shrink/history-parts.ts';
@@ -68,8 +68,11 @@ export async function shrinkFailingHistory(
   const all = parts.operations;
   const verdictOn = (left: readonly Operation[]): Promise<Verdict> =>
     Promise.resolve(checker.check(parts.historyOf(left), { maxSteps }));
-  const failsTheSame = async (left: readonly Operation[]): Promise<boolean> =>
-    getFailureSignature(await verdictOn(left)) === signature;
+  const message = findCustomMessage(await verdictOn(all));
+  const failsTheSame = async (left: readonly Operation[]): Promise<boolean> => {
+    const verdict = await verdictOn(left);
+    return getFailureSignature(verdict) === signature && findCustomMessage(verdict) === message;
+  };
   if (!(await failsTheSame(all))) {
     throw new UsageError(
       `expected the history in ${name} to fail again with "${signature}", but it does not; dtest report shows its present verdict`,
@@ -90,6 +93,15 @@ export async function shrinkFailingHistory(
     reason: (await verdictOn(left)).summary,
     operations: left,
   };
+}
+
+/**
+ * Returns the message of a custom checker's violation. dtest does not know which operations it
+ * depends on, and removing those would create a different violation, so the message must not change.
+ */
+function findCustomMessage(verdict: Verdict): string | undefined {
+  const part = findDecidingPart(verdict);
+  return part?.details?.isCustom === true ? part.summary : undefined;
 }
 
 async function search(

@@ -1,5 +1,6 @@
 import type { Node } from '../../core/cluster.ts';
-import type { HistoryEvent } from '../../core/event.ts';
+import type { HistoryEvent, Key, Op, OpStage } from '../../core/event.ts';
+import type { OpGenerator } from '../../core/generator.ts';
 import { historyOf } from '../../core/history.ts';
 import { rngOf } from '../../core/rng.ts';
 import type { Workload } from '../../core/workload.ts';
@@ -46,7 +47,10 @@ async function tryWorkload(trial: Trial, node: Node, attempt: Attempt): Promise<
   const succeeded = new Set(
     events.flatMap((event) => ('op' in event && event.phase === 'ok' ? [event.op] : [])),
   );
-  const neverSucceeded = workload.operations.find((op) => !succeeded.has(op));
+  // A custom generator may keep an operation for a later phase.
+  const isExpected = (op: string): boolean =>
+    workload.hasCustomGenerator !== true || failures.has(op);
+  const neverSucceeded = workload.operations.find((op) => isExpected(op) && !succeeded.has(op));
   if (neverSucceeded !== undefined) {
     const came = `no ${neverSucceeded} succeeded${failures.has(neverSucceeded) ? `: ${failures.get(neverSucceeded)}` : ', since none was generated'}`;
     return {
@@ -61,9 +65,10 @@ async function tryWorkload(trial: Trial, node: Node, attempt: Attempt): Promise<
     settings: trial.settings,
     world: trial.cluster.world,
   });
-  const verdict = await workload.checker({ ...settings, ...declared }).check(historyOf(events));
-  // A trial has no final reads, without which an eventual guarantee may be unknown.
-  const isEventual = workload.guarantee?.({ ...settings, ...declared }).mayHoldLater !== undefined;
+  const options = { ...settings, settings: trial.settings, ...declared };
+  const verdict = await workload.checker(options).check(historyOf(events));
+  // A trial does not wait for convergence, so an eventual guarantee may be unknown.
+  const isEventual = workload.guarantee?.(options).mayHoldLater !== undefined;
   const isAccepted = isEventual ? verdict.valid !== 'invalid' : verdict.valid === 'valid';
   if (isAccepted) return { ...common, came: verdict.summary, result: 'good' };
   return {
@@ -90,29 +95,43 @@ async function perform(
 }> {
   const events: HistoryEvent[] = [];
   const failures = new Map<string, string>();
-  const key = trial.freshKey();
-  const random = rngOf(1, workload.name);
-  let generator = workload.generator(settings);
-  for (let process = 0; process < operations; process++) {
-    if (isKilled && process === operations / 2) await restartAll(trial);
-    const context = { timeNs: process, free: [0], workers: 1, rng: random };
-    const next = generator.next(context);
-    if (next.kind !== 'op') break;
-    const { op } = next.draw;
-    const common = { process, op: op.op, key: op.key ?? 0 };
-    const outcome = await invokeOnce(trial, node, { ...op, key });
+  const keys = new Map<Key, Key>();
+  const rng = rngOf(1, workload.name);
+  const send = async (op: Op, stage?: OpStage): Promise<readonly HistoryEvent[]> => {
+    const { key = 0 } = op;
+    if (!keys.has(key)) keys.set(key, trial.freshKey());
+    const outcome = await invokeOnce(trial, node, { ...op, key: keys.get(key) ?? key });
     if (outcome.phase !== 'ok')
       failures.set(op.op, `${formatRequest(op.op, op.value)} → ${formatOutcome(outcome)}`);
-    const at = { index: 2 * process, timeNs: 2 * process };
-    const invoke: HistoryEvent = { ...at, ...common, phase: 'invoke', value: op.value };
-    const complete: HistoryEvent = {
-      ...common,
-      index: at.index + 1,
-      timeNs: at.timeNs + 1,
-      ...(outcome.phase === 'ok' ? outcome : { ...outcome, value: op.value }),
-    };
-    events.push(invoke, complete);
-    generator = next.then.update(invoke).update(complete);
+    const index = events.length;
+    const common = { process: index / 2, op: op.op, key, value: op.value, ...(stage && { stage }) };
+    const result = outcome.phase === 'ok' ? outcome : { ...outcome, value: op.value };
+    events.push(
+      { ...common, index, timeNs: index, phase: 'invoke' },
+      { ...common, index: index + 1, timeNs: index + 1, ...result },
+    );
+    return events.slice(-2);
+  };
+  const exhaust = async (first: OpGenerator, stage?: OpStage): Promise<void> => {
+    let generator = first;
+    let timeNs = 0;
+    for (let turn = 0; turn < operations; turn++) {
+      if (isKilled && stage === undefined && turn === operations / 2) await restartAll(trial);
+      const next = generator.next({ timeNs, free: [0], workers: 1, rng });
+      if (next.kind === 'done') return;
+      // A pause of the generator is skipped.
+      if (next.kind === 'pending') timeNs = next.untilNs ?? timeNs;
+      const sent = next.kind === 'op' ? await send(next.draw.op, stage) : [];
+      generator = sent.reduce((then, event) => then.update(event), next.then);
+    }
+  };
+  const options = { ...settings, settings: trial.settings };
+  await exhaust(workload.generator(options));
+  if (workload.hasCustomChecker === true) {
+    const final = workload.finalGenerator?.(options, historyOf(events));
+    if (final !== undefined) await exhaust(final, 'recovery');
+    for (const { op } of workload.finalReads?.(options, historyOf(events)) ?? [])
+      await send(op, 'recovery');
   }
   return { events, failures };
 }

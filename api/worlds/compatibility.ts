@@ -83,10 +83,12 @@ export function whyFaultUnsupported(
   fault: string,
   world: WorldName,
 ): string | null {
-  if (system.existing !== undefined) {
-    const isCustom = system.extensions?.nemeses?.some(({ name }) => name === fault) === true;
-    return isCustom ? null : explainUnsupportedFault(fault, system.existing.actions);
+  const custom = system.extensions?.nemeses?.find(({ name }) => name === fault);
+  if (custom !== undefined) {
+    const others = custom.requires?.like?.filter((each) => each !== fault) ?? [];
+    return others.flatMap((each) => whyFaultUnsupported(system, each, world) ?? [])[0] ?? null;
   }
+  if (system.existing !== undefined) return explainUnsupportedFault(fault, system.existing.actions);
   const { ports, sharesAddresses } = system.launch;
   const isConnected = system.launch.exchange === undefined;
   if (!isConnected && socketFaults.has(fault)) {
@@ -108,7 +110,7 @@ export function whyFaultUnsupported(
   if (system.traits?.hasNoLeader === true && fault === 'transfer')
     return 'the system has no leader';
   return system.driver.administer === undefined && adminFaults.has(fault)
-    ? 'the system has no API to change its members or its leader'
+    ? `the system has no API to change its members or its leader${system.file === undefined ? '' : `; add \`${fault}\` to its file`}`
     : null;
 }
 

@@ -36,7 +36,8 @@ export function chooseFault(
   const isInTheWay = (other: ActiveFault): boolean =>
     other.fault.kind === planned.kind ||
     other.fault.alone === true ||
-    // The impairments of all links are one state, which each such fault replaces.
+    // The cuts of all links are one state, which each such fault replaces. So are the impairments.
+    (nemesis.requires?.setsCuts === true && other.nemesis.requires?.setsCuts === true) ||
     (nemesis.requires?.impairsLinks === true && other.nemesis.requires?.impairsLinks === true);
   if (busy.some(isInTheWay)) return 'must wait';
   // A node that is still rejoining is no part of the majority, and such a cluster may never

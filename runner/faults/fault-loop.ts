@@ -39,6 +39,8 @@ export interface FaultLoopOptions {
   readonly clock: Clock;
   readonly recorder: Recorder;
   readonly signal: AbortSignal;
+  /** Aborts if the user interrupts the run. `signal` also aborts at its regular end. */
+  readonly interruption?: AbortSignal | undefined;
   /** The id of the plan's first fault in the history. Default: 0. */
   readonly firstId?: number;
   /** The workload's read-only operations, if they are not named `read`. */
@@ -356,14 +358,19 @@ async function inject(
   loop.active.set(id, injected);
   const counts = await countAffectedMessages(cluster);
   try {
-    const seen = await nemesis.inject(fault, cluster);
+    const seen = await nemesis.inject(fault, cluster, loop.options.interruption);
     recorder.fault({ ...common, phase: 'active', value: { ...about, seen, ...counts } });
     return injected;
   } catch (error) {
     const why = messageOf(error);
     recorder.fault({ ...common, phase: 'failed', value: { ...about, why } });
-    await nemesis.heal(fault, cluster);
-    loop.active.delete(id);
+    try {
+      await nemesis.heal(fault, cluster);
+      loop.active.delete(id);
+    } catch (cause) {
+      if (nemesis.effects?.needsQuorumToHeal !== true) throw cause;
+      loop.unhealed.push(injected);
+    }
     return 'failed';
   }
 }

@@ -19,6 +19,8 @@ export interface FaultWindow {
   readonly variant?: string | undefined;
   /** For a partition that waited for a failover: the node that took over, if any did. */
   readonly failover?: { readonly to: NodeId | null; readonly afterMs: number } | undefined;
+  /** The error with which its injection failed, if it did. */
+  readonly error?: string | undefined;
   /** The links that a partition cut. */
   readonly cut?: readonly Link[] | undefined;
   /** Whether a disk fault found data on the volume of any of its targets. */
@@ -72,6 +74,10 @@ function createWindow(events: readonly FaultEvent[]): FaultWindow {
     targets: Array.isArray(targets) ? (targets as readonly NodeId[]) : [],
     beginNs: first.timeNs,
     ...(active === undefined ? {} : { activeNs: active.timeNs }),
+    error:
+      first.phase === 'begin'
+        ? (of('failed')?.value as { why?: string } | undefined)?.why
+        : undefined,
     healNs: of('heal')?.timeNs,
     variant: typeof variant === 'string' ? variant : undefined,
     cut: (data as { readonly cut?: readonly Link[] } | undefined)?.cut,

@@ -32,6 +32,7 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
     clock,
     recorder,
     signal: ended.signal,
+    interruption: listener.signal,
     reads: test.workload.reads,
     traits: test.system.traits,
     revision: plan.revision ?? 1,

@@ -73,6 +73,9 @@ export async function resumeWorkload(
       isActive(worker) ? source.take(worker) : Promise.resolve(null);
     await workers.work({ take, update }, recorder, name);
     if (isReplay || isDone()) break;
+    // A custom generator may have ended, or have left the phase that had some kind of operation.
+    const isFailing = tally.result(workers.nodes).failing.length > 0;
+    if (test.workload.hasCustomGenerator === true && !isFailing) break;
     await workers.extendTimeout();
     await workers.rotate();
     // A source ends early if its next operation falls due after the turn.

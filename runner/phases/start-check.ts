@@ -61,7 +61,10 @@ export async function checkStart(
     if (!stopConditions.violated() && (cluster.thrown ?? []).length === 0) throw error;
     return { notReady: 'the cluster never became ready' };
   }
-  if (system.traits?.needsBaseline !== true) return { notReady: null };
+  // Operations that a stateful generator does not know of would make its state wrong.
+  const { hasCustomGenerator, probe, smokeTest } = test.workload;
+  const hasNoBaseline = hasCustomGenerator === true && (probe ?? smokeTest) === undefined;
+  if (system.traits?.needsBaseline !== true || hasNoBaseline) return { notReady: null };
   say('baseline: testing the client and the cluster without faults');
   const { verdict, events } = await runBaseline(test, cluster, startListener);
   const notReady = verdict.valid === 'unknown' ? verdict.summary : null;

@@ -57,7 +57,9 @@ export function assessFaults(
     const injected = all.filter((window) => window.activeNs !== undefined);
     const findings = injected.map((window) => assessFault(window, run));
     const own = injected.filter((_, at) => findings[at] === true);
-    const whyNoEffect = findings.find((finding) => typeof finding === 'string');
+    const whyNoEffect =
+      findings.find((finding) => typeof finding === 'string') ??
+      all.find(({ error }) => error !== undefined)?.error;
     effective.push(...own);
     return {
       fault: kind,

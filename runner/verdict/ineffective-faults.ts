@@ -54,6 +54,6 @@ function explainNoEffect(plan: Plan, effect: FaultEffect): string {
   const why = whyNoEffect === undefined ? '' : `: ${whyNoEffect}`;
   if (injected > 0) return `none of ${injected} faults of kind "${fault}" had any effect${why}`;
   return wasScheduled(plan, effect)
-    ? `the fault "${fault}" was never applied`
+    ? `the fault "${fault}" was never applied${why}`
     : `the fault "${fault}" was never scheduled: --time is too short, or --nemesis-interval too long`;
 }

@@ -20,7 +20,7 @@ const sections: readonly (readonly [title: string, paths: RegExp])[] = [
   ['Checking histories', /^(api\/(check\/|record)|checkers\/formats\/|core\/verdict)/],
   ['Campaigns', /^(reports\/)?campaign\//],
   ['Benchmarks', /^(benchmark|reports\/comparison)\//],
-  ['Defining faults', /nemesis|faults\/|cluster\.ts/],
+  ['Defining faults', /nemesis|faults\/|cluster\.ts|real-node/],
   ['Defining a system', /^systems\//],
   [
     'Defining workloads, checkers and models',

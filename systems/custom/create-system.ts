@@ -5,12 +5,14 @@ import type { Container } from '../../core/container.ts';
 import { isLinux } from '../../core/platform.ts';
 import type { ImageSpec, Launch, SourceFile, System, SystemTraits } from '../../core/system.ts';
 import type { ComposeProject } from './compose/project.ts';
-import { bindNemesis } from './bound-nemesis.ts';
 import { parseCommand } from './commands.ts';
 import { findDatabaseImage, listDatabases } from './database-role.ts';
 import type { SystemDefinition } from './definition.ts';
 import { createDirectory } from './directory.ts';
 import { createClients, createDriver, findHttpClient } from './driver.ts';
+import { createAdministrativeFaults } from './faults/administration.ts';
+import { bindNemesis } from './faults/bound-nemesis.ts';
+import { assertNemesis } from './faults/define-nemesis.ts';
 import { createKubernetesDeployment } from './kubernetes.ts';
 import { hasLeader } from './leadership.ts';
 import { applyCommands } from './node-commands.ts';
@@ -58,13 +60,16 @@ export function createCustomSystem(
   const existing = createExistingCluster(definition, directory);
   const kubernetes = createKubernetesDeployment(definition, { folder, directory, names, roles });
   const launch = discoverInLaunch(createLaunch(definition, composed, { folder, names }));
+  const driver = createDriver(definition, { clients, directory, names, folder });
+  for (const nemesis of nemeses) assertNemesis(nemesis);
+  const faults = [...nemeses, ...createAdministrativeFaults(definition)];
   return {
     name,
     summary:
       summary ?? `A custom system${origin.file === undefined ? '' : `, ${origin.file.path}`}.`,
     ...(origin.file === undefined ? {} : { file: origin.file }),
-    driver: createDriver(definition, { clients, directory, names, folder }),
-    extensions: { workloads, nemeses: nemeses.map((nemesis) => bindNemesis(nemesis, directory)) },
+    driver,
+    extensions: { workloads, nemeses: faults.map((nemesis) => bindNemesis(nemesis, driver)) },
     traits: {
       checkerOptions: typeof checkerOptions === 'function' ? checkerOptions : () => checkerOptions,
       mayHoldOldKeys: true,

@@ -1,12 +1,15 @@
 import type { DeclaredCheckerOptions } from '../../core/checker.ts';
 import type { Address } from '../../core/cluster.ts';
 import type { Database } from '../../core/database.ts';
+import { formatGiven } from '../../core/definitions.ts';
 import { assertKnown } from '../../core/nearest.ts';
 import type { Nemesis } from '../../core/nemesis.ts';
 import type { ImageSpec, SystemTraits } from '../../core/system.ts';
 import type { WorkloadDefinition } from '../../core/workload.ts';
+import type { MembershipHooks, TransferHook } from './faults/administration.ts';
 import type { GrpcClient } from './grpc.ts';
 import type { HttpClient, HttpRequest } from './http-requests.ts';
+import { hasLeader } from './leadership.ts';
 import type { Operations } from './operations.ts';
 import type { ExistingNode, QueryTarget, SetupTarget, StartingNode } from './peer.ts';
 import type { ProgramClient } from './program.ts';
@@ -150,6 +153,10 @@ export interface SystemDefinition<Connection = undefined> {
   readonly checkerOptions?: DeclaredCheckerOptions | SystemTraits['checkerOptions'];
   /** Custom faults, created with `defineNemesis` and selected with `--nemesis`. */
   readonly nemeses?: readonly Nemesis[];
+  /** How to remove a member and add it again, for `--nemesis membership`. */
+  readonly membership?: MembershipHooks;
+  /** Asks the leader to hand over to another node, for `--nemesis transfer`. Requires `leader`. */
+  readonly transfer?: TransferHook;
   /** How clients talk to a node: `http(…)`, `grpc(…)`, `resp(…)`, `tcp(…)`, `shell(…)`, `program(…)`, or an object of functions. */
   readonly client: HttpClient | GrpcClient | TextClient | ProgramClient | Operations<Connection>;
   /**
@@ -327,9 +334,21 @@ export function defineSystem<Connection = undefined>(
   }
   validateExpectedExits(complete.expectedExits);
   validateNodePorts(complete);
+  validateExtensions(complete);
   validateCommands(complete);
   // The connection type matters only among the functions of one client, so it can be erased.
   return complete as SystemDefinition<unknown>;
+}
+
+function validateExtensions(definition: Omit<SystemDefinition, 'client'>): void {
+  for (const field of ['workloads', 'nemeses'] as const) {
+    const value: unknown = definition[field] ?? [];
+    if (Array.isArray(value)) continue;
+    throw new Error(`expected \`${field}\` to be an array, got ${formatGiven(value)}`);
+  }
+  if (definition.transfer !== undefined && !hasLeader(definition)) {
+    throw new Error('expected a system with `transfer` to have `leader`, which shows its effect');
+  }
 }
 
 function validateCommands({
@@ -409,6 +428,8 @@ const knownFields: Readonly<Record<keyof SystemDefinition, true>> = {
   workloads: true,
   checkerOptions: true,
   nemeses: true,
+  membership: true,
+  transfer: true,
   client: true,
   tls: true,
   addresses: true,

@@ -4,6 +4,7 @@ import { toOperationNames } from './client-call.ts';
 import type { ClientOptions } from './client-options.ts';
 import type { SystemDefinition } from './definition.ts';
 import type { Directory } from './directory.ts';
+import type { NodeKnowledge } from './faults/bound-nemesis.ts';
 import { createFunctionClient } from './function-client.ts';
 import { createGrpcConnector } from './grpc-client.ts';
 import { createHttpClient } from './http-client.ts';
@@ -34,7 +35,7 @@ const readyMs = 1000;
 export function createDriver(
   definition: SystemDefinition<unknown>,
   { clients, directory, names, folder }: DriverParts,
-): Driver {
+): Driver & NodeKnowledge {
   const headers = findHttpClient(definition)?.options.headers ?? {};
   const createTarget = createTargetFactory(directory, headers);
   const connect = (node: Node, options: Pick<ClientOptions, 'timeoutMs' | 'clock' | 'settings'>) =>
@@ -69,6 +70,10 @@ export function createDriver(
         }),
       });
     },
+    createTarget: (node, signal) => ({
+      ...createTarget(node, signal),
+      internal: directory.getInternalEndpoint(node),
+    }),
     listKnownNodes: () => directory.listKnownNodes(),
     adoptCluster(nodes, known) {
       directory.learnKnownNodes(known);

@@ -93,7 +93,7 @@ const run = promisify(execFile);
 const deadlineMs = 60_000;
 
 /** Calls a hook with a deadline, so that one that hangs cannot prevent the cluster from being healed. */
-export async function callHook<Result>(name: string, hook: () => Result): Promise<Awaited<Result>> {
+async function callHook<Result>(name: string, hook: () => Result): Promise<Awaited<Result>> {
   const deadline = Promise.withResolvers<never>();
   const timer = setTimeout(() => {
     deadline.reject(

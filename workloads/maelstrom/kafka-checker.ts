@@ -56,7 +56,10 @@ export const kafkaChecker: Checker = {
     return createVerdict({
       checker: 'kafka',
       violations: { skipped, changed, twice, disordered, overcommitted },
-      inconclusiveReasons: polls === 0 ? ['no poll returned a message'] : [],
+      inconclusiveReasons: [
+        ...(polls === 0 ? ['no poll returned a message'] : []),
+        ...(polls > 0 && sent === 0 ? ['no send returned its offset as a number'] : []),
+      ],
       validSummary: `${sent} messages kept their places in ${findings.logs.size} logs, and ${polls} polls left out none`,
       details: { sent, polls },
     });
@@ -182,7 +185,7 @@ function checkCommitted(findings: Findings, operations: readonly Operation[]): v
   for (const operation of operations) {
     const event = successOf(operation);
     if (event?.op !== 'list_committed_offsets') continue;
-    for (const [key, offset] of Object.entries(event.value as Offsets)) {
+    for (const [key, offset] of Object.entries((event.value ?? {}) as Offsets)) {
       const limit = most.get(key) ?? -1;
       // Some programs report 0 if nothing is committed, which loses nothing.
       if (typeof offset !== 'number' || offset <= Math.max(0, limit)) continue;

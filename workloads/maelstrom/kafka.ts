@@ -24,7 +24,7 @@ export const kafka: Workload = {
   summary:
     'logs of messages with offsets, checked for messages that are lost, changed or out of order',
   operations: ['send', 'poll', 'commit_offsets', 'list_committed_offsets'],
-  dialect: 'maelstrom',
+  dialect: 'any',
   defaultFaults: ['partition', 'pause'],
   generator: (options) => requests(firstState(options)),
   finalGenerator: (options) => readings(firstState(options), allOf(options.concurrency)),
@@ -79,7 +79,7 @@ function advanced(state: State, event: HistoryEvent): State {
     };
   }
   if (event.op !== 'list_committed_offsets') return state;
-  const committed = event.value as JsonObject;
+  const committed = (event.value ?? {}) as JsonObject;
   const place = state.keys.map((key): [string, number] => {
     const offset = committed[key];
     return [key, typeof offset === 'number' ? offset : 0];

@@ -76,7 +76,7 @@ it('a healing hook that fails does not stop the others, and clean calls it again
     if (hook === 'uncut' || hook === 'refill') throw new Error('permission denied');
   };
   await expect(cluster[Symbol.asyncDispose]()).rejects.toThrow(
-    'still has cut links, drain (Error: permission denied)',
+    'still has cut links, drain (Error: permission denied; `drain.heal` failed: Error: permission denied)',
   );
   expect(staging.calls.slice(4)).toEqual(['uncut', 'resume', 'start', 'refill']);
 

@@ -1,5 +1,6 @@
 /* The faults of one node, as operations on its current pod. */
 import type { Node, Pausable } from '../../core/cluster.ts';
+import type { FaultNode } from '../../core/fault-cluster.ts';
 import type { Monitored } from '../../core/incarnation.ts';
 import type { PodControl, PodRemoval } from '../../core/kubernetes.ts';
 import type { DataDirectory, Stoppable, Upgradable } from '../../core/real-node.ts';
@@ -23,6 +24,7 @@ export interface PodNodeOptions extends NodeContext {
 }
 
 type PodNode = Omit<Node, 'addresses'> &
+  Required<Pick<FaultNode, 'exec'>> &
   Pausable &
   Stoppable &
   Monitored &
@@ -76,6 +78,11 @@ export function createPodNode(options: PodNodeOptions): PodNode {
       await state?.sidecar?.resume().catch((error: unknown) => {
         if (!isLeaving(state)) throw error;
       });
+    },
+    async exec(command, signal) {
+      const container = node.workload.container.name;
+      const args = ['exec', node.podName, '-c', container, '--', ...command];
+      return (await kubectl.run(args, { signal })).trim();
     },
     deletePod: deleteGracefully,
     evictPod: () => evictPod(options),

@@ -16,6 +16,7 @@ import { createProcessLimiter, tryProcessLimits } from './limits.ts';
 import { type LocalNode, createLocalNode } from './node.ts';
 import { dataDirOf, selectPorts, createNodeConfig, getClientAddresses } from './node-config.ts';
 import type { Program } from './node-start.ts';
+import { runCommand } from './run-command.ts';
 import { markedEnvironment } from './run-mark.ts';
 import type { RunFile } from './run-record.ts';
 import type { LocalStatementProxies } from './statement-proxies.ts';
@@ -54,7 +55,14 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
     const written = copiesFolder ? await listWrittenFiles(getWorkingCopy(folder), createdMs) : [];
     return includesData([...(await listFiles(dataDirOf(folder))), ...written], options, place);
   };
-  return addFaultControls({ ...node, ...limits, storesData }, options, {
+  const exec = (command: readonly string[], signal: AbortSignal): Promise<string> => {
+    const { launch } = options.system;
+    const enter = context.links.namespaces?.get(id)?.enter ?? [];
+    const cwd = launch.copiesFolder === true ? getWorkingCopy(folder) : (launch.folder ?? folder);
+    const env = { ...launch.environment?.(place, options.settings), ...markedEnvironment(mark) };
+    return runCommand([...enter, ...command], { cwd, env, signal });
+  };
+  return addFaultControls({ ...node, ...limits, storesData, exec }, options, {
     canPatch: canSetWallClocks,
     isLinux: isLinux(),
     pids,

@@ -86,7 +86,7 @@ function createSystemSource(ports: readonly number[]): string {
   const source = (path: string): string =>
     JSON.stringify(resolve(import.meta.dirname, '../../..', path));
   const at = Object.fromEntries(names.map((name, index) => [name, `127.0.0.1:${ports[index]}`]));
-  return `import { defineNemesis } from ${source('api/registry/define-nemesis.ts')};
+  return `import { defineNemesis } from ${source('systems/custom/faults/define-nemesis.ts')};
 import { http } from ${source('systems/custom/http-requests.ts')};
 
 async function call(hook, name = '') {

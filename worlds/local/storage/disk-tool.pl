@@ -151,6 +151,39 @@ sub repair {
   print 'repaired';
 }
 
+sub erase {
+  # Containers mount these directories (see docker/mount-plan.ts), so they are emptied and kept.
+  run qw(rm -rf --), map { m{\Adata/\.dtest-mount-\d+\z} ? entries($_) : $_ } entries('data');
+  handle('<', 'data')->sync;
+}
+
+# Lists a path and its parents in the data, outermost first. None may be a link.
+sub lineage {
+  my $path = 'data';
+  map { $path .= "/$_"; -l $path ? die "expected no link in the path $_[0]\n" : "$path" } split m{/}, $_[0];
+}
+
+sub inside { (lineage($_[0]))[-1] }
+
+sub read_hex {
+  my ($path, $offset, $length) = @_;
+  my $file = handle('<', inside($path));
+  seek $file, $offset, 0;
+  defined read($file, my $bytes, $length) or die "$path: $!\n";
+  print unpack 'H*', $bytes;
+}
+
+# What it creates belongs to the owner of the parent directory, which the node may run as.
+sub write_hex {
+  my ($path, $mode, @texts) = @_;
+  my @paths = lineage($path);
+  my @new = grep { !-e } @paths;
+  mkdir for @paths[0 .. $#paths - 1];
+  my $file = handle($mode, $paths[-1]);
+  print {$file} pack 'H*', join '', @texts and $file->flush and $file->sync or die "$path: $!\n";
+  chown((stat s{/[^/]*\z}{}r)[4, 5], $_) for @new;
+}
+
 sub probe {
   my $is_written = eval { store('data/.dtest-probe', 'x' x 65536); 1 };
   unlink 'data/.dtest-probe';
@@ -183,11 +216,16 @@ my %commands = (
   free => sub { unlink $filler; handle('<', 'data')->sync },
   damage => \&damage,
   repair => \&repair,
-  wipe => sub {
-    print scalar(my @all = files('data'));
-    # Containers mount these directories (see docker/mount-plan.ts), so they are emptied and kept.
-    run qw(rm -rf --), map { m{\Adata/\.dtest-mount-\d+\z} ? entries($_) : $_ } entries('data');
-    handle('<', 'data')->sync;
+  wipe => sub { print scalar(my @all = files('data')); erase() },
+  paths => sub { print join "\0", map { substr $_, length 'data/' } files('data') },
+  read => \&read_hex,
+  write => \&write_hex,
+  remove => sub { my $path = inside($_[0]); -e $path or die "$_[0]: $!\n"; run qw(rm -rf --), $path },
+  save => sub { run qw(rm -rf), "saved-$_[0]"; run qw(cp -a data), "saved-$_[0]" },
+  restore => sub {
+    -d "saved-$_[0]" or die qq(expected a saved copy named "$_[0]", found none; call save() first\n);
+    erase();
+    run qw(cp -a), "saved-$_[0]/.", 'data';
   },
   probe => sub { probe() or die $@ },
 );

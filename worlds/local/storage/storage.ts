@@ -1,6 +1,7 @@
 import { type DiskFault, type Node, healthyDisk } from '../../../core/cluster.ts';
 import type { Storage, Tally } from '../../../core/real-node.ts';
 import type { ServerControl } from '../server-control.ts';
+import { createDataFiles } from './data-files.ts';
 import type { DataAccess } from './disk-tool.ts';
 import type { Throttle } from './throttle.ts';
 
@@ -47,6 +48,7 @@ export function createStorage(node: Node, options: StorageOptions): Storage {
     },
     repair: async () => damaged !== undefined && (await tool('repair', damaged)) !== '',
     wipe: async () => Number(await tool('wipe')),
+    files: createDataFiles(tool),
     holdsData: async () => options.isData((await tool('list')).split('\0').filter(Boolean)),
     async sync() {
       await tool('sync');

@@ -1,0 +1,105 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { assertShape, formatGiven, shapes } from '../../../core/definitions.ts';
+import type { Nemesis } from '../../../core/nemesis.ts';
+import { defineNemesis } from './define-nemesis.ts';
+import type { FaultAbility, NemesisContext, NemesisNode } from './nemesis-context.ts';
+
+/** How a system changes its members. dtest repeats a hook that throws, so both must be idempotent. */
+export interface MembershipHooks {
+  /** The actions that the hooks need, as in `defineNemesis`. Default: none. */
+  readonly uses?: readonly FaultAbility[];
+  /** Removes a node from the cluster. */
+  readonly remove: (node: NemesisNode, context: NemesisContext) => unknown;
+  /** Adds it again, also if it was not or only partly removed. */
+  readonly add: (node: NemesisNode, context: NemesisContext) => unknown;
+}
+
+/** Asks the leader to hand over to another node. */
+export type TransferHook = (
+  nodes: Readonly<Record<'from' | 'to', NemesisNode>>,
+  context: NemesisContext,
+) => unknown;
+
+/** No other fault begins or ends during an injection, so it gives up soon. */
+const injectMs = 10_000;
+const healMs = 45_000;
+const retryIntervalMs = 250;
+
+/** Creates the faults `membership` and `transfer` of a system that has hooks for them. */
+export function createAdministrativeFaults({
+  membership,
+  transfer,
+}: {
+  readonly membership?: MembershipHooks;
+  readonly transfer?: TransferHook;
+}): Nemesis[] {
+  return [
+    ...(membership === undefined ? [] : [createMembership(membership)]),
+    ...(transfer === undefined ? [] : [createTransfer(transfer)]),
+  ];
+}
+
+function createMembership(hooks: MembershipHooks): Nemesis {
+  assertShape(hooks, "system's `membership`", {
+    required: { remove: shapes.function, add: shapes.function },
+    optional: { uses: shapes.names },
+  });
+  const { uses = [], remove, add } = hooks;
+  return defineNemesis({
+    name: 'membership',
+    summary: 'removes a member, and adds it again',
+    targets: ['one', 'leader'],
+    uses,
+    effects: { needsQuorumToHeal: true },
+    async inject(context) {
+      for (const node of context.targets)
+        await retry(() => remove(node, context), injectMs, context);
+      return { removed: context.targets.map(({ id }) => id) };
+    },
+    async heal(context) {
+      for (const node of context.targets) await retry(() => add(node, context), healMs, context);
+    },
+  });
+}
+
+function createTransfer(transfer: TransferHook): Nemesis {
+  if (!shapes.function.matches(transfer)) {
+    throw new Error(`expected \`transfer\` to be a function, got ${formatGiven(transfer)}`);
+  }
+  return defineNemesis({
+    name: 'transfer',
+    summary: 'transfers leadership to another node',
+    inject: (context) => retry(() => transferOnce(transfer, context), injectMs, context),
+  });
+}
+
+/** A transfer is evidence only once the nodes report it. */
+async function transferOnce(transfer: TransferHook, context: NemesisContext): Promise<object> {
+  const { nodes, findLeader, rng, signal } = context;
+  const from = await findLeader();
+  if (from === undefined) throw new Error('expected a leader to transfer from, but no node leads');
+  const to = rng.pick(nodes.filter((node) => node !== from && node.role === from.role));
+  await transfer({ from, to }, context);
+  for (let polls = 0; polls < 8; polls++) {
+    const leader = await findLeader();
+    if (leader !== undefined && leader !== from) return { from: from.id, to: leader.id };
+    await sleep(retryIntervalMs, undefined, { signal });
+  }
+  throw new Error(`expected ${from.id} to hand over to ${to.id}, but no other node took over`);
+}
+
+async function retry(
+  work: () => unknown,
+  withinMs: number,
+  { signal }: NemesisContext,
+): Promise<unknown> {
+  const endMs = performance.now() + withinMs;
+  for (;;) {
+    try {
+      return await work();
+    } catch (error) {
+      if (performance.now() >= endMs) throw error;
+    }
+    await sleep(retryIntervalMs, undefined, { signal });
+  }
+}

@@ -1,0 +1,25 @@
+import type { Node } from '../../../core/cluster.ts';
+import type { FaultCluster } from '../../../core/fault-cluster.ts';
+import type { Nemesis } from '../../../core/nemesis.ts';
+import type { NodeStatus } from '../../../core/node-status.ts';
+import type { SetupTarget } from '../peer.ts';
+
+/** What a system file says about its nodes: their names, roles and URLs, and how to query them. */
+export interface NodeKnowledge {
+  readonly createTarget: (node: Node, signal: AbortSignal) => SetupTarget;
+  inspect(node: Node): Promise<NodeStatus>;
+}
+
+export interface DescribedCluster extends FaultCluster {
+  readonly system: NodeKnowledge;
+}
+
+/** Gives a custom fault what its system knows, since the fault is defined before the system. */
+export function bindNemesis(nemesis: Nemesis, system: NodeKnowledge): Nemesis {
+  const describe = (cluster: FaultCluster): DescribedCluster => ({ ...cluster, system });
+  return {
+    ...nemesis,
+    inject: (fault, cluster, signal) => nemesis.inject(fault, describe(cluster), signal),
+    heal: (fault, cluster) => nemesis.heal(fault, describe(cluster)),
+  };
+}
