@@ -1,4 +1,4 @@
-import type { Op, OpEvent, Outcome } from './event.ts';
+import type { Op, OpEvent, OpName, Outcome } from './event.ts';
 
 /**
  * Sequential operations on one unused object, whose results are known in advance. It tests the
@@ -11,7 +11,32 @@ export interface SmokeTest {
   readonly leavesNoState?: boolean;
   /** Resolves with null if the results were as expected. */
   run(session: SmokeSession): Promise<SmokeProblem | null>;
+  /** Absent if no operation shows the effect of another. */
+  readonly visibility?: VisibilityTest | undefined;
 }
+
+/** An update, and a lookup that shows it on another node or after a restart. The object may be in use. */
+export interface VisibilityTest {
+  readonly update: OpName;
+  readonly lookup: OpName;
+  /** Whether a lookup leaves the object unchanged. */
+  readonly isRepeatable?: boolean;
+  /** Whether the guarantee also holds if every node has its own object. */
+  readonly mayBeLocal?: boolean;
+  /** `readers` are the clients that may look the update up, including the writer. */
+  sendUpdate(
+    writer: SmokeClient,
+    readers: readonly SmokeClient[],
+  ): Promise<SentUpdate | 'refused' | 'unobservable'>;
+}
+
+export interface SentUpdate {
+  lookUp(client: SmokeClient): Promise<Visibility>;
+  undo?(): Promise<void>;
+}
+
+/** `refused`: the node did not serve the lookup. `inconclusive`: the update may rightly be gone. */
+export type Visibility = 'visible' | 'missing' | 'refused' | 'inconclusive';
 
 /** An unexpected result of a smoke test, and what to do about it. */
 export interface SmokeProblem {
@@ -20,15 +45,20 @@ export interface SmokeProblem {
 }
 
 /** A client of a cluster without faults. Its keys are unused. */
-export interface SmokeSession {
-  /** Sends an operation. After an error, the next one goes to another node. */
+export interface SmokeClient {
   send(op: Op): Promise<Outcome>;
   /** Sends an operation through a second client of the same node. */
   sendAsRival(op: Op): Promise<Outcome>;
+  /** The operations of all clients so far. */
+  readonly events: readonly OpEvent[];
+}
+
+/** A client that moves to the next node after an error. */
+export interface SmokeSession extends SmokeClient {
   /** Repeats an attempt until it resolves with true. Resolves with false at the deadline. */
   repeat(attempt: () => Promise<boolean>, deadlineMs: number): Promise<boolean>;
-  /** The operations so far. */
-  readonly events: readonly OpEvent[];
+  /** Whether a run would use several keys, as far as the operations so far show. */
+  usesKeys(): boolean;
 }
 
 /** Elections after a start can take as long as a failover. */

@@ -1,10 +1,12 @@
-import type { Op } from '../core/event.ts';
+import type { Op, OpEvent } from '../core/event.ts';
 import { decodeNumber } from '../core/exact-json.ts';
 import type { Json } from '../core/json.ts';
 import {
+  type SmokeClient,
   type SmokeProblem,
   type SmokeSession,
   type SmokeTest,
+  type VisibilityTest,
   writeDeadlineMs,
 } from '../core/smoke-test.ts';
 import type { SectionOptions } from './critical-sections.ts';
@@ -25,6 +27,7 @@ export function createLockTest(
   return {
     did: ['acquire', 'acquire as another client', ...steps, 'then release'].join(', '),
     leavesNoState: true,
+    visibility: createLockVisibility(sections),
     async run(session) {
       let result: SmokeProblem | null = null;
       let hasRival = true;
@@ -46,7 +49,6 @@ async function enterSection(
   options: LockTestOptions,
 ): Promise<string | SmokeProblem | null> {
   const { leaseMs, isFenced, renews, hasRival } = options;
-  const createOp = (op: string, value: Json): Op => ({ op, key: 0, value });
   const acquire = createOp('acquire', { leaseMs });
   const granted = await session.send(acquire);
   if (granted.phase !== 'ok') return 'acquire';
@@ -84,4 +86,62 @@ async function enterSection(
     if (isFenced && decodeNumber(renewed.value) !== null) token = renewed.value;
   }
   return (await session.send(createOp('release', token))).phase === 'ok' ? null : 'release';
+}
+
+function createOp(op: string, value: Json): Op {
+  return { op, key: 0, value };
+}
+
+/** A grant is visible where another client is refused, or gets a higher token once the lease has expired. */
+function createLockVisibility(options: SectionOptions): VisibilityTest {
+  const { leaseMs, isFenced } = options;
+  const acquire = createOp('acquire', { leaseMs });
+  const hold = async (client: SmokeClient) => {
+    const granted = await client.send(acquire);
+    if (granted.phase !== 'ok') return null;
+    const { timeNs } = client.events.at(-2) as OpEvent;
+    return { token: toToken(granted.value, options), untilNs: timeNs + leaseMs * 1e6 };
+  };
+  const contend = async (client: SmokeClient) => {
+    const outcome = await client.sendAsRival(acquire);
+    const { timeNs } = client.events.at(-1) as OpEvent;
+    if (outcome.phase !== 'ok') return { outcome, timeNs, token: null };
+    const token = toToken(outcome.value, options);
+    await client.sendAsRival(createOp('release', token));
+    return { outcome, timeNs, token };
+  };
+  return {
+    update: 'acquire',
+    lookup: 'acquire',
+    async sendUpdate(writer) {
+      let held = await hold(writer);
+      if (held === null) return 'refused';
+      const undo = async (): Promise<void> => {
+        if (held !== null) await writer.send(createOp('release', held.token));
+      };
+      const { outcome: refusal } = await contend(writer);
+      if (refusal.phase !== 'fail') {
+        await undo();
+        return 'unobservable';
+      }
+      return {
+        undo,
+        async lookUp(client) {
+          if (held === null) return 'inconclusive';
+          const { outcome, timeNs, token } = await contend(client);
+          if (outcome.phase !== 'ok')
+            return outcome.phase === 'fail' && outcome.reason === refusal.reason
+              ? 'visible'
+              : 'refused';
+          const isReused = isFenced && typeof token === 'number' && token <= Number(held.token);
+          const isMissing = timeNs < held.untilNs || isReused;
+          // The next lookup needs a new grant, since the release of this one may reach every node.
+          await undo();
+          held = await hold(writer);
+          if (isMissing) return 'missing';
+          return isFenced ? 'visible' : 'inconclusive';
+        },
+      };
+    },
+  };
 }

@@ -1,10 +1,12 @@
 import type { Op, OpName, Outcome } from '../core/event.ts';
+import type { OpGenerator } from '../core/generator.ts';
 import { historyOf } from '../core/history.ts';
 import type { Json } from '../core/json.ts';
 import { isError } from '../core/reason.ts';
-import { rngOf } from '../core/rng.ts';
+import { type Rng, rngOf } from '../core/rng.ts';
 import { sameData } from '../core/same-data.ts';
 import {
+  type SmokeClient,
   type SmokeProblem,
   type SmokeSession,
   type SmokeTest,
@@ -12,9 +14,19 @@ import {
   writeDeadlineMs,
 } from '../core/smoke-test.ts';
 import type { Probe, Workload, WorkloadOptions } from '../core/workload.ts';
+import { createReadVisibility } from './read-visibility.ts';
 
 /** Unlike 1, this value is recognizable in a response that also has a count or a version. */
 export const firstSmokeValue = 734;
+/** The updates of a visibility test follow those of the smoke test on the same object. */
+export const firstVisibilityValue = 900;
+
+/** A run would check the results for one object against the histories of several. */
+export const keysIgnored: SmokeProblem = {
+  what: 'an update of one key was observed under another key',
+  advice:
+    'Check that the client sends the key. If the service has only one object, set `hasKeys: false`',
+};
 
 /** Returns the workload's own smoke test, or derives one from its probe or its generator. */
 export function getSmokeTest(workload: Workload, options: WorkloadOptions): SmokeTest {
@@ -55,8 +67,15 @@ export function quote(result: Json): string {
 
 function fromProbe(createProbe: (value: number) => Probe): SmokeTest {
   const first = createProbe(firstSmokeValue);
+  let laterValue = firstVisibilityValue;
   return {
     did: `read, ${first.write.op}, then read again`,
+    visibility: createReadVisibility({
+      update: first.write.op,
+      read: first.read,
+      unused: first.before,
+      sendUpdate: (writer) => writer.send(createProbe(laterValue++).write),
+    }),
     async run(session) {
       const isUnwritten = (result: Json): boolean =>
         first.before.some((each) => sameData(each, result));
@@ -111,17 +130,32 @@ function fromGenerator(workload: Workload, given: WorkloadOptions): SmokeTest {
   const { operations, reads: readNames = ['read'] } = workload;
   const reads = operations.filter((op) => readNames.includes(op));
   const updates = operations.filter((op) => !readNames.includes(op));
+  const sendNext = createSender(workload, options);
+  const sampleRead = drawOneOf(workload.generator(options), rngOf(1, workload.name), reads)?.draw
+    .op;
   return {
     did: `send ${operations.join(', ')}`,
+    visibility:
+      sampleRead === undefined || updates.length === 0
+        ? undefined
+        : createReadVisibility({
+            update: updates.join(' or '),
+            read: sampleRead,
+            sendUpdate: (writer) => sendNext(writer, updates),
+          }),
     async run(session) {
-      const sendOneOf = createSender(session, workload, options);
+      const sendOneOf = (kinds: readonly OpName[]) => sendNext(session, kinds);
       const succeeds = (kinds: readonly OpName[], deadlineMs: number): Promise<boolean> =>
         session.repeat(async () => ((await sendOneOf(kinds))?.phase ?? 'ok') === 'ok', deadlineMs);
       await succeeds(reads, optionalDeadlineMs);
+      // The objects that a setup creates are not independent.
+      const unused = keys === 1 ? await readOtherKey(session, sampleRead) : undefined;
       if (!(await succeeds(updates, writeDeadlineMs))) {
         return describeNoSuccess(updates.join(' or '));
       }
-      const checked = [...session.events];
+      const checked = session.events.filter(
+        ({ key }) => unused === undefined || key === sampleRead?.key,
+      );
       let problem = describeNoSuccess(reads.join(' or ')) as SmokeProblem | null;
       // Only the latest read is checked, since a replica may lag.
       await session.repeat(async () => {
@@ -131,28 +165,47 @@ function fromGenerator(workload: Workload, given: WorkloadOptions): SmokeTest {
         problem = await findRejection(workload, options, events);
         return problem === null || read === null;
       }, readDeadlineMs);
-      return problem ?? findUnclear(session, operations, succeeds);
+      problem ??= await findUnclear(session, operations, succeeds);
+      if (problem !== null || unused === undefined || sampleRead === undefined) return problem;
+      const other = await readOtherKey(session, sampleRead);
+      if (other === undefined || sameData(other, unused)) return null;
+      const own = await session.send(sampleRead);
+      return own.phase === 'ok' && sameData(own.value, other) ? keysIgnored : null;
     },
   };
 }
 
+/** Sends a read to the key after its own. Resolves with undefined if it fails, or if a run would use one key. */
+async function readOtherKey(
+  session: SmokeSession,
+  read: Op | undefined,
+): Promise<Json | undefined> {
+  if (typeof read?.key !== 'number' || !session.usesKeys()) return undefined;
+  const outcome = await session.send({ ...read, key: read.key + 1 });
+  return outcome.phase === 'ok' ? outcome.value : undefined;
+}
+
+function drawOneOf(generator: OpGenerator, rng: Rng, kinds: readonly OpName[]) {
+  for (let draws = 0; draws < maxDraws; draws++) {
+    const next = generator.next({ timeNs: 0, free: [0], workers: 1, rng });
+    if (next.kind === 'op' && kinds.includes(next.draw.op.op)) return next;
+  }
+  return undefined;
+}
+
 /** Creates a function that sends the next generated operation of these kinds, or resolves with null. */
 function createSender(
-  session: SmokeSession,
   workload: Workload,
   options: WorkloadOptions,
-): (kinds: readonly OpName[]) => Promise<Outcome | null> {
+): (client: SmokeClient, kinds: readonly OpName[]) => Promise<Outcome | null> {
   const rng = rngOf(1, workload.name);
   let generator = workload.generator(options);
-  return async (kinds) => {
-    for (let draws = 0; draws < maxDraws; draws++) {
-      const next = generator.next({ timeNs: 0, free: [0], workers: 1, rng });
-      if (next.kind !== 'op' || !kinds.includes(next.draw.op.op)) continue;
-      const outcome = await session.send(next.draw.op);
-      generator = session.events.slice(-2).reduce((then, event) => then.update(event), next.then);
-      return outcome;
-    }
-    return null;
+  return async (client, kinds) => {
+    const next = drawOneOf(generator, rng, kinds);
+    if (next === undefined) return null;
+    const outcome = await client.send(next.draw.op);
+    generator = client.events.slice(-2).reduce((then, event) => then.update(event), next.then);
+    return outcome;
   };
 }
 

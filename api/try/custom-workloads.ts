@@ -9,7 +9,7 @@ import { planCheckerOptions } from '../run/checker-options.ts';
 import { defaultRunOptions } from '../run/options.ts';
 import { formatRequest, formatOutcome } from './deviation.ts';
 import { type Finding, unknownCause } from './finding.ts';
-import { adviceOnLoss, restartAll } from './restart.ts';
+import { adviceOnLoss, findRestartObstacle, restartAll } from './restart.ts';
 import { type Trial, invokeOnce } from './trial.ts';
 
 const operations = 30;
@@ -24,12 +24,12 @@ export async function tryCustomWorkloads(trial: Trial, node: Node): Promise<read
   for (const definition of trial.system.extensions?.workloads ?? []) {
     trial.signal?.throwIfAborted();
     const workload = createCustomWorkload(definition);
-    const quiet = await tryWorkload(trial, node, { workload, isKilled: false });
-    findings.push(quiet);
+    const canKill = findRestartObstacle(trial) === null;
     // Without keys, a second attempt would not start from the initial state.
-    const isUsed = trial.system.driver.ignoresKeys?.(workload.operations) === true;
-    if (isUsed || quiet.result !== 'good' || trial.obstacleTo('kill') !== null) continue;
-    findings.push(await tryWorkload(trial, node, { workload, isKilled: true }));
+    const isOnce = trial.system.driver.ignoresKeys?.(workload.operations) === true;
+    const first = await tryWorkload(trial, node, { workload, isKilled: isOnce && canKill });
+    if (isOnce || !canKill || first.result !== 'good') findings.push(first);
+    else findings.push(first, await tryWorkload(trial, node, { workload, isKilled: true }));
   }
   return findings;
 }
@@ -71,11 +71,12 @@ async function tryWorkload(trial: Trial, node: Node, attempt: Attempt): Promise<
   const isEventual = workload.guarantee?.(options).mayHoldLater !== undefined;
   const isAccepted = isEventual ? verdict.valid !== 'invalid' : verdict.valid === 'valid';
   if (isAccepted) return { ...common, came: verdict.summary, result: 'good' };
+  const afterKill = trial.hasKeys ? adviceOnLoss : `${adviceOnModel}, or the restart lost data`;
   return {
     ...common,
     came: verdict.summary,
     result: verdict.valid === 'invalid' ? 'wrong' : 'unclear',
-    next: verdict.valid !== 'invalid' ? unknownCause : isKilled ? adviceOnLoss : adviceOnModel,
+    next: verdict.valid !== 'invalid' ? unknownCause : isKilled ? afterKill : adviceOnModel,
   };
 }
 

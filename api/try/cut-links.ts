@@ -3,6 +3,7 @@ import { healthyLinks } from '../../core/cluster.ts';
 import { plural } from '../../reports/format.ts';
 import { type Finding, unknownCause } from './finding.ts';
 import { type Trial, invokeOnce, whyNotReady } from './trial.ts';
+import { createUpdate } from './updates.ts';
 
 const cutMs = 3000;
 const pollIntervalMs = 50;
@@ -62,9 +63,6 @@ export async function tryLinks(trial: Trial): Promise<readonly Finding[]> {
 async function countBlockedMessages(trial: Trial): Promise<number | null> {
   const { cluster, clock, signal } = trial;
   const { network, nodes } = cluster;
-  const update = trial.system.driver.operations.find((op) =>
-    ['write', 'append', 'add'].includes(op),
-  );
   const cut = nodes.flatMap(({ id: from }) =>
     nodes.filter(({ id }) => id !== from).map(({ id: to }): Link => ({ from, to })),
   );
@@ -74,11 +72,10 @@ async function countBlockedMessages(trial: Trial): Promise<number | null> {
     const before = await network.dropped();
     if (before === null) return null;
     // The outcomes do not matter: the updates only make the nodes send messages to each other.
-    if (update !== undefined) {
-      updates = nodes.map((node) =>
-        invokeOnce(trial, node, { op: update, key: trial.freshKey(), value: 8 }),
-      );
-    }
+    updates = trial.clientNodes.flatMap((node) => {
+      const update = createUpdate(trial, 8);
+      return update === undefined ? [] : invokeOnce(trial, node, update);
+    });
     const endNs = clock.nowNs() + cutMs * 1e6;
     let blocked = 0;
     while (blocked === 0 && clock.nowNs() < endNs && signal?.aborted !== true) {

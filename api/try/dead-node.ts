@@ -1,9 +1,10 @@
 import type { Node } from '../../core/cluster.ts';
-import type { Outcome } from '../../core/event.ts';
+import type { Op, Outcome } from '../../core/event.ts';
 import { formatOutcome } from './deviation.ts';
 import { type Finding, toExchanges } from './finding.ts';
 import { adviceOnRecovery, startAgain } from './restart.ts';
 import { type Trial, invokeOnce, connectClient, readUntil } from './trial.ts';
+import { createUpdate } from './updates.ts';
 
 /**
  * Checks that a write to a dead node fails or is indeterminate, with a connected client and with a
@@ -11,11 +12,10 @@ import { type Trial, invokeOnce, connectClient, readUntil } from './trial.ts';
  * correct system.
  */
 export async function tryDeadNode(trial: Trial, serving: Node): Promise<readonly Finding[]> {
-  const change = trial.system.driver.operations.find((op) =>
-    ['write', 'append', 'add'].includes(op),
-  );
+  const [old, fresh] = [createUpdate(trial, 6), createUpdate(trial, 7)];
+  if (old === undefined || fresh === undefined) return [];
+  const { op: change } = old;
   const obstacle = trial.obstacleTo('kill');
-  if (change === undefined) return [];
   const did = `${change} to a dead node`;
   const choosesNodes = trial.system.traits?.asksAllNodes === true;
   const expected = choosesNodes
@@ -23,14 +23,16 @@ export async function tryDeadNode(trial: Trial, serving: Node): Promise<readonly
     : 'failed or indeterminate, never ok';
   if (obstacle !== null) return [{ did, came: obstacle, expected, result: 'skipped' }];
   const victim = trial.clientNodes.findLast((node) => node !== serving) ?? serving;
-  const [old, fresh] = [trial.freshKey(), trial.freshKey()];
   const outcomes: Outcome[] = [];
   {
     await using client = await connectClient(trial, victim);
-    await client.invoke({ op: 'read', key: old, value: null });
+    // A client may connect only for its first request.
+    await client.invoke(
+      canRead(trial) ? { ...old, op: 'read', value: null } : { ...old, ...createUpdate(trial, 5) },
+    );
     await victim.kill();
-    outcomes.push(await client.invoke({ op: change, key: old, value: 6 }));
-    outcomes.push(await invokeOnce(trial, victim, { op: change, key: fresh, value: 6 }));
+    outcomes.push(await client.invoke(old));
+    outcomes.push(await invokeOnce(trial, victim, fresh));
   }
   const notReady = await startAgain(trial, [victim]);
   const came = [...new Set(outcomes.map(formatOutcome))].join('; ');
@@ -45,7 +47,7 @@ export async function tryDeadNode(trial: Trial, serving: Node): Promise<readonly
         result: 'wrong',
         next: (await isWriteVisible(trial, [old, fresh], outcomes, 'ok'))
           ? `a read then returned the value, so a process other than ${victim.id} took the ${change}. If the client chooses its nodes itself, set \`asksAllNodes: true\``
-          : 'no read then returned the value. dtest does not know whether the client reached another node, or took an error for a success',
+          : 'dtest does not know whether the client reached another node, or took an error for a success',
         exchanges,
       },
     ];
@@ -63,6 +65,10 @@ export async function tryDeadNode(trial: Trial, serving: Node): Promise<readonly
   ];
 }
 
+function canRead({ system }: Trial): boolean {
+  return system.driver.operations.includes('read');
+}
+
 function describeFailedRestart(
   victim: Node,
   why: string,
@@ -78,16 +84,18 @@ function describeFailedRestart(
 /** Whether a read returns one of the writes that ended in this phase. */
 async function isWriteVisible(
   trial: Trial,
-  keys: readonly (string | number)[],
+  updates: readonly Op[],
   outcomes: readonly Outcome[],
   phase: Outcome['phase'],
 ): Promise<boolean> {
-  if (!trial.system.driver.operations.includes('read')) return false;
+  if (!canRead(trial)) return false;
   for (const [at, outcome] of outcomes.entries()) {
-    const key = keys[at];
-    if (outcome.phase !== phase || key === undefined) continue;
+    const { op = '', key, value = null } = updates[at] ?? {};
+    // Only these values identify their update, and a read returns them.
+    const isTraceable = ['write', 'append', 'add'].includes(op);
+    if (outcome.phase !== phase || key === undefined || !isTraceable) continue;
     const hasValue = (read: Outcome): boolean =>
-      read.phase === 'ok' && [read.value].flat().includes(6);
+      read.phase === 'ok' && [read.value].flat().includes(value);
     // The first answer settles a failed write, which is expected to be absent.
     const isSettled = phase === 'ok' ? hasValue : (read: Outcome) => read.phase === 'ok';
     if (hasValue(await readUntil(trial, trial.clientNodes, key, isSettled))) return true;

@@ -14,7 +14,7 @@ const retryIntervalMs = 1000;
 /** Sends each kind of operation through a node that accepts writes, and checks the responses. */
 export async function tryOperations(trial: Trial, serving: Node): Promise<readonly Finding[]> {
   const { operations } = trial.system.driver;
-  const cases = listProbeCases(operations);
+  const cases = trial.hasKeys ? listProbeCases(operations) : [];
   const findings: Finding[] = [];
   const readsNull = ({ wanted }: ProbeStep): boolean =>
     wanted.kind === 'answer' && wanted.value === null;
@@ -30,7 +30,7 @@ export async function tryOperations(trial: Trial, serving: Node): Promise<readon
 }
 
 /** Tries the operations that neither these nor a custom workload cover. */
-export async function tryUncoveredOperations(
+async function tryUncoveredOperations(
   trial: Trial,
   covered: readonly OpName[],
 ): Promise<readonly Finding[]> {

@@ -1,61 +1,121 @@
 import type { Node } from '../../core/cluster.ts';
 import { messageOf } from '../../core/message-of.ts';
 import { settleAll } from '../../core/settle-all.ts';
-import { type ProbeStep, listProbeCases } from './probe-cases.ts';
-import { findDeviation, formatOutcome, formatExpected } from './deviation.ts';
-import { type Finding, toExchanges, unknownCause } from './finding.ts';
-import { waitForFirstWrite } from './first-write.ts';
-import { type Trial, invokeOnce, whyNotReady, readUntil } from './trial.ts';
+import { type SentUpdate, type Visibility, writeDeadlineMs } from '../../core/smoke-test.ts';
+import type { OpenSession } from '../../runner/phases/smoke-test.ts';
+import { waitForUpdate } from '../../runner/phases/visibility.ts';
+import { formatOutcome } from './deviation.ts';
+import { type Finding, unknownCause } from './finding.ts';
+import { type TrialWorkload, openSession, toFindingExchanges } from './smoke-tests.ts';
+import { type Trial, defaultSettleMs, whyNotReady } from './trial.ts';
 
-/** Checks that acknowledged writes survive killing and restarting all nodes. */
-export async function tryRestart(trial: Trial): Promise<readonly Finding[]> {
-  const known = listProbeCases(trial.system.driver.operations).find(
-    ({ steps }) => steps.length > 1,
-  );
-  const last = known?.steps.at(-1);
-  if (known === undefined || last === undefined) return [];
-  const did = `${known.did.replace(/, then read$/, '')}, kill all nodes, start them again, then read`;
-  const common = { did, expected: formatExpected(last.wanted) };
+type Result = Omit<Finding, 'did' | 'expected'>;
+
+/** Returns why all nodes cannot be restarted, or null. */
+export function findRestartObstacle(trial: Trial): string | null {
   const isExcluded = trial.system.traits?.fullRestart === false;
-  const obstacle = isExcluded ? 'the system sets `fullRestart: false`' : trial.obstacleTo('kill');
-  if (obstacle !== null) return [{ ...common, came: obstacle, result: 'skipped' }];
-  // The earlier checks may have moved the leader.
-  const first = await waitForFirstWrite(trial);
-  if ('problem' in first) {
-    return [
-      {
-        ...first.problem,
-        result: 'wrong',
-        concernsService: true,
-        did: `${first.problem.did}, after the checks above`,
-        next: adviceOnRecovery,
-      },
-    ];
+  return isExcluded ? 'the system sets `fullRestart: false`' : trial.obstacleTo('kill');
+}
+
+/** Checks that an acknowledged update of each workload survives killing and restarting all nodes. */
+export async function tryRestart(
+  trial: Trial,
+  workloads: readonly TrialWorkload[],
+  afterRestart?: () => Promise<unknown>,
+): Promise<readonly Finding[]> {
+  const describe = (
+    { visibility: { update, lookup } }: TrialWorkload,
+    result: Result,
+  ): Finding => ({
+    did: `${update}, kill all nodes, start them again, then ${lookup}`,
+    expected: `that the ${update} is still in effect`,
+    ...result,
+  });
+  const obstacle = findRestartObstacle(trial);
+  if (obstacle !== null)
+    return workloads.map((each) => describe(each, { came: obstacle, result: 'skipped' }));
+  await using sessions = new AsyncDisposableStack();
+  const checks = await Promise.all(
+    workloads.map(async (each) => {
+      const session = sessions.use(openSession(trial, each.workload));
+      return { each, session, sent: await sendUpdate(each, session) };
+    }),
+  );
+  trial.signal?.throwIfAborted();
+  const isNeeded = checks.some(({ sent }) => 'lookUp' in sent);
+  const notReady = isNeeded ? await restartAll(trial) : null;
+  if (isNeeded && notReady === null) await afterRestart?.();
+  return Promise.all(
+    checks.map(async ({ each, session, sent }) => {
+      if (!('lookUp' in sent)) return describe(each, sent);
+      if (notReady !== null)
+        return describe(each, describeNoRecovery(`the nodes did not recover: ${notReady}`));
+      await session.disconnect();
+      let found = await waitForUpdate(sent, session, session.clients, defaultSettleMs);
+      // Nodes may be ready long before they have a leader.
+      if (found === 'refused')
+        found = await waitForUpdate(sent, session, session.clients, writeDeadlineMs / 2);
+      return describe(each, assess(trial, each, { found, session }));
+    }),
+  );
+}
+
+async function sendUpdate(
+  { visibility }: TrialWorkload,
+  session: OpenSession,
+): Promise<SentUpdate | Result> {
+  const { update, lookup, isRepeatable } = visibility;
+  const { clients } = session;
+  let sent = 'refused' as SentUpdate | 'refused' | 'unobservable';
+  let attempts = 0;
+  let writer = clients[0] as (typeof clients)[number];
+  await session.repeat(async () => {
+    writer = clients[attempts++ % clients.length] ?? writer;
+    sent = await visibility.sendUpdate(writer, clients);
+    if (typeof sent === 'string' || isRepeatable !== true) return sent !== 'refused';
+    // A node that drops an update has already been reported.
+    const found = await waitForUpdate(sent, session, [writer, ...clients], defaultSettleMs);
+    if (found !== 'visible') sent = 'unobservable';
+    return found === 'visible' || attempts >= clients.length;
+  }, writeDeadlineMs);
+  if (sent === 'unobservable')
+    return { came: `no ${lookup} showed the ${update} before the kill`, result: 'skipped' };
+  if (sent !== 'refused') return sent;
+  return {
+    ...describeNoRecovery(`after the checks above, no ${update} succeeded: ${formatLast(session)}`),
+    exchanges: toFindingExchanges(session.exchanges.slice(-1)),
+  };
+}
+
+function assess(
+  trial: Trial,
+  { visibility: { update }, mayBeLate }: TrialWorkload,
+  { found, session }: { readonly found: Visibility; readonly session: OpenSession },
+): Result {
+  if (found === 'visible') return { came: 'still in effect', result: 'good' };
+  if (found === 'inconclusive')
+    return {
+      came: `the nodes respond, but the ${update} may rightly have no effect by now`,
+      result: 'skipped',
+    };
+  const exchanges = toFindingExchanges(session.exchanges.slice(-1));
+  // A lookup that fails does not show that the update is lost.
+  if (found === 'refused') return { ...describeNoRecovery(formatLast(session)), exchanges };
+  if (mayBeLate) {
+    const next = 'a run waits for it until --settle, and then reports it as lost';
+    return { came: `missing for ${defaultSettleMs / 1000} s`, result: 'unclear', next, exchanges };
   }
-  const key = trial.freshKey();
-  for (const each of known.steps) {
-    const outcome =
-      each.op === 'read'
-        ? await readUntil(trial, [first.serving], key, (read) => findDeviation(each, read) === null)
-        : await invokeOnce(trial, first.serving, { op: each.op, key, value: each.value });
-    // A problem with the operations themselves has already been reported.
-    if (findDeviation(each, outcome) !== null) return [];
-  }
-  const notReady = await restartAll(trial);
-  if (notReady !== null) {
-    return [
-      {
-        ...common,
-        came: `the nodes did not recover: ${notReady}`,
-        result: 'wrong',
-        concernsService: true,
-        next: adviceOnRecovery,
-      },
-    ];
-  }
-  // Many systems apply their log only after an election and a new write.
-  await waitForFirstWrite(trial);
-  return [{ ...common, ...(await checkStillPresent(trial, last, key)) }];
+  const came = `the ${update} was lost`;
+  return { came, result: 'wrong', concernsService: true, next: adviseOnLoss(trial), exchanges };
+}
+
+function describeNoRecovery(came: string): Result {
+  return { came, result: 'wrong', concernsService: true, next: adviceOnRecovery };
+}
+
+function formatLast({ exchanges }: OpenSession): string {
+  const last = exchanges.findLast(({ outcome }) => outcome.phase !== 'ok');
+  return last === undefined ? 'no response' : formatOutcome(last.outcome);
 }
 
 /**
@@ -90,27 +150,4 @@ function adviseOnLoss({ cluster, obstacleTo }: Trial): string {
       ? ''
       : '. If the service is not meant to keep its data, test it with --nemesis partition,pause';
   return `${adviceOnLoss}${place}${faults}`;
-}
-
-async function checkStillPresent(
-  trial: Trial,
-  last: ProbeStep,
-  key: string | number,
-): Promise<Pick<Finding, 'came' | 'result' | 'concernsService' | 'next' | 'exchanges'>> {
-  const outcome = await readUntil(
-    trial,
-    trial.clientNodes,
-    key,
-    (each) => findDeviation(last, each) === null,
-  );
-  const came = formatOutcome(outcome);
-  if (findDeviation(last, outcome) === null) return { came, result: 'good' };
-  return {
-    came,
-    result: 'wrong',
-    concernsService: true,
-    // A read that fails does not show that the value is lost.
-    next: outcome.phase === 'ok' ? adviseOnLoss(trial) : adviceOnRecovery,
-    exchanges: toExchanges(null, outcome),
-  };
 }

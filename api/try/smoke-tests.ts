@@ -1,13 +1,18 @@
 import { randomInt } from 'node:crypto';
 import type { OpName } from '../../core/event.ts';
-import type { Workload } from '../../core/workload.ts';
-import { runSmokeTest } from '../../runner/phases/smoke-test.ts';
+import type { VisibilityTest } from '../../core/smoke-test.ts';
+import type { Workload, WorkloadOptions } from '../../core/workload.ts';
+import {
+  type OpenSession,
+  openSmokeSession,
+  runSmokeTest,
+} from '../../runner/phases/smoke-test.ts';
 import { getSmokeTest } from '../../workloads/smoke-tests.ts';
 import { listSupportedWorkloads } from '../registry/parts.ts';
 import { adaptToWorkload } from '../registry/workload-support.ts';
 import { planCheckerOptions } from '../run/checker-options.ts';
 import { defaultRunOptions } from '../run/options.ts';
-import type { Finding } from './finding.ts';
+import type { Exchange, Finding } from './finding.ts';
 import { type Trial, highKeys } from './trial.ts';
 
 const load = { keys: 1, opsPerKey: Infinity, readRatio: 0.5, concurrency: 1 };
@@ -37,24 +42,79 @@ export async function trySmokeTests(
   return { findings, sent };
 }
 
-async function tryWorkload(trial: Trial, workload: Workload): Promise<Finding> {
+/** A workload whose updates can be looked for on other nodes and after a restart. */
+export interface TrialWorkload {
+  readonly workload: Workload;
+  readonly visibility: VisibilityTest;
+  readonly isCustom: boolean;
+  /** Whether an update that is missing may still arrive, although no replica lags. */
+  readonly mayBeLate: boolean;
+}
+
+/**
+ * Lists one bundled workload for each kind of lookup that the client has, and the custom ones.
+ * Those whose operations have already failed are left out.
+ */
+export function listTrialWorkloads(
+  trial: Trial,
+  findings: readonly Finding[],
+): readonly TrialWorkload[] {
+  const { driver, extensions } = trial.system;
+  const listed: TrialWorkload[] = [];
+  const lookups = new Set<OpName>();
+  for (const workload of listSupportedWorkloads(trial.system)) {
+    const isCustom = extensions?.workloads?.some(({ name }) => name === workload.name) === true;
+    const options = planOptions(trial, workload);
+    const { visibility } = getSmokeTest(workload, options);
+    if (visibility === undefined || workload.setup !== undefined) continue;
+    const { update, lookup } = visibility;
+    const isNative = [update, lookup].every((op) => driver.operations.includes(op));
+    if (!isCustom && (!isNative || lookups.has(lookup))) continue;
+    if (!isCustom) lookups.add(lookup);
+    const hasFailed = findings.some(
+      ({ did, result }) => result === 'wrong' && did.startsWith(`${workload.name}: `),
+    );
+    const isEventual = workload.guarantee?.(options).mayHoldLater !== undefined;
+    const mayBeLate = isEventual && visibility.isRepeatable !== true;
+    if (!hasFailed) listed.push({ workload, visibility, isCustom, mayBeLate });
+  }
+  return listed;
+}
+
+/** Opens clients for a workload, on keys that nothing else uses. */
+export function openSession(trial: Trial, workload: Workload): OpenSession {
   const { cluster, clock, settings, timeoutMs, signal } = trial;
   const system = adaptToWorkload(workload, trial.system);
-  const options = { ...load, settings, world: cluster.world };
-  const declared = planCheckerOptions({ workload, system }, defaultRunOptions, options);
-  const test = getSmokeTest(workload, { ...options, ...declared });
   const firstKey = randomInt(highKeys.min, highKeys.max);
-  const clients = { system, cluster, clock, settings, timeoutMs, signal, firstKey };
-  const { problem } = await runSmokeTest(test, clients);
+  return openSmokeSession({ system, cluster, clock, settings, timeoutMs, signal, firstKey });
+}
+
+export function toFindingExchanges(exchanges: OpenSession['exchanges']): readonly Exchange[] {
+  return exchanges.flatMap(({ node, outcome: { raw } }) =>
+    raw === undefined ? [] : { node, ...raw },
+  );
+}
+
+function planOptions(trial: Trial, workload: Workload): WorkloadOptions {
+  const system = adaptToWorkload(workload, trial.system);
+  const options = { ...load, settings: trial.settings, world: trial.cluster.world };
+  return { ...options, ...planCheckerOptions({ workload, system }, defaultRunOptions, options) };
+}
+
+async function tryWorkload(trial: Trial, workload: Workload): Promise<Finding> {
+  const test = getSmokeTest(workload, planOptions(trial, workload));
+  await using session = openSession(trial, workload);
+  const problem = await runSmokeTest(test, session);
   const common = { did: `${workload.name}: ${test.did}`, expected: 'the results of a single copy' };
   if (problem === null) return { ...common, came: 'as expected', result: 'good' };
+  const last = problem.exchanges.at(-1)?.outcome;
+  // A client of functions records no exchange, so its error is the only evidence.
+  const error = last?.raw === undefined && last?.phase !== 'ok' ? last?.error : undefined;
   return {
     ...common,
-    came: problem.what,
+    came: error === undefined ? problem.what : `${problem.what}: ${error}`,
     result: 'wrong',
     next: problem.advice,
-    exchanges: problem.exchanges.flatMap(({ node, outcome: { raw } }) =>
-      raw === undefined ? [] : { node, ...raw },
-    ),
+    exchanges: toFindingExchanges(problem.exchanges),
   };
 }

@@ -28,6 +28,8 @@ export interface Trial {
   readonly freshKey: () => Key;
   /** Returns a key far above those of any run, which can be used before any key has been read. */
   readonly highKey: () => Key;
+  /** If false, every key denotes the same object. */
+  readonly hasKeys: boolean;
   /** Whether the client understands the response to a read of a missing key. */
   readonly readsAbsentKeys: boolean;
   /** Whether the client finds the value in the response of every node that has it. */
@@ -86,7 +88,7 @@ export async function whyNotReady(trial: Trial): Promise<string | null> {
   }
 }
 
-const defaultSettleMs = 5000;
+export const defaultSettleMs = 5000;
 const pollIntervalMs = 100;
 
 /**

@@ -16,11 +16,13 @@ import { tryDeadNode } from './dead-node.ts';
 import { loadChanged } from './edits.ts';
 import { type Change, type Finding, unknownCause } from './finding.ts';
 import { waitForFirstWrite } from './first-write.ts';
-import { tryOperations, tryUncoveredOperations } from './operations.ts';
+import { tryOperations } from './operations.ts';
 import { tryCustomWorkloads } from './custom-workloads.ts';
 import { isUnreplicated, tryOtherNodes } from './other-nodes.ts';
 import { listPortChanges, waitForDeclaredPorts } from './ports.ts';
+import { tryPropagation } from './propagation.ts';
 import { tryRestart } from './restart.ts';
+import { type TrialWorkload, listTrialWorkloads } from './smoke-tests.ts';
 import { adviseOnStartError, explainUnreadiness, explainUsedKeys } from './start-problems.ts';
 import { withdrawUnsafeProposals } from './stopped-cluster.ts';
 import { createRunId } from '../run/run-id.ts';
@@ -95,8 +97,13 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
   const afterMs = Math.round((trial.clock.nowNs() - startedNs) / 1e6);
   const came = `ready after ${afterMs} ms${await describeLeader(trial)}`;
   const ready: Finding = { ...start, came, result: 'good' };
-  if (await ignoresKeys(trial)) {
-    const findings = [ready, ...(await runKeylessChecks(trial, onProgress))];
+  const [leader] = await sortLeaderFirst(trial);
+  if (leader !== undefined && (await ignoresKeys(trial))) {
+    // Calibration and the probe cases each need an unused key.
+    const findings = [
+      ready,
+      ...(await runChecks({ ...trial, hasKeys: false }, leader, onProgress)),
+    ];
     return { findings, logs: await readLogTails(cluster) };
   }
   onProgress?.('waiting for the first successful write');
@@ -151,26 +158,6 @@ async function ignoresKeys(trial: Trial): Promise<boolean> {
   return ask() === true;
 }
 
-/** The other checks each need an unused key. */
-async function runKeylessChecks(
-  trial: Trial,
-  onProgress: ClusterTrial['onProgress'],
-): Promise<readonly Finding[]> {
-  const [node] = await sortLeaderFirst(trial);
-  if (node === undefined) throw new Error('expected a node that serves clients, got none');
-  onProgress?.('sending each operation');
-  const custom = await tryCustomWorkloads(trial, node);
-  const operations = await tryUncoveredOperations(trial, []);
-  onProgress?.('cutting the links');
-  const skipped: Finding = {
-    did: 'check the other nodes, a dead node and a restart',
-    came: 'no request has a key, so the service has only one object',
-    expected: 'an unused key for each check',
-    result: 'skipped',
-  };
-  return [...custom, ...operations, ...(await tryLinks(trial)), skipped];
-}
-
 async function runChecks(
   calibrated: Trial,
   serving: Node,
@@ -182,15 +169,39 @@ async function runChecks(
   }).catch((): null => null);
   if (keys === null) return [await explainUsedKeys(calibrated)];
   const trial = { ...calibrated, freshKey: createKeySource(calibrated.cluster, keys.firstKey) };
+  const findings: Finding[] = [];
+  let workloads: readonly TrialWorkload[] | undefined;
+  const getWorkloads = () => (workloads ??= listTrialWorkloads(trial, findings));
+  const listBundled = () => getWorkloads().filter(({ isCustom }) => !isCustom);
+  // Registers with keys get a closer look, at the responses of nodes that refuse.
+  const isRegister = ({ visibility }: TrialWorkload) =>
+    trial.hasKeys && visibility.update === 'write';
+  // Many systems apply their log only after an election and a new write.
+  const afterRestart = trial.hasKeys ? () => waitForFirstWrite(trial) : undefined;
+  const operations = ['sending each operation', () => tryOperations(trial, serving)] as const;
+  const custom = [
+    'running your workloads with one client',
+    () => tryCustomWorkloads(trial, serving),
+  ] as const;
   const parts = [
-    ['sending each operation', () => tryOperations(trial, serving)],
-    ['running your workloads with one client', () => tryCustomWorkloads(trial, serving)],
+    // A custom workload needs the initial state, and its restart may move the leader.
+    ...(trial.hasKeys ? [operations, custom] : [custom, operations]),
     ['reading and writing through the other nodes', () => tryOtherNodes(trial, serving)],
+    [
+      'updating through each node',
+      () =>
+        tryPropagation(
+          trial,
+          getWorkloads().filter((each) => !isRegister(each)),
+        ),
+    ],
     ['cutting the links', () => tryLinks(trial)],
     ['killing a node', () => tryDeadNode(trial, serving)],
-    ['killing all nodes, and starting them again', () => tryRestart(trial)],
+    [
+      'killing all nodes, and starting them again',
+      () => tryRestart(trial, listBundled(), afterRestart),
+    ],
   ] as const;
-  const findings: Finding[] = [];
   for (const [doing, work] of parts) {
     trial.signal?.throwIfAborted();
     onProgress?.(doing);
@@ -237,6 +248,7 @@ function createTrial(request: ClusterTrial, cluster: Cluster): Trial {
       null,
     freshKey: highKey,
     highKey,
+    hasKeys: true,
     readsAbsentKeys: true,
     readsOtherNodes: true,
     async amend(change) {

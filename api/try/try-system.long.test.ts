@@ -58,7 +58,7 @@ it('distinguishes a client that confuses values, unconnected nodes, and data los
     expect.stringMatching(/^cas from 1 to 2 when the value is 1.*does not know/),
     expect.stringMatching(/^write 5 through n1, then read through n2.*did not return the value/),
     expect.stringMatching(/^cut all links.*--nemesis kill/),
-    expect.stringMatching(/^write 1, kill all nodes.*as a violation/),
+    expect.stringMatching(/^write, kill all nodes.*as a violation/),
   ]);
 });
 
@@ -135,4 +135,59 @@ it('accepts a write beside a dead node only from a client that declares that it 
     expect.stringMatching(/^write to n2, which is dead.*`asksAllNodes: true`/),
   ]);
   expect(troubles(await tried({ ...copies(), client, asksAllNodes: true }))).toEqual([]);
+});
+
+/** A queue of one element, and a lock, in the register of a key. Only sequential use is correct. */
+const objects: Operations<unknown> = {
+  enqueue: ({ key, value }, { url }) => store(url, key, value),
+  async dequeue({ key }, { url }) {
+    const value = await load(url, key);
+    await store(url, key, null);
+    return value;
+  },
+  acquire: async ({ key }, { url }) => (await load(url, key)) === null && store(url, key, 'held'),
+  release: ({ key }, { url }) => store(url, key, null),
+};
+
+async function load(url: string, key: unknown): Promise<number | null> {
+  const response = await fetch(`${url}/keys/${String(key)}`);
+  return ((await response.json()) as { value: number | null }).value;
+}
+
+async function store(url: string, key: unknown, value: unknown): Promise<boolean> {
+  const body = JSON.stringify({ value });
+  return (await fetch(`${url}/keys/${String(key)}`, { method: 'PUT', body })).ok;
+}
+
+const keyless = http({ read: 'GET /keys/one -> value', write: 'PUT /keys/one {"value": {value}}' });
+const withObjects = {
+  client: objects,
+  checkerOptions: ({ workload }) => (workload === 'lock' ? { lease: '60s' } : {}),
+} satisfies Partial<SystemDefinition<unknown>>;
+
+it.concurrent.each([
+  ['a queue and a lock', withObjects, 4],
+  ['a service without keys', { client: keyless }, 2],
+])('checks %s across nodes and after a restart', async (_, fields, count) => {
+  const result = await tried({ ...copies(), ...fields });
+  expect(troubles(result)).toEqual([]);
+  expect(result.findings.filter(({ did }) => /each node|kill all/.test(did))).toHaveLength(count);
+});
+
+it.concurrent.each([
+  [
+    'a queue and a lock',
+    withObjects,
+    [
+      'lock: acquire through',
+      'queue: enqueue through',
+      'cut all',
+      'acquire, kill',
+      'enqueue, kill',
+    ],
+  ],
+  ['a service without keys', { client: keyless }, ['rw: write through', 'cut all', 'write, kill']],
+])('finds unconnected nodes and lost data of %s', async (_, fields, checks) => {
+  const result = await tried({ ...copies({ FORGETS: '1', ALONE: '1' }), ...fields });
+  expect(troubles(result)).toEqual(checks.map((did): unknown => expect.stringContaining(did)));
 });

@@ -10,6 +10,9 @@ import type { Workers } from '../clients/workers.ts';
 const sharedAddressesAdvice =
   'If nodes identify each other by address, and `dtest doctor` finds no network namespaces, the proxies of the local world prevent that: follow its advice, or use an image and --world docker';
 
+export const adviceOnDroppedWrites = `If that response rejects the write, declare it with \`fail\`; if a success looks the same, keep clients off that node with \`roles\`. ${sharedAddressesAdvice}`;
+export const adviceOnSplit = `Check that every node gets the addresses in \`peers\`, and that \`setup\` joins the nodes if they need it. ${sharedAddressesAdvice}`;
+
 /** One operation of the baseline, with its outcome. */
 export interface Exchange {
   readonly node: NodeId;
@@ -80,7 +83,7 @@ export class BaselineProbes {
           what: `a read returned ${formatResult(read)} instead of ${JSON.stringify(probe.after)}`,
           exchanges: [write, read],
           advice:
-            'Check that the requests contain the key and the value, and that the read returns the value with its type',
+            'Check that the requests contain the key and the value, and that the read returns the value with its type. If the service has only one object, set `hasKeys: false`',
         };
       }
       return undefined;
@@ -171,7 +174,7 @@ export class BaselineProbes {
       return {
         what: `${node} acknowledged writes that no node returned within ${readDeadlineMs / 1000} s`,
         exchanges: [first.write, ...first.reads.values()],
-        advice: `If that response rejects the write, declare it with \`fail\`; if a success looks the same, keep clients off that node with \`roles\`. ${sharedAddressesAdvice}`,
+        advice: adviceOnDroppedWrites,
       };
     }
     return undefined;
@@ -193,7 +196,7 @@ export class BaselineProbes {
     return {
       what: `the nodes do not form one cluster: ${apart.join(', ')} returned none of the writes through ${write.node} within ${readDeadlineMs / 1000} s`,
       exchanges: [write, ...apart.flatMap((node) => reads.get(node) ?? [])],
-      advice: `Check that every node gets the addresses in \`peers\`, and that \`setup\` joins the nodes if they need it. ${sharedAddressesAdvice}`,
+      advice: adviceOnSplit,
     };
   }
 

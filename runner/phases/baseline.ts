@@ -2,14 +2,26 @@ import type { Cluster } from '../../core/cluster.ts';
 import type { Op, OpEvent } from '../../core/event.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { rngOf } from '../../core/rng.ts';
-import { listClientNodes } from '../../core/roles.ts';
-import { readDeadlineMs, writeDeadlineMs } from '../../core/smoke-test.ts';
+import { listClientNodes, listRoles } from '../../core/roles.ts';
+import { type SmokeTest, readDeadlineMs, writeDeadlineMs } from '../../core/smoke-test.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Probe } from '../../core/workload.ts';
 import { getSmokeTest } from '../../workloads/smoke-tests.ts';
-import { BaselineProbes, type Exchange, type Problem } from './baseline-probes.ts';
+import {
+  BaselineProbes,
+  type Exchange,
+  type Problem,
+  adviceOnDroppedWrites,
+  adviceOnSplit,
+} from './baseline-probes.ts';
 import type { ReadinessListener } from './readiness.ts';
-import { type SmokeOptions, runSmokeTest } from './smoke-test.ts';
+import {
+  type OpenSession,
+  type SmokeOptions,
+  openSmokeSession,
+  runSmokeTest,
+} from './smoke-test.ts';
+import { traceUpdates } from './visibility.ts';
 import type { Test } from '../test.ts';
 import { type Workers, createWorkers } from '../clients/workers.ts';
 
@@ -71,11 +83,17 @@ async function runSmokeBaseline(
   { signal, onUnready }: ReadinessListener,
 ): Promise<Baseline> {
   const smokeTest = getSmokeTest(workload, plan);
-  const { problem, events } = await runSmokeTest(smokeTest, {
+  await using session = openSmokeSession({
     ...options,
     signal,
     onRetry: (exchange) => onUnready?.(`waiting for the baseline; ${formatExchange(exchange)}`, []),
   });
+  const problem =
+    (await runSmokeTest(smokeTest, session)) ??
+    // A client with keys and a probe is about to be tested on each node.
+    (workload.probe !== undefined && session.usesKeys()
+      ? null
+      : await checkEachNode(smokeTest, session, { system, plan }));
   if (signal?.aborted === true) throw new Error(interruptedMessage);
   if (problem !== null) return { verdict: toVerdict(problem) };
   const isSingle = system.driver.ignoresKeys?.(workload.operations) === true;
@@ -83,7 +101,33 @@ async function runSmokeBaseline(
   const summary = `before any fault, a client could ${smokeTest.did}${note}`;
   return {
     verdict: { checker: 'baseline', valid: 'valid', summary },
-    ...(isSingle && smokeTest.leavesNoState !== true && { events }),
+    ...(isSingle && smokeTest.leavesNoState !== true && { events: session.events }),
+  };
+}
+
+/** Finds a node that drops the updates that it acknowledges, or that has not joined its quorum. */
+async function checkEachNode(
+  { visibility }: SmokeTest,
+  session: OpenSession,
+  { system, plan }: Pick<Test, 'system' | 'plan'>,
+): Promise<Problem | null> {
+  if (visibility === undefined || session.clients.length < 2) return null;
+  if (system.traits?.asksAllNodes === true) return null;
+  // Replicas have no cluster to form, so the run reports an update that they do not share.
+  const mustJoin =
+    visibility.mayBeLocal !== true &&
+    listRoles(plan).some(({ kind, hasClients }) => hasClients && kind === 'quorum');
+  const last = (await traceUpdates(visibility, session, mustJoin ? readDeadlineMs : 0)).at(-1);
+  const { update, lookup } = visibility;
+  if (last?.kind === 'lost') {
+    const what = `${last.writer} acknowledged each ${update}, but no ${lookup} on any node showed one`;
+    return { what, exchanges: last.exchanges, advice: adviceOnDroppedWrites };
+  }
+  if (last?.kind !== 'unshared' || !mustJoin) return null;
+  return {
+    what: `the nodes do not form one cluster: no ${lookup} through ${last.reader} showed the ${update} through ${last.writer}`,
+    exchanges: last.exchanges,
+    advice: adviceOnSplit,
   };
 }
 

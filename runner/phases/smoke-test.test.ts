@@ -89,6 +89,12 @@ describe('the baseline of a queue', () => {
     expect([valid, reason]).toEqual(['unknown', expect.stringMatching(message)]);
   });
 
+  it('gives UNKNOWN if a client that is assumed to use keys does not', async () => {
+    const script = { ...createStore({ ignoresKeys: true }), ignoresKeys: false };
+    const { valid, reason } = await runScript(script, { ...brief, workload: 'queue' });
+    expect([valid, reason]).toEqual(['unknown', expect.stringContaining('`hasKeys: false`')]);
+  });
+
   it('leaves the loss of some elements to the run', async () => {
     const present = ({ op }: Op, result: Json): Json =>
       op === 'dequeue' && Number(result) % 2 === 0 ? null : result;
@@ -98,6 +104,69 @@ describe('the baseline of a queue', () => {
       settle: '1s',
     });
     expect([run.execution.baseline?.valid, run.valid]).toEqual(['valid', 'invalid']);
+  });
+});
+
+describe('the baseline on several nodes', () => {
+  /** Gives n1 its own store, and the other nodes a common one. */
+  function split(create: () => Script): Script {
+    const [own, common] = [create(), create()];
+    return {
+      ...common,
+      respond: (node, ...rest) =>
+        (node === 'n1' ? own : common).respond?.('n3', ...rest) ?? rejected,
+    };
+  }
+
+  function createLock(): Script {
+    const held = new Set<unknown>();
+    return {
+      operations: ['acquire', 'release'],
+      respond(_, { op, key }) {
+        if (op === 'release') return ok(held.delete(key));
+        if (held.has(key)) return { phase: 'fail', reason: 'mismatch', error: 'held' };
+        held.add(key);
+        return ok(true);
+      },
+    };
+  }
+
+  it.each<[string, () => Script]>([
+    ['counter', () => createStore({ ignoresKeys: true })],
+    ['set', () => createStore({ ignoresKeys: true })],
+    ['lock', createLock],
+  ])('finds a node that has not joined, with the workload %s', async (workload, create) => {
+    const { valid, reason } = await runScript(split(create), { ...brief, workload });
+    expect([valid, reason]).toEqual([
+      'unknown',
+      expect.stringMatching(/do not form one cluster.*n2.*n1/),
+    ]);
+  });
+
+  it('accepts nodes that share a lock', async () => {
+    const { execution } = await runScript(createLock(), { ...brief, workload: 'lock' });
+    expect(execution.baseline?.valid).toBe('valid');
+  });
+
+  it('accepts a queue on each node', async () => {
+    const { valid, reason } = await runScript(split(createStore), { ...brief, workload: 'queue' });
+    expect(valid, reason).toBe('valid');
+  });
+
+  it('finds a node that acknowledges enqueues and drops them', async () => {
+    const store = createStore();
+    const respond: Script['respond'] = (node, op, ...rest) =>
+      node === 'n2' && op.op === 'enqueue'
+        ? ok(null)
+        : (store.respond?.('n3', op, ...rest) ?? rejected);
+    const { valid, reason } = await runScript(
+      { ...store, respond },
+      { ...brief, workload: 'queue' },
+    );
+    expect([valid, reason]).toEqual([
+      'unknown',
+      expect.stringContaining('n2 acknowledged each enqueue'),
+    ]);
   });
 });
 
@@ -134,6 +203,14 @@ describe('a custom workload', () => {
   it.each([false, true])('has a baseline (without keys: %s)', async (ignoresKeys) => {
     const { valid, reason, execution } = await run(createStore({ ignoresKeys }));
     expect([valid, execution.baseline?.valid], reason).toEqual(['valid', 'valid']);
+  });
+
+  it('is UNKNOWN if a client that is assumed to use keys does not', async () => {
+    const { valid, reason } = await run({
+      ...createStore({ ignoresKeys: true }),
+      ignoresKeys: false,
+    });
+    expect([valid, reason]).toEqual(['unknown', expect.stringContaining('`hasKeys: false`')]);
   });
 
   it('is UNKNOWN if its model rejects the first results of the client', async () => {

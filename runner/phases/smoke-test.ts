@@ -1,7 +1,8 @@
 import type { Key, Op, OpEvent, Outcome } from '../../core/event.ts';
+import type { NodeId } from '../../core/node-id.ts';
 import { isError } from '../../core/reason.ts';
 import { listClientNodes } from '../../core/roles.ts';
-import type { SmokeSession, SmokeTest } from '../../core/smoke-test.ts';
+import type { SmokeClient, SmokeSession, SmokeTest } from '../../core/smoke-test.ts';
 import { type WorkersOptions, createWorkers } from '../clients/workers.ts';
 import { createRecorder, noSink } from '../recorder.ts';
 import type { Exchange, Problem } from './baseline-probes.ts';
@@ -14,33 +15,49 @@ export interface SmokeOptions extends Omit<WorkersOptions, 'concurrency' | 'guar
   readonly onRetry?: (exchange: Exchange) => void;
 }
 
-export interface SmokeResult {
-  readonly problem: Problem | null;
-  readonly events: readonly OpEvent[];
+export interface NodeClient extends SmokeClient {
+  readonly node: NodeId;
+}
+
+/** The clients of a smoke test. If the signal aborts, repetitions end early. */
+export interface OpenSession extends SmokeSession, AsyncDisposable {
+  /** One for each node that serves clients. */
+  readonly clients: readonly NodeClient[];
+  readonly exchanges: readonly Exchange[];
+  /** Like `repeat`, but with a delay after every attempt. */
+  poll(attempt: () => Promise<boolean>, deadlineMs: number): Promise<boolean>;
+  /** Closes the connections. The next operation opens a new one. */
+  disconnect(): Promise<void>;
 }
 
 /** Above the processes of any run, whose history these events may join. */
 const firstProcess = 1_000_000;
 const maxExchanges = 3;
 
-/** Runs a smoke test with clients of its own. If the signal aborts, repetitions end early. */
-export async function runSmokeTest(test: SmokeTest, options: SmokeOptions): Promise<SmokeResult> {
+/** Resolves with the problem that a smoke test finds, and the last exchanges. */
+export async function runSmokeTest(test: SmokeTest, session: OpenSession): Promise<Problem | null> {
+  const found = await test.run(session);
+  return found && { ...found, exchanges: session.exchanges.slice(-maxExchanges) };
+}
+
+export function openSmokeSession(options: SmokeOptions): OpenSession {
   const { firstKey, signal, onRetry, ...workerOptions } = options;
   const { system, cluster, clock } = options;
   const { length: nodes } = listClientNodes(system, cluster.nodes);
-  await using workers = createWorkers({ ...workerOptions, concurrency: 2 * nodes });
+  const workers = createWorkers({ ...workerOptions, concurrency: 2 * nodes });
   const recorder = createRecorder(noSink, clock);
   const events: OpEvent[] = [];
   const exchanges: Exchange[] = [];
-  // Each error retires a client's process. Those of the first client also move both to the next node.
-  const errors: [number, number] = [0, 0];
+  // Each error retires a worker's process.
+  const processes = Array.from({ length: 2 * nodes }, (_, worker) => firstProcess + worker);
+  let errors = 0;
 
-  const sendAs = async (client: 0 | 1, op: Op): Promise<Outcome> => {
-    const worker = client * nodes + (errors[0] % nodes);
+  const sendAs = async (worker: number, op: Op): Promise<Outcome> => {
     const node = workers.nodeOf(worker);
+    const process = processes[worker] as number;
     const call = {
       op,
-      process: firstProcess + 2 * errors[client] + client,
+      process,
       node: system.traits?.asksAllNodes === true ? undefined : node,
       stage: 'baseline',
     } as const;
@@ -50,28 +67,45 @@ export async function runSmokeTest(test: SmokeTest, options: SmokeOptions): Prom
     const completion = recorder.completion(call, outcome);
     events.push(invocation, completion);
     exchanges.push({ node, op: sent, outcome });
-    if (isError(completion)) errors[client]++;
+    if (isError(completion)) processes[worker] = process + 2 * nodes;
     return outcome;
   };
-  const session: SmokeSession = {
-    events,
-    send: (op) => sendAs(0, op),
-    sendAsRival: (op) => sendAs(1, op),
-    async repeat(attempt, deadlineMs) {
-      const endNs = clock.nowNs() + deadlineMs * 1e6;
-      for (let attempts = 1; !(await attempt()); attempts++) {
-        if (signal?.aborted === true) return false;
-        // Followers may reject a request, so every node gets one before any delay.
-        if (attempts % nodes !== 0) continue;
-        if (clock.nowNs() > endNs) return false;
-        onRetry?.(exchanges.at(-1) as Exchange);
-        await clock.sleep(Math.min(1000, 25 * 2 ** (attempts / nodes)), signal);
-      }
-      return true;
-    },
+  const repeat = async (attempt: () => Promise<boolean>, deadlineMs: number, perRound: number) => {
+    const endNs = clock.nowNs() + deadlineMs * 1e6;
+    for (let attempts = 1; !(await attempt()); attempts++) {
+      if (signal?.aborted === true) return false;
+      if (attempts % perRound !== 0) continue;
+      if (clock.nowNs() > endNs) return false;
+      onRetry?.(exchanges.at(-1) as Exchange);
+      await clock.sleep(Math.min(1000, 25 * 2 ** (attempts / perRound)), signal);
+    }
+    return true;
   };
-  const found = await test.run(session);
-  return { problem: found && { ...found, exchanges: exchanges.slice(-maxExchanges) }, events };
+  const disconnect = async (): Promise<void> => workers[Symbol.asyncDispose]();
+  return {
+    events,
+    exchanges,
+    clients: workers.nodes.map((node, at) => ({
+      node,
+      events,
+      send: (op) => sendAs(at, op),
+      sendAsRival: (op) => sendAs(nodes + at, op),
+    })),
+    async send(op) {
+      const outcome = await sendAs(errors % nodes, op);
+      if (isError(events.at(-1) as OpEvent)) errors++;
+      return outcome;
+    },
+    sendAsRival: (op) => sendAs(nodes + (errors % nodes), op),
+    // Followers may reject a request, so every node gets one before any delay.
+    repeat: (attempt, deadlineMs) => repeat(attempt, deadlineMs, nodes),
+    poll: (attempt, deadlineMs) => repeat(attempt, deadlineMs, 1),
+    usesKeys: () =>
+      system.driver.ignoresKeys === undefined ||
+      system.driver.ignoresKeys(events.map(({ op }) => op)) === false,
+    disconnect,
+    [Symbol.asyncDispose]: disconnect,
+  };
 }
 
 function shiftKey(key: Key, firstKey: number): Key {

@@ -142,6 +142,11 @@ export interface SystemDefinition<Connection = undefined> {
    */
   readonly fullRestart?: boolean;
   /**
+   * Set to `false` if the service has only one object, and the client ignores the keys that it is
+   * given. By default, requests and functions show whether they use a key, and a `program` does.
+   */
+  readonly hasKeys?: boolean;
+  /**
    * Custom workloads, created with `defineWorkload`. The first one is the system's default
    * workload.
    */
@@ -425,6 +430,7 @@ const knownFields: Readonly<Record<keyof SystemDefinition, true>> = {
   setup: true,
   baseline: true,
   fullRestart: true,
+  hasKeys: true,
   workloads: true,
   checkerOptions: true,
   nemeses: true,

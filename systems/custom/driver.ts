@@ -50,7 +50,9 @@ export function createDriver(
   return {
     operations: clients.operations,
     ignoresKeys: (operations) =>
-      clients.keyUse === undefined ? false : clients.keyUse.ignoresKeys(operations),
+      definition.hasKeys === undefined && clients.keyUse !== undefined
+        ? clients.keyUse.ignoresKeys(operations)
+        : definition.hasKeys === false,
     reportsLeader: hasLeader(definition),
     connect,
     inspect: createInspector({

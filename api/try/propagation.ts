@@ -1,0 +1,63 @@
+import type { VisibilityTest } from '../../core/smoke-test.ts';
+import { type Propagation, traceUpdates } from '../../runner/phases/visibility.ts';
+import { type Finding, unknownCause } from './finding.ts';
+import { type TrialWorkload, openSession, toFindingExchanges } from './smoke-tests.ts';
+import { type Trial, defaultSettleMs } from './trial.ts';
+
+/** Sends an update of each workload through every node, and looks for it on the next one. */
+export async function tryPropagation(
+  trial: Trial,
+  workloads: readonly TrialWorkload[],
+): Promise<readonly Finding[]> {
+  if (trial.clientNodes.length < 2 || trial.system.traits?.asksAllNodes === true) return [];
+  const findings: Finding[] = [];
+  for (const { workload, visibility } of workloads) {
+    await using session = openSession(trial, workload);
+    const results = await traceUpdates(visibility, session, trial.settleMs ?? defaultSettleMs);
+    trial.signal?.throwIfAborted();
+    const { update, lookup } = visibility;
+    findings.push({
+      did: `${workload.name}: ${update} through each node, then ${lookup} through the next`,
+      came: results.map(formatPropagation).join('; '),
+      expected: `that the ${lookup} shows the ${update}, or that a node does not serve it`,
+      ...assess(visibility, results),
+    });
+  }
+  return findings;
+}
+
+function formatPropagation(result: Propagation): string {
+  switch (result.kind) {
+    case 'shared':
+      return `${result.writer}: visible on ${result.reader}`;
+    case 'unshared':
+      return `${result.writer}: not visible on ${result.reader}`;
+    case 'lost':
+      return `${result.writer}: acknowledged, but visible on no node`;
+    case 'refused':
+    case 'inconclusive':
+      return `${result.writer}: ${result.kind}`;
+  }
+}
+
+function assess(
+  { mayBeLocal }: VisibilityTest,
+  results: readonly Propagation[],
+): Pick<Finding, 'result' | 'next' | 'exchanges'> {
+  const problem = results.find(({ kind }) => kind === 'lost' || kind === 'unshared');
+  if (problem === undefined)
+    return { result: results.some(({ kind }) => kind === 'shared') ? 'good' : 'skipped' };
+  const exchanges = toFindingExchanges(problem.exchanges);
+  if (problem.kind === 'lost') {
+    const next = `${unknownCause}. If this response is a refusal, describe it with a \`fail\` condition`;
+    return { result: 'wrong', next, exchanges };
+  }
+  const question = `dtest does not know whether the nodes have not joined, or each keeps its own data`;
+  return mayBeLocal === true
+    ? {
+        result: 'unclear',
+        next: `${question}. A run allows that, but tests no replication`,
+        exchanges,
+      }
+    : { result: 'wrong', next: question, exchanges };
+}
