@@ -32,6 +32,8 @@ export interface VisibilityTest {
 
 export interface SentUpdate {
   lookUp(client: SmokeClient): Promise<Visibility>;
+  /** Repeats the update if a lookup has undone it. */
+  renew?(): Promise<void>;
   undo?(): Promise<void>;
 }
 

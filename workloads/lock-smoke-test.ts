@@ -6,6 +6,7 @@ import {
   type SmokeProblem,
   type SmokeSession,
   type SmokeTest,
+  type Visibility,
   type VisibilityTest,
   writeDeadlineMs,
 } from '../core/smoke-test.ts';
@@ -124,22 +125,27 @@ function createLockVisibility(options: SectionOptions): VisibilityTest {
         await undo();
         return 'unobservable';
       }
+      // Once a rival had the lock, the grant says nothing more.
+      let final: Visibility | undefined;
       return {
         undo,
+        async renew() {
+          if (final === undefined) return;
+          await undo();
+          held = await hold(writer);
+          final = undefined;
+        },
         async lookUp(client) {
-          if (held === null) return 'inconclusive';
+          if (final !== undefined || held === null) return final ?? 'inconclusive';
           const { outcome, timeNs, token } = await contend(client);
           if (outcome.phase !== 'ok')
             return outcome.phase === 'fail' && outcome.reason === refusal.reason
               ? 'visible'
               : 'refused';
           const isReused = isFenced && typeof token === 'number' && token <= Number(held.token);
-          const isMissing = timeNs < held.untilNs || isReused;
-          // The next lookup needs a new grant, since the release of this one may reach every node.
-          await undo();
-          held = await hold(writer);
-          if (isMissing) return 'missing';
-          return isFenced ? 'visible' : 'inconclusive';
+          if (timeNs < held.untilNs || isReused) final = 'missing';
+          else final = isFenced ? 'visible' : 'inconclusive';
+          return final;
         },
       };
     },

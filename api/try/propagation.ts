@@ -1,5 +1,5 @@
 import type { VisibilityTest } from '../../core/smoke-test.ts';
-import { type Propagation, traceUpdates } from '../../runner/phases/visibility.ts';
+import { type Propagation, mustJoin, traceUpdates } from '../../runner/phases/visibility.ts';
 import { type Finding, unknownCause } from './finding.ts';
 import { type TrialWorkload, openSession, toFindingExchanges } from './smoke-tests.ts';
 import { type Trial, defaultSettleMs } from './trial.ts';
@@ -20,7 +20,7 @@ export async function tryPropagation(
       did: `${workload.name}: ${update} through each node, then ${lookup} through the next`,
       came: results.map(formatPropagation).join('; '),
       expected: `that the ${lookup} shows the ${update}, or that a node does not serve it`,
-      ...assess(visibility, results),
+      ...assess(trial, visibility, results),
     });
   }
   return findings;
@@ -41,9 +41,10 @@ function formatPropagation(result: Propagation): string {
 }
 
 function assess(
-  { mayBeLocal }: VisibilityTest,
+  { cluster, system }: Trial,
+  visibility: VisibilityTest,
   results: readonly Propagation[],
-): Pick<Finding, 'result' | 'next' | 'exchanges'> {
+): Pick<Finding, 'result' | 'concernsService' | 'next' | 'exchanges'> {
   const problem = results.find(({ kind }) => kind === 'lost' || kind === 'unshared');
   if (problem === undefined)
     return { result: results.some(({ kind }) => kind === 'shared') ? 'good' : 'skipped' };
@@ -53,11 +54,13 @@ function assess(
     return { result: 'wrong', next, exchanges };
   }
   const question = `dtest does not know whether the nodes have not joined, or each keeps its own data`;
-  return mayBeLocal === true
+  const topology = { nodes: cluster.nodes.length, roles: system.traits?.roles };
+  const concernsService = !mustJoin(visibility, topology);
+  return visibility.mayBeLocal === true
     ? {
         result: 'unclear',
         next: `${question}. A run allows that, but tests no replication`,
         exchanges,
       }
-    : { result: 'wrong', next: question, exchanges };
+    : { result: 'wrong', concernsService, next: question, exchanges };
 }

@@ -2,7 +2,7 @@ import type { Cluster } from '../../core/cluster.ts';
 import type { Op, OpEvent } from '../../core/event.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { rngOf } from '../../core/rng.ts';
-import { listClientNodes, listRoles } from '../../core/roles.ts';
+import { listClientNodes } from '../../core/roles.ts';
 import { type SmokeTest, readDeadlineMs, writeDeadlineMs } from '../../core/smoke-test.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Probe } from '../../core/workload.ts';
@@ -21,7 +21,7 @@ import {
   openSmokeSession,
   runSmokeTest,
 } from './smoke-test.ts';
-import { traceUpdates } from './visibility.ts';
+import { mustJoin, traceUpdates } from './visibility.ts';
 import type { Test } from '../test.ts';
 import { type Workers, createWorkers } from '../clients/workers.ts';
 
@@ -113,17 +113,14 @@ async function checkEachNode(
 ): Promise<Problem | null> {
   if (visibility === undefined || session.clients.length < 2) return null;
   if (system.traits?.asksAllNodes === true) return null;
-  // Replicas have no cluster to form, so the run reports an update that they do not share.
-  const mustJoin =
-    visibility.mayBeLocal !== true &&
-    listRoles(plan).some(({ kind, hasClients }) => hasClients && kind === 'quorum');
-  const last = (await traceUpdates(visibility, session, mustJoin ? readDeadlineMs : 0)).at(-1);
+  const isCluster = mustJoin(visibility, plan);
+  const last = (await traceUpdates(visibility, session, isCluster ? readDeadlineMs : 0)).at(-1);
   const { update, lookup } = visibility;
   if (last?.kind === 'lost') {
     const what = `${last.writer} acknowledged each ${update}, but no ${lookup} on any node showed one`;
     return { what, exchanges: last.exchanges, advice: adviceOnDroppedWrites };
   }
-  if (last?.kind !== 'unshared' || !mustJoin) return null;
+  if (last?.kind !== 'unshared' || !isCluster) return null;
   return {
     what: `the nodes do not form one cluster: no ${lookup} through ${last.reader} showed the ${update} through ${last.writer}`,
     exchanges: last.exchanges,

@@ -1,5 +1,6 @@
 /* Checks through which nodes an acknowledged update can be observed, for any workload. */
 import type { NodeId } from '../../core/node-id.ts';
+import { type Topology, listRoles } from '../../core/roles.ts';
 import type { SentUpdate, Visibility, VisibilityTest } from '../../core/smoke-test.ts';
 import type { Exchange } from './baseline-probes.ts';
 import type { NodeClient, OpenSession } from './smoke-test.ts';
@@ -12,6 +13,14 @@ export type Propagation = { readonly writer: NodeId; readonly exchanges: readonl
   /** The update exists, but `reader` does not show it. */
   | { readonly kind: 'unshared'; readonly reader: NodeId }
 );
+
+/** Whether nodes that do not share an update have failed to form a cluster. Replicas have none to form. */
+export function mustJoin({ mayBeLocal }: VisibilityTest, topology: Topology): boolean {
+  const isQuorum = listRoles(topology).some(
+    ({ kind, hasClients }) => hasClients && kind === 'quorum',
+  );
+  return isQuorum && mayBeLocal !== true;
+}
 
 const maxNodes = 16;
 /** If only some updates are lost, the client is right and the run will report the violation. */
@@ -46,14 +55,24 @@ async function traceUpdate(
   session: OpenSession,
   { writer, ring, lagMs }: { writer: NodeClient; ring: readonly NodeClient[]; lagMs: number },
 ): Promise<Propagation> {
-  const update = await test.sendUpdate(writer, ring);
+  const sent = await test.sendUpdate(writer, ring);
   const exchanges = session.exchanges.filter(({ node }) => node === writer.node).slice(-3);
   const common = {
     writer: writer.node,
     exchanges: exchanges.filter(({ op }) => op.op === test.update).slice(0, 1),
   };
-  if (update === 'refused') return { ...common, kind: 'refused' };
-  if (update === 'unobservable') return { ...common, kind: 'inconclusive' };
+  if (sent === 'refused') return { ...common, kind: 'refused' };
+  if (sent === 'unobservable') return { ...common, kind: 'inconclusive' };
+  let miss: readonly Exchange[] = [];
+  const update: SentUpdate = {
+    async lookUp(client) {
+      const found = await sent.lookUp(client);
+      if (found === 'missing')
+        miss = session.exchanges.filter(({ op }) => op.op === test.lookup).slice(-1);
+      await sent.renew?.();
+      return found;
+    },
+  };
   try {
     for (const client of ring) {
       const first = await update.lookUp(client);
@@ -62,10 +81,7 @@ async function traceUpdate(
       const found = later ? await waitForUpdate(update, session, [client], lagMs) : first;
       if (found === 'visible') return { ...common, kind: 'shared', reader: client.node };
       if (found !== 'missing') break;
-      const miss = session.exchanges.findLast(
-        ({ node, op }) => node === client.node && op.op === test.lookup,
-      );
-      const missed = { ...common, exchanges: [...common.exchanges, ...(miss ? [miss] : [])] };
+      const missed = { ...common, exchanges: [...common.exchanges, ...miss] };
       const anywhere = await waitForUpdate(update, session, ring.toReversed(), lostAfterMs);
       if (anywhere !== 'visible')
         return { ...missed, kind: anywhere === 'missing' ? 'lost' : 'inconclusive' };
@@ -73,7 +89,7 @@ async function traceUpdate(
     }
     return { ...common, kind: 'inconclusive' };
   } finally {
-    await update.undo?.();
+    await sent.undo?.();
   }
 }
 

@@ -217,6 +217,8 @@ export interface RoleDefinition extends Pick<
   readonly clients?: boolean;
   /** Set to `false` to keep faults from choosing these nodes as targets. Default: `true`. */
   readonly faults?: boolean;
+  /** Set to `false` for workers without a port, which are ready once they run. Requires `clients: false`. */
+  readonly listens?: boolean;
   /** @internal Set by `postgres` and `redis`. */
   readonly database?: DatabaseEngine;
 }

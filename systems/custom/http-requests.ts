@@ -109,7 +109,10 @@ export function parseOperations(
     return [[name, { ...parse(request), conditions }] as const];
   });
   // A value that one request writes as a string is read as a string by the others.
-  const sendsStrings = parsed.some(([, request]) => request.sendsStrings);
+  const names = parsed.map(([name]) => name);
+  // A counter is never sent a value whose type it could keep, and stores such as Redis return text.
+  const isCounter = names.includes('increment') && !names.includes('write');
+  const sendsStrings = isCounter || parsed.some(([, request]) => request.sendsStrings);
   const codec = createJsonCodec();
   return Object.fromEntries(
     parsed.map(([name, request]) => [name, { ...request, sendsStrings, codec }]),

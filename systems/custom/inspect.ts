@@ -52,6 +52,10 @@ export function createInspector({
     const { signal } = deadline;
     const target = createTarget(node, signal);
     const { role, queries = commonQueries } = roles.get(target.role ?? '') ?? {};
+    if (role?.listens === false && role.ready === undefined && role.leader === undefined) {
+      if (!(await node.isRunning())) throw new Error('its process does not run');
+      return { id: node.id, role: queries.queryLeader === null ? 'equal' : 'other', term: 0 };
+    }
     const { isReady, queryLeader } = queries;
     if (isReady !== null) await runGuarded(signal, () => isReady(target)).result;
     if (queryLeader !== null) {

@@ -19,6 +19,7 @@ const fields = [
   'leader',
   'clients',
   'faults',
+  'listens',
 ];
 
 /**
@@ -68,6 +69,7 @@ export function assignRoles(
       dependsOn: (role.dependsOn ?? inferDependencies(role, definition)).filter(isStarted),
       hasClients: role.clients ?? true,
       hasFaults: role.faults ?? true,
+      ...(role.listens === false && { listens: false }),
     };
   });
   // A scenario of `explore` may itself be the only user of the databases.
@@ -97,6 +99,7 @@ function listBackends(role: RoleDefinition, { roles = {} }: Definition) {
 /** Nodes are replicas if something behind them can hold their state. If in doubt, they are a quorum. */
 function inferKind(role: RoleDefinition, definition: Definition): RoleKind {
   if (role.kind !== undefined) return role.kind;
+  if (role.listens === false) return 'replicas';
   const isSingle = countNodes(role) === 1;
   // The system's `leader` is one election among all roles except the servers behind them.
   const isElecting =
@@ -141,6 +144,8 @@ function validateRole(name: string, role: RoleDefinition, names: readonly string
   }
   if (kind === 'server' && countNodes(role) > 1)
     reject('nodes', 'one node, because it is a server');
+  if (role.listens === false && role.clients !== false)
+    reject('clients', 'false, because it does not listen');
   const others = names.filter((other) => other !== name);
   if (!Array.isArray(role.dependsOn ?? []) || dependsOn.some((each) => !others.includes(each))) {
     reject('dependsOn', `an array of other roles (${others.join(', ') || 'there are none'})`);

@@ -29,7 +29,7 @@ interface SetupContext extends SetupOptions {
  * out, if a node exits first, and as soon as the signal aborts.
  */
 export async function runSetup(
-  { name, setup }: Pick<SystemDefinition<unknown>, 'name' | 'setup'>,
+  { name, setup, roles }: Pick<SystemDefinition<unknown>, 'name' | 'setup' | 'roles'>,
   nodes: readonly Node[],
   { createTarget, folder, signal: interruption, onProgress }: SetupContext,
 ): Promise<void> {
@@ -38,8 +38,11 @@ export async function runSetup(
   const signal = AbortSignal.any([deadline.signal, ...(interruption ? [interruption] : [])]);
   try {
     const waitForNodes = async (until: AbortSignal): Promise<void> => {
-      for (const node of nodes)
-        await waitUntilListening(node, createTarget(node, until), onProgress);
+      for (const node of nodes) {
+        const target = createTarget(node, until);
+        if (roles?.[target.role ?? '']?.listens !== false)
+          await waitUntilListening(node, target, onProgress);
+      }
     };
     if (typeof setup === 'function') {
       await waitForNodes(signal);

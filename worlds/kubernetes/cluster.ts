@@ -245,12 +245,12 @@ async function connectToRelay(namespace: NamespaceState, lifecycle: Lifecycle): 
 
 async function findPodAddresses({
   current,
-  workload: { ports },
+  workload: { ports, role },
 }: NodeState): Promise<Record<string, Address>> {
   const host = current?.pod.status.podIP ?? '';
   const shell = current?.sidecar?.shell;
   if (shell === undefined) throw new Error('expected a running pod, but it has been replaced');
-  await assertReachable({ host, port: ports[0]?.port ?? 0 }, shell);
+  if (role?.listens !== false) await assertReachable({ host, port: ports[0]?.port ?? 0 }, shell);
   return Object.fromEntries(ports.map(({ name, port }) => [name, { host, port }]));
 }
 

@@ -132,6 +132,7 @@ function choosePort(
 ): number {
   if (port !== undefined) return port;
   const common = ports[0]?.port ?? 0;
+  if (role?.listens === false) return common;
   const declared = new Set(
     listTcpPorts(object.spec.template.spec.containers).map((each) => each.containerPort),
   );

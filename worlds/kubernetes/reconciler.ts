@@ -190,7 +190,9 @@ async function reconcileClientPorts(
   }
   if (clientPorts?.isOpen() ?? state.hasListened) return;
   const address = state.pod.status.podIP ?? '';
-  const isListening = await state.sidecar?.isListening(address, workload.ports[0]?.port ?? 0);
+  const isListening =
+    workload.role?.listens === false ||
+    (await state.sidecar?.isListening(address, workload.ports[0]?.port ?? 0));
   if (isListening !== true || !isUp()) return;
   await clientPorts?.open(address);
   state.hasListened = true;

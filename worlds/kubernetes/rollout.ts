@@ -29,7 +29,9 @@ export async function rollOut(
   const { workloads } = deployment.manifest;
   await deployment.create();
   await Promise.all(workloads.filter(startsInOrder).map((each) => scaleUp(each, nodes, context)));
-  const ports = new Set(workloads.map((each) => each.ports[0]?.port));
+  const ports = new Set(
+    workloads.flatMap(({ role, ports }) => (role?.listens === false ? [] : ports[0]?.port)),
+  );
   const goal = `accept connections on port ${[...ports].join(' or ')} of its IP address`;
   const isListening = ({ state }: WatchedNode): boolean =>
     state.clientPorts?.isOpen() ?? state.current?.hasListened === true;

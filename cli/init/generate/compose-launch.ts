@@ -31,7 +31,7 @@ export function generateComposeLaunch(
     lines: [
       {
         code: `compose: { ${fields.join(', ')} },`,
-        origin: isGuess ? `Guessed from ${file}: its largest tier.` : `From ${file}.`,
+        origin: isGuess ? `Guessed from ${file}, which has other tiers.` : `From ${file}.`,
       },
       ...(application === null
         ? []

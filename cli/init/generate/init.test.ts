@@ -132,6 +132,26 @@ describe('dtest init reads a Compose file', () => {
       'ports: { store: 3306 }',
     ],
     [
+      'a service with more workers than replicas',
+      [
+        'app: { build: ., ports: ["9000:3000"], depends_on: [store] }',
+        'jobs: { build: ., command: work, scale: 3, depends_on: [store] }',
+        store,
+      ],
+      'app (1 replica, using store), store (server), jobs (3 replicas, using store)',
+      "dependsOn: ['store'], clients: false, listens: false }",
+    ],
+    [
+      'replicas on a larger cluster',
+      [
+        front,
+        'app: { build: ., scale: 2, expose: [3000], depends_on: [db1] }',
+        ...['db1', 'db2', 'db3'].map((name) => `${name}: { image: db, expose: [4001] }`),
+      ],
+      'front (server, using app), app (2 replicas, using db), db (quorum of 3)',
+      "nodes: ['front', 'app', 'db1', 'db2', 'db3']",
+    ],
+    [
       'peers that use a coordinator',
       [
         'pg1: { image: pg, expose: [5432], command: run --peer pg2, depends_on: [store] }',

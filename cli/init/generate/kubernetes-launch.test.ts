@@ -81,6 +81,20 @@ describe('dtest init with Kubernetes manifests', () => {
     expect(guessed).toContainEqual(expect.stringContaining('also has deployment/mail'));
   });
 
+  it('gives workers without a port a role, although they outnumber the application', async () => {
+    const env = 'env: [{ name: URL, value: "redis://store:80" }]';
+    const { text } = await initProject({
+      'deploy/web.yaml': tier('Deployment', 'web', 1, env),
+      'deploy/jobs.yaml': tier('Deployment', 'jobs', 3, env).split('---')[0] ?? '',
+      'deploy/store.yaml': tier('StatefulSet', 'store', 1, 'name: store'),
+    });
+    expect(text).toContain("entry: 'service/web',");
+    expect(text).toContain('ports: { store: 8000 },');
+    expect(text).toContain(
+      "jobs: { kind: 'replicas', nodes: 3, dependsOn: ['store'], clients: false, listens: false },",
+    );
+  });
+
   it('guesses that replicas use a store whose address is not in the manifest', async () => {
     const { text, guessed } = await initProject({
       'deploy/web.yaml': tier('Deployment', 'web', 2, 'name: web'),

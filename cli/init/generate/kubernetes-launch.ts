@@ -87,8 +87,10 @@ function formatByRole(
 /** A run finds the port of a role without clients if its pods declare exactly one. */
 function formatPorts({ roles, location }: KubernetesSource): Line[] {
   const ambiguous = roles.filter(
-    ({ isEntry, workload }) =>
-      !isEntry && listTcpPorts(workload.object.spec.template.spec.containers).length !== 1,
+    ({ isEntry, isWorker, workload }) =>
+      !isEntry &&
+      !isWorker &&
+      listTcpPorts(workload.object.spec.template.spec.containers).length !== 1,
   );
   if (ambiguous.length === 0) return [];
   const isStated = ambiguous.every(

@@ -9,12 +9,13 @@ export function formatRoles<Role extends InferredRole>(
   origin: string,
 ): Line[] {
   const lines = roles.map((role): Line => {
-    const { name, kind, dependsOn, isEntry, isProxy } = role;
+    const { name, kind, dependsOn, isEntry, isProxy, isWorker } = role;
     const fields = [
       `kind: ${quote(kind)}`,
       `nodes: ${formatNodes(role)}`,
       `dependsOn: [${dependsOn.map(quote).join(', ')}]`,
       ...(isEntry ? [] : ['clients: false']),
+      ...(isWorker ? ['listens: false'] : []),
       ...(isProxy ? ['faults: false'] : []),
     ];
     return { code: `${formatProperty(name)}: { ${fields.join(', ')} },` };
@@ -25,7 +26,9 @@ export function formatRoles<Role extends InferredRole>(
 /** Describes the kinds of roles, which no file states. */
 export function describeKinds(roles: readonly InferredRole[]): string {
   const meanings = { quorum: 'a quorum', replicas: 'stateless', server: 'a single server' };
-  const describe = ({ name, kind, isProxy }: InferredRole): string =>
-    `${name} is ${isProxy ? 'a proxy, which gets no faults' : meanings[kind]}`;
+  const describe = ({ name, kind, isProxy, isWorker }: InferredRole): string => {
+    if (isWorker) return `${name} is a worker that keeps running`;
+    return `${name} is ${isProxy ? 'a proxy, which gets no faults' : meanings[kind]}`;
+  };
   return roles.map(describe).join('; ');
 }

@@ -36,8 +36,19 @@ export function findApplication(
     if (port !== undefined && port !== service.port) ports[service.name] = port;
     return port !== undefined;
   };
-  const reached = [...listReachable(entry, groups)];
-  const members = reached.filter((group) => group.every(hasPort) || group === core);
+  const served = listReachable(entry, groups);
+  const workers = groups.filter(
+    (group) =>
+      !served.has(group) &&
+      isWorker(group, groups) &&
+      listDependencies(group, groups).some((used) => served.has(used) && used.every(hasPort)),
+  );
+  const reached = [
+    ...new Set([entry, ...workers].flatMap((group) => [...listReachable(group, groups)])),
+  ];
+  const members = reached.filter(
+    (group) => group.every(hasPort) || group === core || workers.includes(group),
+  );
   const nameRole = (group: ServiceGroup): string => {
     const { name = '' } = group[0] ?? {};
     const stem = group.length === 1 ? name : name.replace(/[-_]?\d+$/, '');
@@ -48,7 +59,7 @@ export function findApplication(
   };
   return {
     roles: members.map((group) => {
-      const isProxy = group !== core && listReachable(group, groups).has(core);
+      const isProxy = group !== core && served.has(group) && listReachable(group, groups).has(core);
       return {
         name: nameRole(group),
         services: group,
@@ -56,6 +67,7 @@ export function findApplication(
         dependsOn: listDependencies(group, members).map(nameRole),
         isEntry: group === entry,
         isProxy,
+        isWorker: workers.includes(group),
       };
     }),
     ports,
@@ -65,8 +77,37 @@ export function findApplication(
   };
 }
 
-/** Finds the service of an application without replicas: the last one that uses another and is published or used. */
-export function findSingleCore(groups: readonly ServiceGroup[]): ServiceGroup | undefined {
+/**
+ * Lists the groups that may be the system under test. The application to which published ports lead
+ * comes first, even if its workers or its database have more nodes.
+ */
+export function listTiers(groups: readonly ServiceGroup[]): readonly ServiceGroup[] {
+  const replicated = groups.filter((group) => countNodes(group) > 1);
+  const served = replicated.filter((group) => !isWorker(group, groups));
+  const core = findCore(groups);
+  // A single service in front of a cluster may be its console, unless only that service is built.
+  const isApplication =
+    core !== undefined &&
+    (countNodes(core) > 1 || served.length === 0 || (isBuilt(core) && !served.some(isBuilt)));
+  if (isApplication) return [core, ...served.filter((group) => group !== core)];
+  return served.length > 0 ? served : replicated;
+}
+
+function isBuilt(group: ServiceGroup): boolean {
+  return group.some(({ container }) => container.build);
+}
+
+/** A worker uses other services, has no port and no state of its own, and nothing waits for it. */
+function isWorker(group: ServiceGroup, groups: readonly ServiceGroup[]): boolean {
+  const awaited = groups.flat().flatMap(({ container }) => container.dependsOn ?? []);
+  const isUsed = (service: Service): boolean =>
+    (service.port ?? findUsedPort(service, groups)) !== undefined ||
+    awaited.some((each) => each.service === service.name);
+  return !group.some(isUsed) && findKind(group, groups, false) === 'replicas';
+}
+
+/** Finds an application: the last group that uses another, and is published or used. */
+function findCore(groups: readonly ServiceGroup[]): ServiceGroup | undefined {
   const reached = groups
     .filter((group) => group.some(({ publishedPorts }) => publishedPorts.length > 0))
     .flatMap((group) => [...listReachable(group, groups)]);
@@ -76,7 +117,7 @@ export function findSingleCore(groups: readonly ServiceGroup[]): ServiceGroup | 
     return reached.includes(group) && used.length > 0 && isLast;
   });
   // Of several, such as an application and a database console, only the one that is built counts.
-  const built = cores.filter((group) => group.some(({ container }) => container.build));
+  const built = cores.filter(isBuilt);
   const [only, other] = built.length > 0 ? built : cores;
   return other === undefined ? only : undefined;
 }

@@ -5,7 +5,7 @@ import {
   findComposeFiles,
   readCompose,
 } from '../../../systems/custom/compose/compose-file.ts';
-import { type ServiceGroup, countNodes, findSingleCore } from './compose-roles.ts';
+import { type ServiceGroup, countNodes, listTiers } from './compose-roles.ts';
 import type { Project } from './project.ts';
 
 /** The services of a Compose file that may form a cluster. */
@@ -14,7 +14,7 @@ export interface ComposeCluster {
   readonly files: readonly string[];
   /** All services by program, the largest group first. */
   readonly groups: readonly ServiceGroup[];
-  /** The groups that may be the system under test. Never empty. */
+  /** The groups that may be the system under test, the likeliest first. Never empty. */
   readonly tiers: readonly ServiceGroup[];
 }
 
@@ -35,9 +35,7 @@ export function findComposeCluster({ folder, composeFiles }: Project): ComposeSe
       const groups = [...Map.groupBy(services, identifyProgram).values()].sort(
         (one, other) => countNodes(other) - countNodes(one),
       );
-      const replicated = groups.filter((group) => countNodes(group) > 1);
-      const single = replicated.length === 0 ? findSingleCore(groups) : undefined;
-      const tiers = single === undefined ? replicated : [single];
+      const tiers = listTiers(groups);
       if (tiers.length > 0) return { cluster: { files, groups, tiers }, problems };
       problems.push(
         `${file} was not used: no two of its services run the same program, and \`depends_on\` shows no single application`,

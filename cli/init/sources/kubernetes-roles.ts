@@ -90,7 +90,16 @@ export function findApplication(
   const leadsToCore = (each: WorkloadFacts): boolean =>
     listReachableTiers(each, listUsed).has(core);
   const entry = chooseEntry(all.filter(leadsToCore), objects, listUsed) ?? core;
-  const members = [...listReachableTiers(entry, listUsed)];
+  const served = listReachableTiers(entry, listUsed);
+  const workers = all.filter(
+    (each) =>
+      each.ports.length === 0 &&
+      !served.has(each) &&
+      stated.get(each)?.some((used) => served.has(used)),
+  );
+  const members = [
+    ...new Set([entry, ...workers].flatMap((each) => [...listReachableTiers(each, listUsed)])),
+  ];
   const nameRole = ({ object: { kind, metadata } }: WorkloadFacts): string => {
     const isShared =
       members.filter(({ object }) => object.metadata.name === metadata.name).length > 1;
@@ -98,7 +107,8 @@ export function findApplication(
   };
   const behindCore = listReachableTiers(core, listUsed);
   const roles = members.map((workload): KubernetesRole => {
-    const isProxy = !behindCore.has(workload) && leadsToCore(workload);
+    const isWorker = workers.includes(workload);
+    const isProxy = served.has(workload) && !behindCore.has(workload) && leadsToCore(workload);
     const used = listUsed(workload);
     const { object } = workload;
     const hasOwnVolumes = object.kind === 'StatefulSet' && findStorage(object) === 'persistent';
@@ -115,6 +125,7 @@ export function findApplication(
       dependsOn: used.map(nameRole),
       isEntry: workload === entry,
       isProxy,
+      isWorker,
       usedPort: findUsedPort(workload, members),
       isGuess: used.length > 0 && stated.get(workload)?.length === 0,
     };
@@ -132,13 +143,14 @@ export function findService(
 
 type ListUsed = (workload: WorkloadFacts) => readonly WorkloadFacts[];
 
-/** The application uses others and has a port. A single such pod may be a tool beside a larger cluster. */
+/** The application uses others and has a port, which a worker lacks. A single such pod may be a tool beside a larger cluster. */
 function chooseCore(all: readonly WorkloadFacts[], listUsed: ListUsed): WorkloadFacts | undefined {
   const isApplication = (each: WorkloadFacts): boolean =>
     listUsed(each).length > 0 && each.ports.length > 0;
   const usesOnlyBackends = (each: WorkloadFacts): boolean =>
     isApplication(each) && !listUsed(each).some(isApplication);
   const criteria: readonly ((workload: WorkloadFacts) => number | boolean)[] = [
+    (each) => each.ports.length > 0 || listUsed(each).length === 0,
     (each) => each.replicas > 1,
     usesOnlyBackends,
     isApplication,

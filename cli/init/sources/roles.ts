@@ -9,6 +9,8 @@ export interface InferredRole {
   readonly isEntry: boolean;
   /** It stands between the clients and the application. */
   readonly isProxy: boolean;
+  /** It has no port, and takes its work from another role. */
+  readonly isWorker: boolean;
 }
 
 /** What a file states about nodes that run the same program. */
