@@ -25,8 +25,6 @@ export interface Role {
   readonly hasFaults: boolean;
   /** Set if its nodes accept no connections, as workers do. They are up while their process runs. */
   readonly listens?: false;
-  /** What its nodes speak on their first port, if a statement proxy understands it. */
-  readonly protocol?: StatementProtocol;
 }
 
 /** The size of a cluster, and its roles if the system declares any. A plan is one. */

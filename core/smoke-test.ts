@@ -11,7 +11,7 @@ export interface SmokeTest {
   readonly leavesNoState?: boolean;
   /** Resolves with null if the results were as expected. */
   run(session: SmokeSession): Promise<SmokeProblem | null>;
-  /** Absent if no operation shows the effect of another. */
+  /** @internal Absent if no operation shows the effect of another. */
   readonly visibility?: VisibilityTest | undefined;
 }
 
@@ -47,21 +47,21 @@ export interface SmokeProblem {
 }
 
 /** A client of a cluster without faults. Its keys are unused. */
-export interface SmokeClient {
+export interface SmokeSession {
+  /** Sends an operation. After an error, the next one goes to another node. */
   send(op: Op): Promise<Outcome>;
   /** Sends an operation through a second client of the same node. */
   sendAsRival(op: Op): Promise<Outcome>;
-  /** The operations of all clients so far. */
-  readonly events: readonly OpEvent[];
-}
-
-/** A client that moves to the next node after an error. */
-export interface SmokeSession extends SmokeClient {
   /** Repeats an attempt until it resolves with true. Resolves with false at the deadline. */
   repeat(attempt: () => Promise<boolean>, deadlineMs: number): Promise<boolean>;
-  /** Whether a run would use several keys, as far as the operations so far show. */
+  /** The operations so far. */
+  readonly events: readonly OpEvent[];
+  /** @internal Whether a run would use several keys, as far as the operations so far show. */
   usesKeys(): boolean;
 }
+
+/** A client that may be bound to one node. */
+export type SmokeClient = Pick<SmokeSession, 'send' | 'sendAsRival' | 'events'>;
 
 /** Elections after a start can take as long as a failover. */
 export const writeDeadlineMs = 30_000;

@@ -25,6 +25,11 @@ describe('a request template', () => {
     if (body !== undefined) JSON.parse(body);
   });
 
+  it('decodes the value of a counter, which it never sends', () => {
+    const { requests } = http({ increment: 'POST /{key} -> n', read: 'GET /{key} -> n' });
+    expect(extractValues({ n: '7' }, requests.read!)).toEqual([7]);
+  });
+
   it('decodes a value that it sent as a string', () => {
     const request = parseRequest('PUT /kv/{key} {"value": "{value}"} -> value');
     expect(extractValues({ value: '7' }, request)).toEqual([7]);
