@@ -136,6 +136,9 @@ export { type NemesisDefinition, defineNemesis } from './systems/custom/faults/d
 export type { NemesisContext, NemesisNode } from './systems/custom/faults/nemesis-context.ts';
 export type { DataFiles } from './core/real-node.ts';
 export type { MembershipHooks } from './systems/custom/faults/administration.ts';
+export type { ExploreOptions } from './api/explore/explore.ts';
+export type { Scenario } from './api/explore/scenario.ts';
+export type { Exploration } from './reports/exploration/exploration.ts';
 export type { ReplayOptions, ReplayResult } from './api/replay/replay.ts';
 export type { ScheduledFault } from './api/run/fault-schedule.ts';
 export type { RunResult } from './api/run/run-result.ts';
@@ -151,6 +154,9 @@ export const check: typeof import('./api/check/check.ts').check = async (call) =
 
 export const run: typeof import('./api/run/run.ts').run = async (call) =>
   (await import('./api/run/run.ts')).run(call);
+
+export const explore: typeof import('./api/explore/explore.ts').explore = async (...call) =>
+  (await import('./api/explore/explore.ts')).explore(...call);
 
 export const replay: typeof import('./api/replay/replay.ts').replay = async (call) =>
   (await import('./api/replay/replay.ts')).replay(call);

@@ -5,6 +5,7 @@ import Clean from './clean/command.ts';
 import Compare from './compare/command.ts';
 import Completion from './completion/command.ts';
 import Doctor from './doctor/command.ts';
+import Explore from './explore/command.ts';
 import Init from './init/command.ts';
 import List from './list/command.ts';
 import Merge from './merge/command.ts';
@@ -31,6 +32,7 @@ export const commands = {
   compare: Compare,
   completion: Completion,
   doctor: Doctor,
+  explore: Explore,
   init: Init,
   list: List,
   merge: Merge,

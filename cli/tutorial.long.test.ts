@@ -1,9 +1,10 @@
 // Follows docs/tutorials/test-a-service.md: the commands and edits are read from the page.
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
+import { applyDiff, readSource } from './testing/apply-diff.ts';
 
 const root = join(import.meta.dirname, '..');
 const page = readFileSync(join(root, 'docs/tutorials/test-a-service.md'), 'utf8');
@@ -16,25 +17,6 @@ const expectedResults = [
   { exitCode: 1, output: /from [\d,]+ operations to \d+ .*shrunk\.jsonl/ },
   { exitCode: 0, output: /^✓ VALID +all [\d,]+ operations .* linearizable as cas-register/ },
 ];
-
-/** Reads a source file as the page shows it, without trailing comments. */
-function readSource(path: string): string {
-  return readFileSync(path, 'utf8').replaceAll(/(?<=\S) \/\/ .*/g, '');
-}
-
-/** Applies a diff whose first line is `@@ FILE @@`. */
-function applyDiff(directory: string, diff: string): void {
-  const [header = '', ...lines] = diff.trimEnd().split('\n');
-  const path = join(directory, header.replaceAll('@@', '').trim());
-  const textWithout = (sign: string): string =>
-    lines
-      .filter((line) => !line.startsWith(sign))
-      .map((line) => line.slice(1))
-      .join('\n');
-  const source = readSource(path);
-  expect(source).toContain(textWithout('+'));
-  writeFileSync(path, source.split(textWithout('+')).join(textWithout('-')));
-}
 
 it('the tutorial finds, shrinks and fixes the race in examples/key-value', async () => {
   const cwd = mkdtempSync(join(tmpdir(), 'dtest-tutorial-'));

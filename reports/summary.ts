@@ -36,6 +36,12 @@ export interface SummaryOptions {
 const signs = { valid: '✓', invalid: '✗', unknown: '?' } as const;
 const codes = { valid: 32, invalid: 31, unknown: 33 } as const;
 
+/** Formats a verdict as `✓ VALID`. */
+export function formatVerdictWord(valid: keyof typeof signs, color: boolean): string {
+  const word = `${signs[valid]} ${valid.toUpperCase()}`;
+  return color ? `\u{1b}[1;${String(codes[valid])}m${word}\u{1b}[0m` : word;
+}
+
 /** Formats a run for the terminal: the verdict first, and the command that reproduces it last. */
 export function formatSummary(
   saved: Run,
@@ -49,7 +55,7 @@ export function formatSummary(
   const isMissed = valid === 'valid' && results.thresholds.some(({ met }) => !met);
   const verdict = isMissed
     ? '! VALID, but a threshold was missed'
-    : `${signs[valid]} ${valid.toUpperCase()}`;
+    : formatVerdictWord(valid, false);
   const code = isMissed ? codes.unknown : codes[valid];
   const about = `${shorten(plan.workload, 60)} on ${shorten(plan.system, 60)} (${formatWorld(plan.world)}, ${plural(plan.nodes, 'node')}, ${plural(plan.concurrency, 'client')})`;
   return [

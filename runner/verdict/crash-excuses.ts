@@ -19,7 +19,7 @@ const addressInUse = /EADDRINUSE|address already in use/i;
 export function excuseCrash(crash: Crash, context: ExcuseContext, startNs = -Infinity): Crash {
   const fault = context.windows.find((window) => explains(window, { crash, startNs }, context));
   if (fault !== undefined) return { ...crash, excuse: `explained by the fault "${fault.fault}"` };
-  if (listExpectedExits(context).some((expected) => matches(expected, crash))) {
+  if (listExpectedExits(context).some((expected) => matchesExpectedExit(expected, crash))) {
     return { ...crash, excuse: 'declared as expected' };
   }
   // Another process of this machine, or a connection in TIME_WAIT, held the port.
@@ -51,7 +51,11 @@ export function isLogText(expected: string): boolean {
   return !/^(?:any|\d+|SIG[A-Z\d]+|)$/.test(expected);
 }
 
-function matches(expected: string, { code, signal, cause, log }: Crash): boolean {
+/** Whether an entry of `expectedExits` covers a crash. */
+export function matchesExpectedExit(
+  expected: string,
+  { code, signal, cause, log }: Crash,
+): boolean {
   if (isLogText(expected)) return [cause, ...log].some((line) => line.includes(expected));
   return expected === 'any' || expected === signal || (code !== null && Number(expected) === code);
 }

@@ -196,6 +196,11 @@ export interface SystemDefinition<Connection = undefined> {
   ) => unknown;
 }
 
+/** The result of `defineSystem`. It keeps the names of the roles, for the type of a scenario. */
+export interface DefinedSystem<Role extends string = string> extends SystemDefinition<unknown> {
+  readonly roles?: Readonly<Record<Role, RoleDefinition>>;
+}
+
 /** A group of nodes that do the same job. Its fields replace those of the system for its nodes. */
 export interface RoleDefinition extends Pick<
   SystemDefinition,
@@ -329,10 +334,11 @@ export interface DescribedChoice {
  * field, so that a misspelled one is not silently ignored. A system needs no `client` for
  * `explore`, or for the workload `leader`.
  */
-export function defineSystem<Connection = undefined>(
+export function defineSystem<Connection = undefined, Role extends string = string>(
   definition: Omit<SystemDefinition<Connection>, 'client'> &
-    Partial<Pick<SystemDefinition<Connection>, 'client'>>,
-): SystemDefinition<unknown> {
+    Partial<Pick<SystemDefinition<Connection>, 'client'>> &
+    Pick<DefinedSystem<Role>, 'roles'>,
+): DefinedSystem<Role> {
   const complete = { ...definition, client: definition.client ?? {} };
   assertKnown(Object.keys(complete), fields, 'fields of a system');
   // JavaScript callers have no compiler to check required fields.
@@ -344,7 +350,7 @@ export function defineSystem<Connection = undefined>(
   validateExtensions(complete);
   validateCommands(complete);
   // The connection type matters only among the functions of one client, so it can be erased.
-  return complete as SystemDefinition<unknown>;
+  return complete as DefinedSystem<Role>;
 }
 
 function validateExtensions(definition: Omit<SystemDefinition, 'client'>): void {

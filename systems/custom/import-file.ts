@@ -10,14 +10,18 @@ const dtestUrl = entryUrl('index.ts').href;
  * … from 'dtest'` resolves to the running dtest, regardless of where either is installed.
  */
 export async function importFile(path: string): Promise<unknown> {
+  return (await importModule(path)).default;
+}
+
+/** Like `importFile`, but returns all exports. */
+export async function importModule(path: string): Promise<Readonly<Record<string, unknown>>> {
   const hooks = registerHooks({
     resolve: (specifier, context, next) =>
       specifier === 'dtest' ? { url: dtestUrl, shortCircuit: true } : next(specifier, context),
     load: (url, context, next) => next(url, { ...context, ...detectFormat(url) }),
   });
   try {
-    const module = (await import(pathToFileURL(path).href)) as { readonly default?: unknown };
-    return module.default;
+    return (await import(pathToFileURL(path).href)) as Record<string, unknown>;
   } finally {
     hooks.deregister();
   }

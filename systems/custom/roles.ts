@@ -72,8 +72,8 @@ export function assignRoles(
       ...(role.listens === false && { listens: false }),
     };
   });
-  // A scenario of `explore` may itself be the only user of the databases.
-  if (entries.every(([, role]) => role.database !== undefined) && entries.length > 0)
+  // A scenario of `explore` may itself be the only client of databases and workers.
+  if (entries.every(([, role]) => role.database ?? role.listens === false) && entries.length > 0)
     return assigned;
   if (!assigned.some(({ hasClients }) => hasClients)) {
     throw new Error('expected a role that clients talk to, but all have `clients: false`');

@@ -113,7 +113,9 @@ function createBaseNode(id: NodeId, folder: string, context: NodeContext): Local
     },
     files: () => launch.files?.(place, settings) ?? {},
   });
-  const forClients = launch.ports.filter(({ reachedBy }) => reachedBy !== 'peers');
+  const role = options.system.traits?.roles?.find(({ nodes }) => nodes.includes(id));
+  const opened = role?.listens === false ? [] : launch.ports;
+  const forClients = opened.filter(({ reachedBy }) => reachedBy !== 'peers');
   return createLocalNode({
     id,
     folder,

@@ -116,6 +116,11 @@ export class Connection {
     };
   }
 
+  /** Ends the connection with FIN if it has this ID. */
+  closeIf(id: number): void {
+    if (id === this.#options.id && !this.#hasEnded) this.#close();
+  }
+
   reset(): void {
     this.#end();
     resetSocket(this.#caller);

@@ -92,6 +92,9 @@ export function createProxySet(): ProxySet {
       host.interceptor = interceptor;
     },
     listBusyConnections: () => [...connections].flatMap((each) => each.describeIfBusy() ?? []),
+    closeConnection(id) {
+      for (const connection of connections) connection.closeIf(id);
+    },
     listOpaqueConnections: () => [...opaque.values()],
     getClientAddress: (callee) => clientAddresses.get(callee),
     [Symbol.asyncDispose]: () =>

@@ -1,0 +1,59 @@
+import { UsageError } from '../failure.ts';
+import { type FaultKind, faultKinds } from './faults.ts';
+
+/** One way to run a scenario. */
+export interface Case {
+  readonly faults: readonly PlacedFault[];
+  /** Where the requests leave their default order. Absent if dtest lets them run freely. */
+  readonly switches?: readonly Switch[];
+}
+
+export interface PlacedFault {
+  readonly kind: FaultKind;
+  readonly position: string;
+}
+
+/** Runs another request where the default order would take a step, such as `1 starts`. */
+export interface Switch {
+  readonly request: number;
+  readonly before: string;
+}
+
+export const withoutFaults: Case = { faults: [] };
+export const inOrder: Case = { faults: [], switches: [] };
+
+const inOrderPin = 'requests in order';
+
+/** Formats cases that run one after the other. Positions contain neither separator. */
+export function formatPin(...cases: readonly Case[]): string {
+  const format = ({ faults, switches }: Case): string => {
+    if (switches?.length === 0) return inOrderPin;
+    return [
+      ...(switches ?? []).map(({ request, before }) => `run ${request} before ${before}`),
+      ...faults.map(({ kind, position }) => `${kind.name} ${kind.moment} ${position}`),
+    ].join(' + ');
+  };
+  return cases.map(format).join('; ');
+}
+
+/** The inverse of `formatPin`. Throws `UsageError` for any other text. */
+export function parsePin(pin: string): readonly Case[] {
+  return pin.split('; ').map((text): Case => {
+    if (text === inOrderPin) return inOrder;
+    const faults: PlacedFault[] = [];
+    const switches: Switch[] = [];
+    for (const part of text.split(' + ')) {
+      const [, name, moment, position] = /^(\S+) (before|after) (\S.*)$/.exec(part) ?? [];
+      const [, request, before] = /^run (\d+) before (\S.*)$/.exec(part) ?? [];
+      const kind = faultKinds.find((each) => each.name === name && each.moment === moment);
+      if (kind !== undefined && position !== undefined) faults.push({ kind, position });
+      else if (before !== undefined) switches.push({ request: Number(request), before });
+      else {
+        throw new UsageError(
+          `expected a pin as a failure prints it, such as "reset after web>db COMMIT", got "${part}"`,
+        );
+      }
+    }
+    return switches.length === 0 ? { faults } : { faults, switches };
+  });
+}

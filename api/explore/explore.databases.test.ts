@@ -1,0 +1,216 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import pg from 'pg';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { findDatabaseAddress } from '../../core/database.ts';
+import type { Exploration, ScenarioResult } from '../../reports/exploration/exploration.ts';
+import {
+  type DefinedSystem,
+  type RoleDefinition,
+  defineSystem,
+} from '../../systems/custom/definition.ts';
+import { openRedis } from '../../systems/databases/redis-connection.ts';
+import { postgres, redis } from '../../systems/databases/roles.ts';
+import { ownerMark } from '../owner.ts';
+import { findSystem } from '../registry/find-system.ts';
+import { createRunId } from '../run/run-id.ts';
+import { loadWorld } from '../worlds/worlds.ts';
+import { type ExploreOptions, explore } from './explore.ts';
+import type { Scenario } from './scenario.ts';
+import { defineShop, defineShopRole, schema } from './testing/shop-system.ts';
+
+const store = mkdtempSync(join(tmpdir(), 'dtest-explore-'));
+const resources = new AsyncDisposableStack();
+/** One server for all tests, which for `explore` is one that the user started. */
+let db: RoleDefinition;
+
+beforeAll(async () => {
+  const setup = join(store, 'schema.sql');
+  writeFileSync(setup, schema);
+  const system = await findSystem(
+    defineSystem({ name: 'server', roles: { db: postgres({ setup }) } }),
+  );
+  const ids = { runId: createRunId('explore-test'), owner: ownerMark(), nodes: ['n1'] };
+  const world = await loadWorld('local');
+  const { nodes } = resources.use(
+    await world.start({
+      ...ids,
+      system,
+      settings: {},
+      keep: false,
+      linkFaults: false,
+      workDir: store,
+    }),
+  );
+  for (const each of system.launch.databases ?? []) {
+    db = postgres({ url: each.formatUrl(findDatabaseAddress(each, nodes)) });
+  }
+});
+
+afterAll(async () => {
+  await resources.disposeAsync();
+  rmSync(store, { recursive: true, force: true });
+});
+
+/** Explores without a time limit that a busy machine could reach, and resolves for any verdict. */
+async function run<Role extends string>(
+  system: DefinedSystem<Role>,
+  scenario: Scenario<NoInfer<Role>>,
+  options: ExploreOptions = {},
+): Promise<ScenarioResult & { path: string }> {
+  const { scenarios, path } = await explore(system, scenario, {
+    store,
+    time: '10m',
+    ...options,
+  }).catch((error: unknown) => {
+    if (!(error instanceof Error && 'exploration' in error)) throw error;
+    return error.exploration as Exploration;
+  });
+  return { ...(scenarios[0] as ScenarioResult), path };
+}
+
+const payTwice: Scenario<'web' | 'db'> = async ({ web, db, id }) => {
+  await Promise.all([1, 2].map(() => web.request(`POST /orders/${id}`, { retries: 2 })));
+  expect(await db.query('SELECT FROM charges WHERE id = $1', [id])).toHaveLength(1);
+};
+
+const enqueue: Scenario<'web' | 'db'> = async ({ web, db, id, eventually }) => {
+  await web.request(`POST /jobs/${id}`, { retries: 2 });
+  await eventually(
+    async () => (await db.query('SELECT FROM charges WHERE id = $1', [id])).length === 1,
+  );
+};
+
+const defineWorkers = (bug?: string) =>
+  defineSystem({
+    name: 'jobs',
+    roles: { db, web: defineShopRole('web'), worker: defineShopRole('worker', bug) },
+  });
+
+const lostCommit = 'reset after web>db COMMIT of INSERT INTO charges VALUES (?)';
+
+describe('an application', () => {
+  it('is valid if it is correct, and a request that waits for a lock gives way', async () => {
+    const result = await run(defineShop(db), payTwice, {
+      faults: 'reset,conflict',
+      preemptions: 1,
+    });
+    expect(result).toMatchObject({ valid: 'valid', leftOut: {}, failures: [] });
+    const passed = result.cases.filter((each) => each.result === 'passed').map(({ pin }) => pin);
+    expect(passed).toContain(lostCommit);
+    expect(passed).toContain(
+      'run 2 before 1 sends web>db COMMIT of INSERT INTO charges VALUES (?)',
+    );
+    for (const file of ['report.html', 'junit.xml', 'exploration.json', 'nodes/n1/node.log']) {
+      expect(existsSync(join(result.path, file)), file).toBe(true);
+    }
+  });
+
+  it('has its race found with one preemption, and the pin finds it again', async () => {
+    const { valid, failures } = await run(defineShop(db, 'race'), payTwice);
+    expect(valid).toBe('invalid');
+    const pin = failures[0]?.pin;
+    expect(pin).toBe('run 2 before 1 sends web>db INSERT INTO charges VALUES (?) for id');
+    const again = await run(defineShop(db, 'race'), payTwice, { pin });
+    expect(again).toMatchObject({ valid: 'invalid', cases: [{ pin, result: 'failed' }] });
+  });
+
+  it.for([
+    ['crash', 'idle-close after web>db BEGIN', 'crash'],
+    [
+      'no-rollback',
+      'conflict before web>db INSERT INTO charges VALUES (?) for id',
+      'open-transaction',
+    ],
+  ])('with the bug %s fails under "%s"', async ([bug, pin, kind]) => {
+    const pay: Scenario<'web'> = ({ web, id }) => web.request(`POST /orders/${id}`);
+    const { valid, failures } = await run(defineShop(db, bug), pay, { pin, timeout: '500ms' });
+    expect(valid).toBe('invalid');
+    expect(failures).toMatchObject([{ kind, pin }]);
+    expect(failures[0]?.steps.filter(({ fault }) => fault !== undefined)).toHaveLength(1);
+  });
+
+  it('survives a kill, a pause and a delay of a worker, whose polls do not move the position', async () => {
+    const position = 'worker>db COMMIT of INSERT INTO charges VALUES (?)';
+    const pin = ['kill before', 'pause after', 'delay before'].map(
+      (fault) => `${fault} ${position}`,
+    );
+    const result = await run(defineWorkers(), enqueue, { pin, delay: '50ms', timeout: '1m' });
+    expect(result).toMatchObject({ valid: 'valid', reason: '3 cases passed' });
+  });
+
+  it('has a worker that never resumes blamed on the fault that stopped it', async () => {
+    const pin = 'reset after worker>db COMMIT of INSERT INTO charges VALUES (?)';
+    const { valid, failures } = await run(defineWorkers('stuck-worker'), enqueue, {
+      pin,
+      timeout: '2s',
+    });
+    expect(valid).toBe('invalid');
+    expect(failures).toMatchObject([{ kind: 'timeout', pin }]);
+    expect(failures[0]?.message).toContain('the next run, without faults, failed');
+  });
+});
+
+describe('a library in the process of the test', () => {
+  const select: Scenario<'db'> = async ({ db, defer }) => {
+    const pool = new pg.Pool({ connectionString: db.url }).on('error', () => undefined);
+    defer(() => pool.end());
+    await pool.query('SELECT 1');
+  };
+  const defineServer = () => defineSystem({ name: 'library', roles: { db } });
+
+  it.for<[string, Scenario<'db'>, string, string]>([
+    ['fails without faults', () => expect(1).toBe(2), 'none', 'the scenario fails without faults'],
+    ['bypasses the proxy', ({ db }) => db.query('SELECT 1'), 'none', 'no statement reached db'],
+    [
+      'lets an error escape',
+      select,
+      'reset after test>db SELECT ? with rows',
+      'inconclusive: read ECONNRESET',
+    ],
+    [
+      'no longer reaches its pin',
+      select,
+      'reset after test>db COMMIT',
+      'the pinned case was not reached',
+    ],
+  ])('is unknown if it %s', async ([, scenario, pin, reason]) => {
+    const result = await run(defineServer(), scenario, pin === 'none' ? {} : { pin });
+    expect(result.valid).toBe('unknown');
+    expect(result.reason).toContain(reason);
+  });
+
+  it('has a promise that never settles reported as a hang', async () => {
+    const hang: Scenario<'db'> = (context) =>
+      Promise.resolve(select(context)).catch(() => new Promise(() => undefined));
+    const { failures } = await run(defineServer(), hang, { faults: 'reset', timeout: '1s' });
+    expect(failures).toMatchObject([
+      { kind: 'hang', pin: 'reset after test>db SELECT ? with rows' },
+    ]);
+  });
+
+  it('needs a pair of faults to exhaust one retry on Redis, and its secrets are masked', async () => {
+    const system = defineSystem({ name: 'counter', roles: { db: redis() } });
+    const write: Scenario<'db'> = async ({ db, id, defer }) => {
+      const send = async () => {
+        const connection = await openRedis(db);
+        defer(() => connection.close());
+        return connection.ask('SET', `key:${id}`, 'postgres://user:correct-horse@host/');
+      };
+      await send()
+        .catch(send)
+        .catch(() => undefined);
+      expect(await db.command('EXISTS', `key:${id}`)).toBe(1);
+    };
+    expect(await run(system, write, { faults: 'reset' })).toMatchObject({ valid: 'valid' });
+    const { failures, path } = await run(system, write, { faults: 'reset', pairs: true });
+    const position = 'reset before test>db SET key:? for id';
+    expect(failures).toMatchObject([{ kind: 'assertion', pin: `${position} + ${position} #2` }]);
+    for (const file of ['report.html', 'junit.xml', 'exploration.json']) {
+      const text = readFileSync(join(path, file), 'utf8');
+      expect(text).toContain('SET key:');
+      expect(text).not.toContain('correct-horse');
+    }
+  });
+});

@@ -1,0 +1,235 @@
+import { randomInt } from 'node:crypto';
+import { mkdir, rm } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import type { Cluster } from '../../core/cluster.ts';
+import { nodeIds } from '../../core/node-id.ts';
+import { formatRoles } from '../../core/roles.ts';
+import { maskData, maskError, maskSecrets } from '../../core/secrets/mask.ts';
+import { type System, getDefaultNodes } from '../../core/system.ts';
+import { mergeValidity } from '../../core/verdict.ts';
+import type { Exploration, ScenarioResult } from '../../reports/exploration/exploration.ts';
+import { renderExplorationJunit } from '../../reports/exploration/junit.ts';
+import { renderExplorationPage } from '../../reports/exploration/page.ts';
+import { type PinFormat, formatExploration } from '../../reports/exploration/text.ts';
+import { escapeOutput } from '../../reports/markup/terminal.ts';
+import { createNodeNamer } from '../../reports/node-names.ts';
+import { jsonArtifact, tryWriteArtifacts } from '../../results/run-directory.ts';
+import { createTimestampedDirectory } from '../../results/timestamped-directory.ts';
+import { waitForReadiness } from '../../runner/phases/readiness.ts';
+import type { DefinedSystem } from '../../systems/custom/definition.ts';
+import { parseDuration } from '../durations.ts';
+import { UsageError, messageOf } from '../failure.ts';
+import { validateOptions } from '../options/accept.ts';
+import { ownerMark } from '../owner.ts';
+import type { ProgressOptions } from '../progress-options.ts';
+import { realClock } from '../real-clock.ts';
+import { findSystem } from '../registry/find-system.ts';
+import { createRunId } from '../run/run-id.ts';
+import { parseSetting, resolveSettings } from '../run/settings.ts';
+import { removeLeftovers } from '../worlds/clean-worlds.ts';
+import { assertValidSettings, assertWorldSupported } from '../worlds/compatibility.ts';
+import { chooseWorld } from '../worlds/worlds.ts';
+import { parsePin } from './cases.ts';
+import { toolNames } from './context.ts';
+import { selectFaults } from './faults.ts';
+import { type ExploreFlags, exploreOptions } from './options.ts';
+import type { Scenario } from './scenario.ts';
+import { Search, type SearchOptions, defaultBudget } from './search.ts';
+import { Testbed } from './testbed.ts';
+
+/** The options of `explore`: the flags of `dtest explore` in camel case, and progress callbacks. */
+export interface ExploreOptions extends ExploreFlags, ProgressOptions<string> {}
+
+/**
+ * Starts a system, and runs a scenario once without faults, then with each fault at each statement
+ * and with interleavings of its concurrent requests. Unless the verdict is valid, it rejects with an
+ * error that shows the failure and has the `Exploration` as `exploration`.
+ */
+export async function explore<Role extends string = string>(
+  system: string | DefinedSystem<Role>,
+  scenario: Scenario<NoInfer<Role>>,
+  options: ExploreOptions = {},
+): Promise<Exploration> {
+  if (typeof scenario !== 'function') {
+    throw new UsageError('expected explore(system, scenario), where the scenario is a function');
+  }
+  const formatPin: PinFormat = (pin) => `{ pin: '${pin}' }`;
+  const scenarios = { [scenario.name || 'scenario']: scenario as Scenario };
+  const exploration = await exploreScenarios(system, scenarios, { ...options, formatPin }).catch(
+    (error: unknown) => {
+      maskError(error);
+      throw error;
+    },
+  );
+  if (exploration.valid === 'valid') return exploration;
+  const error = new Error(escapeOutput(formatExploration(exploration, { formatPin })));
+  // Test runners print the enumerable properties of an error.
+  throw Object.defineProperty(error, 'exploration', { value: exploration });
+}
+
+/** Far from Unix times in seconds, which statements also mention. */
+const idRange = [1_000_000_000, 1_400_000_000] as const;
+
+/** Explores scenarios one after the other on one cluster, and saves the result. */
+export async function exploreScenarios(
+  given: string | DefinedSystem,
+  scenarios: Readonly<Record<string, Scenario>>,
+  {
+    formatPin,
+    signal,
+    onProgress,
+    onNote,
+    ...flags
+  }: ExploreOptions & { readonly formatPin: PinFormat },
+): Promise<Exploration> {
+  const startedAt = new Date();
+  const options = validateOptions(exploreOptions, flags);
+  const limits = parseLimits(options);
+  const system = await findSystem(given);
+  assertExplorable(system);
+  const settings = resolveSettings(system, (options.set ?? []).map(parseSetting));
+  const topology = { nodes: getDefaultNodes(system), roles: system.traits?.roles ?? [] };
+  assertValidSettings(system, settings, topology.nodes);
+  // Only the local world has statement proxies.
+  assertWorldSupported(system, 'local');
+  const { world } = await chooseWorld('local', system);
+  onNote?.(
+    `dtest explore · ${system.name}${topology.nodes === 0 ? '' : ` · ${formatRoles(topology.roles)}`}`,
+  );
+  for (const line of await removeLeftovers(world)) onNote?.(line);
+
+  const parent = join(options.store, `explore-${system.name.replaceAll(/[^\w.-]/g, '-')}`);
+  const directory = await createTimestampedDirectory(parent, startedAt);
+  const results: ScenarioResult[] = [];
+  const nameNodes = createNodeNamer(topology);
+  try {
+    await using undo = new AsyncDisposableStack();
+    const workDir = resolve(directory.path, 'work');
+    await mkdir(workDir);
+    undo.defer(() => rm(workDir, { recursive: true, force: true }));
+    onProgress?.('starting the system');
+    const runId = createRunId('explore', system.name);
+    const cluster = undo.use(
+      await world.start({
+        runId,
+        owner: ownerMark(),
+        keep: false,
+        nodes: nodeIds(topology.nodes),
+        system,
+        settings,
+        linkFaults: false,
+        statements: true,
+        workDir,
+        signal,
+      }),
+    );
+    undo.defer(() => saveLogs(cluster, directory.path));
+    const testbed = undo.use(await openTestbed(system, cluster, signal));
+    const first = randomInt(...idRange);
+    let current = first;
+    const nextIds = () => ({ first, current: ++current });
+    let search: Search | undefined;
+    for (const [name, scenario] of Object.entries(scenarios)) {
+      if (signal?.aborted !== true) await search?.recover();
+      const report = (message: string): void => onProgress?.(`${name} · ${message}`);
+      search = new Search({
+        ...limits,
+        name,
+        scenario,
+        testbed,
+        nextIds,
+        signal,
+        onProgress: report,
+      });
+      results.push(await search.run());
+    }
+  } catch (error) {
+    if (error instanceof Error) error.message = nameNodes(error.message);
+    throw error;
+  }
+
+  const exploration: Exploration = maskData({
+    valid: mergeValidity(results.map(({ valid }) => valid)),
+    system: system.name,
+    startedAt: startedAt.toISOString(),
+    elapsedMs: Date.now() - startedAt.getTime(),
+    path: directory.path,
+    scenarios: results,
+  });
+  const unwritten = await tryWriteArtifacts(directory, [
+    jsonArtifact('exploration.json', exploration),
+    { path: 'junit.xml', content: renderExplorationJunit(exploration, formatPin) },
+    { path: 'report.html', content: await renderExplorationPage(exploration, formatPin) },
+  ]);
+  for (const line of unwritten) onNote?.(`warning: ${line}`);
+  return exploration;
+}
+
+type Limits = Omit<
+  SearchOptions,
+  'name' | 'scenario' | 'testbed' | 'nextIds' | 'signal' | 'onProgress'
+>;
+
+function parseLimits(options: ReturnType<typeof validateOptions<typeof exploreOptions>>): Limits {
+  const { pairs, preemptions, maxFailures } = options;
+  try {
+    return {
+      pairs,
+      preemptions,
+      maxFailures,
+      faults: selectFaults(options.faults),
+      pins: (options.pin ?? []).flatMap(parsePin),
+      budget:
+        options.time === undefined
+          ? defaultBudget
+          : { timeMs: parseDuration(options.time, '--time'), minCases: 0 },
+      timeoutMs: parseDuration(options.timeout, '--timeout'),
+      delayMs: parseDuration(options.delay, '--delay'),
+    };
+  } catch (error) {
+    throw new UsageError(messageOf(error));
+  }
+}
+
+function assertExplorable({ name, traits, launch }: System): void {
+  if (traits?.roles === undefined) {
+    throw new UsageError(
+      `expected a system with \`roles\`, such as { db: postgres(), web: { nodes: 1, command } }, but ${name} has none`,
+    );
+  }
+  const names = [
+    ...traits.roles.map((role) => role.name),
+    ...(launch.databases ?? []).map(({ role }) => role),
+  ];
+  const taken = names.find((role) => toolNames.includes(role));
+  if (taken === undefined) return;
+  throw new UsageError(
+    `expected roles that are not called ${toolNames.join(', ')}, got ${taken}; rename it`,
+  );
+}
+
+async function openTestbed(
+  system: System,
+  cluster: Cluster,
+  signal?: AbortSignal,
+): Promise<Testbed> {
+  if (cluster.statements === undefined) {
+    throw new Error(`expected statement proxies for ${system.name}, got none`);
+  }
+  await system.driver.setup?.(cluster.nodes, undefined, { signal });
+  if (cluster.nodes.length > 0) {
+    await waitForReadiness(
+      { system, clock: realClock },
+      cluster,
+      signal === undefined ? {} : { signal },
+    );
+  }
+  return new Testbed(system, cluster, cluster.statements);
+}
+
+async function saveLogs({ nodes }: Cluster, path: string): Promise<void> {
+  for (const node of nodes) {
+    const content = maskSecrets(await node.logs().catch(messageOf));
+    await tryWriteArtifacts({ path }, [{ path: `nodes/${node.id}/node.log`, content }]);
+  }
+}

@@ -1,0 +1,105 @@
+/*
+ * Names the statements of a case, so that the same statement has the same name in the next one.
+ *
+ * "The fifth statement" changes with every poll of a background worker. A position is therefore a
+ * label and a count of only the statements with that label. The label has the roles and the shape,
+ * and what sets the scenario's statements apart from polls of the same shape: that they mention the
+ * case's ID, that they return rows, or for COMMIT, the statement that it commits.
+ */
+import { createHash } from 'node:crypto';
+import type { Statement, StatementMoment, StatementReply } from '../../core/statement.ts';
+
+export interface Position {
+  readonly label: string;
+  /** Starts at 1. */
+  readonly occurrence: number;
+  /** The label and the occurrence, as a pin has them. */
+  readonly name: string;
+}
+
+/** The IDs that the cases of an exploration have had so far. */
+export interface CaseIds {
+  readonly first: number;
+  readonly current: number;
+}
+
+const idMark = ' for id';
+
+/** Whether a label is that of a statement that mentions the ID of its case. */
+export function mentionsId(label: string): boolean {
+  return label.endsWith(idMark);
+}
+
+export class Positions {
+  readonly #ids: CaseIds;
+  readonly #getRole: (node: string) => string;
+  readonly #counts = new Map<string, number>();
+  /** By connection, the last statement with rows in its open transaction. */
+  readonly #lastEffects = new Map<number, string>();
+
+  constructor(ids: CaseIds, getRole: (node: string) => string) {
+    this.#ids = ids;
+    this.#getRole = getRole;
+  }
+
+  /** Whether the statement is late work of an earlier case. */
+  isLate(statement: Statement): boolean {
+    const { first, current } = this.#ids;
+    const numbers = listNumbers(statement);
+    return !numbers.includes(current) && numbers.some((each) => each >= first && each < current);
+  }
+
+  /** Counts a statement that is about to be sent. */
+  countBefore(statement: Statement): Position {
+    return this.#count('before', this.#label(statement));
+  }
+
+  /** Counts a statement that has been answered. */
+  countAfter(statement: Statement, reply: StatementReply): Position {
+    const hasRows = (reply.rows ?? 0) > 0;
+    const label = this.#label(statement);
+    if (reply.transaction === 'idle') this.#lastEffects.delete(statement.connection);
+    else if (hasRows) this.#lastEffects.set(statement.connection, statement.shape);
+    const isDistinct = hasRows && !this.#mentionsId(statement);
+    return this.#count('after', isDistinct ? `${label} with rows` : label);
+  }
+
+  #label(statement: Statement): string {
+    const { caller, callee, shape, connection } = statement;
+    const label = `${this.#getRole(caller)}>${this.#getRole(callee)} ${abbreviate(shape)}`;
+    if (this.#mentionsId(statement)) return label + idMark;
+    const effect = shape.includes(' ') ? undefined : this.#lastEffects.get(connection);
+    return effect === undefined ? label : `${label} of ${abbreviate(effect)}`;
+  }
+
+  #mentionsId(statement: Statement): boolean {
+    return listNumbers(statement).includes(this.#ids.current);
+  }
+
+  #count(moment: StatementMoment, label: string): Position {
+    const occurrence = (this.#counts.get(`${moment} ${label}`) ?? 0) + 1;
+    this.#counts.set(`${moment} ${label}`, occurrence);
+    return { label, occurrence, name: formatPosition(label, occurrence) };
+  }
+}
+
+export function formatPosition(label: string, occurrence: number): string {
+  return occurrence === 1 ? label : `${label} #${occurrence}`;
+}
+
+function listNumbers({ text, parameters }: Statement): readonly number[] {
+  return ([text, ...parameters].join(' ').match(/\d+/g) ?? []).map(Number);
+}
+
+const maxShapeLength = 48;
+
+/** Shortens a shape to text that needs no escaping in single quotes. A hash stands for the rest. */
+function abbreviate(shape: string): string {
+  const plain = shape
+    .replaceAll(/[^\w ?(),.*=<>/:{}-]/g, '')
+    .replaceAll(/ +/g, ' ')
+    .trim();
+  if (plain === shape && plain.length <= maxShapeLength) return plain;
+  const hash = createHash('sha256').update(shape).digest('hex').slice(0, 4);
+  return `${plain.slice(0, maxShapeLength).trimEnd()}~${hash}`;
+}

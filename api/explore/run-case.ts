@@ -1,0 +1,269 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { stripVTControlCharacters } from 'node:util';
+import { maskExternalText } from '../../core/secrets/mask.ts';
+import type { StatementConnection } from '../../core/statement.ts';
+import type { Problem, Step } from '../../reports/exploration/exploration.ts';
+import { runWithOwner } from '../../systems/custom/stray-errors.ts';
+import { formatDuration } from '../durations.ts';
+import { UsageError, messageOf } from '../failure.ts';
+import { CaseClock } from './case-clock.ts';
+import type { Case } from './cases.ts';
+import { TimeoutError, createContext, isAssertion } from './context.ts';
+import { type CaseIds, Positions } from './positions.ts';
+import type { Scenario } from './scenario.ts';
+import { type Alternative, Scheduler } from './scheduler.ts';
+import type { Testbed } from './testbed.ts';
+import { type Site, Trace } from './trace.ts';
+
+export interface CaseOptions {
+  readonly testbed: Testbed;
+  readonly scenario: Scenario;
+  readonly ids: CaseIds;
+  readonly background: ReadonlySet<string>;
+  readonly timeoutMs: number;
+  readonly delayMs: number;
+  /** How long the scenario may take, besides its own waits, before it counts as hung. */
+  readonly hangMs: number;
+  readonly stallMs: number;
+  readonly signal: AbortSignal | undefined;
+  /** Uncaught exceptions in the test's own process, which an earlier case may have started. */
+  readonly uncaught: unknown[];
+}
+
+/** What happened in one run of a scenario. */
+export interface CaseRun {
+  readonly problem: Problem | undefined;
+  /** Whether all faults were injected, and all switches made. */
+  readonly isReached: boolean;
+  /** The most requests that were in progress at the same time. */
+  readonly concurrency: number;
+  /** For each request, why the application did not serve it, or null. */
+  readonly outcomes: readonly (string | null)[];
+  readonly steps: readonly Step[];
+  readonly sites: readonly Site[];
+  readonly alternatives: readonly Alternative[];
+  /** Of the scenario alone. */
+  readonly durationMs: number;
+  readonly longestSilenceMs: number;
+}
+
+/** Work after the response, such as the acknowledgement of a job, belongs to the case. */
+const quietMs = 15;
+const maxTrailingMs = 500;
+const pollMs = 5;
+const exitPollMs = 50;
+
+/** Runs the scenario once. Rejects only if it misuses dtest, or on interruption. */
+export async function runCase(plan: Case, options: CaseOptions): Promise<CaseRun> {
+  using execution = new Execution(plan, options);
+  return await execution.run();
+}
+
+class Execution implements Disposable {
+  readonly #options: CaseOptions;
+  readonly #clock = new CaseClock();
+  readonly #end = new AbortController();
+  readonly #scheduler: Scheduler;
+  readonly #trace: Trace;
+  readonly #faultWork: Promise<unknown>[] = [];
+  readonly #cleanUps: (() => unknown)[] = [];
+  readonly #outcomes: (string | null)[] = [];
+  /** Resolves at the first crash. */
+  readonly #crash = Promise.withResolvers<Problem>();
+  #deadlineMs: number;
+  #durationMs = 0;
+  #isAbandoned = false;
+
+  constructor({ faults, switches }: Case, options: CaseOptions) {
+    const { testbed, ids, background, delayMs, stallMs } = options;
+    this.#options = options;
+    this.#deadlineMs = options.hangMs;
+    this.#scheduler = new Scheduler({
+      switches,
+      stallMs,
+      checkLockWait: async (statement) => {
+        const isWaiting = await testbed.waitsForLock(statement);
+        if (isWaiting) this.#trace.annotate(statement, 'waited for a lock');
+        return isWaiting;
+      },
+      onStall: () => (this.#deadlineMs += stallMs / 2),
+    });
+    this.#trace = new Trace({
+      testbed,
+      faults,
+      background,
+      delayMs,
+      positions: new Positions(ids, testbed.getRole),
+      scheduler: this.#scheduler,
+      onFaultWork: (work) => this.#track(work),
+    });
+  }
+
+  async run(): Promise<CaseRun> {
+    const { testbed, signal } = this.#options;
+    const inherited = this.#listTransactions().map(({ id }) => id);
+    testbed.proxies.intercept(this.#trace);
+    const driven = this.#scheduler.drive();
+    const watched = this.#watchExits();
+    const check = async () => (await this.#runScenario()) ?? this.#settle(inherited);
+    let problem = await Promise.race([this.#crash.promise, check()]).finally(() => this.#finish());
+    const steps = this.#trace.listSteps();
+    this.#isAbandoned = problem !== undefined;
+    const cleanUpProblem = await this.#cleanUp();
+    this.#end.abort();
+    await Promise.all([driven, watched]);
+    signal?.throwIfAborted();
+    // A crash explains whatever else went wrong.
+    problem =
+      (await Promise.race([this.#crash.promise, Promise.resolve(problem)])) ?? cleanUpProblem;
+    return {
+      problem,
+      isReached: this.#trace.hasInjectedAll && this.#scheduler.hasMadeAllSwitches,
+      concurrency: this.#scheduler.concurrency,
+      outcomes: this.#outcomes,
+      steps,
+      sites: this.#trace.sites,
+      alternatives: this.#scheduler.alternatives,
+      durationMs: this.#durationMs,
+      longestSilenceMs: this.#trace.longestSilenceMs,
+    };
+  }
+
+  [Symbol.dispose](): void {
+    this.#end.abort();
+    this.#clock[Symbol.dispose]();
+    this.#options.testbed.proxies.intercept(null);
+  }
+
+  async #runScenario(): Promise<Problem | undefined> {
+    const { scenario, ids, testbed, timeoutMs, signal } = this.#options;
+    const context = createContext({
+      id: ids.current,
+      testbed,
+      timeoutMs,
+      scheduler: this.#scheduler,
+      clock: this.#clock,
+      signal: this.#end.signal,
+      defer: (cleanUp) => void this.#cleanUps.unshift(cleanUp),
+      onWait: (waitMs) => (this.#deadlineMs += waitMs),
+      onOutcome: (error) => this.#outcomes.push(error),
+    });
+    const startMs = performance.now();
+    const running = this.#callUser(() => scenario(context));
+    const getDeadlineMs = (): number => (signal?.aborted === true ? 0 : this.#deadlineMs);
+    const hasEnded = await this.#clock.endsBefore(running, getDeadlineMs);
+    this.#durationMs = performance.now() - startMs;
+    if (hasEnded) return running.then(() => undefined, describeError);
+    const message = `the scenario hung: it had not ended after ${(this.#deadlineMs / 1000).toFixed(1)} s`;
+    return { kind: 'hang', message, log: [] };
+  }
+
+  /** Waits until the application is idle. Reports a transaction that stays open without a statement. */
+  async #settle(inherited: readonly number[]): Promise<Problem | undefined> {
+    const { testbed, timeoutMs } = this.#options;
+    this.#scheduler.release();
+    const endMs = performance.now() + maxTrailingMs;
+    while (performance.now() < Math.min(endMs, this.#trace.lastActivityMs + quietMs))
+      await sleep(pollMs);
+    await Promise.allSettled(this.#faultWork);
+    // A busy worker always has some transaction, so only those that are open now must end.
+    const sinceMs = performance.now();
+    let open = this.#listTransactions().filter(({ id }) => !inherited.includes(id));
+    const deadlineMs = this.#clock.elapsedMs + timeoutMs;
+    for (; open[0] !== undefined; await sleep(pollMs)) {
+      const { id, caller, callee } = open[0];
+      if (this.#clock.elapsedMs >= deadlineMs) {
+        const last = this.#trace.findLast(id);
+        if (last !== undefined) this.#trace.annotate(last, 'its transaction stayed open');
+        const message = `${testbed.getName(caller)} left a transaction on ${testbed.getName(callee)} open for ${formatDuration(timeoutMs)} after the scenario`;
+        return { kind: 'open-transaction', message, log: [] };
+      }
+      const current = this.#listTransactions().map((each) => each.id);
+      open = open.filter(
+        (each) => current.includes(each.id) && !this.#trace.wasIdleSince(each.id, sinceMs),
+      );
+    }
+    return undefined;
+  }
+
+  #listTransactions(): readonly StatementConnection[] {
+    const busy = this.#options.testbed.proxies.listBusyConnections();
+    return busy.filter(({ transaction }) => transaction !== 'idle');
+  }
+
+  async #finish(): Promise<void> {
+    this.#trace.disarm();
+    this.#scheduler.release();
+    await Promise.allSettled(this.#faultWork);
+  }
+
+  /** An error is no problem here, since the fault may have closed what a function wants to close. */
+  async #cleanUp(): Promise<Problem | undefined> {
+    const timeoutMs = this.#isAbandoned ? maxTrailingMs : this.#options.timeoutMs;
+    let problem: Problem | undefined;
+    for (const cleanUp of this.#cleanUps) {
+      const deadlineMs = this.#clock.elapsedMs + timeoutMs;
+      if (await this.#clock.endsBefore(this.#callUser(cleanUp), () => deadlineMs)) continue;
+      const message = `a deferred function hung for ${formatDuration(timeoutMs)}`;
+      problem ??= { kind: 'hang', message, log: [String(cleanUp)] };
+    }
+    return problem;
+  }
+
+  async #callUser(work: () => unknown): Promise<unknown> {
+    const onStray = (error: unknown): void => {
+      if (!this.#isAbandoned) this.#options.uncaught.push(error);
+    };
+    return await runWithOwner({ onStray }, work);
+  }
+
+  #track(work: Promise<unknown>): void {
+    const tracked = this.#clock.suspendDuring(work).catch((error: unknown) => {
+      const [message = '', ...log] = maskExternalText(messageOf(error)).split('\n');
+      this.#crash.resolve({ kind: 'crash', message, log });
+    });
+    this.#faultWork.push(tracked);
+  }
+
+  async #watchExits(): Promise<void> {
+    const { testbed, uncaught } = this.#options;
+    const { signal } = this.#end;
+    for (let isLast = false; !isLast;) {
+      isLast = await sleep(exitPollMs, false, { signal }).catch(() => true);
+      for (const error of uncaught.splice(0)) {
+        const message = `uncaught exception in the test's process: ${formatMessage(error)}`;
+        this.#crash.resolve({ kind: 'crash', message, log: listFrames(error) });
+      }
+      for (const { node, problem } of await testbed.takeExits()) {
+        if (problem === undefined) this.#track(testbed.restart(node));
+        else this.#crash.resolve(problem);
+      }
+    }
+  }
+}
+
+function describeError(error: unknown): Problem {
+  if (error instanceof UsageError) throw error;
+  if (error instanceof TimeoutError) {
+    const message = `${formatMessage(error.cause)} (${error.message})`;
+    return { kind: 'timeout', message, log: listFrames(error.cause) };
+  }
+  const kind = isAssertion(error) ? 'assertion' : 'error';
+  return { kind, message: formatMessage(error), log: listFrames(error) };
+}
+
+function formatMessage(error: unknown): string {
+  return maskExternalText(stripVTControlCharacters(messageOf(error))).replaceAll(/\s+/g, ' ');
+}
+
+const maxFrames = 3;
+
+/** Lists the first frames of a stack trace that are not in Node.js itself. */
+function listFrames(error: unknown): readonly string[] {
+  const lines = error instanceof Error ? (error.stack ?? '').split('\n') : [];
+  const frames = lines.filter((line) => /^\s+at .*[/\\]/.test(line) && !line.includes('node:'));
+  const own = frames.filter(
+    (line) => !line.includes('node_modules') && !line.includes(import.meta.dirname),
+  );
+  return (own.length > 0 ? own : frames).slice(0, maxFrames).map((line) => line.trim());
+}

@@ -1,0 +1,186 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Failure, Problem } from '../../reports/exploration/exploration.ts';
+import { type Case, formatPin, inOrder, withoutFaults } from './cases.ts';
+import { type CaseIds, Positions, mentionsId } from './positions.ts';
+import { type CaseOptions, type CaseRun, runCase } from './run-case.ts';
+
+export interface RunnerOptions extends Pick<
+  CaseOptions,
+  'testbed' | 'scenario' | 'timeoutMs' | 'delayMs' | 'signal'
+> {
+  readonly nextIds: () => CaseIds;
+}
+
+/** A case's run, and its failure if it could not be explained away. */
+export interface Attempt {
+  readonly run: CaseRun;
+  readonly failure?: Failure;
+}
+
+const shortListenMs = 200;
+/** Many workers poll once per second. */
+const longListenMs = 1100;
+const minStallMs = 200;
+/** A failure that depends on timing within the application may need several attempts. */
+const maxRepeats = 3;
+/**
+ * The first hang is suspected after this share of the timeout, since its repetition waits for all of
+ * it. If the application was merely slow to recover, all later cases get the whole timeout.
+ */
+const suspicionShare = 0.2;
+const timedProblems: readonly Problem['kind'][] = ['timeout', 'hang', 'open-transaction'];
+
+/**
+ * Runs the cases of one scenario on shared processes. A case may therefore fail because of an earlier
+ * one, or because the machine was busy, so a failure counts only if it recurs on new processes.
+ */
+export class Runner {
+  readonly warnings: string[] = [];
+  /** Whether the scenario no longer passes without faults, even on new processes. */
+  isBroken = false;
+  /** How the scenario runs without faults: in order, once its requests are known to race. */
+  control: Case = withoutFaults;
+  /** The labels of the statements that have been seen while no scenario ran. */
+  readonly background = new Set<string>();
+  readonly #options: RunnerOptions;
+  readonly #uncaught: unknown[] = [];
+  /** The cases since a process was last started. */
+  #history: Case[] = [];
+  #usual: Pick<CaseRun, 'durationMs' | 'longestSilenceMs' | 'concurrency'> | undefined;
+  #ids: CaseIds = { first: 0, current: 0 };
+  #needsReset = false;
+  #isPatient = false;
+
+  constructor(options: RunnerOptions) {
+    this.#options = options;
+  }
+
+  /** Runs the scenario twice without faults: to fill pools and caches, and to record it. */
+  async runBaseline(): Promise<CaseRun> {
+    const warmUp = await this.#run(this.control);
+    if (warmUp.problem !== undefined) return warmUp;
+    this.#usual = warmUp;
+    const baseline = await this.#run(this.control);
+    this.#usual = baseline;
+    const mayPoll = baseline.sites.some(({ mayBePoll }) => mayBePoll);
+    await this.#listen(mayPoll ? longListenMs : shortListenMs);
+    return baseline;
+  }
+
+  /** Runs a case. If it fails, finds out whether it, an earlier case or neither is the cause. */
+  async attempt(plan: Case): Promise<Attempt> {
+    const warmUp =
+      this.#needsReset || this.#options.testbed.isCold ? await this.#run(this.control) : undefined;
+    const run =
+      warmUp?.problem === undefined ? await this.#run(plan) : { ...warmUp, isReached: false };
+    const { problem } = run;
+    if (problem === undefined) return { run };
+    const isFaulted = run.isReached && formatPin(plan) !== '';
+    const pin = isFaulted ? formatPin(plan) : '';
+    const toAttempt = (doubt: string): Attempt => ({
+      run,
+      failure: { ...problem, pin, steps: run.steps, doubt },
+    });
+    if (problem.kind === 'error' && isFaulted) {
+      return toAttempt(
+        'A call may fail under a fault. Catch its error, and assert what must hold afterwards.',
+      );
+    }
+    const wasHasty = problem.kind === 'hang' && !this.#isPatient;
+    this.#isPatient ||= wasHasty;
+    const isTimed = timedProblems.includes(problem.kind);
+    const earlier = this.#history.filter((each) => each !== plan);
+    const suspects = [
+      [plan],
+      ...(earlier.length > 0 ? [earlier.slice(-1)] : []),
+      ...(isFaulted && !isTimed ? Array.from({ length: maxRepeats - 1 }, () => [plan]) : []),
+      ...(earlier.length > 1 ? [[...earlier, plan]] : []),
+    ];
+    for (const cases of suspects) {
+      const failure = await this.#reproduce(cases.filter((each) => formatPin(each) !== ''));
+      if (failure !== undefined) return { run, failure };
+      if (this.isBroken) {
+        return toAttempt(
+          'Afterwards the scenario also failed without faults. Give each case its own data, with `id`.',
+        );
+      }
+    }
+    if (wasHasty) return this.attempt(plan);
+    if (problem.kind === 'crash' && isFaulted)
+      return { run, failure: { ...problem, pin, steps: run.steps } };
+    if (!isTimed)
+      return toAttempt('It did not fail again. The scenario or the application depends on timing.');
+    this.warnings.push(
+      `a case timed out once, but not when it was repeated: ${formatPin(plan) || 'no fault'}: ${problem.message}`,
+    );
+    return { run: { ...run, problem: undefined } };
+  }
+
+  /** Leaves working processes to the next scenario. */
+  async recover(): Promise<void> {
+    if (this.#needsReset) await this.#options.testbed.reset();
+    this.#needsReset = false;
+  }
+
+  /** Runs cases on new processes, and then the scenario without faults, to see whether they recovered. */
+  async #reproduce(cases: readonly Case[]): Promise<Failure | undefined> {
+    this.#needsReset = true;
+    const control = cases.some(({ switches }) => switches !== undefined) ? inOrder : this.control;
+    this.isBroken = (await this.#run(control)).problem !== undefined;
+    if (this.isBroken || cases.length === 0) return undefined;
+    let lastSteps: CaseRun['steps'] = [];
+    let isReached = false;
+    for (const [at, plan] of [...cases, control].entries()) {
+      const run = await this.#run(plan);
+      const isAftermath = at === cases.length;
+      if (!isAftermath) {
+        isReached ||= run.isReached;
+        lastSteps = run.steps;
+      }
+      if (run.problem === undefined) continue;
+      if (!isReached) return undefined;
+      const prefix = isAftermath ? 'the next run, without faults, failed: ' : '';
+      const pin = formatPin(...cases.slice(0, at + 1));
+      const steps = isAftermath ? [...lastSteps, ...run.steps] : run.steps;
+      return { ...run.problem, message: prefix + run.problem.message, pin, steps };
+    }
+    return undefined;
+  }
+
+  async #run(plan: Case): Promise<CaseRun> {
+    const { testbed, timeoutMs, nextIds } = this.#options;
+    if (this.#needsReset) this.#history = [];
+    await this.recover();
+    this.#ids = nextIds();
+    testbed.isCold = false;
+    // In an interleaving, requests that would overlap run one after the other.
+    const turns = plan.switches === undefined ? 1 : Math.max(1, this.#usual?.concurrency ?? 1);
+    const usualMs = turns * (this.#usual?.durationMs ?? 2 * timeoutMs);
+    const isPatient = this.#isPatient || plan.faults.length === 0;
+    const run = await runCase(plan, {
+      ...this.#options,
+      ids: this.#ids,
+      background: this.background,
+      uncaught: this.#uncaught,
+      hangMs: usualMs + (isPatient ? timeoutMs : suspicionShare * timeoutMs),
+      stallMs: minStallMs + 1.5 * (this.#usual?.longestSilenceMs ?? minStallMs),
+    });
+    this.#needsReset = run.problem !== undefined;
+    if (plan.faults.some(({ kind }) => kind.name === 'kill')) this.#history = [];
+    if (plan.faults.length > 0) this.#history.push(plan);
+    return run;
+  }
+
+  /** Learns which statements the application sends while no scenario runs. */
+  async #listen(durationMs: number): Promise<void> {
+    const positions = new Positions(this.#ids, this.#options.testbed.getRole);
+    const learn = ({ label }: { readonly label: string }): undefined => {
+      if (!mentionsId(label)) this.background.add(label);
+    };
+    this.#options.testbed.proxies.intercept({
+      before: (statement) => learn(positions.countBefore(statement)),
+      after: (statement, reply) => learn(positions.countAfter(statement, reply)),
+    });
+    await sleep(durationMs);
+  }
+}

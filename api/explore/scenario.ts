@@ -1,0 +1,64 @@
+import type { Json } from '../../core/json.ts';
+import type { RoleEndpoint } from '../../systems/custom/peer.ts';
+
+/**
+ * A test that `explore` runs many times, and that must pass under every fault. `Role` has the names
+ * of the system's roles.
+ */
+export type Scenario<Role extends string = string> = (
+  context: ScenarioTools & Readonly<Record<Role, ScenarioRole>>,
+) => unknown;
+
+/** What a scenario receives besides its roles. */
+export interface ScenarioTools {
+  /** A number below 2³¹ that no other case has. Use it in every key, so that cases share no data. */
+  readonly id: number;
+  /**
+   * Repeats a check until it neither throws nor returns `false`, and resolves with its result. Default
+   * timeout: the option `timeout`.
+   */
+  readonly eventually: <Result>(
+    check: () => Result | Promise<Result>,
+    options?: { readonly timeout?: string },
+  ) => Promise<Result>;
+  /**
+   * Runs functions as concurrent requests, whose statements dtest interleaves. Resolves as
+   * `Promise.allSettled` does, but rejects if an assertion fails. Calls of `request` do not need it.
+   */
+  readonly concurrently: <Result>(
+    ...requests: readonly (() => Promise<Result>)[]
+  ) => Promise<PromiseSettledResult<Result>[]>;
+  /** Registers a function that runs without faults after the case, for example to close a pool. */
+  readonly defer: (cleanUp: () => unknown) => void;
+}
+
+/** A role as a scenario sees it. Its address leads through the proxy, where faults occur. */
+export interface ScenarioRole extends RoleEndpoint {
+  /**
+   * Sends an HTTP request such as `POST /orders {"key": 1}` to the role's next node. It never rejects
+   * because of a fault. `retries` repeats it after a broken connection or a status of 500 or more.
+   */
+  readonly request: (
+    text: string,
+    options?: {
+      readonly headers?: Readonly<Record<string, string | number>>;
+      readonly retries?: number;
+    },
+  ) => Promise<ScenarioResponse>;
+  /** Runs SQL on a `postgres()` role without faults, and resolves with the rows. */
+  readonly query: <Row = Record<string, unknown>>(
+    sql: string,
+    parameters?: readonly unknown[],
+  ) => Promise<Row[]>;
+  /** Runs a command on a `redis()` role without faults, and resolves with the reply. */
+  readonly command: (name: string, ...args: readonly (string | number)[]) => Promise<unknown>;
+}
+
+export interface ScenarioResponse {
+  /** Whether the status is 2xx. If not, the request may still have taken effect. */
+  readonly ok: boolean;
+  /** 0 if there was no response. */
+  readonly status: number;
+  /** The parsed JSON, or else the text. Without a response, the error. */
+  readonly body: Json;
+}

@@ -1,0 +1,170 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Address, Cluster, Node } from '../../core/cluster.ts';
+import { type Database, findDatabaseAddress } from '../../core/database.ts';
+import { isMonitored } from '../../core/incarnation.ts';
+import { type Role, listStartStages, mapNodeNames } from '../../core/roles.ts';
+import { type Statement, type StatementProxies, clientCaller } from '../../core/statement.ts';
+import type { System } from '../../core/system.ts';
+import type { Problem } from '../../reports/exploration/exploration.ts';
+import { waitForReadiness } from '../../runner/phases/readiness.ts';
+import { matchesExpectedExit } from '../../runner/verdict/crash-excuses.ts';
+import { describeExit } from '../../runner/verdict/crashes.ts';
+import { toRoleEndpoint } from '../../systems/custom/database-role.ts';
+import type { RoleEndpoint } from '../../systems/custom/peer.ts';
+import { type DatabaseClient, openDatabase } from '../../systems/databases/database-client.ts';
+import { realClock } from '../real-clock.ts';
+
+/** A role as the scenario reaches it: through the proxies. */
+export interface TestbedRole {
+  readonly name: string;
+  readonly endpoint: RoleEndpoint;
+  readonly addresses: readonly Address[];
+  /** Its client bypasses the proxies. */
+  readonly database?: { readonly protocol: Database['protocol']; readonly client: DatabaseClient };
+}
+
+/** The running system, which all cases share. It restarts the application's processes, never a database. */
+export class Testbed implements AsyncDisposable {
+  readonly roles: readonly TestbedRole[];
+  readonly proxies: StatementProxies;
+  /** Whether a process has started since the scenario last ran without faults. */
+  isCold = true;
+  readonly #system: System;
+  readonly #cluster: Cluster;
+  readonly #topology: readonly Role[];
+  readonly #programs: readonly Node[];
+  readonly #names: ReadonlyMap<string, string>;
+  readonly #restarts = new Set<Promise<void>>();
+  /** By node, how many of its exits have been seen. */
+  readonly #exitCounts = new Map<string, number>();
+
+  constructor(system: System, cluster: Cluster, proxies: StatementProxies) {
+    const { databases = [] } = system.launch;
+    const roles = system.traits?.roles ?? [];
+    this.proxies = proxies;
+    this.#system = system;
+    this.#cluster = cluster;
+    this.#topology = roles;
+    this.#names = mapNodeNames({ nodes: cluster.nodes.length, roles });
+    this.#programs = cluster.nodes.filter(
+      ({ id }) => !databases.some(({ server }) => server === id),
+    );
+    const programRoles = roles.filter(({ name }) => !databases.some(({ role }) => role === name));
+    this.roles = [
+      ...databases.map((database) => this.#describeDatabase(database)),
+      ...programRoles.map((role) => this.#describeProgram(role)),
+    ];
+  }
+
+  /** Returns the role of a caller or a callee. */
+  readonly getRole = (id: string): string =>
+    this.#topology.find(({ nodes }) => nodes.includes(id))?.name ?? this.getName(id);
+
+  getName(id: string): string {
+    return id === clientCaller ? 'test' : (this.#names.get(id) ?? id);
+  }
+
+  /** Returns the node of a caller that faults may kill or pause. */
+  findFaultableNode(caller: string): Node | undefined {
+    const isFaultable = this.#topology.some(
+      (role) => role.hasFaults && role.nodes.includes(caller),
+    );
+    return isFaultable ? this.#programs.find(({ id }) => id === caller) : undefined;
+  }
+
+  /** Starts a node once it has ended, as a supervisor would. */
+  restart(node: Node, ended = Promise.resolve()): Promise<void> {
+    this.isCold = true;
+    const restart = ended
+      .then(() => this.#start([node]))
+      .finally(() => this.#restarts.delete(restart));
+    this.#restarts.add(restart);
+    return restart;
+  }
+
+  async waitForRestarts(): Promise<void> {
+    await Promise.allSettled(this.#restarts);
+  }
+
+  /** Replaces every process of the application, and ends the transactions that were left open. */
+  async reset(): Promise<void> {
+    await this.waitForRestarts();
+    await Promise.all(this.#programs.map((node) => node.kill()));
+    for (const { id } of this.proxies.listBusyConnections()) this.proxies.closeConnection(id);
+    await this.takeExits();
+    this.isCold = true;
+    for (const ids of listStartStages({ nodes: 0, roles: this.#topology })) {
+      await this.#start(this.#programs.filter(({ id }) => ids.includes(id)));
+    }
+  }
+
+  /** Returns the exits since the last call. One without a problem is among the `expectedExits`. */
+  async takeExits(): Promise<readonly { readonly node: Node; readonly problem?: Problem }[]> {
+    const expected = (this.#system.traits?.expectedExits ?? []).map(String);
+    const found = [];
+    for (const node of this.#programs.filter(isMonitored)) {
+      const exits = (await node.incarnations()).flatMap(({ exit }) => exit ?? []);
+      const fresh = exits.slice(this.#exitCounts.get(node.id));
+      this.#exitCounts.set(node.id, exits.length);
+      for (const exit of fresh) {
+        const crash = describeExit({ node: node.id, startNs: 0, endNs: 0 }, exit);
+        const how =
+          crash.code === null
+            ? `was terminated by ${crash.signal}`
+            : `exited with code ${crash.code}`;
+        const message = `${this.getName(node.id)} ${how}${crash.cause === '' ? '' : `: ${crash.cause}`}`;
+        const problem: Problem = { kind: 'crash', message, log: crash.log };
+        found.push(
+          expected.some((each) => matchesExpectedExit(each, crash)) ? { node } : { node, problem },
+        );
+      }
+    }
+    return found;
+  }
+
+  /** Asks PostgreSQL whether a statement waits for a lock. */
+  async waitsForLock({ connection, callee }: Statement): Promise<boolean> {
+    const pid = this.proxies.listBusyConnections().find(({ id }) => id === connection)?.backendPid;
+    const client = this.roles.find(({ name }) => name === this.getRole(callee))?.database?.client;
+    if (pid === undefined || client === undefined) return false;
+    const sql = 'SELECT FROM unnest(pg_blocking_pids($1))';
+    // A pooler invents process IDs, and other servers lack the function. The wait then counts as a stall.
+    const rows = (await client.query(sql, [pid]).catch(() => [])) as readonly unknown[];
+    return rows.length > 0;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.waitForRestarts();
+    const closed = this.roles.map(async ({ database }) => database?.client[Symbol.asyncDispose]());
+    // A query of an abandoned scenario may wait for a lock until the cluster is removed.
+    await Promise.race([Promise.allSettled(closed), sleep(1000, undefined, { ref: false })]);
+  }
+
+  async #start(nodes: readonly Node[]): Promise<void> {
+    if (nodes.length === 0) return;
+    await Promise.all(nodes.map((node) => node.start()));
+    await waitForReadiness({ system: this.#system, clock: realClock }, this.#cluster, {});
+  }
+
+  #describeDatabase(database: Database): TestbedRole {
+    const { role: name, protocol, server } = database;
+    const direct = findDatabaseAddress(database, this.#cluster.nodes);
+    const address =
+      this.proxies.getClientAddress(typeof server === 'string' ? server : name) ?? direct;
+    return {
+      name,
+      endpoint: toRoleEndpoint(address, database.formatUrl(address)),
+      addresses: [address],
+      database: { protocol, client: openDatabase(protocol, database.formatUrl(direct)) },
+    };
+  }
+
+  #describeProgram({ name, nodes }: Role): TestbedRole {
+    const addresses = this.#programs
+      .filter(({ id }) => nodes.includes(id))
+      .flatMap(
+        (node) => this.proxies.getClientAddress(node.id) ?? Object.values(node.addresses)[0] ?? [],
+      );
+    return { name, addresses, endpoint: toRoleEndpoint(addresses[0] ?? { host: '', port: 0 }) };
+  }
+}

@@ -1,0 +1,186 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isPausable } from '../../core/cluster.ts';
+import {
+  type Statement,
+  type StatementDecision,
+  type StatementInterceptor,
+  type StatementMoment,
+  type StatementReply,
+  clientCaller,
+  supportsAction,
+} from '../../core/statement.ts';
+import type { Step } from '../../reports/exploration/exploration.ts';
+import type { PlacedFault } from './cases.ts';
+import { type FaultKind, faultKinds } from './faults.ts';
+import { type Position, type Positions, mentionsId } from './positions.ts';
+import type { Scheduler } from './scheduler.ts';
+import type { Testbed } from './testbed.ts';
+
+/** A position that a run has passed, and the faults that are possible there. */
+export interface Site extends Position {
+  readonly kinds: readonly FaultKind[];
+  /** Whether a node sent it on its own, as far as this run can tell. */
+  readonly mayBePoll: boolean;
+}
+
+export interface TraceOptions {
+  readonly testbed: Testbed;
+  readonly positions: Positions;
+  readonly scheduler: Scheduler;
+  readonly faults: readonly PlacedFault[];
+  /** The labels of the statements that have been seen while no scenario ran. */
+  readonly background: ReadonlySet<string>;
+  readonly delayMs: number;
+  /** Receives the part of a fault that takes time. The case lasts until it has ended. */
+  readonly onFaultWork: (work: Promise<unknown>) => void;
+}
+
+type Draft = { -readonly [Field in keyof Step]: Step[Field] };
+
+/** A scenario that loops would otherwise fill the memory. */
+const maxSteps = 10_000;
+
+/** Records the statements of one case, and injects its faults. */
+export class Trace implements StatementInterceptor {
+  /** The sites after the last fault of the case, in order. */
+  readonly sites: Site[] = [];
+  /** When the last statement or reply passed that is not background work. */
+  lastActivityMs = performance.now();
+  longestSilenceMs = 0;
+  readonly #options: TraceOptions;
+  readonly #faults: PlacedFault[];
+  readonly #steps = new Map<Statement, Draft>();
+  /** By connection, when it last left a transaction or had none. */
+  readonly #idleAtMs = new Map<number, number>();
+  #isArmed = true;
+
+  constructor(options: TraceOptions) {
+    this.#options = options;
+    this.#faults = [...options.faults];
+  }
+
+  get hasInjectedAll(): boolean {
+    return this.#faults.length === 0;
+  }
+
+  /** Returns the statements in the order in which they were sent. */
+  listSteps(): readonly Step[] {
+    return [...this.#steps.values()].map((step) => ({ ...step }));
+  }
+
+  annotate(statement: Statement, note: string): void {
+    const step = this.#steps.get(statement);
+    if (step !== undefined) step.note = note;
+  }
+
+  /** Returns the last statement of a connection. */
+  findLast(connection: number): Statement | undefined {
+    return [...this.#steps.keys()].findLast((statement) => statement.connection === connection);
+  }
+
+  /** Whether a connection has been outside a transaction since then. */
+  wasIdleSince(connection: number, sinceMs: number): boolean {
+    return (this.#idleAtMs.get(connection) ?? -Infinity) >= sinceMs;
+  }
+
+  /** Injects no more faults. */
+  disarm(): void {
+    this.#isArmed = false;
+  }
+
+  async before(statement: Statement): Promise<StatementDecision> {
+    const { positions, scheduler, background, testbed } = this.#options;
+    if (!this.#isArmed || positions.isLate(statement) || this.#steps.size >= maxSteps)
+      return undefined;
+    const position = positions.countBefore(statement);
+    const isBackground = background.has(position.label);
+    const request = await scheduler.admit(statement, position.label, isBackground);
+    this.#steps.set(statement, {
+      caller: testbed.getName(statement.caller),
+      callee: testbed.getName(statement.callee),
+      text: statement.text,
+      parameters: statement.parameters,
+      ...(request === undefined ? {} : { request }),
+      ...(isBackground ? { isBackground } : {}),
+    });
+    return this.#pass(statement, 'before', position);
+  }
+
+  async after(statement: Statement, reply: StatementReply): Promise<StatementDecision> {
+    if (reply.transaction === 'idle') this.#idleAtMs.set(statement.connection, performance.now());
+    const step = this.#steps.get(statement);
+    if (step === undefined) return undefined;
+    step.reply = reply.summary;
+    const position = this.#options.positions.countAfter(statement, reply);
+    // A poll that found something is part of the scenario.
+    if (!this.#options.background.has(position.label)) delete step.isBackground;
+    await this.#options.scheduler.complete(statement);
+    return this.#pass(statement, 'after', position);
+  }
+
+  onLost(statement: Statement): void {
+    void this.#options.scheduler.complete(statement);
+  }
+
+  #pass(statement: Statement, moment: StatementMoment, position: Position) {
+    if (!this.#isArmed) return undefined;
+    const isBackground = this.#options.background.has(position.label);
+    if (!isBackground) {
+      const nowMs = performance.now();
+      this.longestSilenceMs = Math.max(this.longestSilenceMs, nowMs - this.lastActivityMs);
+      this.lastActivityMs = nowMs;
+    }
+    const kinds = faultKinds.filter(
+      (kind) => kind.moment === moment && this.#isPossible(kind, statement),
+    );
+    const { caller, transaction, shape } = statement;
+    const mayBePoll =
+      caller !== clientCaller &&
+      transaction === 'idle' &&
+      shape.includes(' ') &&
+      !mentionsId(position.label);
+    if (this.hasInjectedAll) this.sites.push({ ...position, kinds, mayBePoll });
+    const due = this.#faults.find(
+      (fault) => fault.position === position.name && kinds.includes(fault.kind),
+    );
+    const step = this.#steps.get(statement);
+    if (due === undefined || step === undefined) return undefined;
+    this.#faults.splice(this.#faults.indexOf(due), 1);
+    step.fault = step.fault === undefined ? due.kind.effect : `${step.fault}; ${due.kind.effect}`;
+    return this.#inject(due.kind, statement);
+  }
+
+  #isPossible({ name, moment, action }: FaultKind, statement: Statement): boolean {
+    if (action !== undefined) return supportsAction(statement, moment, action);
+    if (name === 'idle-close') return statement.protocol !== 'http';
+    if (name === 'delay') return true;
+    const node = this.#options.testbed.findFaultableNode(statement.caller);
+    return node !== undefined && (name === 'kill' || isPausable(node));
+  }
+
+  async #inject({ name, action }: FaultKind, statement: Statement): Promise<StatementDecision> {
+    if (action !== undefined) return action;
+    const { testbed, delayMs, onFaultWork } = this.#options;
+    const node = testbed.findFaultableNode(statement.caller);
+    const perform = async (work: Promise<unknown>): Promise<void> => {
+      onFaultWork(work);
+      await Promise.allSettled([work]);
+    };
+    if (name === 'idle-close') {
+      // By then the reply has been written, and no further statement has been read.
+      setImmediate(() => testbed.proxies.closeConnection(statement.connection));
+    } else if (name === 'delay') {
+      await perform(sleep(delayMs));
+    } else if (name === 'kill' && node !== undefined) {
+      const killed = node.kill();
+      onFaultWork(testbed.restart(node, killed));
+      await perform(killed);
+      return { kind: 'reset' };
+    } else if (node !== undefined && isPausable(node)) {
+      const paused = node.pause();
+      onFaultWork(paused.then(() => sleep(delayMs)).then(() => node.resume()));
+      await perform(paused);
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,76 @@
+import type { Validity } from '../../core/verdict.ts';
+
+/** The result of `explore`, which is also saved as `exploration.json`. */
+export interface Exploration {
+  readonly valid: Validity;
+  readonly system: string;
+  /** ISO 8601. */
+  readonly startedAt: string;
+  /** Including the start of the system. */
+  readonly elapsedMs: number;
+  /** The directory with `report.html`, `junit.xml` and the nodes' logs. */
+  readonly path: string;
+  readonly scenarios: readonly ScenarioResult[];
+}
+
+export interface ScenarioResult {
+  readonly name: string;
+  readonly valid: Validity;
+  /** One sentence without a full stop. */
+  readonly reason: string;
+  /** The cases that ran, in order. */
+  readonly cases: readonly CaseResult[];
+  /** How many known cases did not run, by fault, or as `interleaving` or `pair`. */
+  readonly leftOut: Readonly<Record<string, number>>;
+  /** Why they did not run, as a clause. Absent if none was left out. */
+  readonly leftOutBecause?: string;
+  /** The evidence of the cases that failed or were inconclusive. */
+  readonly failures: readonly Failure[];
+  /** The run without faults. */
+  readonly baseline: { readonly durationMs: number; readonly steps: readonly Step[] };
+  readonly warnings: readonly string[];
+  readonly elapsedMs: number;
+}
+
+export interface CaseResult {
+  /** The case's faults or its order of requests, as the option `pin` accepts them. */
+  readonly pin: string;
+  /** `not-reached`: the statement that the case names was not sent. */
+  readonly result: 'passed' | 'failed' | 'inconclusive' | 'not-reached';
+  /** Including dtest's own checks before the next case. */
+  readonly durationMs: number;
+}
+
+/** What went wrong in one run of a scenario. */
+export interface Problem {
+  /** `timeout`: `eventually` gave up. `error`: the scenario threw something other than an assertion. */
+  readonly kind: 'assertion' | 'timeout' | 'hang' | 'crash' | 'open-transaction' | 'error';
+  readonly message: string;
+  /** A stack trace, or the end of a node's log. */
+  readonly log: readonly string[];
+}
+
+export interface Failure extends Problem {
+  /** Empty if the scenario failed without faults. */
+  readonly pin: string;
+  /** Why it does not prove a bug, and what to do. Absent if it does. */
+  readonly doubt?: string;
+  readonly steps: readonly Step[];
+}
+
+/** A statement in the trace of a case. */
+export interface Step {
+  readonly caller: string;
+  readonly callee: string;
+  readonly text: string;
+  readonly parameters: readonly (string | null)[];
+  /** In an interleaving, the number of the concurrent request that sent it. */
+  readonly request?: number;
+  /** Absent if the server did not reply. */
+  readonly reply?: string;
+  /** What dtest did at this statement. */
+  readonly fault?: string;
+  readonly note?: string;
+  /** Statements like it are also sent while no scenario runs. */
+  readonly isBackground?: boolean;
+}

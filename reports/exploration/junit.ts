@@ -1,0 +1,26 @@
+import { formatClassName, junitDocument } from '../junit-document.ts';
+import type { Exploration } from './exploration.ts';
+import { type PinFormat, formatScenario } from './text.ts';
+
+/** Renders `junit.xml` with one test case per scenario. An unknown verdict must not pass CI. */
+export function renderExplorationJunit(exploration: Exploration, formatPin: PinFormat): string {
+  const { system, startedAt, elapsedMs, scenarios, path } = exploration;
+  return junitDocument({
+    name: `explore ${system}`,
+    className: formatClassName('explore', system),
+    startedAt,
+    seconds: elapsedMs / 1000,
+    properties: { command: 'dtest explore' },
+    cases: scenarios.map((scenario) => {
+      const { name, valid, reason } = scenario;
+      const text = formatScenario(scenario, { formatPin });
+      const problem = { kind: 'failure', type: valid, message: reason, text } as const;
+      return {
+        name,
+        seconds: scenario.elapsedMs / 1000,
+        problem: valid === 'valid' ? null : problem,
+      };
+    }),
+    output: `${path}/report.html`,
+  });
+}

@@ -1,0 +1,90 @@
+import { count, duration, plural } from '../format.ts';
+import { oneLine } from '../markup/one-line.ts';
+import { formatVerdictWord } from '../summary.ts';
+import type { Exploration, Failure, ScenarioResult, Step } from './exploration.ts';
+import {
+  abridge,
+  countCases,
+  formatLeftOut,
+  formatReply,
+  formatRoute,
+  formatStatement,
+} from './steps.ts';
+
+/** Returns the line that runs only one case of a scenario: a command, or the options of `explore`. */
+export type PinFormat = (pin: string, scenario: string) => string;
+
+export interface TextOptions {
+  readonly formatPin: PinFormat;
+  /** Default: false. */
+  readonly color?: boolean;
+}
+
+const maxSteps = 40;
+const maxStatementLength = 64;
+
+/** Formats an exploration for the terminal, or for the error of a test. */
+export function formatExploration(exploration: Exploration, options: TextOptions): string {
+  const { scenarios, path } = exploration;
+  const blocks = scenarios.map((scenario) =>
+    formatScenario(scenario, options, scenarios.length > 1),
+  );
+  return `${blocks.join('\n\n')}\n${label('report', `${path}/report.html`)}`;
+}
+
+/** Formats the verdict of one scenario with its evidence. */
+export function formatScenario(
+  scenario: ScenarioResult,
+  options: TextOptions,
+  isNamed = false,
+): string {
+  const { name, valid, reason, cases, failures, warnings, elapsedMs } = scenario;
+  const title = isNamed ? `${oneLine(name, 100)}: ` : '';
+  const counts = (['passed', 'failed', 'inconclusive', 'not-reached'] as const)
+    .map((result) => [countCases(scenario, result), result.replace('-', ' ')] as const)
+    .filter(([number, result]) => number > 0 || result !== 'inconclusive')
+    .map(([number, result]) => `${count(number)} ${result}`);
+  const leftOut = formatLeftOut(scenario);
+  return [
+    `${formatVerdictWord(valid, options.color ?? false)}  ${title}${oneLine(reason, 500)}`,
+    '',
+    ...failures.flatMap((failure, at) => [
+      ...(at === 0 ? [] : [oneLine(failure.message, 500), '']),
+      ...formatFailure(failure, failure.pin === '' ? null : options.formatPin(failure.pin, name)),
+      '',
+    ]),
+    label('cases', `${count(cases.length)} ran in ${duration(elapsedMs)}: ${counts.join(', ')}`),
+    label('left out', leftOut ?? 'none'),
+    ...warnings.map((warning) => label('warning', oneLine(warning, 500))),
+  ].join('\n');
+}
+
+function formatFailure({ steps, log, doubt }: Failure, pin: string | null): readonly string[] {
+  return [
+    ...formatSteps(steps),
+    ...(log.length === 0 ? [] : ['', ...log.slice(0, 8).map((line) => `  ${oneLine(line, 200)}`)]),
+    ...(doubt === undefined ? [] : ['', doubt]),
+    ...(pin === null ? [] : ['', label('pin', pin)]),
+  ];
+}
+
+function formatSteps(steps: readonly Step[]): readonly string[] {
+  const hasRequests = steps.some(({ request }) => request !== undefined);
+  const rows = abridge(steps, maxSteps).map((step) => {
+    if (typeof step === 'number') return [`… ${plural(step, 'statement')}`];
+    const request = hasRequests
+      ? [step.request === undefined ? '' : `request ${step.request}`]
+      : [];
+    const outcome = step.fault === undefined ? formatReply(step, 50) : `✗ ${step.fault}`;
+    return [...request, formatRoute(step), formatStatement(step, maxStatementLength), outcome];
+  });
+  const getWidth = (column: number): number =>
+    Math.max(...rows.map((row) => (row.length > 1 ? (row[column]?.length ?? 0) : 0)));
+  return rows.map((row) =>
+    `  ${row.map((cell, at) => cell.padEnd(getWidth(at))).join('  ')}`.trimEnd(),
+  );
+}
+
+function label(name: string, text: string): string {
+  return `${name.padEnd(10)} ${text}`;
+}

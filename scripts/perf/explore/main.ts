@@ -1,0 +1,38 @@
+// Measures what a case of `explore` costs beyond its scenario. Exits with 1 above the limit.
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { defineShop, schema } from '../../../api/explore/testing/shop-system.ts';
+import { explore, postgres } from '../../../index.ts';
+
+const maxOverheadMs = 100;
+
+const store = await mkdtemp(join(tmpdir(), 'dtest-bench-'));
+const setup = join(store, 'schema.sql');
+await writeFile(setup, schema);
+const runs: { readonly startMs: number; readonly endMs: number }[] = [];
+try {
+  const { scenarios } = await explore(
+    defineShop(postgres({ setup })),
+    async ({ web, id }) => {
+      const startMs = performance.now();
+      await Promise.all([1, 2].map(() => web.request(`POST /orders/${id}`, { retries: 2 })));
+      runs.push({ startMs, endMs: performance.now() });
+    },
+    // The other faults restart a process or wait on purpose.
+    { faults: 'reset,close,idle-close,failover,conflict', time: '5m', store },
+  );
+  const median = (values: readonly number[]): number =>
+    values.toSorted((one, other) => one - other)[Math.floor(values.length / 2)] ?? NaN;
+  const scenarioMs = median(runs.map(({ startMs, endMs }) => endMs - startMs));
+  const overheadMs = median(
+    runs.slice(1).map(({ startMs }, at) => startMs - (runs[at]?.endMs ?? NaN)),
+  );
+  process.stdout.write(
+    `${scenarios[0]?.cases.length} cases; median scenario ${scenarioMs.toFixed(1)} ms, ` +
+      `median overhead ${overheadMs.toFixed(1)} ms (limit: ${maxOverheadMs} ms)\n`,
+  );
+  process.exitCode = overheadMs <= maxOverheadMs ? 0 : 1;
+} finally {
+  await rm(store, { recursive: true });
+}
