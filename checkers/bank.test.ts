@@ -35,7 +35,7 @@ it('without a configured total, blames the read that differs from the majority',
   );
 });
 
-it('detects reads with a wrong total, and names the worst one', () => {
+it('detects reads with a wrong total, and names the first one', () => {
   const verdict = check(`
     0 invoke read
     0 ok read [10,0]
@@ -46,7 +46,7 @@ it('detects reads with a wrong total, and names the worst one', () => {
   `);
   expect(verdict.valid).toBe('invalid');
   expect(verdict.summary).toBe(
-    'process 1 read a total of 13 at event 5, but 1 of 3 reads saw 10; --total sets the true total (wrongTotal: 2)',
+    'process 1 read a total of 11 at event 3, but 1 of 3 reads saw 10; --total sets the true total (wrong total: 2)',
   );
 });
 
@@ -69,7 +69,7 @@ it('detects reads with missing or unexpected accounts', () => {
   const verdict = check(conserved, { accounts: ['a', 'b', 'c'] });
   expect(verdict.valid).toBe('invalid');
   expect(verdict.summary).toBe(
-    'process 0 read balances at event 2 without the accounts c (wrongAccounts: 2)',
+    'process 0 read balances at event 2 without the accounts c (wrong accounts: 2)',
   );
   expect(check(conserved, { accounts: ['a'] }).summary).toContain('with the unexpected accounts b');
   expect(check(conserved, { accounts: ['b', 'a'] }).valid).toBe('valid');

@@ -1,7 +1,7 @@
 import type { Checker } from '../core/checker.ts';
 import type { OpEvent } from '../core/event.ts';
-import { operationsOf } from '../core/history.ts';
-import type { Json } from '../core/json.ts';
+import { type Operation, operationsOf } from '../core/history.ts';
+import type { Json, JsonObject } from '../core/json.ts';
 import {
   type Tally,
   createEventTimeFormatter,
@@ -83,8 +83,7 @@ export function bank(options: BankOptions = {}): Checker {
       const inconclusiveReasons: string[] = [];
       let reads = 0;
       for (const own of groupByKey(operations).values()) {
-        const seen = own.map(successOf).filter((event) => readOps.includes(event?.op ?? ''));
-        const readable = checkReads(analysis, seen as readonly OpEvent[], options);
+        const readable = checkReads(analysis, own, options);
         reads += readable;
         if (total === undefined && readable === 1) {
           inconclusiveReasons.push(
@@ -119,7 +118,14 @@ function listInconclusiveReasons(reads: number, { unreadable, at }: Analysis): s
 }
 
 /** Checks the reads of one bank, and returns how many of them were readable. */
-function checkReads(analysis: Analysis, reads: readonly OpEvent[], given: BankOptions): number {
+function checkReads(
+  analysis: Analysis,
+  operations: readonly Operation[],
+  given: BankOptions,
+): number {
+  const reads = operations
+    .flatMap((each) => successOf(each) ?? [])
+    .filter(({ op }) => readOps.includes(op));
   const readable: { read: OpEvent; balances: Balances; total: number }[] = [];
   for (const read of reads.toSorted((one, other) => one.index - other.index)) {
     const balances = parseBalances(read.value);
@@ -136,8 +142,12 @@ function checkReads(analysis: Analysis, reads: readonly OpEvent[], given: BankOp
       : { total: given.total, source: `${given.total} was expected` };
   if (readable.length > 0) analysis.totals.add(expected.total);
   const accounts = given.accounts === undefined ? null : new Set(given.accounts);
-  for (const { read, balances, total } of readable) {
-    checkTotal(analysis, read, total, expected);
+  const firstWrong = readable.findIndex(({ total }) => total !== expected.total);
+  for (const [at, { read, balances, total }] of readable.entries()) {
+    const difference = Math.abs(total - expected.total);
+    const causes =
+      at === firstWrong ? findTransfers(operations, readable[at - 1]?.read, read, difference) : [];
+    checkTotal(analysis, [read, ...causes], total, expected);
     if (accounts !== null) checkAccounts(analysis, read, { balances, accounts });
     checkBalances(analysis, read, balances);
   }
@@ -154,17 +164,48 @@ function inferTotal(totals: readonly number[]): ExpectedTotal {
   return { total: best.total, source };
 }
 
+const maxTransfers = 3;
+
+/**
+ * Finds the last read with the right total, and the updates that may have taken effect between it
+ * and the first wrong read. Transfers of exactly the difference are the likeliest cause.
+ */
+function findTransfers(
+  operations: readonly Operation[],
+  lastRight: OpEvent | undefined,
+  wrong: OpEvent,
+  difference: number,
+): OpEvent[] {
+  const since =
+    operations.find(({ complete }) => complete === lastRight && complete !== undefined)?.invoke
+      .index ?? 0;
+  const updates = operations.filter(({ invoke, complete }) => {
+    const isSettled = complete !== undefined && complete.phase !== 'info' && complete.index < since;
+    const wasSent = complete?.reason !== 'unreachable';
+    return !readOps.includes(invoke.op) && wasSent && !isSettled && invoke.index < wrong.index;
+  });
+  const matching = updates.filter(
+    ({ invoke }) => (invoke.value as JsonObject | null)?.amount === difference,
+  );
+  const transfers = (matching.length > 0 ? matching : updates).slice(-maxTransfers);
+  return [
+    ...(lastRight === undefined ? [] : [lastRight]),
+    ...transfers.map(({ invoke }) => invoke),
+  ];
+}
+
+/** Later wrong totals usually follow from the first, so the earliest is the most severe. */
 function checkTotal(
   { wrongTotal, at }: Analysis,
-  read: OpEvent,
+  [read, ...causes]: readonly [OpEvent, ...OpEvent[]],
   total: number,
   { total: expected, source }: ExpectedTotal,
 ): void {
   if (total === expected) return;
   wrongTotal.add({
-    severity: Math.abs(total - expected),
+    severity: -read.index,
     words: `process ${read.process} read a total${formatKeySuffix(read)} of ${total} at ${at(read)}, but ${source}`,
-    events: [read],
+    events: [...causes, read],
     evidence: { index: read.index, total, expected, balances: truncateValue(read.value) },
   });
 }
@@ -203,7 +244,7 @@ function checkBalances({ negative, at }: Analysis, read: OpEvent, balances: Bala
   if (lowest === undefined || lowest[1] >= 0) return;
   const [account, balance] = lowest;
   negative.add({
-    severity: -balance,
+    severity: -read.index,
     words: `process ${read.process} read a balance of ${balance} in account ${account}${formatKeySuffix(read)} at ${at(read)}`,
     events: [read],
     evidence: { index: read.index, account, balance },

@@ -33,9 +33,9 @@ it.each([
   expect(check(reading(value)).valid).toBe(expected);
 });
 
-it('names the read that is furthest from a possible sum', () => {
+it('names the read whose sum is impossible', () => {
   expect(check(reading(9)).summary).toBe(
-    'process 0 read 9 at event 7, but only 3 to 6 was possible (outside: 1)',
+    'process 0 read 9 at event 7, but only 3 to 6 was possible (impossible sum: 1)',
   );
 });
 

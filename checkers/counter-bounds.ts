@@ -101,7 +101,8 @@ function checkCounter(
     const value = read.value as number;
     const report = (reason: string): void =>
       outside.add({
-        severity: Math.max(0, least - value, value - most),
+        // Later wrong sums usually follow from the first.
+        severity: -read.index,
         words: `process ${read.process} read ${value}${formatKeySuffix(read)}${finalReads === null ? '' : ' in its final read'} at ${formatTime(read)}, but ${reason}`,
         events: [read],
         evidence: { index: read.index, value, least, most },

@@ -74,6 +74,26 @@ export interface VerdictInput {
   readonly details?: JsonObject;
 }
 
+/** The names under which a summary counts the kinds of findings whose field names are not plain English. */
+const plainNames: Readonly<Record<string, string>> = {
+  outside: 'impossible sum',
+  foreign: 'never written',
+  different: 'different results',
+  owners: 'conflicting owners',
+  far: 'too many hops',
+  uneven: 'uneven load',
+  moved: 'needless moves',
+  violated: 'keys',
+  persistent: 'lasting split brain',
+  inSession: 'decrease within a process',
+  inRealTime: 'decrease across processes',
+  tokenOrder: 'tokens out of order',
+};
+
+function toPlainName(kind: string): string {
+  return plainNames[kind] ?? kind.replaceAll(/[A-Z]/gu, (letter) => ` ${letter.toLowerCase()}`);
+}
+
 /** The standard name of a kind of finding, or null if it has none. */
 function nameFinding(checker: string, kind: string): AnomalyName | null {
   switch (kind) {
@@ -108,14 +128,16 @@ export function createVerdict(input: VerdictInput): Verdict {
   const [worstKind = '', worstTally] = violated[0] ?? [];
   const worst = worstTally?.worst();
   if (worst !== undefined) {
-    const counts = violated.map(([kind, tally]) => `${kind}: ${tally.count()}`).join(', ');
+    const counts = violated
+      .map(([kind, tally]) => `${toPlainName(kind)}: ${tally.count()}`)
+      .join(', ');
     const anomaly = nameFinding(checker, worstKind);
     const prefix = anomaly === null ? '' : `${anomaly}: `;
     return {
       checker,
       valid: 'invalid',
       summary: `${prefix}${worst.words} (${counts})`,
-      details: anomaly === null ? details : { ...details, anomaly },
+      details: { ...details, worstKind, ...(anomaly !== null && { anomaly }) },
     };
   }
   if (inconclusiveReasons.length > 0) {

@@ -23,6 +23,8 @@ export interface Log {
   readonly valueAt: Map<number, Json>;
   readonly offsetOf: Map<string | number, number>;
   highestPolled: number;
+  /** The poll that returned the highest offset. */
+  highestPoll?: OpEvent;
 }
 
 export function getOrCreateLog(logs: Map<string, Log>, key: string): Log {

@@ -154,6 +154,7 @@ function recordPolls(analysis: Analysis, event: OpEvent): void {
     if (outcome === undefined) report(analysis, 'unexpected', observation, 'which was never sent');
     if (outcome === 'fail') report(analysis, 'unexpected', observation, 'whose send failed');
     log.polled.add(id);
+    if ((message.offset ?? -Infinity) > log.highestPolled) log.highestPoll = event;
     log.highestPolled = Math.max(log.highestPolled, message.offset ?? -Infinity);
     recordOffset(analysis, log, observation);
   }
@@ -242,7 +243,7 @@ function checkPollOrder(analysis: Analysis, operations: readonly Operation[]): v
 }
 
 function findUnpolled({ anomalies, unpolled, unpolledKeys }: Analysis, log: Log): void {
-  const { sends, polled, highestPolled } = log;
+  const { sends, polled, highestPolled, highestPoll } = log;
   for (const [id, { outcome, message, event }] of sends) {
     if (outcome !== 'ok' || polled.has(id)) continue;
     const { key, offset, value } = message;
@@ -260,7 +261,7 @@ function findUnpolled({ anomalies, unpolled, unpolledKeys }: Analysis, log: Log)
     anomalies.lost.add({
       severity: highestPolled - offset,
       words: `${describeMessage(message)} was acknowledged and never polled, although offset ${highestPolled} was`,
-      events: [event],
+      events: highestPoll === undefined ? [event] : [event, highestPoll],
       evidence,
     });
   }

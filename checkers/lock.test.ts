@@ -25,7 +25,7 @@ describe('mutual exclusion', () => {
     const verdict = check(acquire(0, 3) + acquire(1, 4) + release(0) + release(1));
     expect(verdict.valid).toBe('invalid');
     expect(verdict.summary).toBe(
-      'process 0 (token 3) got the lock at event 1 and released it at event 4, but process 1 (token 4) got it at event 3 (twoHolders: 1)',
+      'process 0 (token 3) got the lock at event 1 and released it at event 4, but process 1 (token 4) got it at event 3 (two holders: 1)',
     );
   });
 

@@ -36,7 +36,7 @@ it.each<[string, string, MonotonicOptions, string]>([
 it('names both reads and both processes of the largest decrease', () => {
   const { summary } = verdictOn(brief(read(0, 5) + read(1, 4) + read(2, 1)));
   expect(summary).toBe(
-    'process 2 got 1 at event 5, after process 0 had got 5 at event 1 (inRealTime: 2)',
+    'process 2 got 1 at event 5, after process 0 had got 5 at event 1 (decrease across processes: 2)',
   );
 });
 

@@ -52,6 +52,7 @@ interface Item {
   /** Returns of enqueues that succeeded. */
   readonly acknowledged: OpEvent[];
   delivered: number;
+  isDuplicated?: true;
 }
 
 /** An acknowledged element that was never dequeued, and the operation that then found the queue empty. */
@@ -224,7 +225,9 @@ function deliver(account: Account, item: Item | undefined, event: OpEvent, value
   }
   if (item.delivered >= item.begun) {
     const words = `${who}, although it had already come out as often as it had been enqueued`;
-    account.duplicated.add({ severity: 0, words, events: [event], evidence });
+    if (item.isDuplicated !== true)
+      account.duplicated.add({ severity: 0, words, events: [event], evidence });
+    item.isDuplicated = true;
     return;
   }
   item.delivered++;

@@ -139,10 +139,10 @@ function reference(events: readonly OpEvent[]) {
       );
       const seeing = reads.filter((read) => read.values.includes(value));
       const early = seeing.filter(({ to }) => !adds.some(({ invoke }) => invoke.index < to));
-      counts.unexpected += early.length;
-      counts.duplicated += seeing.filter(
-        (read) => read.values.filter((each) => each === value).length > 1,
-      ).length;
+      counts.unexpected += Number(early.length > 0);
+      counts.duplicated += Number(
+        seeing.some((read) => read.values.filter((each) => each === value).length > 1),
+      );
       const fair = seeing.filter((read) => !early.includes(read));
       const known = Math.min(
         ...adds.flatMap(({ complete }) => (complete?.phase === 'ok' ? [complete.index] : [])),

@@ -4,7 +4,6 @@ import { type Operation, operationsOf } from '../core/history.ts';
 import type { Json, JsonObject } from '../core/json.ts';
 import { describeEarlyRead, isPastDeadline, listLastRecoveryReads } from './final-reads.ts';
 import {
-  type Finding,
   type Tally,
   createEventTimeFormatter,
   createTally,
@@ -41,6 +40,8 @@ interface Analysis {
   readonly stale: Tally;
   readonly duplicated: Tally;
   readonly unexpected: Tally;
+  /** The elements of the current set that are counted as duplicated or unexpected, by kind. */
+  readonly reported: Set<string>;
   /** For each element that was not lost: how long, at least, reads lacked it after it was known. */
   readonly invisibleNs: number[];
   /** For each lost element: how long, at least, reads still showed it after it was known. */
@@ -137,6 +138,7 @@ function createAnalysis(operations: readonly Operation[], settleMs: number | nul
     stale: createTally(),
     duplicated: createTally(),
     unexpected: createTally(),
+    reported: new Set(),
     invisibleNs: [],
     survivedNs: [],
     attempted: 0,
@@ -169,6 +171,7 @@ function checkSet(analysis: Analysis, operations: readonly Operation[]): void {
     return [{ invoke: operation.invoke, complete, values: elementsIn(complete.value) }];
   });
   const elements = collectElements(operations);
+  analysis.reported.clear();
   const failedAdds = collectFailedAdds(operations);
   // If reads may be stale, one replica's final read must not excuse another's.
   const last = new Set(analysis.settleMs === null ? [] : listLastRecoveryReads(reads));
@@ -233,30 +236,34 @@ function checkRead(
         failed === undefined
           ? `, which ${unexplained}`
           : `, whose add by process ${failed.process} was reported as failed at ${analysis.at(failed)}`;
-      analysis.unexpected.add(describeInvalidElement(analysis, read, { value, how: '', why }));
+      reportElement(analysis, 'unexpected', read, { value, how: '', why });
     }
   }
   for (const value of repeated.values()) {
-    analysis.duplicated.add(
-      describeInvalidElement(analysis, read, { value, how: ' more than once', why: '' }),
-    );
+    reportElement(analysis, 'duplicated', read, { value, how: ' more than once', why: '' });
   }
   return shown;
 }
 
-function describeInvalidElement(
-  { at }: Analysis,
+/** Counts an element once, however many reads show it. */
+function reportElement(
+  analysis: Analysis,
+  kind: 'unexpected' | 'duplicated',
   { complete }: Read,
   { value, how, why }: { readonly value: Json; readonly how: string; readonly why: string },
-): Finding {
+): void {
+  const { at, reported } = analysis;
+  const name = JSON.stringify([kind, valueKey(value)]);
+  if (reported.has(name)) return;
+  reported.add(name);
   const { process, key, index } = complete;
   const where = key === undefined ? '' : `from key ${JSON.stringify(key)} `;
-  return {
+  analysis[kind].add({
     severity: 0,
     words: `process ${process} read ${where}element ${formatValue(value)}${how} at ${at(complete)}${why}`,
     events: [complete],
     evidence: { value: truncateValue(value), index },
-  };
+  });
 }
 
 function checkElement(

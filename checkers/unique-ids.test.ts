@@ -41,8 +41,11 @@ it.each(['', '0 invoke generate\n0 ok generate'])('is unknown without any identi
   expect(check(text).valid).toBe('unknown');
 });
 
-it('shows at most 16 examples and counts the rest', () => {
-  const twenty = Array.from({ length: 21 }, () => '0 invoke generate\n0 ok generate 1').join('\n');
+it('shows at most 16 examples and counts each identifier once', () => {
+  const twenty = Array.from(
+    { length: 60 },
+    (_, at) => `0 invoke generate\n0 ok generate ${at % 20}`,
+  ).join('\n');
   const { details } = check(twenty);
   expect(details?.duplicated).toMatchObject({ count: 20, leftOut: 4 });
 });

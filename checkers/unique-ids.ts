@@ -32,6 +32,7 @@ export const uniqueIds: Checker = {
     let hasLargeIds = false;
     for (const own of groupByKey(operations).values()) {
       const first = new Map<string | number, OpEvent>();
+      const repeated = new Set<OpEvent>();
       for (const operation of own) {
         const event = successOf(operation);
         if (event === null) continue;
@@ -48,7 +49,8 @@ export const uniqueIds: Checker = {
         }
         const before = first.get(valueKey(value));
         if (before === undefined) first.set(valueKey(value), event);
-        else {
+        else if (!repeated.has(before)) {
+          repeated.add(before);
           duplicated.add({
             severity: 0,
             words: `identifier ${formatValue(value)}${formatKeySuffix(event)} was handed out twice: to process ${before.process} at ${at(before)} and to process ${process} at ${at(event)}`,

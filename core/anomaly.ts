@@ -4,6 +4,7 @@
  */
 export const anomalyNames = [
   'split brain',
+  'read from the future',
   'lost write',
   'dirty read',
   'duplicate',

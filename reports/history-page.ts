@@ -1,11 +1,11 @@
 import type { Results } from '../core/run.ts';
 import { buildRunCharts } from './charts/all.ts';
+import { renderExplanationSection } from './explanation/section.ts';
 import { plural } from './format.ts';
 import { type Markup, markup } from './markup/markup.ts';
 import { clip, shorten } from './markup/visible.ts';
 import { operationBlock } from './operations/block.ts';
 import { chartSection } from './page/chart-section.ts';
-import { evidenceSection } from './page/evidence-section.ts';
 import { renderPage } from './page/frame.ts';
 import { renderLinearizationSection } from './page/linearization-section.ts';
 import { checkerSection, metricsSection, verdictCard } from './page/sections.ts';
@@ -41,7 +41,7 @@ export function historyPage(checked: CheckedHistoryReport): Promise<string> {
   };
   const parts: readonly (readonly [id: string, name: string, section: Markup | null])[] = [
     ['verdict', 'Verdict', verdictCard(headline)],
-    ['evidence', 'Evidence', evidenceSection(checked)],
+    ['explanation', 'What happened', renderExplanationSection(checked)],
     ['linearization', 'Linearization', renderLinearizationSection(results.verdict)],
     ['charts-section', 'Charts', isTimed ? chartSection(checked) : untimed()],
     ['timeline', 'Timeline', operations === null ? null : operationSection(operations)],

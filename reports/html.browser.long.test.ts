@@ -135,21 +135,19 @@ describe.skipIf(path === undefined)('report.html in a browser (skipped without C
     expect((await axisOf(opened, 2))[0]).toBe(0);
   });
 
-  it('steps through a counterexample with keys, buttons and the pointer', async () => {
+  it('steps through an explanation with keys and the pointer', async () => {
     await using opened = await open(invalidRun({ ops: 100 }));
     const failure = opened.page.locator('.failure').first();
     const details = (): Promise<string | null> => failure.locator('.details').textContent();
+    const textOf = (number: number): Promise<string | null> =>
+      opened.page.locator(`.story > li:nth-child(${number}) > .value`).textContent();
     expect(await details()).toContain('cannot be linearized');
     await failure.locator('[data-order="1"]').focus();
-    expect(await details()).toContain('takes effect as number 1, after which the state is 2');
-    expect(await failure.locator('[data-order="2"].later').count()).toBe(1);
+    expect(await details()).toBe(await textOf(1));
     await opened.page.keyboard.press('ArrowRight');
-    expect(await details()).toContain('takes effect as number 2');
-    expect(await failure.locator('[data-order="2"].later').count()).toBe(0);
-    await failure.getByRole('button', { name: 'Step forward' }).click();
-    expect(await details()).toContain('takes effect as number 3');
+    expect(await details()).toBe(await textOf(2));
     await failure.locator('[data-order="5"] .what').hover();
-    expect(await details()).toContain('takes effect as number 5');
+    expect(await details()).toBe(await textOf(5));
   });
 
   it('navigates the timeline by keyboard without trapping the focus', async () => {

@@ -29,7 +29,7 @@ describe('report.html', () => {
       '✗ Invalid',
       run.results.reason,
       run.command,
-      '<h2>Evidence: ',
+      '<h2>What happened',
       'Charts</h2>',
     ].map((text) => page.indexOf(text, page.indexOf('<main>')));
     expect(places).toEqual([...places].sort((a, b) => a - b));
@@ -50,7 +50,7 @@ describe('report.html', () => {
       { ...begin, index: 0, timeNs: 6e9, phase: 'end' },
     ] as HistoryEvent[];
     expect(unescaped(await pageOf({ ...run, history: historyOf(events) }))).toMatch(
-      /Fault from 0\.000 s to 6\.000 s: <strong>n2 cut off/u,
+      /0\.0000 s.*partition fault: n2 cut off; healed at 6\.000 s/u,
     );
   });
 

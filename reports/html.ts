@@ -6,7 +6,6 @@ import { type Markup, markup } from './markup/markup.ts';
 import { shorten } from './markup/visible.ts';
 import { messageBlocks } from './messages/block.ts';
 import { operationBlock } from './operations/block.ts';
-import { evidenceSection } from './page/evidence-section.ts';
 import { chartSection } from './page/chart-section.ts';
 import { renderPage } from './page/frame.ts';
 import {
@@ -35,7 +34,6 @@ function reportPage(run: Run): Promise<string> {
   const parts: readonly (readonly [id: string, name: string, section: Markup | null])[] = [
     ['verdict', 'Verdict', verdictSection(run)],
     ['explanation', 'What happened', renderExplanationSection(run)],
-    ['evidence', 'Evidence', evidenceSection(run)],
     ['messages', 'Messages', messageSection(messages)],
     ['thresholds', 'Thresholds', thresholdSection(run)],
     ['faults', 'Faults', faultSection(run)],

@@ -3,8 +3,8 @@ import type { Reporter } from '../core/reporter.ts';
 import { formatRoles } from '../core/roles.ts';
 import type { Run, ThresholdResult } from '../core/run.ts';
 import type { Verdict } from '../core/verdict.ts';
-import { evidenceText } from './evidence-text.ts';
-import { isExplained } from './explanation/explanation.ts';
+import { explain, getExplanation } from './explanation/explain.ts';
+import { formatExplanation } from './explanation/text.ts';
 import { formatMeasured } from './format.ts';
 import {
   type JunitCase,
@@ -13,7 +13,6 @@ import {
   junitDocument,
 } from './junit-document.ts';
 import { shorten } from './markup/visible.ts';
-import { formatWitness } from './witness-text.ts';
 
 /**
  * Renders `junit.xml` for CI: one suite for the run, with a case for each verdict and threshold.
@@ -69,12 +68,15 @@ function buildCases(run: Run): JunitCase[] {
   const { reason } = results;
   const runProblem: JunitProblem | null = isHarness
     ? { kind: 'error', type: 'harness', message: reason, text: reason }
-    : verdictProblem(runVerdict, describeViolation(run));
+    : verdictProblem(runVerdict, formatExplanation(getExplanation(run)));
   return [
     { name: 'run', seconds: results.stats.durationMs / 1000, problem: runProblem },
     ...leaves(results.verdict).map((verdict) => ({
       name: `checker ${shorten(verdict.checker, 100)}`,
-      problem: verdictProblem(verdict, verdict.valid === 'invalid' ? evidenceText(verdict) : ''),
+      problem: verdictProblem(
+        verdict,
+        formatExplanation(explain({ history: run.history, results: { verdict } })),
+      ),
     })),
     ...results.thresholds.map((threshold) => ({
       name: `threshold ${shorten(threshold.text, 100)}`,
@@ -89,11 +91,6 @@ const maxVerdicts = 500;
 function leaves(verdict: Verdict): Verdict[] {
   const parts = verdict.parts ?? [];
   return parts.length === 0 ? [verdict] : parts.flatMap(leaves).slice(0, maxVerdicts);
-}
-
-function describeViolation(run: Run): string {
-  const story = isExplained(run) ? run.explanation.story.map((each) => shorten(each, 1000)) : [];
-  return [formatWitness(run), story.join('\n')].join('\n\n').trim();
 }
 
 function verdictProblem(verdict: Verdict, evidence: string): JunitProblem | null {

@@ -2,7 +2,8 @@ import { formatWorld } from '../core/cluster.ts';
 import type { Reporter } from '../core/reporter.ts';
 import type { Run } from '../core/run.ts';
 import { describeExercised } from './exercised.ts';
-import { isExplained } from './explanation/explanation.ts';
+import { getExplanation } from './explanation/explain.ts';
+import { formatExplanationMarkdown } from './explanation/text.ts';
 import {
   count,
   duration,
@@ -21,7 +22,6 @@ import {
   formatOutcomes,
 } from './outcomes.ts';
 import { plantedBugNote } from './planted-bug.ts';
-import { formatWitnessMarkdown } from './witness-markdown.ts';
 
 /** Renders `summary.md`, for CI job summaries and pull request comments. */
 export const markdown: Reporter = {
@@ -43,8 +43,7 @@ function markdownText(run: Run): string {
     describeExercised(run)
       .map(([label, text]) => `- **${label}:** ${cell(text, 2000)}`)
       .join('\n'),
-    ...formatWitnessMarkdown(run),
-    isExplained(run) ? cell(run.explanation.story.join(' '), 4000) : '',
+    ...formatExplanationMarkdown(getExplanation(run)),
     `${formatWorld(plan.world)}, ${plural(plan.nodes, 'node')}, ${plural(ok + fail + info, 'operation')} in ${duration(stats.durationMs)}: ${formatOutcomes(stats)}; ${rate(stats.throughput)}.`,
     formatErrors(stats),
     formatInDoubt(stats),

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { evidenceText } from './evidence-text.ts';
 import { markdown } from './markdown.ts';
 import { revealHiddenCharacters } from './markup/visible.ts';
 import { formatSummary } from './summary.ts';
@@ -17,19 +16,12 @@ describe('the terminal summary', () => {
     expect(lines.at(-1)).toBe(`reproduce  ${run.command}`);
   });
 
-  it('shows the operation that cannot be linearized', () => {
-    const { verdict } = invalidRun({ ops: 10 }).results;
-    expect(evidenceText(verdict).split('\n')).toEqual([
-      'key 3: process 12 read 2 after the write of 5 had returned',
-      '  #  operation  process     called  lasted  then',
-      '  1  write 2    0 on n1   4.0000 s    4 ms  state 2',
-      '  2  read → 2   1 on n2   4.0010 s  4.5 ms  state 2',
-      '  3  cas 2 → 5  1 on n2   4.0080 s    3 ms  state 5',
-      '  4  write 5    0 on n1   4.0070 s  895 ms  state 5',
-      '  5  read → 5   1 on n2   4.9040 s    4 ms  state 5',
-      '  6  read → 5   4 on n4   4.3000 s  610 ms  state 5',
-      '  ✗  read → 2   12 on n3  4.9200 s  1.4 ms  cannot be linearized',
-    ]);
+  it('numbers the steps, and marks the operation that cannot be linearized', () => {
+    const text = formatSummary(invalidRun({ ops: 10 }));
+    expect(text).toMatch(/^ +\d+\. 4\.0070 s {2}process 0: write 5 on n1, ok after 895 ms/mu);
+    expect(text).toMatch(
+      /^✗ +\d+\. 4\.9200 s {2}process 12: read → 2 on n3 .*;\s+cannot be linearized/mu,
+    );
   });
 
   it('has colours only on request', () => {

@@ -2,7 +2,8 @@ import { formatWorld } from '../core/cluster.ts';
 import type { Run, RunStats } from '../core/run.ts';
 import { listCaveats } from './caveats.ts';
 import { describeExercised } from './exercised.ts';
-import { explanationText } from './explanation/text.ts';
+import { getExplanation } from './explanation/explain.ts';
+import { formatExplanation } from './explanation/text.ts';
 import {
   count,
   duration,
@@ -24,12 +25,11 @@ import {
 import { plantedBugNote } from './planted-bug.ts';
 import { type Column, textTable } from './text-table.ts';
 import { wrapIndented } from './wrap.ts';
-import { formatWitness } from './witness-text.ts';
 
 export interface SummaryOptions {
   /** Whether to use terminal colours. Default: false. */
   readonly color?: boolean;
-  /** Limits an invalid run to its verdict, one counterexample and its story. Default: false. */
+  /** Limits an invalid run to its verdict and explanation. Default: false. */
   readonly brief?: boolean;
 }
 
@@ -66,9 +66,7 @@ export function formatSummary(
     '',
     about,
     ...(isBrief ? [] : formatCounts(results.stats)),
-    ...(valid === 'invalid'
-      ? ['', formatWitness(run, { brief }), '', explanationText(run, { brief })]
-      : []),
+    ...(valid === 'invalid' ? ['', formatExplanation(getExplanation(run))] : []),
     '',
     ...listCaveats(run).map((caveat) => wrapIndented(caveat, 0, lineWidth)),
     '',

@@ -23,7 +23,7 @@ it.each<[string, (scene: Scene) => Claims, string, RegExp]>([
     'a term has two leaders, one after the other',
     ({ nowMs }) => (nowMs <= 1000 ? { n1: 4 } : { n3: 4 }),
     'invalid',
-    /2 nodes claimed to lead in term 4: n1 at .*, n3 at .*\(sameTerm: 1\)$/,
+    /2 nodes claimed to lead in term 4: n1 at .*, n3 at .*\(same term: 1\)$/,
   ],
   [
     'a deposed leader never steps down',

@@ -4,6 +4,7 @@ import { checkers } from '../../checkers/index.ts';
 import type { CheckContext, Checker } from '../../core/checker.ts';
 import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import { explain } from '../../reports/explanation/explain.ts';
 import type { InvalidHistory } from './alternatives.ts';
 import { BlockList } from './block-list.ts';
 import { chooseChecker } from './choose-checker.ts';
@@ -91,9 +92,14 @@ export async function checkInMemory(
     witness,
     doubts: diagnostics.doubts,
   });
+  const explanation =
+    request.omitsEvidence === true
+      ? null
+      : explain({ history: { events: () => events }, results: { verdict: qualified } });
   return {
     chosen,
     verdict: qualified,
+    ...(explanation && { explanation }),
     operations,
     counts: witness.countOperations(),
     notes: [

@@ -2,6 +2,7 @@ import type { Unrecognized } from '../../checkers/formats/mapping/findings.ts';
 import { isTimeout } from '../../checkers/work.ts';
 import type { CheckContext } from '../../core/checker.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import type { Explanation } from '../../reports/explanation/explanation.ts';
 import { count } from '../../reports/format.ts';
 import type { CheckerSelection, ChosenChecker } from './choose-checker.ts';
 import type { VisitResult, VisitOptions } from './event-visit.ts';
@@ -45,6 +46,7 @@ export interface CheckOutcome {
   /** Present if a checker ran. */
   readonly counts?: OperationCounts;
   readonly notes: readonly string[];
+  readonly explanation?: Explanation;
   /** Whether the signal or a lack of memory stopped it before a checker ran. */
   readonly isIncomplete?: boolean;
 }

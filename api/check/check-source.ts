@@ -4,6 +4,7 @@ import type { ModelEntry } from '../../checkers/models/model.ts';
 import { isTimeout } from '../../checkers/work.ts';
 import type { CheckContext } from '../../core/checker.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import type { Explanation } from '../../reports/explanation/explanation.ts';
 import { loadModel } from '../load-model.ts';
 import type { Completed } from '../options/option.ts';
 import { type AssumedValues, listAssumedValues } from './assumed-values.ts';
@@ -41,6 +42,8 @@ export interface CheckedFile {
   readonly assumed?: AssumedValues;
   readonly tookMs: number;
   readonly verdict: Verdict;
+  /** For an invalid history that was checked in memory, the steps that led to the violation. */
+  readonly explanation?: Explanation;
   readonly notes: readonly string[];
   /** What stopped the check before a checker could report anything. The verdict is then unknown. */
   readonly stoppedBy?: 'timeout' | 'signal' | 'memory';
@@ -80,15 +83,13 @@ export async function checkSource(
   const selection = await resolveCheckerRequest(source, settings);
   const history = await openSourceHistory(source, settings, selection);
   const startMs = performance.now();
-  const { chosen, verdict, operations, counts, notes, isIncomplete } = await checkAndReview(
-    history,
-    {
+  const { chosen, verdict, operations, counts, notes, explanation, isIncomplete } =
+    await checkAndReview(history, {
       ...callbacks,
       selection,
       budget: settings.budget,
       stream: isStreamed(source, settings),
-    },
-  );
+    });
   const checked: CheckedFile = {
     file: source.name,
     format: history.format,
@@ -104,6 +105,8 @@ export async function checkSource(
       }),
     tookMs: Math.round(performance.now() - startMs),
     verdict,
+    // Another reading of the file may have replaced the verdict.
+    ...(explanation?.headline === verdict.summary && { explanation }),
     notes,
     ...(isIncomplete === true ? { stoppedBy: findStopCause(callbacks.signal) } : {}),
   };

@@ -6,9 +6,10 @@ import { linearizable } from '../../checkers/linearizability/index.ts';
 import { createBundledModel } from '../../checkers/models/index.ts';
 import { brief } from '../../checkers/testing/brief.ts';
 import type { OpEvent } from '../../core/event.ts';
+import { historyOf } from '../../core/history.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { collectEvidence } from '../../reports/evidence/evidence.ts';
-import { drawTimeline } from '../../reports/evidence/timeline.ts';
+import { renderExplanationSection } from '../../reports/explanation/section.ts';
 import { checkFiles } from '../../cli/check/check-files.ts';
 import { checkFlagsFor, filesOf } from '../../cli/testing/check-flags-for.ts';
 import { formatEvidenceLines } from '../../cli/check/evidence-lines.ts';
@@ -79,18 +80,18 @@ describe('the evidence of a streaming checker', () => {
   const invalidVerdict = verdict as unknown as Verdict;
 
   it('names the operation that cannot be linearized, and explains why no order is shown', () => {
-    const lines = formatEvidenceLines(invalidVerdict);
+    const lines = formatEvidenceLines({ verdict: invalidVerdict });
     expect(lines.filter((line) => line.includes('✗'))).toHaveLength(1);
-    expect(lines.at(-1)).toContain(
+    expect(lines.join(' ')).toContain(
       'no order of the operations is shown, because the history was checked',
     );
   });
 
   it('is rendered with the operations that were in flight', () => {
     const [failure] = collectEvidence(invalidVerdict).flatMap(({ failures }) => failures);
-    const { picture, undrawn } = drawTimeline(failure!, 'failure');
-    expect(undrawn).toBe(0);
-    expect(picture.markup.match(/class="operation /g)).toHaveLength(failure!.operations.length);
-    expect(picture.markup).toContain('cannot be linearized');
+    const results = { verdict: invalidVerdict };
+    const { markup = '' } = renderExplanationSection({ history: historyOf([]), results }) ?? {};
+    for (const { label } of failure!.operations) expect(markup).toContain(label);
+    expect(markup).toContain('cannot be linearized');
   });
 });

@@ -1,86 +1,109 @@
+import { join } from 'node:path';
 import { type StateSummary, summarizeFields } from '../../core/state-summary.ts';
 import { getRoleInfo } from '../../core/protocol.ts';
 import type { Run } from '../../core/run.ts';
 import { defaultOf } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
 import { findCounterexample } from '../../reports/evidence/witness.ts';
-import { chooseSteps } from '../../reports/explanation/choose-steps.ts';
-import {
-  type RunTrace,
-  buildObservedTrace,
-  describeRole,
-} from '../../reports/explanation/run-trace.ts';
+import { explain } from '../../reports/explanation/explain.ts';
 import type { Explanation } from '../../reports/explanation/explanation.ts';
-import { type Provenance, findProvenance } from '../../reports/explanation/provenance.ts';
-import { buildStory } from '../../reports/explanation/story.ts';
-import { type Violation, toViolation } from '../../reports/explanation/violation.ts';
-import { hasStatusSamples } from '../../reports/records.ts';
-import { encodeKey } from '../../systems/json-bytes.ts';
+import { describeRole } from '../../reports/explanation/roles.ts';
+import { type Scene, createScene } from '../../reports/explanation/scene.ts';
+import type { RunTrace } from '../../reports/explanation/trace.ts';
+import { historyFile } from '../../results/run-directory.ts';
+import { encodeAppended, encodeKey } from '../../systems/json-bytes.ts';
+import { readNodeLogs } from '../check/run-logs.ts';
 import { type Parts, loadParts } from '../registry/parts.ts';
 import { simulate } from '../run/simulate.ts';
 import { isSameHistory } from '../run/trace-messages.ts';
+import { findNecessaryFaults } from './necessary-faults.ts';
 import { createTraceRecorder } from './trace-recorder.ts';
-import { createWriteFollower } from './write-follower.ts';
 
 /**
- * Explains the counterexample of an invalid run; null for other runs. A simulated run is repeated
- * with every step traced. For other runs, or if the seed no longer produces this history, only the
- * recorded history and node statuses are used.
+ * Explains the witness of an invalid run; null for other runs. A simulated run is repeated with
+ * every step traced, and then without some of its faults. For other runs, or if the seed no longer
+ * produces this history, only the saved records are used.
  */
 export async function explainRun(
   run: Run,
   { canSimulate = true } = {},
 ): Promise<Explanation | null> {
-  const { plan, history } = run;
+  const { plan, path, facts } = run;
   const counterexample = findCounterexample(run);
   if (counterexample === null) return null;
-  const found = toViolation(counterexample);
-  const violation = { ...found, ...findProvenance(history, found) };
-  const parts =
-    canSimulate && plan.world === 'sim' ? await loadParts(plan).catch(() => null) : null;
-  const trace =
-    (parts === null ? null : await traceSimulation(run, parts, violation)) ??
-    buildObservedTrace(
-      [...history.events()],
-      hasStatusSamples(run) ? run.statusSamples : [],
-      violation.atNs,
-    );
-  const { invariants = [], behaviorInvariants = [] } = parts?.system.simulation ?? {};
+  if (plan.world !== 'sim') {
+    const settings =
+      plan.systemFile === undefined && canSimulate
+        ? await loadParts(plan).then(
+            ({ system }) => listChangedSettings(run, system),
+            () => [],
+          )
+        : [];
+    return explain({ ...run, settings, logs: [...readNodeLogs(join(path, historyFile))] });
+  }
+  const parts = canSimulate ? await loadParts(plan).catch(() => null) : null;
+  if (parts === null) return explain(run);
+  const scene = createScene(counterexample);
+  const traced = await traceSimulation(run, parts, scene);
+  // A campaign saves many failures, and must not spend its time on them.
+  const necessity =
+    traced === null || facts.campaign !== undefined
+      ? null
+      : await findNecessaryFaults(run, parts, { scene, events: traced.events });
+  const { invariants = [], behaviorInvariants = [] } = parts.system.simulation ?? {};
+  const { evidence } = scene;
   const rule = [...invariants, ...behaviorInvariants].find(
-    ({ name }) => name === violation.brokenInvariant?.invariant,
+    ({ name }) => evidence.kind === 'invariant' && name === evidence.brokenInvariant.invariant,
   );
-  return {
-    schema: 1,
-    summary: violation.witness.summary,
-    atNs: trace.entries.at(-1)?.timeNs ?? 0,
-    story: buildStory(trace, violation, rule?.summary),
-    settings: parts === null ? [] : listChangedSettings(run, parts.system),
-    steps: chooseSteps(trace.entries, violation, { isShrunk: plan.operations !== undefined }),
-    nodes: summarizeNodes(trace, violation),
-  };
+  return explain({
+    ...run,
+    ...(traced && { trace: traced.trace }),
+    ...(necessity && { necessity }),
+    ...(rule && { rule: rule.summary }),
+    settings: listChangedSettings(run, parts.system),
+  });
 }
 
 async function traceSimulation(
   { plan, history }: Run,
   parts: Parts,
-  violation: Violation & Provenance,
-): Promise<RunTrace | null> {
-  const { system } = parts;
-  const protocol = system.simulation?.createProtocol?.(plan.settings);
+  scene: Scene,
+): Promise<{ readonly trace: RunTrace; readonly events: number } | null> {
+  const { simulation } = parts.system;
+  const protocol = simulation?.createProtocol?.(plan.settings);
   if (protocol === undefined) return null;
-  const keys = violation.keys.map(encodeKey);
+  const keys = scene.focus.keys.map(encodeKey);
+  const elements = scene.followed.filter(({ isElement }) => isElement);
   const summarize = (state: unknown): StateSummary => {
     const { role: _, ...held } =
-      system.simulation?.summarizeState?.(state as never, keys) ?? summarizeFields(state);
-    return { role: describeRole(getRoleInfo(protocol, state)), ...held };
+      simulation?.summarizeState?.(state as never, keys) ?? summarizeFields(state);
+    // A summary shortens a long list, so each followed element gets a field of its own.
+    const copies = elements.flatMap(({ key, value }) => {
+      const { stored = '' } = simulation?.readKey?.(state as never, encodeKey(key)) ?? {};
+      const count = `\n${stored}`
+        .split(`\n${encodeAppended(value).trimEnd()}`)
+        .slice(1)
+        .filter((rest) => rest === '' || rest.startsWith('\n')).length;
+      return count === 0
+        ? []
+        : [
+            [
+              `key ${key}, element ${JSON.stringify(value)}`,
+              count === 1 ? 'stored' : `stored ${count} times`,
+            ] as const,
+          ];
+    });
+    const others = Object.entries(held).filter(
+      ([name]) => !elements.some(({ key }) => name.endsWith(`key ${key}`)),
+    );
+    return {
+      role: describeRole(getRoleInfo(protocol, state)),
+      ...Object.fromEntries([...copies, ...others]),
+    };
   };
-  const follow = createWriteFollower(
-    violation.followed,
-    (state, key) => system.simulation?.readKey?.(state as never, key) ?? { stored: undefined },
-  );
-  const recorder = createTraceRecorder(violation, { summarize, follow });
-  const { execution } = await simulate(plan, { parts, trace: recorder.trace });
-  return isSameHistory(execution.history, history) ? recorder.finish() : null;
+  const recorder = createTraceRecorder(scene, summarize);
+  const { execution, events } = await simulate(plan, { parts, trace: recorder.trace });
+  return isSameHistory(execution.history, history) ? { trace: recorder.finish(), events } : null;
 }
 
 /** The settings that differ from their defaults. A planted bug is reported separately. */
@@ -90,25 +113,4 @@ function listChangedSettings({ plan: { settings } }: Run, system: System): reado
     const isDefault = value === undefined || value === defaultOf(spec, settings);
     return isDefault || spec.name === 'bug' ? [] : `${spec.name}=${value}`;
   });
-}
-
-const maxNodes = 7;
-
-/** The state of each node. In a large cluster, nodes named by the violation come first. */
-function summarizeNodes(
-  { held }: RunTrace,
-  { witness, operations }: Violation,
-): Explanation['nodes'] {
-  const named = [
-    witness.node,
-    ...(witness.summary.match(/\bn\d+\b/gu) ?? []),
-    ...operations.map(({ invoke }) => invoke.node),
-  ];
-  return [...new Set([...named, ...held.keys()])]
-    .flatMap((node = '') => {
-      const own = held.get(node);
-      return own === undefined ? [] : { node, held: own };
-    })
-    .slice(0, maxNodes)
-    .sort((one, other) => one.node.localeCompare(other.node, 'en', { numeric: true }));
 }

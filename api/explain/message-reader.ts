@@ -1,28 +1,21 @@
 import { formatBriefly, formatFields } from '../../core/state-summary.ts';
-import type { Message } from '../../reports/explanation/run-trace.ts';
-import { listWrites } from '../../reports/explanation/provenance.ts';
-import type { Violation } from '../../reports/explanation/violation.ts';
+import type { FollowedValue } from '../../reports/evidence/dependencies.ts';
+import type { Message } from '../../reports/explanation/trace.ts';
 import { encodeAppended, encodeValue, encodeKey } from '../../systems/json-bytes.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/**
- * Creates a function that describes a message of any protocol, and detects whether it carries a
- * write of the counterexample.
- */
-export function createMessageReader({
-  operations,
-}: Violation): (message: unknown) => Pick<Message, 'kind' | 'fields' | 'carries'> {
-  const writes = operations.flatMap(({ invoke }) =>
-    listWrites(invoke).map(({ key, value, isElement }) => ({
-      index: invoke.index,
-      key: encodeKey(key),
-      bytes: isElement ? encodeAppended(value) : encodeValue(value),
-    })),
-  );
+/** Creates a function that describes a message of any protocol, and finds the followed values in it. */
+export function createMessageReader(
+  followed: readonly FollowedValue[],
+): (message: unknown) => Pick<Message, 'kind' | 'fields' | 'carries'> {
+  const writes = followed.map(({ key, value, isElement }) => ({
+    key: encodeKey(key),
+    bytes: isElement ? encodeAppended(value) : encodeValue(value),
+  }));
   return (message) => ({
     ...describeMessage(message),
-    carries: writes.filter((write) => containsWrite(message, write)).map(({ index }) => index),
+    carries: writes.flatMap((write, at) => (containsWrite(message, write) ? at : [])),
   });
 }
 

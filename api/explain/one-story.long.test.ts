@@ -2,15 +2,13 @@ import { describe, expect, it } from 'vitest';
 import type { Run } from '../../core/run.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { findCounterexample } from '../../reports/evidence/witness.ts';
-import { formatInvocation } from '../../reports/explanation/describe-entry.ts';
-import { formatSeconds } from '../../reports/explanation/explanation.ts';
 import { findEvidenceRegions } from '../../reports/operations/evidence-regions.ts';
-import { formatWitness } from '../../reports/witness-text.ts';
 import { bundledSystems } from '../../systems/index.ts';
 import { workloads } from '../../workloads/index.ts';
 import { type BugSearch, listSearches, createSearchPlanner } from '../../scripts/bugs/hunt.ts';
 import { simulate } from '../run/simulate.ts';
 import { explainRun } from './explain-run.ts';
+import { expectFaithful } from './testing/expect-faithful.ts';
 
 /** Asynchronous replication loses acknowledged writes when the primary is isolated. */
 function loseWrites(workload: string, flags = ''): BugSearch {
@@ -73,34 +71,14 @@ async function findInvalidRuns(hunt: BugSearch, count: number): Promise<Run[]> {
 }
 
 async function expectOneStory(run: Run): Promise<void> {
-  const { witness, records } = findCounterexample(run)!;
-  const explanation = (await explainRun(run))!;
-  const story = explanation.story.join(' ');
-  expect(run.results.reason).toContain(witness.summary);
-  expect(story).toContain(witness.summary.slice(0, 200));
-  expect(formatWitness(run)).toContain(witness.anomaly);
-  expect(records.length === 0).toBe(witness.checker === 'invariants');
-
-  // The story and the steps have the witness's operations, and the story marks any others.
-  const told = explanation.story.filter((sentence) => /^At .* client \d+ sent /u.test(sentence));
-  expect(told).toEqual(
-    records.map(({ invoke }): unknown =>
-      expect.stringContaining(`client ${invoke.process} sent ${formatInvocation(invoke)}`),
-    ),
-  );
-  const steps = explanation.steps.filter(({ who }) => who.startsWith('client'));
-  expect(new Set(steps.map(({ who, timeNs }) => `${who} ${timeNs}`))).toEqual(
-    new Set(
-      records
-        .flatMap(({ invoke, complete = invoke }) => [invoke, complete])
-        .map(({ process, timeNs }) => `client ${process} ${timeNs}`),
-    ),
-  );
+  const { witness } = findCounterexample(run)!;
+  // The repeated runs without faults are tested separately.
+  const explanation = (await explainRun({ ...run, facts: { campaign: '' } }))!;
+  expectFaithful(explanation, [...run.history.events()]);
+  expect(witness.operations.length === 0).toBe(witness.checker === 'invariants');
+  expect(explanation.steps.length).toBeGreaterThan(1);
   if (witness.key !== null) {
     expect(run.results.reason).toMatch(new RegExp(`key "?${witness.key}\\b`, 'u'));
-    expect(new Set(records.map(({ invoke }) => String(invoke.key)))).toEqual(
-      new Set([witness.key]),
-    );
   }
 
   // The timeline and the message diagram open at the same operations.
@@ -110,10 +88,6 @@ async function expectOneStory(run: Run): Promise<void> {
       ?.blamed.map(({ callNs }) => callNs)
       .sort(),
   ).toEqual(culprits.map(({ callNs }) => callNs).sort());
-  for (const { beginNs, summary } of witness.faults.filter(({ timing }) => timing === 'during')) {
-    expect(story).toContain(`From ${formatSeconds(beginNs)}`);
-    expect(story).toContain(summary);
-  }
 }
 
 describe('headline, evidence and explanation describe the same witness', () => {

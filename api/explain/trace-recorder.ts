@@ -1,16 +1,15 @@
 import type { HistoryEvent } from '../../core/event.ts';
 import type { StateSummary } from '../../core/state-summary.ts';
+import { type Scene, getEndNs, getNode } from '../../reports/explanation/scene.ts';
 import {
-  type RunTrace,
-  type Entry,
   type Message,
-  type WriteChange,
-  describeChanges,
-} from '../../reports/explanation/run-trace.ts';
-import type { Violation } from '../../reports/explanation/violation.ts';
+  type RunTrace,
+  type Turn,
+  listChanges,
+  rateChange,
+} from '../../reports/explanation/trace.ts';
 import type { MachineObserver, Trace } from '../../worlds/simulator/trace.ts';
 import { createMessageReader } from './message-reader.ts';
-import type { WriteFollower } from './write-follower.ts';
 
 /** Records the steps of a simulation up to its violation. */
 export interface TraceRecorder {
@@ -18,177 +17,164 @@ export interface TraceRecorder {
   finish(): RunTrace;
 }
 
-/** The functions that read a node's state after each of its steps. */
-export interface StateReaders {
-  readonly summarize: (state: unknown) => StateSummary;
-  readonly follow: WriteFollower;
+/** What a node has done since its last step ended. */
+interface Machine {
+  readonly unsynced: () => string | null;
+  state: StateSummary;
+  isDown: boolean;
+  hasSynced: boolean;
+  received: Message[];
+  sent: Message[];
+  log: string[];
 }
 
-/** Times are simulation times; the simulation starts before the run does. */
-interface Recording {
-  entries: Entry[];
-  nowNs: number;
-  /** Known once the history has its first event. */
-  startNs: number | null;
-  completeFromNs: number;
-  isOver: boolean;
-  readonly held: Map<string, StateSummary>;
-  readonly inbox: Map<string, Message[]>;
-  readonly writeChanges: WriteChange[];
-  readonly down: Set<string>;
-  readonly unsynced: Map<string, () => string | null>;
-}
+/** Above this many turns, the older half keeps only those that an explanation may use. */
+const maxTurns = 40_000;
 
-/** Above this many entries, the older half keeps only role changes, restarts and history events. */
-const maxEntries = 60_000;
+/** Creates a recorder. Its times are those of the simulation, which starts before the run does. */
+export function createTraceRecorder(
+  scene: Scene,
+  summarize: (state: unknown) => StateSummary,
+): TraceRecorder {
+  const machines = new Map<string, Machine>();
+  const readMessage = createMessageReader(scene.followed);
+  let turns: Turn[] = [];
+  /** The number of turns at the start that have been thinned out. */
+  let kept = 0;
+  let nextId = 0;
+  let nowNs = 0;
+  let startNs = Infinity;
+  let isOver = false;
 
-/**
- * Creates a recorder of the steps that a simulation takes up to a violation, for its explanation.
- */
-export function createTraceRecorder(violation: Violation, readers: StateReaders): TraceRecorder {
-  const recording: Recording = {
-    entries: [],
-    nowNs: 0,
-    startNs: null,
-    completeFromNs: 0,
-    isOver: false,
-    held: new Map(),
-    inbox: new Map(),
-    writeChanges: [],
-    down: new Set(),
-    unsynced: new Map(),
+  const isWorthKeeping = ({
+    node,
+    timeNs,
+    changes,
+    received,
+    sent,
+    exit,
+    isRestart,
+  }: Turn): boolean =>
+    isRestart ||
+    exit !== undefined ||
+    changes.some((each) => each.name === 'role' || rateChange(each, scene.focus) > 0) ||
+    (scene.members.length === 0 && scene.nodes.has(node) && changes.length > 0) ||
+    [...received, ...sent].some(({ carries }) => carries.length > 0) ||
+    scene.members.some(
+      ({ record }) =>
+        getNode(record) === node &&
+        record.invoke.timeNs <= timeNs - startNs &&
+        timeNs - startNs <= getEndNs(record),
+    );
+  const record = (node: string, state: StateSummary | null, exit?: string): void => {
+    const machine = machines.get(node);
+    if (isOver || machine === undefined) return;
+    const { sent, log, hasSynced, isDown: isRestart } = machine;
+    const received = machine.received.map((each) => ({ ...each, deliveries: ++each.deliveries }));
+    machine.hasSynced = false;
+    const changes = state === null ? [] : listChanges(machine.state, state);
+    machine.state = state ?? machine.state;
+    const isIdle = received.length + sent.length + changes.length === 0;
+    if (isIdle && exit === undefined && !isRestart) return;
+    const id = nextId++;
+    for (const message of sent) message.sender = id;
+    const turn = { id, timeNs: nowNs, node, received, sent, changes, log, hasSynced, isRestart };
+    turns.push({ ...turn, state: machine.state, ...(exit !== undefined && { exit }) });
+    Object.assign(machine, { received: [], sent: [], log: [], isDown: exit !== undefined });
+    if (turns.length - kept < maxTurns) return;
+    const recent = turns.splice(-maxTurns / 2);
+    turns = [...turns.slice(0, kept), ...turns.slice(kept).filter(isWorthKeeping)];
+    kept = turns.length;
+    turns = turns.concat(recent);
   };
-  const read = createMessageReader(violation);
+
+  const insight: MachineObserver = {
+    made: (node, unsynced) =>
+      void machines.set(node, {
+        unsynced,
+        state: {},
+        isDown: false,
+        hasSynced: false,
+        received: [],
+        sent: [],
+        log: [],
+      }),
+    turned: (node, state) => (isOver ? undefined : record(node, summarize(state))),
+    disk(node, what) {
+      const machine = machines.get(node);
+      if (machine !== undefined && what.includes('synced')) machine.hasSynced = true;
+    },
+    ended(node, reason) {
+      const machine = machines.get(node);
+      const unsynced = machine?.unsynced() ?? null;
+      const hasThrown = reason.includes('threw');
+      if (machine !== undefined) {
+        machine.log = machine.log.filter((line) => line !== reason);
+        // The messages that a node received last may be why it threw. Otherwise it never saw them.
+        if (!hasThrown) machine.received = [];
+      }
+      const [first = ''] = reason.split('\n');
+      record(node, null, unsynced === null ? first : `${first}, with ${unsynced} not synced`);
+      isOver ||= hasThrown && scene.witness.anomaly === 'uncaught exception';
+    },
+    violationSeen: () => void (isOver ||= scene.evidence.kind === 'invariant'),
+    over: () => void (isOver = true),
+  };
   const trace: Trace = {
     event(_, timeNs) {
-      recording.nowNs = timeNs;
-      if (recording.startNs !== null && timeNs - recording.startNs > violation.atNs)
-        recording.isOver = true;
+      isOver ||= timeNs - startNs > scene.toNs;
+      if (!isOver) nowNs = timeNs;
     },
     draw: () => undefined,
     note(node, what, text) {
-      if (typeof text !== 'string') return;
-      if (what === 'gets') recordEvent(recording, JSON.parse(text) as HistoryEvent);
-      // Starts and role changes are already recorded as steps, and exits by `ended`.
-      if (what !== 'logs' || /^(?:started|role is now)/u.test(text)) return;
-      add(recording, { kind: 'note', timeNs: recording.nowNs, node, text });
+      if (isOver || typeof text !== 'string') return;
+      if (what === 'gets' && startNs === Infinity)
+        startNs = nowNs - (JSON.parse(text) as HistoryEvent).timeNs;
+      // Starts and changes of role are steps of their own.
+      if (what === 'logs' && !/^(?:started|role is now)/u.test(text))
+        machines.get(node)?.log.push(text);
     },
     carries(from, to, content) {
-      if (recording.isOver) return () => undefined;
-      const isUnsynced = (recording.unsynced.get(from)?.() ?? null) !== null;
+      const sender = machines.get(from);
+      if (isOver || sender === undefined) return () => undefined;
+      const isUnsynced = sender.unsynced() !== null;
       const message = {
         from,
         to,
-        sentNs: recording.nowNs,
+        sender: -1,
+        sentNs: nowNs,
         isUnsynced,
-        arrivals: 0,
-        ...read(content),
+        deliveries: 0,
+        ...readMessage(content),
       };
-      add(recording, { kind: 'sent', timeNs: recording.nowNs, node: from, message });
-      return () => void recording.inbox.get(to)?.push(message);
+      sender.sent.push(message);
+      return () => {
+        const receiver = machines.get(to);
+        if (!isOver && receiver?.isDown === false) receiver.received.push(message);
+      };
     },
-    insight: createInsight(recording, readers, violation),
+    insight,
   };
-  return { trace, finish: () => finish(recording) };
-}
-
-function createInsight(
-  recording: Recording,
-  { summarize, follow }: StateReaders,
-  { brokenInvariant }: Violation,
-): MachineObserver {
-  return {
-    made: (node, unsynced) => void recording.unsynced.set(node, unsynced),
-    turned(node, state) {
-      if (recording.isOver) return;
-      recordStep(recording, node, summarize(state));
-      for (const change of follow(node, state))
-        recording.writeChanges.push({ ...change, timeNs: recording.nowNs });
-    },
-    disk: (node, text) => add(recording, { kind: 'disk', timeNs: recording.nowNs, node, text }),
-    ended(node, reason) {
-      if (recording.isOver) return;
-      const last = recording.entries.at(-1);
-      if (last?.kind === 'note' && last.text === reason) recording.entries.pop();
-      const unsynced = recording.unsynced.get(node)?.() ?? null;
-      const [first = ''] = reason.split('\n');
-      const text = unsynced === null ? first : `${first}, with ${unsynced} not synced`;
-      // The messages that it received last may be why it threw.
-      const held = recording.held.get(node);
-      if (held !== undefined && reason.includes('threw')) recordStep(recording, node, held);
-      add(recording, { kind: 'ended', timeNs: recording.nowNs, node, text });
-      recording.inbox.delete(node);
-      recording.down.add(node);
-    },
-    violationSeen: () => void (recording.isOver ||= brokenInvariant !== undefined),
-    over: () => void (recording.isOver = true),
+  const finish = (): RunTrace => {
+    const zeroNs = startNs === Infinity ? nowNs : startNs;
+    // Many protocols rightly send before they sync, so that is worth stating only if it may have mattered.
+    const mayMatter =
+      scene.members.length === 0 || turns.some(({ exit }) => exit?.endsWith('not synced'));
+    const move = (message: Message): Message => ({
+      ...message,
+      sentNs: message.sentNs - zeroNs,
+      isUnsynced: message.isUnsynced && mayMatter,
+    });
+    const moved = turns.map((turn) => ({
+      ...turn,
+      timeNs: turn.timeNs - zeroNs,
+      received: turn.received.map(move),
+      sent: turn.sent.map(move),
+    }));
+    return {
+      turns: moved,
+      endNs: Math.max(nowNs - zeroNs, Number.isFinite(scene.toNs) ? scene.toNs : 0),
+    };
   };
-}
-
-function recordEvent(recording: Recording, event: HistoryEvent): void {
-  recording.startNs ??= recording.nowNs - event.timeNs;
-  add(recording, { kind: 'event', timeNs: recording.nowNs, event });
-}
-
-function recordStep(recording: Recording, node: string, now: StateSummary): void {
-  const before = recording.held.get(node);
-  const got = recording.inbox.get(node) ?? [];
-  const isRestart = recording.down.delete(node);
-  const changes =
-    before === undefined ? [`starts, ${now.role ?? ''}`] : describeChanges(before, now, isRestart);
-  recording.held.set(node, now);
-  recording.inbox.set(node, []);
-  for (const message of got) message.arrivals++;
-  if (got.length + changes.length === 0 && !isRestart) return;
-  const roles = { role: now.role ?? '', isNewRole: before?.role !== now.role };
-  // A step is recorded when it finishes, but belongs before the messages that it sent.
-  const isOwn = (each: Entry): boolean =>
-    each.kind === 'sent' && each.node === node && each.timeNs === recording.nowNs;
-  const sent = recording.entries.splice(
-    recording.entries.findLastIndex((each) => !isOwn(each)) + 1,
-  );
-  add(recording, {
-    kind: 'turn',
-    timeNs: recording.nowNs,
-    node,
-    got,
-    changes,
-    isRestart,
-    ...roles,
-  });
-  recording.entries.push(...sent);
-}
-
-function add(recording: Recording, entry: Entry): void {
-  if (recording.isOver || recording.entries.push(entry) < maxEntries) return;
-  const recent = recording.entries.splice(maxEntries / 2);
-  recording.completeFromNs = recent[0]?.timeNs ?? recording.nowNs;
-  recording.entries = [
-    ...recording.entries.filter(isWorthKeeping).slice(-maxEntries / 4),
-    ...recent,
-  ];
-}
-
-function isWorthKeeping(entry: Entry): boolean {
-  if (entry.kind === 'turn') return entry.isNewRole || entry.isRestart;
-  return entry.kind !== 'sent' && entry.kind !== 'disk';
-}
-
-/** Converts all times to the run's clock. */
-function finish(recording: Recording): RunTrace {
-  const { entries, held, down, writeChanges, completeFromNs, startNs, nowNs } = recording;
-  const zeroNs = startNs ?? nowNs;
-  const moved = (message: Message): Message => ({ ...message, sentNs: message.sentNs - zeroNs });
-  for (const node of down) {
-    held.set(node, { ...held.get(node), role: `down, last ${held.get(node)?.role ?? 'starting'}` });
-  }
-  return {
-    entries: entries.map((entry) => ({
-      ...(entry.kind === 'turn' ? { ...entry, got: entry.got.map(moved) } : entry),
-      timeNs: entry.timeNs - zeroNs,
-    })),
-    held,
-    writeChanges: writeChanges.map((change) => ({ ...change, timeNs: change.timeNs - zeroNs })),
-    completeFromNs: completeFromNs - zeroNs,
-  };
+  return { trace, finish };
 }

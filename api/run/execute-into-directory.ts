@@ -35,11 +35,19 @@ export async function executeIntoDirectory(
       join(directory.path, statusSamplesFile),
     );
     const execute = request.world.time === undefined ? executeTest : executeInVirtualTime;
-    return await execute(test, journal, {
+    let originMs: number | undefined;
+    const execution = await execute(test, journal, {
       ...nameNodesIn(listener, request.plan),
-      onSample: (statusSample) => recordSample(statusSamples, statusSample),
+      onSample(statusSample) {
+        originMs ??= Date.now() - statusSample.timeNs / 1e6;
+        recordSample(statusSamples, statusSample);
+      },
       onLog: (node, log) => writeLog(directory, node, log),
     });
+    if (originMs === undefined || request.world.time !== undefined) return execution;
+    // It relates the times in the nodes' logs to the run's clock.
+    const originAt = new Date(originMs).toISOString();
+    return { ...execution, facts: { ...execution.facts, originAt } };
   } catch (error) {
     if (error instanceof Error && request.plan.roles !== undefined) {
       error.message = createNodeNamer(request.plan)(error.message);

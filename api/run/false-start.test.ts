@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Protocol } from '../../core/protocol.ts';
-import { evidenceText } from '../../reports/evidence-text.ts';
+import { historyOf } from '../../core/history.ts';
+import { explain } from '../../reports/explanation/explain.ts';
+import { formatExplanation } from '../../reports/explanation/text.ts';
 import { getBundledParts } from '../registry/parts.ts';
 import { defaultRunOptions } from './options.ts';
 import { createPlan } from './plan.ts';
@@ -37,7 +39,8 @@ describe('a simulated run is invalid, rather than an internal error,', () => {
     }));
     expect(valid).toBe('invalid');
     expect(reason).toMatch(/^n\d threw RangeError: no such entry$/u);
-    expect(evidenceText(verdict)).toMatch(/threw at the input [^]*false-start\.test\.ts/u);
+    const explanation = explain({ history: historyOf([]), results: { verdict } });
+    expect(formatExplanation(explanation)).toMatch(/threw at the input [^]*false-start\.test\.ts/u);
   });
 
   it('if several nodes lead before the start', async () => {

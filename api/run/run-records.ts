@@ -25,8 +25,8 @@ export async function withRecords(
     canSimulate ? traceViolationMessages(run) : Promise.resolve(null),
   );
   const lists = ['story', 'settings', 'steps', 'nodes'];
-  // Earlier versions saved no summary, and sometimes explained another violation than the headline's.
-  const isOutdated = (saved: Saved): boolean => saved.summary === undefined;
+  // Earlier versions saved no headline, and steps of another form.
+  const isOutdated = (saved: Saved): boolean => saved.headline === undefined;
   const explanation = await loadOrCreate(
     directory,
     { file: explanationFile, lists, isOutdated, isProvisional: !canSimulate },

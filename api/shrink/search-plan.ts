@@ -3,17 +3,17 @@ import type { Plan } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Workload } from '../../core/workload.ts';
 import { findCounterexample } from '../../reports/evidence/witness.ts';
-import { getOperationEndNs, toViolation } from '../../reports/explanation/violation.ts';
+import { createScene, getEndNs } from '../../reports/explanation/scene.ts';
 import type { Clue } from '../../runner/shrink/big-cuts.ts';
 import { type RecordedRun, createExplicitPlan } from '../../runner/explicit-plan.ts';
 import { listPlanPasses } from '../../runner/shrink/plan-passes.ts';
 import { type Shrunk, type Test, shrink } from '../../runner/shrink/search.ts';
 import { type Setup, extractSetup } from '../../runner/shrink/setup.ts';
-import { getFailureSignature } from '../../runner/shrink/signature.ts';
 import { defaultConditions } from '../../worlds/simulator/conditions.ts';
 import { loadParts } from '../registry/parts.ts';
 import { simulate } from '../run/simulate.ts';
 import type { Budget } from './budget.ts';
+import { type Cause, findCause, hasSameCause } from './cause.ts';
 
 export interface PlanSearch {
   /** The failure that a smaller run must reproduce. */
@@ -36,7 +36,14 @@ export async function searchPlan(
 ): Promise<(Shrunk<Plan> & { readonly first: Plan }) | null> {
   const { system, workload } = await loadParts(recorded.plan);
   const setup = extractSetup(createExplicitPlan(recorded), workload.setup ?? []);
-  const testWith = createCandidateTest(signature, budget, { setup, workload });
+  const rules = { setup, workload };
+  // The first plan that fails again sets the cause, since only a repetition has status samples.
+  let original: Cause | undefined;
+  const testWith = createCandidateTest(budget, rules, (cause) => {
+    if (cause?.signature !== signature) return false;
+    original ??= cause;
+    return hasSameCause(original, cause);
+  });
   const first = await findReproducingPlan(recorded, testWith(1));
   if (first === null) return null;
   const { best, isMinimal } = await shrink(setup.without(first), {
@@ -56,22 +63,23 @@ export async function searchPlan(
 function findClue({ history, plan }: RecordedRun, verdict: Verdict): Clue {
   const counterexample = findCounterexample({ history, results: { verdict } });
   if (counterexample === null) return { atNs: Infinity, keys: [], named: [] };
-  const { atNs, keys, operations, brokenInvariant } = toViolation(counterexample);
+  const { evidence, members, witness, focus } = createScene(counterexample);
+  const atNs = witness.atNs ?? Infinity;
   // An invariant violation names no operation. The requests in flight on its node are the best
   // guess.
   const suspects =
-    brokenInvariant === undefined
-      ? operations
+    evidence.kind !== 'invariant'
+      ? members.map(({ record }) => record)
       : operationsOf(history)
-          .filter(({ invoke }) => invoke.node === brokenInvariant.node && invoke.timeNs <= atNs)
-          .filter((operation) => getOperationEndNs(operation) >= atNs)
+          .filter(({ invoke }) => invoke.node === witness.node && invoke.timeNs <= atNs)
+          .filter((operation) => getEndNs(operation) >= atNs)
           .slice(-2);
   const named = suspects.map(({ invoke }) => ({
     ...invoke,
     worker: invoke.process % plan.concurrency,
   }));
   const suspectKeys = named.flatMap(({ key }) => key ?? []).map(String);
-  return { atNs, keys: [...new Set([...suspectKeys, ...keys])], named };
+  return { atNs, keys: [...new Set([...suspectKeys, ...focus.keys])], named };
 }
 
 /**
@@ -93,16 +101,16 @@ interface Rules {
 }
 
 function createCandidateTest(
-  signature: string,
   budget: Budget,
   rules: Rules,
+  isSame: (cause: Cause | null) => boolean,
 ): (seeds: number) => Test<Plan> {
   return (minSeeds) => async (plan, best) => {
     const seeds = Math.max(minSeeds, seedsFor(fractionRemoved(plan, best)));
     for (let turn = 0; turn < seeds && !(turn > 0 && budget.isSpent()); turn++) {
       const candidate = { ...plan, seed: plan.seed + turn };
       budget.spend();
-      if ((await findFailure(candidate, rules)) === signature) return candidate;
+      if (isSame(await findFailure(candidate, rules))) return candidate;
     }
     return null;
   };
@@ -118,14 +126,15 @@ function fractionRemoved(plan: Plan, best: Plan): number {
 }
 
 /**
- * The failure signature of a candidate. Null if the harness itself fails, for example because no
+ * The cause of a candidate's failure. Null if the harness itself fails, for example because no
  * leader is elected.
  */
-async function findFailure(plan: Plan, { setup, workload }: Rules): Promise<string | null> {
+async function findFailure(plan: Plan, { setup, workload }: Rules): Promise<Cause | null> {
   const simulated = await simulate(setup.with(plan)).catch(() => null);
   if (simulated === null || !setup.wasDone(simulated.execution.history)) return null;
   if (workload.isMisused?.(plan, simulated.execution.history) === true) return null;
-  return getFailureSignature(simulated.results.verdict);
+  const { history, statusSamples } = simulated.execution;
+  return findCause(history, simulated.results.verdict, statusSamples);
 }
 
 /**

@@ -5,11 +5,11 @@ import { type Verdict, findDecidingPart } from '../../core/verdict.ts';
 import { plural } from '../../reports/format.ts';
 import { ddmin } from '../../runner/shrink/ddmin.ts';
 import { type HistoryParts, splitHistory } from '../../runner/shrink/history-parts.ts';
-import { getFailureSignature } from '../../runner/shrink/signature.ts';
 import { writeArtifacts } from '../../results/run-directory.ts';
 import { UsageError } from '../failure.ts';
 import { findSavedWorkload } from '../run/saved-paths.ts';
 import { createBudget } from './budget.ts';
+import { findCause, hasSameCause } from './cause.ts';
 import type { FailedRun, ShrinkWork } from './failed-run.ts';
 
 /** The file in a run's directory that holds its shrunk history. */
@@ -57,28 +57,38 @@ export interface FailingHistory {
 
 /**
  * Writes a minimal subset of a history that fails in the same way. Whole keys are removed first,
- * then operations together with those that depend on them.
+ * then operations together with those that depend on them. The anomaly, its key and its node stay
+ * the same, and the faults and the indeterminate operations that explain it remain.
  */
 export async function shrinkFailingHistory(
   { name, history, checker, signature }: FailingHistory,
   path: string,
   work: ShrinkWork,
 ): Promise<ShrunkHistory> {
-  const parts = splitHistory(history);
-  const all = parts.operations;
-  const verdictOn = (left: readonly Operation[]): Promise<Verdict> =>
-    Promise.resolve(checker.check(parts.historyOf(left), { maxSteps }));
-  const message = findCustomMessage(await verdictOn(all));
-  const failsTheSame = async (left: readonly Operation[]): Promise<boolean> => {
-    const verdict = await verdictOn(left);
-    return getFailureSignature(verdict) === signature && findCustomMessage(verdict) === message;
-  };
-  if (!(await failsTheSame(all))) {
+  const verdict = await checker.check(history, { maxSteps });
+  const original = findCause(history, verdict);
+  if (original?.signature !== signature) {
     throw new UsageError(
       `expected the history in ${name} to fail again with "${signature}", but it does not; dtest report shows its present verdict`,
     );
   }
-  const { left, checks } = await search(parts, work, failsTheSame);
+  const parts = splitHistory(history, original.faultIds);
+  const all = parts.operations;
+  const verdictOn = (left: readonly Operation[]): Promise<Verdict> =>
+    Promise.resolve(checker.check(parts.historyOf(left), { maxSteps }));
+  const pinned = [...original.uncertain, ...original.suspects].map(({ invoke }) => invoke.index);
+  const failsTheSame = async (left: readonly Operation[]): Promise<boolean> => {
+    const found = await verdictOn(left);
+    if (findCustomMessage(found) !== findCustomMessage(verdict)) return false;
+    const cause = findCause(parts.historyOf(left), found);
+    return (
+      hasSameCause(original, cause) && cause?.key === original.key && cause.node === original.node
+    );
+  };
+  const { left, checks } = await search(parts, work, {
+    pinned: new Set(pinned),
+    fails: failsTheSame,
+  });
   const lines = [...parts.historyOf(left).events()].map((event) => `${JSON.stringify(event)}\n`);
   await writeArtifacts({ path: dirname(path) }, [
     { path: basename(path), content: lines.join('') },
@@ -104,16 +114,25 @@ function findCustomMessage(verdict: Verdict): string | undefined {
   return part?.details?.isCustom === true ? part.summary : undefined;
 }
 
+/** What every candidate must satisfy. */
+interface Requirements {
+  /** The indexes of the invocations that must remain. */
+  readonly pinned: ReadonlySet<number>;
+  readonly fails: (left: readonly Operation[]) => Promise<boolean>;
+}
+
 async function search(
   parts: HistoryParts,
   { budget: text, signal, onProgress }: ShrinkWork,
-  fails: (left: readonly Operation[]) => Promise<boolean>,
+  { pinned, fails }: Requirements,
 ): Promise<{ readonly left: readonly Operation[]; readonly checks: number }> {
   const budget = createBudget(text, signal);
   let best = parts.operations;
+  const isPinned = ({ invoke }: Operation): boolean => pinned.has(invoke.index);
   const attempt = async (left: readonly Operation[]): Promise<boolean> => {
-    const closed = parts.closed(left);
+    const closed = parts.closed([...left, ...best.filter(isPinned)]);
     if (closed.length >= best.length || budget.isSpent()) return false;
+    if (closed.filter(isPinned).length < pinned.size) return false;
     const smallest = plural(best.length, 'operation');
     onProgress?.({ phase: 'shrinking', tried: budget.runs(), smallest });
     budget.spend();

@@ -87,7 +87,12 @@ function reportDefects(context: ReadContext, faults: Defects): void {
     report(context, 'garbage-read', `but ${elementAt(faults.garbage)} was never appended`);
   }
   if (length >= faults.duplicate) {
-    report(context, 'duplicate-elements', `which has ${elementAt(faults.duplicate)} twice`);
+    report(
+      context,
+      'duplicate-elements',
+      `which has ${elementAt(faults.duplicate)} twice`,
+      timeline?.elements[faults.duplicate - 1],
+    );
   }
   if (length >= faults.aborted) {
     const by = versions.writer[timeline?.elements[faults.aborted - 1] ?? 0] ?? 0;
@@ -130,11 +135,12 @@ function checkIntermediateRead(context: ReadContext): void {
   report(context, 'G1b', `but ${who} appended more after ${words.element(last)}`);
 }
 
-function report(context: ReadContext, anomaly: PlainAnomaly, but: string): void {
+function report(context: ReadContext, anomaly: PlainAnomaly, but: string, element?: number): void {
   const { history, words, anomalies, transaction, each } = context;
-  anomalies.add(anomaly, [transaction], () => {
+  const describe = (): string => {
     const name = keyName(history.transactions, each);
     const who = describeTransaction(history.transactions, transaction);
     return `${who} read ${name} as ${words.list(each)}, ${but}`;
-  });
+  };
+  anomalies.add(anomaly, [transaction], describe, element);
 }

@@ -27,9 +27,14 @@ import { type Transactions, outcome } from './transaction.ts';
 export interface Anomalies {
   /**
    * Adds an anomaly with its transactions. `words` returns a sentence without a full stop, and is
-   * called only if the example is kept.
+   * called only if the example is kept. An `element` is counted once, however many reads show it.
    */
-  readonly add: (anomaly: Anomaly, transactions: readonly number[], words: () => string) => void;
+  readonly add: (
+    anomaly: Anomaly,
+    transactions: readonly number[],
+    words: () => string,
+    element?: number,
+  ) => void;
   /** The anomalies so far, the worst kind first. */
   readonly found: () => ReadonlyMap<Anomaly, AnomalyFindings>;
 }
@@ -50,8 +55,10 @@ const describeMissingEvidence = (reason: string): string =>
 /** Creates a collector that counts anomalies and describes the first few of each kind. */
 export function createAnomalyCollector(): Anomalies {
   const found = new Map<Anomaly, AnomalyFindings>();
+  const counted = new Set<number>();
   return {
-    add(anomaly, transactions, words) {
+    add(anomaly, transactions, words, element) {
+      if (element !== undefined && counted.size === counted.add(element).size) return;
       let own = found.get(anomaly);
       if (own === undefined) found.set(anomaly, (own = { count: 0, examples: [] }));
       own.count++;

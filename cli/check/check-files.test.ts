@@ -351,6 +351,6 @@ describe('choice of checker', () => {
       line(0, 'invoke', 'read', null) +
       line(0, 'ok', 'read', { a: 11, b: -1 });
     const { text } = await checkFiles([file('bank', bank)], checkFlagsFor());
-    expect(text).toContain('\n  negative: 1\n    process 0 read a balance of -1 in account b');
+    expect(text).toContain('✗  2. event 2  process 0: read → {a: 11, b: -1}');
   });
 });

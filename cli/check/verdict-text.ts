@@ -23,9 +23,7 @@ export function formatFileResult(
   const { file, verdict, notes } = checked;
   const title = `${verdict.valid.toUpperCase()} ${file}: ${verdict.summary}`;
   if (quiet) return escapeLine(title);
-  const [heading = '', ...others] = formatEvidenceLines(verdict);
-  // The heading of a single failure repeats the title.
-  const evidence = heading === '' || title.includes(heading) ? others : [heading, ...others];
+  const evidence = formatEvidenceLines(checked);
   return [
     title,
     `  ${describeCheck(checked)}, ${count(checked.tookMs)} ms`,

@@ -1,11 +1,10 @@
 import type { Run } from '../../core/run.ts';
-import { isExplained } from '../../reports/explanation/explanation.ts';
 
 /** Builds the `--json` output of a run (docs/schema/run.json). */
 export function runJson(run: Run): unknown {
   const { name, path, startedAt, command, facts, results } = run;
   // Planned operations are saved in a separate file.
   const { operations: _, ...plan } = run.plan;
-  const explained = isExplained(run) ? { explanation: run.explanation } : {};
+  const explained = 'explanation' in run ? { explanation: run.explanation } : {};
   return { schema: 1, name, path, startedAt, command, plan, facts, ...results, ...explained };
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Json, JsonObject } from '../../core/json.ts';
-import { evidenceText } from '../evidence-text.ts';
+import { explain } from '../explanation/explain.ts';
 import { cycleRun, longCycle, writeSkew } from '../testing/cycle-run.ts';
 import { parseCycle } from './cycle.ts';
 import { drawCycle } from './ring.ts';
@@ -27,16 +27,15 @@ describe('a cycle of transactions', () => {
   });
 
   it('is printed with the reason for every dependency', () => {
-    const text = evidenceText(cycleRun([writeSkew]).results.verdict);
-    expect(text).toBe(
-      [
-        'G2-item: T1 and T2 each read before what the other appended',
-        '  T1  read x [1, 2], append y 7  (process 3 on n2, 1.2000 s, 50 ms)',
-        '      rw → T2: T1 read x as [1, 2], to which T2 appended 3',
-        '  T2  read y [6], append x 3  (process 8 on n4, 1.2100 s, no return, outcome unknown)',
-        '      rw → T1: T2 read y as [6], to which T1 appended 7',
-      ].join('\n'),
-    );
+    const steps = explain(cycleRun([writeSkew]))?.steps.filter(({ kind }) => kind === 'operation');
+    expect(steps?.map(({ text }) => text)).toEqual([
+      expect.stringMatching(
+        /^process 3: T1 \(read x \[1, 2\], append y 7\) on n2.*must precede T2 \(rw\): T1 read x as \[1, 2\], to which T2 appended 3$/u,
+      ),
+      expect.stringMatching(
+        /^process 8: T2 .*indeterminate.*must precede T1 \(rw\): T2 read y as \[6\], to which T1 appended 7$/u,
+      ),
+    ]);
   });
 
   it.each([1, 2, 3, 5, 16])('of %i transactions is drawn with an arrow out of each', (length) => {

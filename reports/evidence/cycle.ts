@@ -7,14 +7,13 @@ import type {
 import type { Json } from '../../core/json.ts';
 import { isObject, parseArray, parseName, parsePhase, parseSpan } from './json.ts';
 
-/** Legend text for each kind of dependency from one transaction to the next. */
-export const dependencyDescriptions: Readonly<Record<DependencyKind, string>> = {
-  ww: 'the next overwrote what it wrote',
-  wr: 'the next read what it wrote',
-  rw: 'the next overwrote what it read',
-  process: 'the same process did it first',
-  realtime: 'it ended before the next began',
-};
+const kinds: readonly string[] = [
+  'ww',
+  'wr',
+  'rw',
+  'process',
+  'realtime',
+] satisfies DependencyKind[];
 
 /**
  * Parses a transaction cycle. Returns `null` if it is malformed, so that no diagram shows a guess.
@@ -49,5 +48,5 @@ function parseDependency(value: Json): EvidenceDependency | null {
 }
 
 function isKind(text: string): text is DependencyKind {
-  return Object.hasOwn(dependencyDescriptions, text);
+  return kinds.includes(text);
 }

@@ -1,227 +1,115 @@
-import type { EvidenceOperation, LinearizabilityFailure } from '../../core/evidence.ts';
 import { shorten } from '../markup/visible.ts';
-import { createEvidenceClock } from './clock.ts';
 
-/** The layout of a failure's timeline, in pixels. */
+/** Something that a timeline shows: an operation, a fault, a period of leadership or a node's step. */
+export interface TimelineItem {
+  readonly lane: string;
+  readonly fromNs: number;
+  /** Null if it never ended. Equal to `fromNs` for an instant. */
+  readonly toNs: number | null;
+  readonly style: 'operation' | 'culprit' | 'fault' | 'leader' | 'step';
+  /** Its number in the list of steps, if it has one. */
+  readonly number: number | null;
+  readonly label: string;
+  readonly caption: string;
+  /** The text for hover, focus and screen readers. */
+  readonly description: string;
+}
+
+/** The layout of a timeline, in pixels. */
 export interface Timeline {
   readonly width: number;
   readonly height: number;
-  readonly rows: readonly TimelineRow[];
+  readonly lanes: readonly {
+    readonly y: number;
+    readonly height: number;
+    readonly label: string;
+  }[];
   readonly bars: readonly Bar[];
-  /** Positions and labels of the time grid lines. */
-  readonly ticks: readonly { readonly x: number; readonly text: string }[];
-  /** Number of operations omitted for lack of space. */
-  readonly undrawn: number;
-}
-
-export interface TimelineRow {
-  readonly y: number;
-  readonly label: string;
+  /** The positions of the grid lines. */
+  readonly ticks: readonly { readonly x: number; readonly timeNs: number }[];
 }
 
 export interface Bar {
-  /** Index into the failure's operations. */
-  readonly operation: number;
+  readonly item: TimelineItem;
   readonly x: number;
   readonly y: number;
   readonly width: number;
-  readonly text: string;
-  /** Whether the operation never returned, so it may still take effect. */
-  readonly isOpen: boolean;
-  readonly isStuck: boolean;
-  /** The 1-based position in the linearization, and the resulting state. */
-  readonly step: number | null;
-  readonly stateText: string;
-  /** The position of the linearization point on the bar. */
-  readonly pointX: number;
 }
 
 export const barHeight = 38;
-/** Width of the row labels. */
-export const labelSpace = 124;
-const rowHeight = 50;
-const topSpace = 34;
-
+/** Width of the lanes' labels. */
+export const labelSpace = 92;
+export const maxLabelLength = 22;
+const rowHeight = 44;
+const topSpace = 26;
 const characterWidth = 7.3;
-const maxOperations = 120;
-const maxLabelLength = 30;
 
-/** Computes the pixel layout of a counterexample's timeline. */
-export function layOut(failure: LinearizabilityFailure): Timeline {
-  const drawn = chooseDrawn(failure);
-  const columns = layOutColumns(failure, drawn);
-  const rows = layOutRows(failure, drawn);
-  const width = columns.end + 28;
-  const bars = drawn.map((at) => layOutBar(failure, at, { columns, rows }));
-  return {
-    width,
-    height: topSpace + rows.size * rowHeight + 6,
-    rows: [...rows.values()],
-    bars: withPoints(bars),
-    ticks: columns.ticks,
-    undrawn: failure.operations.length - drawn.length,
-  };
-}
-
-/**
- * Selects all operations or, if there are too many, the culprits and those nearest to them in time.
- */
-function chooseDrawn({ operations, stuck }: LinearizabilityFailure): number[] {
-  const all = operations.map((_, at) => at);
-  if (all.length <= maxOperations) return all;
-  const focusNs = operations[stuck[0] ?? all.length - 1]?.callNs ?? 0;
-  const distance = (at: number): number =>
-    stuck.includes(at) ? -1 : Math.abs((operations[at]?.callNs ?? 0) - focusNs);
-  return all
-    .sort((a, b) => distance(a) - distance(b))
-    .slice(0, maxOperations)
-    .sort((a, b) => a - b);
-}
-
-interface Columns {
-  readonly xOf: ReadonlyMap<number, number>;
-  readonly end: number;
-  readonly ticks: Timeline['ticks'];
-}
-
-/**
- * Assigns an x position to every call and return time. The order is exact. Distances grow with the
- * square root of the time, so that a timeout does not squeeze everything else, and are widened
- * until each label fits its bar.
- */
-function layOutColumns(failure: LinearizabilityFailure, drawn: readonly number[]): Columns {
-  const operations = drawn.flatMap((at) => {
-    const operation = failure.operations[at];
-    return operation === undefined ? [] : [{ operation, widthPx: barWidth(failure, at) }];
-  });
-  const times = [
-    ...new Set(operations.flatMap(({ operation }) => [operation.callNs, operation.returnNs])),
-  ]
-    .filter((each) => each !== null)
-    .sort((a, b) => a - b);
-  const longestNs = times.reduce(
-    (max, each, at) => Math.max(max, each - (times[at - 1] ?? each)),
-    1,
-  );
-  const returning = Map.groupBy(operations, ({ operation }) => operation.returnNs);
-  const xOf = new Map<number, number>();
-  let x = labelSpace;
-  let previousNs = times[0] ?? 0;
-  for (const timeNs of times) {
-    x += 10 + Math.round(44 * Math.sqrt((timeNs - previousNs) / longestNs));
-    for (const { operation, widthPx } of returning.get(timeNs) ?? []) {
-      x = Math.max(x, (xOf.get(operation.callNs) ?? x) + widthPx);
+/** Lays out items in lanes, in the order in which the lanes first occur. Overlapping items get separate rows. */
+export function layOut(items: readonly TimelineItem[]): Timeline {
+  const { xOf, end } = layOutColumns(items);
+  const lanes: Timeline['lanes'][number][] = [];
+  const bars: Bar[] = [];
+  let y = topSpace;
+  for (const [label, own] of Map.groupBy(items, ({ lane }) => lane)) {
+    const rowEnds: number[] = [];
+    for (const item of own.toSorted((one, other) => one.fromNs - other.fromNs)) {
+      const x = xOf.get(item.fromNs) ?? 0;
+      const until = item.toNs === null ? end : (xOf.get(item.toNs) ?? x);
+      const width = until > x ? until - x : measure(item);
+      const free = rowEnds.findIndex((rowEnd) => rowEnd <= x);
+      const row = free < 0 ? rowEnds.length : free;
+      rowEnds[row] = x + width;
+      bars.push({ item, x, y: y + row * rowHeight + 3, width });
     }
+    lanes.push({ y, height: rowEnds.length * rowHeight, label });
+    y += rowEnds.length * rowHeight;
+  }
+  const ticks: Timeline['ticks'][number][] = [];
+  for (const [timeNs, x] of xOf)
+    if (x - (ticks.at(-1)?.x ?? -Infinity) >= 92) ticks.push({ x, timeNs });
+  const width = Math.max(end, ...bars.map((bar) => bar.x + bar.width)) + 28;
+  return { width, height: y + 4, lanes, bars, ticks };
+}
+
+/**
+ * Assigns an x position to every start and end. The order is exact. Distances grow with the square
+ * root of the time, so that a timeout does not squeeze everything else, and are widened until each
+ * label fits its bar.
+ */
+function layOutColumns(items: readonly TimelineItem[]): { xOf: Map<number, number>; end: number } {
+  const times = [...new Set(items.flatMap(({ fromNs, toNs }) => [fromNs, toNs ?? fromNs]))].sort(
+    (one, other) => one - other,
+  );
+  const longestNs = Math.max(1, ...times.map((each, at) => each - (times[at - 1] ?? each)));
+  const ending = Map.groupBy(items, ({ toNs }) => toNs);
+  const xOf = new Map<number, number>();
+  const fit = (x: number, toNs: number | null): number =>
+    Math.max(
+      x,
+      ...(ending.get(toNs) ?? []).map(
+        (item) => (xOf.get(item.fromNs) ?? -Infinity) + measure(item),
+      ),
+    );
+  let x = labelSpace;
+  for (const [at, timeNs] of times.entries()) {
+    const gapNs = timeNs - (times[at - 1] ?? timeNs);
+    x = fit(x + 10 + Math.round(44 * Math.sqrt(gapNs / longestNs)), timeNs);
     xOf.set(timeNs, x);
-    previousNs = timeNs;
   }
-  const open = returning.get(null) ?? [];
-  const end = open.reduce(
-    (max, { operation, widthPx }) => Math.max(max, (xOf.get(operation.callNs) ?? 0) + widthPx),
-    x + 24,
+  return { xOf, end: fit(x + 24, null) };
+}
+
+/** The width that an item's text needs. */
+function measure({ label, caption }: TimelineItem): number {
+  const [first = 0, second = 0] = [label, caption].map((text) =>
+    countColumns(shorten(text, maxLabelLength)),
   );
-  return { xOf, end, ticks: ticksOf(failure, times, xOf) };
-}
-
-function ticksOf(
-  failure: LinearizabilityFailure,
-  times: readonly number[],
-  xOf: ReadonlyMap<number, number>,
-): Timeline['ticks'] {
-  const clock = createEvidenceClock(failure.operations);
-  const ticks: { x: number; text: string }[] = [];
-  for (const timeNs of times) {
-    const x = xOf.get(timeNs) ?? 0;
-    if (x - (ticks.at(-1)?.x ?? -Infinity) < 92) continue;
-    ticks.push({ x, text: clock.at(timeNs, 4) });
-  }
-  return ticks;
-}
-
-/** Creates a row for each process, sorted by process number. */
-function layOutRows(
-  failure: LinearizabilityFailure,
-  drawn: readonly number[],
-): Map<number, TimelineRow> {
-  const rows = new Map<number, TimelineRow>();
-  const all = drawn.map((at) => failure.operations[at]).filter((each) => each !== undefined);
-  for (const { process, node } of [...all].sort((a, b) => a.process - b.process)) {
-    if (rows.has(process)) continue;
-    // The final reads send one process to several nodes.
-    const hasOneNode = all.every((other) => other.process !== process || other.node === node);
-    const label = `process ${String(process)}${node === null || !hasOneNode ? '' : `, ${shorten(node, 8)}`}`;
-    rows.set(process, { y: topSpace + rows.size * rowHeight, label: shorten(label, 20) });
-  }
-  return rows;
-}
-
-interface Grid {
-  readonly columns: Columns;
-  readonly rows: ReadonlyMap<number, TimelineRow>;
-}
-
-function layOutBar(failure: LinearizabilityFailure, at: number, { columns, rows }: Grid): Bar {
-  const operation = failure.operations[at] as EvidenceOperation;
-  const { step, stateText } = stepOf(failure, at);
-  const x = columns.xOf.get(operation.callNs) ?? 0;
-  const end = operation.returnNs === null ? columns.end : columns.xOf.get(operation.returnNs);
-  return {
-    operation: at,
-    x,
-    y: rows.get(operation.process)?.y ?? 0,
-    width: Math.max(4, (end ?? x) - x),
-    text: shorten(operation.label, maxLabelLength),
-    isOpen: operation.returnNs === null,
-    isStuck: failure.stuck.includes(at),
-    step,
-    stateText,
-    pointX: x,
-  };
-}
-
-function stepOf(
-  failure: LinearizabilityFailure,
-  at: number,
-): { step: number | null; stateText: string } {
-  const index = failure.linearization.findIndex(({ operation }) => operation === at);
-  const state = failure.linearization[index]?.state;
-  if (state !== undefined) return { step: index + 1, stateText: `state: ${shorten(state, 22)}` };
-  const isStuck = failure.stuck.includes(at);
-  const note =
-    failure.operations[at]?.note ?? (isStuck ? 'cannot be linearized' : 'not in the prefix');
-  return { step: null, stateText: shorten(note, maxLabelLength) };
-}
-
-function barWidth(failure: LinearizabilityFailure, at: number): number {
-  const label = shorten(failure.operations[at]?.label ?? '', maxLabelLength);
-  const characters = Math.max(
-    columnsWide(label),
-    columnsWide(stepOf(failure, at).stateText) * 0.87,
-  );
-  return Math.ceil(characters * characterWidth) + 48;
+  return Math.ceil(Math.max(first, second * 0.87) * characterWidth) + 38;
 }
 
 /** Characters outside Latin, Greek and Cyrillic are taken to be twice as wide. */
-function columnsWide(text: string): number {
-  let wide = 0;
-  for (const character of text) wide += (character.codePointAt(0) ?? 0) < 0x0530 ? 1 : 2;
-  return wide;
-}
-
-/**
- * Places the linearization points from left to right, each within its bar. This is always possible,
- * because an operation takes effect between its call and its return.
- */
-function withPoints(bars: readonly Bar[]): Bar[] {
-  const placed = bars
-    .filter((bar) => bar.step !== null)
-    .sort((a, b) => (a.step ?? 0) - (b.step ?? 0));
-  const points = new Map<number, number>();
-  let minX = 0;
-  for (const bar of placed) {
-    const point = Math.min(Math.max(bar.x + 14, minX), bar.x + bar.width - 3);
-    points.set(bar.operation, point);
-    minX = Math.max(minX, point) + 8;
-  }
-  return bars.map((bar) => ({ ...bar, pointX: points.get(bar.operation) ?? bar.x + 14 }));
+function countColumns(text: string): number {
+  let columns = 0;
+  for (const character of text) columns += (character.codePointAt(0) ?? 0) < 0x0530 ? 1 : 2;
+  return columns;
 }

@@ -1,5 +1,4 @@
-import type { FaultEvent } from '../../core/event.ts';
-import { type FaultSpan, collectFaultSpans, describeFault } from '../../core/fault-spans.ts';
+import { type FaultSpan, describeFault } from '../../core/fault-spans.ts';
 import type { Witness, WitnessFault, WitnessOperation } from '../../core/witness.ts';
 
 interface Damage extends Pick<Witness, 'operations' | 'atNs'> {
@@ -16,12 +15,12 @@ const maxEarlierFaults = 3;
  * are included too.
  */
 export function selectFaults(
-  events: readonly FaultEvent[],
+  spans: readonly FaultSpan[],
   { operations, essential, atNs }: Damage,
 ): WitnessFault[] {
   const toNs = atNs ?? Infinity;
   const fromNs = Math.min(toNs, ...essential.map(({ callNs }) => callNs));
-  const begun = collectFaultSpans(events).filter(({ begin }) => begin.timeNs <= toNs);
+  const begun = spans.filter(({ begin }) => begin.timeNs <= toNs);
   const active = begun.filter((span) => overlaps(span, fromNs, toNs));
   const earlier = begun.filter((span) => !active.includes(span));
   const earlierCount = essential.length < 2 ? maxEarlierFaults : active.length === 0 ? 1 : 0;

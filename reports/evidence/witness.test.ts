@@ -4,12 +4,15 @@ import { historyOf } from '../../core/history.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import type { Run } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import { explain } from '../explanation/explain.ts';
+import { renderExplanationSection } from '../explanation/section.ts';
+import { formatExplanation } from '../explanation/text.ts';
 import { junit } from '../junit.ts';
 import { markdown } from '../markdown.ts';
-import { evidenceSection } from '../page/evidence-section.ts';
 import { sampleRun } from '../testing/sample-run.ts';
-import { formatWitness } from '../witness-text.ts';
 import { findCounterexample } from './witness.ts';
+
+const formatWitness = (run: Run): string => formatExplanation(explain(run));
 
 const raw = { request: 'GET /set?<b>', response: '200 \u{1b}[2J[]', answeredBy: 'n3' };
 
@@ -86,7 +89,7 @@ describe('the witness of a run', () => {
       ],
     });
     expect(formatWitness(run)).toMatch(
-      /^node crash\n.*\nAlso invalid: set-full: lost write: element 5/su,
+      /n2 killed.*\nAlso invalid: set-full: lost write: element 5/su,
     );
     expect(formatWitness(run)).not.toContain('add 5');
   });
@@ -94,10 +97,14 @@ describe('the witness of a run', () => {
   it('shows raw exchanges and the answering node in every format, as text', async () => {
     const run = createRun(lost);
     const files = await Promise.all([junit, markdown].map(async (each) => each.render(run)));
-    const documents = [evidenceSection(run)?.markup, ...files.map(([file]) => file?.content)];
-    expect(formatWitness(run)).toContain('    > GET /set?<b>\n    < 200 ␛[2J[]');
+    const documents = [
+      renderExplanationSection(run)?.markup,
+      ...files.map(([file]) => file?.content),
+    ];
+    expect(formatWitness(run)).toContain('> GET /set?<b>');
+    expect(formatWitness(run)).toContain('< 200 ␛[2J[]');
     for (const text of [formatWitness(run), ...documents]) {
-      expect(text).toContain('2 on n1, answered by n3');
+      expect(text).toContain('on n1, answered by n3');
       expect(text).toContain('n1 cut off');
       expect(text).not.toContain('\u{1b}');
     }

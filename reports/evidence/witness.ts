@@ -1,10 +1,23 @@
 import { type FaultEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
-import type { EvidenceOperation, LinearizabilityFailure } from '../../core/evidence.ts';
+import type {
+  EvidenceOperation,
+  LinearizabilityFailure,
+  TransactionCycle,
+} from '../../core/evidence.ts';
 import type { History, Operation } from '../../core/history.ts';
-import { formatBriefly } from '../../core/state-summary.ts';
+import { type FaultSpan, collectFaultSpans } from '../../core/fault-spans.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Witness, WitnessOperation } from '../../core/witness.ts';
+import { shorten } from '../markup/visible.ts';
+import { isRead, isSameValue, listKeys } from './accesses.ts';
+import {
+  type Dependency,
+  type FollowedValue,
+  findDependencies,
+  findFollowedValues,
+} from './dependencies.ts';
 import { isFiniteNumber, isList, isObject, parseName, readRaw } from './json.ts';
 import { type SelectedEvidence, selectEvidence } from './select.ts';
 import { selectFaults } from './witness-faults.ts';
@@ -13,8 +26,19 @@ import { selectFaults } from './witness-faults.ts';
 export interface Counterexample {
   readonly evidence: SelectedEvidence;
   readonly witness: Witness;
-  /** The events of each of `witness.operations`. */
-  readonly records: readonly Operation[];
+  /** One for each of `witness.operations`. */
+  readonly members: readonly Member[];
+  readonly followed: readonly FollowedValue[];
+  /** The operations on the keys of the witness, in order of invocation. */
+  readonly neighbors: readonly Operation[];
+  /** All faults of the history. */
+  readonly faults: readonly FaultSpan[];
+}
+
+/** An operation of a witness, with its events and the reason why it belongs there. */
+export interface Member extends Omit<Dependency, 'relevance'> {
+  readonly relevance: 'culprit' | 'named' | Dependency['relevance'] | 'background';
+  readonly label?: string;
 }
 
 interface CheckedHistory {
@@ -40,26 +64,46 @@ export function findCounterexample({ history, results }: CheckedHistory): Counte
 }
 
 /** How evidence refers to an operation: by one of its events, or by its process and start time. */
-interface Reference {
+interface Reference extends Omit<Member, 'record'> {
   readonly matches: (operation: Operation) => boolean;
-  readonly isCulprit: boolean;
-  /** Whether it only provides context, so that faults before the other operations are irrelevant. */
-  readonly isContext?: boolean;
-  readonly label?: string;
-  readonly note?: string | undefined;
+  /** The operation as the evidence describes it, in case the history is not available. */
+  readonly fallback?: Operation;
 }
 
 function resolve(evidence: SelectedEvidence, history: History): Counterexample {
-  const { matched, faultEvents } = scanHistory(history, listReferences(evidence));
-  const operations = matched.map(({ record, reference }) => toWitnessOperation(record, reference));
+  const faultEvents: FaultEvent[] = [];
+  const named = findReferenced(history, listReferences(evidence), faultEvents);
+  const listRecords = (...wanted: Member['relevance'][]): Operation[] =>
+    named.filter(({ relevance }) => wanted.includes(relevance)).map(({ record }) => record);
+  const suspects = {
+    named: listRecords('culprit', 'named'),
+    culprits: listRecords('culprit'),
+    neighbors: collectNeighbors(history, listRecords('culprit')),
+    summary: evidence.summary,
+    value:
+      evidence.kind === 'finding' && evidence.example.least === undefined
+        ? evidence.example.value
+        : undefined,
+  };
+  const followed = findFollowedValues(suspects);
+  const byIndex = new Map(named.map((each) => [each.record.invoke.index, each]));
+  for (const each of findDependencies(suspects, followed)) {
+    const { index } = each.record.invoke;
+    byIndex.set(index, { ...byIndex.get(index), ...each });
+  }
+  const members = [...byIndex].sort(([one], [other]) => one - other).map(([, each]) => each);
+  const operations = members.map(toWitnessOperation);
   const culprits = operations.filter(({ isCulprit }) => isCulprit === true);
   const origin = locateOrigin(evidence);
   const atNs =
     culprits.length === 0
       ? origin.atNs
       : Math.max(...culprits.map(({ callNs, returnNs }) => returnNs ?? callNs));
-  const essential = operations.filter((_, at) => matched[at]?.reference.isContext !== true);
+  const essential = operations.filter((_, at) =>
+    ['culprit', 'named', 'cause'].includes(members[at]?.relevance ?? ''),
+  );
   const [key = null, otherKey] = new Set(operations.map((each) => parseName(each.key)));
+  const faults = collectFaultSpans(faultEvents);
   const witness: Witness = {
     checker: evidence.part.checker,
     anomaly: evidence.anomaly,
@@ -68,9 +112,9 @@ function resolve(evidence: SelectedEvidence, history: History): Counterexample {
     ...(origin.node === null ? {} : { node: origin.node }),
     atNs,
     operations,
-    faults: selectFaults(faultEvents, { operations, essential, atNs }),
+    faults: selectFaults(faults, { operations, essential, atNs }),
   };
-  return { evidence, witness, records: matched.map(({ record }) => record) };
+  return { evidence, witness, members, followed, neighbors: suspects.neighbors, faults };
 }
 
 interface Origin {
@@ -110,10 +154,12 @@ function listReferences(evidence: SelectedEvidence): readonly Reference[] {
     case 'failure':
       return listFailureReferences(evidence.failure);
     case 'cycle':
-      return evidence.cycle.transactions.map((each) => ({
+      return evidence.cycle.transactions.map((each, at, all) => ({
         matches: matchByStart(each),
-        isCulprit: true,
+        fallback: toRecord({ ...each, op: 'txn', key: null, input: null, output: null }, at),
+        relevance: 'culprit',
         label: `${each.name} (${each.label})`,
+        note: `must precede ${all[(at + 1) % all.length]?.name ?? ''} (${evidence.cycle.dependencies[at]?.kind ?? ''})${explainEdge(evidence.cycle, at)}`,
       }));
     case 'finding':
       return listFindingReferences(evidence.example);
@@ -123,24 +169,40 @@ function listReferences(evidence: SelectedEvidence): readonly Reference[] {
   }
 }
 
+/** The reason for a dependency, unless the summary of the cycle states it. */
+function explainEdge({ dependencies, summary }: TransactionCycle, at: number): string {
+  const why = dependencies[at]?.why ?? '';
+  return summary.includes(why) ? '' : `: ${why}`;
+}
+
 /** The operations of a long counterexample that lead up to the culprit, besides the essential ones. */
 const maxContextOperations = 6;
 
 function listFailureReferences(failure: LinearizabilityFailure): readonly Reference[] {
-  const { operations, stuck, contradictedBy } = failure;
-  const isEssential = (at: number): boolean =>
+  const { operations, stuck, contradictedBy, linearization } = failure;
+  const isNamed = (at: number): boolean =>
     stuck.includes(at) || at === contradictedBy || operations[at]?.note !== undefined;
-  const context = [...operations.keys()].filter((at) => !isEssential(at));
+  const context = [...operations.keys()].filter((at) => !isNamed(at));
   const kept = new Set(context.slice(-maxContextOperations));
-  return operations.flatMap((operation, at) => {
-    if (!isEssential(at) && !kept.has(at)) return [];
-    return {
-      matches: matchByStart(operation),
-      isCulprit: stuck.includes(at),
-      isContext: contradictedBy !== undefined && !isEssential(at),
-      label: operation.label,
-      note: operation.note,
-    };
+  // Without a direct contradiction, only the order and its states show what is wrong.
+  const isDirect = contradictedBy !== undefined;
+  return operations.flatMap((operation, at): Reference[] => {
+    if (!isNamed(at) && !kept.has(at)) return [];
+    const state = isDirect ? undefined : linearization.find((each) => each.operation === at)?.state;
+    const isCulprit = stuck.includes(at);
+    const note = isCulprit
+      ? 'cannot be linearized'
+      : (operation.note ?? (state === undefined ? undefined : `then the state is ${state}`));
+    const unnamed = isDirect ? 'background' : 'cause';
+    return [
+      {
+        matches: matchByStart(operation),
+        fallback: toRecord(operation, at),
+        relevance: isCulprit ? 'culprit' : isNamed(at) ? 'named' : unnamed,
+        label: operation.label,
+        ...(note === undefined ? {} : { note }),
+      },
+    ];
   });
 }
 
@@ -148,12 +210,28 @@ function listFindingReferences({ events, transactions }: JsonObject): readonly R
   if (isList(events)) {
     return events.map((index, at) => ({
       matches: ({ invoke, complete }) => invoke.index === index || complete?.index === index,
-      isCulprit: at === events.length - 1,
+      relevance: at === events.length - 1 ? 'culprit' : 'named',
     }));
   }
-  return (isList(transactions) ? transactions : [])
-    .filter(isObject)
-    .map((each) => ({ matches: matchByStart(each), isCulprit: each.phase !== 'fail' }));
+  return (isList(transactions) ? transactions : []).filter(isObject).map((each) => ({
+    matches: matchByStart(each),
+    relevance: each.phase === 'fail' ? 'named' : 'culprit',
+    ...(typeof each.name === 'string' &&
+      typeof each.label === 'string' && { label: `${each.name} (${each.label})` }),
+  }));
+}
+
+/** Evidence has no event indexes, so the events get negative ones, in the order of the evidence. */
+function toRecord(operation: EvidenceOperation, at: number): Operation {
+  const { process, node, op, key, input, output, phase, callNs, returnNs, raw } = operation;
+  const common = { process, op, ...(node !== null && { node }), ...(key !== null && { key }) };
+  const index = at - 2 ** 20;
+  const invoke = { ...common, index, timeNs: callNs, phase: 'invoke', value: input } as const;
+  if (returnNs === null) return { invoke };
+  return {
+    invoke,
+    complete: { ...common, index, timeNs: returnNs, phase, value: output, ...(raw && { raw }) },
+  };
 }
 
 /** In a history without usable timestamps, evidence has event indexes in place of times. */
@@ -168,23 +246,13 @@ function matchByStart(
     );
 }
 
-interface Match {
-  readonly record: Operation;
-  readonly reference: Reference;
-}
-
-/** One pass that keeps only the referenced operations, because a history may not fit in memory. */
-function scanHistory(
+/** Visits each operation when it is complete, without retaining it, because a history may not fit in memory. */
+export function visitOperations(
   history: History,
-  references: readonly Reference[],
-): { readonly matched: readonly Match[]; readonly faultEvents: readonly FaultEvent[] } {
-  const matched: Match[] = [];
-  const faultEvents: FaultEvent[] = [];
+  visit: (operation: Operation) => void,
+  faultEvents: FaultEvent[] = [],
+): void {
   const open = new Map<number, OpEvent>();
-  const visit = (record: Operation): void => {
-    const reference = references.findLast(({ matches }) => matches(record));
-    if (reference !== undefined) matched.push({ record, reference });
-  };
   for (const event of history.events()) {
     if (isFaultEvent(event)) faultEvents.push(event);
     else if (event.phase === 'invoke') open.set(event.process, event);
@@ -195,11 +263,41 @@ function scanHistory(
     }
   }
   for (const invoke of open.values()) visit({ invoke });
-  matched.sort((one, other) => one.record.invoke.index - other.record.invoke.index);
-  return { matched, faultEvents };
 }
 
-function toWitnessOperation(record: Operation, reference: Reference): WitnessOperation {
+function findReferenced(
+  history: History,
+  references: readonly Reference[],
+  faultEvents: FaultEvent[],
+): Member[] {
+  const found = new Map<Reference, Operation>();
+  const visit = (record: Operation): void => {
+    for (const each of references) if (each.matches(record)) found.set(each, record);
+  };
+  visitOperations(history, visit, faultEvents);
+  return references.flatMap((reference) => {
+    const { matches: _, fallback, ...member } = reference;
+    const record = found.get(reference) ?? fallback;
+    return record === undefined ? [] : { ...member, record };
+  });
+}
+
+/** Operations that are further from the violation than this many events are not examined. */
+const maxDistance = 100_000;
+
+function collectNeighbors(history: History, culprits: readonly Operation[]): Operation[] {
+  const index = culprits.at(-1)?.invoke.index ?? -1;
+  if (index < 0) return [];
+  const keys = new Set(culprits.flatMap(listKeys));
+  const neighbors: Operation[] = [];
+  visitOperations(history, (each) => {
+    const isNear = Math.abs(each.invoke.index - index) < maxDistance;
+    if (isNear && listKeys(each).some((key) => keys.has(key))) neighbors.push(each);
+  });
+  return neighbors.sort((one, other) => one.invoke.index - other.invoke.index);
+}
+
+function toWitnessOperation({ record, relevance, label, note }: Member): WitnessOperation {
   const { invoke, complete } = record;
   const phase = complete?.phase === 'ok' || complete?.phase === 'fail' ? complete.phase : 'info';
   const output = complete?.phase === 'ok' ? complete.value : null;
@@ -215,10 +313,10 @@ function toWitnessOperation(record: Operation, reference: Reference): WitnessOpe
     phase,
     callNs: invoke.timeNs,
     returnNs: phase === 'info' ? null : (complete?.timeNs ?? null),
-    label: reference.label ?? createLabel({ op: invoke.op, input: invoke.value, output }),
-    ...(reference.note === undefined ? {} : { note: reference.note }),
+    label: label ?? createLabel(record),
+    ...(note === undefined ? {} : { note }),
     ...(typeof complete?.error === 'string' ? { error: complete.error } : {}),
-    ...(reference.isCulprit ? { isCulprit: true } : {}),
+    ...(relevance === 'culprit' ? { isCulprit: true } : {}),
     ...(raw && { raw }),
   };
 }
@@ -231,13 +329,31 @@ function truncate(value: Json): Json {
   return text.length <= maxValueLength ? value : `${text.slice(0, maxValueLength)}…`;
 }
 
-function createLabel({
-  op,
-  input,
-  output,
-}: Pick<EvidenceOperation, 'op' | 'input' | 'output'>): string {
-  const call = input === null ? op : `${op} ${formatBriefly(input)}`;
-  const isEcho = input !== null && JSON.stringify(input) === JSON.stringify(output);
-  if (isEcho || (output === null && input !== null)) return call;
-  return `${call} → ${output === null ? 'null' : formatBriefly(output)}`;
+/** Describes an operation with its argument and result: `write 5`, `read → [1, 2]`. */
+export function createLabel(operation: Operation): string {
+  const { invoke, complete } = operation;
+  const { op, value: input } = invoke;
+  if (complete?.phase !== 'ok') return input === null ? op : `${op} ${formatValue(input)}`;
+  const result = formatValue(complete.value);
+  if (op === 'txn') return `${op} ${result}`;
+  if (input === null) return `${op} → ${result}`;
+  if (isRead(operation) && typeof input === 'object') return `${op} → ${result}`;
+  const isEcho =
+    !isRead(operation) && (complete.value === null || isSameValue(input, complete.value));
+  return `${op} ${formatValue(input)}${isEcho ? '' : ` → ${result}`}`;
+}
+
+const maxElements = 8;
+
+/** Formats a value as JSON without clutter. A long list keeps its end, which changed last. */
+function formatValue(value: Json): string {
+  if (isObject(value)) {
+    const fields = Object.entries(value).map(
+      ([name, each]) => `${name}: ${formatValue(each ?? null)}`,
+    );
+    return shorten(`{${fields.join(', ')}}`, 200);
+  }
+  if (!isList(value)) return shorten(maskSecrets(JSON.stringify(value)), 80);
+  const hidden = value.length > maxElements ? [`… ${value.length - maxElements} more`] : [];
+  return `[${[...hidden, ...value.slice(-maxElements).map(formatValue)].join(', ')}]`;
 }

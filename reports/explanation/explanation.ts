@@ -1,44 +1,106 @@
+import type { RawExchange } from '../../core/event.ts';
 import type { StateSummary } from '../../core/state-summary.ts';
-import type { Run } from '../../core/run.ts';
 
-/** The contents of `explanation.json`: the events that led to the counterexample of an invalid run. */
+/** The contents of `explanation.json`: the events that led to the witness of an invalid verdict. */
 export interface Explanation {
   readonly schema: 1;
-  /** The summary of the counterexample that it explains. Absent from older saved runs. */
-  readonly summary?: string;
+  /** One sentence without a full stop. */
+  readonly headline: string;
+  /** The summary of the witness. */
+  readonly summary: string;
   /** The time of the violation on the run's clock. */
   readonly atNs: number;
-  /** The sentences of the narrative. */
+  /** At most `maxSteps`, in chronological order. */
+  readonly steps: readonly ExplainedStep[];
+  /** Sentences about the run as a whole, such as the faults that the failure needs. */
+  readonly notes: readonly string[];
+  /** Who led during the steps. `toNs` is null if the node led until the end. */
+  readonly leaders: readonly Leadership[];
+  /** The steps and the notes as sentences. */
   readonly story: readonly string[];
   /** The settings that differ from the system's defaults, as `name=value`. */
   readonly settings: readonly string[];
-  /** In chronological order. */
-  readonly steps: readonly ExplainedStep[];
-  /** The state of each node at that time. */
+  /** The state of the nodes that the steps name, at the violation. */
   readonly nodes: readonly { readonly node: string; readonly held: StateSummary }[];
 }
 
+export interface Leadership {
+  readonly node: string;
+  readonly role: string;
+  readonly fromNs: number;
+  readonly toNs: number | null;
+}
+
+export const maxSteps = 12;
+
 export interface ExplainedStep {
-  /** Negative before the clients started. */
+  /** The source of the step: the history, the fault log, status samples, logs or a simulation's trace. */
+  readonly kind: 'operation' | 'fault' | 'role' | 'observation' | 'log' | 'trace';
+  /** Negative before the clients started. In a history without times, the index of the event. */
   readonly timeNs: number;
-  /** A node, `client 3`, or `fault`. */
+  /** The end of an operation or fault; null if it has none. Absent if the step is an instant. */
+  readonly endNs?: number | null;
+  /** The time as it is shown. Empty if it is unknown, as for log lines. */
+  readonly when: string;
+  /** A node, `client 3`, `fault` or `cluster`. */
   readonly who: string;
+  /** The nodes that took the step, served the operation or were the fault's targets. */
+  readonly nodes: readonly string[];
+  /** Two short lines for a diagram. */
+  readonly label: string;
+  readonly caption?: string;
   readonly text: string;
-  /** 0 for the step that matters most; a view with room for n steps shows the ranks below n. */
+  /** Further facts about the step, one per line. */
+  readonly details?: readonly string[];
+  /** The indexes of the history's events that the step states. */
+  readonly events?: readonly number[];
+  readonly raw?: RawExchange;
+  /** Lines of a node's log, or of a stack trace. */
+  readonly log?: readonly string[];
+  /** 0 for the step that matters most. */
   readonly rank: number;
   /** Whether this step exposed the violation. */
   readonly isBlamed?: true;
 }
 
-export interface Explained {
-  readonly explanation: Explanation;
+/** A step that may be chosen. */
+export interface Candidate extends Omit<ExplainedStep, 'rank' | 'when'> {
+  /** One of `weights`, lowered by `decay`. */
+  readonly weight: number;
+  readonly isUndated?: true;
 }
 
-/** Whether a run has an explanation of its violation. */
-export function isExplained(run: Run): run is Run & Explained {
-  return 'explanation' in run;
+/** How much each kind of step says about the cause. All sources use this one scale. */
+export const weights = {
+  /** It exposed the violation. */
+  culprit: 1000,
+  /** The headline names it. */
+  named: 500,
+  /** The wrong result is known to depend on it. */
+  cause: 90,
+  /** It changed the value, the leader or an involved node while the damage occurred. */
+  suspect: 70,
+  /** It shows the extent of the damage, or the state before it. */
+  context: 50,
+  /** It is shown only if there is room. */
+  background: 30,
+} as const;
+
+/** Lowers the weight of each further step of one kind, so that no kind displaces the others. */
+export function decay(candidates: readonly Candidate[], by = 8): Candidate[] {
+  return candidates
+    .toSorted((one, other) => other.weight - one.weight || other.timeNs - one.timeNs)
+    .map((each, rank) => ({ ...each, weight: each.weight - by * rank }));
 }
 
 export function formatSeconds(timeNs: number): string {
   return `${(timeNs / 1e9).toFixed(3)} s`;
+}
+
+const maxNamedNodes = 6;
+
+/** Formats a list of nodes, the first few by name. */
+export function formatNodes(nodes: readonly string[]): string {
+  const hidden = nodes.length - maxNamedNodes;
+  return `${nodes.slice(0, maxNamedNodes).join(', ')}${hidden > 0 ? ` and ${hidden} more` : ''}`;
 }

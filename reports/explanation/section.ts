@@ -1,46 +1,101 @@
-import type { Run } from '../../core/run.ts';
+import { collectEvidence } from '../evidence/evidence.ts';
+import { formatFailureHeading } from '../evidence/failure.ts';
+import { parseFindings } from '../evidence/findings.ts';
+import type { TimelineItem } from '../evidence/layout.ts';
+import { drawCycle } from '../evidence/ring.ts';
+import { selectEvidence } from '../evidence/select.ts';
+import { drawTimeline } from '../evidence/timeline.ts';
 import { plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip } from '../markup/visible.ts';
-import { type ExplainedStep, type Explanation, isExplained, formatSeconds } from './explanation.ts';
+import { getExplanation } from './explain.ts';
+import type { ExplainedStep, Explanation } from './explanation.ts';
+import type { Records } from './scene.ts';
+import { listQuotedLines } from './text.ts';
 
-/** Number of steps shown before the details are expanded. */
-const maxKeySteps = 20;
-
-/**
- * Renders the "What happened" section: the events and key steps that led to the violation. Returns
- * null if the run has no explanation.
- */
-export function renderExplanationSection(run: Run): Markup | null {
-  if (!isExplained(run)) return null;
-  const { story, steps } = run.explanation;
-  const first = steps.filter(({ rank }) => rank < maxKeySteps);
+/** Renders the steps that led to the violation, as a picture and as a list. Null unless the verdict is invalid. */
+export function renderExplanationSection(run: Records): Markup | null {
+  const explanation = getExplanation(run);
+  const evidence = selectEvidence(run.results.verdict);
+  if (explanation === null || evidence === null) return null;
+  const { steps, notes } = explanation;
+  const items = listItems(explanation);
+  const isTimed = !steps.some(({ when }) => when.startsWith('event'));
   return markup`<section id="explanation"><h2>What happened</h2>
-<ol class="story">${story.map((each) => markup`<li class="value">${clip(each, 1000)}</li>`)}</ol>
-${stateTable(run.explanation)}
-${first.length > 0 && markup`<h3>Key steps</h3>${stepTable(first)}`}
-${steps.length > maxKeySteps && markup`<details><summary>In more detail: ${plural(steps.length, 'step')}</summary>${stepTable(steps)}</details>`}</section>`;
+${items.length > 1 && markup`<div class="failure"><p class="small faint">The order from left to right is exact, but long waits are compressed. The numbers are those of the steps below, and ✗ marks the one that exposed the violation.</p>${drawTimeline(items, isTimed)}</div>`}
+<div class="cycle"><ol class="story">${steps.map(renderStep)}</ol>${evidence.kind === 'cycle' && drawCycle(evidence.cycle, 'cycle')}</div>
+${notes.map((note) => markup`<p class="value">${clip(note, 1000)}</p>`)}
+${renderOtherViolations(run, evidence.summary)}</section>`;
 }
 
-function stepTable(steps: readonly ExplainedStep[]): Markup {
-  const rows = steps.map(
-    ({ timeNs, who, text, isBlamed }) =>
-      markup`<tr${isBlamed && markup` class="blamed"`}><td class="number nowrap">${isBlamed && '✗ '}${formatSeconds(timeNs)}</td><th scope="row" class="nowrap">${clip(who, 40)}</th><td class="value">${clip(text, 600)}</td></tr>`,
+function renderStep(step: ExplainedStep): Markup {
+  const { when, text, details = [], isBlamed, raw } = step;
+  const quoted = listQuotedLines(step);
+  const isOpen = isBlamed === true && raw === undefined;
+  return markup`<li${isBlamed && markup` class="blamed"`}><span class="faint nowrap">${isBlamed && '✗ '}${clip(when, 40)}</span> <span class="value">${clip(text, 1000)}</span>
+${details.length > 0 && markup`<ul class="small">${details.map((line) => markup`<li class="value">${clip(line, 1000)}</li>`)}</ul>`}
+${quoted.length > 0 && markup`<details class="small"${isOpen && markup` open`}><summary>${raw === undefined ? 'Log' : 'Request and response'}</summary><pre><code>${clip(quoted.join('\n'), 8000)}</code></pre></details>`}</li>`;
+}
+
+/** A fault or step of more nodes is drawn once, in the lane of the cluster. */
+const maxLanesPerStep = 3;
+
+/** Puts operations in the lanes of their clients, and everything else in those of the nodes. */
+function listItems({ steps, leaders }: Explanation): TimelineItem[] {
+  const dated = steps.filter(({ when, kind }) => when !== '' && kind !== 'observation');
+  const firstNs = Math.min(...dated.map(({ timeNs }) => timeNs));
+  const numbered = dated.flatMap((step): TimelineItem[] => {
+    const { kind, who, nodes, timeNs, endNs = timeNs, isBlamed, label, text } = step;
+    const styles = { operation: 'operation', fault: 'fault', role: 'leader' } as const;
+    const own = kind === 'fault' ? nodes : [who.replace(/^client/u, 'process')];
+    const lanes = own.length === 0 || own.length > maxLanesPerStep ? ['cluster'] : own;
+    return lanes.map((lane) => ({
+      lane,
+      fromNs: timeNs,
+      toNs: endNs,
+      style: isBlamed ? 'culprit' : kind in styles ? styles[kind as keyof typeof styles] : 'step',
+      number: steps.indexOf(step) + 1,
+      label: `${isBlamed ? '✗ ' : ''}${label}`,
+      caption: step.caption ?? '',
+      description: text,
+    }));
+  });
+  const leading = leaders
+    .filter(
+      ({ node, fromNs }) =>
+        !dated.some((step) => step.kind === 'role' && step.who === node && step.timeNs === fromNs),
+    )
+    .map(({ node, role, fromNs, toNs }): TimelineItem => ({
+      lane: node,
+      fromNs: Math.max(fromNs, firstNs),
+      toNs,
+      style: 'leader',
+      number: null,
+      label: role,
+      caption: '',
+      description: `${node} is ${role}`,
+    }));
+  const isClient = ({ lane }: TimelineItem): number => Number(lane.startsWith('process '));
+  return [...numbered, ...leading].sort(
+    (one, other) =>
+      isClient(other) - isClient(one) ||
+      one.lane.localeCompare(other.lane, 'en', { numeric: true }),
   );
-  return markup`<div class="scroll"><table class="dense"><thead><tr><th scope="col" class="number">at</th><th scope="col">who</th><th scope="col">what</th></tr></thead><tbody>${rows}</tbody></table></div>`;
 }
 
-/** Renders the states of the nodes side by side, so that differences stand out. */
-function stateTable({ nodes, atNs }: Explanation): Markup | null {
-  if (nodes.length === 0) return null;
-  const indexOf = (name: string): number => (name.startsWith('#') ? Number(name.slice(1)) : 0);
-  const names = [...new Set(nodes.flatMap(({ held }) => Object.keys(held)))];
-  const rows = names
-    .sort((one, other) => indexOf(one) - indexOf(other))
-    .map(
-      (name) =>
-        markup`<tr><th scope="row" class="nowrap">${clip(name, 60)}</th>${nodes.map(({ held }) => markup`<td class="value">${clip(held[name] ?? '', 400)}</td>`)}</tr>`,
-    );
-  return markup`<h3>The nodes at ${formatSeconds(atNs)}</h3>
-<div class="scroll"><table class="dense"><thead><tr><th scope="col">what</th>${nodes.map(({ node }) => markup`<th scope="col">${clip(node, 40)}</th>`)}</tr></thead><tbody>${rows}</tbody></table></div>`;
+/** Keeps the report small for a system that fails everywhere. */
+const maxOtherViolations = 40;
+
+function renderOtherViolations({ results }: Records, shown: string): Markup | null {
+  const others = collectEvidence(results.verdict)
+    .flatMap(({ failures, cycles, invariantViolations, unreadable }) => [
+      ...failures.map(formatFailureHeading),
+      ...cycles.map(({ anomaly, summary }) => `${anomaly}: ${summary}`),
+      ...invariantViolations.map(({ invariant, summary }) => `${invariant}: ${summary}`),
+      ...unreadable.flatMap(parseFindings).flatMap(({ words }) => words),
+    ])
+    .filter((text) => !text.includes(shown) && !shown.includes(text))
+    .slice(0, maxOtherViolations);
+  if (others.length === 0) return null;
+  return markup`<details class="more"><summary>${plural(others.length, 'other violation')} in this history</summary><ul class="small">${others.map((text) => markup`<li class="value">${clip(text, 1200)}</li>`)}</ul></details>`;
 }

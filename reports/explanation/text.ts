@@ -1,53 +1,54 @@
-import type { Run } from '../../core/run.ts';
+import { cell } from '../markup/markdown-text.ts';
 import { shorten } from '../markup/visible.ts';
-import { terminalWidth, textTable } from '../text-table.ts';
-import { wrapText } from '../wrap.ts';
-import { isExplained, formatSeconds } from './explanation.ts';
+import { wrapIndented } from '../wrap.ts';
+import type { ExplainedStep, Explanation } from './explanation.ts';
 
-/**
- * Number of steps printed for a run with a fixed list of operations (after shrinking), and for
- * other runs.
- */
-const maxShrunkSteps = 60;
-const maxSteps = 20;
+const lineWidth = 100;
+const maxTextLength = 900;
 
-/** Formats the explanation for the terminal. Returns an empty string if there is none. */
-export function explanationText(
-  run: Run,
-  { brief = false }: { readonly brief?: boolean } = {},
-): string {
-  if (!isExplained(run)) return '';
-  const { story, steps, nodes, settings, atNs } = run.explanation;
-  const limit = run.plan.operations === undefined ? maxSteps : maxShrunkSteps;
-  const rows = steps
-    .filter(({ rank }) => rank < limit)
-    .map(({ timeNs, who, text, isBlamed }) => [
-      `${isBlamed ? '✗' : ' '} ${formatSeconds(timeNs)}`,
-      shorten(who, 16),
-      shorten(text, 500),
-    ]);
-  const held = nodes.map(({ node, held: state }) => [
-    `  ${shorten(node, 16)}`,
-    shorten(
-      Object.entries(state)
-        .filter(([, text]) => text !== '[]')
-        .map(([name, text]) => (name === 'role' ? text : `${name} = ${text}`))
-        .join('; '),
-      900,
+/** Formats the numbered steps and the notes as plain text. The caller prints the headline. */
+export function formatExplanation(explanation: Explanation | null): string {
+  if (explanation === null) return '';
+  const { steps, notes } = explanation;
+  const timeWidth = Math.max(0, ...steps.map(({ when }) => shorten(when, 24).length));
+  const lines = steps.flatMap((step, at) => {
+    const start = `${step.isBlamed ? '✗' : ' '} ${String(at + 1).padStart(2)}. ${shorten(step.when, 24).padStart(timeWidth)}  `;
+    const margin = ' '.repeat(start.length);
+    return [
+      `${start}${wrap(step.text, start.length)}`,
+      ...(step.details ?? []).map((line) => `${margin}- ${wrap(line, start.length + 2)}`),
+      ...listQuotedLines(step).map((line) => `${margin}${shorten(line, 400)}`),
+    ];
+  });
+  const paragraphs = notes.map((note) => wrap(note, 0));
+  return [lines.join('\n'), paragraphs.join('\n')].filter((block) => block !== '').join('\n\n');
+}
+
+/** Wraps text without separating a number from its unit, or the words of a verdict that people search for. */
+function wrap(text: string, margin: number): string {
+  const bound = shorten(text, maxTextLength).replaceAll(
+    /\d (?:s|ms|µs)\b|cannot be linearized/gu,
+    (words) => words.replaceAll(' ', '\0'),
+  );
+  return wrapIndented(bound, margin, lineWidth).replaceAll('\0', ' ');
+}
+
+/** Formats the steps and the notes as blocks of Markdown. */
+export function formatExplanationMarkdown(explanation: Explanation | null): string[] {
+  if (explanation === null) return [];
+  const items = explanation.steps.flatMap((step, at) => [
+    `${at + 1}. ${step.isBlamed ? '✗ ' : ''}${step.when === '' ? '' : `**${cell(step.when)}** `}${cell(step.text, maxTextLength)}`,
+    ...[...(step.details ?? []), ...listQuotedLines(step)].map(
+      (line) => `    - ${cell(line, 400)}`,
     ),
   ]);
-  const title = `key steps${steps.length > limit ? ' (the report has more)' : ''}`;
-  const set = settings.length === 0 ? [] : [`Settings: ${settings.join(', ')}.`];
-  const paragraph = wrapText(shorten([...story, ...set].join(' '), 8000), terminalWidth - 2);
-  const narrative = ['what happened', ...paragraph].join('\n  ');
-  if (brief) return narrative;
+  return [items.join('\n'), ...explanation.notes.map((note) => cell(note, maxTextLength))];
+}
+
+/** The raw request (`>`) and response (`<`) of an operation, and the lines of a log (`|`). */
+export function listQuotedLines({ raw, log = [] }: ExplainedStep): string[] {
   return [
-    narrative,
-    ...(rows.length === 0
-      ? []
-      : [textTable([{ title: 'at', right: true }, { title: 'who' }, { title }], rows)]),
-    ...(held.length === 0
-      ? []
-      : [textTable([{ title: '  node' }, { title: `at ${formatSeconds(atNs)}` }], held)]),
-  ].join('\n\n');
+    ...(raw === undefined ? [] : [`> ${raw.request}`, `< ${raw.response ?? '(no response)'}`]),
+    ...log.map((line) => `| ${line}`),
+  ];
 }

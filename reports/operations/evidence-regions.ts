@@ -6,7 +6,6 @@ import type {
 } from '../../core/evidence.ts';
 import type { InvariantViolation } from '../../core/invariant.ts';
 import { sameData } from '../../core/same-data.ts';
-import { toDrawable } from '../evidence/describe.ts';
 import { collectEvidence } from '../evidence/evidence.ts';
 import { type Counterexample, findCounterexample } from '../evidence/witness.ts';
 import type { ReportInput } from '../records.ts';
@@ -69,13 +68,23 @@ function witnessRegions({ evidence, witness }: Counterexample): EvidenceRegion[]
   if (evidence.kind === 'cycle') return [cycleRegion(evidence.cycle)];
   if (evidence.kind === 'invariant') return [invariantRegion(evidence.brokenInvariant)];
   if (witness.operations.length === 0) return [];
-  return [failureRegion(toDrawable(witness), witness.anomaly)];
+  const { anomaly, key, operations } = witness;
+  const blamed = operations.filter(({ isCulprit }) => isCulprit === true);
+  const toNs = findMax(operations.map(({ callNs, returnNs }) => returnNs ?? callNs));
+  const name = key === null ? anomaly : `${anomaly}, key ${key}`;
+  return [
+    createRegion(name, key, { fromNs: operations[0]?.callNs ?? 0, toNs, blamed, operations }),
+  ];
 }
 
-function failureRegion(
-  { key, window, operations, stuck, anomaly }: LinearizabilityFailure,
-  title: string = anomaly ?? unnamedFailure,
-): EvidenceRegion {
+function failureRegion({
+  key,
+  window,
+  operations,
+  stuck,
+  anomaly,
+}: LinearizabilityFailure): EvidenceRegion {
+  const title = anomaly ?? unnamedFailure;
   const blamed = stuck.flatMap((at) => operations[at] ?? []);
   const name = key === null ? title : `${title}, key ${key}`;
   return createRegion(name, key, { ...window, blamed, operations });

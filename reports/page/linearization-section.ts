@@ -1,5 +1,6 @@
-import type { Linearization, LinearizabilityFailure } from '../../core/evidence.ts';
+import type { Linearization } from '../../core/evidence.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import type { TimelineItem } from '../evidence/layout.ts';
 import { listLinearizations } from '../evidence/linearizations.ts';
 import { drawTimeline } from '../evidence/timeline.ts';
 import { count, plural } from '../format.ts';
@@ -13,14 +14,14 @@ const maxOperations = 100;
 export function renderLinearizationSection(verdict: Verdict): Markup | null {
   const shown = listLinearizations(verdict).slice(0, maxKeys);
   if (shown.length === 0) return null;
-  const [first, ...others] = shown.map((each, at) => renderKey(each, `linearization-${at}`));
+  const [first, ...others] = shown.map(renderKey);
   return markup`<section id="linearization"><h2>Linearization</h2>
 <p class="faint">One order that explains every result. A bar spans an operation from invocation to completion, and shows its position in the order and the state after it. The page shows at most ${maxOperations} operations of each of the first ${maxKeys} keys; <code>--linearization --json</code> prints all of them.</p>
 ${first}
 ${others.length > 0 && markup`<details class="more"><summary>${plural(others.length, 'more key')}</summary>${others}</details>`}</section>`;
 }
 
-function renderKey({ key, order, omitted }: Linearization, id: string): Markup {
+function renderKey({ key, order, omitted }: Linearization): Markup {
   const name = key === null ? 'All operations' : `Key ${shorten(key, 80)}`;
   if (order === null) {
     return markup`<p class="value">${name}: linearizable, but the search for an order reached its limit.</p>`;
@@ -31,18 +32,18 @@ function renderKey({ key, order, omitted }: Linearization, id: string): Markup {
     operations.length < total
       ? `the first ${count(operations.length)} of ${count(total)} steps`
       : plural(total, 'step');
-  // The timeline draws an order and the operations that do not fit it; here all of them fit.
-  const drawing: LinearizabilityFailure = {
-    key,
-    model: '',
-    summary: `${name}: ${extent}`,
-    window: { fromNs: 0, toNs: 0 },
-    operations,
-    linearization: operations.map(({ state }, operation) => ({ operation, state })),
-    stuck: [],
-    omitted: 0,
-  };
-  return markup`<article class="failure linearization"><h3 class="value">${drawing.summary}</h3>
-<div class="stage" tabindex="0" role="region" aria-label="Timeline, scrolls sideways">${drawTimeline(drawing, id).picture}</div>
-<div class="details" aria-live="polite" hidden></div></article>`;
+  const items = operations.map(({ process, callNs, returnNs, label, state }, at): TimelineItem => ({
+    lane: `process ${process}`,
+    fromNs: callNs,
+    toNs: returnNs,
+    style: 'operation',
+    number: at + 1,
+    label,
+    caption: `state: ${state}`,
+    description: `process ${process}: ${label} takes effect as number ${at + 1}, after which the state is ${state}`,
+  }));
+  // A history without timestamps has event indexes as times.
+  const isTimed = operations.some(({ callNs, returnNs }) => (returnNs ?? callNs) - callNs >= 1000);
+  return markup`<article class="failure linearization"><h3 class="value">${name}: ${extent}</h3>
+${drawTimeline(items, isTimed)}</article>`;
 }

@@ -171,6 +171,7 @@ const drawnDetails: ReadonlySet<string> = new Set([
   'failures',
   'cycles',
   'breaches',
+  'worstKind',
 ]);
 
 function checker(verdict: Verdict, depth: number): Markup {

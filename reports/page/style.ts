@@ -79,9 +79,9 @@ caption { text-align: left; padding: 0.5rem 0.8rem; color: var(--faint); }
 th, td { padding: 0.5rem 0.8rem; text-align: left; vertical-align: top; border-top: 1px solid var(--line); }
 thead th { border-top: 0; color: var(--faint); font-weight: 550; font-size: 0.85rem; white-space: nowrap; background: var(--raised); }
 tbody th { font-weight: 600; }
-.dense { font-size: 0.85rem; } .dense th, .dense td { padding: 0.25rem 0.7rem; } .dense td.value { min-width: 11rem; }
-tr.blamed { background: var(--bad-wash); }
-.story { max-width: 60rem; padding-left: 1.6rem; } .story li { margin: 0.2rem 0; }
+.story { flex: 1 1 22rem; min-width: 0; max-width: 60rem; margin: 0; padding-left: 2rem; } .story > li { padding: 0.25rem 0.5rem; border-radius: 6px; }
+.story .blamed { background: var(--bad-wash); } .story ul { padding-left: 1.1rem; color: var(--faint); } .story summary { font-weight: 400; color: var(--link); padding: 0; }
+.failure .details { min-height: 3.8rem; margin-bottom: 0; }
 tbody th.value { min-width: 9rem; }
 td .mark { white-space: normal; } .nowrap { white-space: nowrap; }
 .scroll.tall { max-height: 80vh; overflow: auto; } .scroll.tall thead th { position: sticky; top: 0; z-index: 1; }
@@ -118,22 +118,17 @@ details > summary { cursor: pointer; font-weight: 600; padding: 0.3rem 0; }
 .timeline .who { fill: var(--faint); font-size: 11px; }
 .timeline .tick, .timeline .row { stroke: var(--line); stroke-width: 1; }
 .timeline .tick { stroke-dasharray: 2 4; }
-.timeline .bar { fill: var(--placed-wash); stroke: var(--placed); stroke-width: 1.25; position: static; }
-.timeline .loose .bar { fill: var(--loose-wash); stroke: var(--loose); }
-.timeline .info .bar { stroke-dasharray: 5 3; }
-.timeline .stuck .bar { fill: var(--bad-wash); stroke: var(--bad); stroke-width: 2.75; stroke-dasharray: none; }
-.timeline .hatch { stroke: var(--bad); stroke-width: 1.6; opacity: 0.3; }
-.timeline .blame { fill: var(--bad); opacity: var(--shade); }
-.timeline .badge { fill: var(--placed); } .timeline .loose .badge { fill: var(--loose); } .timeline .stuck .badge { fill: var(--bad); }
+.timeline .bar { fill: var(--placed-wash); stroke: var(--placed); stroke-width: 1.25; stroke-linejoin: round; position: static; }
+.timeline .badge { fill: var(--placed); }
+.timeline .culprit .bar { fill: var(--bad-wash); stroke: var(--bad); stroke-width: 2.75; } .timeline .culprit .badge { fill: var(--bad); }
+.timeline .fault .bar { fill: var(--unsure-wash); stroke: var(--unsure); stroke-dasharray: 5 3; } .timeline .fault .badge { fill: var(--unsure); }
+.timeline .leader .bar { fill: var(--good-wash); stroke: var(--good); } .timeline .leader .badge { fill: var(--good); }
+.timeline .step .bar { fill: var(--loose-wash); stroke: var(--loose); } .timeline .step .badge { fill: var(--faint); }
 .timeline .number { fill: var(--paper); font-size: 11px; font-weight: 700; text-anchor: middle; }
 .timeline .state { fill: var(--faint); font-size: 10.5px; }
-.timeline .stuck .state { fill: var(--bad); font-weight: 700; }
-.timeline .unknown { fill: var(--faint); font-size: 15px; text-anchor: end; font-weight: 700; }
-.timeline .order { fill: none; stroke: var(--placed); stroke-width: 1.5; stroke-dasharray: 1 4; stroke-linecap: round; pointer-events: none; }
-.timeline .point { fill: var(--placed); stroke: var(--paper); stroke-width: 1.5; pointer-events: none; }
-.timeline .operation { cursor: pointer; }
-.timeline .operation:focus { outline: none; }
-.timeline .operation:focus-visible .bar, .timeline .operation:hover .bar { stroke: var(--ink); stroke-width: 3; }
+.timeline [data-order] { cursor: pointer; }
+.timeline .item:focus { outline: none; }
+.timeline .item:focus-visible .bar, .timeline [data-order]:hover .bar { stroke: var(--ink); stroke-width: 3; }
 .cycle { display: flex; flex-wrap: wrap; gap: 1rem 2rem; align-items: start; margin: 0.6rem 0; }
 .ring { flex: none; max-width: 100%; height: auto; }
 .ring text { fill: var(--ink); font: 13px var(--mono); unicode-bidi: isolate; }
@@ -143,13 +138,6 @@ details > summary { cursor: pointer; font-weight: 600; padding: 0.3rem 0; }
 .ring .arrow { fill: none; stroke: var(--bad); stroke-width: 2; }
 .ring .arrow.rw { stroke-dasharray: 8 4; } .ring .arrow.process, .ring .arrow.realtime { stroke: var(--loose); stroke-dasharray: 2 4; }
 .ring .tip { fill: var(--bad); }
-.circle { flex: 1 1 22rem; list-style: none; margin: 0; padding: 0; min-width: 0; }
-.circle p { margin: 0; max-width: none; overflow-wrap: anywhere; }
-.circle .because { border-left: 3px solid var(--bad); margin: 0.35rem 0 0.5rem 0.5rem; padding: 0.15rem 0 0.15rem 0.8rem; }
-.circle .kind { font: 650 0.875em var(--mono); color: var(--bad); white-space: nowrap; }
-.steps { columns: 18rem; column-gap: 2rem; padding-left: 1.6rem; margin: 0.5rem 0; font-size: 0.9rem; }
-.steps li { break-inside: avoid; padding: 0.1rem 0; overflow-wrap: anywhere; }
-.steps li::marker { color: var(--placed); font-weight: 700; }
 .charts { display: grid; grid-template-columns: minmax(0, 1fr); gap: 2rem; }
 @media (min-width: 2200px) { .charts { grid-template-columns: repeat(2, minmax(0, 1fr)); } }
 @media (min-width: 1150px) { .charts.dense { grid-template-columns: repeat(2, minmax(0, 1fr)); } }
@@ -168,7 +156,7 @@ figcaption h3 { margin: 0; }
 .controls { display: flex; flex-wrap: wrap; gap: 0.5rem 1rem; align-items: center; margin: 0.6rem 0; }
 .controls select, .controls input { font: inherit; color: var(--ink); background: var(--raised); border: 1px solid var(--line); border-radius: 8px; padding: 0.3rem 0.5rem; max-width: min(22rem, 70vw); }
 .controls .buttons button, .hint .buttons button { min-width: 2.2rem; }
-html:not(.scripted) .stage-view, html:not(.scripted) .failure .controls { display: none; } .scripted .unscripted { display: none; }
+html:not(.scripted) .stage-view { display: none; } .scripted .unscripted { display: none; }
 .scene { border: 1px solid var(--line); border-radius: 10px; overflow-y: auto; overflow-x: hidden; max-height: 70vh; touch-action: pan-y; }
 .scene canvas { display: block; width: 100%; cursor: grab; } .scene canvas:active { cursor: grabbing; }
 .stage-view { margin: 1rem 0; } .stage-view .details { min-height: 5.6rem; }
@@ -178,7 +166,6 @@ html:not(.scripted) .stage-view, html:not(.scripted) .failure .controls { displa
 .swatch.info { border: 1.5px dashed var(--loose); background: var(--loose-wash); }
 .swatch.bad { border: 2.5px solid var(--bad); background: var(--bad-wash); }
 .listing ol { max-height: 24rem; overflow: auto; margin: 0.5rem 0; overflow-wrap: anywhere; unicode-bidi: isolate; }
-.timeline .later { opacity: 0.3; } .timeline .loose.later { opacity: 1; }
 .timeline .current .bar { stroke-width: 3; }
 footer { border-top: 1px solid var(--line); margin: 3rem 0 2rem; padding-top: 1rem; color: var(--faint); font-size: 0.875rem; }
 @media print { .bar, button, .hint { display: none; } body { font-size: 11pt; } .stage { overflow: visible; } }

@@ -1,4 +1,4 @@
-import type { HistoryEvent, OpEvent } from '../../core/event.ts';
+import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import { type History, type Operation, historyOf, operationsOf } from '../../core/history.ts';
 import type { Json } from '../../core/json.ts';
 import { findVisibilityBounds, registerOps } from './last-seen.ts';
@@ -8,7 +8,7 @@ import { type Span, type Spans, createSpans } from './spans.ts';
 /** A history as operations that can be removed and reassembled. */
 export interface HistoryParts {
   readonly operations: readonly Operation[];
-  /** Returns the history of just these operations, without faults. */
+  /** Returns the history of just these operations, and of the faults that are kept. */
   historyOf(left: readonly Operation[]): History;
   /**
    * Returns the subset that is closed under dependencies: an operation is removed with any
@@ -20,7 +20,10 @@ export interface HistoryParts {
 }
 
 /** Splits a history into operations that the shrinker can remove and reassemble. */
-export function splitHistory(history: History): HistoryParts {
+export function splitHistory(history: History, keptFaultIds: readonly number[] = []): HistoryParts {
+  const faults = [...history.events()].filter(
+    (event) => isFaultEvent(event) && keptFaultIds.includes(event.faultId),
+  );
   const operations = operationsOf(history);
   const observed = new Map(operations.map((each) => [each, listObservedValues(each)]));
   const written = new Map(operations.map((each) => [each, listWrittenValues(each)]));
@@ -29,7 +32,7 @@ export function splitHistory(history: History): HistoryParts {
   const lacking = isLocked ? findLockDependencies(operations) : null;
   return {
     operations,
-    historyOf: (left) => historyOf(eventsOf(left)),
+    historyOf: (left) => historyOf(eventsOf(left, faults)),
     closed(left) {
       const kept = new Set(left);
       const gone = trackRemovedWrites(operations.flatMap((each) => written.get(each) ?? []));
@@ -74,11 +77,16 @@ function trackRemovedWrites(written: readonly string[]) {
 }
 
 /** Returns the events in their original order, with new indexes. */
-function eventsOf(operations: readonly Operation[]): HistoryEvent[] {
+function eventsOf(
+  operations: readonly Operation[],
+  faults: readonly HistoryEvent[],
+): HistoryEvent[] {
   const events = operations.flatMap(({ invoke, complete }) =>
     complete === undefined ? [invoke] : [invoke, complete],
   );
-  return events.toSorted((a, b) => a.index - b.index).map((event, index) => ({ ...event, index }));
+  return [...events, ...faults]
+    .sort((a, b) => a.index - b.index)
+    .map((event, index) => ({ ...event, index }));
 }
 
 /** Lists the values that an operation wrote, by key. A failed operation wrote none. */

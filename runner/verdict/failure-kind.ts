@@ -88,9 +88,10 @@ function anomalyIn({ summary }: Verdict, { cycles, anomalies }: JsonObject): Cla
   return { what: `: ${anomaly}`, atNs: ends.length === 0 ? null : Math.min(...ends) };
 }
 
-/** Checkers that count findings by kind end their summaries with the kinds, the worst first. */
+/** A checker that counts findings by kind names the worst. In older runs, only its summary does. */
 function findingIn({ summary }: Verdict, details: JsonObject): Classification | null {
-  const [, worst] = /\(([\w-]+): \d+(?:, [\w-]+: \d+)*\)$/u.exec(summary) ?? [];
+  const [, counted] = /\(([\w-]+): \d+(?:, [\w-]+: \d+)*\)$/u.exec(summary) ?? [];
+  const worst = typeof details.worstKind === 'string' ? details.worstKind : counted;
   return worst === undefined || details[worst] === undefined
     ? null
     : { what: `: ${worst}`, atNs: null };

@@ -50,7 +50,7 @@ const uniqueTimestamps: QuorumInvariant = {
           if (first === undefined) values.set(name, cell.value);
           else if (first !== cell.value) {
             const both = `${JSON.stringify(first)} and ${JSON.stringify(cell.value)}`;
-            return `${key} has two values of the stamp ${formatTimestamp(cell)}: ${both}`;
+            return `key ${key} has two values of the stamp ${formatTimestamp(cell)}: ${both}`;
           }
         }
         return null;
@@ -68,7 +68,7 @@ const neverOlder: QuorumInvariant = {
       look(node, state) {
         for (const [key, { cell }, before] of changes(node, state)) {
           if (before === undefined || !isLater(before.cell, cell)) continue;
-          return `${node} went back from ${formatTimestamp(before.cell)} to ${formatTimestamp(cell)} under ${key}`;
+          return `${node} went back from ${formatTimestamp(before.cell)} to ${formatTimestamp(cell)} under key ${key}`;
         }
         return null;
       },
@@ -91,7 +91,7 @@ const heldByQuorum: QuorumInvariant = {
       });
       if (holders.length >= writeQuorum) return null;
       const nodes = holders.map(([node]) => node).join(', ');
-      return `${formatTimestamp(cell)} of ${key} was settled, but it or a later version is stored on ${nodes === '' ? 'no node' : `only ${nodes}`}`;
+      return `${formatTimestamp(cell)} of key ${key} was settled, but it or a later version is stored on ${nodes === '' ? 'no node' : `only ${nodes}`}`;
     };
     return {
       look(node, state) {

@@ -135,7 +135,7 @@ function describeDifference(one: KvMachine, other: KvMachine): string | null {
     const here = one.values.get(key);
     const there = other.values.get(key);
     if (here !== there) {
-      return `${key} is ${JSON.stringify(here ?? null)} and ${JSON.stringify(there ?? null)}`;
+      return `key ${key} is ${JSON.stringify(here ?? null)} and ${JSON.stringify(there ?? null)}`;
     }
   }
   // Order matters, because it determines which session is evicted.

@@ -87,14 +87,26 @@ function summarizeShards(
     const own = {
       leader: formatBriefly(replica.view.leader),
       ...summarizeKeys(values, keys, formatBriefly),
-      prepared: formatBriefly([...prepared.keys()]),
-      'locked keys': formatBriefly([...locks.keys()]),
-      'commits remembered': formatBriefly([...committed.keys()]),
+      ...summarizeEach(prepared, 'transaction', ({ id, steps }) => {
+        const locked = [...locks].filter(([, { holders }]) => holders.includes(id));
+        return `prepared ${formatBriefly(steps)} with locks on ${formatBriefly(locked.map(([key]) => key))}`;
+      }),
+      ...summarizeEach(committed, 'record of transaction', () => 'committed'),
     };
     return Object.entries(own).map(([name, text]) => [`shard ${shard} ${name}`, text] as const);
   });
   const outcomes = [...resolutions.values()].map(({ id, outcome }) => `${id} ${outcome}`);
   return { ...Object.fromEntries(shards), 'outcomes to tell': formatBriefly(outcomes) };
+}
+
+function summarizeEach<Value>(
+  values: ReadonlyMap<string, Value>,
+  noun: string,
+  format: (value: Value) => string,
+): StateSummary {
+  return Object.fromEntries(
+    [...values].map(([name, value]) => [`${noun} ${formatBriefly(name)}`, format(value)]),
+  );
 }
 
 function summarizeRing({ roster, slots }: RingState, keys: readonly string[]): StateSummary {

@@ -23,6 +23,8 @@ export interface Contradiction {
   readonly reason: string;
   /** The index of the other operation that the reason names, if any. */
   readonly witness: number | null;
+  /** The indexes of further operations that the reason names. */
+  readonly others?: readonly number[];
 }
 
 /** The operation that cannot be linearized. */

@@ -111,7 +111,12 @@ describe('the name of an anomaly', () => {
       `${twoWrites}; n2 read 1; n1 read 2; n1 final 1; n2 final null`,
     ],
     ['dirty read', 'only a failed write has the value', 'n1 write 1 fail; n2 read 1'],
-    ['not linearizable', 'the failed write begins after the read', 'n2 read 1; n1 write 1 fail'],
+    ['read from the future', 'the only write begins after the read', 'n2 read 1; n1 write 1'],
+    [
+      'not linearizable',
+      'several writes begin after the read',
+      'n2 read 1; n1 write 1; n1 write 1',
+    ],
     [
       'split brain',
       'both sides of a partition replace the same value',

@@ -20,6 +20,8 @@ import {
 /** The name of a violation, with the operations that justify the name. */
 export interface Diagnosis {
   readonly anomaly: AnomalyName;
+  /** A more specific name for the sentence. */
+  readonly title?: string;
   /** A clause that says why the name applies. */
   readonly proof: string;
   readonly related: readonly RelatedOperation[];
@@ -38,17 +40,24 @@ export interface Describer {
 }
 
 /**
- * Diagnoses a dirty read: all writes of the value that an operation returned have failed. Returns
- * null otherwise.
+ * Diagnoses a value that no write could have provided: a read from the future if its only write
+ * began later, and a dirty read if all of its writes failed. Returns null otherwise.
  */
 export function diagnoseUnwritten(
   { operations }: KeyHistory,
   { culprit, value }: { readonly culprit: KeyOperation; readonly value: Json },
   describe: Describer,
 ): Diagnosis | null {
-  const writers = findWriters(operations, value).filter(
-    ({ calledAt }) => calledAt < culprit.returnedAt,
-  );
+  const all = findWriters(operations, value);
+  const writers = all.filter(({ calledAt }) => calledAt < culprit.returnedAt);
+  const [later, another] = all;
+  if (writers.length === 0 && later !== undefined && another === undefined) {
+    return {
+      anomaly: 'read from the future',
+      proof: `that value comes only from ${describe.name(later)}, which began later`,
+      related: [{ operation: later, note: 'began after its value was read' }],
+    };
+  }
   const write = writers.at(-1);
   if (write === undefined || !writers.every(hasFailed)) return null;
   return {
@@ -70,7 +79,7 @@ interface Case {
 type Observed = Observation & { readonly operation: KeyOperation };
 
 /**
- * Classifies a missed write as split brain, lost write or stale read. Returns null if the history
+ * Classifies a missed write as split brain, repeated write, lost write or stale read. Returns null if the history
  * does not show which.
  */
 export function diagnoseMiss(
@@ -84,7 +93,26 @@ export function diagnoseMiss(
     .filter((each) => hasSucceeded(each) && each.returnedAt > trace.write.calledAt)
     .map((operation) => ({ ...trace.observe(operation), operation }));
   const found: Case = { history, culprit: miss.culprit, trace, observed, describe };
-  return findSplitBrain(found) ?? findLostWrite(found) ?? findStaleRead(found);
+  const stale = findStaleRead(found);
+  const repeated = stale === null ? findRepeatedWrite(found) : null;
+  return findSplitBrain(found) ?? repeated ?? findLostWrite(found) ?? stale;
+}
+
+/**
+ * The value of an indeterminate write came back after it was overwritten. Without a fault in between
+ * that could have lost the newer write, the likely cause is a retry that was not deduplicated.
+ */
+function findRepeatedWrite({ history, culprit, trace, describe }: Case): Diagnosis | null {
+  const { write, previous } = trace;
+  if (previous?.operation.phase !== 'info') return null;
+  if (history.faults.some((fault) => overlapsSpan(fault, write.calledAt, culprit.returnedAt)))
+    return null;
+  return {
+    anomaly: 'duplicate',
+    title: 'write applied twice, or a later one lost,',
+    proof: `the indeterminate ${describe.name(previous)} had already taken effect once`,
+    related: [{ operation: previous, note: 'its value came back after it was overwritten' }],
+  };
 }
 
 /** A rival that shows the divergence itself comes first, because it needs no further operation. */

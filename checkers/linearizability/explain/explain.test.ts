@@ -78,7 +78,7 @@ describe('explain', () => {
     ],
     [
       'stack',
-      [pop(2, 5), push(0, 5)],
+      [pop(2, 5), push(0, 6)],
       'the system returned a value that was never pushed: pop → 5 ended at event 1, ' +
         'but no push of 5 had begun',
     ],

@@ -1,8 +1,10 @@
 import type { AnomalyName } from '../../../core/anomaly.ts';
+import { describeFault, overlapsSpan, readFaultField } from '../../../core/fault-spans.ts';
 import type { Operation } from '../../../core/history.ts';
 import type { Model } from '../../models/model.ts';
 import type { ObjectName } from '../../models/view.ts';
-import type { Partition } from '../partition.ts';
+import { createDecider } from '../algorithm.ts';
+import { type Partition, filterPartition } from '../partition.ts';
 import {
   describeResponder,
   describePlace,
@@ -86,7 +88,11 @@ export function explain(
   const { violation, moment, reason, witness } = contradiction;
   const diagnosis = diagnose(contradiction, { model, part, record, history });
   const anomaly = diagnosis?.anomaly ?? contradiction.anomaly ?? 'not linearizable';
-  const related = diagnosis?.related ?? [];
+  const ordering = (contradiction.others ?? []).flatMap((at) => {
+    const operation = findOperation(history, part.records()[at]);
+    return operation === undefined ? [] : { operation, note: 'shows the order of the writes' };
+  });
+  const related = [...(diagnosis?.related ?? []), ...ordering];
 
   const event = moment === 'began' ? record.invoke : (record.complete ?? record.invoke);
   const label = formatOperationAt(model, part, culprit.at);
@@ -95,7 +101,22 @@ export function explain(
   const onNode = node === undefined ? '' : ` on ${node}`;
   const proof = diagnosis === null ? '' : `; ${diagnosis.proof}`;
   const explained = { anomaly, violation, witness, related };
+  const rival = findLikelierCulprit({ model, part, record, history }, witness);
+  if (rival !== null) {
+    const { operation, node: other, fault } = rival;
+    return {
+      ...explained,
+      anomaly: 'not linearizable',
+      related: [{ operation, note: 'the likelier culprit' }, ...ordering],
+      sentence: `wrong read on ${other} during a fault (${fault}), or else${onNode}: ${label}${onNode} ${when}, but ${reason}; without the reads on ${other} during that fault, the results up to there are linearizable`,
+    };
+  }
   switch (anomaly) {
+    case 'read from the future':
+      return {
+        ...explained,
+        sentence: `${anomaly}${onNode}: ${label} ${when}, but ${diagnosis?.proof ?? reason}`,
+      };
     case 'dirty read': {
       const sentence = `${anomaly}${onNode}: ${label} ${when}, but ${diagnosis?.proof ?? reason}`;
       return { ...explained, violation: 'saw a failed write', sentence };
@@ -104,7 +125,7 @@ export function explain(
     case 'duplicate':
       return {
         ...explained,
-        sentence: `${anomaly}${onNode}: ${label} ${when}, but ${reason}${proof}`,
+        sentence: `${diagnosis?.title ?? anomaly}${onNode}: ${label} ${when}, but ${reason}${proof}`,
       };
     case 'lost write':
     case 'split brain':
@@ -150,9 +171,7 @@ function diagnose(
   { violation, unwritten, witness }: Contradiction,
   { model, part, record, history }: DiagnoseContext,
 ): Diagnosis | null {
-  const find = (wanted: Operation | undefined): KeyOperation | undefined =>
-    history.operations.find(({ calledAt }) => calledAt === wanted?.invoke.index);
-  const culprit = find(record);
+  const culprit = findOperation(history, record);
   if (culprit === undefined) return null;
   const moments = createTimeFormatter(part);
   const describe: Describer = {
@@ -163,7 +182,49 @@ function diagnose(
   if (unwritten !== undefined) {
     return diagnoseUnwritten(history, { culprit, value: unwritten }, describe);
   }
-  const earlier = find(part.records()[witness ?? -1]);
+  const earlier = findOperation(history, part.records()[witness ?? -1]);
   if (violation !== missedWrite || earlier === undefined) return null;
   return diagnoseMiss(history, { culprit, witness: earlier, init: model.init }, describe);
+}
+
+function findOperation(
+  { operations }: KeyHistory,
+  wanted: Operation | undefined,
+): KeyOperation | undefined {
+  return operations.find(({ calledAt }) => calledAt === wanted?.invoke.index);
+}
+
+const maxRecheckSteps = 20_000;
+
+/**
+ * If two reads contradict each other, the search blames the later one. The earlier one is the likelier
+ * culprit if a fault affected only its node, and that node's reads during the fault are all that is wrong.
+ */
+function findLikelierCulprit(
+  { model, part, record, history }: DiagnoseContext,
+  witness: number | null,
+): { readonly operation: KeyOperation; readonly node: string; readonly fault: string } | null {
+  const operation = findOperation(history, part.records()[witness ?? -1]);
+  const node = operation === undefined ? undefined : findRespondingNode(operation.record);
+  if (operation?.isRead !== true || node === undefined) return null;
+  const fault = history.faults.find((span) => {
+    const targets = readFaultField(span.begin, 'targets');
+    const isTarget = (each: string | undefined): boolean =>
+      Array.isArray(targets) && targets.includes(each);
+    return (
+      isTarget(node) &&
+      !isTarget(findRespondingNode(record)) &&
+      overlapsSpan(span, operation.calledAt, operation.returnedAt)
+    );
+  });
+  if (fault === undefined) return null;
+  const rest = filterPartition(part, (at) => {
+    const each = part.records()[at] as Operation;
+    const isAffected =
+      findRespondingNode(each) === node &&
+      overlapsSpan(fault, each.invoke.index, each.complete?.index ?? Infinity);
+    return !isAffected || model.readOnly?.(part.operations.operation(at)) !== true;
+  });
+  const isExcused = createDecider(model, rest.operations, 'auto').run(maxRecheckSteps) === 'valid';
+  return isExcused ? { operation, node, fault: describeFault(fault.begin) } : null;
 }

@@ -46,6 +46,7 @@ export function contradictRegister(
     moment: 'began',
     reason: `${describeEarlierCompletion(model, part, witness, record.invoke)}${order}`,
     witness,
+    ...(typeof against !== 'number' && { others: [against.earlier, against.later] }),
   };
 }
 

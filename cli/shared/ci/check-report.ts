@@ -77,8 +77,9 @@ export function checkJunit({ startedAt, command, files, unreadable }: CheckRepor
 }
 
 /** An `unknown` history also fails its test case, because CI must not pass on it. */
-function toJunitFailure({ verdict }: CheckedFile): JunitProblem | null {
+function toJunitFailure(checked: CheckedFile): JunitProblem | null {
+  const { verdict } = checked;
   if (verdict.valid === 'valid') return null;
-  const text = formatEvidenceLines(verdict).join('\n');
+  const text = formatEvidenceLines(checked).join('\n');
   return { kind: 'failure', type: verdict.valid, message: verdict.summary, text };
 }

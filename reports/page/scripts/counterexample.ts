@@ -1,22 +1,20 @@
 /**
- * Makes a counterexample interactive. Hovering or focusing an operation shows its details and fades
- * the later steps. Arrow keys and buttons step through the linearization.
+ * Makes a timeline interactive. Hovering or focusing a step shows its details, and the arrow keys
+ * move from step to step.
  */
 export function startCounterexample(failure: Element): void {
   const details = failure.querySelector<HTMLElement>('.details');
   const operations = [...failure.querySelectorAll<SVGElement>('[data-order]')].sort(
     (a, b) => Number(a.dataset.order) - Number(b.dataset.order),
   );
-  const first = operations.find((each) => each.dataset.stuck === 'true') ?? operations[0];
+  const first = operations.find((each) => each.classList.contains('culprit')) ?? operations[0];
   if (details === null || first === undefined) return;
   let current = first;
   const show = (operation: SVGElement): void => {
     current = operation;
     details.textContent = operation.getAttribute('aria-label');
-    const reached = Number(operation.dataset.order);
     for (const each of operations) {
       each.tabIndex = each === operation ? 0 : -1;
-      each.classList.toggle('later', Number(each.dataset.order) > reached);
       each.classList.toggle('current', each === operation);
     }
   };
@@ -31,20 +29,8 @@ export function startCounterexample(failure: Element): void {
       step(by)?.focus();
     });
   }
-  for (const button of failure.querySelectorAll<HTMLElement>('button[data-step]')) {
-    button.addEventListener('click', () => {
-      const next = step(Number(button.dataset.step));
-      if (next === undefined) return;
-      show(next);
-      scrollTo(failure, next);
-    });
-  }
   details.hidden = false;
   show(first);
-  // A complete linearization has no failure to focus on, so all of it is visible at first.
-  if (failure.classList.contains('linearization')) {
-    for (const each of operations) each.classList.remove('later');
-  }
   pinRowLabels(failure);
   scrollTo(failure, first);
 }

@@ -1,0 +1,99 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { checkers, pageOf } from '../../checkers/index.ts';
+import { linearizable } from '../../checkers/linearizability/index.ts';
+import { createBundledModel } from '../../checkers/models/index.ts';
+import { generatorsByModel } from '../../checkers/testing/generators.ts';
+import { randomHistory } from '../../checkers/testing/random-history.ts';
+import type { Checker } from '../../core/checker.ts';
+import type { HistoryEvent, OpEvent } from '../../core/event.ts';
+import { historyOf } from '../../core/history.ts';
+import { rngOf } from '../../core/rng.ts';
+import { tries } from '../../core/testing/tries.ts';
+import { explain } from '../../reports/explanation/explain.ts';
+import { expectFaithful } from './testing/expect-faithful.ts';
+
+/** The manual has a failing history for every checker. */
+const page = readFileSync(join(import.meta.dirname, '../../docs/appendix/verdicts.md'), 'utf8');
+
+function readExample(section: string): OpEvent[] {
+  const [, lines = ''] =
+    new RegExp(`## ${section}\\n+\`\`\`jsonl\\n([^\`]*)`, 'u').exec(page) ?? [];
+  return lines
+    .trim()
+    .split('\n')
+    .map((line) => {
+      const { type, f, ...rest } = JSON.parse(line) as Record<string, unknown>;
+      return { value: null, phase: type, op: f, ...rest } as unknown as OpEvent;
+    });
+}
+
+/** Gives the events random times and nodes, and inserts faults at random places. */
+function disturb(operations: readonly OpEvent[], seed: number): HistoryEvent[] {
+  const rng = rngOf(seed, 'disturb');
+  const nodes = ['n1', 'n2', 'n3'];
+  const events: object[] = operations.map((event) => ({
+    node: nodes[(event.process + seed) % nodes.length],
+    ...event,
+  }));
+  for (let faultId = rng.int(0, 4); faultId > 0; faultId--) {
+    const target = rng.pick(nodes);
+    const fault = rng.pick(['kill', 'partition']);
+    const seen = fault === 'kill' ? { running: [target] } : {};
+    const value = { targets: [target], summary: `fault ${faultId} of ${target}`, seen };
+    let at = 0;
+    for (const phase of ['begin', 'active', 'heal', 'end']) {
+      at = Math.min(events.length, at + rng.int(0, events.length / 2 + 1));
+      events.splice(at++, 0, { process: 'nemesis', fault, faultId, phase, value });
+    }
+  }
+  let timeNs = 0;
+  return events.map((event, index) => {
+    timeNs += rng.int(1, 500) * 1e6;
+    return { ...event, index, timeNs } as HistoryEvent;
+  });
+}
+
+/** Returns whether the history is invalid. */
+async function expectFaithfulCheck(
+  checker: Checker,
+  events: readonly HistoryEvent[],
+): Promise<boolean> {
+  const history = historyOf(events);
+  const explanation = explain({ history, results: { verdict: await checker.check(history, {}) } });
+  if (explanation !== null) expectFaithful(explanation, events);
+  return explanation !== null;
+}
+
+describe('the steps have what the headline names, and agree with the history and its faults', () => {
+  it.each(Object.values(checkers))('for $name', async (entry) => {
+    const logs = () => [{ node: 'n1', lines: ['panic: no leader'] }];
+    const checker = entry.create({ model: 'register', logs });
+    const operations = readExample(pageOf(entry).section);
+    let invalid = 0;
+    await fc.assert(
+      fc.asyncProperty(fc.nat(), async (seed) => {
+        if (await expectFaithfulCheck(checker, disturb(operations, seed))) invalid++;
+      }),
+      { numRuns: 5 },
+    );
+    // The example of the session guarantees violates only one of them, and `stats` is never invalid.
+    if (entry.section === undefined && entry.name !== 'stats') expect(invalid).toBe(5);
+  });
+
+  it.each(Object.entries(generatorsByModel))(
+    'for random histories of a %s',
+    async (name, generator) => {
+      const model = createBundledModel(name);
+      let invalid = 0;
+      for (let seed = 0; seed < tries(30) || (invalid === 0 && seed < 100); seed++) {
+        const shape = { seed, operations: 16, clients: 3, crashes: 0.15, mutations: 2, values: 6 };
+        const events = disturb(randomHistory(model, generator, shape), seed);
+        if (await expectFaithfulCheck(linearizable(model), events)) invalid++;
+      }
+      expect(invalid).toBeGreaterThan(0);
+    },
+  );
+});

@@ -1,0 +1,208 @@
+import { type FaultSpan, describeFault, readFaultField } from '../../core/fault-spans.ts';
+import type { Operation } from '../../core/history.ts';
+import { isRead } from '../evidence/accesses.ts';
+import { isList, isObject } from '../evidence/json.ts';
+import { visitOperations } from '../evidence/witness.ts';
+import { plural } from '../format.ts';
+import { type Candidate, decay, formatSeconds, weights } from './explanation.ts';
+import { type RoleChange, findRolesAt, isSoleLeader } from './roles.ts';
+import { type Records, type Scene, getNode } from './scene.ts';
+
+export function listTargets({ begin }: FaultSpan): string[] {
+  const targets = readFaultField(begin, 'targets');
+  return isList(targets) ? targets.filter((each) => typeof each === 'string') : [];
+}
+
+/** When healing restarted the fault's targets; undefined if the fault did not stop them. */
+export function getRestartNs({ heal, end }: FaultSpan): number | undefined {
+  const seen = end === undefined ? undefined : readFaultField(end, 'seen');
+  return isObject(seen) && isList(seen.running) ? heal?.timeNs : undefined;
+}
+
+/** An injection that takes longer than this has two times, because operations can succeed meanwhile. */
+const slowInjectionNs = 5e6;
+
+/** The faults that began before the damage showed, by how closely they surround it. */
+export function listFaultSteps(scene: Scene, { necessity }: Records): Candidate[] {
+  const { faults, fromNs, toNs, nodes, witness } = scene;
+  const steps = faults
+    .filter(({ begin }) => begin.timeNs <= toNs)
+    .flatMap((span): Candidate[] => {
+      const { begin, active, heal, end } = span;
+      const targets = listTargets(span);
+      const isOnScene = targets.some((node) => nodes.has(node));
+      const isDuring = (end?.timeNs ?? Infinity) >= fromNs;
+      const isNeeded = necessity?.isNeeded.get(begin.faultId);
+      const isCleared = necessity?.failsWithoutFaults === true || isNeeded === false;
+      const restartNs = getRestartNs(span);
+      // A restart may leave damage behind, and so may any fault if the time of the damage is unknown.
+      const mayLinger =
+        (isOnScene && restartNs !== undefined) ||
+        witness.faults.some(({ faultId }) => faultId === begin.faultId);
+      if (!isDuring && (isCleared || !mayLinger)) return [];
+      const usual = (isDuring ? weights.suspect : weights.context) + (isOnScene ? 15 : 0);
+      const isSlow = active !== undefined && active.timeNs - begin.timeNs > slowInjectionNs;
+      const ending = restartNs === undefined ? 'healed' : 'restarted';
+      const clauses = [
+        `${begin.fault} fault: ${describeFault(begin)}`,
+        isSlow ? ` (in effect by ${formatSeconds(active.timeNs)})` : '',
+        heal === undefined ? '' : `; ${ending} at ${formatSeconds(heal.timeNs)}`,
+        isNeeded === true ? '; without this fault, the run passes' : '',
+        isNeeded === false ? '; the run also fails without this fault' : '',
+      ];
+      return [
+        {
+          kind: 'fault',
+          timeNs: begin.timeNs,
+          endNs: heal?.timeNs ?? null,
+          who: 'fault',
+          nodes: targets,
+          label: begin.fault,
+          caption: restartNs === undefined ? describeFault(begin) : 'until the restart',
+          text: clauses.join(''),
+          events: [begin, active, heal].flatMap((each) => each?.index ?? []),
+          weight: usual + (isNeeded === true ? 10 : 0) - (isCleared ? 30 : 0),
+        },
+      ];
+    });
+  return decay(steps, 12);
+}
+
+/** The nodes that became leader while the damage occurred, and those that led before it. */
+export function listLeaderSteps(
+  { fromNs, toNs }: Scene,
+  changes: readonly RoleChange[],
+  { trace }: Records,
+): Candidate[] {
+  const before = new Set(findRolesAt(changes, fromNs).values());
+  const steps = changes
+    .filter(({ role, timeNs }) => role.startsWith('leader') && timeNs <= toNs)
+    // The steps of the operations name the first leader.
+    .slice(1)
+    .filter(
+      (each, at, all) =>
+        each.timeNs >= fromNs || before.has(each) || (fromNs === toNs && at >= all.length - 2),
+    )
+    .map((change): Candidate => {
+      const { timeNs, node, role, isSampled } = change;
+      const rivals = [...findRolesAt(changes, timeNs).values()].filter(
+        (each) => each.node !== node && isSoleLeader(each) && isSoleLeader(change),
+      );
+      const next = changes.find((each) => each.node === node && each.timeNs > timeNs);
+      const turn = trace?.turns.find(
+        (each) => each.node === node && each.timeNs === timeNs && each.state.role === role,
+      );
+      const state = Object.entries(turn?.state ?? {})
+        .filter(([name]) => !/^(?:role|vote$|#|key|session|shard|outcomes)/u.test(name))
+        .map(([name, text]) => `${name} ${text}`);
+      return {
+        kind: 'role',
+        timeNs,
+        endNs: next?.timeNs ?? null,
+        who: node,
+        nodes: [node],
+        label: role,
+        text: [
+          `${node} ${isSampled ? 'reports that it is' : 'becomes'} ${role}`,
+          state.length === 0 ? '' : ` (${state.join('; ')})`,
+          ...rivals.map((each) => `, while ${each.node} is still ${each.role}`),
+        ].join(''),
+        weight:
+          (timeNs < fromNs ? weights.suspect - 10 : weights.suspect) + (rivals.length > 0 ? 15 : 0),
+      };
+    });
+  return decay(steps, 12);
+}
+
+/** A period in which one node acknowledged updates. */
+interface Reign {
+  readonly node: string;
+  readonly first: Operation;
+  readonly fromNs: number;
+  toNs: number;
+  count: number;
+}
+
+/** A node that acknowledges no update for this long has stopped doing so. */
+const maxGapNs = 1.5e9;
+
+/**
+ * Infers who led from the history, for a system that reports no leader. It applies only if a single
+ * node acknowledged updates before the first fault, while others rejected them.
+ */
+export function listWriterSteps(
+  { faults, fromNs, toNs, members, nodes }: Scene,
+  { history }: Records,
+): Candidate[] {
+  if (members.length === 0 || nodes.size === 0) return [];
+  const calmNs = faults[0]?.begin.timeNs ?? toNs;
+  const reigns: Reign[] = [];
+  const latest = new Map<string, Reign>();
+  let wasRejected = false;
+  visitOperations(history, (operation) => {
+    const { complete } = operation;
+    const node = getNode(operation);
+    if (node === undefined || complete === undefined || isRead(operation)) return;
+    const { timeNs } = complete;
+    wasRejected ||= timeNs < calmNs && (complete.reason === 'refused' || node !== complete.node);
+    if (complete.phase !== 'ok') return;
+    const last = latest.get(node);
+    if (last !== undefined && timeNs - last.toNs < maxGapNs) {
+      last.toNs = timeNs;
+      last.count++;
+      return;
+    }
+    const reign = { node, first: operation, fromNs: timeNs, toNs: timeNs, count: 1 };
+    reigns.push(reign);
+    latest.set(node, reign);
+  });
+  const firstWriters = new Set(
+    reigns.filter((each) => each.fromNs < calmNs).map(({ node }) => node),
+  );
+  if (!wasRejected || firstWriters.size !== 1) return [];
+  const steps = reigns
+    .filter((each) => each.fromNs <= toNs && each.toNs >= fromNs - maxGapNs)
+    .map((reign): Candidate => {
+      const { node, first, count } = reign;
+      const rivals = reigns.filter(
+        (each) => each.node !== node && each.fromNs <= reign.fromNs && each.toNs > reign.fromNs,
+      );
+      const shared = rivals.map(
+        (each) => `; ${each.node} also acknowledges updates, until ${formatSeconds(each.toNs)}`,
+      );
+      const isAlone = reign === reigns[0] && latest.size === 1;
+      return {
+        kind: 'role',
+        timeNs: reign.fromNs,
+        endNs: reign.toNs,
+        who: node,
+        nodes: [node],
+        label: 'acknowledges updates',
+        text: `${node} acknowledges ${plural(count, 'update')} from here to ${formatSeconds(reign.toNs)}${isAlone ? '; no other node ever does' : shared.join('')}`,
+        events: [first.complete?.index ?? first.invoke.index],
+        weight:
+          reign === reigns[0] ? weights.context : weights.suspect + (rivals.length > 0 ? 15 : 0),
+      };
+    });
+  return decay(steps, 12);
+}
+
+/** Describes the faults that affected a node at a time: `cut off`, or `restarted 0.2 s earlier`. */
+export function describeAffliction(
+  { faults, fromNs }: Scene,
+  node: string,
+  timeNs: number,
+): string[] {
+  const own = faults.filter((span) => listTargets(span).includes(node));
+  const active = own.filter(
+    ({ begin, heal }) => begin.timeNs <= timeNs && (heal?.timeNs ?? Infinity) > timeNs,
+  );
+  const restartNs = own
+    .map((span) => getRestartNs(span) ?? Infinity)
+    .findLast((each) => each <= timeNs);
+  const isRecent = restartNs !== undefined && restartNs > Math.min(fromNs, timeNs - 3e9);
+  return [
+    ...active.map(({ begin }) => `target of the ${begin.fault} fault`),
+    ...(isRecent ? [`restarted ${formatSeconds(timeNs - restartNs)} earlier`] : []),
+  ];
+}

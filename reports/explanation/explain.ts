@@ -1,0 +1,124 @@
+import { formatInstant } from '../../core/format-instant.ts';
+import { findCounterexample } from '../evidence/witness.ts';
+import { listFaultSteps, listLeaderSteps, listWriterSteps } from './cluster-steps.ts';
+import {
+  type Candidate,
+  type ExplainedStep,
+  type Explanation,
+  maxSteps,
+  weights,
+} from './explanation.ts';
+import { listCrashSteps, listLogSteps } from './log-steps.ts';
+import { listNotes } from './notes.ts';
+import {
+  listAftermathSteps,
+  listStallSteps,
+  listRejectionSteps,
+  listOperationSteps,
+} from './operation-steps.ts';
+import { findRolesAt, listLeaders, listRoleChanges } from './roles.ts';
+import { type Records, type Scene, createScene, findLastTime, getEndNs } from './scene.ts';
+import { findLastStates, listTraceSteps } from './trace-steps.ts';
+
+/** Returns the explanation that a run carries, or else builds one from its records. */
+export function getExplanation(
+  run: Records & { readonly explanation?: Explanation },
+): Explanation | null {
+  return run.explanation ?? explain(run);
+}
+
+/**
+ * Explains the witness of an invalid verdict; null for other verdicts. Each source of records
+ * proposes weighted steps, and the heaviest are kept, in chronological order.
+ */
+export function explain(records: Records): Explanation | null {
+  const counterexample = findCounterexample(records);
+  if (counterexample === null) return null;
+  const scene = createScene(counterexample);
+  const roles = listRoleChanges(records);
+  const isTimed = hasTimes(scene);
+  const context = { scene, records, roles, isTimed };
+  const hasLeaders = roles.some(({ role }) => role.startsWith('leader'));
+  const operations = listOperationSteps(context);
+  const candidates = [
+    ...operations,
+    ...listCrashSteps(scene),
+    // Without times, operations cannot be related to anything else.
+    ...(isTimed
+      ? [
+          ...listFaultSteps(scene, records),
+          ...(hasLeaders
+            ? listLeaderSteps(scene, roles, records)
+            : listWriterSteps(scene, records)),
+          ...listTraceSteps(scene, records),
+          ...listRejectionSteps(context),
+          ...listAftermathSteps(context),
+          ...listStallSteps(context),
+        ]
+      : []),
+    ...listLogSteps(scene, records),
+  ];
+  const steps = chooseSteps(candidates, isTimed);
+  const hidden = operations.filter(({ weight }) => weight >= weights.named).length - maxSteps;
+  const notes = [
+    ...(hidden > 0 ? [`The witness has ${hidden} more operations; --json lists them.`] : []),
+    ...listNotes(scene, records),
+  ];
+  const { witness, toNs } = scene;
+  const states =
+    records.trace === undefined
+      ? [...findRolesAt(roles, toNs)].map(([node, { role }]) => [node, { role }] as const)
+      : [...findLastStates(records.trace.turns)];
+  const named = new Set([...scene.nodes, ...steps.flatMap(({ nodes }) => nodes)]);
+  return {
+    schema: 1,
+    headline: records.results.reason ?? records.results.verdict.summary,
+    summary: witness.summary,
+    atNs: witness.atNs ?? findLastTime(steps),
+    steps,
+    notes,
+    leaders: listLeaders(roles, steps),
+    story: [
+      ...steps.map(({ when, text }) => `${when === '' ? '' : `At ${when}, `}${text}`),
+      ...notes,
+    ],
+    settings: records.settings ?? [],
+    nodes: states
+      .filter(([node]) => named.has(node) || states.length <= maxSteps)
+      .map(([node, held]) => ({ node, held }))
+      .sort((one, other) => one.node.localeCompare(other.node, 'en', { numeric: true })),
+  };
+}
+
+/** A history without timestamps has event indexes as times, so no operation lasts a microsecond. */
+function hasTimes({ members }: Scene): boolean {
+  const completed = members.filter(({ record }) => record.complete !== undefined);
+  const lengths = completed.map(({ record }) => getEndNs(record) - record.invoke.timeNs);
+  return lengths.length === 0 || lengths.some((lengthNs) => lengthNs >= 1000);
+}
+
+function chooseSteps(candidates: readonly Candidate[], isTimed: boolean): ExplainedStep[] {
+  const isOfNode = ({ kind }: Candidate): boolean => kind === 'role' || kind === 'trace';
+  // A node becomes leader in a step that the trace may describe too.
+  const isSame = (one: Candidate, other: Candidate): boolean =>
+    isOfNode(one) &&
+    isOfNode(other) &&
+    one.kind !== other.kind &&
+    one.who === other.who &&
+    one.timeNs === other.timeNs;
+  const chosen = candidates
+    .filter(({ weight }) => weight >= weights.background)
+    .toSorted((one, other) => other.weight - one.weight)
+    .filter((each, at, all) => !all.slice(0, at).some((other) => isSame(each, other)))
+    .slice(0, maxSteps);
+  const lastNs = findLastTime(chosen);
+  return candidates
+    .filter((each) => chosen.includes(each))
+    .sort((one, other) => (one.timeNs === other.timeNs ? 0 : one.timeNs - other.timeNs))
+    .map((candidate) => {
+      const { weight: _, isUndated, ...step } = candidate;
+      const when = isTimed ? formatInstant(step.timeNs, 4) : `event ${step.timeNs}`;
+      const time = isUndated === true ? { timeNs: lastNs, when: '' } : { when };
+      return { ...step, ...time, rank: chosen.indexOf(candidate) };
+    });
+}

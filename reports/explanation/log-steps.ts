@@ -1,0 +1,162 @@
+import { expectedExitHint, readCrashes } from '../evidence/crashes.ts';
+import { parseThrown } from '../evidence/thrown.ts';
+import { shorten } from '../markup/visible.ts';
+import { type Candidate, decay, weights } from './explanation.ts';
+import type { Records, Scene } from './scene.ts';
+
+const maxStackLines = 12;
+
+/** The crashes and exceptions that the verdict reports, with their logs and stack traces. */
+export function listCrashSteps({ evidence, witness }: Scene): Candidate[] {
+  const { details = {} } = evidence.part;
+  const { node = 'cluster', atNs } = witness;
+  const thrown = parseThrown(details)
+    .slice(0, 1)
+    .map(({ node: own, stack, input }) => ({
+      summary: `${own} threw at the input ${shorten(input, 300)}`,
+      log: stack.split('\n').slice(0, maxStackLines),
+    }));
+  const crashes = readCrashes(details);
+  return [...crashes, ...thrown].map(({ summary, log }, at) => ({
+    kind: 'log',
+    timeNs: at === 0 ? (atNs ?? Infinity) : Infinity,
+    ...((at > 0 || atNs === null) && { isUndated: true }),
+    who: at === 0 ? node : 'cluster',
+    nodes: at === 0 && witness.node !== undefined ? [node] : [],
+    label: witness.anomaly,
+    text: crashes.length > 0 ? `${summary}. Its log:` : summary,
+    log,
+    ...(at === 0 && { isBlamed: true }),
+    weight: weights.culprit,
+  }));
+}
+
+/** The advice that follows the steps of a crash. */
+export function listCrashNotes({ evidence }: Scene): string[] {
+  return readCrashes(evidence.part.details ?? {}).length > 0 ? [expectedExitHint] : [];
+}
+
+const maxLines = 4;
+const maxNodes = 3;
+/** How long before the first operation, and after the violation, a line may be. */
+const leadNs = 1e9;
+const trailNs = 0.3e9;
+
+interface Line {
+  readonly text: string;
+  /** The same for lines that differ only in numbers and identifiers. */
+  readonly kind: string;
+  /** On the run's clock; null if the line has no recognizable time. */
+  readonly timeNs: number | null;
+}
+
+/** The few lines of each node's log that are unusual for this run. */
+export function listLogSteps(scene: Scene, { logs = [], facts }: Records): Candidate[] {
+  const originMs = typeof facts?.originAt === 'string' ? Date.parse(facts.originAt) : NaN;
+  const shown = new Set(
+    readCrashes(scene.evidence.part.details ?? {}).flatMap(({ log }) => log.map(toKind)),
+  );
+  const all = logs.map(({ node, lines }) => ({
+    node,
+    lines: [...lines]
+      .filter((text) => /^\S.*\p{L}{3}/u.test(text) && !shown.has(toKind(text)))
+      .map((text): Line => ({
+        text,
+        kind: toKind(text),
+        timeNs: parseTime(text, originMs, scene.toNs),
+      })),
+  }));
+  const steps = all.flatMap(({ node, lines }): Candidate[] => {
+    const isDated = lines.filter(({ timeNs }) => timeNs !== null).length > lines.length / 2;
+    const others = all.filter((each) => each.node !== node).map((each) => each.lines);
+    const unusual = isDated ? findNewLines(lines, scene) : findRareLines(lines, others);
+    const about = lines.filter(({ text }) => namesValue(text, scene)).slice(-2);
+    const rate = (line: Line): number =>
+      about.includes(line) ? 2 : Number(problem.test(line.kind));
+    const chosen = [...new Set([...about, ...unusual.toReversed()])]
+      .sort((one, other) => rate(other) - rate(one))
+      .slice(0, maxLines);
+    const [best] = chosen;
+    if (best === undefined) return [];
+    const ordered = lines.filter((line) => chosen.includes(line));
+    const timeNs = isDated ? (ordered.find((line) => line.timeNs !== null)?.timeNs ?? null) : null;
+    return [
+      {
+        kind: 'log',
+        ...(timeNs === null ? { timeNs: Infinity, isUndated: true } : { timeNs }),
+        who: node,
+        nodes: [node],
+        label: 'unusual log lines',
+        text: `${node} logs unusual lines ${timeNs === null ? 'at some time of the run' : 'from here on'}:`,
+        log: ordered.map(({ text }) => shorten(text, 240)),
+        weight: (scene.nodes.has(node) ? weights.suspect - 5 : weights.context) + 8 * rate(best),
+      },
+    ];
+  });
+  return decay(steps, 10).slice(0, maxNodes);
+}
+
+const problem = /\b(?:warn(?:ing)?|error|fatal|panic|severe|critical)\b/iu;
+
+/** The last line of each kind around the damage, unless the node logged that kind while all was well. */
+function findNewLines(lines: readonly Line[], { faults, fromNs, toNs }: Scene): Line[] {
+  const overlapping = faults.find(({ end }) => (end?.timeNs ?? Infinity) >= fromNs - leadNs);
+  const startNs = Math.max(0, Math.min(fromNs - leadNs, overlapping?.begin.timeNs ?? Infinity));
+  const calmNs = Math.min(faults[0]?.begin.timeNs ?? Infinity, startNs);
+  const usual = new Set(
+    lines.filter(({ timeNs }) => timeNs !== null && timeNs <= calmNs).map(({ kind }) => kind),
+  );
+  const near = lines.filter(
+    ({ timeNs, kind }) =>
+      timeNs !== null && timeNs > startNs && timeNs <= toNs + trailNs && !usual.has(kind),
+  );
+  return [...new Map(near.map((line) => [line.kind, line])).values()];
+}
+
+const maxRepeats = 5;
+
+/** Without times: one line of each kind that reports a problem or is rare, unless every node logged it. */
+function findRareLines(lines: readonly Line[], others: readonly (readonly Line[])[]): Line[] {
+  const elsewhere = others.map((each) => new Set(each.map(({ kind }) => kind)));
+  // The first line is from the node's start.
+  return [...Map.groupBy(lines, ({ kind }) => kind)].slice(1).flatMap(([kind, own]) => {
+    const isEverywhere = elsewhere.length > 0 && elsewhere.every((kinds) => kinds.has(kind));
+    return problem.test(kind) || (own.length <= maxRepeats && !isEverywhere) ? own.slice(0, 1) : [];
+  });
+}
+
+function namesValue(text: string, { followed }: Scene): boolean {
+  const words = new Set(text.replaceAll(/\d+(?:[-:/.]\d+){2,}\w*/gu, '').match(/[\w-]+/gu));
+  return followed.some(({ key, value }) => {
+    const name = JSON.stringify(value).replaceAll('"', '');
+    // A short number alone could be anything.
+    return words.has(name) && (name.length > 3 || (key !== name && words.has(key)));
+  });
+}
+
+function toKind(line: string): string {
+  return line
+    .trim()
+    .slice(0, 300)
+    .replaceAll(/\w*\d[\w.]*/gu, '#');
+}
+
+/** All time zones differ by a multiple of this. */
+const zoneStepMs = 15 * 60_000;
+
+/**
+ * Reads a time of day or a Unix time from a line. The date and the time zone are ignored, so of the
+ * possible times, the result is the one that is nearest to the violation.
+ */
+function parseTime(line: string, originMs: number, nearNs: number): number | null {
+  const [, minutes, seconds = '', unix = ''] =
+    /\d\d:(\d\d):(\d\d(?:[.,]\d+)?)|\b(1\d{9}(?:\d{3}|\.\d+))\b/u.exec(line) ?? [];
+  if (Number.isNaN(originMs) || seconds + unix === '') return null;
+  const wallMs =
+    minutes === undefined
+      ? Number(unix) * (unix.includes('.') ? 1000 : 1)
+      : 1000 * (60 * Number(minutes) + Number(seconds.replace(',', '.')));
+  const nearMs = Number.isFinite(nearNs) ? nearNs / 1e6 : 0;
+  const steps = Math.round((wallMs - originMs - nearMs) / zoneStepMs);
+  return Math.round(1e6 * (wallMs - originMs - steps * zoneStepMs));
+}

@@ -1,0 +1,273 @@
+import type { Operation } from '../../core/history.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
+import { countSightings, isRead, listResults } from '../evidence/accesses.ts';
+import { isFiniteNumber, isList, isObject, readRaw } from '../evidence/json.ts';
+import { createLabel, visitOperations } from '../evidence/witness.ts';
+import { count, duration } from '../format.ts';
+import { shorten } from '../markup/visible.ts';
+import { describeAffliction } from './cluster-steps.ts';
+import { type Candidate, decay, formatNodes, formatSeconds, weights } from './explanation.ts';
+import { type RoleChange, findRolesAt, isSoleLeader, notServing, serving } from './roles.ts';
+import { type Records, type Scene, getEndNs, getNode, isStall } from './scene.ts';
+import { describeHandling } from './trace-steps.ts';
+
+/** What the description of an operation draws on. */
+export interface OperationContext {
+  readonly scene: Scene;
+  readonly records: Records;
+  readonly roles: readonly RoleChange[];
+  /** False if the history has no usable times, so that event indexes are shown. */
+  readonly isTimed: boolean;
+}
+
+/** A step for each operation of the witness. */
+export function listOperationSteps(context: OperationContext): Candidate[] {
+  const { scene, records } = context;
+  const steps = scene.members.map(({ record, relevance, note }, at): Candidate => {
+    const { label = '' } = scene.witness.operations[at] ?? {};
+    const step = describeOperation(record, label, context);
+    const isCentral = weights[relevance] >= weights.cause;
+    const facts = [
+      ...describeResult(record, scene),
+      ...(note === undefined || step.text.includes(note) ? [] : [note]),
+    ];
+    const details = isCentral ? describeHandling(record, scene, records) : [];
+    return {
+      ...step,
+      text: [step.text, ...facts].join('; '),
+      ...(details.length > 0 && { details }),
+      ...(relevance === 'culprit' && { isBlamed: true }),
+      weight: weights[relevance] + (relevance === 'suspect' || isCentral ? 10 : 0),
+    };
+  });
+  const isKept = ({ weight }: Candidate): boolean => weight >= weights.named;
+  return [
+    ...steps.filter(isKept),
+    ...decay(
+      steps.filter((each) => !isKept(each)),
+      3,
+    ),
+  ];
+}
+
+function describeOperation(
+  operation: Operation,
+  label: string,
+  context: OperationContext,
+): Omit<Candidate, 'weight'> {
+  const { invoke, complete } = operation;
+  const { isTimed, scene } = context;
+  const raw = readRaw(complete?.raw);
+  const clock = isTimed || invoke.index < 0 ? 'timeNs' : 'index';
+  const node = getNode(operation);
+  const isOtherKey = invoke.key !== undefined && String(invoke.key) !== scene.witness.key;
+  const isOpen = complete === undefined || complete.phase === 'info';
+  const lasted = isTimed
+    ? `after ${duration((getEndNs(operation) - invoke.timeNs) / 1e6)}`
+    : `at event ${complete?.[clock] ?? ''}`;
+  // A raw response says the same as the error.
+  const why =
+    raw?.response === undefined ? maskSecrets(complete?.error ?? complete?.reason ?? '') : '';
+  const error = why === '' ? '' : ` ("${shorten(why, 200)}")`;
+  const outcome = {
+    invoke: 'indeterminate, never completed',
+    ok: `ok ${lasted}${isTimed ? describeSlowness(operation, context.records) : ''}`,
+    fail: `reported as failed ${lasted}${error}`,
+    info: `indeterminate ${lasted}${error}`,
+  }[complete?.phase ?? 'invoke'];
+  const isRedirected = invoke.node !== undefined && node !== invoke.node;
+  return {
+    kind: 'operation',
+    timeNs: invoke[clock],
+    endNs: isOpen ? null : complete[clock],
+    who: `client ${invoke.process}`,
+    nodes: node === undefined ? [] : [node],
+    label,
+    caption: [
+      node && `on ${node}`,
+      isOpen ? 'indeterminate' : complete.phase === 'fail' && 'failed',
+    ]
+      .filter(Boolean)
+      .join(', '),
+    ...(raw && { raw }),
+    text: [
+      invoke.process < 0 ? 'initial value: ' : `process ${invoke.process}: `,
+      shorten(label.replace(/, which failed$/u, ''), 300),
+      isOtherKey ? ` of key ${JSON.stringify(invoke.key)}` : '',
+      isRedirected ? ` on ${invoke.node}, answered by` : node === undefined ? '' : ' on',
+      node === undefined ? '' : ` ${node}${describeNode(node, operation, context)}`,
+      `, ${outcome}`,
+    ].join(''),
+    events: [invoke, complete].flatMap((each) =>
+      each === undefined || each.index < 0 ? [] : each.index,
+    ),
+  };
+}
+
+/** An operation that succeeded very slowly waited for something, or was retried. */
+function describeSlowness(operation: Operation, { results, plan }: Records): string {
+  const lastedMs = (getEndNs(operation) - operation.invoke.timeNs) / 1e6;
+  const { p50 = Infinity } = results.stats?.latencyMs ?? {};
+  if (plan !== undefined && lastedMs > plan.timeoutMs)
+    return `, longer than the client's timeout of ${duration(plan.timeoutMs)}`;
+  return lastedMs > 20 * p50 ? ` (the median is ${duration(p50)})` : '';
+}
+
+/** The node's role and faults when it responded, and whether another node had replaced it as leader. */
+function describeNode(
+  node: string,
+  operation: Operation,
+  { scene, roles }: OperationContext,
+): string {
+  const { timeNs } = operation.invoke;
+  const atNs = operation.complete?.phase === 'ok' ? getEndNs(operation) : timeNs;
+  const all = findRolesAt(roles, timeNs);
+  const own = all.get(node);
+  const successor = [...all.values()].find(
+    (each) =>
+      own !== undefined && isSoleLeader(own) && isSoleLeader(each) && each.timeNs > own.timeNs,
+  );
+  const role = own?.role ?? serving;
+  // Some systems report no status, so that their nodes never count as serving.
+  const hasServed = roles.some((each) => each.node === node && each.role === serving);
+  const facts = [
+    ...(role === serving || (role === notServing && !hasServed) ? [] : [role]),
+    ...(successor === undefined
+      ? []
+      : [
+          `but ${successor.node} has been ${successor.role} since ${formatSeconds(successor.timeNs)}`,
+        ]),
+    ...describeAffliction(scene, node, atNs),
+  ];
+  return facts.length === 0 ? '' : ` (${facts.join(', ')})`;
+}
+
+/** What a label cannot show of a long result: the followed elements in it, or its sum. */
+function describeResult(operation: Operation, { followed, witness }: Scene): string[] {
+  const result = operation.complete?.value ?? null;
+  if (witness.checker === 'bank' && isRead(operation) && (isObject(result) || isList(result))) {
+    const balances = Object.values(result).filter(isFiniteNumber);
+    return [`total ${balances.reduce((sum, each) => sum + each, 0)}`];
+  }
+  return followed.flatMap((each) => {
+    const times = each.isElement ? countSightings(operation, each) : null;
+    const name = JSON.stringify(each.value);
+    if (times === null || (each.write.invoke.index === operation.invoke.index && times < 2))
+      return [];
+    return times === 0 ? `lacks ${name}` : `has ${name}${times > 1 ? ` ${times} times` : ''}`;
+  });
+}
+
+/** What each node returned for the key afterwards, which tells a lag from a loss or a divergence. */
+export function listAftermathSteps({ scene, isTimed }: OperationContext): Candidate[] {
+  const { neighbors, followed, members, witness, toNs } = scene;
+  const element = followed.find(({ isElement }) => isElement);
+  const key = element?.key ?? witness.key;
+  const reads = neighbors.filter(
+    (each) =>
+      each.invoke.timeNs > toNs &&
+      (isRead(each) || element !== undefined) &&
+      listResults(each).some((result) => result.key === key),
+  );
+  const last = reads.at(-1);
+  if (last === undefined || !isTimed || members.length === 0 || scene.evidence.kind === 'cycle')
+    return [];
+  const isRepeated = members.some(
+    ({ record }) => element !== undefined && (countSightings(record, element) ?? 0) > 1,
+  );
+  const describe = (own: readonly Operation[]): string => {
+    const latest = own.at(-1) ?? last;
+    if (element === undefined) return shorten(createLabel(latest), 80);
+    const hits = own.filter(
+      (each) => (countSightings(each, element) ?? 0) > Number(isRepeated),
+    ).length;
+    return hits === 0 ? 'none' : hits === own.length ? 'all' : `${hits} of ${own.length}`;
+  };
+  const byNode = [...Map.groupBy(reads, (each) => getNode(each) ?? 'any node')];
+  const groups = [...Map.groupBy(byNode, ([, own]) => describe(own))].slice(0, 4);
+  // Later updates replace a single value, so only a disagreement or the same result says something.
+  const isSame = groups.every(([text]) =>
+    witness.operations.some(({ label, isCulprit }) => isCulprit && label === text),
+  );
+  const isFinal = byNode.every(([, own]) => own.at(-1)?.invoke.stage === 'recovery');
+  if (element === undefined && !isSame && (groups.length === 1 || !isFinal)) return [];
+  const results = groups.map(
+    ([text, nodes]) => `${text} on ${formatNodes(nodes.map(([node]) => node).sort())}`,
+  );
+  const subject =
+    element === undefined
+      ? 'the last read of the key on each node'
+      : `later reads that ${isRepeated ? 'repeat' : 'have'} ${JSON.stringify(element.value)}`;
+  return [
+    {
+      kind: 'observation',
+      timeNs: last.invoke.timeNs,
+      who: 'cluster',
+      nodes: [],
+      label: 'later reads',
+      text: `${subject}: ${results.join('; ')}`,
+      events: byNode.flatMap(([, own]) => own.at(-1)?.complete?.index ?? []),
+      weight: weights.suspect - 5,
+    },
+  ];
+}
+
+/** How far from the culprit a rejection may be. */
+const rejectionRadiusNs = 1e9;
+
+/** An operation that the culprit's node rejected at about the same time, unless it always does so. */
+export function listRejectionSteps(context: OperationContext): Candidate[] {
+  const { members, faults } = context.scene;
+  const culprit = members.findLast(({ relevance }) => relevance === 'culprit')?.record;
+  const node = culprit === undefined ? undefined : getNode(culprit);
+  if (culprit === undefined || node === undefined || faults.length === 0) return [];
+  const getDistanceNs = (operation: Operation): number =>
+    Math.abs(getEndNs(operation) - getEndNs(culprit));
+  const near: Operation[] = [];
+  let usual = 0;
+  visitOperations(context.records.history, (operation) => {
+    const { invoke, complete } = operation;
+    if (
+      complete?.reason !== 'refused' ||
+      getNode(operation) !== node ||
+      invoke.op === culprit.invoke.op
+    )
+      return;
+    if (complete.timeNs < (faults[0]?.begin.timeNs ?? 0)) usual++;
+    if (getDistanceNs(operation) < rejectionRadiusNs) near.push(operation);
+  });
+  const [nearest] = near.sort((one, other) => getDistanceNs(one) - getDistanceNs(other));
+  if (
+    nearest === undefined ||
+    usual > 0 ||
+    members.some(({ record }) => record.invoke.index === nearest.invoke.index)
+  )
+    return [];
+  const step = describeOperation(nearest, createLabel(nearest), context);
+  const others =
+    near.length > 1
+      ? `; ${node} rejected ${near.length} operations within 1 s of the violation`
+      : '';
+  return [{ ...step, text: `${step.text}${others}`, weight: weights.context }];
+}
+
+/** For a lack of progress: each kind of operation that no longer succeeds on some node, and its last attempt. */
+export function listStallSteps(context: OperationContext): Candidate[] {
+  if (!isStall(context.scene)) return [];
+  const kinds = new Map<string, { total: number; ok: number; okNs?: number; last: Operation }>();
+  visitOperations(context.records.history, (operation) => {
+    const own = kinds.get(operation.invoke.op) ?? { total: 0, ok: 0, last: operation };
+    kinds.set(operation.invoke.op, own);
+    own.total++;
+    own.last = operation;
+    if (operation.complete?.phase !== 'ok' && operation.complete?.reason !== 'mismatch') return;
+    own.ok++;
+    own.okNs = getEndNs(operation);
+  });
+  return [...kinds].slice(0, 4).map(([op, { total, ok, okNs, last }]) => {
+    const step = describeOperation(last, createLabel(last), context);
+    const since = okNs === undefined ? '' : `, the last at ${formatSeconds(okNs)}`;
+    const text = `${step.text}; it is the last ${op}, and in the whole run ${count(ok)} of ${count(total)} succeeded${since}`;
+    return { ...step, text, weight: weights.cause };
+  });
+}

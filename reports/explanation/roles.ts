@@ -1,0 +1,92 @@
+import type { NodeStatus } from '../../core/node-status.ts';
+import type { RoleInfo } from '../../core/protocol.ts';
+import { shorten } from '../markup/visible.ts';
+import { type Leadership, maxSteps } from './explanation.ts';
+import type { Records } from './scene.ts';
+
+/** A node took a role, such as `leader in term 4`. */
+export interface RoleChange {
+  readonly timeNs: number;
+  readonly node: string;
+  readonly role: string;
+  /** Whether the time is that of a status sample, and so later than the change. */
+  readonly isSampled: boolean;
+}
+
+/** The role of a node in a system without leaders. */
+export const serving = 'serving';
+export const notServing = 'not serving';
+/** A node without terms is a candidate while it is joining or repairing its routes. */
+export const unsettled = 'not settled';
+const silent = 'not answering status requests';
+
+export function describeRole({
+  role,
+  term,
+  leader,
+  shards,
+}: RoleInfo & Pick<NodeStatus, 'shards'>): string {
+  if (shards !== undefined && (role === 'leader' || role === 'follower')) {
+    const led = Object.keys(shards).filter((name) => shards[name]?.role === 'leader');
+    return led.length === 0 ? role : `leader of shard ${shorten(led.join(', '), 40)}`;
+  }
+  if (role === 'equal') return serving;
+  if (role === 'other' && term === 0) return notServing;
+  if (role === 'candidate' && term === 0) return unsettled;
+  const ofTerm = term === 0 ? '' : ` in term ${term}`;
+  if (role === 'follower') return `follower of ${leader ?? 'no known leader'}${ofTerm}`;
+  return `${role === 'other' ? 'bystander' : role}${ofTerm}`;
+}
+
+/** Lists the changes of role: exact ones as far as a trace goes, and then those of the status samples. */
+export function listRoleChanges({ trace, statusSamples = [] }: Records): RoleChange[] {
+  const traced = (trace?.turns ?? []).map(({ timeNs, node, state, exit }) => ({
+    timeNs,
+    node,
+    role: exit === undefined ? (state.role ?? '') : 'down',
+    isSampled: false,
+  }));
+  const sampled = statusSamples
+    .filter(({ timeNs }) => timeNs > (trace?.endNs ?? -Infinity))
+    .flatMap(({ timeNs, statuses }) =>
+      Object.entries(statuses).map(([node, status]) => ({
+        timeNs,
+        node,
+        role: status === null ? silent : describeRole(status),
+        isSampled: true,
+      })),
+    );
+  const current = new Map<string, string>();
+  return [...traced, ...sampled].filter(
+    ({ node, role }) => current.get(node) !== role && current.set(node, role),
+  );
+}
+
+/** Returns the last change of each node's role up to a time. */
+export function findRolesAt(
+  changes: readonly RoleChange[],
+  timeNs: number,
+): Map<string, RoleChange> {
+  return new Map(changes.filter((each) => each.timeNs <= timeNs).map((each) => [each.node, each]));
+}
+
+/** Whether a role is that of the leader of the whole cluster. */
+export function isSoleLeader({ role }: RoleChange): boolean {
+  return /^leader(?: in term|$)/u.test(role);
+}
+
+/** Lists the last periods of leadership that overlap the steps. */
+export function listLeaders(
+  changes: readonly RoleChange[],
+  steps: readonly { readonly timeNs: number }[],
+): Leadership[] {
+  const times = steps.map(({ timeNs }) => timeNs);
+  return changes
+    .filter(({ role, timeNs }) => role.startsWith('leader') && timeNs <= Math.max(...times))
+    .slice(-maxSteps)
+    .map(({ node, role, timeNs }) => {
+      const next = changes.find((each) => each.node === node && each.timeNs > timeNs);
+      return { node, role, fromNs: timeNs, toNs: next?.timeNs ?? null };
+    })
+    .filter(({ toNs }) => toNs === null || toNs > Math.min(...times));
+}

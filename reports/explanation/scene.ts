@@ -1,0 +1,134 @@
+import { findMax, findMin } from '../../core/arrays.ts';
+import type { History, Operation } from '../../core/history.ts';
+import type { StatusSample } from '../../core/nemesis.ts';
+import type { Json } from '../../core/json.ts';
+import type { Plan, Results } from '../../core/run.ts';
+import { listKeys } from '../evidence/accesses.ts';
+import { isObject, parseName } from '../evidence/json.ts';
+import type { Counterexample } from '../evidence/witness.ts';
+import type { Focus, RunTrace } from './trace.ts';
+
+/** Everything that is known about a failed run. Only the history and the verdict are required. */
+export interface Records {
+  readonly history: History;
+  readonly results: Pick<Results, 'verdict'> & Partial<Pick<Results, 'reason' | 'stats'>>;
+  readonly plan?: Pick<Plan, 'timeoutMs' | 'conditions'> | undefined;
+  /** `originAt` is the wall-clock time at which the run's clock read 0. */
+  readonly facts?: Readonly<Record<string, Json>>;
+  readonly statusSamples?: readonly StatusSample[];
+  readonly logs?: readonly { readonly node: string; readonly lines: Iterable<string> }[];
+  readonly trace?: RunTrace;
+  readonly necessity?: Necessity;
+  /** The statement of the invariant that was violated. */
+  readonly rule?: string;
+  /** The settings that differ from their defaults, as `name=value`. */
+  readonly settings?: readonly string[];
+}
+
+/** The results of repeating a simulation without some of its faults. */
+export interface Necessity {
+  readonly failsWithoutFaults: boolean;
+  /** By fault id, whether the run passes without that fault. Absent if that is not known. */
+  readonly isNeeded: ReadonlyMap<number, boolean>;
+}
+
+/** Where and when the damage occurred. Every source of steps selects by it. */
+export interface Scene extends Counterexample {
+  /** The start of the first operation that the wrong result depends on; otherwise `toNs`, or the last fault. */
+  readonly fromNs: number;
+  /** When the damage first showed. Infinity if the violation is a property of the whole run. */
+  readonly toNs: number;
+  /** The nodes that served those operations, or that the violation names. */
+  readonly nodes: ReadonlySet<string>;
+  readonly focus: Focus;
+}
+
+/** Locates the damage that a counterexample shows. */
+export function createScene(counterexample: Counterexample): Scene {
+  const { witness, members, faults } = counterexample;
+  const core = members
+    .filter(({ relevance }) => ['culprit', 'named', 'cause'].includes(relevance))
+    .map(({ record }) => record);
+  const symptoms = members.filter(({ isSymptom }) => isSymptom === true);
+  const toNs = Math.min(
+    witness.atNs ?? Infinity,
+    ...symptoms.map(({ record }) => getEndNs(record)),
+  );
+  const fromNs = Math.min(toNs, findMin(core.map(({ invoke }) => invoke.timeNs)));
+  const named = core.length > 0 ? [] : (witness.summary.match(/\bn\d+\b/gu) ?? []);
+  return {
+    ...counterexample,
+    fromNs: Number.isFinite(fromNs) ? fromNs : (faults.at(-1)?.begin.timeNs ?? 0),
+    toNs,
+    nodes: new Set(
+      [witness.node, ...core.map(getNode), ...named].filter((each) => each !== undefined),
+    ),
+    focus: createFocus(counterexample, core),
+  };
+}
+
+function createFocus({ witness, followed }: Counterexample, core: readonly Operation[]): Focus {
+  // An invariant reports keys, log positions and transactions only in its message.
+  const find = (pattern: RegExp): string[] =>
+    core.length > 0 ? [] : [...witness.summary.matchAll(pattern)].map(([, found = '']) => found);
+  const positions = find(/\b(?:slot|index|entry) (\d+)/gu);
+  const transfers = core.flatMap(({ invoke: { value } }) =>
+    isObject(value) && typeof value.amount === 'number'
+      ? [value.from, value.to].map((account) => ({
+          key: parseName(account) ?? '',
+          amount: value.amount,
+        }))
+      : [],
+  );
+  const keys = [
+    ...new Set([
+      ...core.flatMap(listKeys),
+      ...transfers.map(({ key }) => key),
+      ...find(/\bkey "?([\w:/-]+)/gu),
+    ]),
+  ].filter((key) => key !== '');
+  const ofKey = (key: string): string => `(?:\\bkey |\\()${escape(key)}(?![\\w/])`;
+  const values = [
+    ...followed.map(
+      ({ key, value }) =>
+        `${ofKey(key)}[^()]*?(?<![\\w/.#])(?<!term |view |epoch |slot |stamp )${escape(JSON.stringify(value))}(?![\\w/.])`,
+    ),
+    ...transfers.map(({ key, amount }) => `${ofKey(key)}, -?${JSON.stringify(amount)}\\)`),
+    ...positions.map((position) => `(?:#|\\bslot )${position}\\b`),
+    ...find(/\b(n\d+\/\w{3})\w*\/\d+/gu).map(escape),
+  ];
+  return {
+    keys: [...keys, ...positions.map((position) => `#${position}`)],
+    hasValue: createMatcher(values),
+    hasKey: createMatcher(keys.map(ofKey)),
+  };
+}
+
+function createMatcher(patterns: readonly string[]): (text: string) => boolean {
+  const pattern = new RegExp(patterns.join('|'), 'u');
+  return (text) => patterns.length > 0 && pattern.test(text);
+}
+
+function escape(text: string): string {
+  return text.replaceAll(/[\\^$.*+?()[\]{}|/]/gu, '\\$&');
+}
+
+/** The node that responded. After a redirect, it is not the node that the client contacted. */
+export function getNode({ invoke, complete }: Operation): string | undefined {
+  return complete?.raw?.answeredBy ?? complete?.node ?? invoke.node;
+}
+
+/** The time of an operation's completion, or of its invocation if it has none. */
+export function getEndNs({ invoke, complete = invoke }: Operation): number {
+  return complete.timeNs;
+}
+
+/** The time of the last step that is known, for a violation that has no time of its own. */
+export function findLastTime(steps: readonly { readonly timeNs: number }[]): number {
+  return Math.max(0, findMax(steps.map(({ timeNs }) => timeNs).filter(Number.isFinite)));
+}
+
+/** Whether the violation is a lack of progress, which no operation and no node's state exposed. */
+export function isStall({ evidence, witness }: Scene): boolean {
+  return evidence.kind === 'other' && witness.atNs === null && witness.node === undefined;
+}
