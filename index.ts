@@ -82,6 +82,7 @@ export {
 } from './systems/custom/http-requests.ts';
 export {
   type ClientTarget,
+  DataLoss,
   DefiniteFailure,
   type Operations,
 } from './systems/custom/operations.ts';

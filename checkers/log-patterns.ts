@@ -106,6 +106,15 @@ export function logPatterns(options: LogPatternsOptions = {}): Checker {
   };
 }
 
+/** Returns the first of the patterns that a line matches. */
+export function findLogPattern(
+  line: string,
+  patterns: readonly LogPattern[],
+): LogPattern | undefined {
+  const text = line.slice(0, maxLineLength);
+  return patterns.find(({ expression }) => text.search(expression) >= 0);
+}
+
 interface Match {
   readonly log: NodeLog;
   readonly number: number;

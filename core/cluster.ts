@@ -1,5 +1,6 @@
 import type { Json } from './json.ts';
 import type { NodeId } from './node-id.ts';
+import type { NodeStart } from './node-start.ts';
 import type { Administration } from './protocol.ts';
 import type { StatementProxies } from './statement.ts';
 
@@ -60,8 +61,15 @@ export interface Node {
   readonly addresses: Readonly<Record<string, Address>>;
   /** It is a load balancer, so the node that serves a request is unknown. */
   readonly isBalancer?: boolean;
-  /** Starts the process if it is not running; resolves when it has been started, ready or not. */
+  /**
+   * Starts the process if it is not running; resolves when it has been started, ready or not. After
+   * a restart it may already have exited again, which is recorded and is not an error.
+   */
   start(): Promise<void>;
+  /** Returns the latest start, or undefined if dtest has seen none. Absent in the simulator. */
+  getStart?(): NodeStart | undefined;
+  /** Notes that the node's data was erased, which its next start is told. */
+  recordWipe?(): void;
   /** SIGKILL; resolves when the process is gone. Harmless on a dead node. */
   kill(): Promise<void>;
   /** Queries whether the process is running now. The result is never cached. */

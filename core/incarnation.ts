@@ -1,4 +1,5 @@
 import type { Node } from './cluster.ts';
+import { summarizeLog } from './log-summary.ts';
 
 /** How a node's process ended when dtest had not stopped it. */
 export interface NodeExit {
@@ -12,6 +13,8 @@ export interface NodeExit {
 /** One process of a node. Times are ages, because worlds do not know the run's clock. */
 export interface Incarnation {
   readonly startedAgoMs: number;
+  /** When it first responded to a status request. Absent if it never did. */
+  readonly respondedAgoMs?: number;
   /** Absent while the process runs. */
   readonly endedAgoMs?: number;
   /** Present if the process ended although dtest did not stop it. */
@@ -27,6 +30,14 @@ export interface Monitored {
 /** Returns whether the node records the starts and exits of its processes. */
 export function isMonitored(node: Node): node is Node & Monitored {
   return 'incarnations' in node;
+}
+
+/** Describes how a node that is not running ended, as in `exited with code 1; its log: …`. */
+export async function describeLastExit(node: Node): Promise<string> {
+  const exit = isMonitored(node) ? (await node.incarnations()).at(-1)?.exit : undefined;
+  const { code = null, signal = null, log = '' } = exit ?? {};
+  const how = code === null ? `was ended by ${signal}` : `exited with code ${code}`;
+  return `${exit === undefined ? 'exited' : how}; its log:\n${summarizeLog(log || (await node.logs()))}`;
 }
 
 /**

@@ -106,3 +106,16 @@ export interface DataDirectory {
 export function hasDataDirectory(node: Node): node is Node & DataDirectory {
   return 'storesData' in node;
 }
+
+/** A node whose data can outlive its cluster. */
+export interface DataExport {
+  /**
+   * Moves or copies the data into an empty directory. The node must not be running, and must not be
+   * started afterwards. Rejects if the data is larger than `maxBytes`.
+   */
+  exportData(directory: string, maxBytes: number): Promise<void>;
+}
+
+export function canExportData(node: Node): node is Node & DataExport {
+  return 'exportData' in node;
+}

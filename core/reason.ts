@@ -8,6 +8,7 @@
  * - `timeout`: no response arrived in time.
  * - `disconnected`: the connection was lost before a response arrived.
  * - `unclear`: the response does not state the outcome, or was not understood.
+ * - `data-loss`: the client reported that stored data is gone for good.
  */
 export const reasons = [
   'mismatch',
@@ -16,6 +17,7 @@ export const reasons = [
   'timeout',
   'disconnected',
   'unclear',
+  'data-loss',
 ] as const;
 
 export type Reason = (typeof reasons)[number];
@@ -29,7 +31,10 @@ export function parseReason(name: unknown): Reason | undefined {
 }
 
 /** The reasons that make an update indeterminate. */
-export type IndeterminateReason = Extract<Reason, 'timeout' | 'disconnected' | 'unclear'>;
+export type IndeterminateReason = Extract<
+  Reason,
+  'timeout' | 'disconnected' | 'unclear' | 'data-loss'
+>;
 
 interface Completion {
   readonly phase: 'invoke' | 'ok' | 'fail' | 'info';

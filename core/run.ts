@@ -80,6 +80,8 @@ export interface Plan {
   readonly thresholds: readonly string[];
   /** The values of `--expected-exit`; absent if there are none. */
   readonly expectedExits?: readonly string[];
+  /** The values of `--log-violation`; absent if there are none. */
+  readonly logViolations?: readonly string[];
   /** Whether the run ends at the first violation. Default: false. */
   readonly failFast?: boolean;
   /** Default: `safety`. */
@@ -156,6 +158,8 @@ export interface FaultEffect {
   readonly bit: number;
   /** The same as `bit`, under its current name. Absent from results of older versions. */
   readonly effective?: number;
+  /** The acknowledged writes that its effective injections put at risk. Only for faults on storage. */
+  readonly writesAtRisk?: number;
   /** What changed: errors, slower operations, leader or term changes, dropped packets. */
   readonly effects: JsonObject;
   /** Why no fault of this kind counts as effective, if a specific reason is known. */
@@ -200,7 +204,7 @@ export interface ThresholdResult {
   readonly why?: string;
 }
 
-/** The metrics of a run. Latencies are in milliseconds from the time each operation was due. */
+/** The metrics of a run. Times are in milliseconds. */
 export interface RunStats {
   readonly durationMs: number;
   readonly counts: { readonly ok: number; readonly fail: number; readonly info: number };
@@ -211,7 +215,12 @@ export interface RunStats {
   readonly byOp: Readonly<Record<string, OpStats>>;
   /** Successful operations per second during the main phase. */
   readonly throughput: number;
+  /** Of successful operations, from the time at which each was due. Thresholds apply to it. */
   readonly latencyMs: LatencyStats;
+  /** Of successful operations, from the time at which each was sent. Absent in a closed loop. */
+  readonly serviceTimeMs?: LatencyStats;
+  /** Of all operations that were sent: how long after their due time. Absent in a closed loop. */
+  readonly scheduleDelayMs?: LatencyStats;
   /** The number of messages between nodes, if the world can count them. */
   readonly messages?: number;
   /** The number of requests that each node served, if requests are balanced and counted. */
@@ -234,6 +243,7 @@ export interface OpStats {
   readonly info: number;
   readonly reasons?: Reasons;
   readonly latencyMs: LatencyStats;
+  readonly serviceTimeMs?: LatencyStats;
 }
 
 export interface LatencyStats {
@@ -243,6 +253,13 @@ export interface LatencyStats {
   readonly p999: number;
   readonly max: number;
   readonly mean: number;
+}
+
+/** Something that a node did, which does not affect the verdict but may be a bug. */
+export interface RunWarning {
+  readonly summary: string;
+  /** The lines of the node's log that show it. */
+  readonly log: readonly string[];
 }
 
 /** The result of a run, as saved in `results.json`. */
@@ -256,6 +273,8 @@ export interface Results {
   readonly faults: readonly FaultEffect[];
   /** Absent in runs that an earlier version saved. */
   readonly exercised?: Exercised;
+  /** Handled errors in the logs, and exits that a fault explains. Absent if there are none. */
+  readonly warnings?: readonly RunWarning[];
   readonly stats: RunStats;
   readonly thresholds: readonly ThresholdResult[];
   readonly exitCode: number;
@@ -268,6 +287,8 @@ export interface Run {
   readonly name: string;
   /** The run's directory, as a path that the user can type. */
   readonly path: string;
+  /** The directory with the nodes' data after an invalid run. It is not saved with the run. */
+  readonly dataPath?: string;
   readonly startedAt: string;
   readonly plan: Plan;
   /** Versions, machine, image digests, fault mechanisms and similar details. */

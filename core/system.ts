@@ -18,6 +18,7 @@ import type { KnownNode } from './known-node.ts';
 import type { LoadClient, LoadTarget, OnEnd } from './load-client.ts';
 import type { Nemesis } from './nemesis.ts';
 import type { NodeId } from './node-id.ts';
+import type { StartKind } from './node-start.ts';
 import type { NodeStatus } from './node-status.ts';
 import type { Administration, Protocol } from './protocol.ts';
 import type { Role } from './roles.ts';
@@ -136,6 +137,10 @@ export interface SystemTraits {
   readonly fullRestart?: boolean;
   /** Exits that are part of the system's design and do not make a run invalid. */
   readonly expectedExits?: readonly ExpectedExit[];
+  /** The faults under which a node may normally exit, but a node of this system must not. */
+  readonly mustSurvive?: readonly string[];
+  /** A log line that matches one of these makes a run invalid. */
+  readonly logViolations?: readonly RegExp[];
   /** Returns the guarantee that it states for a workload, if that is not the workload's default. */
   readonly checkerOptions?: (run: {
     /** The name of the run's workload. */
@@ -238,7 +243,10 @@ export interface AdministrationResult {
   readonly said: string;
 }
 
-/** How a world starts one node. The same command runs as a child process and in a container. */
+/**
+ * How a world starts one node. The same command runs as a child process and in a container.
+ * `command`, `environment` and `files` are evaluated before every start.
+ */
 export interface Launch {
   /** Names of the TCP ports a node listens on; worlds choose the numbers. */
   readonly ports: readonly PortSpec[];
@@ -349,6 +357,10 @@ export interface NodeConfig {
   readonly externalServers?: Readonly<Record<string, Address>>;
   /** The node's data directory, which survives restarts. */
   readonly dataDir: string;
+  /** The data directories of all nodes, as each sees its own. Default: the same path as `dataDir`. */
+  readonly dataDirs?: Readonly<Record<NodeId, string>>;
+  /** Default: `first`. */
+  readonly start?: StartKind;
   /**
    * The root of the dtest package on that machine; it contains `bundled/server/main.ts` (or `.js`).
    */
@@ -455,6 +467,8 @@ export interface WorldOptions extends FaultNeeds {
   readonly directClients?: boolean;
   /** Called for a problem that does not affect the verdict. */
   readonly onWarning?: ((message: string) => void) | undefined;
+  /** Called with each node's log if the cluster fails to start, before the nodes are removed. */
+  readonly onLog?: ((node: NodeId, log: string) => Promise<void>) | undefined;
   /** Called once, with the reason, if the world can no longer observe or control the cluster. */
   readonly onControlLost?: (reason: string) => void;
   /** Called for every invariant violation, by worlds that can inspect nodes. */

@@ -31,7 +31,7 @@ export function describeRemoval(
   runId: string,
   resources: readonly Pick<DockerResource, 'kind'>[],
 ): string {
-  const counts = (['container', 'volume', 'network'] as const)
+  const counts = (['container', 'volume', 'network', 'image'] as const)
     .map((kind) => ({ kind, count: resources.filter((each) => each.kind === kind).length }))
     .filter(({ count }) => count > 0)
     .map(({ kind, count }) => `${String(count)} ${kind}${count === 1 ? '' : 's'}`);

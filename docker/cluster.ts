@@ -11,6 +11,7 @@ import {
   storageFacts,
   explainNoVolumes,
 } from '../worlds/local/storage/disk-tool.ts';
+import { saveLogsOfFailedStart } from '../worlds/shared/failed-start.ts';
 import { createCompanion } from './companions.ts';
 import { createNetwork } from './create-network.ts';
 import { type Reach, detectReach, explainExposure } from './endpoint.ts';
@@ -144,7 +145,10 @@ async function bringUp(start: StartContext): Promise<Cluster> {
       start: () => node.start(),
     }));
     await startDatabases(options.system.launch.databases, nodes, options.signal);
-    await startInOrder(members, companions, options);
+    await startInOrder(members, companions, options).catch(async (error: unknown) => {
+      await saveLogsOfFailedStart(nodes, options);
+      throw error;
+    });
     const facts = {
       engine: engine.version,
       api: engine.apiVersion,

@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import type { Node, Pausable, CpuLimit } from '../core/cluster.ts';
 import type { Monitored } from '../core/incarnation.ts';
+import type { StartKind } from '../core/node-start.ts';
 import { type Stoppable, stopGraceMs } from '../core/real-node.ts';
 import { demultiplex, tailOf } from './demultiplex.ts';
 import { messageOf, ignoreStatus } from './errors.ts';
@@ -20,9 +21,12 @@ export interface ContainerNode extends Node, Monitored, Pausable, CpuLimit, Stop
 
 /** The container of one version of the system. */
 export interface Version {
-  readonly container: Docker.Container;
+  /** Returns the current container, which `prepare` may replace. */
+  readonly getContainer: () => Docker.Container;
   /** Called before each start. */
-  readonly prepare: () => Promise<void>;
+  readonly prepare: (start: StartKind) => Promise<void>;
+  /** Lists the current container and those that it replaced. */
+  readonly listContainers: () => readonly Docker.Container[];
   readonly fileLogs: readonly string[];
 }
 
@@ -33,19 +37,21 @@ export function createContainerNode(
   second?: Version,
 ): ContainerNode {
   let version = first;
-  const container = (): Docker.Container => version.container;
+  const container = (): Docker.Container => version.getContainer();
   const state = async () => (await container().inspect()).State;
   const exits = trackExits(container);
+  // Two starts at once would both replace the container.
+  let starting: Promise<void> | undefined;
+  const start = async (): Promise<void> => {
+    // A paused container counts as running, and Docker refuses to start it.
+    if ((await state()).Running) return;
+    await exits.recordStart(version.prepare, () => ignoreStatus(container().start(), 304));
+  };
   return {
     id,
     addresses,
     container,
-    start: async () => {
-      // A paused container counts as running, and Docker refuses to start it.
-      if ((await state()).Running) return;
-      await version.prepare();
-      await exits.recordStart(() => ignoreStatus(container().start(), 304));
-    },
+    start: () => (starting ??= start().finally(() => (starting = undefined))),
     kill: async () => {
       await exits.expectExit();
       await ignoreStatus(container().kill({ signal: 'SIGKILL' }), 409);
@@ -58,11 +64,14 @@ export function createContainerNode(
       return (await state()).ExitCode !== killedCode;
     },
     incarnations: exits.incarnations,
+    getStart: exits.getStart,
+    recordWipe: exits.recordWipe,
     isRunning: async () => (await state()).Running,
     logs: async () => {
-      const printed = await (second === undefined
-        ? readOutput(first)
-        : readMergedOutput(first, second));
+      const printed = await readMergedOutput([
+        ...first.listContainers(),
+        ...(second?.listContainers() ?? []),
+      ]);
       const written = await readFileLogs(container(), version.fileLogs).catch(() => '');
       return [printed, written].filter((text) => text !== '').join('\n');
     },
@@ -82,20 +91,22 @@ export function createContainerNode(
   };
 }
 
-async function readOutput({ container }: Version, timestamps = false): Promise<string> {
+async function readOutput(container: Docker.Container, timestamps: boolean): Promise<string> {
   const output = await container.logs({ stdout: true, stderr: true, follow: false, timestamps });
   return tailOf(demultiplex(output), maxLogBytes);
 }
 
 /**
- * Merges the logs of both versions by time. Docker's timestamps have a fixed width, so they sort as
- * strings.
+ * Merges the logs of a node's containers by time. Docker's timestamps have a fixed width, so they
+ * sort as strings.
  */
-async function readMergedOutput(first: Version, second: Version): Promise<string> {
-  const texts = await Promise.all([readOutput(first, true), readOutput(second, true)]);
+async function readMergedOutput(containers: readonly Docker.Container[]): Promise<string> {
+  const needsMerge = containers.length > 1;
+  const texts = await Promise.all(containers.map((each) => readOutput(each, needsMerge)));
+  if (!needsMerge) return texts.join('');
   const lines = texts.flatMap((text) => [...text.matchAll(/^(\S+Z) (.*)$/gm)]);
   lines.sort(([, one = ''], [, other = '']) => Number(one > other) - Number(one < other));
-  return lines.map(([, , line = '']) => `${line}\n`).join('');
+  return tailOf(lines.map(([, , line = '']) => `${line}\n`).join(''), maxLogBytes);
 }
 
 /**

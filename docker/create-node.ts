@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import type { Container } from '../core/container.ts';
-import type { Limited } from '../core/real-node.ts';
+import type { DataExport, Limited } from '../core/real-node.ts';
 import type { Settings } from '../core/settings.ts';
 import type { NodeConfig, WorldOptions } from '../core/system.ts';
 import { includesData } from '../worlds/local/data-files.ts';
@@ -29,7 +29,7 @@ import {
 } from './processes.ts';
 import { createTar } from './tar.ts';
 import { createContainerTrials } from './trials.ts';
-import { listVolumeFiles } from './volume-files.ts';
+import { exportVolumes, listVolumeFiles } from './volume-files.ts';
 
 export interface NodeSpec {
   readonly options: WorldOptions;
@@ -74,12 +74,14 @@ export async function createNode(docker: Docker, spec: NodeSpec): Promise<Contai
   };
   const storesData = async (): Promise<boolean> =>
     includesData(await listVolumeFiles(docker, pod), options, spec.place);
+  const exportData: DataExport['exportData'] = (directory, maxBytes) =>
+    exportVolumes(node.container(), directory, maxBytes);
   const trials = createContainerTrials(docker, holder.container, node.container);
   const exec = (command: readonly string[]): Promise<string> => execute(node.container(), command);
   const cpu = createCpuControl(node.container);
   const queries = pod.reach.kind === 'published' ? createListeningQueries(holder) : {};
   return addFaultControls(
-    { ...node, ...cpu, ...queries, limit, storesData, trials, exec },
+    { ...node, ...cpu, ...queries, limit, storesData, exportData, trials, exec },
     options,
     {
       canPatch,
@@ -92,7 +94,7 @@ export async function createNode(docker: Docker, spec: NodeSpec): Promise<Contai
       async put(path, content) {
         const archive = createTar([{ path, mode: 0o644, content }]);
         for (const each of [first, second])
-          await each?.container.putArchive(archive, { path: '/' });
+          await each?.getContainer().putArchive(archive, { path: '/' });
       },
       async isAwake() {
         const { State: state } = await node.container().inspect();
@@ -113,15 +115,20 @@ function systemSpec(
   return {
     name: pod.name,
     image,
-    command: startsItself ? [] : launch.command(place, settings),
     container,
     mounts,
     fileLogs: launch.logs ?? [],
-    files: () => launch.files?.(place, settings) ?? {},
-    environment: {
-      ...container?.environment,
-      ...launch.environment?.(place, settings),
-      ...faultEnvironment(options, '', canPatch),
+    getProgram(start) {
+      const config = { ...place, start };
+      return {
+        command: startsItself ? [] : launch.command(config, settings),
+        environment: {
+          ...container?.environment,
+          ...launch.environment?.(config, settings),
+          ...faultEnvironment(options, '', canPatch),
+        },
+        files: launch.files?.(config, settings) ?? {},
+      };
     },
     dropCapabilities: launch.image.kind === 'bundled',
     // Docker mounts the loop device by number, which is reserved only while the helper has it

@@ -1,6 +1,8 @@
 import { constants } from 'node:os';
 import type Docker from 'dockerode';
+import type { Node } from '../core/cluster.ts';
 import type { Monitored, NodeExit } from '../core/incarnation.ts';
+import type { StartKind } from '../core/node-start.ts';
 import { type IncarnationRecord, createIncarnationLog } from '../worlds/local/incarnation-log.ts';
 import { demultiplex } from './demultiplex.ts';
 
@@ -9,11 +11,16 @@ import { demultiplex } from './demultiplex.ts';
  * until the next start, so it is enough to look before dtest starts or stops the container.
  */
 export interface ExitTracker extends Monitored {
-  /** Starts the container with the given function, and records that. */
-  recordStart(start: () => Promise<unknown>): Promise<void>;
+  /** Prepares and starts the container with the given functions, and records that. */
+  recordStart(
+    prepare: (kind: StartKind) => Promise<void>,
+    start: () => Promise<unknown>,
+  ): Promise<void>;
   /** Must be called before dtest stops the container. */
   expectExit(): Promise<void>;
   readonly incarnations: Monitored['incarnations'];
+  readonly getStart: NonNullable<Node['getStart']>;
+  readonly recordWipe: () => void;
 }
 
 /** Enough lines for the stack trace of an uncaught exception. */
@@ -42,12 +49,16 @@ export function trackExits(container: () => Docker.Container): ExitTracker {
     await record.exit;
   };
   return {
-    async recordStart(start) {
+    getStart: log.getStart,
+    recordWipe: log.recordWipe,
+    async recordStart(prepare, start) {
       await recordOwnExit();
+      const kind = log.getNextKind();
+      await prepare(kind);
       const stopsBefore = stops;
       await start();
       if (current !== undefined) return;
-      const record = log.recordStart();
+      const record = log.recordStart(kind);
       if (stops === stopsBefore) current = record;
       else record.endedMs = record.startedMs;
     },

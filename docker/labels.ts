@@ -9,6 +9,9 @@ const label = {
   keep: 'dtest.keep',
 } as const;
 
+/** Marks the image of a node's container. Other images are caches, which outlast a run. */
+export const snapshotLabel = 'dtest.snapshot';
+
 /** The run and cluster to which a resource belongs. */
 export interface Mark {
   readonly runId: string;

@@ -3,12 +3,16 @@ import { basename, dirname } from 'node:path/posix';
 import type { Address } from '../core/cluster.ts';
 import type { Container } from '../core/container.ts';
 import type { NodeId } from '../core/node-id.ts';
+import type { StartKind } from '../core/node-start.ts';
+import { sameData } from '../core/same-data.ts';
 import type { PortSpec } from '../core/system.ts';
 import type { Version } from './container-node.ts';
 import type { Reach } from './endpoint.ts';
 import type { Engine } from './engine.ts';
 import { toCreateOptions, toHostConfig } from './container-options.ts';
 import type { LinkEnd } from '../worlds/links/link-end.ts';
+import type { Program } from '../worlds/local/node-start.ts';
+import { snapshotLabel } from './labels.ts';
 import type { PreparedMounts } from './mounts.ts';
 import { dataDir } from './node-config.ts';
 import { createShell } from './shell.ts';
@@ -111,9 +115,8 @@ export async function startSandbox(
 export interface SystemSpec {
   readonly name: string;
   readonly image: string;
-  /** Empty to use the image's command. */
-  readonly command: readonly string[];
-  readonly environment: Readonly<Record<string, string>>;
+  /** Called before each start. An empty command stands for that of the image. */
+  readonly getProgram: (start: StartKind) => Program;
   /** Further container options, from a Compose file. */
   readonly container?: Container | undefined;
   readonly mounts: PreparedMounts;
@@ -122,8 +125,6 @@ export interface SystemSpec {
    * directory.
    */
   readonly fileLogs: readonly string[];
-  /** The files to write to the data directory before each start, by path. */
-  readonly files: () => Readonly<Record<string, string>>;
   /**
    * The bundled image needs no capabilities. A third-party image keeps the defaults, which its
    * entry point may rely on.
@@ -147,16 +148,59 @@ export async function createSystemContainer(
   holder: Holder,
   system: SystemSpec,
 ): Promise<Version> {
-  const [program, ...args] = system.command;
+  const toOptions = (program: Program) => toSystemOptions(spec, holder, system, program);
+  let current = system.getProgram('first');
+  let container = await docker.createContainer(toOptions(current));
+  const containers = [container];
+  const put = (entries: readonly TarEntry[]): Promise<unknown> =>
+    container.putArchive(createTar(entries), { path: dirname(dataDir) });
+  // A third-party image may run as any user, and a new volume belongs to root. A volume that is also mounted
+  // elsewhere keeps the owner and the mode that its contents came with.
+  const isMountedOnce = system.mounts.volumes.every(
+    ({ Source: source }) => source !== dataVolumeName(spec),
+  );
+  if (!system.dropCapabilities && isMountedOnce)
+    await put([{ path: `${basename(dataDir)}/`, mode: 0o777 }]);
+  const prepare = async (start: StartKind): Promise<void> => {
+    await system.checkVolume();
+    const next = start === 'first' ? current : system.getProgram(start);
+    if (!sameData([next.command, next.environment], [current.command, current.environment])) {
+      const options = { ...toOptions(next), name: `${system.name}-${containers.length + 1}` };
+      const unset = Object.keys(current.environment).filter((name) => !(name in next.environment));
+      container = await createSuccessor(docker, container, options, unset);
+      containers.push(container);
+      current = next;
+    }
+    const entries = Object.entries(next.files).map(([path, content]) => ({
+      path: `${basename(dataDir)}/${path}`,
+      mode: 0o666,
+      content,
+    }));
+    if (entries.length > 0) await put(entries);
+  };
+  return {
+    getContainer: () => container,
+    listContainers: () => containers,
+    prepare,
+    fileLogs: system.fileLogs,
+  };
+}
+
+function toSystemOptions(
+  spec: PodSpec,
+  holder: Holder,
+  system: SystemSpec,
+  { command: [program, ...args], environment }: Program,
+): Docker.ContainerCreateOptions {
   const { binds, volumes } = system.mounts;
   const dataVolume = { Type: 'volume', Source: dataVolumeName(spec), Target: dataDir } as const;
   const isDataDirTaken = volumes.some(({ Target: target }) => target === dataDir);
-  const container = await docker.createContainer({
+  return {
     name: system.name,
     Image: system.image,
     ...(system.container === undefined ? {} : toCreateOptions(system.container)),
     ...(program === undefined ? {} : { Entrypoint: [program], Cmd: args }),
-    Env: Object.entries(system.environment).map((each) => each.join('=')),
+    Env: Object.entries(environment).map((each) => each.join('=')),
     Labels: spec.labels,
     HostConfig: {
       ...(system.container === undefined ? {} : toHostConfig(system.container)),
@@ -168,25 +212,29 @@ export async function createSystemContainer(
       LogConfig: { Type: 'json-file', Config: logFiles },
       ...(system.dropCapabilities ? { CapDrop: ['ALL'], SecurityOpt: ['no-new-privileges'] } : {}),
     },
-  });
-  const put = (entries: readonly TarEntry[]): Promise<unknown> =>
-    container.putArchive(createTar(entries), { path: dirname(dataDir) });
-  // A third-party image may run as any user, and a new volume belongs to root. A volume that is also mounted
-  // elsewhere keeps the owner and the mode that its contents came with.
-  const isMountedOnce = volumes.every(({ Source: source }) => source !== dataVolume.Source);
-  if (!system.dropCapabilities && isMountedOnce)
-    await put([{ path: `${basename(dataDir)}/`, mode: 0o777 }]);
-  const prepare = async (): Promise<void> => {
-    await system.checkVolume();
-    const files = Object.entries(system.files());
-    const entries = files.map(([path, content]) => ({
-      path: `${basename(dataDir)}/${path}`,
-      mode: 0o666,
-      content,
-    }));
-    if (entries.length > 0) await put(entries);
   };
-  return { container, prepare, fileLogs: system.fileLogs };
+}
+
+/**
+ * Docker cannot change the command or the environment of a container. Its successor starts from a
+ * snapshot and inherits its volumes, so that no file is lost that a restart would have kept.
+ */
+async function createSuccessor(
+  docker: Docker,
+  previous: Docker.Container,
+  options: Docker.ContainerCreateOptions,
+  unsetVariables: readonly string[],
+): Promise<Docker.Container> {
+  const snapshot = (await previous.commit({ changes: `LABEL ${snapshotLabel}=1` })) as {
+    readonly Id: string;
+  };
+  return docker.createContainer({
+    ...options,
+    Image: snapshot.Id,
+    // A name without a value removes the variable that the snapshot has.
+    Env: [...(options.Env ?? []), ...unsetVariables],
+    HostConfig: { ...options.HostConfig, VolumesFrom: [previous.id] },
+  });
 }
 
 function publishedPorts(spec: PodSpec): readonly PortSpec[] {

@@ -1,11 +1,11 @@
 import type Docker from 'dockerode';
 import { messageOf, ignoreStatus } from './errors.ts';
-import { type Labels, type Mark, labelFilter, parseMark } from './labels.ts';
+import { type Labels, type Mark, labelFilter, parseMark, snapshotLabel } from './labels.ts';
 import { removeNetwork } from './own-container.ts';
 
-/** A container, volume or network that dtest created. */
+/** A container, volume, network or snapshot of a container that dtest created. */
 export interface DockerResource {
-  readonly kind: 'container' | 'volume' | 'network';
+  readonly kind: 'container' | 'volume' | 'network' | 'image';
   readonly id: string;
   readonly mark: Mark;
   remove(): Promise<unknown>;
@@ -17,10 +17,11 @@ const retryDelayMs = 100;
 /** Lists the resources of one cluster, or all of dtest's. */
 export async function listResources(docker: Docker, cluster?: string): Promise<DockerResource[]> {
   const filters = labelFilter(cluster);
-  const [containers, { Volumes: volumes }, networks] = await Promise.all([
+  const [containers, { Volumes: volumes }, networks, images] = await Promise.all([
     docker.listContainers({ all: true, filters }),
     docker.listVolumes({ filters }),
     docker.listNetworks({ filters }),
+    docker.listImages({ all: true, filters: { label: [...filters.label, snapshotLabel] } }),
   ]);
   return [
     ...containers.flatMap(({ Id: id, Labels: labels }) =>
@@ -34,6 +35,11 @@ export async function listResources(docker: Docker, cluster?: string): Promise<D
     ),
     ...networks.flatMap(({ Id: id, Labels: labels }) =>
       toResource('network', id, labels, () => removeNetwork(docker, id)),
+    ),
+    ...images.flatMap(({ Id: id, Labels: labels }) =>
+      toResource('image', id, labels, () =>
+        docker.getImage(id).remove({ force: true, noprune: true }),
+      ),
     ),
   ];
 }
@@ -55,7 +61,7 @@ export async function removeAll(find: () => Promise<DockerResource[]>): Promise<
   }
 }
 
-/** Volumes and networks can be removed only after their containers. */
+/** Other resources can be removed only after their containers. */
 async function removeOnce(found: readonly DockerResource[]): Promise<unknown[]> {
   const containers = found.filter((each) => each.kind === 'container');
   const others = found.filter((each) => each.kind !== 'container');

@@ -1,8 +1,9 @@
 import type Docker from 'dockerode';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Container, Dependency } from '../core/container.ts';
+import { summarizeLog } from '../core/log-summary.ts';
 import type { WorldOptions } from '../core/system.ts';
-import { demultiplex, tailOf } from './demultiplex.ts';
+import { demultiplex } from './demultiplex.ts';
 import { messageOf } from './errors.ts';
 
 /** A node or companion whose container has been created. */
@@ -106,8 +107,8 @@ async function waitForCondition(
       const found =
         progress === 'pending' ? `did not within ${timeoutMs / 1000} s` : progress.failure;
       const output = await container.logs({ stdout: true, stderr: true, follow: false });
-      const log = tailOf(demultiplex(output), 2000).trimEnd() || '(it printed nothing)';
-      throw new Error(`Expected ${name} to ${goal}, but it ${found}; the end of its log:\n${log}`);
+      const log = summarizeLog(demultiplex(output));
+      throw new Error(`Expected ${name} to ${goal}, but it ${found}; its log:\n${log}`);
     }
     await sleep(pollIntervalMs, undefined, { signal });
   }

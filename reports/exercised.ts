@@ -1,4 +1,4 @@
-import type { Exercised, IdleNode, Run } from '../core/run.ts';
+import type { Exercised, FaultEffect, IdleNode, Run } from '../core/run.ts';
 import { count, plural } from './format.ts';
 import { shorten } from './markup/visible.ts';
 
@@ -25,12 +25,23 @@ export function describeExercised({ results }: Pick<Run, 'results'>): ExercisedR
   });
   const rows: ExercisedRow[] = [
     ['exercised', describeEvents(exercised)],
+    ['at risk', describeRisk(results.faults)],
     ['succeeded', listCounts(operations, 'operation kind')],
     ['served by', [listCounts(nodes, 'node'), ...describeIdleNodes(idleNodes)].join('; ')],
     ...checks,
     ['not tried', shorten(notTried.join('; '), 1500)],
   ];
   return rows.filter(([, text]) => text !== '');
+}
+
+function describeRisk(faults: readonly FaultEffect[]): string {
+  return faults
+    .flatMap(({ fault, injected, writesAtRisk }) =>
+      writesAtRisk === undefined || injected === 0
+        ? []
+        : `${plural(writesAtRisk, 'acknowledged write')} from ${shorten(fault, 40)}`,
+    )
+    .join(', ');
 }
 
 /** Groups the nodes whose errors differ only in numbers, such as keys and ports. */

@@ -15,6 +15,7 @@ import {
 } from './format.ts';
 import { cell, fenced, table } from './markup/markdown-text.ts';
 import {
+  explainMetricRows,
   formatErrors,
   buildMetricRows,
   formatInDoubt,
@@ -22,6 +23,7 @@ import {
   formatOutcomes,
 } from './outcomes.ts';
 import { plantedBugNote } from './planted-bug.ts';
+import { listWarnings } from './warnings.ts';
 
 /** Renders `summary.md`, for CI job summaries and pull request comments. */
 export const markdown: Reporter = {
@@ -45,16 +47,21 @@ function markdownText(run: Run): string {
       .join('\n'),
     ...formatExplanationMarkdown(getExplanation(run)),
     `${formatWorld(plan.world)}, ${plural(plan.nodes, 'node')}, ${plural(ok + fail + info, 'operation')} in ${duration(stats.durationMs)}: ${formatOutcomes(stats)}; ${rate(stats.throughput)}.`,
+    ...listWarnings(run).flatMap(({ summary, log }) => [
+      `**Warning:** ${cell(summary, 400)}`,
+      log.length === 0 ? '' : fenced(log.join('\n')),
+    ]),
     formatErrors(stats),
     formatInDoubt(stats),
     table(
       ['operation', ...outcomeTitles, 'p50', 'p90', 'p99', 'max'],
       buildMetricRows(stats, 50).map(({ name, outcomes, latencyMs }) => [
         name,
-        ...outcomes.map(count),
+        ...outcomes,
         ...[latencyMs.p50, latencyMs.p90, latencyMs.p99, latencyMs.max].map(duration),
       ]),
     ),
+    explainMetricRows(stats),
     table(
       ['fault', 'injected', 'failed', 'had effect', 'what changed'],
       results.faults.map((each) => [

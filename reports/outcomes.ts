@@ -56,19 +56,42 @@ export function formatInDoubt({ inDoubt }: Pick<RunStats, 'inDoubt'>): string {
 
 export interface MetricsRow {
   readonly name: string;
-  readonly outcomes: readonly number[];
+  /** The counts in the order of `outcomeTitles`. They are empty in a row that has only times. */
+  readonly outcomes: readonly string[];
   readonly latencyMs: LatencyStats;
 }
 
-/** Builds a row for each operation type, up to `maxKinds`, and a row for all of them. */
+/**
+ * Builds a row for each operation type, up to `maxKinds`, and a row for all of them. In an open
+ * loop they have service times, and two more rows have the delay behind the schedule and the total.
+ */
 export function buildMetricRows(stats: RunStats, maxKinds: number): readonly MetricsRow[] {
+  const { latencyMs, serviceTimeMs, scheduleDelayMs } = stats;
   const kinds = Object.entries(stats.byOp).slice(0, maxKinds);
-  return [
+  const rows = [
     ...kinds.map(([name, each]) => ({
       name,
-      outcomes: splitMismatches(each, countOpMismatches(name, each)),
-      latencyMs: each.latencyMs,
+      outcomes: splitMismatches(each, countOpMismatches(name, each)).map(count),
+      latencyMs: each.serviceTimeMs ?? each.latencyMs,
     })),
-    { name: 'all', outcomes: outcomeCounts(stats), latencyMs: stats.latencyMs },
+    {
+      name: 'all',
+      outcomes: outcomeCounts(stats).map(count),
+      latencyMs: serviceTimeMs ?? latencyMs,
+    },
   ];
+  if (scheduleDelayMs === undefined) return rows;
+  const outcomes = outcomeTitles.map(() => '');
+  return [
+    ...rows,
+    { name: 'schedule delay', outcomes, latencyMs: scheduleDelayMs },
+    { name: 'total latency', outcomes, latencyMs },
+  ];
+}
+
+/** Explains the times in the rows of an open loop. Empty for other runs. */
+export function explainMetricRows({ scheduleDelayMs }: RunStats): string {
+  return scheduleDelayMs === undefined
+    ? ''
+    : 'Operations show service time. Total latency, which thresholds use, includes the schedule delay.';
 }

@@ -16,6 +16,7 @@ import {
 import { clip, shorten, revealHiddenCharacters } from './markup/visible.ts';
 import { withNodeNames } from './node-names.ts';
 import {
+  explainMetricRows,
   formatErrors,
   buildMetricRows,
   formatInDoubt,
@@ -24,6 +25,7 @@ import {
 } from './outcomes.ts';
 import { plantedBugNote } from './planted-bug.ts';
 import { type Column, textTable } from './text-table.ts';
+import { listWarnings } from './warnings.ts';
 import { wrapIndented } from './wrap.ts';
 
 export interface SummaryOptions {
@@ -70,11 +72,14 @@ export function formatSummary(
     '',
     ...listCaveats(run).map((caveat) => wrapIndented(caveat, 0, lineWidth)),
     '',
-    ...(showsTables ? [latencyTable(run)] : []),
+    ...formatWarnings(run),
+    '',
+    ...(showsTables ? [latencyTable(run), explainMetricRows(results.stats)] : []),
     ...(showsTables && results.faults.length > 0 ? ['', faultTable(run)] : []),
     ...(results.thresholds.length > 0 ? ['', thresholdTable(run)] : []),
     '',
     `report     ${oneLine(run.path, 500)}/report.html`,
+    ...formatNodeData(run),
     `reproduce  ${oneLine(run.command, 2000)}`,
   ]
     .filter((line, at, all) => line !== '' || all[at - 1] !== '')
@@ -101,6 +106,19 @@ function formatExercised(run: Run): string[] {
   return describeExercised(run).map(
     ([label, text]) => `${label.padEnd(labelWidth)}${wrapIndented(text, labelWidth, lineWidth)}`,
   );
+}
+
+function formatNodeData({ dataPath, plan, results, facts }: Run): string[] {
+  if (dataPath !== undefined) return [`node data  ${oneLine(dataPath, 500)}`];
+  const isGone = plan.world === 'kubernetes' && results.valid === 'invalid' && !('kept' in facts);
+  return isGone ? ['node data  removed with the namespace; --keep leaves it there'] : [];
+}
+
+function formatWarnings(run: Run): string[] {
+  return listWarnings(run).flatMap(({ summary, log }) => [
+    `${'warning'.padEnd(labelWidth)}${wrapIndented(oneLine(summary, 400), labelWidth, lineWidth)}`,
+    ...log.map((line) => `${' '.repeat(labelWidth)}| ${oneLine(line, 400)}`),
+  ]);
 }
 
 /** With a planted bug, the verdict is not about the real system. */
@@ -133,7 +151,7 @@ function sharesNote({ shares = {} }: RunStats): string[] {
 function unissuedNote({ unissued }: RunStats): string[] {
   if (unissued === 0) return [];
   return [
-    `${count(unissued)} more were due but never sent: every client was busy, so latencies are worse than shown`,
+    `${count(unissued)} more were due but never sent: every client was busy, so the delay is worse than shown`,
   ];
 }
 
@@ -144,7 +162,7 @@ function latencyTable({ results }: Run): string {
   ];
   const rows = buildMetricRows(results.stats, 30).map(({ name, outcomes, latencyMs }) => [
     shorten(name, 30),
-    ...outcomes.map(count),
+    ...outcomes,
     ...[latencyMs.p50, latencyMs.p90, latencyMs.p99, latencyMs.max].map(duration),
   ]);
   return textTable(columns, rows);

@@ -22,14 +22,14 @@ import { createKeyGuard } from './clients/key-guard.ts';
 import { type Monitoring, findEarlyExits, monitorCluster, unlessCrashed } from './monitor.ts';
 import { createProgressMeter } from './progress.ts';
 import { listViolatedAssumptions } from './faults/violated-assumptions.ts';
-import { explainInterruption, waitForRecovery } from './phases/readiness.ts';
+import { explainInterruption } from './phases/readiness.ts';
 import { createRecorder } from './recorder.ts';
 import { checkRecovery } from './phases/recovery.ts';
 import type { Settling } from './phases/settle.ts';
 import { detectSplitBrain } from './phases/split-brain.ts';
 import { mustServeEverything } from './phases/final-checks/applicability.ts';
 import { waitForReplicas } from './phases/replica-catch-up.ts';
-import { withRestarts } from './faults/restarts.ts';
+import { recoverWithRestarts } from './faults/restarts.ts';
 import { countInDoubt } from './in-doubt.ts';
 import type { RunContext } from './run-context.ts';
 import { checkStart } from './phases/start-check.ts';
@@ -313,6 +313,7 @@ function startCluster(
     ...(plan.upgrade && { upgrade: plan.upgrade }),
     onProgress: (message) => meter.say(message),
     signal: listener.signal,
+    onLog: listener.onLog,
     onWarning: (message) => listener.onNote?.(`warning: ${message}`),
     onControlLost: stopConditions.onControlLost,
     onInvariantViolation: stopConditions.onInvariantViolation,
@@ -346,13 +347,9 @@ async function waitUntilHealthy(
   context: RunContext,
   unhealed: string | null,
 ): Promise<string | null> {
-  const { test, recorder, observer, stopConditions } = context;
+  const { stopConditions } = context;
   if (stopConditions.violated()) return null;
-  return (
-    unhealed ??
-    stopConditions.explainLostControl() ??
-    withRestarts(context, () => waitForRecovery(test, recorder, observer))
-  );
+  return unhealed ?? stopConditions.explainLostControl() ?? recoverWithRestarts(context);
 }
 
 function closeOnDispose(system: System): AsyncDisposable {

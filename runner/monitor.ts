@@ -13,6 +13,7 @@ import { listFaultWindows } from './faults/fault-windows.ts';
 import { type LinkRecord, sampleLinks } from './faults/link-use.ts';
 import type { RunContext } from './run-context.ts';
 import type { Test } from './test.ts';
+import { findRefusedStarts } from './verdict/refused-starts.ts';
 import { findUncaughtExceptions } from './verdict/uncaught-exceptions.ts';
 
 /** What dtest saw of processes and links. Each field is absent in worlds that cannot see it. */
@@ -20,6 +21,8 @@ export interface Monitoring {
   readonly lifetimes?: readonly Lifetime[] | undefined;
   /** Exits in the order of time, then the crashes that only a log shows. */
   readonly crashes?: readonly Crash[] | undefined;
+  /** The nodes that refused connections while their process ran, with no fault to explain it. */
+  readonly wentDown?: readonly NodeId[] | undefined;
   readonly links?: LinkRecord | undefined;
 }
 
@@ -47,7 +50,7 @@ export function monitorCluster(context: MonitorContext): Monitor {
       // Logs first: an exit after this point has no exception in them that would count twice.
       const logs = { startup: await startupLogs, final: await readLogs(nodes) };
       const lifetimes = await listLifetimes(nodes, recorder.nowNs);
-      return { links, lifetimes, crashes: findCrashes(context, lifetimes, logs) };
+      return { links, lifetimes, ...findCrashes(context, lifetimes, logs) };
     },
     [Symbol.dispose]: () => sampler?.stop(),
   };
@@ -68,9 +71,12 @@ async function listLifetimes(
   nowNs: () => number,
 ): Promise<Lifetime[]> {
   const list = async (node: Node & Monitored): Promise<Lifetime[]> =>
-    (await node.incarnations()).map(({ startedAgoMs, endedAgoMs, exit }) => ({
+    (await node.incarnations()).map(({ startedAgoMs, respondedAgoMs, endedAgoMs, exit }) => ({
       node: node.id,
       startNs: Math.round(nowNs() - startedAgoMs * 1e6),
+      ...(respondedAgoMs === undefined
+        ? {}
+        : { respondedNs: Math.round(nowNs() - respondedAgoMs * 1e6) }),
       endNs: endedAgoMs === undefined ? Infinity : Math.round(nowNs() - endedAgoMs * 1e6),
       ...(exit === undefined ? {} : { exit }),
     }));
@@ -101,22 +107,38 @@ export async function unlessCrashed<Result>(
   }
 }
 
+/** Whether a node has exited in a way that makes the run invalid, whatever it does from now on. */
+export async function hasCrashed(
+  node: NodeId,
+  { test, cluster, recorder }: MonitorContext,
+): Promise<boolean> {
+  const lifetimes = await listLifetimes(cluster.nodes.filter(isMonitored), recorder.nowNs);
+  const windows = listFaultWindows(recorder.history());
+  return listExits(lifetimes, { ...test, windows }).some(
+    (crash) =>
+      crash.node === node && crash.excuse === undefined && crash.failedAfterHealing !== true,
+  );
+}
+
 function listExits(lifetimes: readonly Lifetime[], context: ExcuseContext): Crash[] {
+  const { refused, final } = findRefusedStarts(lifetimes, context);
   return lifetimes
     .filter(({ endNs }) => endNs < Infinity)
     .sort((one, other) => one.endNs - other.endNs)
-    .flatMap((each) =>
-      each.exit === undefined
-        ? []
-        : excuseCrash(describeExit(each, each.exit), context, each.startNs),
-    );
+    .flatMap((each): Crash | [] => {
+      if (each.exit === undefined) return [];
+      const crash = excuseCrash(describeExit(each, each.exit), context, each.startNs);
+      if (crash.excuse !== undefined || !refused.has(each)) return crash;
+      if (final.has(each)) return { ...crash, failedAfterHealing: true };
+      return { ...crash, excuse: 'refusing to start during a fault' };
+    });
 }
 
 function findCrashes(
   { test, recorder }: MonitorContext,
   lifetimes: readonly Lifetime[],
   logs: { readonly startup: Logs; readonly final: Logs },
-): Crash[] {
+): Pick<Monitoring, 'crashes' | 'wentDown'> {
   const history = recorder.history();
   const windows = listFaultWindows(history);
   const context = { ...test, windows };
@@ -130,5 +152,6 @@ function findCrashes(
     ];
     return findLoggedCrashes({ node, log, known, wentDown: wentDown.has(node) });
   });
-  return [...listExits(lifetimes, context), ...logged.map((crash) => excuseCrash(crash, context))];
+  const excused = logged.map((crash) => excuseCrash(crash, context));
+  return { crashes: [...listExits(lifetimes, context), ...excused], wentDown: [...wentDown] };
 }

@@ -36,6 +36,8 @@ export interface ObserverOptions {
   readonly onSample?: (statusSample: StatusSample) => void;
 }
 
+const ignore = (): void => undefined;
+
 /** Starts polling the status of the nodes. */
 export function observe(options: ObserverOptions): Observer {
   const { cluster, system, clock, nowNs, intervalMs } = options;
@@ -46,11 +48,16 @@ export function observe(options: ObserverOptions): Observer {
 
   const shardsByNode = new Map<NodeId, readonly string[]>();
   const silences = new Map<NodeId, unknown>();
-  const query = (node: Node): Promise<NodeStatus | null> =>
-    system.driver.inspect(node).catch((error: unknown) => {
+  const query = (node: Node): Promise<NodeStatus | null> => {
+    // A late response must not be credited to the node's next process.
+    const start = node.getStart?.();
+    const asking = system.driver.inspect(node);
+    if (start !== undefined) asking.then(() => start.recordResponse(), ignore);
+    return asking.catch((error: unknown) => {
       silences.set(node.id, error);
       return null;
     });
+  };
   const look = async (): Promise<StatusSample> => {
     const answers = await Promise.all(cluster.nodes.map(query));
     const statuses: Record<NodeId, NodeStatus | null> = {};

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { commonPatterns } from '../../checkers/log-patterns.ts';
+import { assertKnown } from '../../core/nearest.ts';
 import type { System } from '../../core/system.ts';
 import { discoverSecrets } from '../../core/secrets/discover.ts';
 import { addPublicTexts } from '../../core/secrets/mask.ts';
@@ -58,8 +59,8 @@ export function isPath(text: string): boolean {
 }
 
 /**
- * Bundled systems that were added after the first release. Existing custom systems may have these
- * names, and a plan tells them apart by its `systemFile`.
+ * Bundled systems that were added after the first release. Existing programs may pass definitions
+ * with these names.
  */
 const sharedNames = new Set(['consul', 'mongodb', 'valkey-cluster']);
 
@@ -82,18 +83,37 @@ async function loadAndValidate(
   try {
     addPublicTexts(vocabulary);
     const system = await load();
-    if (!sharedNames.has(system.name)) assertNamesAvailable(systems, [system]);
+    assertIdentifiable(system);
     const { workloads: ownWorkloads = [], nemeses: ownFaults = [] } = system.extensions ?? {};
     assertNamesAvailable(workloads, ownWorkloads.map(createCustomWorkload));
     assertNamesAvailable(
       nemeses,
       ownFaults.filter(({ name }) => !suppliedFaults.has(name)),
     );
+    assertSurvivable(system);
     return system;
   } catch (error) {
     if (error instanceof ComposeError) throw new UsageError(error.message);
     throw new UsageError(`${what}: ${messageOf(error)}`);
   }
+}
+
+/** A plan tells a system from a bundled one of the same name by its file. */
+function assertIdentifiable({ name, file, simulation }: System): void {
+  const isSystemFile = file !== undefined && simulation === undefined;
+  if (isSystemFile || sharedNames.has(name) || !Object.hasOwn(systems, name)) return;
+  throw new Error(
+    `expected a name that dtest does not use itself, got "${name}"; rename the system, or pass its file instead of its definition`,
+  );
+}
+
+function assertSurvivable({ traits: { mustSurvive = [] } = {}, extensions }: System): void {
+  const known = [...Object.values(nemeses), ...(extensions?.nemeses ?? [])]
+    .filter(
+      ({ effects }) => effects?.mayCrashNodes === true || effects?.violatesAssumption !== undefined,
+    )
+    .map(({ name }) => name);
+  assertKnown(mustSurvive, known, 'faults in `mustSurvive` under which a node may otherwise exit');
 }
 
 function assertNamesAvailable(known: object, own: readonly { readonly name: string }[] = []): void {

@@ -66,6 +66,7 @@ const samples: Record<string, readonly [value: string | null, context?: string]>
   failedCas: ['assert'],
   init: ['"it\'s"'],
   threshold: ['p99<50ms'],
+  logViolation: ['term \\d{1,3} went back', 'register --world=local'],
   expectedExit: ['--verbose is unknown'],
   failFast: [null],
   seed: ['8'],

@@ -14,6 +14,8 @@ export interface TestRequest {
   readonly parts: Parts;
   readonly world: World;
   readonly keep: boolean;
+  /** Takes over the removal of the nodes' directories. Default: they are removed after the execution. */
+  readonly cleanup?: AsyncDisposableStack;
 }
 
 /** Assembles the runner's input from a plan. */

@@ -27,6 +27,9 @@ export async function executeIntoDirectory(
   // Beside the history, because the temporary directory may be in memory, where fsync is free.
   const workDir = join(directory.path, 'work');
   await mkdir(workDir);
+  await using ownCleanup = new AsyncDisposableStack();
+  if (!request.keep)
+    (request.cleanup ?? ownCleanup).defer(() => rm(workDir, { recursive: true, force: true }));
   const runId = createRunId(directory.name, directory.timestamp);
   const test = createTest(request, { runId, workDir });
   try {
@@ -53,8 +56,6 @@ export async function executeIntoDirectory(
       error.message = createNodeNamer(request.plan)(error.message);
     }
     throw error;
-  } finally {
-    if (!request.keep) await rm(workDir, { recursive: true, force: true });
   }
 }
 

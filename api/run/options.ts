@@ -290,6 +290,15 @@ export const runOptions = describeFallbacks({
     campaign: 'varied',
     format: ({ expectedExits }) => expectedExits,
   },
+  logViolation: {
+    kind: 'list',
+    group: 'Checker',
+    valueName: 'REGEX',
+    description:
+      "A regular expression that makes the run invalid if a line of a node's log matches it, such as 'replica diverged'. Repeatable.",
+    campaign: 'none',
+    format: ({ logViolations }) => logViolations,
+  },
   failFast: {
     kind: 'switch',
     group: 'Execution',

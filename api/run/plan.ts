@@ -97,6 +97,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     faults,
     thresholds: planThresholds(options),
     ...(options.expectedExit?.length ? { expectedExits: options.expectedExit } : {}),
+    ...planLogViolations(world, options.logViolation),
     failFast: options.failFast,
     ...(options.invariants === 'off' ? { invariants: 'off' } : {}),
     ...(world === 'sim' ? planSimulation(seed, mode) : {}),
@@ -270,4 +271,25 @@ function checkThresholds(texts: readonly string[]): void {
       throw new UsageError(messageOf(error));
     }
   }
+}
+
+function planLogViolations(
+  world: WorldName,
+  sources: readonly string[] = [],
+): Pick<Plan, 'logViolations'> {
+  if (sources.length > 0 && (world === 'sim' || world === 'there')) {
+    throw new UsageError(
+      `expected --log-violation only where dtest starts real processes, got --world ${formatWorld(world)}`,
+    );
+  }
+  for (const source of sources) {
+    try {
+      if (new RegExp(source).test('')) throw new Error('it matches every line');
+    } catch (error) {
+      throw new UsageError(
+        `expected a regular expression for --log-violation, got "${source}": ${messageOf(error)}`,
+      );
+    }
+  }
+  return sources.length === 0 ? {} : { logViolations: sources };
 }

@@ -1,8 +1,11 @@
 import type { Json } from '../../core/json.ts';
 import type { Plan, Results, Run } from '../../core/run.ts';
+import type { RunListener } from '../../runner/test.ts';
+import { messageOf } from '../failure.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { removeLeftovers } from '../worlds/clean-worlds.ts';
-import { type RunRequest, executeRun } from './saved-run.ts';
+import { retainNodeData } from './node-data.ts';
+import { type ExecutedRun, type RunRequest, executeRun } from './saved-run.ts';
 
 /** The result of a run. `results.json` and `test.json` in its directory contain the same data. */
 export interface RunResult extends Results {
@@ -15,6 +18,8 @@ export interface RunResult extends Results {
   readonly plan: Plan;
   /** Versions, machine, fault mechanisms and other metadata. */
   readonly facts: Readonly<Record<string, Json>>;
+  /** The directory with the nodes' data. Present after an invalid run in `local` or `docker`. */
+  readonly dataPath?: string;
   /** The run with its history, as reporters take it. */
   readonly run: Run;
   /**
@@ -32,7 +37,7 @@ export async function cleanAndRun(
 ): Promise<RunResult> {
   for (const warning of request.parts.system.warnings ?? []) onNote?.(`warning: ${warning}`);
   for (const line of await removeLeftovers(request.world)) onNote?.(line);
-  const { run, problems } = await executeRun(request, {
+  const { run, problems } = await executeAndKeepData(request, {
     ...(signal && { signal }),
     ...(onProgress && { onProgress }),
     ...(onNote && { onNote }),
@@ -46,8 +51,28 @@ export async function cleanAndRun(
     command,
     plan,
     facts,
+    ...(run.dataPath === undefined ? {} : { dataPath: run.dataPath }),
     run,
     problems,
     interrupted: signal?.aborted ?? false,
   };
+}
+
+async function executeAndKeepData(
+  request: RunRequest,
+  listener: RunListener,
+): Promise<ExecutedRun> {
+  if (request.keep || request.world.time !== undefined) return executeRun(request, listener);
+  await using cleanup = new AsyncDisposableStack();
+  const retention = retainNodeData(request.world, cleanup);
+  const executed = await executeRun({ ...request, world: retention.world, cleanup }, listener);
+  const { run } = executed;
+  const problems = [...executed.problems];
+  const isInvalid = run.results.valid === 'invalid';
+  const dataPath = isInvalid ? await retention.save(run, (each) => problems.push(each)) : undefined;
+  // The verdict must be shown all the same.
+  await cleanup.disposeAsync().catch((error: unknown) => {
+    problems.push(`the cluster could not be removed: ${messageOf(error)}`);
+  });
+  return { ...executed, run: dataPath === undefined ? run : { ...run, dataPath }, problems };
 }

@@ -27,7 +27,7 @@ import { formatRunCommand } from './command-line.ts';
 import { shellQuote } from '../shell-quote.ts';
 import { executeIntoDirectory } from './execute-into-directory.ts';
 import { createChecker } from './checker-options.ts';
-import { createLogCheckers } from './log-checkers.ts';
+import { analyzeLogs } from './log-checkers.ts';
 import { describeMachine } from '../machine-facts.ts';
 import { type Parts, loadParts } from '../registry/parts.ts';
 import { findCounterexample } from '../../reports/evidence/witness.ts';
@@ -229,10 +229,12 @@ export async function checkRun(
 ): Promise<Results> {
   const found = parts ?? (await loadParts(plan));
   const { workload, system } = found;
+  const logs = analyzeLogs({ plan, system, execution, directory });
   const results = await evaluateRun(plan, execution, createChecker(plan, workload), {
     ...context,
     threads: availableParallelism(),
-    others: createLogCheckers({ plan, system, execution, directory }),
+    others: logs.checkers,
+    logWarnings: logs.warnings,
     unsupported: listUnsupported(plan, found, execution.facts),
     reads: workload.reads,
   });

@@ -144,6 +144,7 @@ const exemptFields: ReadonlySet<string> = new Set([
   'checkerOptions',
   'thresholds',
   'expectedExits',
+  'logViolations',
 ] satisfies (keyof Plan)[]);
 
 function listUntrustedValues(

@@ -128,18 +128,28 @@ export async function restartAll(trial: Trial): Promise<string | null> {
   return startAgain(trial, nodes);
 }
 
+/** A node may refuse to start until its peers are back. */
+const retryDelaysMs = [250, 1000, 2000];
+
 /** Starts killed nodes. Resolves with why one exited or the cluster is not ready, otherwise null. */
 export async function startAgain(trial: Trial, nodes: readonly Node[]): Promise<string | null> {
-  try {
-    await settleAll(nodes.map((node) => node.start()));
-  } catch (error) {
-    trial.signal?.throwIfAborted();
-    return messageOf(error);
+  for (let attempt = 0; ; attempt++) {
+    try {
+      await settleAll(nodes.map((node) => node.start()));
+    } catch (error) {
+      trial.signal?.throwIfAborted();
+      return messageOf(error);
+    }
+    const obstacle = await whyNotReady(trial);
+    const delayMs = retryDelaysMs[attempt];
+    if (obstacle === null || nodes.length < 2 || delayMs === undefined) return obstacle;
+    const running = await Promise.all(nodes.map((node) => node.isRunning()));
+    if (running.every(Boolean)) return obstacle;
+    await trial.clock.sleep(delayMs, trial.signal);
   }
-  return whyNotReady(trial);
 }
 
-export const adviceOnRecovery = `${unknownCause}. A node restarts with the same command, on the files that the kill left, and \`setup\` does not run again`;
+export const adviceOnRecovery = `${unknownCause}. A node restarts on the files that the kill left. \`setup\` does not run again, but \`afterStart\` does, and \`command\` can depend on \`start\``;
 
 export const adviceOnLoss = 'a run that kills nodes may report this as a violation';
 

@@ -6,6 +6,6 @@ it.each([
   [1, 'bind: address already in use', 'a port is in use'],
   [127, 'bash: ./kv: No such file or directory', 'installed or built'],
 ])('explains an exit with code %i and "%s"', (code, log, advice) => {
-  const message = `expected n2 to start, but it exited with code ${code}; the end of its log:\n${log}`;
+  const message = `expected n2 to start, but it exited with code ${code}; its log:\n${log}`;
   expect(adviseOnStartError(message)).toContain(advice);
 });

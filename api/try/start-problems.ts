@@ -12,7 +12,7 @@ export function adviseOnStartError(message: string): string {
     return 'the message says that a program could not be run: check that it is installed or built, and its path relative to `cwd`';
   if (/EADDRINUSE|address already in use/i.test(message))
     return 'the message says that a port is in use; dtest does not know by which process';
-  if (/end of its log|log ends with/.test(message))
+  if (message.includes('its log:'))
     return `the node's command ended, and dtest did not stop it; ${unknownCause}`;
   return unknownCause;
 }
@@ -22,7 +22,7 @@ export async function explainUnreadiness(
   trial: Trial,
   obstacle: string,
 ): Promise<Pick<Finding, 'next' | 'exchanges'>> {
-  if (obstacle.includes('log ends with')) return { next: adviseOnStartError(obstacle) };
+  if (obstacle.includes('its log:')) return { next: adviseOnStartError(obstacle) };
   const misplaced = await describeMisplacedPorts(trial);
   if (misplaced !== null) return { next: misplaced };
   const readers = trial.system.driver.operations.includes('read') ? trial.clientNodes : [];

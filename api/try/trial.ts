@@ -3,7 +3,7 @@ import type { Cluster, Node } from '../../core/cluster.ts';
 import type { Key, Op, Outcome } from '../../core/event.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { Client, System } from '../../core/system.ts';
-import { waitForReadiness } from '../../runner/phases/readiness.ts';
+import { type ReadinessListener, waitForReadiness } from '../../runner/phases/readiness.ts';
 import { messageOf } from '../failure.ts';
 import type { Change } from './finding.ts';
 
@@ -77,10 +77,16 @@ export async function sortLeaderFirst({ system, clientNodes }: Trial): Promise<r
 }
 
 /** Waits for the nodes to be ready. Resolves with the reason if they are not, otherwise null. */
-export async function whyNotReady(trial: Trial): Promise<string | null> {
+export async function whyNotReady(
+  trial: Trial,
+  onUnready?: ReadinessListener['onUnready'],
+): Promise<string | null> {
   const { signal } = trial;
   try {
-    await waitForReadiness(trial, trial.cluster, signal === undefined ? {} : { signal });
+    await waitForReadiness(trial, trial.cluster, {
+      ...(signal && { signal }),
+      ...(onUnready && { onUnready }),
+    });
     return null;
   } catch (error) {
     signal?.throwIfAborted();

@@ -1,11 +1,13 @@
 import { randomInt } from 'node:crypto';
 import type { Cluster, Node } from '../../core/cluster.ts';
+import { summarizeLog } from '../../core/log-summary.ts';
 import { type NodeId, nodeIds } from '../../core/node-id.ts';
 import { listClientNodes } from '../../core/roles.ts';
 import type { Settings } from '../../core/settings.ts';
-import type { System, World } from '../../core/system.ts';
+import type { System, World, WorldOptions } from '../../core/system.ts';
 import { messageOf } from '../failure.ts';
 import { findUnusedKeys } from '../../runner/clients/unused-keys.ts';
+import { monitorStart } from '../../runner/phases/start-monitor.ts';
 import { ownerMark } from '../owner.ts';
 import { listSupportedWorkloads } from '../registry/parts.ts';
 import { realClock } from '../real-clock.ts';
@@ -40,6 +42,8 @@ export interface ClusterTrial {
   readonly workDir: string;
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((doing: string) => void) | undefined;
+  /** Called with what a slow start is waiting for, and with the nodes' last log lines. */
+  readonly onNote?: ((line: string) => void) | undefined;
 }
 
 export interface TriedCluster {
@@ -67,15 +71,19 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
   const reordered = nodePorts !== undefined && startIntervalMs === undefined ? [startInOrder] : [];
   onProgress?.(`${start.did}, and wait for readiness`);
   let started: Cluster;
+  const earlyLogs: Record<NodeId, readonly string[]> = {};
   try {
-    started = await startCluster(request);
+    started = await startCluster(request, (node, log) => {
+      earlyLogs[node] = toLogLines(log);
+      return Promise.resolve();
+    });
   } catch (error) {
     signal?.throwIfAborted();
     const came = messageOf(error);
     const finding = { ...start, came, result: 'wrong', next: adviseOnStartError(came) } as const;
-    const hasExited = came.includes('the end of its log');
+    const hasExited = came.includes('its log:');
     const setback = { finding, isWritable: false, alternatives: hasExited ? reordered : [] };
-    return { findings: [finding], logs: {}, setback };
+    return { findings: [finding], logs: earlyLogs, setback };
   }
   await using cluster = started;
   await using _system = { [Symbol.asyncDispose]: async () => system.driver.close?.() };
@@ -92,7 +100,7 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
       alternatives: [...(await listPortChanges(trial)), ...reordered],
     },
   });
-  const obstacle = await prepareCluster(trial, onProgress);
+  const obstacle = await prepareCluster(trial, request);
   if (obstacle !== null) return await giveUp({ ...start, result: 'wrong', ...obstacle });
   const afterMs = Math.round((trial.clock.nowNs() - startedNs) / 1e6);
   const came = `ready after ${afterMs} ms${await describeLeader(trial)}`;
@@ -134,8 +142,10 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
 /** Runs `setup` and waits for the nodes. Resolves with null if they are ready. */
 async function prepareCluster(
   trial: Trial,
-  onProgress: ClusterTrial['onProgress'],
+  { world, onNote }: ClusterTrial,
 ): Promise<Pick<Finding, 'came' | 'next' | 'exchanges'> | null> {
+  using monitor = monitorStart(trial.cluster.nodes, trial.clock, world.time ? undefined : onNote);
+  const onProgress = monitor.update;
   // A command of `setup` may be what makes a node open its port.
   const isSetupFirst = trial.system.launch.copiesFolder === true;
   const earlyError = isSetupFirst ? await runSetup(trial, onProgress) : null;
@@ -143,7 +153,7 @@ async function prepareCluster(
   if (misplaced !== null) return { came: misplaced };
   const setupError = isSetupFirst ? earlyError : await runSetup(trial, onProgress);
   if (setupError !== null) return { came: setupError, next: unknownCause };
-  const came = await whyNotReady(trial);
+  const came = await whyNotReady(trial, monitor.update);
   return came === null ? null : { came, ...(await explainUnreadiness(trial, came)) };
 }
 
@@ -210,7 +220,7 @@ async function runChecks(
   return findings;
 }
 
-function startCluster(request: ClusterTrial): Promise<Cluster> {
+function startCluster(request: ClusterTrial, onLog: WorldOptions['onLog']): Promise<Cluster> {
   const { system, world, nodes, settings, workDir, signal, onProgress } = request;
   return world.start({
     runId: createRunId('try', system.name),
@@ -222,6 +232,7 @@ function startCluster(request: ClusterTrial): Promise<Cluster> {
     linkFaults: nodes > 1 && whyFaultUnsupported(system, 'partition', world.name) === null,
     workDir,
     signal,
+    onLog,
     ...(onProgress === undefined ? {} : { onProgress }),
   });
 }
@@ -295,12 +306,14 @@ async function describeLeader(trial: Trial): Promise<string> {
   return status?.role === 'leader' ? `; ${status.id} leads` : '';
 }
 
-const logLines = 10;
+function toLogLines(log: string): readonly string[] {
+  return log.trim() === '' ? [] : summarizeLog(log).split('\n');
+}
 
 async function readLogTails({ nodes }: Cluster): Promise<TriedCluster['logs']> {
   const logs = nodes.map(async (node) => {
     const log = await node.logs().catch(() => '');
-    return [node.id, log.trimEnd().split('\n').slice(-logLines)] as const;
+    return [node.id, toLogLines(log)] as const;
   });
   return Object.fromEntries(await Promise.all(logs));
 }

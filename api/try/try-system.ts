@@ -1,9 +1,10 @@
 import { formatWorld } from '../../core/cluster.ts';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { WorldName } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import { isRootUser } from '../../core/platform.ts';
 import { formatRoles } from '../../core/roles.ts';
 import type { Plan } from '../../core/run.ts';
 import { type Validity, mergeValidity } from '../../core/verdict.ts';
@@ -56,7 +57,7 @@ export interface TryResult {
   readonly workloads: readonly string[];
   /** The parts of the system's Compose files that are not applied. Absent if there are none. */
   readonly warnings?: readonly string[];
-  /** The last lines that each node printed. */
+  /** What each node printed. Of a long log, the first and last errors and the end. */
   readonly logs: Readonly<Record<NodeId, readonly string[]>>;
 }
 
@@ -99,6 +100,8 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
   const report = onProgress && ((message: string) => onProgress(nameNodes(message)));
   const workDir = await mkdtemp(join(tmpdir(), 'dtest-try-'));
   try {
+    // Root may start a node as another user, who must be able to reach its directory.
+    if (isRootUser()) await chmod(workDir, 0o711);
     const request = {
       system,
       world,
@@ -108,6 +111,7 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
       workDir,
       signal,
       onProgress: report,
+      onNote: onNote && ((line: string) => onNote(nameNodes(line))),
     };
     const work = () => tryAlternatives({ ...request, changes: [] });
     const tried = await (world.time === undefined ? work() : world.time.run(work));

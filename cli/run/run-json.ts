@@ -6,5 +6,17 @@ export function runJson(run: Run): unknown {
   // Planned operations are saved in a separate file.
   const { operations: _, ...plan } = run.plan;
   const explained = 'explanation' in run ? { explanation: run.explanation } : {};
-  return { schema: 1, name, path, startedAt, command, plan, facts, ...results, ...explained };
+  const data = run.dataPath === undefined ? {} : { dataPath: run.dataPath };
+  return {
+    schema: 1,
+    name,
+    path,
+    ...data,
+    startedAt,
+    command,
+    plan,
+    facts,
+    ...results,
+    ...explained,
+  };
 }

@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { Exchange, Finding } from '../../api/try/finding.ts';
 import type { TryResult } from '../../api/try/try-system.ts';
+import { findFirstError } from '../../core/log-summary.ts';
 import { nameNodesInData } from '../../reports/node-names.ts';
 
 const signs = { good: '✓', wrong: '✗', unclear: '?', skipped: '-' } as const;
@@ -55,10 +56,14 @@ function formatExchange({ node, request, response = 'no response' }: Exchange): 
 function formatLogs(tried: TryResult): readonly string[] {
   return Object.entries(tried.logs)
     .filter(([, log]) => log.some((line) => line !== ''))
-    .flatMap(([node, log]) => [
-      `log of ${nameNodesInData(node, tried)}, last lines:`,
-      ...log.slice(-3).map((line) => `    ${oneLine(line)}`),
-    ]);
+    .flatMap(([node, log]) => {
+      const error = findFirstError(log.slice(0, -3));
+      const lines = [...(error === undefined ? [] : [error, '…']), ...log.slice(-3)];
+      return [
+        `log of ${nameNodesInData(node, tried)}, ${error === undefined ? '' : 'first error and '}last lines:`,
+        ...lines.map((line) => `    ${oneLine(line)}`),
+      ];
+    });
 }
 
 function formatNextStep(

@@ -19,6 +19,8 @@ export interface ChartData {
    * checked and plotted, but are not load.
    */
   readonly counted: number;
+  /** Whether operations had due times, so that a delay may precede their service time. */
+  readonly isOpenLoop: boolean;
   /** The end of the load. */
   readonly loadEndS: number;
   readonly endS: number;
@@ -65,6 +67,7 @@ function gather(run: ReportInput): ChartData {
     bands,
     shades: buildShades([...bands, ...after], idlePeriods),
     counted,
+    isOpenLoop: seen.dueNs.some((dueNs, at) => dueNs !== seen.callNs[at]),
     loadEndS: counted === seen.length ? endS : durationMs / 1000,
     endS,
     idlePeriods,

@@ -58,7 +58,7 @@ function longestQuiet(seen: Observations, faults: readonly Span[]): Period[] {
     busyToS = Math.max(busyToS, endS);
   };
   for (let at = 0; at < seen.length; at++) {
-    const startS = columnAt(seen.startNs, at) / 1e9;
+    const startS = columnAt(seen.callNs, at) / 1e9;
     for (let next = faults[fault]; next !== undefined && next.beginS <= startS;) {
       meet(next.beginS, next.endS);
       next = faults[++fault];

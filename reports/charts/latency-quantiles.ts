@@ -1,7 +1,7 @@
 import { findMax, findMin } from '../../core/arrays.ts';
 import { type ChartDefinition, type Series, roundTime, roundValue } from './definition.ts';
 import { floorMs, computeLogRange } from './latency-range.ts';
-import { columnAt, latencyMs, ok } from './observations.ts';
+import { columnAt, ok, scheduleDelayMs, serviceTimeMs } from './observations.ts';
 import { type ChartData, describeFaultBands } from './chart-data.ts';
 import { type Windows, getFinerWindows, formatWindowWidth, divideIntoWindows } from './windows.ts';
 
@@ -12,10 +12,14 @@ const quantiles = [
   { mark: 'max', fraction: 1 },
 ] as const;
 
+/** Timers alone cause smaller delays, which would only clutter the chart. */
+const minDrawnDelayMs = 50;
+
 /** Builds the chart of latency quantiles over time. A window without a success is a gap. */
 export function buildQuantileChart(subject: ChartData): ChartDefinition {
   const windows = divideIntoWindows(subject.drawnS);
   const series = seriesOf(subject, windows);
+  const hasDelay = series.length > quantiles.length;
   const drawn = series.flatMap(({ y }) => y).filter((value) => value !== null);
   const range = computeLogRange(findMin(drawn), findMax(drawn));
   const width = formatWindowWidth(windows.widthS);
@@ -24,10 +28,12 @@ export function buildQuantileChart(subject: ChartData): ChartDefinition {
     title: 'Latency quantiles of successful operations',
     subtitle: `${subject.line}; windows of ${width}`,
     description: `Median, 90th and 99th percentile and maximum of the latency of successful operations in windows of ${width}, on a logarithmic scale. ${describeFaultBands(subject.bands)}`,
-    xLabel: 'start of the operation (s)',
+    xLabel: 'time at which the operation was sent (s)',
     xMax: subject.drawnS,
     idlePeriods: subject.idlePeriods,
-    yLabel: 'latency (ms)',
+    yLabel: subject.isOpenLoop
+      ? `service time${hasDelay ? ' and delay' : ''} (ms)`
+      : 'latency (ms)',
     yUnit: 'ms',
     yScale: 'logarithmic',
     yMin: range.minMs,
@@ -43,13 +49,28 @@ export function buildQuantileChart(subject: ChartData): ChartDefinition {
 
 function seriesOf(subject: ChartData, windows: Windows): Series[] {
   const sorted = sortedByWindow(subject, windows);
-  return quantiles.map(({ mark, fraction }) => ({
+  const x = sorted.map((_, window) => roundTime(windows.middleS(window)));
+  const series = quantiles.map(({ mark, fraction }): Series => ({
     label: mark,
     mark,
     drawn: 'line',
-    x: sorted.map((_, window) => roundTime(windows.middleS(window))),
+    x,
     y: sorted.map((values) => quantile(values, fraction)),
   }));
+  const delays = findMaxDelays(subject, windows);
+  if (delays.every((delay) => delay < minDrawnDelayMs)) return series;
+  const y = Array.from(delays, (delay) => (delay < 1 ? null : roundValue(delay)));
+  return [...series, { label: 'schedule delay (max)', mark: 'kind7', drawn: 'line', x, y }];
+}
+
+/** Returns the longest delay behind the schedule among the operations sent in each window. */
+function findMaxDelays({ seen, counted, toPosition }: ChartData, windows: Windows): Float64Array {
+  const delays = new Float64Array(windows.count);
+  for (let at = 0; at < counted; at++) {
+    const window = windows.windowOf(toPosition(columnAt(seen.callNs, at) / 1e9));
+    if (window >= 0) delays[window] = Math.max(delays[window] ?? 0, scheduleDelayMs(seen, at));
+  }
+  return delays;
 }
 
 /** Returns the nearest-rank quantile, or `null` for an empty array. */
@@ -66,7 +87,7 @@ function sortedByWindow(
   const starts = new Uint32Array(windows.count + 1);
   const windowOf = (at: number): number =>
     columnAt(seen.outcome, at) === ok
-      ? windows.windowOf(toPosition(columnAt(seen.startNs, at) / 1e9))
+      ? windows.windowOf(toPosition(columnAt(seen.callNs, at) / 1e9))
       : -1;
   for (let at = 0; at < counted; at++) {
     const window = windowOf(at);
@@ -81,7 +102,7 @@ function sortedByWindow(
     const window = windowOf(at);
     if (window < 0) continue;
     const place = next[window] ?? 0;
-    values[place] = latencyMs(seen, at);
+    values[place] = serviceTimeMs(seen, at);
     next[window] = place + 1;
   }
   return Array.from({ length: windows.count }, (_, window) =>

@@ -2,7 +2,7 @@ import { nonFaultKinds } from './fault-bands.ts';
 import { count } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import { type ChartDefinition, type Series, roundTime, roundValue } from './definition.ts';
-import { type Observations, columnAt, latencyMs, outcomes } from './observations.ts';
+import { type Observations, columnAt, serviceTimeMs, outcomes } from './observations.ts';
 import { type LatencyRange, floorMs, computeLogRange } from './latency-range.ts';
 import { downsample } from './sampling.ts';
 import { type ChartData, describeFaultBands, describeOperationCount } from './chart-data.ts';
@@ -17,7 +17,7 @@ const markOfOutcome = outcomes.map((outcome) =>
   marks.indexOf(outcome === 'open' ? 'info' : outcome),
 );
 
-/** Builds the scatter chart of each operation's latency against its start time. */
+/** Builds the scatter chart of each operation's service time against the time at which it was sent. */
 export function buildLatencyChart(subject: ChartData): ChartDefinition {
   const { seen } = subject;
   const range = latencyRange(seen);
@@ -31,10 +31,10 @@ export function buildLatencyChart(subject: ChartData): ChartDefinition {
     title: 'Latency of every operation',
     subtitle: `${subject.line}; ${drawn}`,
     description: `Latency of each operation over time on a logarithmic scale, by outcome. ${describeFaultBands(subject.bands)}`,
-    xLabel: 'start of the operation (s)',
+    xLabel: 'time at which the operation was sent (s)',
     xMax: subject.drawnS,
     idlePeriods: subject.idlePeriods,
-    yLabel: 'latency (ms)',
+    yLabel: subject.isOpenLoop ? 'service time (ms)' : 'latency (ms)',
     yUnit: 'ms',
     yScale: 'logarithmic',
     yMin: range.minMs,
@@ -57,13 +57,13 @@ function seriesOf({ seen, toPosition }: ChartData, chosen: Uint32Array, wanted: 
   const mark = marks[wanted] ?? 'info';
   const indexes = [...chosen]
     .filter((at) => markOf(seen, at) === wanted)
-    .sort((a, b) => columnAt(seen.startNs, a) - columnAt(seen.startNs, b));
+    .sort((a, b) => columnAt(seen.callNs, a) - columnAt(seen.callNs, b));
   return {
     label: labels[mark],
     mark,
     drawn: 'points',
-    x: indexes.map((at) => roundTime(toPosition(columnAt(seen.startNs, at) / 1e9))),
-    y: indexes.map((at) => roundValue(Math.max(latencyMs(seen, at), floorMs))),
+    x: indexes.map((at) => roundTime(toPosition(columnAt(seen.callNs, at) / 1e9))),
+    y: indexes.map((at) => roundValue(Math.max(serviceTimeMs(seen, at), floorMs))),
     names: seen.ops.map((name) => shorten(name, 40)),
     nameOf: indexes.map((at) => columnAt(seen.op, at)),
   };
@@ -77,7 +77,7 @@ function latencyRange(seen: Observations): LatencyRange {
   let lowestMs = Infinity;
   let highestMs = 0;
   for (let at = 0; at < seen.length; at++) {
-    const latency = Math.max(latencyMs(seen, at), floorMs);
+    const latency = Math.max(serviceTimeMs(seen, at), floorMs);
     lowestMs = Math.min(lowestMs, latency);
     highestMs = Math.max(highestMs, latency);
   }
@@ -100,15 +100,15 @@ function buildPointCloud(subject: ChartData, { minMs, maxMs }: LatencyRange) {
     length: seen.length,
     cells: marks.length * latencyCells * timeCells,
     cellOf(at: number): number {
-      const time = cell(toPosition(columnAt(seen.startNs, at) / 1e9) / drawnS, timeCells);
-      const latency = Math.log(Math.max(latencyMs(seen, at), floorMs) / minMs) / span;
+      const time = cell(toPosition(columnAt(seen.callNs, at) / 1e9) / drawnS, timeCells);
+      const latency = Math.log(Math.max(serviceTimeMs(seen, at), floorMs) / minMs) / span;
       const row = cell(latency, latencyCells);
       return (markOf(seen, at) * latencyCells + row) * timeCells + time;
     },
     groups: marks.length * timeCells,
     groupOf: (at: number) =>
       Math.floor(at / (latencyCells * timeCells)) * timeCells + (at % timeCells),
-    weightOf: (at: number) => latencyMs(seen, at),
+    weightOf: (at: number) => serviceTimeMs(seen, at),
     isBusy: (at: number) => busyTimes[at % timeCells] ?? false,
   };
 }

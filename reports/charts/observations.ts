@@ -23,7 +23,7 @@ export interface Observations {
   /** Number of operations in the columns. */
   readonly length: number;
   /** The due time, or the invocation time if there is none. */
-  readonly startNs: Float64Array;
+  readonly dueNs: Float64Array;
   /** When it was invoked. */
   readonly callNs: Float64Array;
   /** The completion time, or NaN if the operation never completed. */
@@ -77,7 +77,7 @@ export function observe(history: History, bound = maxOperations): Observations {
 
 function growingColumns(bound: number) {
   let length = 0;
-  let startNs = new Float64Array(1024);
+  let dueNs = new Float64Array(1024);
   let callNs = new Float64Array(1024);
   let endNs = new Float64Array(1024);
   let outcome = new Uint8Array(1024);
@@ -87,7 +87,7 @@ function growingColumns(bound: number) {
   const keys = new Map<Key, number>();
   const grow = (): void => {
     const size = length * 2;
-    startNs = grown(startNs, new Float64Array(size));
+    dueNs = grown(dueNs, new Float64Array(size));
     callNs = grown(callNs, new Float64Array(size));
     endNs = grown(endNs, new Float64Array(size));
     outcome = grown(outcome, new Uint8Array(size));
@@ -98,8 +98,8 @@ function growingColumns(bound: number) {
     /** Returns the index of the operation, or -1 if the columns are full. */
     add(event: OpEvent): number {
       if (length >= bound) return -1;
-      if (length === startNs.length) grow();
-      startNs[length] = event.dueNs ?? event.timeNs;
+      if (length === dueNs.length) grow();
+      dueNs[length] = event.dueNs ?? event.timeNs;
       callNs[length] = event.timeNs;
       endNs[length] = Number.NaN;
       outcome[length] = open;
@@ -113,7 +113,7 @@ function growingColumns(bound: number) {
     },
     finish: () => ({
       length,
-      startNs: startNs.subarray(0, length),
+      dueNs: dueNs.subarray(0, length),
       callNs: callNs.subarray(0, length),
       endNs: endNs.subarray(0, length),
       outcome: outcome.subarray(0, length),
@@ -156,13 +156,22 @@ function grown<Column extends Float64Array | Uint32Array | Uint8Array>(
 }
 
 /**
- * Returns the milliseconds from an operation's due time to its completion. For an incomplete
+ * Returns the milliseconds from an operation's invocation to its completion. For an incomplete
  * operation it returns a lower bound: the time until the end of the history.
  */
-export function latencyMs(seen: Observations, at: number): number {
+export function serviceTimeMs(seen: Observations, at: number): number {
   const endNs = seen.endNs[at] ?? Number.NaN;
-  const startNs = seen.startNs[at] ?? 0;
-  return ((Number.isNaN(endNs) ? seen.lastNs : endNs) - startNs) / 1e6;
+  return ((Number.isNaN(endNs) ? seen.lastNs : endNs) - (seen.callNs[at] ?? 0)) / 1e6;
+}
+
+/** Returns the milliseconds from an operation's due time to its invocation. */
+export function scheduleDelayMs(seen: Observations, at: number): number {
+  return ((seen.callNs[at] ?? 0) - (seen.dueNs[at] ?? 0)) / 1e6;
+}
+
+/** Returns the milliseconds from an operation's due time to its completion. */
+export function latencyMs(seen: Observations, at: number): number {
+  return scheduleDelayMs(seen, at) + serviceTimeMs(seen, at);
 }
 
 /** Returns a column's value at an index, or NaN if it is out of range. */

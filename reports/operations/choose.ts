@@ -2,7 +2,7 @@ import type { FaultBand } from '../charts/fault-bands.ts';
 import {
   type Observations,
   columnAt,
-  latencyMs,
+  serviceTimeMs,
   mismatch,
   ok,
   open,
@@ -193,7 +193,7 @@ function selectSlowest(seen: Observations, taken: Uint8Array, capacity: Capacity
       Math.floor((columnAt(seen.callNs, at) / endNs) * slowCells),
     );
     const known = best[cell] ?? -1;
-    if (known < 0 || latencyMs(seen, at) > latencyMs(seen, known)) best[cell] = at;
+    if (known < 0 || serviceTimeMs(seen, at) > serviceTimeMs(seen, known)) best[cell] = at;
   }
   for (const at of best) if (at >= 0) take(taken, capacity, at);
   return [`the slowest of each ${duration(endNs / slowCells / 1e6)}`];

@@ -18,6 +18,7 @@ import { clip } from '../markup/visible.ts';
 import {
   formatErrors,
   buildMetricRows,
+  explainMetricRows,
   formatInDoubt,
   outcomeCounts,
   outcomeTitles,
@@ -25,6 +26,7 @@ import {
 import type { ReportInput } from '../records.ts';
 import { factList } from './facts.ts';
 import { plantedBugNote } from '../planted-bug.ts';
+import { listWarnings } from '../warnings.ts';
 
 /** Maximum length of a value in a table. */
 const cellLimit = 400;
@@ -40,7 +42,11 @@ export function verdictSection(run: Run): Markup {
   const { plan, results, command } = run;
   const about = `: ${plan.workload} on ${plan.system}, ${formatWorld(plan.world)}, ${plan.nodes} nodes, started ${run.startedAt}`;
   const caveats = listCaveats(run).map((caveat) => markup`<p>${caveat}</p>`);
-  const note = markup`${bugNote(run)}${caveats}${listExercised(run)}`;
+  const warnings = listWarnings(run).map(
+    ({ summary, log }) =>
+      markup`<p>${mark('unsure', 'Warning')} <span class="value">${summary}</span></p>${log.length > 0 && markup`<pre><code>${log.join('\n')}</code></pre>`}`,
+  );
+  const note = markup`${bugNote(run)}${caveats}${listExercised(run)}${warnings}`;
   return verdictCard({ name: run.name, about, results, command, note });
 }
 
@@ -76,7 +82,8 @@ export function verdictCard({
   isTimed = true,
 }: Headline): Markup {
   const { stats, valid, reason } = results;
-  const { counts } = stats;
+  const { counts, scheduleDelayMs: delay } = stats;
+  const times = stats.serviceTimeMs ?? stats.latencyMs;
   const [ok = 0, mismatch = 0, fail = 0, info = 0] = outcomeCounts(stats);
   const tile = (title: string, value: string): Markup =>
     markup`<div><dt>${title}</dt><dd>${value}</dd></div>`;
@@ -88,8 +95,9 @@ export function verdictCard({
     tile('info: unknown', count(info)),
     stats.unissued > 0 && tile('due, never sent', count(stats.unissued)),
     isTimed && tile('throughput', rate(stats.throughput)),
-    isTimed && tile('median', duration(stats.latencyMs.p50)),
-    isTimed && tile('99th percentile', duration(stats.latencyMs.p99)),
+    isTimed && tile('median', duration(times.p50)),
+    isTimed && tile('99th percentile', duration(times.p99)),
+    isTimed && delay !== undefined && tile('schedule delay, p99', duration(delay.p99)),
   ];
   return markup`<section id="verdict" class="verdict ${valid}">
 <p class="about small"><span class="value">${clip(name, 200)}</span>${about}</p>
@@ -145,7 +153,7 @@ export function metricsSection({ results }: Pick<ReportInput, 'results'>): Marku
   const rows = buildMetricRows(stats, 100).map(
     ({ name, outcomes, latencyMs: { mean, p50, p90, p99, p999, max } }) =>
       markup`<tr><th scope="row" class="value">${clip(name, 80)}</th>${[
-        ...outcomes.map(count),
+        ...outcomes,
         ...[mean, p50, p90, p99, p999, max].map(duration),
       ].map(
         (text, at) => markup`<td class="number" data-title="${titles[at] ?? ''}">${text}</td>`,
@@ -153,7 +161,7 @@ export function metricsSection({ results }: Pick<ReportInput, 'results'>): Marku
   );
   const errors = formatErrors(stats);
   return markup`<section id="figures"><h2>Metrics</h2>
-<p class="faint">Latency is measured from the time an operation was due, which avoids coordinated omission. Duration: ${duration(stats.durationMs)}.</p>
+<p class="faint">${explainMetricRows(stats) || 'Latency is measured from the time an operation was due, which avoids coordinated omission.'} Duration: ${duration(stats.durationMs)}.</p>
 ${errors !== '' && markup`<p>${errors}.</p>`}
 <div class="scroll stacked"><table><thead><tr><th scope="col">operation</th>${titles.map((each) => markup`<th scope="col" class="number">${each}</th>`)}</tr></thead><tbody>
 ${rows}</tbody></table></div></section>`;

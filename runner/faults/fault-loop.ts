@@ -10,7 +10,7 @@ import type { PlannedFault } from '../../core/run.ts';
 import type { SystemTraits } from '../../core/system.ts';
 import { type Takeover, areWritersHidden, findWriters, waitForTakeover } from './failover.ts';
 import { type ActiveFault, chooseFault } from './fault-choice.ts';
-import { restartCrashedTargets, sustainFault } from './sustain.ts';
+import { listFailedStarts, restartCrashedTargets, sustainFault } from './sustain.ts';
 import { type Observer, countElections, isSettled } from '../observer.ts';
 import type { Recorder } from '../recorder.ts';
 import { worldTraits } from '../world-traits.ts';
@@ -383,10 +383,18 @@ async function heal(
   const { cluster, recorder } = loop.options;
   const common = { fault: fault.kind, faultId: id };
   const about = { variant: fault.variant, targets: fault.targets, summary: fault.summary };
+  const { hasRealProcesses } = worldTraits[cluster.world];
+  const refusing = hasRealProcesses ? await listFailedStarts(cluster.nodes) : [];
   recorder.fault({ ...common, phase: 'heal', value: about });
   const seen = { ...(await nemesis.heal(fault, cluster)), ...meanwhile };
-  if (nemesis.effects?.mayCrashNodes === true && worldTraits[cluster.world].hasRealProcesses)
+  if (nemesis.effects?.mayCrashNodes === true && hasRealProcesses)
     await restartCrashedTargets(fault, loop.options);
+  // This fault may be what kept a node from starting. Another one may have to keep it down.
+  const others = [...loop.active.values()].filter((other) => other.id !== id);
+  for (const node of refusing) {
+    if (others.some((other) => other.fault.targets.includes(node.id))) continue;
+    await node.start().catch(() => undefined);
+  }
   const counts = await countAffectedMessages(cluster);
   recorder.fault({ ...common, phase: 'end', value: { ...about, seen, ...counts } });
   // Refresh the list of members: the next change of members heals to the list that was seen last.

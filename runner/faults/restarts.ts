@@ -1,35 +1,50 @@
+import type { Node } from '../../core/cluster.ts';
 import { isMonitored } from '../../core/incarnation.ts';
+import { hasCrashed } from '../monitor.ts';
+import { waitForRecovery } from '../phases/readiness.ts';
 import type { RunContext } from '../run-context.ts';
+import { minUptimeMs } from '../verdict/refused-starts.ts';
 
-const pollIntervalMs = 500;
-/** A node that keeps exiting is left down, and the wait for recovery reports it. */
-const maxRestarts = 3;
+const pollIntervalMs = 250;
+const maxBackoffMs = 4000;
+/** After this many restarts, a node whose exit has already decided the verdict is left down. */
+const maxRestartsAfterCrash = 3;
 
 /**
- * Restarts nodes that have exited, as a supervisor would, for as long as `wait` runs. A node may exit
- * by design, or only after its fault was healed, and the final reads need it back. Whether an exit
- * makes the run invalid is decided elsewhere.
+ * Waits for the cluster to recover, and meanwhile restarts nodes that exit, as a supervisor would. A
+ * node may exit by design, or refuse to start until its peers are back, and the final reads need it.
+ * Resolves with null, or with why the cluster did not recover. The verdict judges the exits.
  */
-export async function withRestarts<Result>(
-  { test: { clock }, cluster }: Pick<RunContext, 'test' | 'cluster'>,
-  wait: () => Promise<Result>,
-): Promise<Result> {
+export async function recoverWithRestarts(context: RunContext): Promise<string | null> {
+  const { test, cluster, recorder, observer } = context;
   const nodes = cluster.nodes.filter(isMonitored);
-  if (nodes.length === 0) return wait();
+  if (nodes.length === 0) return waitForRecovery(test, recorder, observer);
   const done = new AbortController();
-  const supervisors = nodes.map(async (node) => {
-    for (let restarts = 0; restarts < maxRestarts && !done.signal.aborted;) {
+  const restarted = new Set<Node>();
+
+  const supervise = async (node: Node): Promise<void> => {
+    for (let restarts = 0; !done.signal.aborted;) {
+      let delayMs = pollIntervalMs;
       if (!(await node.isRunning())) {
-        restarts += 1;
-        // A start that fails is recorded as an exit.
+        if (restarts >= maxRestartsAfterCrash && (await hasCrashed(node.id, context))) {
+          done.abort(`${node.id} did not stay up after ${restarts} restarts`);
+          return;
+        }
+        delayMs = Math.min(maxBackoffMs, pollIntervalMs * 2 ** restarts++);
+        restarted.add(node);
+        // If it does not start, the wait reports that.
         await node.start().catch(() => undefined);
       }
-      await clock.sleep(pollIntervalMs, done.signal);
+      await test.clock.sleep(delayMs, done.signal);
     }
-  });
-  const supervising = Promise.allSettled(supervisors);
+  };
+  // A node that was just restarted may respond once, and exit again.
+  const isStable = (): boolean =>
+    [...restarted].every((node) => (node.getStart?.()?.uptimeMs ?? Infinity) > minUptimeMs);
+
+  const supervising = Promise.allSettled(nodes.map(supervise));
   try {
-    return await wait();
+    return await waitForRecovery(test, recorder, observer, { signal: done.signal, isStable });
   } finally {
     done.abort();
     await supervising;

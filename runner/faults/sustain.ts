@@ -1,8 +1,10 @@
 import type { Clock } from '../../core/clock.ts';
 import type { Cluster, Node } from '../../core/cluster.ts';
+import { isMonitored } from '../../core/incarnation.ts';
 import type { Fault, Nemesis } from '../../core/nemesis.ts';
 import type { Tally } from '../../core/real-node.ts';
 import type { Observer } from '../observer.ts';
+import { minUptimeMs } from '../verdict/refused-starts.ts';
 import { worldTraits } from '../world-traits.ts';
 
 interface SustainContext {
@@ -45,6 +47,19 @@ export async function restartCrashedTargets(
     // If it does not start, the wait for recovery reports that.
     if (!(await waitUntilReady(node, context))) await node.start().catch(() => undefined);
   }
+}
+
+/** Lists the nodes whose latest process exited by itself before it had finished starting. */
+export async function listFailedStarts(nodes: readonly Node[]): Promise<readonly Node[]> {
+  const failed: Node[] = [];
+  for (const node of nodes.filter(isMonitored)) {
+    if (await node.isRunning()) continue;
+    const last = (await node.incarnations()).at(-1);
+    if (last?.exit === undefined) continue;
+    const { endedAgoMs = 0, respondedAgoMs = endedAgoMs } = last;
+    if (respondedAgoMs - endedAgoMs <= minUptimeMs) failed.push(node);
+  }
+  return failed;
 }
 
 async function waitUntilReady(

@@ -134,7 +134,8 @@ class Reading {
         failures.set(worker, isOk ? 0 : (failures.get(worker) ?? 0) + 1);
         if (isOk) this.servers.add(node);
         else this.#queueOf(node).unshift(read);
-        if ((isOk || event.reason === 'mismatch') && !this.#answered.has(read)) {
+        const isDefinite = isOk || event.reason === 'mismatch' || event.reason === 'data-loss';
+        if (isDefinite && !this.#answered.has(read)) {
           this.#answered.add(read);
           this.progressNs = test.clock.nowNs();
         }

@@ -1,4 +1,5 @@
 import type { Cluster } from '../../core/cluster.ts';
+import { describeLastExit } from '../../core/incarnation.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
@@ -75,6 +76,14 @@ export async function waitForReadiness(
   }
 }
 
+/** What a wait for recovery learns from the code that restarts nodes meanwhile. */
+interface Supervision {
+  /** Aborts, with the reason, if the cluster will not recover. */
+  readonly signal: AbortSignal;
+  /** False while a restarted node has been up too briefly to count. */
+  readonly isStable: () => boolean;
+}
+
 /**
  * Waits until every node responds and all follow one leader. Resolves with null, or with the
  * problem at the deadline. Connections resume only at their next retransmission, so this can take
@@ -84,6 +93,7 @@ export async function waitForRecovery(
   test: Test,
   recorder: Recorder,
   observer: Observer,
+  supervision?: Supervision,
 ): Promise<string | null> {
   const { clock } = test;
   const { recoveryTimeoutMs } = worldTraits[test.plan.world];
@@ -92,8 +102,10 @@ export async function waitForRecovery(
   const isBack = listViolatedAssumptions(test).length > 0 ? isSettledByMajority : isSettled;
   for (;;) {
     const statusSample = await observer.look();
-    if (isBack(statusSample)) return null;
-    if (recorder.nowNs() > deadlineNs) {
+    const isLate = recorder.nowNs() > deadlineNs;
+    if (isBack(statusSample) && (isLate || supervision?.isStable() !== false)) return null;
+    if (supervision?.signal.aborted === true) return String(supervision.signal.reason);
+    if (isLate) {
       const seconds = recoveryTimeoutMs / 1000;
       const missing = observer.statusSamples.some(reportsRoles)
         ? 'did not follow one leader'
@@ -104,12 +116,11 @@ export async function waitForRecovery(
   }
 }
 
-/** Throws if a node has exited before the run began, quoting its last log line. */
+/** Throws if a node has exited before the run began, quoting its log. */
 async function assertNoneExited(cluster: Cluster, { statuses }: StatusSample): Promise<void> {
   for (const node of cluster.nodes.filter(({ id }) => statuses[id] === null)) {
     if (await node.isRunning()) continue;
-    const words = (await node.logs()).trimEnd().split('\n').at(-1) ?? '';
-    throw new Error(`expected ${node.id} to run, but it ended; its log ends with: ${words}`);
+    throw new Error(`expected ${node.id} to run, but it ${await describeLastExit(node)}`);
   }
 }
 

@@ -14,9 +14,8 @@ import {
   inapplicable,
   unfinished,
 } from './outcomes.ts';
-import { waitForRecovery } from './readiness.ts';
 import { withStartOrder } from '../faults/start-order.ts';
-import { withRestarts } from '../faults/restarts.ts';
+import { recoverWithRestarts } from '../faults/restarts.ts';
 import { type ResumeResult, resumeDeadlineMs, resumeWorkload } from './resume.ts';
 import {
   type FinalState,
@@ -160,9 +159,7 @@ async function restartAllNodes(context: RunContext, driver: WorkloadDriver): Pro
   if (killing === undefined && (isFailing || stopConditions.signal.aborted)) {
     return { isDone: false, load, notRecovered: null };
   }
-  const notRecovered =
-    (await startKilling()) ??
-    (await withRestarts(context, () => waitForRecovery(test, recorder, observer)));
+  const notRecovered = (await startKilling()) ?? (await recoverWithRestarts(context));
   if (notRecovered !== null) {
     const advice = 'if it is not designed for that, set `fullRestart: false` in its definition';
     const why = `the cluster did not recover from a restart of all nodes (${advice}): ${notRecovered}`;
@@ -177,14 +174,14 @@ async function restartAllNodes(context: RunContext, driver: WorkloadDriver): Pro
  * reads can then check what they did to it before they got stuck. The run cannot become valid.
  */
 async function restartReplicas(context: RunContext): Promise<void> {
-  const { test, recorder, observer, meter, stopConditions } = context;
+  const { test, meter, stopConditions } = context;
   const nodes = listFaultableRoles(test.plan).flatMap((role) =>
     role.kind === 'replicas' ? role.nodes : [],
   );
   if (nodes.length === 0 || test.plan.fullRestart !== true || stopConditions.signal.aborted) return;
   meter.say('restarting the replicas, which no longer serve clients');
   await createRestart(context, { nodes }).run();
-  await withRestarts(context, () => waitForRecovery(test, recorder, observer));
+  await recoverWithRestarts(context);
 }
 
 /** Creates a loop that kills all nodes, or the given ones, and starts them again. */

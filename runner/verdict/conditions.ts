@@ -5,6 +5,7 @@ import { findMostCommonError } from './most-common-error.ts';
 import type { Execution } from '../execute.ts';
 import { type PhaseOutcome, describeUnfinishedPhases, listFailure } from '../phases/outcomes.ts';
 import { checkCrashes } from './crashes.ts';
+import { checkDataLoss } from './data-loss.ts';
 import { checkExceptions } from './exceptions.ts';
 import { explainIneffectiveFaults, summarizeEffectiveFaults } from './ineffective-faults.ts';
 import { checkLiveness } from './liveness.ts';
@@ -50,6 +51,12 @@ export const correctnessConditions: readonly CorrectnessCondition[] = [
   // Before the history, because a crash, and dtest's restart after it, can be the cause of an anomaly.
   { id: 'no-node-crashed', check: ({ execution }) => checkCrashes(execution.crashes ?? []) },
   { id: 'history-is-correct', check: checkHistory },
+  {
+    id: 'no-data-was-lost',
+    // No client of the simulator reports a loss.
+    check: ({ plan, execution, reads }) =>
+      plan.world === 'sim' ? null : checkDataLoss(execution.history, reads),
+  },
   { id: 'one-leader-remained', check: ({ execution }) => execution.splitBrain ?? null },
   {
     id: 'no-protocol-threw',

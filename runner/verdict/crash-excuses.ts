@@ -1,7 +1,7 @@
 import type { ExpectedExit } from '../../core/incarnation.ts';
 import type { Plan } from '../../core/run.ts';
 import type { System } from '../../core/system.ts';
-import type { Crash } from './crashes.ts';
+import { type Crash, declaredExcuse } from './crashes.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import type { Test } from '../test.ts';
 
@@ -17,14 +17,14 @@ const addressInUse = /EADDRINUSE|address already in use/i;
  * when the crashed process started; it is unknown for a crash that only the log shows.
  */
 export function excuseCrash(crash: Crash, context: ExcuseContext, startNs = -Infinity): Crash {
-  const fault = context.windows.find((window) => explains(window, { crash, startNs }, context));
+  const fault = context.windows.findLast((window) => explains(window, { crash, startNs }, context));
   if (fault !== undefined) return { ...crash, excuse: `explained by the fault "${fault.fault}"` };
   if (listExpectedExits(context).some((expected) => matchesExpectedExit(expected, crash))) {
-    return { ...crash, excuse: 'declared as expected' };
+    return { ...crash, excuse: declaredExcuse };
   }
   // Another process of this machine, or a connection in TIME_WAIT, held the port.
   if (addressInUse.test([crash.cause, ...crash.log.slice(-5)].join('\n')))
-    return { ...crash, excuse: 'its port was in use' };
+    return { ...crash, excuse: 'because its port was in use' };
   return crash;
 }
 
@@ -68,6 +68,7 @@ function explains(
   const nemesis = nemeses.get(window.fault);
   const atNs = crash.atNs ?? Infinity;
   if (nemesis === undefined || window.activeNs === undefined || atNs < window.beginNs) return false;
+  if (system.traits?.mustSurvive?.includes(window.fault) === true) return false;
   // After a node has lost synced data, its peers may detect the contradiction and stop.
   if (nemesis.effects?.violatesAssumption !== undefined) return true;
   if (!window.targets.includes(crash.node)) return false;

@@ -1,7 +1,9 @@
 import { type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { History } from '../../core/history.ts';
 import type { NodeExit } from '../../core/incarnation.ts';
+import { findFirstError } from '../../core/log-summary.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import type { RunWarning } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { type FaultWindow, covers } from '../faults/fault-windows.ts';
 import {
@@ -18,36 +20,47 @@ export interface Crash {
   readonly atNs: number | null;
   readonly code: number | null;
   readonly signal: string | null;
-  /** The uncaught exception, or else the last line of the log. */
+  /** The uncaught exception, the first error of a failed start, or else the last line of the log. */
   readonly cause: string;
   readonly log: readonly string[];
   /** Why the crash does not make the run invalid. Absent if it does. */
   readonly excuse?: string;
+  /** The process did not start although all faults had been healed. */
+  readonly failedAfterHealing?: true;
 }
+
+export const declaredExcuse = 'declared as expected';
 
 /** One process of a node, on the run's clock. */
 export interface Lifetime {
   readonly node: NodeId;
   readonly startNs: number;
+  /** When it first responded to a status request. Absent if it never did. */
+  readonly respondedNs?: number;
   /** Infinity if it ran until the end. */
   readonly endNs: number;
   readonly exit?: NodeExit;
 }
 
 /** Builds a crash report from a node's exit status and log. */
-export function describeExit({ node, endNs }: Lifetime, { code, signal, log }: NodeExit): Crash {
+export function describeExit(
+  { node, respondedNs, endNs }: Lifetime,
+  { code, signal, log }: NodeExit,
+): Crash {
   const lines = splitLog(log).filter((line) => line !== '');
   const exceptions = findUncaughtExceptions(log);
   // An exception that the process may have survived is the cause only if the log ends with it.
   const exception =
     exceptions.findLast(({ isConclusive }) => isConclusive) ??
     exceptions.findLast((each) => each.lines.includes(lines.at(-1) ?? ''));
+  // The short log of a failed start names its cause before the stack trace, or the usage text.
+  const firstError = respondedNs === undefined ? findFirstError(lines) : undefined;
   return {
     node,
     atNs: endNs,
     code,
     signal,
-    cause: exception?.message ?? lines.at(-1) ?? '',
+    cause: exception?.message ?? firstError ?? lines.at(-1) ?? '',
     log: exception?.lines ?? lines.slice(-maxExcerptLines),
   };
 }
@@ -144,12 +157,29 @@ export function checkCrashes(all: readonly Crash[]): Verdict | null {
   };
 }
 
-function describeEnd({ node, atNs, code, signal }: Crash): string {
+/** Lists the exits that do not make the run invalid although the user did not declare them. */
+export function listExitWarnings(all: readonly Crash[]): RunWarning[] {
+  const excused = all.filter(({ excuse }) => excuse !== undefined && excuse !== declaredExcuse);
+  const groups = Map.groupBy(excused, ({ node, excuse = '' }) => `${node} ${excuse}`);
+  return [...groups.values()].flatMap(([first, ...more]) => {
+    if (first === undefined) return [];
+    const times = more.length === 0 ? '' : ` (exits: ${more.length + 1})`;
+    const summary = `${describeEnd(first, false)}, ${first.excuse ?? ''}${times}`;
+    const { cause, log } = first;
+    return { summary, log: cause === '' || log.includes(cause) ? log : [cause, '…', ...log] };
+  });
+}
+
+function describeEnd(crash: Crash, isViolation = true): string {
+  const { node, atNs, code, signal } = crash;
   if (atNs === null) return `${node} logged an uncaught exception`;
   const how =
     code === null
       ? `was terminated by ${signal ?? 'a signal'}`
       : `exited with code ${code}${signal === null ? '' : ` (${signal})`}`;
   const when = atNs > 0 ? `at ${(atNs / 1e9).toFixed(3)} s` : 'before the workload began,';
+  if (!isViolation) return `${node} ${how} ${when.replace(/,$/, '')}`;
+  if (crash.failedAfterHealing === true)
+    return `${node} ${how} ${when} and did not start again after all faults were healed`;
   return `${node} ${how} ${when} although dtest did not stop it`;
 }

@@ -1,7 +1,8 @@
 import type { CheckContext, Checker } from '../../core/checker.ts';
-import type { Plan, Results, RunStats } from '../../core/run.ts';
+import type { Plan, Results, RunStats, RunWarning } from '../../core/run.ts';
 import { type Verdict, mergeValidity } from '../../core/verdict.ts';
 import { checkConditions } from './conditions.ts';
+import { listExitWarnings } from './crashes.ts';
 import type { Execution } from '../execute.ts';
 import { summarizeExercised } from './exercised.ts';
 import { exitCodeOf } from '../../core/exit-codes.ts';
@@ -13,6 +14,8 @@ import { assessFaults } from './fault-effects.ts';
 export interface EvaluationContext extends CheckContext {
   /** Checkers of the nodes' logs. */
   readonly others?: readonly Checker[];
+  /** The handled errors in the nodes' logs. */
+  readonly logWarnings?: readonly RunWarning[];
   /** The workload's read operations, if they are not named `read`. */
   readonly reads?: readonly string[] | undefined;
   /** What the system or the world ruled out before the run began, for "not tried". */
@@ -27,13 +30,13 @@ export async function evaluateRun(
   plan: Plan,
   execution: Execution,
   checker: Checker,
-  { others = [], reads, unsupported = [], ...context }: EvaluationContext,
+  { others = [], logWarnings = [], reads, unsupported = [], ...context }: EvaluationContext,
 ): Promise<Results> {
   const { history } = execution;
   const stats = computeStats(execution);
   const kinds = new Set(plan.nemesis.map((name) => name.split(':')[0] ?? name));
   const isSimulated = plan.world === 'sim';
-  const assessment = assessFaults(execution, { kinds: [...kinds], isSimulated });
+  const assessment = assessFaults(execution, { kinds: [...kinds], isSimulated, reads });
   const { faults } = assessment;
   const historyVerdict = await checker.check(history, context);
   const logVerdicts: Verdict[] = [];
@@ -43,6 +46,7 @@ export async function evaluateRun(
   const verdict = mergeParts(checkConditions(facts));
   const thresholds = plan.thresholds.map((text) => checkThreshold(parseThreshold(text), stats));
   const areThresholdsMet = thresholds.every(({ met }) => met);
+  const warnings = [...listExitWarnings(execution.crashes ?? []), ...logWarnings];
   return {
     valid: verdict.valid,
     reason: addSettling(
@@ -55,6 +59,7 @@ export async function evaluateRun(
     verdict,
     faults,
     exercised: summarizeExercised(plan, execution, { assessment, reads, unsupported }),
+    ...(warnings.length === 0 ? {} : { warnings }),
     stats,
     thresholds,
     exitCode: exitCodeOf(verdict.valid, areThresholdsMet),

@@ -170,12 +170,16 @@ describe('the effect of faults', () => {
   });
 
   it.each([
-    [true, 1],
-    [false, 0],
-  ])('if a power cut finds data: %s, it counts %d effects', (hasData, bit) => {
+    { hasData: true, writtenAtMs: [1000, 2000, 9000], writesAtRisk: 2 },
+    { hasData: true, writtenAtMs: [9000], writesAtRisk: 0 },
+    { hasData: false, writtenAtMs: [1000], writesAtRisk: 0 },
+  ])('counts a power cut only if it endangers stored writes: %j', (each) => {
+    const { hasData, writtenAtMs, writesAtRisk } = each;
     const value = { targets: ['n1'], seen: { hasData, tally: { killedNodes: 1 } } };
-    const events = partitionEvents.map((event) => ({ ...event, fault: 'power', value }));
-    expect(faultEffects(historyOf(events), [], ['power'])[0]?.bit).toBe(bit);
+    const cut = partitionEvents.map((event) => ({ ...event, fault: 'power', value }));
+    const operations = reads((atMs) => (writtenAtMs.includes(atMs) ? { op: 'write' } : {}));
+    const [effect] = faultEffects(historyOf([...operations, ...cut]), [], ['power']);
+    expect(effect).toMatchObject({ bit: Math.min(1, writesAtRisk), writesAtRisk });
   });
 
   it('detects a leader change and unresponsive nodes', () => {

@@ -15,6 +15,7 @@ import { createLatencies } from '../../core/latencies.ts';
 import type { Monitoring } from '../monitor.ts';
 import { findLeader, findMembers } from '../observer.ts';
 import { listShardSeries } from '../shards.ts';
+import { type RiskCounter, createRiskCounter, isStorageFault } from './writes-at-risk.ts';
 
 /** What a run recorded. */
 export interface Observations extends Monitoring {
@@ -38,19 +39,22 @@ export interface AssessmentOptions {
    * symptoms of overlapping faults are not told apart.
    */
   readonly isSimulated: boolean;
+  /** The workload's read operations, if they are not named `read`. */
+  readonly reads?: readonly string[] | undefined;
 }
 
 /** Assesses the effect of each fault, compared with the periods without faults. */
 export function assessFaults(
   observations: Observations,
-  { kinds, isSimulated }: AssessmentOptions,
+  { kinds, isSimulated, reads }: AssessmentOptions,
 ): FaultAssessment {
   const windows = listFaultWindows(observations.history);
-  const operations = listCompletions(observations.history);
+  const operations = listCompletions(observations.history, isSimulated);
   const normal = measureNormal(
     operations.filter(({ timeNs }) => !windows.some((window) => covers(window, timeNs))),
   );
-  const run: RunRecord = { ...observations, windows, operations, normal, isSimulated };
+  const countAtRisk = createRiskCounter(observations.history, windows, { reads, isSimulated });
+  const run: RunRecord = { ...observations, windows, operations, normal, isSimulated, countAtRisk };
   const effective: FaultWindow[] = [];
   const faults = kinds.map((kind): FaultEffect => {
     const all = windows.filter((window) => window.fault === kind);
@@ -67,6 +71,7 @@ export function assessFaults(
       failed: all.length - injected.length,
       bit: own.length,
       effective: own.length,
+      ...(isStorageFault(kind) ? { writesAtRisk: countAtRisk(own) } : {}),
       effects: sumTallies(injected.map((window) => ({ ...measureChanges(window, run) }))),
       ...(own.length > 0 || whyNoEffect === undefined ? {} : { whyNoEffect }),
     };
@@ -78,6 +83,7 @@ interface RunRecord extends Observations {
   readonly windows: readonly FaultWindow[];
   readonly operations: readonly Completion[];
   readonly normal: Normal;
+  readonly countAtRisk: RiskCounter;
   readonly isSimulated: boolean;
 }
 
@@ -91,6 +97,9 @@ function assessFault(window: FaultWindow, run: RunRecord): Finding {
   const { fault, hasData, tally, dropped, flawed } = window;
   if (hasData === false) {
     return "the node's volume held no data. Store the data in `dataDir`, or in a named volume of the Compose service";
+  }
+  if (isStorageFault(fault) && run.countAtRisk([window]) === 0) {
+    return 'no acknowledged write was at risk. Inject it later in the run, after writes have succeeded';
   }
   if (tally?.evictedPods === 0) {
     return 'a PodDisruptionBudget refused every eviction. Does it allow any disruption while all pods are ready?';
@@ -205,7 +214,8 @@ interface Completion {
   readonly node: OpEvent['node'];
 }
 
-function listCompletions(history: History): Completion[] {
+/** On a real machine, a backlog that grows by itself must not pass for the effect of a fault. */
+function listCompletions(history: History, includesDelay: boolean): Completion[] {
   const open = new Map<number, OpEvent>();
   const completions: Completion[] = [];
   for (const event of history.events()) {
@@ -218,7 +228,7 @@ function listCompletions(history: History): Completion[] {
     open.delete(event.process);
     if (invoke === undefined) continue;
     const { timeNs, phase } = event;
-    const latencyNs = timeNs - (invoke.dueNs ?? invoke.timeNs);
+    const latencyNs = timeNs - ((includesDelay ? invoke.dueNs : undefined) ?? invoke.timeNs);
     completions.push({ timeNs, phase, isError: isError(event), node: invoke.node, latencyNs });
   }
   return completions;

@@ -26,7 +26,10 @@ export function explainIneffectiveFaults(
 export function summarizeEffectiveFaults(plan: Plan, faults: readonly FaultEffect[]): string {
   if (plan.nemesis.length === 0) return 'no faults were requested';
   const scheduled = faults.filter((effect) => wasScheduled(plan, effect));
-  const counts = scheduled.map(({ fault, bit, injected }) => `${fault} ${bit} of ${injected}`);
+  const counts = scheduled.map(({ fault, bit, injected, writesAtRisk = 0 }) => {
+    const risk = writesAtRisk === 0 ? '' : ` (acknowledged writes at risk: ${writesAtRisk})`;
+    return `${fault} ${bit} of ${injected}${risk}`;
+  });
   const others = faults.filter((effect) => !scheduled.includes(effect)).map(({ fault }) => fault);
   const rest = others.length === 0 ? '' : `; never scheduled: ${others.join(', ')}`;
   return `faults that had an effect: ${counts.join(', ')}${rest}`;

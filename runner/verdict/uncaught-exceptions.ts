@@ -98,11 +98,13 @@ const pythonEntryFrame = /, in (?:<module>|_run_module_as_main)$/;
 
 /**
  * A Python traceback starts at the frame that caught the exception, so an uncaught one starts at the
- * program's entry point. A `try` statement at module level looks the same.
+ * program's entry point, or follows the heading of `threading`. A `try` statement at module level
+ * looks the same.
  */
 const detectPython: Detector = (lines, at) => {
   if (lines[at] !== 'Traceback (most recent call last):') return null;
-  if (!pythonEntryFrame.test(lines[at + 1] ?? '')) return null;
+  const endsThread = /^Exception in thread .*:$/.test(lines[at - 1] ?? '');
+  if (!endsThread && !pythonEntryFrame.test(lines[at + 1] ?? '')) return null;
   const report = lines.slice(at, at + maxReportLines);
   const end = report.findIndex((line, offset) => offset > 0 && /^\S/.test(line));
   const message = report[end];

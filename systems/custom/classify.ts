@@ -114,6 +114,8 @@ function applyConditions(exchange: Classification): Outcome | null {
   const matched = findCondition(exchange, conditionNames);
   if (matched === undefined) return null;
   switch (matched.name) {
+    case 'dataLoss':
+      return indeterminateOutcome(op, 'data-loss', summarize());
     case 'indeterminate':
       return indeterminateOutcome(op, 'unclear', summarize());
     case 'absent':

@@ -2,7 +2,7 @@ import type { Command } from './definition.ts';
 
 /** Converts a command to argv. A string is split at unquoted spaces, as in a shell. */
 export function parseCommand(command: Command): readonly string[] {
-  if (typeof command !== 'string') return command;
+  if (typeof command !== 'string') return command.map(String);
   const words = command.match(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g) ?? [];
   return words.map((word) =>
     word.replaceAll(

@@ -45,7 +45,7 @@ export type Condition<Status = AnyStatus> =
 
 /**
  * What the responses of a service mean. The conditions of an operation are tested before those of
- * the client, each in this order: `indeterminate`, `absent`, `fail`, `ok`.
+ * the client, each in this order: `dataLoss`, `indeterminate`, `absent`, `fail`, `ok`.
  */
 export interface Conditions<Status = AnyStatus> {
   /**
@@ -68,9 +68,14 @@ export interface Conditions<Status = AnyStatus> {
    * `dequeue`. Default: a 404 or `NOT_FOUND` in response to a read.
    */
   readonly absent?: Condition<Status>;
+  /**
+   * Stored data is gone for good, which makes the run invalid if a write to the key had been
+   * acknowledged. Default: no response.
+   */
+  readonly dataLoss?: Condition<Status>;
 }
 
-export const conditionNames = ['indeterminate', 'absent', 'fail', 'ok'] as const;
+export const conditionNames = ['dataLoss', 'indeterminate', 'absent', 'fail', 'ok'] as const;
 
 /**
  * Replaces `{key}` in a field name. Some services name a response field after the key: `{"17":

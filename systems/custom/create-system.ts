@@ -74,6 +74,12 @@ export function createCustomSystem(
       checkerOptions: typeof checkerOptions === 'function' ? checkerOptions : () => checkerOptions,
       mayHoldOldKeys: true,
       expectedExits: definition.expectedExits ?? [],
+      mustSurvive: definition.mustSurvive ?? [],
+      logViolations: (definition.logViolations ?? []).map((pattern) =>
+        typeof pattern === 'string'
+          ? new RegExp(pattern.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
+          : pattern,
+      ),
       needsBaseline: definition.baseline !== false,
       fullRestart: definition.fullRestart !== false,
       defaultNodes: given ?? definition.nodePorts?.length ?? nodes,
@@ -124,7 +130,15 @@ function describeClient({
 }
 
 function findUnsupportedReason(
-  { image, packages, command, compose, nodePorts, roles = {} }: SystemDefinition<unknown>,
+  {
+    image,
+    packages,
+    command,
+    compose,
+    nodePorts,
+    roles = {},
+    logViolations = [],
+  }: SystemDefinition<unknown>,
   world: WorldName,
 ): string | null {
   const parts = Object.values(roles);
@@ -139,6 +153,8 @@ function findUnsupportedReason(
       return "its definition has neither `image` nor `compose`, and only on Linux can a container run this machine's programs; add `image`, or use --world local";
     }
   }
+  if (world === 'there' && logViolations.length > 0)
+    return 'dtest cannot read the logs of an existing cluster; remove `logViolations`';
   if (world === 'local' && hasNoCommand) return 'its definition has no `command`';
   return null;
 }

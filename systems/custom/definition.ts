@@ -1,17 +1,17 @@
 import type { DeclaredCheckerOptions } from '../../core/checker.ts';
 import type { Address } from '../../core/cluster.ts';
 import type { Database } from '../../core/database.ts';
-import { formatGiven } from '../../core/definitions.ts';
 import { assertKnown } from '../../core/nearest.ts';
 import type { Nemesis } from '../../core/nemesis.ts';
 import type { ImageSpec, SystemTraits } from '../../core/system.ts';
 import type { WorkloadDefinition } from '../../core/workload.ts';
 import type { MembershipHooks, TransferHook } from './faults/administration.ts';
+import { assertFieldShapes, fieldShapes } from './field-shapes.ts';
 import type { GrpcClient } from './grpc.ts';
 import type { HttpClient, HttpRequest } from './http-requests.ts';
 import { hasLeader } from './leadership.ts';
 import type { Operations } from './operations.ts';
-import type { ExistingNode, QueryTarget, SetupTarget, StartingNode } from './peer.ts';
+import type { ExistingNode, QueryTarget, SetupTarget, StartedNode, StartingNode } from './peer.ts';
 import type { ProgramClient } from './program.ts';
 import type { TextClient } from './text-requests.ts';
 import type { TlsOptions } from './tls-options.ts';
@@ -31,7 +31,10 @@ export interface SystemDefinition<Connection = undefined> {
   readonly roles?: Readonly<Record<string, RoleDefinition>>;
   /** The port on which a node listens in a container, or several ports by name. Default: 8080. */
   readonly port?: number | Readonly<Record<string, number>>;
-  /** The command that starts a node as a local process. Required for `--world local`. */
+  /**
+   * The command that starts a node as a local process. Required for `--world local`. Like `env` and
+   * `files`, a function is called before every start.
+   */
   readonly command?: Command | ((node: StartingNode) => Command);
   /**
    * The command line of each node, as you would type it in Bash to start a cluster on this machine.
@@ -115,6 +118,16 @@ export interface SystemDefinition<Connection = undefined> {
    * as in `[3, 'lost leadership']`. Any other exit or uncaught exception of a node makes the run invalid.
    */
   readonly expectedExits?: readonly (string | number)[];
+  /**
+   * Faults that nodes must survive, such as `['corrupt']`. By default, a node may exit under
+   * `corrupt`, `wipe`, `disk` and `limit`, and that is only reported.
+   */
+  readonly mustSurvive?: readonly string[];
+  /**
+   * Text or regular expressions that make the run invalid if a line of a node's log has them, as in
+   * `[/checksum mismatch/]`. By default, an error that a node logs and survives is a warning.
+   */
+  readonly logViolations?: readonly (string | RegExp)[];
   /** Settings that `--set name=value` can change. Default: none. */
   readonly settings?: Readonly<Record<string, Choice | DescribedChoice>>;
   /**
@@ -129,11 +142,17 @@ export interface SystemDefinition<Connection = undefined> {
    */
   readonly leader?: HttpRequest | ((node: QueryTarget) => Leadership | Promise<Leadership>);
   /**
-   * Runs once after all nodes accept connections, for example to form the cluster or create a
-   * table. Each node has the address at which dtest reaches it, and as `internal` the one that its
+   * Prepares the cluster once, for example to form it or to create a table. It begins when all nodes
+   * are ready, or 5 s after they accept connections, and is repeated for 60 s until it succeeds.
+   * Each node has the address at which dtest reaches it, and as `internal` the one that its
    * peers use. It may also be an array of command lines, each of which is repeated until it succeeds.
    */
   readonly setup?: ((nodes: readonly SetupTarget[]) => unknown) | readonly string[];
+  /**
+   * Runs after each start of a node, as soon as it accepts connections, for example to unseal it. It
+   * is repeated until it succeeds, and the node is not ready before.
+   */
+  readonly afterStart?: (node: StartedNode, nodes: readonly SetupTarget[]) => unknown;
   /** Set to `false` to skip the write and read through each node before a run. Default: `true`. */
   readonly baseline?: boolean;
   /**
@@ -204,7 +223,7 @@ export interface DefinedSystem<Role extends string = string> extends SystemDefin
 /** A group of nodes that do the same job. Its fields replace those of the system for its nodes. */
 export interface RoleDefinition extends Pick<
   SystemDefinition,
-  'command' | 'env' | 'files' | 'ready' | 'leader'
+  'command' | 'env' | 'files' | 'afterStart' | 'ready' | 'leader'
 > {
   /** The number of its nodes, or their names: Compose services, or keys of `addresses`. */
   readonly nodes: number | readonly string[];
@@ -331,7 +350,7 @@ export interface DescribedChoice {
 
 /**
  * Defines a custom system for `--system ./this-file.ts` or `run({ system })`. Throws on an unknown
- * field, so that a misspelled one is not silently ignored. A system needs no `client` for
+ * field, or a value of the wrong shape. A system needs no `client` for
  * `explore`, or for the workload `leader`.
  */
 export function defineSystem<Connection = undefined, Role extends string = string>(
@@ -342,116 +361,33 @@ export function defineSystem<Connection = undefined, Role extends string = strin
   const complete = { ...definition, client: definition.client ?? {} };
   assertKnown(Object.keys(complete), fields, 'fields of a system');
   // JavaScript callers have no compiler to check required fields.
-  if (!Object.hasOwn(complete, 'name')) {
+  if (!(complete as Partial<SystemDefinition>).name) {
     throw new Error('expected a system with a name, got one without; see defineSystem');
   }
-  validateExpectedExits(complete.expectedExits);
-  validateNodePorts(complete);
-  validateExtensions(complete);
-  validateCommands(complete);
+  assertFieldShapes(complete);
+  assertCompatibleFields(complete);
+  if (complete.transfer !== undefined && !hasLeader(complete)) {
+    throw new Error('expected a system with `transfer` to have `leader`, which shows its effect');
+  }
   // The connection type matters only among the functions of one client, so it can be erased.
   return complete as DefinedSystem<Role>;
 }
 
-function validateExtensions(definition: Omit<SystemDefinition, 'client'>): void {
-  for (const field of ['workloads', 'nemeses'] as const) {
-    const value: unknown = definition[field] ?? [];
-    if (Array.isArray(value)) continue;
-    throw new Error(`expected \`${field}\` to be an array, got ${formatGiven(value)}`);
-  }
-  if (definition.transfer !== undefined && !hasLeader(definition)) {
-    throw new Error('expected a system with `transfer` to have `leader`, which shows its effect');
-  }
-}
-
-function validateCommands({
+function assertCompatibleFields({
   commands,
   command,
   nodePorts,
-}: Pick<SystemDefinition, 'commands' | 'command' | 'nodePorts'>): void {
-  if (commands === undefined) return;
-  const lines: readonly unknown[] = Array.isArray(commands) ? commands : [];
-  if (lines.length === 0 || lines.some((line) => typeof line !== 'string')) {
-    throw new Error(
-      'expected `commands` to be an array with the command line of each node; did you mean "command"?',
-    );
-  }
-  if (command !== undefined) throw new Error('expected `command` or `commands`, got both');
-  if (nodePorts?.length === lines.length) return;
-  throw new Error(
-    `expected \`nodePorts\` to have the client port of each of the ${lines.length} \`commands\`, got ${JSON.stringify(nodePorts ?? [])}`,
-  );
-}
-
-function validateNodePorts({
-  nodePorts,
   fixedPorts,
-}: Pick<SystemDefinition, 'nodePorts' | 'fixedPorts'>): void {
-  if (nodePorts === undefined) return;
-  if (fixedPorts === true) throw new Error('expected `nodePorts` or `fixedPorts`, got both');
-  const ports: readonly unknown[] = Array.isArray(nodePorts) ? nodePorts : [];
-  const isPort = (each: unknown): boolean =>
-    typeof each === 'number' && Number.isInteger(each) && each > 0 && each < 65_536;
-  if (ports.length > 0 && ports.every(isPort) && new Set(ports).size === ports.length) return;
+}: Pick<SystemDefinition, 'commands' | 'command' | 'nodePorts' | 'fixedPorts'>): void {
+  if (nodePorts !== undefined && fixedPorts === true)
+    throw new Error('expected `nodePorts` or `fixedPorts`, got both');
+  if (commands === undefined) return;
+  if (command !== undefined) throw new Error('expected `command` or `commands`, got both');
+  if (nodePorts?.length === commands.length) return;
   throw new Error(
-    `expected \`nodePorts\` to have a different port for each node, such as [8001, 8002, 8003], got ${JSON.stringify(nodePorts)}`,
+    `expected \`nodePorts\` to have the client port of each of the ${commands.length} \`commands\`, got ${JSON.stringify(nodePorts ?? [])}`,
   );
 }
 
-function validateExpectedExits(value: unknown = []): void {
-  const isValid = (each: unknown): boolean =>
-    Number.isInteger(each) || (typeof each === 'string' && each !== '');
-  if (Array.isArray(value) && value.every(isValid)) return;
-  throw new Error(
-    `expected \`expectedExits\` to be an array of exit codes, signal names or log text, such as [3, 'lost leadership'] or ['any'], got ${String(value)}`,
-  );
-}
-
-/** All fields. The type makes the compiler check that the list is complete. */
-const knownFields: Readonly<Record<keyof SystemDefinition, true>> = {
-  name: true,
-  summary: true,
-  nodes: true,
-  roles: true,
-  port: true,
-  command: true,
-  commands: true,
-  startIntervalMs: true,
-  cwd: true,
-  folder: true,
-  image: true,
-  packages: true,
-  sharesAddresses: true,
-  fixedPorts: true,
-  nodePorts: true,
-  nodesTalk: true,
-  asksAllNodes: true,
-  compose: true,
-  kubernetes: true,
-  env: true,
-  files: true,
-  logs: true,
-  expectedExits: true,
-  settings: true,
-  ready: true,
-  leader: true,
-  setup: true,
-  baseline: true,
-  fullRestart: true,
-  hasKeys: true,
-  workloads: true,
-  checkerOptions: true,
-  nemeses: true,
-  membership: true,
-  transfer: true,
-  client: true,
-  tls: true,
-  addresses: true,
-  at: true,
-  kill: true,
-  start: true,
-  pause: true,
-  resume: true,
-  cut: true,
-};
-const fields = Object.keys(knownFields);
+/** The type makes the compiler check that every field has a shape. */
+const fields = Object.keys(fieldShapes satisfies Record<keyof SystemDefinition, unknown>);

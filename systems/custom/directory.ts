@@ -26,6 +26,8 @@ export interface Directory {
   readonly complete: <Given extends Peer>(peer: Given) => Given & NamedNode;
   /** Describes a node by the address at which dtest reaches it. */
   readonly describe: (node: Node) => NamedNode;
+  /** Lists all nodes of a node's cluster. */
+  readonly listCluster: (node: Node) => readonly Node[];
   /** Describes all nodes of a node's cluster. */
   describeCluster(node: Node): readonly (NamedNode & ClusterPeer)[];
   /** Returns the address at which the other nodes reach a node. */
@@ -116,6 +118,7 @@ export function createDirectory({
     },
     complete,
     describe,
+    listCluster: getCluster,
     describeCluster: (node) =>
       getCluster(node).map((each) => ({ ...describe(each), internal: getInternalEndpoint(each) })),
     getInternalEndpoint,

@@ -1,5 +1,6 @@
 import type { Node } from '../../core/cluster.ts';
 import type { Driver } from '../../core/system.ts';
+import { createStartHooks } from './after-start.ts';
 import { toOperationNames } from './client-call.ts';
 import type { ClientOptions } from './client-options.ts';
 import type { SystemDefinition } from './definition.ts';
@@ -14,7 +15,7 @@ import { KeyUse } from './key-use.ts';
 import { hasLeader } from './leadership.ts';
 import type { NodeNames } from './node-names.ts';
 import { createTargetFactory } from './node-requests.ts';
-import type { ClusterPeer } from './peer.ts';
+import type { ClusterPeer, SetupTarget } from './peer.ts';
 import { createProgramPool } from './program-client.ts';
 import { runSetup } from './setup.ts';
 import { systemClock } from './system-clock.ts';
@@ -47,6 +48,21 @@ export function createDriver(
       transport: directory.getTransport(node),
     });
   const reader = (node: Node) => connect(node, { timeoutMs: readyMs, clock: systemClock });
+  const createSetupTarget = (node: Node, signal: AbortSignal): SetupTarget => ({
+    ...createTarget(node, signal),
+    internal: directory.getInternalEndpoint(node),
+  });
+  const startHooks = createStartHooks(definition, {
+    createTarget: createSetupTarget,
+    listCluster: directory.listCluster,
+  });
+  const { inspect, assertReady } = createInspector({
+    definition,
+    createTarget,
+    pollStartHook: startHooks.poll,
+    resolveNode: names.find,
+    reader: clients.operations.includes('read') ? reader : null,
+  });
   return {
     operations: clients.operations,
     ignoresKeys: (operations) =>
@@ -55,21 +71,15 @@ export function createDriver(
         : definition.hasKeys === false,
     reportsLeader: hasLeader(definition),
     connect,
-    inspect: createInspector({
-      definition,
-      createTarget,
-      resolveNode: names.find,
-      reader: clients.operations.includes('read') ? reader : null,
-    }),
+    inspect,
     async setup(nodes, _workload, options) {
       directory.learnCluster(nodes);
       await runSetup(definition, nodes, {
         ...options,
         folder,
-        createTarget: (node, signal) => ({
-          ...createTarget(node, signal),
-          internal: directory.getInternalEndpoint(node),
-        }),
+        createTarget: createSetupTarget,
+        pollStartHook: startHooks.poll,
+        assertReady,
       });
     },
     createTarget: (node, signal) => ({
@@ -82,6 +92,7 @@ export function createDriver(
       directory.learnCluster(nodes);
     },
     close() {
+      startHooks.close();
       clients.close();
       return Promise.resolve();
     },

@@ -6,7 +6,13 @@ import type { ClientOptions } from './client-options.ts';
 import { createDeadline } from './deadline.ts';
 import { type GuardedCall, runGuarded } from './guarded.ts';
 import { KeyUse } from './key-use.ts';
-import type { ClientTarget, OpenTarget, Operations } from './operations.ts';
+import {
+  type ClientTarget,
+  type OpenTarget,
+  type Operations,
+  isDataLoss,
+  isDefiniteFailure,
+} from './operations.ts';
 import {
   okOutcome,
   hasResult,
@@ -16,6 +22,7 @@ import {
   isRejection,
   formatError,
 } from './outcomes.ts';
+import { createExchangeRecorder } from './raw-exchange.ts';
 import { probeConnection } from './reachable.ts';
 import { RolledBack, createTransactionFunction } from './transactions.ts';
 import { toClientCall } from './client-call.ts';
@@ -63,15 +70,17 @@ export function createFunctionClient(
       const { signal } = deadline;
       const obstacle = await connect(state, signal);
       if (obstacle !== null) return failOutcome('unreachable', obstacle);
-      const target = { ...createOpenTarget(options, signal), connection: state.connection?.opened };
+      const { record, attachTo } = createExchangeRecorder();
+      const connection = state.connection?.opened;
+      const target = { ...createOpenTarget(options, signal), connection, record };
       const given = { ...(decodeArguments(operations, words) as object), key: words.key };
       state.current = runGuarded(signal, () =>
         keyUse.observe(op.op, given, (args) => work.call(operations, args, target)),
       );
       try {
-        return interpretResult(operations, op, await state.current.result);
+        return attachTo(interpretResult(operations, op, await state.current.result));
       } catch (error) {
-        return handleError(state, op, { error, isLate: signal.aborted });
+        return attachTo(handleError(state, op, { error, isLate: signal.aborted }));
       } finally {
         state.current = null;
       }
@@ -140,7 +149,8 @@ function handleError(
   { error, isLate }: { readonly error: unknown; readonly isLate: boolean },
 ): Outcome {
   const message = maskExternalText(formatError(error));
-  if (error instanceof Error && error.name === 'NotDone') return rejectedOutcome(op, message);
+  if (isDefiniteFailure(error)) return rejectedOutcome(op, message);
+  if (isDataLoss(error)) return indeterminateOutcome(op, 'data-loss', message);
   // A late response could otherwise arrive during the next operation.
   void disconnect(state);
   state.isReachable = false;

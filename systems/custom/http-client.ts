@@ -8,6 +8,7 @@ import { createDeadline } from './deadline.ts';
 import { isRouterPage } from './failure-signals.ts';
 import { grpcStatusNames, interpretGrpcStatus } from './grpc-status.ts';
 import { type Exchange, type HttpResponse, createAgent } from './http-exchange.ts';
+import { resolveHeaders } from './http-headers.ts';
 import { type FollowedExchange, followRedirects } from './http-redirects.ts';
 import {
   type HttpClient,
@@ -16,7 +17,7 @@ import {
   renderRequest,
 } from './http-requests.ts';
 import { formatAddress } from './nodes.ts';
-import { indeterminateOutcome, failOutcome } from './outcomes.ts';
+import { indeterminateOutcome, failOutcome, formatError } from './outcomes.ts';
 import { attachExchange, excerpt } from './raw-exchange.ts';
 import { classifyRedirect, doubtFailure } from './redirect-outcomes.ts';
 import { explainConnectionError } from './tls.ts';
@@ -31,8 +32,6 @@ export function createHttpClient(
   { node, timeoutMs, clock, transport = {} }: ClientOptions,
 ): Client {
   const agent = createAgent(transport, 1);
-  const { headers: declared = {} } = client.options;
-  const hasUniqueHeader = Object.values(declared).some((value) => value.includes('{unique}'));
   return {
     async invoke(op) {
       const { name, words } = toClientCall(op);
@@ -44,7 +43,16 @@ export function createHttpClient(
       const { method } = request;
       const unique = createUniqueNumber();
       const { path, body } = renderRequest(request, { ...words, unique });
-      const headers = hasUniqueHeader ? substituteUnique(declared, unique) : declared;
+      let headers: Exchange['headers'];
+      try {
+        const outgoing = { method, url: `${node.url}${path}`, body, args: words };
+        const common = resolveHeaders(client.options.headers, outgoing);
+        const own = resolveHeaders(client.operationHeaders[name], outgoing);
+        headers = substituteUnique({ ...common, ...own }, unique);
+      } catch (error) {
+        const why = `not sent, because \`headers\` failed: ${formatError(error)}`;
+        return failOutcome('refused', excerpt(why));
+      }
       const sent = { op, request, path, client };
       let undeclaredStatus: number | undefined;
       const followed = await followRedirects(

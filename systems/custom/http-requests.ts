@@ -9,6 +9,7 @@ import {
   substituteKey,
   validateConditions,
 } from './conditions.ts';
+import type { HttpHeaders } from './http-headers.ts';
 import { type JsonCodec, createJsonCodec } from './json-codec.ts';
 
 type Method = 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE';
@@ -22,6 +23,8 @@ export type HttpRequest = `${Method} /${string}`;
 /** A request with conditions that apply to this operation only. */
 export interface HttpOperation extends Conditions<number> {
   readonly request: HttpRequest;
+  /** Headers of this operation, in addition to those of the client. Default: none. */
+  readonly headers?: HttpHeaders;
 }
 
 /** Options of `http`. Its conditions apply to every operation. */
@@ -33,15 +36,17 @@ export interface HttpOptions extends Conditions<number> {
   readonly notDone?: readonly number[];
   /**
    * Headers sent with every request, including those of `ready`, `leader` and `setup`, but not after
-   * a redirect to a server outside the cluster. Default: none.
+   * a redirect to a server outside the cluster. A function computes them for each request, for
+   * example to sign it. Default: none.
    */
-  readonly headers?: Readonly<Record<string, string>>;
+  readonly headers?: HttpHeaders;
 }
 
 /** A declarative HTTP client. */
 export interface HttpClient {
   readonly kind: 'http';
   readonly requests: Readonly<Record<string, ParsedRequest>>;
+  readonly operationHeaders: Readonly<Record<string, HttpHeaders>>;
   readonly options: HttpOptions;
 }
 
@@ -60,12 +65,23 @@ export function http(requests: HttpRequests, options: HttpOptions = {}): HttpCli
   assertKnown(Object.keys(options), [...conditionNames, 'notDone', 'headers'], 'options of http');
   validateConditions(options, validateHttpStatus);
   const parse = isTextBody(options.headers) ? parseTextRequest : parseRequest;
-  const parsed = parseOperations(requests, parse, validateHttpStatus);
-  discoverInHeaders(options.headers);
-  return { kind: 'http', requests: parsed, options };
+  const operations: Record<string, Omit<HttpOperation, 'headers'>> = {};
+  const operationHeaders: Record<string, HttpHeaders> = {};
+  for (const [name, given] of Object.entries(requests)) {
+    if (given === undefined) continue;
+    const { headers = {}, ...operation } = typeof given === 'string' ? { request: given } : given;
+    operations[name] = operation;
+    operationHeaders[name] = headers;
+  }
+  const parsed = parseOperations(operations, parse, validateHttpStatus);
+  for (const headers of [options.headers, ...Object.values(operationHeaders)]) {
+    if (typeof headers !== 'function') discoverInHeaders(headers);
+  }
+  return { kind: 'http', requests: parsed, operationHeaders, options };
 }
 
-function isTextBody(headers: HttpOptions['headers'] = {}): boolean {
+function isTextBody(headers: HttpHeaders = {}): boolean {
+  if (typeof headers === 'function') return false;
   return Object.entries(headers).some(
     ([name, value]) => /^content-type$/i.test(name) && /text\/plain|form-urlencoded/i.test(value),
   );

@@ -2,6 +2,7 @@ import type { Node } from '../../core/cluster.ts';
 import type { Outcome } from '../../core/event.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { Client, NodeStatus } from '../../core/system.ts';
+import type { StartHooks } from './after-start.ts';
 import { needsCondition } from './classify.ts';
 import { createDeadline } from './deadline.ts';
 import type { RoleDefinition, SystemDefinition } from './definition.ts';
@@ -22,22 +23,27 @@ const deadlineMs = 500;
 export interface InspectorOptions {
   readonly definition: SystemDefinition<unknown>;
   readonly createTarget: CreateTarget;
+  readonly pollStartHook: StartHooks['poll'];
   /** Resolves a name, address or URL reported by the service to a node ID. */
   readonly resolveNode: (text: string) => NodeId;
   /** Connects a client for the readiness read. Null if the client has no `read`. */
   readonly reader: ((node: Node) => Promise<Client>) | null;
 }
 
-/**
- * Creates a function that queries a node's readiness and leader with the definition's `ready` and
- * `leader`.
- */
+export interface Inspector {
+  /** Rejects until the node's `afterStart` has succeeded and its `ready` passes. */
+  readonly assertReady: (node: Node) => Promise<void>;
+  readonly inspect: (node: Node) => Promise<NodeStatus>;
+}
+
+/** Creates the queries of a node's readiness and leader from the definition's `ready` and `leader`. */
 export function createInspector({
   definition,
   createTarget,
+  pollStartHook,
   resolveNode,
   reader,
-}: InspectorOptions): (node: Node) => Promise<NodeStatus> {
+}: InspectorOptions): Inspector {
   const commonQueries = createQueries(definition);
   const roles = new Map(
     Object.entries(definition.roles ?? {}).map(([name, role]) => [
@@ -47,6 +53,12 @@ export function createInspector({
   );
   const probeRead = createReadProbe(reader, definition.commands !== undefined);
   const askElector = createElectorQuery();
+  const assertReadyAt = async (node: Node, target: QueryTarget): Promise<void> => {
+    const obstacle = pollStartHook(node);
+    if (obstacle !== null) throw new Error(obstacle);
+    const { isReady } = roles.get(target.role ?? '')?.queries ?? commonQueries;
+    if (isReady !== null) await runGuarded(target.signal, () => isReady(target)).result;
+  };
   const inspect = async (node: Node): Promise<NodeStatus> => {
     using deadline = createDeadline(systemClock, deadlineMs);
     const { signal } = deadline;
@@ -57,7 +69,7 @@ export function createInspector({
       return { id: node.id, role: queries.queryLeader === null ? 'equal' : 'other', term: 0 };
     }
     const { isReady, queryLeader } = queries;
-    if (isReady !== null) await runGuarded(signal, () => isReady(target)).result;
+    await assertReadyAt(node, target);
     if (queryLeader !== null) {
       const status = await askElector(node.id, role, async () => {
         const reported = await runGuarded(signal, () => queryLeader(target)).result;
@@ -77,12 +89,18 @@ export function createInspector({
     }
     return { id: node.id, role: queryLeader === null ? 'equal' : 'other', term: 0 };
   };
-  return (node) =>
-    inspect(node).catch((error: unknown) => {
-      // A rejection would be reported as a node that does not respond.
-      if (!isOutOfPorts(error)) throw error;
-      return { id: node.id, role: 'other', term: 0, obstacle: explainConnectionError(error) };
-    });
+  return {
+    async assertReady(node) {
+      using deadline = createDeadline(systemClock, deadlineMs);
+      await assertReadyAt(node, createTarget(node, deadline.signal));
+    },
+    inspect: (node) =>
+      inspect(node).catch((error: unknown) => {
+        // A rejection would be reported as a node that does not respond.
+        if (!isOutOfPorts(error)) throw error;
+        return { id: node.id, role: 'other', term: 0, obstacle: explainConnectionError(error) };
+      }),
+  };
 }
 
 /**

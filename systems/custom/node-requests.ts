@@ -4,6 +4,7 @@ import type { Json } from '../../core/json.ts';
 import { discoverInHeaders, discoverSecrets } from '../../core/secrets/discover.ts';
 import type { Directory } from './directory.ts';
 import { createAgent } from './http-exchange.ts';
+import { type HttpHeaders, resolveHeaders } from './http-headers.ts';
 import { followRedirects } from './http-redirects.ts';
 import { extractValues, parseRequest } from './http-requests.ts';
 import { formatError } from './outcomes.ts';
@@ -18,7 +19,10 @@ type Headers = Readonly<Record<string, string>>;
 export type CreateTarget = (node: Node, signal: AbortSignal) => QueryTarget;
 
 /** Creates targets whose requests use the system's TLS configuration and the client's headers. */
-export function createTargetFactory(directory: Directory, clientHeaders: Headers): CreateTarget {
+export function createTargetFactory(
+  directory: Directory,
+  clientHeaders: HttpHeaders,
+): CreateTarget {
   let agent: Agent | undefined;
   return (node, signal) => {
     const transport = directory.getTransport(node);
@@ -31,7 +35,8 @@ export function createTargetFactory(directory: Directory, clientHeaders: Headers
           target,
           transport,
           agent: sharedAgent,
-          headers: { ...clientHeaders, ...headers },
+          clientHeaders,
+          ownHeaders: headers ?? {},
         }),
     };
     return target;
@@ -42,19 +47,22 @@ interface RequestOptions {
   readonly target: QueryTarget;
   readonly transport: Transport;
   readonly agent: Agent;
-  readonly headers: Headers;
+  readonly clientHeaders: HttpHeaders;
+  readonly ownHeaders: Headers;
 }
 
 async function sendTemplate(
   template: string,
-  { target, transport, agent, headers }: RequestOptions,
+  { target, transport, agent, clientHeaders, ownHeaders }: RequestOptions,
 ): Promise<Json | undefined> {
   const request = parseRequest(template);
   const { method, path, body } = request;
+  const outgoing = { method, url: `${target.url}${path}`, body, args: {} };
+  const headers = { ...resolveHeaders(clientHeaders, outgoing), ...ownHeaders };
   const exchange = { method, path, body, headers, agent, signal: target.signal };
   const { reply, note } = await followRedirects(target, exchange, transport);
   const createError = (problem: string): Error => {
-    discoverInHeaders(headers);
+    discoverInHeaders(ownHeaders);
     discoverSecrets(template);
     return new Error(
       excerpt(`${method} ${path}: ${problem}${note === undefined ? '' : `; ${note}`}`),

@@ -51,14 +51,16 @@ export function toPeers(nodes: readonly Node[]): readonly Peer[] {
 
 /** Converts a node's configuration to the argument of a user-defined start command. */
 export function toStartingNode(config: NodeConfig, settings: Settings): StartingNode {
-  const { id, nodes, host, listen, peers, dataDir, externalServers = {} } = config;
+  const { id, nodes, host, listen, peers, dataDir, dataDirs, externalServers = {} } = config;
   const own = Object.entries(listen).map(([name, { port }]) => [name, { host, port }] as const);
-  const all = nodes.map((each) =>
-    toPeer(each, each === id ? Object.fromEntries(own) : (peers[each] ?? {}), nodes),
-  );
+  const all = nodes.map((each) => ({
+    ...toPeer(each, each === id ? Object.fromEntries(own) : (peers[each] ?? {}), nodes),
+    dataDir: dataDirs?.[each] ?? dataDir,
+  }));
   return {
     ...toPeer(id, listen, nodes),
     dataDir,
+    start: config.start ?? 'first',
     settings,
     roles: Object.fromEntries(
       Object.entries(externalServers).map(([role, at]) => [role, toPeer(role, { at })]),

@@ -16,6 +16,11 @@ export interface OpenTarget extends Target {
 export interface ClientTarget<Connection> extends OpenTarget {
   /** The value returned by `open`. */
   readonly connection: Connection;
+  /**
+   * Records a request and its response in the history, as evidence for reports. Values other than
+   * strings become JSON. Call it before sending too, so that a request that times out is recorded.
+   */
+  readonly record: (request: unknown, response?: unknown) => void;
 }
 
 /**
@@ -100,4 +105,22 @@ type Operation<Args, Connection> = (args: Args, node: ClientTarget<Connection>) 
 export class DefiniteFailure extends Error {
   // A system file may import another copy of dtest, so the error is recognized by this name.
   override readonly name = 'NotDone';
+}
+
+/**
+ * Throw this from an operation if the system says that stored data is gone for good. It makes the
+ * run invalid if a write to that key had been acknowledged.
+ */
+export class DataLoss extends Error {
+  override readonly name = 'DataLoss';
+}
+
+/** Whether an error is a `DataLoss`, also of another copy of dtest. */
+export function isDataLoss(error: unknown): boolean {
+  return error instanceof Error && error.name === 'DataLoss';
+}
+
+/** Whether an error is a `DefiniteFailure`, also of another copy of dtest. */
+export function isDefiniteFailure(error: unknown): boolean {
+  return error instanceof Error && error.name === 'NotDone';
 }

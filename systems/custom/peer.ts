@@ -1,5 +1,6 @@
 import type { Address } from '../../core/cluster.ts';
 import type { Json } from '../../core/json.ts';
+import type { StartKind } from '../../core/node-start.ts';
 
 /** A host with its ports. */
 export interface Endpoint extends Address {
@@ -34,10 +35,12 @@ export type ExistingNode = NamedNode;
 export interface StartingNode extends Peer {
   /** The node's data directory, which persists across restarts. */
   readonly dataDir: string;
+  /** Whether this is the node's first start, a restart on its data, or a start after a wipe. */
+  readonly start: StartKind;
   /** The other nodes. These addresses go through links that faults can cut. */
-  readonly peers: readonly Peer[];
+  readonly peers: readonly StartingPeer[];
   /** All nodes in order, including this one at the address that its peers use. */
-  readonly nodes: readonly Peer[];
+  readonly nodes: readonly StartingPeer[];
   /** The values of the system's settings. */
   readonly settings: Readonly<Record<string, string>>;
   /** Where this node reaches each role, as in `roles.db.url`. Of several nodes, it is the first. */
@@ -51,6 +54,9 @@ export interface RoleEndpoint extends Address {
   /** The connection URL of a database, and otherwise `http://host:port`. */
   readonly url: string;
 }
+
+/** A node with its data directory, as its own process sees it. */
+type StartingPeer = Peer & Pick<StartingNode, 'dataDir'>;
 
 /** The node to which a request is sent. */
 export interface Target extends Peer {
@@ -75,6 +81,12 @@ export interface QueryTarget extends Target, NamedNode {
 export interface SetupTarget extends QueryTarget {
   /** The address at which the other nodes reach it. Use this one to form the cluster. */
   readonly internal: Endpoint;
+}
+
+/** A node as `afterStart` receives it. */
+export interface StartedNode extends SetupTarget {
+  /** Whether this was the node's first start, a restart on its data, or a start after a wipe. */
+  readonly start: StartKind;
 }
 
 /** A node with the address at which dtest reaches it, and the one that its peers use. */

@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import type { Outcome, RawExchange } from '../../core/event.ts';
 import { maskExternalText } from '../../core/secrets/mask.ts';
 import { abbreviate } from './abbreviate.ts';
@@ -44,4 +45,49 @@ export function attachExchange(
 /** Returns up to 50,000 characters of the response of an outcome, with its secrets masked. */
 export function getLongResponse({ raw }: Outcome): string | undefined {
   return raw && (longResponses.get(raw)?.() ?? raw.response);
+}
+
+/** Collects what user code records during one operation. */
+export interface ExchangeRecorder {
+  readonly record: (request: unknown, response?: unknown) => void;
+  /** Adds the recorded exchanges to an outcome, if there are any. */
+  readonly attachTo: (outcome: Outcome) => Outcome;
+}
+
+/** Later exchanges of an operation would be truncated anyway. */
+const maxRecordedExchanges = 20;
+
+export function createExchangeRecorder(): ExchangeRecorder {
+  const exchanges: { readonly request: string; response: string | undefined }[] = [];
+  return {
+    record(sent, received) {
+      const request = formatRecorded(sent);
+      const response = received === undefined ? undefined : formatRecorded(received);
+      const pending = exchanges.find(
+        (each) => each.request === request && each.response === undefined,
+      );
+      if (pending !== undefined) pending.response = response;
+      else if (exchanges.length < maxRecordedExchanges) exchanges.push({ request, response });
+    },
+    attachTo(outcome) {
+      if (exchanges.length === 0) return outcome;
+      const request = exchanges.map((each) => each.request).join('; ');
+      if (exchanges.every(({ response }) => response === undefined))
+        return attachExchange(outcome, { request });
+      const responses = exchanges.map(({ response = '(no response)' }) => response);
+      return attachExchange(outcome, { request, response: responses.join('; ') });
+    },
+  };
+}
+
+/** Never throws, because recording must not change an outcome. */
+function formatRecorded(value: unknown): string {
+  if (typeof value === 'string') return value;
+  if (value instanceof Uint8Array) return Buffer.from(value).toString();
+  if (value instanceof Error) return String(value);
+  try {
+    return JSON.stringify(value ?? null);
+  } catch {
+    return inspect(value, { breakLength: Infinity });
+  }
 }

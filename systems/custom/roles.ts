@@ -4,7 +4,9 @@ import { type Role, type RoleKind, roleKinds } from '../../core/roles.ts';
 import { listRoleEndpoints } from './database-role.ts';
 import type { RoleDefinition, SystemDefinition } from './definition.ts';
 import type { Directory } from './directory.ts';
+import { resultShapes } from './field-shapes.ts';
 import type { StartingNode } from './peer.ts';
+import { assertShape } from './shapes.ts';
 
 type Definition = SystemDefinition<unknown>;
 
@@ -15,6 +17,7 @@ const fields = [
   'nodes',
   'kind',
   'dependsOn',
+  'afterStart',
   'ready',
   'leader',
   'clients',
@@ -180,7 +183,10 @@ export function applyRoles(definition: Definition, { complete }: Directory): Def
       peers: starting.peers.map(complete),
     };
     const value = definition.roles?.[node.role ?? '']?.[field] ?? definition[field] ?? {};
-    return typeof value === 'function' ? value(node) : value;
+    if (typeof value !== 'function') return value;
+    const result = value(node);
+    assertShape(result, resultShapes[field], `the result of \`${field}\` for ${node.id}`);
+    return result;
   };
   const dependsOnNode = (field: LaunchField): boolean =>
     typeof definition[field] === 'function' || roles.some(([, role]) => role[field] !== undefined);

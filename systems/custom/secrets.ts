@@ -12,6 +12,8 @@ const skippedFields = [
   'workloads',
   'nemeses',
   'expectedExits',
+  'logViolations',
+  'mustSurvive',
   'client',
 ];
 

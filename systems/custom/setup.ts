@@ -1,10 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node } from '../../core/cluster.ts';
+import { describeLastExit } from '../../core/incarnation.ts';
 import type { SetupOptions } from '../../core/system.ts';
 import { createDeadline } from './deadline.ts';
 import type { SystemDefinition } from './definition.ts';
 import { isNotLeaderText } from './failure-signals.ts';
 import { runGuarded } from './guarded.ts';
+import { isDefiniteFailure } from './operations.ts';
 import { formatError } from './outcomes.ts';
 import type { SetupTarget } from './peer.ts';
 import { probeNode } from './reachable.ts';
@@ -14,53 +16,111 @@ import { systemClock } from './system-clock.ts';
 
 const deadlineMs = 180_000;
 const pollIntervalMs = 100;
-const graceMs = 10_000;
+const listenGraceMs = 10_000;
+const readyGraceMs = 5000;
 const commandDeadlineMs = 20_000;
+const retryDeadlineMs = 60_000;
 const retryIntervalMs = 500;
 
 interface SetupContext extends SetupOptions {
   /** The working directory of commands. */
   readonly folder: string;
   readonly createTarget: (node: Node, signal: AbortSignal) => SetupTarget;
+  /** Advances a node's `afterStart`, which may depend on `setup`, or the reverse. */
+  readonly pollStartHook: (node: Node) => unknown;
+  /** Rejects until the node's `afterStart` has succeeded and its `ready` passes. */
+  readonly assertReady: (node: Node) => Promise<void>;
 }
 
+type SetupFunction = Exclude<SystemDefinition['setup'], readonly string[] | undefined>;
+
 /**
- * Runs the definition's `setup` once all nodes accept connections. Rejects if it throws or times
- * out, if a node exits first, and as soon as the signal aborts.
+ * Runs the definition's `setup` once the nodes can serve it, until it succeeds. Rejects at its
+ * deadline, if a node exits, and as soon as the signal aborts.
  */
 export async function runSetup(
   { name, setup, roles }: Pick<SystemDefinition<unknown>, 'name' | 'setup' | 'roles'>,
   nodes: readonly Node[],
-  { createTarget, folder, signal: interruption, onProgress }: SetupContext,
+  context: SetupContext,
 ): Promise<void> {
   if (setup === undefined) return;
+  const { folder, signal: interruption, onProgress, pollStartHook } = context;
   using deadline = createDeadline(systemClock, deadlineMs);
   const signal = AbortSignal.any([deadline.signal, ...(interruption ? [interruption] : [])]);
+  using _polling = setInterval(() => nodes.forEach(pollStartHook), pollIntervalMs);
+  const listeners = nodes.filter(
+    (node) => roles?.[context.createTarget(node, signal).role ?? '']?.listens !== false,
+  );
   try {
-    const waitForNodes = async (until: AbortSignal): Promise<void> => {
-      for (const node of nodes) {
-        const target = createTarget(node, until);
-        if (roles?.[target.role ?? '']?.listens !== false)
-          await waitUntilListening(node, target, onProgress);
-      }
-    };
     if (typeof setup === 'function') {
-      await waitForNodes(signal);
+      await waitUntilListening(listeners, signal, context);
     } else {
       // A command may be what makes a node listen, and is repeated if it comes too early.
-      using grace = createDeadline(systemClock, graceMs);
-      await waitForNodes(AbortSignal.any([signal, grace.signal])).catch((error: unknown) => {
-        if (!grace.signal.aborted) throw error;
-      });
+      using grace = createDeadline(systemClock, listenGraceMs);
+      await waitUntilListening(listeners, AbortSignal.any([signal, grace.signal]), context).catch(
+        (error: unknown) => {
+          if (!grace.signal.aborted) throw error;
+        },
+      );
     }
+    await waitBrieflyUntilReady(nodes, signal, context);
     onProgress?.('running `setup`');
-    const targets = nodes.map((node) => createTarget(node, signal));
-    if (typeof setup === 'function') await runGuarded(signal, () => setup(targets)).result;
+    if (typeof setup === 'function') await callUntilSuccess(setup, nodes, signal, context);
     else for (const line of setup) await runUntilSuccess(line, folder, signal);
   } catch (error) {
     throw new Error(`expected the setup of ${name} to succeed, but: ${formatError(error)}`, {
       cause: error,
     });
+  }
+}
+
+/** The wait is short, because `setup` may be what makes the nodes ready. */
+async function waitBrieflyUntilReady(
+  nodes: readonly Node[],
+  signal: AbortSignal,
+  { assertReady, onProgress }: SetupContext,
+): Promise<void> {
+  const endMs = performance.now() + readyGraceMs;
+  for (const node of nodes) {
+    while (performance.now() < endMs) {
+      const obstacle = await assertReady(node).then(() => null, formatError);
+      if (obstacle === null) break;
+      onProgress?.(`waiting until ${node.id} is ready for \`setup\`: ${obstacle}`);
+      await sleep(pollIntervalMs);
+      signal.throwIfAborted();
+    }
+  }
+}
+
+/** Reports the first error too, because a later one may only result from repeating a step. */
+async function callUntilSuccess(
+  setup: SetupFunction,
+  nodes: readonly Node[],
+  signal: AbortSignal,
+  { createTarget, onProgress }: SetupContext,
+): Promise<void> {
+  const endMs = performance.now() + retryDeadlineMs;
+  const targets = nodes.map((node) => createTarget(node, signal));
+  let first: string | undefined;
+  for (let attempts = 1; ; attempts++) {
+    try {
+      await runGuarded(signal, () => setup(targets)).result;
+      return;
+    } catch (error) {
+      const last = formatError(error);
+      first ??= last;
+      const problem = last === first ? last : `${last} (the first attempt: ${first})`;
+      if (signal.aborted || isDefiniteFailure(error) || error instanceof ReferenceError)
+        throw new Error(problem, { cause: error });
+      for (const node of nodes) await assertRunning(node);
+      if (performance.now() > endMs) {
+        const tried = `${attempts} attempts in ${retryDeadlineMs / 1000} s failed`;
+        throw new Error(`${tried}: ${problem}`, { cause: error });
+      }
+      onProgress?.(`repeating \`setup\`: ${problem}`);
+    }
+    await sleep(retryIntervalMs);
+    signal.throwIfAborted();
   }
 }
 
@@ -79,20 +139,24 @@ async function runUntilSuccess(line: string, folder: string, signal: AbortSignal
 }
 
 async function waitUntilListening(
-  node: Node,
-  target: SetupTarget,
-  onProgress: SetupOptions['onProgress'],
+  nodes: readonly Node[],
+  signal: AbortSignal,
+  { createTarget, onProgress }: SetupContext,
 ): Promise<void> {
-  const { signal, address } = target;
-  for (;;) {
-    const obstacle = await probeNode(node, target, signal);
-    if (obstacle === null) return;
-    if (signal.aborted) throw new Error(`${node.id} did not listen on ${address}: ${obstacle}`);
-    if (!(await node.isRunning())) {
-      const lastLine = (await node.logs()).trimEnd().split('\n').at(-1) ?? '';
-      throw new Error(`${node.id} exited before it listened; its log ends with: ${lastLine}`);
+  for (const node of nodes) {
+    const target = createTarget(node, signal);
+    for (;;) {
+      const obstacle = await probeNode(node, target, signal);
+      if (obstacle === null) break;
+      if (signal.aborted)
+        throw new Error(`${node.id} did not listen on ${target.address}: ${obstacle}`);
+      await assertRunning(node);
+      onProgress?.(`waiting until ${node.id} listens on ${target.address}`);
+      await sleep(pollIntervalMs);
     }
-    onProgress?.(`waiting until ${node.id} listens on ${address}`);
-    await sleep(pollIntervalMs);
   }
+}
+
+async function assertRunning(node: Node): Promise<void> {
+  if (!(await node.isRunning())) throw new Error(`${node.id} ${await describeLastExit(node)}`);
 }

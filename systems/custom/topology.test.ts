@@ -99,7 +99,7 @@ describe('`setup`', () => {
       isRunning: () => Promise.resolve(false),
       logs: () => Promise.resolve('starting\nunknown flag\n'),
     };
-    await expect(system.driver.setup?.([node])).rejects.toThrow('log ends with: unknown flag');
+    await expect(system.driver.setup?.([node])).rejects.toThrow('its log:\nstarting\nunknown flag');
   });
 });
 

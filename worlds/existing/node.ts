@@ -2,6 +2,7 @@ import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address, Node, Pausable } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import { NodeStart } from '../../core/node-start.ts';
 import type { FaultActions } from '../../core/system.ts';
 
 /** The time within which a hook must have started or stopped the node. */
@@ -28,11 +29,13 @@ export function createExistingNode(
       await sleep(pollIntervalMs);
     }
   };
+  let latestStart: NodeStart | undefined;
   const node: Node = {
     id,
     addresses,
     async start() {
       if (await isRunning()) return;
+      latestStart = new NodeStart('restart');
       await callHook('start', actions.start, node);
       await waitForRunning(true);
     },
@@ -41,6 +44,7 @@ export function createExistingNode(
       await waitForRunning(false);
     },
     isRunning,
+    getStart: () => latestStart,
     logs: () => Promise.resolve(''),
   };
   const { pause, resume } = actions;

@@ -6,6 +6,7 @@ import { messageOf } from '../../core/message-of.ts';
 import type { PortSpec, WorldOptions } from '../../core/system.ts';
 import { openClusters } from '../existing/open-clusters.ts';
 import { reservePorts } from '../local/ports.ts';
+import { saveLogsOfFailedStart } from '../shared/failed-start.ts';
 import { type ClientPorts, createClientPorts } from './client-ports.ts';
 import { createContainerHistory } from './container-history.ts';
 import { type Deployment, prepareDeployment } from './deployment.ts';
@@ -131,7 +132,16 @@ async function deploy(start: StartContext): Promise<Omit<Cluster, typeof Symbol.
   const entryPorts = entry && (await createPorts(entry.ports));
   const namespace = await watchNamespace(watched, context);
   for (const { state } of watched) reconcileNode(state, context).catch(lifecycle.fail);
-  await rollOut(watched, { ...context, namespace, onProgress: run.onProgress });
+  try {
+    await rollOut(watched, { ...context, namespace, onProgress: run.onProgress });
+  } catch (error) {
+    const started = watched.map(({ state, history }) => ({
+      id: state.id,
+      logs: () => history.readLogs(),
+    }));
+    await saveLogsOfFailedStart(started, run);
+    throw error;
+  }
   if (run.directClients !== true) relay = await connectToRelay(namespace, lifecycle);
   if (run.upgrade !== undefined) await deployment.assertUpgradeAccepted();
   if (run.linkFaults) await network.apply(healthyLinks);

@@ -2,7 +2,9 @@
 import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Incarnation, NodeExit } from '../../core/incarnation.ts';
-import { lastLines, logLimitBytes } from '../local/log-file.ts';
+import { summarizeLog } from '../../core/log-summary.ts';
+import { NodeStart } from '../../core/node-start.ts';
+import { logLimitBytes } from '../local/log-file.ts';
 import { sidecarName } from './instrument.ts';
 import type { Lifecycle } from './lifecycle.ts';
 import {
@@ -18,6 +20,7 @@ import {
 export interface ContainerRun {
   readonly pod: Pod;
   readonly container: string;
+  readonly start: NodeStart;
   /** The start on the clock of the pod's machine, which events also use. */
   readonly startedAt: string;
   readonly startedMs: number;
@@ -79,7 +82,10 @@ export function createContainerHistory(
         earlier.wasRestarted = true;
         earlier.endedMs ??= performance.now();
       }
-      run = { pod, container, startedAt, startedMs: performance.now(), log: '' };
+      // A container may fail several times during the deployment.
+      const hasResponded = listRuns().some(({ start }) => start.respondedMs !== undefined);
+      const start = new NodeStart(hasResponded ? 'restart' : 'first');
+      run = { pod, container, start, startedAt, startedMs: performance.now(), log: '' };
       runs.set(id, run);
       if (killedPods.has(pod.metadata.uid)) endKilledRun(run);
       if (!lifecycle.signal.aborted) followLog(run, seen.isPrevious, lifecycle);
@@ -138,7 +144,7 @@ async function findCrashLoop(runs: readonly ContainerRun[]): Promise<string | nu
   const last = groups.find(({ length }) => length >= maxFailedStarts)?.at(-1);
   if (last === undefined) return null;
   const { log } = await readExit(last);
-  return `${describeEnd(last)}, ${maxFailedStarts} times in a row; its log ends with:\n${lastLines(log, 10)}`;
+  return `${describeEnd(last)}, ${maxFailedStarts} times in a row; its log:\n${summarizeLog(log)}`;
 }
 
 async function listIncarnations(
@@ -149,8 +155,9 @@ async function listIncarnations(
     runs.map(async (run) => (isCrash(run, deployedMs) ? readExit(run) : undefined)),
   );
   const nowMs = performance.now();
-  return runs.map(({ startedMs, endedMs }, index) => ({
+  return runs.map(({ start: { respondedMs }, startedMs, endedMs }, index) => ({
     startedAgoMs: nowMs - startedMs,
+    ...(respondedMs === undefined ? {} : { respondedAgoMs: nowMs - respondedMs }),
     ...(endedMs === undefined ? {} : { endedAgoMs: nowMs - endedMs }),
     ...(exits[index] === undefined ? {} : { exit: exits[index] }),
   }));

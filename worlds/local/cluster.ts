@@ -7,6 +7,7 @@ import { startDatabases } from '../../core/database.ts';
 import { getOs } from '../../core/platform.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { WorldOptions } from '../../core/system.ts';
+import { saveLogsOfFailedStart } from '../shared/failed-start.ts';
 import { atExit } from './at-exit.ts';
 import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';
 import { openDirectNetwork, startProxiedNetwork } from './links.ts';
@@ -93,7 +94,8 @@ async function attemptStart(
     }),
   );
   options.onProgress?.(`starting ${ids.join(', ')}`);
-  await startNodes(nodes, links, options).catch((cause: unknown) => {
+  await startNodes(nodes, links, options).catch(async (cause: unknown) => {
+    await saveLogsOfFailedStart(nodes, options);
     if (warning === undefined) throw cause;
     throw new Error(`${warning}.\n${messageOf(cause)}`, { cause });
   });

@@ -3,12 +3,14 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import type { Exchange } from '../../core/exchange.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import type { StartKind } from '../../core/node-start.ts';
 import { isLinux, procPath } from '../../core/platform.ts';
+import type { DataExport } from '../../core/real-node.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { NodeConfig, WorldOptions } from '../../core/system.ts';
 import type { ClusterNetwork } from './cluster-network.ts';
 import { createCpuControl } from './cpu-control.ts';
-import { includesData, listFiles } from './data-files.ts';
+import { includesData, listFiles, moveFiles } from './data-files.ts';
 import { createDutyCycle } from './duty-cycle.ts';
 import { addFaultControls, faultEnvironment } from './fault-controls.ts';
 import { faketimeSurvey } from './faketime.ts';
@@ -50,10 +52,24 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
   };
   const place = configFor(id, folder, context);
   const createdMs = Date.now();
-  const storesData = async (): Promise<boolean> => {
-    const { copiesFolder = false } = options.system.launch;
-    const written = copiesFolder ? await listWrittenFiles(getWorkingCopy(folder), createdMs) : [];
-    return includesData([...(await listFiles(dataDirOf(folder))), ...written], options, place);
+  const listWritten = async (): Promise<readonly string[]> =>
+    options.system.launch.copiesFolder === true
+      ? listWrittenFiles(getWorkingCopy(folder), createdMs)
+      : [];
+  const storesData = async (): Promise<boolean> =>
+    includesData(
+      [...(await listFiles(dataDirOf(folder))), ...(await listWritten())],
+      options,
+      place,
+    );
+  const exportData: DataExport['exportData'] = async (directory, maxBytes) => {
+    const stored = (await listFiles(dataDirOf(folder))).map(
+      (path) => [join(dataDirOf(folder), path), join(directory, path)] as const,
+    );
+    const written = (await listWritten()).map(
+      (path) => [join(getWorkingCopy(folder), path), join(directory, 'cwd', path)] as const,
+    );
+    await moveFiles([...stored, ...written], maxBytes);
   };
   const exec = (command: readonly string[], signal: AbortSignal): Promise<string> => {
     const { launch } = options.system;
@@ -62,7 +78,7 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
     const env = { ...launch.environment?.(place, options.settings), ...markedEnvironment(mark) };
     return runCommand([...enter, ...command], { cwd, env, signal });
   };
-  return addFaultControls({ ...node, ...limits, storesData, exec }, options, {
+  return addFaultControls({ ...node, ...limits, storesData, exportData, exec }, options, {
     canPatch: canSetWallClocks,
     isLinux: isLinux(),
     pids,
@@ -104,15 +120,20 @@ function createBaseNode(id: NodeId, folder: string, context: NodeContext): Local
   const { upgrade } = options;
   const { launch } = options.system;
   const place = configFor(id, folder, context);
-  const programWith = (settings: Settings): Program => ({
-    command: [...(namespace?.enter ?? []), ...launch.command(place, settings)],
-    environment: {
-      ...launch.environment?.(place, settings),
-      ...faultEnvironment(options, folder, canSetWallClocks),
-      ...markedEnvironment(mark),
-    },
-    files: () => launch.files?.(place, settings) ?? {},
-  });
+  const programWith =
+    (settings: Settings) =>
+    (start: StartKind): Program => {
+      const config = { ...place, start };
+      return {
+        command: [...(namespace?.enter ?? []), ...launch.command(config, settings)],
+        environment: {
+          ...launch.environment?.(config, settings),
+          ...faultEnvironment(options, folder, canSetWallClocks),
+          ...markedEnvironment(mark),
+        },
+        files: launch.files?.(config, settings) ?? {},
+      };
+    };
   const role = options.system.traits?.roles?.find(({ nodes }) => nodes.includes(id));
   const opened = role?.listens === false ? [] : launch.ports;
   const forClients = opened.filter(({ reachedBy }) => reachedBy !== 'peers');
@@ -122,8 +143,10 @@ function createBaseNode(id: NodeId, folder: string, context: NodeContext): Local
     ...(launch.folder === undefined ? {} : { startIn: launch.folder }),
     ...(launch.copiesFolder === true ? { startIn: getWorkingCopy(folder) } : {}),
     ...(launch.logs === undefined ? {} : { fileLogs: launch.logs }),
-    ...programWith(options.settings),
-    ...(upgrade && { upgraded: programWith({ ...options.settings, ...upgrade.settings }) }),
+    getProgram: programWith(options.settings),
+    ...(upgrade && {
+      getUpgradedProgram: programWith({ ...options.settings, ...upgrade.settings }),
+    }),
     addresses: namespace?.addresses ?? getClientAddresses(id, links.listens, links.dial),
     listens: namespace === undefined ? Object.values(place.listen) : [],
     awaited: Object.values(selectPorts(namespace?.addresses ?? place.listen, forClients)),

@@ -1,5 +1,5 @@
-import { readdir } from 'node:fs/promises';
-import { join, matchesGlob, relative } from 'node:path';
+import { copyFile, mkdir, readdir, rename, stat } from 'node:fs/promises';
+import { dirname, join, matchesGlob, relative } from 'node:path';
 import type { NodeConfig, WorldOptions } from '../../core/system.ts';
 
 const bookkeeping = /(?:^|[/.])(?:pid|lock)$/i;
@@ -29,4 +29,19 @@ export async function listFiles(directory: string): Promise<readonly string[]> {
   return entries
     .filter((entry) => entry.isFile())
     .map(({ parentPath, name }) => relative(directory, join(parentPath, name)));
+}
+
+/** Moves files, given by their source and target paths. Rejects if they exceed `maxBytes` in all. */
+export async function moveFiles(
+  files: readonly (readonly [source: string, target: string])[],
+  maxBytes: number,
+): Promise<void> {
+  let bytes = 0;
+  for (const [source] of files) bytes += (await stat(source)).size;
+  if (bytes > maxBytes) throw new Error(`it is larger than ${maxBytes / 1e6} MB`);
+  for (const [source, target] of files) {
+    await mkdir(dirname(target), { recursive: true });
+    // The target may be on another file system.
+    await rename(source, target).catch(() => copyFile(source, target));
+  }
 }

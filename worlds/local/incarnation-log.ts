@@ -1,12 +1,18 @@
 import type { Incarnation, NodeExit } from '../../core/incarnation.ts';
+import { NodeStart, type StartKind } from '../../core/node-start.ts';
 
 /** Records when the processes of one node start and end. Times are those of `performance.now()`. */
 export interface IncarnationLog {
-  recordStart(): IncarnationRecord;
+  /** Returns the kind of the node's next start. */
+  getNextKind(): StartKind;
+  recordStart(kind: StartKind): IncarnationRecord;
+  readonly recordWipe: () => void;
+  readonly getStart: () => NodeStart | undefined;
   list(): Promise<readonly Incarnation[]>;
 }
 
 export interface IncarnationRecord {
+  readonly start: NodeStart;
   readonly startedMs: number;
   /** Set when the process has ended. */
   endedMs?: number;
@@ -17,19 +23,35 @@ export interface IncarnationRecord {
 /** Creates a log of the starts and exits of one node's processes. */
 export function createIncarnationLog(): IncarnationLog {
   const records: IncarnationRecord[] = [];
+  /** The number of starts before the last wipe. */
+  let wipedAt: number | undefined;
   return {
-    recordStart() {
-      const record = { startedMs: performance.now() };
+    getNextKind() {
+      if (records.length === 0) return 'first';
+      if (wipedAt === undefined) return 'restart';
+      const hasResponded = records
+        .slice(wipedAt)
+        .some(({ start }) => start.respondedMs !== undefined);
+      return hasResponded ? 'restart' : 'wiped';
+    },
+    recordStart(kind) {
+      const record = { start: new NodeStart(kind), startedMs: performance.now() };
       records.push(record);
       return record;
     },
+    recordWipe() {
+      wipedAt = records.length;
+    },
+    getStart: () => records.at(-1)?.start,
     async list() {
       const exits = await Promise.all(records.map(({ exit }) => exit ?? Promise.resolve(null)));
       const nowMs = performance.now();
       return exits.map((exit, at) => {
-        const { startedMs = nowMs, endedMs } = records[at] ?? {};
+        const { start, startedMs = nowMs, endedMs } = records[at] ?? {};
+        const respondedMs = start?.respondedMs;
         return {
           startedAgoMs: nowMs - startedMs,
+          ...(respondedMs === undefined ? {} : { respondedAgoMs: nowMs - respondedMs }),
           ...(endedMs === undefined ? {} : { endedAgoMs: nowMs - endedMs }),
           ...(exit === null ? {} : { exit }),
         };

@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Address, Link } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { NodeConfig, PortSpec } from '../../core/system.ts';
@@ -119,6 +119,9 @@ export function createNodeConfig({
     listen: listens[id] ?? {},
     peers: Object.fromEntries(peers),
     dataDir: dataDirOf(folder),
+    dataDirs: Object.fromEntries(
+      nodes.map((each) => [each, dataDirOf(join(dirname(folder), each))]),
+    ),
     packageRoot: join(import.meta.dirname, '../..'),
     nodeBinary: process.execPath,
   };

@@ -3,7 +3,9 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../../core/cluster.ts';
 import type { Exchange, ExchangeMember } from '../../core/exchange.ts';
+import { summarizeLog } from '../../core/log-summary.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import type { StartKind } from '../../core/node-start.ts';
 import { type NodeProcess, spawnNodeProcess } from './node-process.ts';
 import { readFileLogs } from './file-logs.ts';
 import type { IncarnationLog } from './incarnation-log.ts';
@@ -13,8 +15,13 @@ import { dataDirOf } from './node-config.ts';
 import { waitUntilFree, waitUntilListening } from './ports.ts';
 import type { RecordedProcess } from './run-record.ts';
 
-/** The options that differ between two versions of a system. */
-export type Program = Pick<LocalNodeOptions, 'command' | 'environment' | 'files'>;
+/** What one start of a node runs. */
+export interface Program {
+  readonly command: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  /** The files to write to the data directory first, by path. */
+  readonly files: Readonly<Record<string, string>>;
+}
 
 export interface LocalNodeOptions {
   readonly id: NodeId;
@@ -22,17 +29,15 @@ export interface LocalNodeOptions {
   readonly folder: string;
   /** The working directory of the process. Default: `folder`. */
   readonly startIn?: string;
-  /** The files to write to the data directory before each start, by path. */
-  readonly files: () => Readonly<Record<string, string>>;
   /**
    * Log files to collect, as paths or patterns. Relative ones are resolved against the data
    * directory.
    */
   readonly fileLogs?: readonly string[];
-  readonly command: readonly string[];
-  readonly environment: Readonly<Record<string, string>>;
-  /** The second version, if the plan has upgrades. */
-  readonly upgraded?: Program;
+  /** Called before each start. */
+  readonly getProgram: (start: StartKind) => Program;
+  /** The same for the second version, if the plan has upgrades. */
+  readonly getUpgradedProgram?: (start: StartKind) => Program;
   /** The addresses at which clients reach the node. */
   readonly addresses: Readonly<Record<string, Address>>;
   /** The addresses on which it listens, which must be free before each start. */
@@ -90,15 +95,20 @@ export function activate(options: LocalNodeOptions, records: NodeRecords): Activ
   return activation;
 }
 
-/** Starts the process, retrying only if one of its ports was briefly in use. */
+/**
+ * Starts the process, retrying only if one of its ports was briefly in use. An exit is an error only
+ * at the first start: after a restart, the runner decides what it means.
+ */
 async function startWithRetries(
   activation: Activation,
   options: LocalNodeOptions,
   records: NodeRecords,
 ): Promise<void> {
-  const { logPath } = records;
-  const { id, folder, startIn = folder, command, environment, listens, exchange } = options;
-  await writeFiles(dataDirOf(folder), options.files());
+  const { logPath, incarnations } = records;
+  const { id, folder, startIn = folder, listens, exchange } = options;
+  const kind = incarnations.getNextKind();
+  const { command, environment, files } = options.getProgram(kind);
+  await writeFiles(dataDirOf(folder), files);
   for (let attempt = 1; ; attempt++) {
     await options.refreshPorts?.();
     await waitUntilFree(listens, id);
@@ -107,7 +117,7 @@ async function startWithRetries(
     const usesStdio = exchange !== undefined;
     const child = spawnNodeProcess({ command, folder: startIn, environment, logPath, usesStdio });
     activation.child = child;
-    void recordLifetime(child, options, { ...records, logStart });
+    void recordLifetime(child, options, { ...records, logStart, kind });
     const member = child.lines === null ? undefined : exchange?.admit(id, child.lines);
     const logEnd = async (): Promise<string> => lastLines(await readLogEnd(logPath, logStart), 20);
     if (member !== undefined) void reportExit(activation, child, member, logEnd);
@@ -115,30 +125,41 @@ async function startWithRetries(
     if (end === 'started') return;
     if (!child.hasExited()) await child.kill();
     assertNotKilled(activation, id);
-    const log = await logEnd();
-    if (attempt < maxAttempts && /EADDRINUSE|address already in use/i.test(log)) {
+    if (attempt < maxAttempts && /EADDRINUSE|address already in use/i.test(await logEnd())) {
       await sleep(retryDelayMs);
       continue;
     }
-    throw new Error(
-      `expected ${id} to start, but it ${end}; the end of its log:\n` +
-        (log || '(it printed nothing)'),
-    );
+    if (kind !== 'first' && (await child.ownExit) !== null) return;
+    const log = await readOwnLog(options, logPath, logStart);
+    throw new Error(`expected ${id} to start, but it ${end}; its log:\n${summarizeLog(log)}`);
   }
+}
+
+/** Reads what one process printed, or else the node's log files. */
+async function readOwnLog(
+  { folder, fileLogs = [] }: LocalNodeOptions,
+  logPath: string,
+  logStart: number,
+): Promise<string> {
+  return (await readLogEnd(logPath, logStart)) || readFileLogs(dataDirOf(folder), fileLogs);
+}
+
+interface SpawnRecords extends NodeRecords {
+  readonly kind: StartKind;
+  /** The size of the log before the process started. */
+  readonly logStart: number;
 }
 
 async function recordLifetime(
   child: NodeProcess,
-  { folder, fileLogs = [] }: LocalNodeOptions,
-  { incarnations, logPath, logStart }: NodeRecords & { readonly logStart: number },
+  options: LocalNodeOptions,
+  { incarnations, kind, logPath, logStart }: SpawnRecords,
 ): Promise<void> {
-  const record = incarnations.recordStart();
+  const record = incarnations.recordStart(kind);
   const status = await child.ownExit;
   record.endedMs = performance.now();
   if (status === null) return;
-  const readLog = async (): Promise<string> =>
-    (await readLogEnd(logPath, logStart)) || readFileLogs(dataDirOf(folder), fileLogs);
-  record.exit = readLog()
+  record.exit = readOwnLog(options, logPath, logStart)
     .catch(() => '')
     .then((log) => ({ ...status, log }));
 }

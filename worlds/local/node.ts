@@ -25,7 +25,7 @@ interface SignalControls extends Pausable {
 }
 
 export function createLocalNode(options: LocalNodeOptions): LocalNode {
-  const { id, addresses, exchange, upgraded } = options;
+  const { id, addresses, exchange, getProgram, getUpgradedProgram } = options;
   const logPath = join(options.folder, 'node.log');
   const records = { logPath, incarnations: createIncarnationLog() };
   let activation: Activation | undefined;
@@ -50,7 +50,8 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
         activation === undefined ||
         (!activation.isStarting && activation.child?.hasExited() !== false)
       ) {
-        activation = activate(isUpgraded ? { ...options, ...upgraded } : options, records);
+        const wanted = (isUpgraded ? getUpgradedProgram : undefined) ?? getProgram;
+        activation = activate({ ...options, getProgram: wanted }, records);
       }
       await activation.started;
     },
@@ -73,8 +74,10 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
       isListening: createListeningQuery(options, () => running()?.group),
     }),
     incarnations: () => records.incarnations.list(),
+    getStart: records.incarnations.getStart,
+    recordWipe: records.incarnations.recordWipe,
     ...createSignalControls(id, () => running()?.group),
-    ...(upgraded && {
+    ...(getUpgradedProgram && {
       isUpgraded: () => isUpgraded,
       setUpgraded: (wanted: boolean) => {
         isUpgraded = wanted;

@@ -47,7 +47,10 @@ export function createStorage(node: Node, options: StorageOptions): Storage {
       return { file: damaged, bytes: Number.parseInt(output, 10) };
     },
     repair: async () => damaged !== undefined && (await tool('repair', damaged)) !== '',
-    wipe: async () => Number(await tool('wipe')),
+    async wipe() {
+      node.recordWipe?.();
+      return Number(await tool('wipe'));
+    },
     files: createDataFiles(tool),
     holdsData: async () => options.isData((await tool('list')).split('\0').filter(Boolean)),
     async sync() {

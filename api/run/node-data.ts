@@ -1,0 +1,72 @@
+/*
+ * Keeps the nodes' data of invalid runs. It is not masked, so it must stay out of the run's
+ * directory, which users upload and share.
+ */
+import { mkdir, readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Cluster } from '../../core/cluster.ts';
+import { canExportData } from '../../core/real-node.ts';
+import type { Run } from '../../core/run.ts';
+import type { World } from '../../core/system.ts';
+import { createNodeNamer } from '../../reports/node-names.ts';
+import { defaultStateDir, ensureStateDirectory } from '../../worlds/local/state-directory.ts';
+import { messageOf } from '../failure.ts';
+
+const maxKeptRuns = 3;
+const maxBytesPerNode = 500e6;
+
+/** Postpones the removal of a run's cluster until its verdict is known. */
+export interface DataRetention {
+  /** The world to run in. Disposing of its cluster only kills the nodes. */
+  readonly world: World;
+  /** Resolves with the directory of the data, or with undefined if there is none. */
+  save(run: Run, onProblem: (problem: string) => void): Promise<string | undefined>;
+}
+
+/** `cleanup` removes the cluster. */
+export function retainNodeData(world: World, cleanup: AsyncDisposableStack): DataRetention {
+  let retained: Cluster | undefined;
+  return {
+    world: {
+      ...world,
+      async start(options) {
+        const cluster = await world.start(options);
+        if (!cluster.nodes.every(canExportData)) return cluster;
+        retained = cleanup.use(cluster);
+        const killNodes = async (): Promise<void> => {
+          await Promise.allSettled(cluster.nodes.map((node) => node.kill()));
+        };
+        return { ...cluster, [Symbol.asyncDispose]: killNodes };
+      },
+    },
+    async save(run, onProblem) {
+      if (retained === undefined) return undefined;
+      const directory = await createDirectory(run).catch((error: unknown) => {
+        onProblem(`the data of the nodes was not kept: ${messageOf(error)}`);
+      });
+      if (directory === undefined) return undefined;
+      for (const node of retained.nodes.filter(canExportData)) {
+        const name = createNodeNamer(run.plan)(node.id);
+        const own = join(directory, name.replaceAll(/[^\w-]/g, '-'));
+        try {
+          await mkdir(own, { recursive: true });
+          await node.exportData(own, maxBytesPerNode);
+        } catch (error) {
+          onProblem(`the data of ${name} was not kept: ${messageOf(error)}; use --keep`);
+          await rm(own, { recursive: true, force: true });
+        }
+      }
+      return directory;
+    },
+  };
+}
+
+/** Creates a directory for a run, and removes those of the oldest runs. */
+async function createDirectory({ name }: Run): Promise<string> {
+  const parent = await ensureStateDirectory(defaultStateDir(), 'node-data');
+  const newestFirst = (await readdir(parent)).sort().reverse();
+  for (const old of newestFirst.slice(maxKeptRuns - 1)) {
+    await rm(join(parent, old), { recursive: true, force: true });
+  }
+  return join(parent, `${new Date().toISOString()}-${name}`.replaceAll(/[^\w.-]/g, '-'));
+}

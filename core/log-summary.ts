@@ -1,0 +1,37 @@
+/* Shortens the log of a process that failed. Its end is often only the bottom of a stack trace. */
+
+const maxWholeLines = 20;
+const linesAtFirstError = 8;
+const linesAtLastError = 3;
+const linesAtEnd = 5;
+
+/** An indented line is a stack frame or a continuation, which may name an error without being one. */
+const errorLine = /^(?=\S).*?(?:fatal|panic|error|exception|traceback|\bfailed\b|^[EF]\d{4} )/i;
+
+/** Returns the first line that reports an error, if there is one. */
+export function findFirstError(lines: readonly string[]): string | undefined {
+  return lines.find((line) => errorLine.test(line));
+}
+
+/**
+ * Returns a short log unchanged. Of a longer one, it returns the first error, the last error and
+ * the end. If no line reports an error, the beginning takes the place of the first.
+ */
+export function summarizeLog(log: string): string {
+  const lines = log.split('\n').filter((line) => line.trim() !== '');
+  if (lines.length === 0) return '(it printed nothing)';
+  if (lines.length <= maxWholeLines) return lines.join('\n');
+  const isError = (line: string): boolean => errorLine.test(line);
+  const first = Math.max(0, lines.findIndex(isError));
+  const last = Math.max(0, lines.findLastIndex(isError));
+  const isShown = (at: number): boolean =>
+    (at >= first && at < first + linesAtFirstError) ||
+    (at >= last && at < last + linesAtLastError) ||
+    at >= lines.length - linesAtEnd;
+  return lines
+    .flatMap((line, at) => {
+      if (isShown(at)) return [line];
+      return at === 0 || isShown(at - 1) ? ['…'] : [];
+    })
+    .join('\n');
+}

@@ -1,0 +1,25 @@
+/**
+ * Why a node starts: for the first time, again on its data, or after its data was erased. It stays
+ * `wiped` until the node has responded once, so that a start that fails is repeated in the same way.
+ */
+export type StartKind = 'first' | 'restart' | 'wiped';
+
+/** One start of a node. The object is the same for as long as that process is the latest. */
+export class NodeStart {
+  readonly kind: StartKind;
+  /** When the process first responded to a status request, by `performance.now()`. */
+  respondedMs: number | undefined;
+
+  constructor(kind: StartKind) {
+    this.kind = kind;
+  }
+
+  /** The time since its first response, or 0 before. */
+  get uptimeMs(): number {
+    return this.respondedMs === undefined ? 0 : performance.now() - this.respondedMs;
+  }
+
+  recordResponse(): void {
+    this.respondedMs ??= performance.now();
+  }
+}

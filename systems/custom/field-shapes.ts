@@ -1,0 +1,165 @@
+/* The shape of each field of a system definition. */
+import {
+  type Shape,
+  arrayOf,
+  assertShape,
+  isBoolean,
+  isFunction,
+  isNumber,
+  isObject,
+  isString,
+  recordOf,
+  shape,
+} from './shapes.ts';
+
+const isAbsent = (value: unknown): boolean => value === undefined || value === null;
+const isText = (value: unknown): boolean => typeof value === 'string' && value !== '';
+const isPort = (value: unknown): boolean =>
+  Number.isInteger(value) && Number(value) > 0 && Number(value) < 65_536;
+const isCommand = (value: unknown): boolean =>
+  isString(value) || arrayOf(isString, isNumber)(value);
+const isVariables = recordOf(isString, isNumber, isBoolean, isAbsent);
+const isFiles = recordOf(isString, (value) => value instanceof Uint8Array);
+
+function isChoice(value: unknown): boolean {
+  const choice = isObject(value) ? value.choice : value;
+  if (Array.isArray(choice)) return choice.length > 0 && choice.every(isString);
+  return isString(choice) || isNumber(choice);
+}
+
+/** A pattern that matches an empty line would make every run invalid. */
+function isLogPattern(value: unknown): boolean {
+  return isText(value) || (value instanceof RegExp && ''.search(value) < 0);
+}
+
+const text = shape('a string', isString);
+const flag = shape('true or false', isBoolean);
+const hook = shape('a function', isFunction);
+const strings = shape('an array of strings', arrayOf(isString));
+const query = shape("a request such as 'GET /status', or a function", isString, isFunction);
+const command = shape('a string, an array of arguments or a function', isCommand, isFunction);
+const addresses = shape(
+  "an array or an object of addresses such as '10.0.0.5:8080'",
+  arrayOf(isString),
+  recordOf(isString),
+);
+
+/** What `command`, `env` and `files` must return if they are functions. */
+export const resultShapes = {
+  command: shape('a string or an array of arguments', isCommand),
+  env: shape('an object of strings and numbers', isVariables),
+  files: shape('an object with the text of each file', isFiles),
+};
+
+/** The fields that a role can have too. */
+const roleShapes = {
+  command,
+  env: shape('an object of strings and numbers, or a function', isVariables, isFunction),
+  files: shape('an object with the text of each file, or a function', isFiles, isFunction),
+  afterStart: hook,
+  ready: query,
+  leader: query,
+};
+
+export const fieldShapes = {
+  name: shape('a string', isText),
+  summary: text,
+  nodes: shape('a positive integer', (value) => Number.isInteger(value) && Number(value) > 0),
+  roles: shape('an object of roles, such as { api: { nodes: 2 } }', recordOf(isObject)),
+  port: shape(
+    'a port number, or an object of them such as { http: 8080, raft: 7000 }',
+    isPort,
+    (value) => recordOf(isPort)(value) && Object.keys(value as object).length > 0,
+  ),
+  ...roleShapes,
+  commands: shape(
+    'an array with the command line of each node (did you mean "command"?)',
+    (value) => arrayOf(isString)(value) && (value as readonly string[]).length > 0,
+  ),
+  startIntervalMs: shape('a number of milliseconds', isNumber),
+  cwd: text,
+  folder: text,
+  image: text,
+  packages: strings,
+  sharesAddresses: flag,
+  fixedPorts: flag,
+  nodePorts: shape(
+    'a different port for each node, such as [8001, 8002, 8003]',
+    (value) =>
+      Array.isArray(value) &&
+      value.length > 0 &&
+      value.every(isPort) &&
+      new Set(value).size === value.length,
+  ),
+  nodesTalk: flag,
+  asksAllNodes: flag,
+  compose: shape(
+    "an object such as { file: 'compose.yaml', nodes: ['kv'] }",
+    (value) =>
+      isObject(value) && arrayOf(isString)([value.file].flat()) && arrayOf(isString)(value.nodes),
+  ),
+  kubernetes: shape("an object such as { manifest: 'kv.yaml', nodes: 'statefulset/kv' }", isObject),
+  logs: strings,
+  expectedExits: shape(
+    "an array of exit codes, signal names or log text, such as [3, 'lost leadership'] or ['any']",
+    arrayOf(Number.isInteger, isText),
+  ),
+  mustSurvive: shape("an array of faults, such as ['corrupt']", arrayOf(isText)),
+  logViolations: shape(
+    'an array of strings or regular expressions that do not match every line',
+    arrayOf(isLogPattern),
+  ),
+  settings: shape(
+    "an object of allowed values or defaults, such as { ack: ['all', 'one'], leaseMs: 500 }",
+    recordOf(isChoice),
+  ),
+  setup: shape('a function or an array of command lines', isFunction, arrayOf(isString)),
+  baseline: flag,
+  fullRestart: flag,
+  hasKeys: flag,
+  workloads: shape('an array of results of defineWorkload', Array.isArray),
+  checkerOptions: shape('an object or a function', isObject, isFunction),
+  nemeses: shape('an array of results of defineNemesis', Array.isArray),
+  membership: shape('an object of hooks', isObject),
+  transfer: hook,
+  client: shape('a client such as http({ … }), or an object of functions', isObject),
+  tls: shape('true, or an object such as { ca }', isBoolean, isObject),
+  addresses,
+  at: addresses,
+  kill: command,
+  start: command,
+  pause: command,
+  resume: command,
+  cut: hook,
+};
+
+const clientFunctions = [
+  ...['open', 'close', 'transaction', 'read', 'write', 'cas', 'append', 'add', 'increment'],
+  ...['delete', 'enqueue', 'dequeue', 'acquire', 'release', 'guardedWrite', 'renewLease'],
+];
+
+/** Throws on the first field of a definition, of its roles or of its client that has a wrong shape. */
+export function assertFieldShapes(definition: Readonly<Record<string, unknown>>): void {
+  assertFields(definition, fieldShapes, '');
+  for (const [name, role] of Object.entries(definition.roles ?? {})) {
+    const shapes = { ...roleShapes, clients: flag, faults: flag };
+    assertFields(role as typeof definition, shapes, ` of the role ${name}`);
+  }
+  const { client } = definition;
+  if (!isObject(client) || 'kind' in client) return;
+  // Other properties may be the client's own state, unless it has no function at all.
+  const names = Object.values(client).some(isFunction) ? clientFunctions : Object.keys(client);
+  const operation = shape('a function (requests belong in http(…), resp(…) or tcp(…))', isFunction);
+  assertFields(client, Object.fromEntries(names.map((name) => [name, operation])), ' of `client`');
+}
+
+function assertFields(
+  values: Readonly<Record<string, unknown>>,
+  shapes: Readonly<Record<string, Shape>>,
+  owner: string,
+): void {
+  for (const [field, wanted] of Object.entries(shapes)) {
+    const value = values[field];
+    if (!isAbsent(value)) assertShape(value, wanted, `\`${field}\`${owner}`);
+  }
+}
