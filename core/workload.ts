@@ -118,6 +118,8 @@ export interface WorkloadOptions {
   readonly readRatio: number;
   /** The number of workers, each of which performs one operation at a time. */
   readonly concurrency: number;
+  /** Whether the run uses real time, and not the simulator's. Default: false. */
+  readonly isRealTime?: boolean;
   /** The number of nodes, if it is known. */
   readonly nodes?: number;
   /** The system's settings. Some of them state its guarantee. */

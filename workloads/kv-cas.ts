@@ -3,7 +3,7 @@ import type { Workload } from '../core/workload.ts';
 import { checkedAsRegisters } from './checked-by.ts';
 import { listKeyReads } from './final-reads.ts';
 import { probeCasRegister } from './probes.ts';
-import { getValueAfter } from './register.ts';
+import { getValueAfter, guessValue } from './register.ts';
 import { rotatingKeys } from './rotating-keys.ts';
 
 /**
@@ -16,11 +16,13 @@ export const kvCas: Workload = {
   operations: ['read', 'write', 'cas', 'delete'],
   generator: (options) =>
     rotatingKeys(options, {
-      op({ key, seen }, fresh, rng) {
+      op(slot, fresh, rng) {
+        const { key } = slot;
         if (rng.float() < options.readRatio) return { op: 'read', key, value: null };
         const choice = rng.float();
         if (choice < 0.4) return { op: 'write', key, value: fresh };
-        if (choice < 0.8) return { op: 'cas', key, value: [seen, fresh] };
+        if (choice < 0.8)
+          return { op: 'cas', key, value: [guessValue(slot, fresh, options), fresh] };
         return { op: 'delete', key, value: null };
       },
       seen: (event, before) =>

@@ -1,10 +1,10 @@
 import { type HistoryEvent, isFaultEvent } from '../core/event.ts';
 import type { Json } from '../core/json.ts';
-import type { Workload } from '../core/workload.ts';
+import type { Workload, WorkloadOptions } from '../core/workload.ts';
 import { checkedAsRegisters } from './checked-by.ts';
 import { listKeyReads } from './final-reads.ts';
 import { probeCasRegister } from './probes.ts';
-import { rotatingKeys } from './rotating-keys.ts';
+import { type Slot, rotatingKeys } from './rotating-keys.ts';
 
 /**
  * Independent registers that many clients read, write and compare-and-set. Every written value is
@@ -17,10 +17,11 @@ export const register: Workload = {
   operations: ['read', 'write', 'cas'],
   generator: (options) =>
     rotatingKeys(options, {
-      op({ key, seen }, fresh, rng) {
+      op(slot, fresh, rng) {
+        const { key } = slot;
         if (rng.float() < options.readRatio) return { op: 'read', key, value: null };
         if (rng.float() < 0.6) return { op: 'write', key, value: fresh };
-        return { op: 'cas', key, value: [seen, fresh] };
+        return { op: 'cas', key, value: [guessValue(slot, fresh, options), fresh] };
       },
       seen: getValueAfter,
     }),
@@ -28,6 +29,19 @@ export const register: Workload = {
   probe: probeCasRegister,
   ...checkedAsRegisters('cas-register'),
 };
+
+/**
+ * Returns the value that a cas expects. On a contended key, other writes are always in flight, and
+ * the last observed value is gone. So every other cas that follows a write expects that write's
+ * value. Not in the simulator, where that would change the histories of seeds.
+ */
+export function guessValue(
+  { seen, previous }: Slot,
+  fresh: number,
+  { isRealTime }: WorkloadOptions,
+): Json {
+  return isRealTime === true && previous?.op === 'write' && fresh % 2 === 0 ? previous.value : seen;
+}
 
 /** Returns the register's value after a successful operation. */
 export function getValueAfter(event: HistoryEvent): Json {

@@ -11,6 +11,8 @@ export interface Slot {
   readonly issued: number;
   /** The last value that a client observed. */
   readonly seen: Json;
+  /** The operation that was drawn last for it, which may still be in flight. */
+  readonly previous?: Op;
 }
 
 export interface Draws {
@@ -52,16 +54,16 @@ function operations(state: State): OpGenerator {
     next({ rng }) {
       const at = rng.int(0, state.slots.length - 1);
       const op = state.draws.op(state.slots[at] as Slot, state.nextFresh, rng);
-      return { kind: 'op', draw: { op }, then: operations(issue(state, at)) };
+      return { kind: 'op', draw: { op }, then: operations(issue(state, at, op)) };
     },
     update: (event) => operations(see(state, event)),
   };
 }
 
-function issue(state: State, at: number): State {
+function issue(state: State, at: number, previous: Op): State {
   const slot = state.slots[at] as Slot;
   const spent = slot.issued + 1 >= state.options.opsPerKey;
-  const next = spent ? freshSlot(state.nextKey) : { ...slot, issued: slot.issued + 1 };
+  const next = spent ? freshSlot(state.nextKey) : { ...slot, issued: slot.issued + 1, previous };
   return {
     ...state,
     slots: state.slots.with(at, next),

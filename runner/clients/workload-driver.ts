@@ -37,9 +37,11 @@ export function createWorkloadDriver(context: RunContext, faults: FaultProgress)
   let resumedUntilNs: number | undefined;
   let resumptions = 0;
   const endNs = (): number => resumedUntilNs ?? findMainEndNs(test, faults);
-  const operations = listPlanned(plan) ?? pace(plan, test.workload.generator(plan), 0);
+  const isRealTime = test.world.time === undefined;
+  const operations =
+    listPlanned(plan) ?? pace(plan, test.workload.generator({ ...plan, isRealTime }), 0);
   // In the simulator, the order of the draws is part of what a seed reproduces.
-  const isPaced = plan.rate > 0 && plan.operations === undefined && test.world.time === undefined;
+  const isPaced = plan.rate > 0 && plan.operations === undefined && isRealTime;
   const createSource = isPaced ? createPacedSource : createOpSource;
   const main = createPhaseSource(context, 'main', timeLimit(endNs, operations), {
     maxOps: plan.ops,
