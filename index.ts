@@ -111,6 +111,7 @@ export type {
   Effect,
   Input,
   Protocol,
+  ProtocolEffect,
   ProtocolOptions,
   ProtocolStatus,
   Reply,

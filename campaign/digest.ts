@@ -105,6 +105,13 @@ export function createCrashDigest(error: unknown): Digest {
   };
 }
 
+/** Summarizes a failure that its seed did not repeat. */
+export function createNondeterminismDigest(failure: Digest, divergence: string): Digest {
+  const { stack: _stack, toViolation: _toViolation, ...metrics } = failure;
+  const kind = 'not deterministic: a seed failed, and then ran differently';
+  return { ...metrics, outcome: 'unknown', kind, ...truncateReason(`${kind}; ${divergence}`) };
+}
+
 /** Summarizes a run that exceeded its deadline. */
 export function createTimeoutDigest(deadlineMs: number): Digest {
   const reason = `the run did not end within ${deadlineMs / 1000} s of real time`;

@@ -1,9 +1,40 @@
 import type { Plan } from '../core/run.ts';
+import { sameData } from '../core/same-data.ts';
+import { messageOf } from '../api/failure.ts';
 import { simulate } from '../api/run/simulate.ts';
-import { type Digest, createCrashDigest, createDigest } from './digest.ts';
+import { verifyPlan } from '../api/run/verify.ts';
+import { formatDifference } from '../worlds/simulator/run-twice.ts';
+import {
+  type Digest,
+  createCrashDigest,
+  createDigest,
+  createNondeterminismDigest,
+} from './digest.ts';
 
-/** Simulates one run of a campaign. An exception becomes the outcome `crashed`. */
+/**
+ * Simulates one run of a campaign. A user's code may not be deterministic, so its failure counts only if
+ * the seed repeats it.
+ */
 export async function simulateToDigest(plan: Plan): Promise<Digest> {
+  const digest = await simulateOnce(plan);
+  const hasFailed = digest.outcome === 'invalid' || digest.outcome === 'crashed';
+  if (!hasFailed || plan.systemFile === undefined) return digest;
+  if (sameData(digest, await simulateOnce(plan))) return digest;
+  return createNondeterminismDigest(digest, await findDivergence(plan));
+}
+
+async function findDivergence(plan: Plan): Promise<string> {
+  try {
+    const { difference } = await verifyPlan(plan);
+    if (difference !== null) return formatDifference(difference);
+    return 'later runs agree with each other, so some state outlives a run';
+  } catch (error) {
+    return messageOf(error);
+  }
+}
+
+/** An exception becomes the outcome `crashed`. */
+async function simulateOnce(plan: Plan): Promise<Digest> {
   const thrown: string[] = [];
   const onLog = (_: string, log: string): Promise<void> => {
     thrown.push(...findExceptions(log));

@@ -17,7 +17,7 @@ export interface Watch<State> {
   /**
    * Called after each step of a node with its new state. A restarted node has a new state object.
    */
-  look(node: NodeId, state: State): string | null;
+  check(node: NodeId, state: State): string | null;
   /**
    * Called when all faults are healed and nothing changes any more, with the states of all nodes.
    */

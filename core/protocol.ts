@@ -1,3 +1,4 @@
+import type { Json } from './json.ts';
 import type { NodeId } from './node-id.ts';
 
 /**
@@ -28,6 +29,8 @@ export interface Protocol<State, Message> {
   standing?(state: State): RoleInfo;
   /** Whether a decoded value from the network is a valid message. */
   isMessage(value: unknown): value is Message;
+  /** Whether every request is an `Invocation` instead of a `Request`. Default: false. */
+  readonly takesInvocations?: boolean;
 }
 
 /** The argument of a protocol's `init`, which runs at every start of a node. */
@@ -67,7 +70,7 @@ export type Input<Message> =
  * be sent immediately. Persists are numbered 1, 2, 3, … from the server's start and reported by
  * `persisted`.
  */
-export type Effect<Message> =
+export type Effect<Message, Result = Value | readonly Value[]> =
   /** Append these records; they come back from `Durable.records` after a restart. */
   | { readonly kind: 'persist'; readonly records: readonly unknown[] }
   /**
@@ -84,9 +87,20 @@ export type Effect<Message> =
   | {
       readonly kind: 'reply';
       readonly id: number;
-      readonly reply: Reply;
+      readonly reply: Reply<Result>;
       readonly early?: boolean;
     };
+
+/** The effects of a custom protocol. It may reply with any JSON value, and add a line to its node's log. */
+export type ProtocolEffect<Message> =
+  Effect<Message, Json> | { readonly kind: 'log'; readonly message: string };
+
+/** A client's operation as the history records it. `key` is null if it has none. */
+export interface Invocation {
+  readonly op: string;
+  readonly key: string | number | null;
+  readonly value: Json;
+}
 
 /**
  * A client's command. Keys and values are byte strings, one character a byte (Latin-1), so that any
@@ -143,9 +157,9 @@ export type Step = { readonly op: 'get'; readonly key: string } | Write;
 export type Value = string | number | null;
 
 /** A protocol's response to a client request. */
-export type Reply =
+export type Reply<Result = Value | readonly Value[]> =
   /** It took effect. For a transaction, `value` has the result of each step. */
-  | { readonly kind: 'ok'; readonly value: Value | readonly Value[] }
+  | { readonly kind: 'ok'; readonly value: Result }
   /**
    * It definitely did not take effect and never will. Either it was rejected before it could enter
    * a log, or it does not apply to the state (a cas that does not match, an incr of a string).

@@ -184,13 +184,13 @@ export interface SimulationSupport {
 /** What a campaign needs to know about a system to test it well. */
 export interface CampaignHints {
   /** The workloads of a default campaign, which together exercise the system's mechanism. */
-  readonly workloads: readonly string[];
+  readonly workloads?: readonly string[];
   /** The sequential round trips of a typical operation. Swarm testing scales its timing by them. */
   readonly roundTrips: number;
   /** With more concurrent operations than this, some starve on locks. Default: no limit. */
   readonly maxInFlight?: number;
   /** Combinations of settings with the least redundancy at which the guarantees still hold. */
-  readonly minimalRedundancy: readonly Settings[];
+  readonly minimalRedundancy?: readonly Settings[];
   /** Whether such requests may fail for as long as one node is down. Default: they may not. */
   readonly needsAllNodes?: (request: 'read' | 'write', settings: Settings) => boolean;
   /** By workload, the settings without which it cannot succeed. Swarm testing does not vary them. */

@@ -42,7 +42,8 @@ export const runOptions = describeFallbacks({
     description:
       'Plant a known bug in the system, to see whether dtest detects it. See `dtest list bugs`.',
     campaign: 'varied',
-    format: ({ settings: { bug } }) => (bug === 'none' ? undefined : bug),
+    format: ({ settings: { bug }, systemFile }) =>
+      bug === 'none' || systemFile !== undefined ? undefined : bug,
   },
   world: {
     kind: 'text',

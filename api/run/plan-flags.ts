@@ -42,7 +42,7 @@ export function formatSetFlag({ settings }: Plan, system: System): FlagValue {
   return Object.entries(settings).flatMap(([name, value]) => {
     const spec = system.settings.find((each) => each.name === name);
     const isDefault = spec !== undefined && value === defaultOf(spec, settings);
-    return name === 'bug' || isDefault ? [] : `${name}=${value}`;
+    return (name === 'bug' && plan.systemFile === undefined) || isDefault ? [] : `${name}=${value}`;
   });
 }
 

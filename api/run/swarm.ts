@@ -44,7 +44,7 @@ interface SwarmOptions {
   /** The seeds from which this one inherits most of its choices, parent first. */
   readonly ancestors: readonly number[];
   /**
-   * Absent outside the simulator, for custom protocols and in the first revision of the search,
+   * Absent outside the simulator, for custom protocols without `roundTrips`, and in the first revision of the search,
    * which all draw from fewer ranges and do not scale their timing.
    */
   readonly hints?: CampaignHints | undefined;
@@ -107,7 +107,8 @@ export function createSwarm(
         return value === undefined ? [] : [[name, value]];
       });
       const common = { ...Object.fromEntries(drawn), ...hints?.requiredSettings?.[workload] };
-      if (!isWide || hints === undefined) return common;
+      // The rest concerns the settings of the bundled stores.
+      if (!isWide || hints?.minimalRedundancy === undefined) return common;
       const redundancy = stream('redundancy').pick(hints.minimalRedundancy);
       // The settings of such a combination depend on each other.
       const isMinimal =

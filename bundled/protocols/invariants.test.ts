@@ -10,7 +10,7 @@ function checkStates(
 ): (string | null)[] {
   const all: readonly Invariant[] = storeInvariants[store];
   const watch = all.find((each) => each.name === name)?.watch();
-  return states.map(([node, state]) => watch?.look(node, state) ?? null);
+  return states.map(([node, state]) => watch?.check(node, state) ?? null);
 }
 
 interface RaftLook {
@@ -311,9 +311,9 @@ describe('invariants', () => {
     expect(violations).toEqual([null, null]);
     const watch = storeInvariants.paxos.find(({ name }) => name === 'applied once')?.watch();
     const own = { appliedIndex: 3 } as never;
-    watch?.look('n1', own);
+    watch?.check('n1', own);
     Object.assign(own, { appliedIndex: 2 });
-    expect(watch?.look('n1', own)).toBe('n1 went back from index 3 to 2');
+    expect(watch?.check('n1', own)).toBe('n1 went back from index 3 to 2');
   });
 
   it('are skipped under asynchronous replication', () => {

@@ -54,8 +54,8 @@ function skipIfAsync(
       const inner = invariant.watch();
       return {
         ...inner,
-        look(node, state) {
-          return state.agreement.settings.replication === 'async' ? null : inner.look(node, state);
+        check(node, state) {
+          return state.agreement.settings.replication === 'async' ? null : inner.check(node, state);
         },
       };
     },

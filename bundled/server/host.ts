@@ -110,6 +110,7 @@ function createComponents(options: HostOptions, carrier: Carrier): HostComponent
       request: (request, onReply) => requireLoop(components).request(request, onReply),
       cancel: (id) => requireLoop(components).cancel(id),
       info: () => formatInfo(config, nodeStatus(components)),
+      takesInvocations: options.protocol.takesInvocations,
       members: () => components.running?.loop.status().members ?? null,
     }),
     http: createHttpServer(
@@ -155,7 +156,10 @@ async function recover(
     elapsedMs: Math.round(monotonicMs() - startedMs),
   });
   const onTurn = createRoleLogger(() => getRoleInfo(protocol, state), log);
-  const send: PeerTransport['send'] = (to, payload) => components.peers.send(to, payload);
+  const send: PeerTransport['send'] = (to, payload) => {
+    if (to === self) requireLoop(components).message(self, payload);
+    else components.peers.send(to, payload);
+  };
   const loop = createLoop({
     protocol,
     state,
@@ -164,6 +168,7 @@ async function recover(
     send,
     onCrash,
     onTurn,
+    onLog: (message) => log('info', message),
     nowMs,
     schedule,
   });

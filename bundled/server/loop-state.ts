@@ -33,6 +33,8 @@ export interface LoopParts<State, Message> {
   readonly schedule: Schedule;
   /** Called if the protocol throws. Its state is then invalid, and the loop stops. */
   readonly onCrash: (crash: Crash) => void;
+  /** Called with the message of each `log` effect. */
+  readonly onLog?: (message: string) => void;
   /** Called after every turn, for example to detect role changes. */
   readonly onTurn?: () => void;
 }

@@ -4,6 +4,7 @@ import type {
   Counters,
   Effect,
   Input,
+  ProtocolEffect,
   ProtocolStatus,
   Reply,
   Request,
@@ -195,7 +196,7 @@ function step<State, Message>(
  */
 function executeEffect<State, Message>(
   loop: LoopState<State, Message>,
-  effect: Effect<Message>,
+  effect: Effect<Message> | Extract<ProtocolEffect<Message>, { kind: 'log' }>,
 ): void {
   const { log } = loop.options;
   switch (effect.kind) {
@@ -216,6 +217,9 @@ function executeEffect<State, Message>(
     case 'reply':
       if (canExecuteNow(loop, effect)) reply(loop, effect.id, effect.reply);
       else holdReply(loop, effect);
+      return;
+    case 'log':
+      loop.options.onLog?.(effect.message);
   }
 }
 

@@ -1,7 +1,8 @@
 import { registerHooks } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { entryUrl } from '../../core/entry-point.ts';
-import { isProtocolDefinition, toProtocol } from '../protocols/custom/define-protocol.ts';
+import { isProtocolDefinition } from '../protocols/custom/define-protocol.ts';
+import { toProtocol } from '../protocols/custom/to-protocol.ts';
 import { runProgram } from './program.ts';
 
 /**
@@ -10,7 +11,7 @@ import { runProgram } from './program.ts';
  * that a node needs, because a container has nothing else.
  */
 const [, , config, file = ''] = process.argv;
-const apiUrl = entryUrl('bundled/protocols/custom/define-protocol.ts').href;
+const apiUrl = entryUrl('bundled/protocols/custom/node-api.ts').href;
 registerHooks({
   resolve: (specifier, context, next) =>
     specifier === 'dtest' ? { url: apiUrl, shortCircuit: true } : next(specifier, context),

@@ -1,6 +1,6 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { inProcess } from '../testing/in-process.ts';
 
@@ -70,4 +70,72 @@ it('a custom protocol runs in campaigns', async () => {
     ...short,
   );
   expect([valid, combinations?.[0]?.system]).toEqual(['valid', 'majority-register']);
+});
+
+const paxos = join(import.meta.dirname, '../../examples/protocol/paxos.protocol.ts');
+const briefly = ['--nodes', '1', '--time', '1s', '--rate', '30', '--nemesis', 'none'];
+
+function campaign(file: string, ...words: readonly string[]): Promise<Json> {
+  const options = ['--workers', '1', '--save', '0'];
+  return dtest('campaign', '--systems', file, ...options, ...words);
+}
+
+it.each([
+  ['early-promise', 'a promise is durable before it is sent'],
+  ['accept-keeps-promise', 'an acceptor has promised what it accepted'],
+])('the invariants of a custom protocol find %s', async (flaw, invariant) => {
+  const summary = await campaign(paxos, '--set', `flaw=${flaw}`, '--seeds', '5..5');
+  expect([summary.valid, JSON.stringify(summary)]).toEqual([
+    'invalid',
+    expect.stringContaining(invariant),
+  ]);
+});
+
+it('a real node receives what it sends to itself', async () => {
+  const words = ['--system', paxos, '-w', 'local', '--nodes', '1', '-c', '1', '--keys', '1'];
+  const { valid, reason } = await dtest('run', ...words, '--ops', '60', '--nemesis', 'none');
+  expect(valid, reason).toBe('valid');
+});
+
+/** Saves a protocol with one node, whose workload `tally` adds to a number. `result` is the code of a result. */
+function saveTally(name: string, result: string): string {
+  const file = join(folder, `${name}.protocol.ts`);
+  writeFileSync(
+    file,
+    `import { defineProtocol, defineWorkload } from 'dtest';
+    export default defineProtocol({
+      name: '${name}',
+      operations: ['add', 'read'],
+      workloads: [defineWorkload({ name: 'tally', operations: { add: 2, read: null }, reads: ['read'], model: 'counter' })],
+      init: () => ({}),
+      step: () => [],
+      invoke(sums, { id, op, key, value }) {
+        sums[key] = (sums[key] ?? 0) + (op === 'add' ? value : 0);
+        return [{ kind: 'log', message: op + ' handled' }, { kind: 'reply', id, reply: { kind: 'ok', value: ${result} } }];
+      },
+    });`,
+  );
+  return file;
+}
+
+it('a protocol has its own workload and log', async () => {
+  const words = ['--system', saveTally('tally', 'sums[key]'), '-w', 'sim', ...briefly];
+  const { valid, reason, path } = await dtest('run', ...words);
+  expect(valid, reason).toBe('valid');
+  expect(readFileSync(resolve(folder, path, 'nodes/n1/node.log'), 'utf8')).toContain('add handled');
+});
+
+it('a failure that its seed does not repeat is not a violation', async () => {
+  const summary = await campaign(
+    saveTally('random', 'Math.floor(1e9 * Math.random())'),
+    ...briefly,
+    '--seeds',
+    '1..1',
+    '--swarm',
+    'off',
+  );
+  expect([summary.valid, JSON.stringify(summary)]).toEqual([
+    'unknown',
+    expect.stringMatching(/not deterministic.*the first time .* the second time/),
+  ]);
 });

@@ -3,12 +3,16 @@ import { dirname, relative } from 'node:path';
 import type { System } from '../../core/system.ts';
 import {
   type ProtocolDefinition,
-  toProtocol,
+  defineProtocol,
 } from '../../bundled/protocols/custom/define-protocol.ts';
+import { toProtocol } from '../../bundled/protocols/custom/to-protocol.ts';
+import { describeSettings, describeSimulation } from './custom-simulation.ts';
 import { buildServerCommand, serverPorts, inspectNode, openNode } from './server-program.ts';
-import { createSettingSpecs } from '../custom/settings.ts';
 import { listImportedFiles, hashSourceFile } from '../custom/source-file.ts';
 import { createRespClient } from '../resp/client.ts';
+import { toInvocation } from '../resp/invocations.ts';
+import { operationNames } from '../resp/operations.ts';
+import { transactionNames } from '../resp/transactions.ts';
 
 /** The subdirectory of `dataDir` that holds the protocol's source files. */
 const sourceDirectory = 'protocol';
@@ -20,7 +24,8 @@ export function createProtocolSystem(
   definition: ProtocolDefinition<unknown, unknown>,
   path: string,
 ): System {
-  const { name, summary, nodes = 3, operations = ['read', 'write'], settings = {} } = definition;
+  const { name, summary, nodes = 3, workloads = [], invoke } = defineProtocol(definition);
+  const operations = listOperations(definition);
   const protocol = toProtocol(definition);
   const files = collectSourceFiles(path);
   return {
@@ -34,12 +39,18 @@ export function createProtocolSystem(
           open: (withinMs) => openNode(node, withinMs, client),
           clock,
           timeoutMs,
+          ...(invoke !== undefined && { operation: toInvocation }),
         }),
       inspect: inspectNode,
     },
-    traits: { defaultNodes: nodes, statesNodes: definition.nodes !== undefined },
-    settings: createSettingSpecs({ name, settings }),
-    simulation: { createProtocol: () => protocol },
+    traits: {
+      defaultNodes: nodes,
+      statesNodes: definition.nodes !== undefined,
+      hasNoLeader: definition.status === undefined,
+    },
+    extensions: { workloads },
+    settings: describeSettings(name, definition),
+    simulation: { ...describeSimulation(definition), createProtocol: () => protocol },
     launch: {
       ports: serverPorts,
       image: { kind: 'bundled' },
@@ -52,6 +63,15 @@ export function createProtocolSystem(
       files: () => files.texts,
     },
   };
+}
+
+/** Throws if an operation could not reach the protocol. */
+function listOperations(definition: ProtocolDefinition<unknown, unknown>): readonly string[] {
+  const { operations = ['read', 'write'], invoke } = definition;
+  const requests: readonly string[] = [...operationNames, ...transactionNames, 'lookup', 'locate'];
+  const other = operations.find((op) => !requests.includes(op));
+  if (invoke !== undefined || other === undefined) return operations;
+  throw new Error(`expected \`invoke\` in a protocol with the operation "${other}", got none`);
 }
 
 /**

@@ -117,11 +117,12 @@ function serve(connection: Connection, commands: readonly RespCommand[]): void {
 }
 
 function serveOne(connection: Connection, argv: RespCommand, onText: (text: string) => void): void {
-  const { id, simulation } = connection.machine.options;
+  const { id, simulation, protocol } = connection.machine.options;
   simulation.trace?.note(`client ${connection.client.id} of ${id}`, 'asks', argv.join(' '));
   const { loop } = connection.machine.process ?? {};
   const members = (): readonly NodeId[] | null => loop?.status().members ?? null;
-  const plan = planCommand(connection.client, argv, { info: () => '', members });
+  const { takesInvocations } = protocol;
+  const plan = planCommand(connection.client, argv, { info: () => '', members, takesInvocations });
   if (loop === undefined || connection.closed !== null) return;
   if (plan.kind !== 'request') {
     onText(plan.text);

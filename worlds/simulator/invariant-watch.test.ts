@@ -7,7 +7,7 @@ it('watchInvariants reports only the first violation of each invariant', () => {
     name: `below ${limit}`,
     summary: '',
     watch: () => ({
-      look: (_, state) => (state < limit ? null : `${state}`),
+      check: (_, state) => (state < limit ? null : `${state}`),
       atRest: (states) => (states.size < limit ? null : `${states.size} nodes`),
     }),
   });
@@ -15,7 +15,7 @@ it('watchInvariants reports only the first violation of each invariant', () => {
   const watch = watchInvariants([below(3), below(5), below(2)], (violation) =>
     violations.push(violation),
   );
-  for (const state of [1, 4, 4, 6]) watch.look('n1', state);
+  for (const state of [1, 4, 4, 6]) watch.check('n1', state);
   expect(violations).toEqual([
     { invariant: 'below 3', node: 'n1', summary: '4' },
     { invariant: 'below 2', node: 'n1', summary: '4' },

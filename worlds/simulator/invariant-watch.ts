@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/node-id.ts';
 
 /** Checks all invariants of a system on one cluster. */
 export interface InvariantWatch {
-  readonly look: (node: NodeId, state: unknown) => void;
+  readonly check: (node: NodeId, state: unknown) => void;
   readonly atRest: (states: ReadonlyMap<NodeId, unknown>) => void;
 }
 
@@ -22,9 +22,9 @@ export function watchInvariants(
     onInvariantViolation({ invariant, ...where, summary });
   };
   return {
-    look(node, state) {
+    check(node, state) {
       for (const { name, watch } of active) {
-        const summary = watch.look(node, state);
+        const summary = watch.check(node, state);
         if (summary !== null) report(name, summary, node);
       }
     },

@@ -75,6 +75,7 @@ export async function startProcess(options: ProcessOptions): Promise<Process> {
       options.onThrow?.({ node: self, stack: what, input: JSON.stringify(input).slice(0, 2000) });
       options.onEnd(`the protocol threw: ${what}; input: ${JSON.stringify(input)}`);
     },
+    onLog: (message) => options.log('info', message),
     onTurn: () => {
       logRole();
       if (process !== null) options.onTurn(process);

@@ -137,7 +137,7 @@ function createHooks(
   return {
     onTurn(_, state) {
       insight?.turned(id, state);
-      invariantWatch.look(id, state);
+      invariantWatch.check(id, state);
       ambushes.activeTrigger()?.turned?.(id);
     },
     onSync() {
@@ -157,7 +157,8 @@ function createInvariantWatch(
   behavior: BehaviorWatch,
   { system, onInvariantViolation }: WorldOptions,
 ): InvariantWatch {
-  if (onInvariantViolation === undefined) return { look: () => undefined, atRest: () => undefined };
+  if (onInvariantViolation === undefined)
+    return { check: () => undefined, atRest: () => undefined };
   const report = (violation: ReportedViolation): void => {
     // The handler may end the run, which happens through promises.
     time.markPromisesPending();
@@ -167,8 +168,8 @@ function createInvariantWatch(
   const states = watchInvariants(system.simulation?.invariants ?? [], report);
   return {
     ...states,
-    look(node, state) {
-      states.look(node, state);
+    check(node, state) {
+      states.check(node, state);
       const violation = behavior.takeViolation();
       if (violation !== undefined) report(violation);
     },

@@ -16,7 +16,7 @@ const deadIsOut: BalancerInvariant = {
   watch() {
     const last = new WeakMap<BalancerState, number>();
     return {
-      look(node, state) {
+      check(node, state) {
         const seen = last.get(state) ?? 0;
         const { operations, pool, settings } = state;
         const others = pool.backends.filter(
@@ -44,7 +44,7 @@ const neverEmpty: BalancerInvariant = {
   watch() {
     const last = new WeakMap<BalancerState, { refused: number; isAnyUp: boolean }>();
     return {
-      look(node, state) {
+      check(node, state) {
         const { requestsWithoutBackend: refused } = state.counters;
         const isAnyUp = state.pool.backends.some(({ health }) => health.isUp);
         const before = last.get(state) ?? { refused: 0, isAnyUp: true };

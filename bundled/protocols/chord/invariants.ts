@@ -14,7 +14,7 @@ const orderedSuccessors: ChordInvariant = {
   watch() {
     const seen = new Map<NodeId, readonly NodeId[]>();
     return {
-      look(self, { overlay: { successors } }) {
+      check(self, { overlay: { successors } }) {
         if (seen.get(self) === successors) return null;
         seen.set(self, successors);
         let before = self;
@@ -39,7 +39,7 @@ const askedBefore: ChordInvariant = {
   watch() {
     const seen = new Map<NodeId, Observation>();
     return {
-      look(self, { overlay: { place, successors, round } }) {
+      check(self, { overlay: { place, successors, round } }) {
         const before = seen.get(self);
         const isAsBefore = before?.successors === successors && before.round === round;
         if (isAsBefore && before.place === place) return null;
@@ -61,7 +61,7 @@ const oneRing: ChordInvariant = {
   summary:
     'At quiescence, the successor and predecessor of every member are its neighbours on the ring (Zave 2015).',
   watch: () => ({
-    look: () => null,
+    check: () => null,
     atRest(states) {
       const circle = ringMembers(states);
       for (const [at, node] of circle.entries()) {

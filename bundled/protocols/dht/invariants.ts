@@ -15,7 +15,7 @@ export function createOwnerInvariant<Inner, Message>(
     name: 'kept by the owner',
     summary: `At quiescence, the owner of a key has its newest version (${source}).`,
     watch: () => ({
-      look: () => null,
+      check: () => null,
       atRest(states) {
         const nodes = [...states.keys()].filter((node) => {
           const state = states.get(node);

@@ -13,7 +13,7 @@ const bucketsPopulated: KademliaInvariant = {
   summary:
     'At quiescence, a node has a contact in every bucket whose range contains a member (Maymounkov and Mazières 2002, §2.1).',
   watch: () => ({
-    look: () => null,
+    check: () => null,
     atRest(states) {
       const tables = [...states.values()]
         .map(({ overlay }) => overlay)

@@ -18,7 +18,7 @@ export const oneChosenValue: PaxosInvariant = {
     const values: { readonly command: Command; readonly node: NodeId }[] = [];
     const seen = new Map<NodeId, { state: PaxosState; chosen: number }>();
     return {
-      look(node, state) {
+      check(node, state) {
         const { log, chosen } = state;
         let before = seen.get(node);
         if (before?.state !== state) {
@@ -90,7 +90,7 @@ export const monotonicBallots: PaxosInvariant = {
       return `${node} went back in slot ${slot} from ${formatBallot(before.ballot)} to ${formatBallot(ballot)}`;
     });
     return {
-      look(node, state) {
+      check(node, state) {
         const { promised } = state;
         const before = promises.get(node);
         if (before?.state !== state) promises.set(node, { state, promised });
@@ -100,7 +100,7 @@ export const monotonicBallots: PaxosInvariant = {
           }
           before.promised = promised;
         }
-        return accepted.look(node, state);
+        return accepted.check(node, state);
       },
     };
   },
@@ -115,7 +115,7 @@ export const earlierReports: PaxosInvariant = {
   summary:
     'A promise reports what was accepted in earlier ballots (Paxos Made Simple §2.2, phase 1b).',
   watch: () => ({
-    look(node, { role }) {
+    check(node, { role }) {
       if (role.kind !== 'preparing') return null;
       const { reports } = role.promises;
       const slot = lastSlot(reports);
@@ -138,7 +138,7 @@ interface Accepted {
 function watchNewAccepts(checkAccept: (accepted: Accepted) => string | null): Watch<PaxosState> {
   const seen = new Map<NodeId, { state: PaxosState; entries: (Entry | undefined)[] }>();
   return {
-    look(node, state) {
+    check(node, state) {
       let before = seen.get(node);
       if (before?.state !== state) {
         before = { state, entries: [] };

@@ -18,7 +18,7 @@ export const oneConfigurationPerSlot: Invariant<PaxosState> = {
     /** The last checked slot of each leader. */
     const seen = new Map<NodeId, { readonly role: Leading; slot: number }>();
     return {
-      look(node, { role }) {
+      check(node, { role }) {
         if (role.kind !== 'leading') return null;
         let before = seen.get(node);
         if (before?.role !== role) {

@@ -23,7 +23,7 @@ export const durablePromises: Invariant<PaxosState> = {
     /** For a node that is down, the last state of its previous incarnation. */
     const known = new Map<NodeId, ProposerState>();
     return {
-      look(node, state) {
+      check(node, state) {
         const { role } = state;
         const count = promisesOf(role).length;
         const before = known.get(node);

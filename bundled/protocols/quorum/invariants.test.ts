@@ -15,7 +15,7 @@ function nodeNamed(self: string): QuorumState {
 function watchFor(name: string): (state: QuorumState) => string | null {
   const watch = quorumInvariants.find((each) => each.name === name)?.watch();
   if (watch === undefined) throw new Error(`expected an invariant named ${name}`);
-  return (state) => watch.look(state.self, state);
+  return (state) => watch.check(state.self, state);
 }
 
 describe("the quorum register's invariants detect", () => {
@@ -25,22 +25,22 @@ describe("the quorum register's invariants detect", () => {
     const other = nodeNamed('n2');
     storeIfNewer(one, 'k', first);
     storeIfNewer(other, 'k', first);
-    expect([look(one), look(other)]).toEqual([null, null]);
+    expect([check(one), check(other)]).toEqual([null, null]);
     storeIfNewer(one, 'l', first);
     storeIfNewer(other, 'l', { ...first, value: 'y' });
-    expect([look(one), look(other)]).toEqual([null, expect.stringContaining('two values')]);
+    expect([check(one), check(other)]).toEqual([null, expect.stringContaining('two values')]);
   });
 
   it('a node that reverts to an older value', () => {
     const look = watchFor('never older');
     const node = nodeNamed('n1');
     storeIfNewer(node, 'k', first);
-    expect(look(node)).toBeNull();
+    expect(check(node)).toBeNull();
     storeIfNewer(node, 'k', second);
-    expect(look(node)).toBeNull();
+    expect(check(node)).toBeNull();
     node.held.delete('k');
     storeIfNewer(node, 'k', first);
-    expect(look(node)).toContain('went back');
+    expect(check(node)).toContain('went back');
   });
 
   it('a settled value that is not, or no longer, on a quorum', () => {
@@ -49,8 +49,8 @@ describe("the quorum register's invariants detect", () => {
     const other = nodeNamed('n2');
     storeIfNewer(other, 'k', first);
     markSettled(one, 'k', first);
-    expect([look(other), look(one)]).toEqual([null, null]);
-    expect(look(nodeNamed('n2'))).toContain('stored on only n1');
+    expect([check(other), check(one)]).toEqual([null, null]);
+    expect(check(nodeNamed('n2'))).toContain('stored on only n1');
     const alone = nodeNamed('n3');
     markSettled(alone, 'k', second);
     expect(watchFor('held by a quorum')(alone)).toContain('stored on only n3');

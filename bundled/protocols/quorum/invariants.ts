@@ -43,7 +43,7 @@ const uniqueTimestamps: QuorumInvariant = {
     const changes = trackChanges();
     const values = new Map<string, string | null>();
     return {
-      look(node, state) {
+      check(node, state) {
         for (const [key, { cell }] of changes(node, state)) {
           const name = `${cell.count} ${cell.writer} ${key}`;
           const first = values.get(name);
@@ -65,7 +65,7 @@ const neverOlder: QuorumInvariant = {
   watch() {
     const changes = trackChanges();
     return {
-      look(node, state) {
+      check(node, state) {
         for (const [key, { cell }, before] of changes(node, state)) {
           if (before === undefined || !isLater(before.cell, cell)) continue;
           return `${node} went back from ${formatTimestamp(before.cell)} to ${formatTimestamp(cell)} under key ${key}`;
@@ -94,7 +94,7 @@ const heldByQuorum: QuorumInvariant = {
       return `${formatTimestamp(cell)} of key ${key} was settled, but it or a later version is stored on ${nodes === '' ? 'no node' : `only ${nodes}`}`;
     };
     return {
-      look(node, state) {
+      check(node, state) {
         const isRestarted = states.get(node) !== state;
         states.set(node, state);
         const { writeQuorum } = state.settings;

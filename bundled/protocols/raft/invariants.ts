@@ -15,7 +15,7 @@ export const electionSafety: RaftInvariant = {
   watch() {
     const leaders = new Map<number, NodeId>();
     return {
-      look(_, { role, term, self }) {
+      check(_, { role, term, self }) {
         if (role !== 'leader') return null;
         const leader = leaders.get(term);
         if (leader === undefined) leaders.set(term, self);
@@ -33,7 +33,7 @@ export const leaderAppendOnly: RaftInvariant = {
   watch() {
     const seen = new Map<NodeId, { term: number; lastIndex: number; last: Entry | undefined }>();
     return {
-      look(node, { role, term, log }) {
+      check(node, { role, term, log }) {
         const before = seen.get(node);
         if (role !== 'leader') {
           if (before !== undefined) seen.delete(node);
@@ -88,7 +88,7 @@ export const logMatching: RaftInvariant = {
       return isSame ? null : describeMismatch(index, first, { entry, previousTerm });
     };
     return {
-      look(node, { log }) {
+      check(node, { log }) {
         const before = seen.get(node) ?? [];
         seen.set(node, before);
         // A truncated entry may return as the same object, after other entries than before.
@@ -137,7 +137,7 @@ export const leaderCompleteness: RaftInvariant = {
     /** The last term in which each node was seen as leader. */
     const led = new Map<NodeId, number>();
     return {
-      look(_, state) {
+      check(_, state) {
         const { log, commitIndex, term, role, self } = state;
         for (let index = committed.length + 1; index <= commitIndex; index++) {
           committed.push({ term: termAt(log, index), inTerm: term });
@@ -175,7 +175,7 @@ export const stateMachineSafety: RaftInvariant = {
     const terms: number[] = [];
     const seen = new Map<NodeId, { state: RaftState; commitIndex: number }>();
     return {
-      look(node, state) {
+      check(node, state) {
         const { log, commitIndex } = state;
         let before = seen.get(node);
         if (before?.state !== state) {

@@ -18,7 +18,7 @@ export const quorumIntersection: Invariant<RaftState> = {
   watch() {
     const seen = new WeakSet<IndexedConfiguration>();
     return {
-      look(node, { log: { configurations } }) {
+      check(node, { log: { configurations } }) {
         for (let at = configurations.length - 1; at > 0; at--) {
           const before = configurations[at - 1];
           const after = configurations[at];
@@ -44,7 +44,7 @@ export const commitBeforeChange: Invariant<RaftState> = {
   summary:
     'A leader commits an entry of its term before it changes the members (Ongaro 2015, on raft-dev).',
   watch: () => ({
-    look(node, { role, term, log, commitIndex }) {
+    check(node, { role, term, log, commitIndex }) {
       const { index } = activeConfiguration(log);
       if (role !== 'leader' || index <= commitIndex) return null;
       if (termAt(log, index) !== term || termAt(log, commitIndex) === term) return null;

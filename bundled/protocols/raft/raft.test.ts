@@ -35,7 +35,7 @@ describe('Raft', () => {
     const { cluster } = elected({
       onSend: (each) => sent.push(each),
       invariants: [
-        { name: 'count', watch: () => ({ look: (_n, _s, input) => (steps.push(input), null) }) },
+        { name: 'count', watch: () => ({ check: (_n, _s, input) => (steps.push(input), null) }) },
       ],
     });
     sent.length = 0;

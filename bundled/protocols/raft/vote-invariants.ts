@@ -18,7 +18,7 @@ export const durableVotes: Invariant<RaftState> = {
     /** For a node that is down, the last state of its previous incarnation. */
     const known = new Map<NodeId, ElectionState>();
     return {
-      look(node, state) {
+      check(node, state) {
         const { term, vote, role } = state;
         const before = known.get(node);
         const isSame =

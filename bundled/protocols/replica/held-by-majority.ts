@@ -38,7 +38,7 @@ export function createMajorityInvariant<Inner>(
       const states = new Map<NodeId, Seen<Inner>>();
       let haveMembersChanged = false;
       return {
-        look(node, state) {
+        check(node, state) {
           const members = staticMembers(state.agreement);
           haveMembersChanged ||= members === null;
           if (members === null || haveMembersChanged) return null;

@@ -30,7 +30,7 @@ export function toReplicaInvariant<Inner>(
     watch() {
       const inner = invariant.watch();
       return {
-        look: (node, { agreement }) => inner.look(node, agreement),
+        check: (node, { agreement }) => inner.check(node, agreement),
         atRest(states) {
           const inside = [...states].map(([node, { agreement }]) => [node, agreement] as const);
           return inner.atRest?.(new Map(inside)) ?? null;
@@ -54,7 +54,7 @@ function oneCommandPerIndex<Inner>(entryAt: EntryAt<Inner>): Invariant<ReplicaSt
       const commands: { readonly command: Command; readonly node: NodeId }[] = [];
       const seen = new Map<NodeId, Progress>();
       return {
-        look(node, state) {
+        check(node, state) {
           const before = progressOf(seen, node, state);
           const from = before.appliedIndex + 1;
           before.appliedIndex = state.appliedIndex;
@@ -82,7 +82,7 @@ function monotonicApply<Inner>(): Invariant<ReplicaState<Inner>> {
     watch() {
       const seen = new Map<NodeId, Progress>();
       return {
-        look(node, state) {
+        check(node, state) {
           const before = progressOf(seen, node, state);
           const { appliedIndex } = before;
           before.appliedIndex = state.appliedIndex;
@@ -99,7 +99,7 @@ function convergence<Inner>(): Invariant<ReplicaState<Inner>> {
     name: 'convergence',
     summary: 'Replicas that have applied the same commands are in the same state.',
     watch: () => ({
-      look: () => null,
+      check: () => null,
       atRest(states) {
         const firsts = new Map<number, { readonly node: NodeId; readonly machine: KvMachine }>();
         for (const [node, { appliedIndex, machine }] of states) {

@@ -10,7 +10,7 @@ const oneOwner: Invariant<RingState> = {
     const states = new Map<NodeId, RingState>();
     const seen = new WeakMap<RingState, number>();
     return {
-      look(node, state) {
+      check(node, state) {
         const { slotsGiven, slotsTaken, slotsDropped } = state.counters;
         const moves = slotsGiven + slotsTaken + slotsDropped;
         if (seen.get(state) === moves) return null;

@@ -19,7 +19,7 @@ export function perShard(invariant: Invariant<ReplicaState<RaftState>>): ShardsI
       /** The step count of each group at the last check, by the groups of one incarnation. */
       const seen = new WeakMap<readonly Group[], number[]>();
       return {
-        look(node, { groups }) {
+        check(node, { groups }) {
           let steps = seen.get(groups);
           if (steps === undefined) seen.set(groups, (steps = groups.map(() => -1)));
           for (let shard = 0; shard < groups.length; shard++) {
@@ -27,7 +27,7 @@ export function perShard(invariant: Invariant<ReplicaState<RaftState>>): ShardsI
             if (group === undefined || steps[shard] === group.steps) continue;
             steps[shard] = group.steps;
             const watch = (watches[shard] ??= invariant.watch());
-            const violation = watch.look(node, group.replica);
+            const violation = watch.check(node, group.replica);
             if (violation !== null) return `shard ${shard}: ${violation}`;
           }
           return null;
@@ -73,7 +73,7 @@ const committedOnlyIfPrepared: ShardsInvariant = {
     const decided = new Set<string>();
     const seen = new Map<NodeId, { state: ShardsState; heights: number[]; held: Set<string>[] }>();
     return {
-      look(node, state) {
+      check(node, state) {
         let before = seen.get(node);
         if (before?.state !== state) {
           before = { state, heights: [], held: state.groups.map(() => new Set()) };
@@ -113,7 +113,7 @@ const nothingLeftOpen: ShardsInvariant = {
   name: 'nothing left open',
   summary: 'At quiescence, every transaction is resolved on all shards and no key is locked.',
   watch: () => ({
-    look: () => null,
+    check: () => null,
     atRest(states) {
       for (const [node, { groups }] of states) {
         for (const [shard, group] of groups.entries()) {

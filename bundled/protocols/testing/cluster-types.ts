@@ -82,7 +82,7 @@ export interface StepInvariant<State> {
    * Starts checking one run. `look` is called after each step of any node with the kind of input,
    * and returns a violation or null. It must not modify the state.
    */
-  watch(): { look(node: NodeId, state: State, input: string): string | null };
+  watch(): { check(node: NodeId, state: State, input: string): string | null };
 }
 
 /** A node of the cluster. Its disk survives crashes. */

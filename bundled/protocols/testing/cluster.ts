@@ -54,7 +54,7 @@ export function createTestCluster<State, Message>(
   for (const invariant of options.invariants ?? []) {
     const watch = invariant.watch();
     watchers.push((...step) => {
-      const violation = watch.look(...step);
+      const violation = watch.check(...step);
       if (violation !== null)
         throw new InvariantViolation(invariant.name, `${violation} at ${run.clockMs} ms`);
     });

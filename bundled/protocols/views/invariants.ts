@@ -12,7 +12,7 @@ const viewAgreement: ViewInvariant = {
   watch() {
     const known = new Map<number, string>();
     return {
-      look(node, { view: { number, members } }) {
+      check(node, { view: { number, members } }) {
         const names = members.join(', ');
         const first = known.get(number) ?? names;
         known.set(number, first);
@@ -70,7 +70,7 @@ const storedOnAllMembers: ViewInvariant = {
       return null;
     };
     return {
-      look(node, state) {
+      check(node, state) {
         const isRestarted = states.get(node) !== state;
         states.set(node, state);
         const isNewView = views.get(node) !== state.view.number;
@@ -94,7 +94,7 @@ const primaryCompleteness: ViewInvariant = {
     const committed: (Committed | undefined)[] = [];
     const led = new Map<NodeId, number>();
     return {
-      look(node, state) {
+      check(node, state) {
         const { log, view } = state;
         if (state.commitIndex >= committed.length) recordCommitted(committed, state);
         if (!isPrimary(state) || led.get(node) === view.number) return null;

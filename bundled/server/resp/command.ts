@@ -43,6 +43,8 @@ export interface ServerInfo {
   info(): string;
   /** Returns the voters known to this node, for MEMBERS GET, or null if membership is static. */
   members(): readonly NodeId[] | null;
+  /** Whether the protocol takes INVOKE, and no other request. */
+  readonly takesInvocations?: boolean | undefined;
 }
 
 export type Command = (

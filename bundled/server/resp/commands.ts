@@ -1,4 +1,4 @@
-import type { Write } from '../../../core/protocol.ts';
+import type { Request, Write } from '../../../core/protocol.ts';
 import { clusterCommands } from './cluster-commands.ts';
 import type { Client, Command, CommandSpec, CommandAction, ServerInfo } from './command.ts';
 import {
@@ -9,6 +9,7 @@ import {
   renderBulk3,
   renderList,
   renderInteger,
+  renderJson,
   renderOk,
   renderSetIfAbsent,
 } from './reply-text.ts';
@@ -40,7 +41,7 @@ function planSingleCommand(
   server: ServerInfo,
 ): CommandAction {
   const [name = '', ...args] = argv;
-  const spec = table.get(name.toLowerCase());
+  const spec = (server.takesInvocations === true ? invocationTable : table).get(name.toLowerCase());
   if (spec === undefined) {
     return { kind: 'reply', text: error('ERR', `unknown command '${sanitize(name)}'`) };
   }
@@ -104,6 +105,20 @@ const table = new Map(
     ...dataCommands,
   }),
 );
+
+const invocationTable = new Map(
+  Object.entries({ ...serverCommands, invoke: withArity(1, invoke) }),
+);
+
+/** `INVOKE json` passes an operation to a custom protocol, and returns its result as JSON. */
+function invoke(_client: Client, [bytes = '']: readonly string[]): CommandAction {
+  try {
+    const request = JSON.parse(Buffer.from(bytes, 'latin1').toString()) as Request;
+    return { kind: 'request', request, render: renderJson };
+  } catch {
+    return syntaxError('INVOKE takes an operation as JSON');
+  }
+}
 
 function withArity(count: number, run: Command): CommandSpec {
   return { minArgs: count, maxArgs: count, run };

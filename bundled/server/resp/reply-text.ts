@@ -40,6 +40,9 @@ export const renderOk = renderWith(() => okText);
 export const renderBulk = renderWith((value) => bulk(value === null ? null : String(value)));
 export const renderBulk3 = renderWith((value) => (value === null ? nullText : bulk(String(value))));
 export const renderInteger = renderWith((value) => integer(Number(value ?? 0)));
+export const renderJson = renderWith((value) =>
+  bulk(Buffer.from(JSON.stringify(value ?? null)).toString('latin1')),
+);
 
 /** Encodes the reply to SETNX: 1 if the key was set, and 0 if it already existed. */
 export const renderSetIfAbsent: Render = (reply) => {

@@ -8,6 +8,7 @@ export function mustServeEverything(test: Test): boolean {
   return (
     world.time !== undefined &&
     system.simulation?.campaign !== undefined &&
+    system.file === undefined &&
     !isFirstRevision(plan) &&
     listViolatedAssumptions(test).length === 0
   );

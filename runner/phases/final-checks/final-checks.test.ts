@@ -130,7 +130,7 @@ describe('with a fault that is not healed', () => {
 
   it('an invariant violation names the fault, which is not in the history', () => {
     const watch = () => ({
-      look: (_: string, state: unknown) =>
+      check: (_: string, state: unknown) =>
         (state as QuorumState).held.has('probe-10') ? 'a late key was written' : null,
     });
     const invariants = [{ name: 'no late key', summary: '', watch }];

@@ -1,0 +1,20 @@
+import type { Op } from '../../core/event.ts';
+import { encodeValue, decodeStoredValue } from '../json-bytes.ts';
+import { failOutcome, isRejection, okOutcome } from '../custom/outcomes.ts';
+import type { RespOperation } from './operations.ts';
+
+/** Sends any operation unchanged to a protocol that has `invoke`. Its result means what a custom client's does. */
+export function toInvocation(operation: Op): RespOperation {
+  const { op, key = null, value } = operation;
+  return {
+    words: ['INVOKE', encodeValue({ op, key, value })],
+    isRead: op === 'read',
+    interpret(reply) {
+      if (reply.kind !== 'bulk' || reply.value === null) return undefined;
+      const result = decodeStoredValue(reply.value);
+      return isRejection(operation, result)
+        ? failOutcome('mismatch', 'its state does not allow it')
+        : okOutcome(operation, result);
+    },
+  };
+}
