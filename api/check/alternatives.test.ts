@@ -158,6 +158,13 @@ it('takes a read of "" during the first append for the initial value', async () 
   });
 });
 
+it('asks what the key of a transaction means', async () => {
+  const events = [0, 1].flatMap((key) =>
+    ['invoke', 'ok'].map((type) => ({ process: 0, type, f: 'txn', key, value: [['w', 'x', key]] })),
+  );
+  await expect(check({ events })).rejects.toThrow('--model multi-register');
+});
+
 it('shows the violation that remains if the registers start as zero', async () => {
   const { verdict, notes } = await checkRows([read(0), ['write', 4], ['write', 5], read(4)]);
   expect(verdict.valid).toBe('invalid');

@@ -1,4 +1,4 @@
-import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
+import { type HistoryEvent, type Key, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { valueKey } from '../models/value.ts';
 import { type MicroOperation, isMicroOperation } from './transactions.ts';
@@ -60,6 +60,8 @@ interface Traits {
   readonly updateResults: ReadonlySet<boolean>;
   /** Whether a cas expected null, which stands for an absent key. */
   readonly expectsNull: boolean;
+  /** Whether transactions have different keys of their own. */
+  readonly hasKeyedTransactions: boolean;
   /** Whether a read in a transaction returned a list. */
   readonly readsListsInTransactions: boolean;
   /** Whether a read is marked as final, as in Maelstrom's workloads of eventual consistency. */
@@ -78,6 +80,7 @@ function collectTraits(events: Iterable<HistoryEvent>): Traits {
   const reads = new Set<ValueKind>();
   const microOperations = new Set<string>();
   const written = new Set<string>();
+  const transactionKeys = new Set<Key>();
   let hasTokens = false;
   const updateResults = new Set<boolean>();
   let hasBooleanElements = false;
@@ -109,6 +112,8 @@ function collectTraits(events: Iterable<HistoryEvent>): Traits {
     }
     if (event.phase !== 'invoke') continue;
     if (event.final === true) hasFinalReads = true;
+    if (event.op === 'txn' && event.key !== undefined && transactionKeys.size < 2)
+      transactionKeys.add(event.key);
     if (event.op === 'add') write(event.key ?? null, event.value);
     if (!Array.isArray(event.value)) continue;
     if (event.op === 'cas' && event.value[0] === null) expectsNull = true;
@@ -125,6 +130,7 @@ function collectTraits(events: Iterable<HistoryEvent>): Traits {
     hasTokens,
     updateResults: hasBooleanElements ? new Set() : updateResults,
     expectsNull,
+    hasKeyedTransactions: transactionKeys.size > 1,
     readsListsInTransactions,
     hasFinalReads,
     hasListsWritten,
@@ -152,6 +158,13 @@ function byTransactions(traits: Traits): CheckerGuess | null {
   const { names, microOperations, readsListsInTransactions, hasUniqueWrites } = traits;
   if (!names.has('txn')) return null;
   if (names.size > 1) return null;
+  if (traits.hasKeyedTransactions) {
+    return {
+      kind: 'unknown',
+      reason:
+        'transactions have a key besides those that they access; if each such key is a separate object, use --model multi-register, and otherwise choose --checker rw-register or list-append, which ignore it',
+    };
+  }
   if (microOperations.has('append')) return known('list-append');
   if (readsListsInTransactions && microOperations.size === 1) return known('list-append');
   // Dependencies between transactions can only be inferred if each value is written once.

@@ -77,7 +77,8 @@ export class RecordMapper {
     const mapped: HistoryRecord[] = [];
     for (const record of batch) {
       const result = this.call(record);
-      if (result === null) this.skipped++;
+      if (result === null || (result as { readonly op?: unknown } | undefined)?.op === null)
+        this.skipped++;
       else if (!Array.isArray(result)) mapped.push(this.convert(result, record));
       else for (const each of result) mapped.push(this.convert(each, record));
     }

@@ -15,10 +15,46 @@ export const textLines: HistoryFormat = {
 };
 
 function* readLines(chunks: Iterable<string>, { file }: ReadOptions): Generator<HistoryRecord> {
+  let titles: readonly string[] = [];
+  let hasRecord = false;
   for (const { text, number } of splitLines(chunks, file)) {
     const where = { file, line: number };
-    if (!/^\s*(?:$|# |\/\/ )/.test(text)) yield { fields: parseLine(text, where), where, text };
+    if (/^\s*(?:# |\/\/ )/.test(text)) {
+      if (!hasRecord)
+        titles = text
+          .trim()
+          .split(/[\s,]+/)
+          .slice(1);
+    } else if (text.trim() !== '') {
+      const fields = parseLine(text, where);
+      if (!hasRecord && !areTitlesOf(titles, fields)) titles = [];
+      hasRecord = true;
+      yield {
+        fields: areTitlesOf(titles, fields) ? addTitles(titles, fields) : fields,
+        where,
+        text,
+      };
+    }
   }
+}
+
+const minTitles = 4;
+
+/** The comment above the first record may be a header, with a name for each word. */
+function areTitlesOf(titles: readonly string[], { words, ...named }: JsonObject): boolean {
+  return (
+    titles.length >= minTitles &&
+    Array.isArray(words) &&
+    words.length === new Set(titles).size &&
+    Object.keys(named).length === 0 &&
+    titles.every((title) => /^[A-Za-z_]\w*$/.test(title))
+  );
+}
+
+/** A mapping function can still read `words`. */
+function addTitles(titles: readonly string[], { words }: JsonObject): JsonObject {
+  const fields = Object.fromEntries(titles.map((title, at) => [title, (words as Json[])[at]]));
+  return Object.defineProperty(fields, 'words', { value: words, enumerable: false });
 }
 
 const quoted = String.raw`"(?:\\.|[^"\\])*"`;

@@ -93,6 +93,26 @@ it('leaves a single gap if it recognizes no operation', async () => {
   expect(readFileSync(output, 'utf8')).toContain('return TODO;');
 });
 
+it('does not take a failed read for one that found nothing', async () => {
+  const read = { op: 'get', applied: false, outcome: 'success' };
+  const rows = [1, 2, 3, 4, 5, 6].flatMap((n) => [
+    { op: 'put', value: `v${n}`, applied: true, found: false, outcome: 'success' },
+    { ...read, result: `v${n}`, found: true },
+    { ...read, result: '', found: false, outcome: 'failed' },
+  ]);
+  const { file, output } = save('failed', [{ ...read, result: '', found: false }, ...rows]);
+  expect((await writeMapping([file], { output })).json).toMatchObject({ gaps: [] });
+  const checked = await checkFiles([file], checkFlagsFor({ mapping: output }));
+  expect(checked.text).toMatch(/^VALID [^]*get 7 ok, 6 failed/);
+});
+
+it('reads the names of columns from a comment', async () => {
+  const file = join(directory, 'titled.txt');
+  const lines = ['# client op key value start end', '1 put a x 10 20', '2 get a x 30 40'];
+  writeFileSync(file, lines.join('\n'));
+  expect((await checkFiles([file], checkFlagsFor({ format: 'lines' }))).text).toMatch(/^VALID /);
+});
+
 it('names the line of a record inside an indented object', async () => {
   const [file, output] = [join(directory, 'indented.json'), join(directory, 'indented.ts')];
   const ops = [put, get].map((row, at) => ({ ...row, start: at, end: at + 0.5 }));

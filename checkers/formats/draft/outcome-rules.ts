@@ -180,7 +180,11 @@ export function writeOutcomeRules(
       : rule;
   const indeterminate = select('info').filter(({ isError }) => !isError);
   emit(indeterminate.map(dispute));
-  emit(select('not-found'));
+  // A flag such as `found` is also false if the read failed, so it decides last.
+  const { flags = [], words = [] } = Object.groupBy(select('not-found'), ({ values }) =>
+    values.includes(false) ? 'flags' : 'words',
+  );
+  emit(words);
   // "Failed" beside an unknown error may mean that the client only stopped waiting.
   const isDisputed = (reply: Reply): boolean =>
     erroneous.has(reply) && !queries.has(reply.draft.op ?? '') && reply.draft.op !== 'cas';
@@ -205,6 +209,7 @@ export function writeOutcomeRules(
     lines.push(`if (!${values}.includes(${code} ?? null)) return 'info';`);
   }
   for (const reply of erroneous) remaining.delete(reply);
+  emit(flags);
   emit(gaps.flatMap((rule) => widenAbsence(rule, [...remaining])));
   emit(mergeGaps(drafts.flatMap((draft) => listPlaceholders(draft, drafts, [...remaining]))));
   const guards = sources
@@ -228,8 +233,11 @@ function isSuccess({ column, values, replies }: Rule, open: readonly Reply[]): b
       (reply) =>
         !drafts.has(reply.draft) || (own.has(reply) && (reply.draft.op !== 'cas' || hasFailures)),
     );
-  if (values.includes(null) || values.includes(false)) return false;
   const hasResults = new Set(results).size >= minSuccesses;
+  // A flag that is meant for updates is false in all reads.
+  if (values.includes(false))
+    return hasResults && open.every((reply) => own.has(reply) || !drafts.has(reply.draft));
+  if (values.includes(null)) return false;
   const signals = values.map((value) => readWords(value));
   return signals.every((signal) => signal === undefined)
     ? isOnlyValue || hasResults
@@ -398,10 +406,10 @@ function formatRule(rule: Rule): readonly string[] {
   const counts = [...Map.groupBy(replies, ({ draft }) => draft.kind.value)].map(
     ([kind, { length }]) => `${length} × ${formatValue(kind)}`,
   );
-  const { where, text } = replies[0]?.exchange.reply ?? { where: { line: 0 }, text: '' };
+  const { where, fields } = replies[0]?.exchange.reply ?? { where: { line: 0 }, fields: {} };
   return [
     formatComment(
-      `What is the outcome of these (${counts.join(', ')})? Line ${where.line}: ${text}`,
+      `What is the outcome of these (${counts.join(', ')})? Line ${where.line}: ${JSON.stringify(fields)}`,
     ),
     `if (${condition}) return ${gapMarker};`,
   ];

@@ -31,7 +31,7 @@ interface ValueSearch extends ReadBackSearch {
 const minHits = 3;
 
 const unknownNameHint =
-  "Write a name such as 'get', 'put' or 'delete' (see dtest list models), or return null to skip it.";
+  "Write a name such as 'get', 'put' or 'delete' (see dtest list models), or null to skip it.";
 
 const registerOperations = new Set(['read', 'write', 'get', 'put', 'cas', 'delete']);
 
