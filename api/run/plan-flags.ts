@@ -38,11 +38,11 @@ export function formatUpgradeFlag({ upgrade }: Plan): FlagValue {
 }
 
 /** Lists the settings that differ from the system's defaults. The planted bug has its own flag. */
-export function formatSetFlag({ settings }: Plan, system: System): FlagValue {
+export function formatSetFlag({ settings, systemFile }: Plan, system: System): FlagValue {
   return Object.entries(settings).flatMap(([name, value]) => {
     const spec = system.settings.find((each) => each.name === name);
     const isDefault = spec !== undefined && value === defaultOf(spec, settings);
-    return (name === 'bug' && plan.systemFile === undefined) || isDefault ? [] : `${name}=${value}`;
+    return (name === 'bug' && systemFile === undefined) || isDefault ? [] : `${name}=${value}`;
   });
 }
 
