@@ -46,6 +46,7 @@ export {
 } from './core/event.ts';
 export { type History, type Operation, historyOf, operationsOf } from './core/history.ts';
 export type { Fault, FaultContext, FaultTime, Nemesis } from './core/nemesis.ts';
+export type { Statement, StatementAction, StatementMoment } from './core/statement.ts';
 export type { FaultCluster, FaultNode } from './core/fault-cluster.ts';
 export type { DiskFault, Link, LinkImpairments } from './core/cluster.ts';
 export type { NodeId } from './core/node-id.ts';

@@ -39,6 +39,8 @@ export function collectFaultNeeds(nemeses: readonly (Nemesis | undefined)[]): Fa
     linkFaults: nemeses.some((nemesis) => nemesis?.requires?.cutsLinks === true),
     linkImpairments: nemeses.some((nemesis) => nemesis?.requires?.impairsLinks === true),
     clientFaults: nemeses.some((nemesis) => nemesis?.requires?.cutsClients === true),
+    statements: nemeses.some((nemesis) => nemesis?.requires?.intercepts !== undefined),
+    clientStatements: nemeses.some((nemesis) => nemesis?.requires?.intercepts === 'all'),
     changed: [...new Set(nemeses.flatMap((nemesis) => nemesis?.requires?.changes ?? []))],
   };
 }

@@ -5,6 +5,7 @@ import type { JsonObject } from './json.ts';
 import type { NodeId } from './node-id.ts';
 import type { Tally } from './real-node.ts';
 import type { Rng } from './rng.ts';
+import type { StatementRoute } from './statement.ts';
 import type { NodeStatus } from './node-status.ts';
 
 /** The state of the cluster when a fault's targets are chosen. */
@@ -15,6 +16,8 @@ export interface FaultContext {
   readonly otherNodes?: readonly NodeId[];
   /** The nodes of a second role, if a link fault must affect only the links to them. */
   readonly peers?: readonly NodeId[];
+  /** Who can call whom through a statement proxy. Absent if the cluster has none. */
+  readonly routes?: readonly StatementRoute[];
   /** The current leader, if it is known. In a sharded cluster, the leader of one shard. */
   readonly leader: NodeId | undefined;
   /** The leaders of all shards. Default: only `leader`. */
@@ -109,7 +112,10 @@ export interface Nemesis {
   inject(fault: Fault, cluster: FaultCluster, signal?: AbortSignal): Promise<JsonObject>;
   /** Keeps acting on real nodes while the fault is active. The fault is healed when this resolves. */
   sustain?(fault: Fault, cluster: FaultCluster, time: FaultTime): Promise<Tally>;
-  /** Heals the fault from any state and verifies that. Idempotent. */
+  /**
+   * Heals the fault from any state and verifies that. Idempotent. A `summary` in the result
+   * replaces that of the fault in reports.
+   */
   heal(fault: Fault, cluster: FaultCluster): Promise<JsonObject>;
 }
 
@@ -150,6 +156,8 @@ export interface FaultRequirements {
   readonly impairsLinks?: boolean;
   /** It cuts the links between clients and nodes. */
   readonly cutsClients?: boolean;
+  /** It intercepts the statements of nodes, or also those of clients; see `FaultCluster.statements`. */
+  readonly intercepts?: 'nodes' | 'all';
   /** The part of a real node that it changes. */
   readonly changes?: 'disk' | 'files' | 'clock' | 'wall-clock';
 }

@@ -20,9 +20,11 @@ export function listStatementRoutes(
       caller,
       callee: typeof server === 'string' ? server : role,
     })),
-    ...called.flatMap((role) =>
-      role.nodes.map((callee) => ({ protocol: 'http', caller, callee }) as const),
-    ),
+    ...called
+      .filter(({ listens }) => listens !== false)
+      .flatMap((role) =>
+        role.nodes.map((callee) => ({ protocol: 'http', caller, callee }) as const),
+      ),
   ];
   return [
     ...services.flatMap((role) => {

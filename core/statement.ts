@@ -18,7 +18,7 @@ export const clientCaller = '.clients';
 /** The two ends of a proxy. */
 export interface StatementRoute {
   readonly protocol: StatementProtocol;
-  /** A node, or `clientCaller`. */
+  /** A node, or `.clients` for dtest's own clients. */
   readonly caller: NodeId;
   /** A node, or the name of a role whose server dtest did not start. */
   readonly callee: NodeId;
@@ -76,6 +76,7 @@ export type StatementMoment = 'before' | 'after';
  */
 export type StatementFailure = 'failover' | 'conflict';
 
+/** What a proxy does in place of passing a statement or its reply on at once. */
 export type StatementAction =
   /** Ends both connections. The caller receives RST (`reset`) or FIN (`close`). */
   | { readonly kind: 'reset' | 'close' }

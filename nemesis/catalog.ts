@@ -5,6 +5,7 @@ export type WorldName = FaultCluster['world'];
 /** The bundled faults, by what they affect. */
 export const faultGroups: Readonly<Record<string, readonly string[]>> = {
   network: ['partition', 'flaky', 'congestion', 'reset', 'unreachable'],
+  requests: ['statement', 'duplicate'],
   process: ['kill', 'stop', 'pause', 'restart', 'ambush'],
   disk: ['power', 'disk', 'corrupt', 'wipe'],
   clock: ['clock', 'wall-clock'],

@@ -16,6 +16,7 @@ import { power } from './power.ts';
 import { reset } from './reset.ts';
 import { restart } from './restart.ts';
 import { starve } from './starve.ts';
+import { duplicate, statement } from './statement.ts';
 import { stop } from './stop.ts';
 import { transfer } from './transfer.ts';
 import { unreachable } from './unreachable.ts';
@@ -48,6 +49,8 @@ export const nemeses: Readonly<Record<string, Nemesis>> = {
   upgrade,
   [deletePod.name]: deletePod,
   evict,
+  statement,
+  duplicate,
 };
 
 /**

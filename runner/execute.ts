@@ -301,6 +301,9 @@ function startCluster(
   // A world refuses to start if it cannot meet a need, which an optional fault must not cause.
   const needed = plan.faults.filter(({ isOptional }) => isOptional !== true);
   const planned = needed.map(({ kind }) => nemeses.get(kind));
+  // Statement proxies work on every machine, but end with the run.
+  const hasOptionalProxies =
+    !cluster.keep && collectFaultNeeds(plan.faults.map(({ kind }) => nemeses.get(kind))).statements;
   return world.start({
     ...cluster,
     nodes: nodeIds(plan.nodes),
@@ -309,6 +312,7 @@ function startCluster(
     seed: plan.seed,
     ...(plan.conditions === undefined ? {} : { conditions: plan.conditions }),
     ...collectFaultNeeds(planned),
+    ...(hasOptionalProxies && { statements: true }),
     needsStreams: plan.faults.some(isStreamFault),
     ...(plan.upgrade && { upgrade: plan.upgrade }),
     onProgress: (message) => meter.say(message),

@@ -147,6 +147,7 @@ function createScope(frame: FaultPlanContext): NemesisScope {
     world,
     mode,
     topology: { nodes, roles: system.traits?.roles },
+    databases: system.launch.databases,
     aims: swarm?.isWide === true,
     hasPacketLinks: () => world === 'local' && usesNamespaces(system),
     outside: (kind) => system.constraints?.violatedAssumption?.(kind, settings) ?? null,

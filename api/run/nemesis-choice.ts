@@ -1,4 +1,5 @@
 import { type WorldName, formatWorld } from '../../core/cluster.ts';
+import type { Database } from '../../core/database.ts';
 import { findNearest } from '../../core/nearest.ts';
 import { type Nemesis, isAvailableIn, listSupportingWorlds } from '../../core/nemesis.ts';
 import {
@@ -26,6 +27,8 @@ export interface NemesisScope {
   readonly world: WorldName;
   readonly mode: Mode;
   readonly topology: Topology;
+  /** The roles that `postgres()` and `redis()` define. Default: none. */
+  readonly databases?: readonly Database[] | undefined;
   /** Whether `all` includes state-triggered faults. */
   readonly aims?: boolean;
   /** Whether the nodes of the `local` world get network namespaces. Default: false. */
@@ -154,6 +157,11 @@ function assertFitsRoles({ nemesis, variants, ...aim }: NemesisChoice, scope: Ne
   if (aim.peerRole !== undefined && betweenRoles === undefined) {
     throw new UsageError(
       `expected one role after the fault "${name}", got "${formatAim(aim, scope)}"`,
+    );
+  }
+  if (nemesis.requires?.intercepts && scope.databases?.some(({ role }) => role === aim.role)) {
+    throw new UsageError(
+      `expected a role that is not a database after the fault "${name}", got "${formatAim(aim, scope)}"; statement:CALLER/${aim.role ?? ''} disturbs the statements to it`,
     );
   }
   if (!meetsClients(nemesis, aim, scope)) {

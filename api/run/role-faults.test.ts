@@ -4,6 +4,7 @@ import type { Plan } from '../../core/run.ts';
 import { createCustomSystem } from '../../systems/custom/create-system.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { http } from '../../systems/custom/http-requests.ts';
+import { postgres, redis } from '../../systems/databases/roles.ts';
 import { resolveParts } from '../registry/parts.ts';
 import { listRunArguments } from './command-line.ts';
 import type { ScheduledFault } from './fault-schedule.ts';
@@ -175,5 +176,37 @@ describe('a fault that names a node', () => {
     ['unreachable:n1', 'needs a role that clients talk to, such as unreachable:web'],
   ])('is rejected as %s', (nemesis, message) => {
     expect(() => plan(shop, { nemesis })).toThrow(message);
+  });
+});
+
+describe('statement faults', () => {
+  const web = { nodes: 2 };
+  const planLocally = (roles: Fields['roles'], flags: RunFlags = {}): Plan =>
+    createPlan(resolveParts('rw', createSystem(roles ? { roles } : {})), 'local', {
+      ...defaultRunOptions,
+      seed: 1,
+      ...flags,
+    } as typeof defaultRunOptions);
+  const listResets = ({ nemesis }: Plan) =>
+    nemesis.filter((name) => /^(reset|statement)/.test(name));
+
+  it('replace the default resets of links to a database in the local world', () => {
+    const expected = ['statement:reset:web', 'statement:fin:web'];
+    expect(listResets(planLocally({ db: postgres(), web }))).toEqual(expected);
+    expect(listResets(planLocally({ db: redis({ url: 'redis://a' }), web }))).toEqual(expected);
+    expect(listResets(planLocally(shop.roles))).toEqual(['reset:web/db']);
+    expect(listResets(plan({ roles: { db: postgres(), web } }))).toEqual(['reset:web/db']);
+  });
+
+  it('are not part of `all`', () => {
+    const { nemesis } = planLocally({ db: postgres(), web }, { nemesis: 'all' });
+    expect(nemesis.join()).not.toMatch(/statement|duplicate/);
+  });
+
+  it.each([
+    [{ db: postgres(), web }, 'statement:db', 'statement:CALLER/db disturbs the statements to it'],
+    [undefined, 'statement', 'it has no role that calls a database or another role'],
+  ])('need a caller, case %#', (roles, nemesis, message) => {
+    expect(() => planLocally(roles, { nemesis })).toThrow(message);
   });
 });

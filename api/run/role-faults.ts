@@ -20,8 +20,14 @@ const dependencyFaults: readonly (readonly [kind: string, variant?: string])[] =
   ['reset', 'fin'],
 ];
 
+/**
+ * These replace the resets of links to a database, where the world has statement proxies. They look
+ * the same to an application, but reach every statement.
+ */
+const statementVariants = ['reset', 'fin'];
+
 /** Some machines cannot inject these, and under a light load a reset may meet no traffic. */
-const optionalKinds = ['pause', 'reset'];
+const optionalKinds = ['pause', 'reset', 'statement'];
 
 /** Whether the default faults differ from those of a system without roles. */
 export function hasFaultsByRole(topology: Topology): boolean {
@@ -36,14 +42,23 @@ export function hasFaultsByRole(topology: Topology): boolean {
 export function listRoleFaults(
   scope: NemesisScope & { readonly usual: readonly string[] },
 ): NemesisChoice[] {
+  const databases = scope.world === 'local' ? (scope.databases ?? []) : [];
+  const isDatabase = (name: string): boolean => databases.some(({ role }) => role === name);
+  // A server that the user started is not part of the topology, so any role may depend on it.
+  const hasExternalServer = databases.some(({ server }) => typeof server !== 'string');
   const listOf = ({ name: role, kind: roleKind, dependsOn }: Role) => [
     ...(roleKind === 'quorum' ? scope.usual : faultsByKind[roleKind]).map((kind) => ({
       kind,
       role,
     })),
     ...dependsOn.flatMap((peerRole) =>
-      dependencyFaults.map(([kind, variant]) => ({ kind, variant, role, peerRole })),
+      dependencyFaults
+        .filter(([kind]) => kind !== 'reset' || !isDatabase(peerRole))
+        .map(([kind, variant]) => ({ kind, variant, role, peerRole })),
     ),
+    ...(dependsOn.some(isDatabase) || (hasExternalServer && !isDatabase(role))
+      ? statementVariants.map((variant) => ({ kind: 'statement', variant, role }))
+      : []),
   ];
   return listFaultableRoles(scope.topology)
     .flatMap(listOf)

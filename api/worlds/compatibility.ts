@@ -1,6 +1,8 @@
 import { type WorldName, formatWorld } from '../../core/cluster.ts';
 import { nodeIds } from '../../core/node-id.ts';
 import { type SettingSpec, type Settings, defaultOf } from '../../core/settings.ts';
+import { type StatementRoute, clientCaller } from '../../core/statement.ts';
+import { listStatementRoutes } from '../../core/statement-routes.ts';
 import type { System } from '../../core/system.ts';
 import { explainUnsupportedFault } from '../../worlds/existing/fault-actions.ts';
 import { adviseOnObstacle, findNamespaceSupport } from '../../worlds/local/network-mode.ts';
@@ -104,6 +106,12 @@ export function whyFaultUnsupported(
   if (linkFaults.has(fault) && fault !== 'unreachable' && isSilent) {
     return 'its nodes do not talk to each other';
   }
+  if (fault === 'statement' && !listRoutes(system).some(({ caller }) => caller !== clientCaller)) {
+    return 'it has no role that calls a database or another role';
+  }
+  if (fault === 'duplicate' && system.launch.mayBypassProxies !== true) {
+    return 'its nodes do not serve HTTP';
+  }
   if (fault === 'clock' && system.simulation?.createProtocol === undefined) {
     return 'only the bundled server has a monotonic clock that dtest can set; use wall-clock';
   }
@@ -112,6 +120,10 @@ export function whyFaultUnsupported(
   return system.driver.administer === undefined && adminFaults.has(fault)
     ? `the system has no API to change its members or its leader${system.file === undefined ? '' : `; add \`${fault}\` to its file`}`
     : null;
+}
+
+function listRoutes(system: System): readonly StatementRoute[] {
+  return listStatementRoutes(system, system.traits?.roles?.flatMap(({ nodes }) => nodes) ?? []);
 }
 
 /** Faults that need more than one node: links between nodes, or a replica to recover from. */

@@ -17,9 +17,8 @@ export function formatOverview(catalog: Catalog): string {
   return [
     names('systems'),
     names('workloads'),
-    'faults',
+    row('faults', `(aliases: ${Object.keys(faultAliases).join(', ')})`),
     ...Object.entries(faultGroups).map(([group, faults]) => row(`  ${group}`, faults.join(', '))),
-    row('  aliases', Object.keys(faultAliases).join(', ')),
     names('worlds'),
     row('checkers', `${catalog.checkers?.length ?? 0} consistency and anomaly checkers`),
     row('models', `${catalog.models?.length ?? 0} models for linearizable and sequential`),

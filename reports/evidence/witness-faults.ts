@@ -41,7 +41,7 @@ export function selectFaults(
       return {
         faultId: span.begin.faultId,
         fault: span.begin.fault,
-        summary: describeFault(span.begin),
+        summary: describeFault(span.end?.phase === 'end' ? span.end : span.begin),
         beginNs: span.begin.timeNs,
         activeNs: span.active?.timeNs ?? null,
         endNs: span.heal?.timeNs ?? null,

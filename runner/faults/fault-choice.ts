@@ -36,6 +36,9 @@ export function chooseFault(
   const isInTheWay = (other: ActiveFault): boolean =>
     other.fault.kind === planned.kind ||
     other.fault.alone === true ||
+    // A cluster has one interceptor.
+    (nemesis.requires?.intercepts !== undefined &&
+      other.nemesis.requires?.intercepts !== undefined) ||
     // The cuts of all links are one state, which each such fault replaces. So are the impairments.
     (nemesis.requires?.setsCuts === true && other.nemesis.requires?.setsCuts === true) ||
     (nemesis.requires?.impairsLinks === true && other.nemesis.requires?.impairsLinks === true);
@@ -58,6 +61,7 @@ export function chooseFault(
     ...(members === undefined ? {} : { members }),
     ...(initialMembers === undefined ? {} : { initialMembers }),
     ...(named === undefined ? {} : { named }),
+    ...(cluster.statements && { routes: cluster.statements.routes }),
     moments: cluster.nodes.find(hasPowerControl)?.moments ?? [],
     intensity: planned.intensity,
     file: planned.file,

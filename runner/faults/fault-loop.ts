@@ -386,7 +386,9 @@ async function heal(
   const { hasRealProcesses } = worldTraits[cluster.world];
   const refusing = hasRealProcesses ? await listFailedStarts(cluster.nodes) : [];
   recorder.fault({ ...common, phase: 'heal', value: about });
-  const seen = { ...(await nemesis.heal(fault, cluster)), ...meanwhile };
+  const healed = await nemesis.heal(fault, cluster);
+  const seen = { ...healed, ...meanwhile };
+  const summary = typeof healed.summary === 'string' ? healed.summary : fault.summary;
   if (nemesis.effects?.mayCrashNodes === true && hasRealProcesses)
     await restartCrashedTargets(fault, loop.options);
   // This fault may be what kept a node from starting. Another one may have to keep it down.
@@ -396,7 +398,7 @@ async function heal(
     await node.start().catch(() => undefined);
   }
   const counts = await countAffectedMessages(cluster);
-  recorder.fault({ ...common, phase: 'end', value: { ...about, seen, ...counts } });
+  recorder.fault({ ...common, phase: 'end', value: { ...about, summary, seen, ...counts } });
   // Refresh the list of members: the next change of members heals to the list that was seen last.
   if (nemesis.effects?.needsQuorumToHeal === true) await loop.options.observer.look();
   loop.active.delete(id);

@@ -104,6 +104,9 @@ function assessFault(window: FaultWindow, run: RunRecord): Finding {
   if (tally?.evictedPods === 0) {
     return 'a PodDisruptionBudget refused every eviction. Does it allow any disruption while all pods are ready?';
   }
+  if (tally?.faultedStatements === 0) {
+    return 'the proxies saw no statement to which it applies. Nodes must call other roles at the addresses in `roles` or `nodes`, without TLS';
+  }
   if (tally !== null) return hasPositiveCount(tally) || haveTargetsSuffered(window, run);
   if (fault === 'partition' && !run.isSimulated) return assessPartition(window, run);
   if ((fault === 'partition' || fault === 'unreachable') && dropped !== null) {

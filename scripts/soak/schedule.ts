@@ -42,7 +42,9 @@ export function chooseOptions({
   isKilled,
 }: Trial): RunFlags & { readonly system: string } {
   const rng = rngOf(seed, `soak/${world}`);
-  const kinds = Object.values(nemeses).map((nemesis) =>
+  // The bundled systems call no database or service.
+  const applicable = Object.values(nemeses).filter(({ requires }) => !requires?.intercepts);
+  const kinds = applicable.map((nemesis) =>
     nemesis.variants
       .filter((variant) => isAvailableIn(world, nemesis, variant))
       .map((variant) => `${nemesis.name}:${variant}`)

@@ -7,10 +7,11 @@ import { join } from 'node:path';
 import type { Address } from '../../core/cluster.ts';
 import { entryUrl } from '../../core/entry-point.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import { mapNodeNames } from '../../core/roles.ts';
 import { settleAll } from '../../core/settle-all.ts';
 import { type StatementRoute, clientCaller } from '../../core/statement.ts';
 import { listStatementRoutes } from '../../core/statement-routes.ts';
-import type { NodeConfig } from '../../core/system.ts';
+import type { NodeConfig, WorldOptions } from '../../core/system.ts';
 import { type ProxySet, createProxySet, listenOn } from '../statements/proxies.ts';
 import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';
 import { type HelperProcess, startHelperProcess } from './helper-process.ts';
@@ -41,7 +42,7 @@ export async function startStatementProxies(
   await using undo = new AsyncDisposableStack();
   const { ports } = undo.use(await reservePorts(routes.length));
   const relays = await startRelays(context, links, routes, undo);
-  const proxies = undo.use(createProxySet());
+  const proxies = undo.use(createProxySet((...opaque) => warnOfOpaque(context.options, ...opaque)));
   const addresses = new Map<StatementRoute, Address>();
   const portName = specs[0]?.name ?? '';
   for (const [index, route] of routes.entries()) {
@@ -83,6 +84,16 @@ export async function startStatementProxies(
     },
     [Symbol.asyncDispose]: () => resources.disposeAsync(),
   };
+}
+
+function warnOfOpaque(
+  { system, nodes, onWarning }: WorldOptions,
+  { caller, callee }: StatementRoute,
+  reason: string,
+): void {
+  const names = mapNodeNames({ nodes: nodes.length, roles: system.traits?.roles });
+  const ends = `from ${names.get(caller) ?? 'the clients'} to ${names.get(callee) ?? callee}`;
+  onWarning?.(`dtest cannot see the statements of a connection ${ends}, because ${reason}`);
 }
 
 /** A caller can tell a refused connection from a broken one, and may rely on that. */

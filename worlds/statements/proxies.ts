@@ -40,8 +40,13 @@ export interface ProxySet extends StatementProxies, AsyncDisposable {
   setListening(callee: NodeId, isListening: boolean): Promise<void>;
 }
 
-/** Creates a set without proxies. Disposing of it resets their connections. */
-export function createProxySet(): ProxySet {
+/**
+ * Creates a set without proxies. Disposing of it resets their connections. `onOpaque` is called once
+ * for each route and reason.
+ */
+export function createProxySet(
+  onOpaque?: (route: StatementRoute, reason: string) => void,
+): ProxySet {
   const routes: StatementRoute[] = [];
   const listeners: Listener[] = [];
   const serialize = createSerializer();
@@ -56,6 +61,7 @@ export function createProxySet(): ProxySet {
     nextStatementId: () => ++statementCount,
     onOpaque(route, reason) {
       const key = JSON.stringify([route, reason]);
+      if (!opaque.has(key)) onOpaque?.(route, reason);
       opaque.set(key, { ...route, reason, count: (opaque.get(key)?.count ?? 0) + 1 });
     },
     onInterceptorError: (error) => void (errors[0] ??= error),

@@ -1,0 +1,226 @@
+import type { FaultCluster } from '../core/fault-cluster.ts';
+import type { Fault, FaultTime, Nemesis } from '../core/nemesis.ts';
+import type { NodeId } from '../core/node-id.ts';
+import type { Statement, StatementAction, StatementMoment } from '../core/statement.ts';
+import { chooseAllowance, chooseAmount } from './intensity.ts';
+import { countHits, recordHit, reportHits } from './statement-log.ts';
+import { chooseOne, formatNodes, getNode } from './targets.ts';
+
+/** What each variant does, as the end of a sentence about the caller. */
+const effects: Readonly<Record<string, string>> = {
+  reset: 'loses connections (RST) at statements',
+  fin: 'loses connections (FIN) at statements',
+  failover: 'gets failover errors at statements',
+  conflict: 'gets serialization conflicts at statements',
+  delay: 'is delayed at statements',
+  kill: 'killed at a statement',
+  pause: 'paused at a statement',
+};
+
+const variants = Object.keys(effects);
+const sweepIntervalsMs = [250, 500, 1000];
+const delaysMs = [100, 500, 2000];
+const idleCloseDelayMs = 20;
+/** A transaction of five statements has ten moments. */
+const maxSkippedMoments = 9;
+
+const mechanisms = { local: 'a proxy that knows PostgreSQL, Redis and HTTP/1.1' };
+
+/** Disturbs the calls of one node, each time before a statement is sent or after it took effect. */
+export const statement: Nemesis = {
+  name: 'statement',
+  summary:
+    'before or after the statements of a node to a database or another service: ends the connection, fails or delays the statement, or kills or pauses the node',
+  variants,
+  selection: {
+    minorityVariants: variants,
+    betweenRoles: { variants, defaults: variants },
+  },
+  requires: { mechanisms, prerequisites: 'roles that call each other', intercepts: 'nodes' },
+  unsupportedReason: explainNoProxies,
+  choose(variant, context) {
+    const { named = context.nodes, leader, peers, routes, rng } = context;
+    const isCaller = (node: NodeId): boolean =>
+      routes?.some(({ caller }) => caller === node) ?? true;
+    const targets = named.every(isCaller) ? chooseOne(context) : null;
+    if (targets === null) return null;
+    const isOnce = variant === 'kill' || variant === 'pause';
+    const data = {
+      callers: targets,
+      ...(peers === undefined ? {} : { callees: peers }),
+      ...(isOnce
+        ? { skipped: rng.int(0, maxSkippedMoments) }
+        : { sweepMs: chooseAllowance(context, sweepIntervalsMs) }),
+      ...(variant === 'delay' ? { delayMs: chooseAmount(context, delaysMs) } : {}),
+    };
+    const summary = `${formatNodes(targets, leader)} ${effects[variant] ?? variant}`;
+    return { kind: 'statement', variant, targets, summary, data };
+  },
+  inject: () => Promise.resolve({}),
+  async sustain(fault, cluster, time) {
+    await (fault.data.sweepMs === undefined ? stopCaller : sweep)(fault, cluster, time);
+    return { faultedStatements: countHits(fault) };
+  },
+  async heal(fault, cluster) {
+    for (const node of countHits(fault) > 0
+      ? fault.targets.map((id) => getNode(cluster, id))
+      : []) {
+      if (fault.variant === 'kill') await node.start();
+      if (fault.variant === 'pause') await node.resume?.();
+    }
+    return reportHits(fault, cluster);
+  },
+};
+
+/** Delivers HTTP requests twice, as a gateway does that retries after a timeout. */
+export const duplicate: Nemesis = {
+  name: 'duplicate',
+  summary:
+    'delivers HTTP requests from clients and other roles twice, and discards the first response',
+  variants: ['request'],
+  selection: { minorityVariants: ['request'] },
+  requires: {
+    mechanisms,
+    prerequisites: 'nodes that serve HTTP/1.1 without TLS',
+    intercepts: 'all',
+  },
+  unsupportedReason: explainNoProxies,
+  choose(variant, context) {
+    const { named = context.nodes, leader, routes } = context;
+    const callees = named.filter(
+      (node) =>
+        routes?.some(({ protocol, callee }) => protocol === 'http' && callee === node) ?? true,
+    );
+    if (callees.length === 0) return null;
+    const data = { callees, sweepMs: chooseAllowance(context, sweepIntervalsMs) };
+    const summary = `requests to ${formatNodes(callees, leader)} duplicated`;
+    return { kind: 'duplicate', variant, targets: [], summary, data };
+  },
+  inject: () => Promise.resolve({}),
+  async sustain(fault, cluster, time) {
+    await sweep(fault, cluster, time);
+    return { faultedStatements: countHits(fault) };
+  },
+  heal: (fault, cluster) => Promise.resolve(reportHits(fault, cluster)),
+};
+
+function explainNoProxies({ statements }: FaultCluster): string | null {
+  return statements === undefined ? 'the cluster has no statement proxies' : null;
+}
+
+/** Decides at each moment of the statements that a fault covers, until its time is over. */
+function intercept(
+  { data }: Fault,
+  { statements }: FaultCluster,
+  { signal }: FaultTime,
+  decide: (
+    statement: Statement,
+    moment: StatementMoment,
+  ) => StatementAction | undefined | Promise<StatementAction | undefined>,
+): Disposable {
+  const { callers, callees } = data as Partial<Record<string, readonly NodeId[]>>;
+  const at = (moment: StatementMoment) => (each: Statement) => {
+    const isCovered =
+      callers?.includes(each.caller) !== false && callees?.includes(each.callee) !== false;
+    return isCovered && !signal.aborted ? decide(each, moment) : undefined;
+  };
+  statements?.intercept({ before: at('before'), after: at('after') });
+  return { [Symbol.dispose]: () => statements?.intercept(null) };
+}
+
+/**
+ * Hits both moments of every shape of statement once, and starts again after an interval without a
+ * new one. A rare statement is then as certain to be hit as a frequent one, and a retry gets further
+ * than the attempt before it. Each hit may use up a request, and lost replies reveal the most, so
+ * the first sweep of a fault that ends connections has only those.
+ */
+async function sweep(fault: Fault, cluster: FaultCluster, time: FaultTime): Promise<void> {
+  const { clock, signal } = time;
+  const counts = new Map<string, number>();
+  let isAfterOnly = fault.variant === 'reset' || fault.variant === 'fin';
+  const locate = createLocator();
+  using _ = intercept(fault, cluster, time, (each, moment) => {
+    const position = `${moment} ${locate(each, moment)}`;
+    const action = findAction(fault, each, moment);
+    if (action === undefined || (isAfterOnly && moment === 'before')) return undefined;
+    const count = counts.get(position) ?? 0;
+    const hasTwoForms = moment === 'after' && action.kind === 'close';
+    if (count >= (hasTwoForms ? 2 : 1)) return undefined;
+    counts.set(position, count + 1);
+    recordHit(fault, { statement: each, moment });
+    if (hasTwoForms && count === 0) {
+      // A driver takes other paths if it notices the end between two statements.
+      const close = (): void => cluster.statements?.closeConnection(each.connection);
+      void clock.sleep(idleCloseDelayMs, signal).then(close);
+      return undefined;
+    }
+    // A delay must not outlast the fault.
+    if (action.kind === 'delay') return clock.sleep(action.delayMs, signal).then(() => undefined);
+    return action;
+  });
+  while (!signal.aborted) {
+    const earlier = countHits(fault);
+    await clock.sleep(Number(fault.data.sweepMs), signal);
+    if (countHits(fault) > earlier || counts.size === 0) continue;
+    counts.clear();
+    isAfterOnly = false;
+  }
+}
+
+/** Names a statement by its shape and, in a transaction, by that of its predecessor, which may be the same. */
+function createLocator(): (statement: Statement, moment: StatementMoment) => string {
+  const shapes = new Map<number, readonly [previous: string, current: string]>();
+  return ({ connection, callee, shape, transaction }, moment) => {
+    const [previous = '', current = ''] = shapes.get(connection) ?? [];
+    const predecessor = moment === 'after' ? previous : transaction === 'idle' ? '' : current;
+    shapes.set(connection, [predecessor, shape]);
+    return JSON.stringify([callee, predecessor, shape]);
+  };
+}
+
+/** Returns undefined if the variant is impossible there. */
+function findAction(
+  { variant, data }: Fault,
+  { failures, canDuplicate }: Statement,
+  moment: StatementMoment,
+): StatementAction | undefined {
+  switch (variant) {
+    case 'reset':
+      return { kind: 'reset' };
+    case 'fin':
+      return { kind: 'close' };
+    case 'failover':
+    case 'conflict':
+      return failures[moment].includes(variant) ? { kind: 'fail', failure: variant } : undefined;
+    case 'delay':
+      return { kind: 'delay', delayMs: Number(data.delayMs) };
+    case 'request':
+      return moment === 'before' && canDuplicate ? { kind: 'duplicate' } : undefined;
+    default:
+      throw new Error(`expected one of ${variants.join(', ')}, got ${variant}`);
+  }
+}
+
+/** Kills or pauses the caller at one moment, and holds that statement until the time is over. */
+async function stopCaller(fault: Fault, cluster: FaultCluster, time: FaultTime): Promise<void> {
+  const isKill = fault.variant === 'kill';
+  const reached = Promise.withResolvers<NodeId>();
+  const released = Promise.withResolvers<StatementAction | undefined>();
+  let remaining = Number(fault.data.skipped);
+  using _ = intercept(fault, cluster, time, (each, moment) => {
+    if (countHits(fault) > 0 || remaining-- > 0) return undefined;
+    recordHit(fault, { statement: each, moment });
+    reached.resolve(each.caller);
+    return released.promise;
+  });
+  const caller = await Promise.race([reached.promise, time.over]);
+  if (caller === undefined) return;
+  const node = getNode(cluster, caller);
+  try {
+    if (isKill) await node.kill().finally(() => released.resolve({ kind: 'reset' }));
+    else await node.pause?.();
+    await time.over;
+  } finally {
+    released.resolve(undefined);
+  }
+}
