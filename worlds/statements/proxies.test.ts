@@ -327,7 +327,7 @@ describe('the description of a statement', () => {
     ['postgres', bind('UPDATE u SET pwd = $1, b = $2', 'pw'), { parameters: ['***', null] }],
     [
       'postgres',
-      bind('SELECT $1, $2', `${'x'.repeat(195)}kn0wn-s3cret`),
+      bind('SELECT $1, $2', `${'x'.repeat(195)}known-value-17`),
       { shape: 'SELECT ?, ?', parameters: [`${'x'.repeat(195)}***`, null] },
     ],
     ['postgres', query('BEGIN'), { failures: { before: ['failover'], after: ['failover'] } }],
@@ -339,7 +339,7 @@ describe('the description of a statement', () => {
     ['redis', toCommand('EVALSHA', 'abc', '1', 'job:7', 'x'), { shape: 'EVAL job:?' }],
     ['redis', 'CONFIG SET requirepass pw\r\n', { text: 'CONFIG SET requirepass ***' }],
     ['redis', 'ACL SETUSER a >pw\r\n', { text: 'ACL SETUSER a ***' }],
-    ['redis', 'SET a kn0wn-s3cret\r\n', { text: 'SET a ***' }],
+    ['redis', 'SET a known-value-17\r\n', { text: 'SET a ***' }],
     [
       'http',
       post('/orders/17/pay?api_key=pw', '{"password":"pw","n":1}'),
@@ -350,7 +350,7 @@ describe('the description of a statement', () => {
       },
     ],
   ])('of %s, case %#', async (protocol, request, expected) => {
-    addSecret('kn0wn-s3cret');
+    addSecret('known-value-17');
     await using pair = await openProxiedPair(protocol);
     if (protocol === 'postgres') await play(pair, postgresHandshake);
     const statement = new Promise((resolve) => {

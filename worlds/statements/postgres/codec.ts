@@ -1,4 +1,5 @@
 // Follows https://www.postgresql.org/docs/current/protocol-flow.html.
+// cspell:ignore QFPBDEC BCDEFHPQS Xcdfp ACDEGHIKNRSTVW Zcdnstv
 import type { TransactionState } from '../../../core/statement.ts';
 import {
   type Codec,

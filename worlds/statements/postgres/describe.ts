@@ -89,7 +89,14 @@ function formatBinary(value: Buffer): string {
 const failover = {
   lastReply: encodeMessage(
     'E',
-    'SFATAL\0VFATAL\0C57P01\0Mterminating connection due to administrator command\0\0',
+    Object.entries({
+      S: 'FATAL',
+      V: 'FATAL',
+      C: '57P01',
+      M: 'terminating connection due to administrator command',
+    })
+      .map(([field, value]) => `${field}${value}\0`)
+      .join('') + '\0',
   ),
 };
 
@@ -124,7 +131,7 @@ function substitute(commands: readonly string[]): Substitution {
     rewrite: (reply) =>
       Buffer.concat(
         [...splitMessages(reply)]
-          .filter(({ type }) => 'EZAS'.includes(type))
+          .filter(({ type }) => ['E', 'Z', 'A', 'S'].includes(type))
           .map(({ type, body }) => encodeMessage(type, body)),
       ),
   };
