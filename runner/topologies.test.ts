@@ -381,3 +381,24 @@ it.each(['register', 'lock'])(
     expect(Math.min(...successes)).toBeGreaterThan(5);
   },
 );
+
+it('lets a server that starts slowly serve clients between its kills', async () => {
+  const data = new Map<unknown, Json>();
+  let refusals = 0;
+  const roles = [role('db', 'server', ['n1']), role('web', 'replicas', ['n2', 'n3'])];
+  const script: Script = {
+    system: { traits: { defaultNodes: 3, roles } },
+    onStart: () => (refusals = 15),
+    respond: (_, op) => (refusals-- > 0 ? rejected : apply(data, op)),
+  };
+  const { execution } = await runScript(script, { nemesis: 'kill:db', time: '30s' });
+  const served: number[] = [];
+  let count = 0;
+  for (const event of execution.history.events()) {
+    if (event.phase === 'begin') served.push(count);
+    if (event.phase === 'end') count = 0;
+    if (event.phase === 'ok') count++;
+  }
+  expect(served.length).toBeGreaterThan(2);
+  expect(Math.min(...served)).toBeGreaterThanOrEqual(40);
+});

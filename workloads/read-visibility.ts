@@ -31,16 +31,16 @@ export function createReadVisibility(options: ReadOptions): VisibilityTest {
       if ((await options.sendUpdate(writer))?.phase !== 'ok') return 'refused';
       const isChanged = (client: SmokeClient, result: Json): boolean =>
         ![before.get(client), ...(unused ?? [])].some((old) => isSameResult(old, result));
-      if (unused === undefined) {
-        const own = await readOn(writer);
-        if (own === undefined || !isChanged(writer, own)) return 'unobservable';
-      }
+      const own = unused === undefined ? await readOn(writer) : undefined;
+      if (unused === undefined && (own === undefined || !isChanged(writer, own)))
+        return 'unobservable';
       let seen: Json | undefined;
       return {
         async lookUp(client) {
           const result = await readOn(client);
           if (result === undefined) return 'refused';
-          if (seen === undefined && isChanged(client, result)) seen = result;
+          // A replica that lags may have been in this state already, if the update undoes another.
+          if (isChanged(client, result) || isSameResult(own, result)) seen ??= result;
           return isSameResult(seen, result) ? 'visible' : 'missing';
         },
       };

@@ -5,7 +5,7 @@ import type { JsonObject } from '../../core/json.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { Nemesis } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
-import { listFailoverRoles } from '../../core/roles.ts';
+import { listFailoverRoles, listRoles } from '../../core/roles.ts';
 import type { PlannedFault } from '../../core/run.ts';
 import type { SystemTraits } from '../../core/system.ts';
 import { type Takeover, areWritersHidden, findWriters, waitForTakeover } from './failover.ts';
@@ -118,6 +118,8 @@ interface Loop {
   failover?: Promise<void> | undefined;
   /** The node that accepted writes when the forced failover ended. */
   writer?: NodeId;
+  /** When the last kill was healed, and how many operations had succeeded by then. */
+  restart?: { readonly targets: readonly NodeId[]; readonly timeNs: number; readonly ok: number };
 }
 
 /** How often a fault without a target retries. */
@@ -347,7 +349,7 @@ async function inject(
   if (nemesis === undefined) throw new Error(`expected a known fault, got ${planned.kind}`);
   const fault = chooseFault(planned, nemesis, [...loop.active.values()], loop.options);
   if (fault === null) return 'no target';
-  if (fault === 'must wait') return fault;
+  if (fault === 'must wait' || isJustRestarted(fault, loop)) return 'must wait';
   const common = { fault: planned.kind, faultId: id };
   const about = { variant: fault.variant, targets: fault.targets, summary: fault.summary };
   const { data, alone = false } = fault;
@@ -402,6 +404,30 @@ async function heal(
   // Refresh the list of members: the next change of members heals to the list that was seen last.
   if (nemesis.effects?.needsQuorumToHeal === true) await loop.options.observer.look();
   loop.active.delete(id);
+  if (fault.kind === 'kill')
+    loop.restart = { targets: fault.targets, timeNs: recorder.nowNs(), ok: recorder.counts.ok };
+}
+
+const minOperationsBetweenKills = 40;
+
+/** A kill of a server can lose nothing unless it has served clients since its restart. */
+function isJustRestarted(
+  { kind, targets }: ActiveFault['fault'],
+  { restart, options }: Loop,
+): boolean {
+  const { cluster, recorder, traits } = options;
+  if (kind !== 'kill' || restart === undefined || !worldTraits[cluster.world].hasRealProcesses)
+    return false;
+  const isServer = listRoles({ nodes: cluster.nodes.length, roles: traits?.roles }).some(
+    (role) =>
+      role.kind === 'server' &&
+      role.nodes.some((node) => targets.includes(node) && restart.targets.includes(node)),
+  );
+  return (
+    isServer &&
+    recorder.counts.ok - restart.ok < minOperationsBetweenKills &&
+    recorder.nowNs() - restart.timeNs < maxSettleNs
+  );
 }
 
 /** Counts the messages that cuts and impairments have affected so far, if the network can. */
