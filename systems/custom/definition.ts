@@ -10,7 +10,7 @@ import { assertFieldShapes, fieldShapes } from './field-shapes.ts';
 import type { GrpcClient } from './grpc.ts';
 import type { HttpClient, HttpRequest } from './http-requests.ts';
 import { hasLeader } from './leadership.ts';
-import type { Operations } from './operations.ts';
+import type { CustomOperations, Operations } from './operations.ts';
 import type { ExistingNode, QueryTarget, SetupTarget, StartedNode, StartingNode } from './peer.ts';
 import type { ProgramClient } from './program.ts';
 import type { TextClient } from './text-requests.ts';
@@ -354,9 +354,9 @@ export interface DescribedChoice {
  * `explore`, or for the workload `leader`.
  */
 export function defineSystem<Connection = undefined, Role extends string = string>(
-  definition: Omit<SystemDefinition<Connection>, 'client'> &
-    Partial<Pick<SystemDefinition<Connection>, 'client'>> &
-    Pick<DefinedSystem<Role>, 'roles'>,
+  definition: Omit<SystemDefinition<Connection>, 'client'> & {
+    readonly client?: SystemDefinition<Connection>['client'] | CustomOperations<Connection>;
+  } & Pick<DefinedSystem<Role>, 'roles'>,
 ): DefinedSystem<Role> {
   const complete = { ...definition, client: definition.client ?? {} };
   assertKnown(Object.keys(complete), fields, 'fields of a system');

@@ -93,6 +93,10 @@ export interface Operations<Connection = undefined> {
   watch?: Operation<{ readonly key: string; readonly value: number }, Connection>;
 }
 
+/** A client that also has the operations of `kafka` or of a custom workload. */
+export type CustomOperations<Connection> = Operations<Connection> &
+  Readonly<Record<string, Operation<{ readonly key: string; readonly value: Json }, Connection>>>;
+
 interface HeldLock {
   readonly key: string;
   /** The token returned by `acquire`. */

@@ -1,0 +1,54 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { check, replay, run, shrink, trySystem } from '../../index.ts';
+
+const store = mkdtempSync(join(tmpdir(), 'dtest-ledger-'));
+afterAll(() => rmSync(store, { recursive: true }));
+
+const system = join(import.meta.dirname, 'ledger.system.ts');
+const nemesis = [{ fault: 'kill', nodes: ['n1'], at: '1s', for: '100ms' }];
+const options = { system, store, world: 'local', nemesis, time: '2s', rate: 100, concurrency: 3 };
+
+it.concurrent('a ledger that saves before it responds is valid', async () => {
+  const { valid, reason } = await run(options);
+  expect(valid, reason).toBe('valid');
+  expect(reason).toContain('the final state is correct on n1');
+});
+
+it.concurrent('try runs the generator and its final phase', async () => {
+  const { findings } = await trySystem({ system, world: 'local' });
+  const own = findings.filter(({ did }) => did.startsWith('deposits:'));
+  expect(
+    own.map(({ result }) => result),
+    JSON.stringify(findings),
+  ).toEqual(['good', 'good']);
+  expect(own[0]?.came).toContain('the final state is correct');
+});
+
+it.concurrent('a lost deposit is found by run, check, shrink and replay', async () => {
+  const lost = /account \d+ lacks the acknowledged deposit \d+/;
+  const { valid, reason, path } = await run({ ...options, set: { saving: 'later' } });
+  expect([valid, reason]).toEqual(['invalid', expect.stringMatching(lost)]);
+  const [message] = lost.exec(reason)!;
+  const { files } = await check({ files: [join(path, 'history.jsonl')], system });
+  expect(files).toMatchObject([
+    { verdict: { summary: expect.stringContaining(message) as string } },
+  ]);
+  const shrunk = await shrink({ run: path, system });
+  expect(shrunk).toMatchObject({
+    kind: 'history',
+    after: 2,
+    reason: expect.stringContaining(message) as string,
+  });
+  expect((await replay({ run: path, system, store })).runs[0]?.reason).toMatch(lost);
+});
+
+it.each(['ledger.system.ts', 'rollback.ts', 'etcd.system.ts'])(
+  'the manual shows all of %s',
+  (name) => {
+    const read = (path: string): string => readFileSync(join(import.meta.dirname, path), 'utf8');
+    expect(read('../../docs/guides/extending.md')).toContain(read(name));
+  },
+);
