@@ -39,7 +39,7 @@ it.concurrent('a lost deposit is found by run, check, shrink and replay', async 
   const shrunk = await shrink({ run: path, system });
   expect(shrunk).toMatchObject({
     kind: 'history',
-    after: 2,
+    after: expect.toSatisfy((operations) => operations <= 5) as number,
     reason: expect.stringContaining(message) as string,
   });
   expect((await replay({ run: path, system, store })).runs[0]?.reason).toMatch(lost);

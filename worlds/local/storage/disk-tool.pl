@@ -165,6 +165,14 @@ sub lineage {
 
 sub inside { (lineage($_[0]))[-1] }
 
+# The last part of the path may be a link, which is removed and not followed.
+sub remove {
+  my ($path) = @_;
+  lineage($path =~ s{/?[^/]*\z}{}r);
+  lstat "data/$path" or die "$path: $!\n";
+  run qw(rm -rf --), "data/$path";
+}
+
 sub read_hex {
   my ($path, $offset, $length) = @_;
   my $file = handle('<', inside($path));
@@ -220,7 +228,7 @@ my %commands = (
   paths => sub { print join "\0", map { substr $_, length 'data/' } files('data') },
   read => \&read_hex,
   write => \&write_hex,
-  remove => sub { my $path = inside($_[0]); -e $path or die "$_[0]: $!\n"; run qw(rm -rf --), $path },
+  remove => \&remove,
   save => sub { run qw(rm -rf), "saved-$_[0]"; run qw(cp -a data), "saved-$_[0]" },
   restore => sub {
     -d "saved-$_[0]" or die qq(expected a saved copy named "$_[0]", found none; call save() first\n);
