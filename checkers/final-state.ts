@@ -17,7 +17,10 @@ export function checkFinalState(rule: Rule): Checker {
     summary: 'the final state satisfies the rule of the workload on every node',
     async check(history) {
       const operations = operationsOf(history);
-      const final = operations.filter(({ invoke }) => invoke.stage === 'recovery');
+      // A run that waits for convergence before a restart has an earlier final phase.
+      const final = operations.slice(
+        operations.findLastIndex(({ invoke }) => invoke.stage !== 'recovery') + 1,
+      );
       const latest = collectResults(final);
       const gap = findGap(final, latest);
       if (gap !== null) return { valid: 'unknown', summary: gap };

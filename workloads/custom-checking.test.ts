@@ -6,7 +6,7 @@ import { historyOf } from '../core/history.ts';
 import type { Json } from '../core/json.ts';
 import { rngOf } from '../core/rng.ts';
 import type { WorkloadDefinition } from '../core/workload.ts';
-import { createCustomWorkload } from './custom-workload.ts';
+import { assertGeneratorsWork, createCustomWorkload } from './custom-workload.ts';
 import { generators } from './generators/index.ts';
 import { workloads } from './index.ts';
 
@@ -107,6 +107,7 @@ describe('finalState', () => {
     ['invalid', 'wrong final state on n2: the sum is 9', [['read', 0, 3, 'n2'], ...onFirst]],
     ['valid', 'correct on n1', [['read', 0, 3, 'n1'], ...onFirst]],
     ['unknown', 'read of key 2 succeeded on no node', [...onFirst, ['read', 2, undefined, 'n1']]],
+    ['valid', 'correct on n1', [['read', 0, 3, 'n2'], ['write', 0, 4], ...onFirst]],
     ['unknown', 'no operation of the final phase succeeded', [['read', 0, 10]]],
   ])('is %s: %s', async (valid, summary, steps) => {
     expect(await check({ finalState }, steps)).toMatchObject({
@@ -145,12 +146,16 @@ describe('a workload definition', () => {
       'one of its `operations` (read), got "scan"',
       { ...named, generator: () => generators.untilOk({ op: 'scan', value: null }) },
     ],
+    [
+      '`finalGenerator` of the workload sums to return',
+      { checker: 'stats', finalGenerator: () => [] },
+    ],
     ['`reads` or a `finalGenerator`', { reads: [], finalState: () => true }],
   ])('is refused: %s', (message, fields) => {
     expect(() => {
       const workload = createCustomWorkload({ ...base, ...fields } as WorkloadDefinition);
       workload.checker(options);
-      workload.generator(options).next({ timeNs: 0, free: [0], workers: 1, rng: rngOf(1) });
+      assertGeneratorsWork(workload, options);
     }).toThrow(message);
   });
 });

@@ -1,9 +1,16 @@
 import { formatGiven, isObject } from '../core/definitions.ts';
 import { type HistoryEvent, type Op, isFaultEvent } from '../core/event.ts';
 import type { OpGenerator } from '../core/generator.ts';
+import { historyOf } from '../core/history.ts';
 import type { Json } from '../core/json.ts';
 import { assertKnown } from '../core/nearest.ts';
-import type { OperationValues, Workload, WorkloadDefinition } from '../core/workload.ts';
+import { rngOf } from '../core/rng.ts';
+import type {
+  OperationValues,
+  Workload,
+  WorkloadDefinition,
+  WorkloadOptions,
+} from '../core/workload.ts';
 import { chooseChecking } from './custom-checking.ts';
 import { defineWorkload, listOperations } from './define-workload.ts';
 import { listKeyReads } from './final-reads.ts';
@@ -68,10 +75,26 @@ function answersIn({ seen }: Pick<Slot, 'seen'>): Readonly<Record<string, Json>>
   return (seen ?? {}) as Readonly<Record<string, Json>>;
 }
 
+class NotAGeneratorError extends Error {}
+
+/** Throws if a custom generator cannot work, which a run would notice only after it had started a cluster. */
+export function assertGeneratorsWork(workload: Workload, options: WorkloadOptions): void {
+  if (workload.hasCustomGenerator === true) {
+    const context = { timeNs: 0, free: [0], workers: options.concurrency, rng: rngOf(0) };
+    workload.generator(options).next(context);
+  }
+  try {
+    workload.finalGenerator?.(options, historyOf([]));
+  } catch (error) {
+    // The function itself may reject a history without operations.
+    if (error instanceof NotAGeneratorError) throw error;
+  }
+}
+
 /** Throws unless a value is a generator. The result throws if it generates an undeclared operation. */
 function checkGenerator(made: unknown, source: string, names: readonly string[]): OpGenerator {
   if (!isObject(made) || typeof made.next !== 'function' || typeof made.update !== 'function') {
-    throw new Error(
+    throw new NotAGeneratorError(
       `expected ${source} to return a generator, such as generators.stateful(…), got ${formatGiven(made)}`,
     );
   }

@@ -1,10 +1,8 @@
 import { formatWorld } from '../../core/cluster.ts';
-import { rngOf } from '../../core/rng.ts';
 import { formatRoles } from '../../core/roles.ts';
-import type { Plan } from '../../core/run.ts';
-import type { Workload } from '../../core/workload.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { plural } from '../../reports/format.ts';
+import { assertGeneratorsWork } from '../../workloads/custom-workload.ts';
 import { UsageError, messageOf } from '../failure.ts';
 import { validateOptions } from '../options/accept.ts';
 import { findSystem } from '../registry/find-system.ts';
@@ -59,7 +57,11 @@ export async function createRunRequest(
   const parts = resolveParts(workload, await findSystem(wanted ?? options.system));
   // Validate the options before any slow work.
   const first = createPlan(parts, guessWorld(options.world, parts.system), options);
-  assertGeneratorsWork(parts.workload, first);
+  try {
+    assertGeneratorsWork(parts.workload, first);
+  } catch (error) {
+    throw new UsageError(`the workload "${first.workload}": ${messageOf(error)}`);
+  }
   const { world, why } = await chooseWorld(options.world, parts.system, options);
   const plan = createPlan(parts, world.name, { ...options, seed: first.seed });
   const { bug = 'none' } = plan.settings;
@@ -69,15 +71,4 @@ export async function createRunRequest(
   );
   if (plan.roles !== undefined) onNote?.(`roles: ${formatRoles(plan.roles)}`);
   return { plan, parts, world, store: options.store, keep: options.keep };
-}
-
-/** A custom generator is first created after the cluster has started, which is too late to refuse it. */
-function assertGeneratorsWork(workload: Workload, plan: Plan): void {
-  try {
-    if (workload.hasCustomGenerator !== true) return;
-    const { concurrency: workers, seed } = plan;
-    workload.generator(plan).next({ timeNs: 0, free: [0], workers, rng: rngOf(seed) });
-  } catch (error) {
-    throw new UsageError(`the workload "${workload.name}": ${messageOf(error)}`);
-  }
 }

@@ -62,7 +62,7 @@ describe('in any order of completions', () => {
       ),
     );
     forAllOrders(phases(parts), (events) => {
-      expect(events.map((event) => event.op).join('')).toBe('aaaaaaaabbbbbbbbcccccccc');
+      expect(events.map((event) => event.op).join('')).toMatch(/^a{8}b{8}c{8}$/);
     });
   });
 

@@ -4,6 +4,7 @@ import { ownerMark } from '../../api/owner.ts';
 import { realClock } from '../../api/real-clock.ts';
 import { loadWorld } from '../../api/worlds/worlds.ts';
 import { type Cluster, type Node, type Pausable, healthyLinks } from '../../core/cluster.ts';
+import type { FaultNode } from '../../core/fault-cluster.ts';
 import type { Monitored } from '../../core/incarnation.ts';
 import type { PodControl } from '../../core/kubernetes.ts';
 import type { Stoppable, Upgradable } from '../../core/real-node.ts';
@@ -93,6 +94,13 @@ describe('a cluster in Kubernetes', () => {
     });
     const outcome = await client.invoke({ op: 'read', key: 'color', value: null });
     expect(outcome).toMatchObject({ phase: 'ok', value: 'witness-0' });
+  });
+
+  it("runs a command in the node's container", async () => {
+    const { exec } = cluster.nodes[0] as Required<FaultNode>;
+    const { signal } = new AbortController();
+    expect(await exec(['node', '-p', 'os.hostname()'], signal)).toBe('witness-0');
+    await expect(exec(['node', '-e', 'process.exit(3)'], signal)).rejects.toThrow('exit code 3');
   });
 
   it('pauses a node of another user, and resumes it', async () => {
