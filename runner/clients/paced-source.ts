@@ -13,13 +13,23 @@ export function createPacedSource(options: OpSourceOptions): OpSource {
   let remainingOps = maxOps > 0 ? maxOps : Infinity;
   let isOver = false;
   /** The workers that wait for an operation, the longest waiting first. */
-  const waiting = new Map<number, (draw: Draw | null) => void>();
+  const waiting = new Map<number, (draw: Draw | null | Promise<never>) => void>();
   /** The operation that has been drawn and is not yet due. */
   let upcoming: Draw | undefined;
   let cancelTimer = (): void => undefined;
 
   const dispatchAt = (timeNs: number): void => {
-    cancelTimer = clock.after(Math.max(0, (timeNs - nowNs()) / 1e6), dispatch);
+    cancelTimer = clock.after(Math.max(0, (timeNs - nowNs()) / 1e6), dispatchOrFail);
+  };
+  /** An error of a custom generator must reach the workers, because a timer has no caller. */
+  const dispatchOrFail = (): void => {
+    try {
+      dispatch();
+    } catch (error) {
+      isOver = true;
+      for (const resolve of waiting.values()) resolve(Promise.reject(error as Error));
+      waiting.clear();
+    }
   };
   const dismissWorkers = (): void => {
     for (const resolve of waiting.values()) resolve(null);

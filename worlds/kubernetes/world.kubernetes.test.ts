@@ -97,10 +97,12 @@ describe('a cluster in Kubernetes', () => {
   });
 
   it("runs a command in the node's container", async () => {
-    const { exec } = cluster.nodes[0] as Required<FaultNode>;
+    const node = cluster.nodes[0] as Required<FaultNode>;
     const { signal } = new AbortController();
-    expect(await exec(['node', '-p', 'os.hostname()'], signal)).toBe('witness-0');
-    await expect(exec(['node', '-e', 'process.exit(3)'], signal)).rejects.toThrow('exit code 3');
+    expect(await node.exec(['node', '-p', 'os.hostname()'], signal)).toBe('witness-0');
+    await expect(node.exec(['node', '-e', 'process.exit(3)'], signal)).rejects.toThrow(
+      'exit code 3',
+    );
   });
 
   it('pauses a node of another user, and resumes it', async () => {
