@@ -3,6 +3,7 @@ import { type HistoryEvent, type Op, isFaultEvent } from '../core/event.ts';
 import type { OpGenerator } from '../core/generator.ts';
 import { historyOf } from '../core/history.ts';
 import type { Json } from '../core/json.ts';
+import { messageOf } from '../core/message-of.ts';
 import { assertKnown } from '../core/nearest.ts';
 import { rngOf } from '../core/rng.ts';
 import type {
@@ -103,15 +104,23 @@ function checkGenerator(made: unknown, source: string, names: readonly string[])
     then === inner ? self : checkGenerator(then, source, names);
   const self: OpGenerator = {
     next(context) {
-      const next = inner.next(context);
+      const next = blame(source, () => inner.next(context));
       if (next.kind === 'done') return next;
       if (next.kind === 'pending') return { ...next, then: around(next.then) };
       const op = checkOperation(next.draw.op, source, names);
       return { kind: 'op', draw: { ...next.draw, op }, then: around(next.then) };
     },
-    update: (event) => around(inner.update(event)),
+    update: (event) => around(blame(source, () => inner.update(event))),
   };
   return self;
+}
+
+function blame<Result>(source: string, work: () => Result): Result {
+  try {
+    return work();
+  } catch (cause) {
+    throw new Error(`${source} failed: ${messageOf(cause)}`, { cause });
+  }
 }
 
 function checkOperation(op: unknown, source: string, names: readonly string[]): Op {
