@@ -125,7 +125,7 @@ describe('an application', () => {
     ],
   ])('with the bug %s fails under "%s"', async ([bug, pin, kind]) => {
     const pay: Scenario<'web'> = ({ web, id }) => web.request(`POST /orders/${id}`);
-    const { valid, failures } = await run(defineShop(db, bug), pay, { pin, timeout: '500ms' });
+    const { valid, failures } = await run(defineShop(db, bug), pay, { pin, timeout: '1s' });
     expect(valid).toBe('invalid');
     expect(failures).toMatchObject([{ kind, pin }]);
     expect(failures[0]?.steps.filter(({ fault }) => fault !== undefined)).toHaveLength(1);

@@ -265,5 +265,5 @@ function listFrames(error: unknown): readonly string[] {
   const own = frames.filter(
     (line) => !line.includes('node_modules') && !line.includes(import.meta.dirname),
   );
-  return (own.length > 0 ? own : frames).slice(0, maxFrames).map((line) => line.trim());
+  return [...new Set(own.length > 0 ? own : frames)].slice(0, maxFrames).map((line) => line.trim());
 }

@@ -20,6 +20,8 @@ export interface Attempt {
 const shortListenMs = 200;
 /** Many workers poll once per second. */
 const longListenMs = 1100;
+/** A worker counts as ready before it has loaded, and the first request fills pools and caches. */
+const minColdTimeoutMs = 15_000;
 const minStallMs = 200;
 /** A failure that depends on timing within the application may need several attempts. */
 const maxRepeats = 3;
@@ -48,6 +50,8 @@ export class Runner {
   #history: Case[] = [];
   #usual: Pick<CaseRun, 'durationMs' | 'longestSilenceMs' | 'concurrency'> | undefined;
   #ids: CaseIds = { first: 0, current: 0 };
+  /** How long the first run on new processes took. */
+  #coldMs = 0;
   #needsReset = false;
   #isPatient = false;
 
@@ -60,6 +64,7 @@ export class Runner {
     const warmUp = await this.#run(this.control);
     if (warmUp.problem !== undefined) return warmUp;
     this.#usual = warmUp;
+    this.#coldMs = warmUp.durationMs;
     const baseline = await this.#run(this.control);
     this.#usual = baseline;
     const mayPoll = baseline.sites.some(({ mayBePoll }) => mayBePoll);
@@ -148,17 +153,20 @@ export class Runner {
   }
 
   async #run(plan: Case): Promise<CaseRun> {
-    const { testbed, timeoutMs, nextIds } = this.#options;
+    const { testbed, nextIds } = this.#options;
     if (this.#needsReset) this.#history = [];
     await this.recover();
     this.#ids = nextIds();
+    const timeoutMs = Math.max(this.#options.timeoutMs, testbed.isCold ? minColdTimeoutMs : 0);
     testbed.isCold = false;
+    const isKill = plan.faults.some(({ kind }) => kind.name === 'kill');
     // In an interleaving, requests that would overlap run one after the other.
     const turns = plan.switches === undefined ? 1 : Math.max(1, this.#usual?.concurrency ?? 1);
-    const usualMs = turns * (this.#usual?.durationMs ?? 2 * timeoutMs);
+    const usualMs = turns * (this.#usual?.durationMs ?? timeoutMs) + (isKill ? this.#coldMs : 0);
     const isPatient = this.#isPatient || plan.faults.length === 0;
     const run = await runCase(plan, {
       ...this.#options,
+      timeoutMs,
       ids: this.#ids,
       background: this.background,
       uncaught: this.#uncaught,
@@ -166,7 +174,7 @@ export class Runner {
       stallMs: minStallMs + 1.5 * (this.#usual?.longestSilenceMs ?? minStallMs),
     });
     this.#needsReset = run.problem !== undefined;
-    if (plan.faults.some(({ kind }) => kind.name === 'kill')) this.#history = [];
+    if (isKill) this.#history = [];
     if (plan.faults.length > 0) this.#history.push(plan);
     return run;
   }

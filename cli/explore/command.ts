@@ -1,3 +1,4 @@
+import { Console } from 'node:console';
 import { Args, Flags } from '@oclif/core';
 import { exploreOptions } from '../../api/explore/options.ts';
 import { formatArguments } from '../../api/options/arguments.ts';
@@ -64,6 +65,10 @@ export default class Explore extends BaseCommand {
     ]);
     await validateOutputPaths({ junit });
     const { file } = line.args;
+    using undo = new DisposableStack();
+    // What a scenario or its libraries log must not mix with the result.
+    undo.adopt(globalThis.console, (original) => (globalThis.console = original));
+    globalThis.console = new Console(process.stderr);
     const scenarios = await loadScenarios(file, scenario);
     const options = givenOptions(line, exploreOptions);
     const { set, delay, timeout } = options;
@@ -77,6 +82,7 @@ export default class Explore extends BaseCommand {
       },
       (progress) => exploreScenarios(file, scenarios, { ...options, ...progress, formatPin }),
     );
+    undo.dispose();
     const exitCode = exitCodes[exploration.valid];
     return this.finish({
       text: formatExploration(exploration, { formatPin, color: wantsColor() }),
