@@ -8,9 +8,9 @@ export interface Database {
   /** The node that dtest starts, or the address of a server that the user started. */
   readonly server: NodeId | Address;
   /** Returns the URL for a client that reaches the server at this address. */
-  formatUrl(address: Address): string;
+  readonly formatUrl: (address: Address) => string;
   /** Returns how to install the server's program if this machine lacks it, or else null. */
-  checkInstalled(): string | null;
+  readonly checkInstalled: () => string | null;
   /** Waits until the server answers, and applies the role's `setup`. */
   prepare(address: Address, isWorthWaiting: () => Promise<boolean>): Promise<void>;
 }

@@ -164,6 +164,7 @@ export class Runner {
     const turns = plan.switches === undefined ? 1 : Math.max(1, this.#usual?.concurrency ?? 1);
     const usualMs = turns * (this.#usual?.durationMs ?? timeoutMs) + (isKill ? this.#coldMs : 0);
     const isPatient = this.#isPatient || plan.faults.length === 0;
+    const usualStallMs = minStallMs + 1.5 * (this.#usual?.longestSilenceMs ?? minStallMs);
     const run = await runCase(plan, {
       ...this.#options,
       timeoutMs,
@@ -171,7 +172,8 @@ export class Runner {
       background: this.background,
       uncaught: this.#uncaught,
       hangMs: usualMs + (isPatient ? timeoutMs : suspicionShare * timeoutMs),
-      stallMs: minStallMs + 1.5 * (this.#usual?.longestSilenceMs ?? minStallMs),
+      // The run in order is the reference, so a slow request must not let another overtake it.
+      stallMs: Math.max(usualStallMs, plan.switches?.length === 0 ? timeoutMs / 2 : 0),
     });
     this.#needsReset = run.problem !== undefined;
     if (isKill) this.#history = [];

@@ -233,7 +233,7 @@ export class Search {
     const { testbed } = this.#options;
     const { outcomes = [], steps = [] } = this.#baseline ?? {};
     if (outcomes.length > 0 && !outcomes.includes(null)) {
-      return `no request succeeded without faults: ${outcomes[0]}`;
+      return `no request succeeded without faults: ${outcomes[0] ?? ''}`;
     }
     const opaque = testbed.proxies
       .listOpaqueConnections()

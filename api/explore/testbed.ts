@@ -110,7 +110,7 @@ export class Testbed implements AsyncDisposable {
         const crash = describeExit({ node: node.id, startNs: 0, endNs: 0 }, exit);
         const how =
           crash.code === null
-            ? `was terminated by ${crash.signal}`
+            ? `was terminated by ${crash.signal ?? 'a signal'}`
             : `exited with code ${crash.code}`;
         const message = `${this.getName(node.id)} ${how}${crash.cause === '' ? '' : `: ${crash.cause}`}`;
         const problem: Problem = { kind: 'crash', message, log: crash.log };

@@ -29,7 +29,7 @@ try {
     runs.slice(1).map(({ startMs }, at) => startMs - (runs[at]?.endMs ?? NaN)),
   );
   process.stdout.write(
-    `${scenarios[0]?.cases.length} cases; median scenario ${scenarioMs.toFixed(1)} ms, ` +
+    `${scenarios[0]?.cases.length ?? 0} cases; median scenario ${scenarioMs.toFixed(1)} ms, ` +
       `median overhead ${overheadMs.toFixed(1)} ms (limit: ${maxOverheadMs} ms)\n`,
   );
   process.exitCode = overheadMs <= maxOverheadMs ? 0 : 1;
