@@ -100,7 +100,7 @@ export async function exploreScenarios(
 
   const parent = join(options.store, `explore-${system.name.replaceAll(/[^\w.-]/g, '-')}`);
   const directory = await createTimestampedDirectory(parent, startedAt);
-  const results: ScenarioResult[] = [];
+  let results: readonly ScenarioResult[];
   const nameNodes = createNodeNamer(topology);
   try {
     await using undo = new AsyncDisposableStack();
@@ -125,24 +125,7 @@ export async function exploreScenarios(
     );
     undo.defer(() => saveLogs(cluster, directory.path));
     const testbed = undo.use(await openTestbed(system, cluster, signal));
-    const first = randomInt(...idRange);
-    let current = first;
-    const nextIds = () => ({ first, current: ++current });
-    let search: Search | undefined;
-    for (const [name, scenario] of Object.entries(scenarios)) {
-      if (signal?.aborted !== true) await search?.recover();
-      const report = (message: string): void => onProgress?.(`${name} · ${message}`);
-      search = new Search({
-        ...limits,
-        name,
-        scenario,
-        testbed,
-        nextIds,
-        signal,
-        onProgress: report,
-      });
-      results.push(await search.run());
-    }
+    results = await searchAll(scenarios, { ...limits, testbed, signal }, onProgress);
   } catch (error) {
     if (error instanceof Error) error.message = nameNodes(error.message);
     throw error;
@@ -163,6 +146,25 @@ export async function exploreScenarios(
   ]);
   for (const line of unwritten) onNote?.(`warning: ${line}`);
   return exploration;
+}
+
+async function searchAll(
+  scenarios: Readonly<Record<string, Scenario>>,
+  options: Limits & Pick<SearchOptions, 'testbed' | 'signal'>,
+  onProgress: ExploreOptions['onProgress'],
+): Promise<readonly ScenarioResult[]> {
+  const results: ScenarioResult[] = [];
+  const first = randomInt(...idRange);
+  let current = first;
+  const nextIds = () => ({ first, current: ++current });
+  let search: Search | undefined;
+  for (const [name, scenario] of Object.entries(scenarios)) {
+    if (options.signal?.aborted !== true) await search?.recover();
+    const report = (message: string): void => onProgress?.(`${name} · ${message}`);
+    search = new Search({ ...options, name, scenario, nextIds, onProgress: report });
+    results.push(await search.run());
+  }
+  return results;
 }
 
 type Limits = Omit<
