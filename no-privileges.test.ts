@@ -5,7 +5,7 @@ import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 
 /** The directories of bundled parts. A file may import anything from its own directory. */
-const partDirectories = ['nemesis', 'workloads'];
+const partDirectories = ['nemesis', 'workloads', 'systems/databases'];
 
 const root = import.meta.dirname;
 

@@ -66,9 +66,9 @@ export interface Node {
    * a restart it may already have exited again, which is recorded and is not an error.
    */
   start(): Promise<void>;
-  /** Returns the latest start, or undefined if dtest has seen none. Absent in the simulator. */
+  /** @internal Returns the latest start, or undefined if dtest has seen none. Absent in the simulator. */
   getStart?(): NodeStart | undefined;
-  /** Notes that the node's data was erased, which its next start is told. */
+  /** @internal Notes that the node's data was erased, which its next start is told. */
   recordWipe?(): void;
   /** SIGKILL; resolves when the process is gone. Harmless on a dead node. */
   kill(): Promise<void>;

@@ -1,3 +1,4 @@
+// cspell:ignore noprune
 import type Docker from 'dockerode';
 import { messageOf, ignoreStatus } from './errors.ts';
 import { type Labels, type Mark, labelFilter, parseMark, snapshotLabel } from './labels.ts';

@@ -56,9 +56,9 @@ afterEach(() => {
   rmSync(path, { recursive: true });
 });
 
-function evaluate(more: Partial<Plan> = {}): Promise<Results> {
+function evaluate(more: Partial<Plan> = {}, seen: Partial<Execution> = {}): Promise<Results> {
   const directory = { path, name: 'register-raft', timestamp: 'now' };
-  return checkRun({ ...plan, ...more }, execution, { directory });
+  return checkRun({ ...plan, ...more }, { ...execution, ...seen }, { directory });
 }
 
 function log(node: string, text: string): void {
@@ -76,6 +76,29 @@ describe('node logs', () => {
       reason:
         'node n2 logged a panic in line 2 of node.log: panic: runtime error: index out of range (panic: 1)',
     });
+  });
+
+  it.each([
+    ['retrying: AssertionError: not the leader', [], 'valid'],
+    ['checksum mismatch; requesting it again', [], 'valid'],
+    ['retrying: AssertionError: not the leader', ['n1'], 'invalid'],
+    ['WARNING: DATA RACE', [], 'invalid'],
+    ["kv: log.c:7: append: Assertion `term > 0' failed.", [], 'invalid'],
+    [
+      'Traceback (most recent call last):\n  File "kv.py", line 9, in <module>\nAssertionError',
+      [],
+      'invalid',
+    ],
+  ])('with %j, if %j went down, are %s', async (text, wentDown, expected) => {
+    log('n1', `${text}\n`);
+    const { valid, warnings = [] } = await evaluate({}, { crashes: [], wentDown });
+    expect([valid, warnings.length]).toEqual([expected, expected === 'valid' ? 1 : 0]);
+  });
+
+  it('violate a pattern of the user', async () => {
+    log('n1', 'term 7 went back\n');
+    const { reason } = await evaluate({ logViolations: ['term \\d+ went'] }, { crashes: [] });
+    expect(reason).toContain('in line 1 of node.log: term 7 went back');
   });
 
   it('report nothing if no node failed', async () => {

@@ -1,3 +1,4 @@
+// cspell:ignore SEGV ABRT egmentation
 import { join } from 'node:path';
 import {
   type LogPattern,

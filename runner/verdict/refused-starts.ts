@@ -38,7 +38,7 @@ export function findRefusedStarts(
 }
 
 /** Whether a process got past its start. */
-export function hasStarted({ respondedNs, endNs, exit }: Lifetime): boolean {
+function hasStarted({ respondedNs, endNs, exit }: Lifetime): boolean {
   if (respondedNs === undefined) return false;
   return exit === undefined || endNs - respondedNs > minUptimeMs * 1e6;
 }

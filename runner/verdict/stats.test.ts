@@ -53,3 +53,14 @@ describe('the metrics of a run', () => {
     expect(latencyMs.max).toBeCloseTo(9, 1);
   });
 });
+
+it('separates the service time from the delay behind the schedule', () => {
+  const call = { process: 0, op: 'read', value: null };
+  const history = historyOf([
+    { ...call, index: 0, phase: 'invoke', dueNs: 0, timeNs: 900e6 },
+    { ...call, index: 1, phase: 'ok', timeNs: 1000e6 },
+  ]);
+  const { latencyMs, serviceTimeMs, scheduleDelayMs, byOp } = computeRunStats(history, 2e9);
+  const times = [latencyMs, serviceTimeMs, scheduleDelayMs, byOp.read?.serviceTimeMs];
+  expect(times.map((each) => each?.mean)).toEqual([1000, 100, 900, 100]);
+});

@@ -18,6 +18,8 @@ export interface StartHooks {
    * Otherwise begins an attempt if one is due, and returns why the node is not ready.
    */
   readonly poll: (node: Node) => string | null;
+  /** Records that another driver has run the hook for the latest starts of these nodes. */
+  adopt(nodes: readonly Node[]): void;
   /** Aborts the attempts in progress. */
   close(): void;
 }
@@ -32,8 +34,6 @@ const retryIntervalMs = 250;
 
 /** The state of the hook for one start of a node. */
 interface Progress {
-  readonly start: NodeStart;
-  readonly cancellation: AbortController;
   obstacle: string | null;
   /** Infinity during an attempt, and after one has succeeded. */
   nextAttemptMs: number;
@@ -44,12 +44,17 @@ export function createStartHooks(
   { createTarget, listCluster }: StartHookOptions,
 ): StartHooks {
   if ([afterStart, ...Object.values(roles).map((role) => role.afterStart)].every((hook) => !hook))
-    return { poll: () => null, close: () => undefined };
-  const latest = new Map<Node, Progress>();
+    return { poll: () => null, adopt: () => undefined, close: () => undefined };
+  const progressByStart = new WeakMap<NodeStart, Progress>();
+  const attempts = new Map<Node, AbortController>();
 
-  const attempt = async (node: Node, { start, cancellation }: Progress): Promise<void> => {
+  const attempt = async (
+    node: Node,
+    start: NodeStart,
+    cancellation: AbortSignal,
+  ): Promise<void> => {
     using deadline = createDeadline(systemClock, attemptTimeoutMs);
-    const signal = AbortSignal.any([deadline.signal, cancellation.signal]);
+    const signal = AbortSignal.any([deadline.signal, cancellation]);
     const target = { ...createTarget(node, signal), start: start.kind };
     const role = roles[target.role ?? ''];
     const hook = role?.afterStart ?? afterStart;
@@ -59,36 +64,40 @@ export function createStartHooks(
     const nodes = listCluster(node).map((each) => createTarget(each, signal));
     await runGuarded(signal, () => hook(target, nodes)).result;
   };
-  const getProgress = (node: Node, start: NodeStart): Progress => {
-    const known = latest.get(node);
-    if (known?.start === start) return known;
-    known?.cancellation.abort(new Error('the node was restarted'));
+  const begin = async (node: Node, start: NodeStart, progress: Progress): Promise<void> => {
+    attempts.get(node)?.abort(new Error('the node was restarted'));
     const cancellation = new AbortController();
-    const progress = { start, cancellation, obstacle: '`afterStart` is running', nextAttemptMs: 0 };
-    latest.set(node, progress);
-    return progress;
+    attempts.set(node, cancellation);
+    progress.nextAttemptMs = Infinity;
+    try {
+      await attempt(node, start, cancellation.signal);
+      progress.obstacle = null;
+    } catch (error) {
+      progress.obstacle = `\`afterStart\` has not succeeded: ${formatError(error)}`;
+      progress.nextAttemptMs = performance.now() + retryIntervalMs;
+    } finally {
+      if (attempts.get(node) === cancellation) attempts.delete(node);
+    }
   };
 
   return {
     poll(node) {
       const start = node.getStart?.();
       if (start === undefined) return null;
-      const progress = getProgress(node, start);
-      if (performance.now() < progress.nextAttemptMs) return progress.obstacle;
-      progress.nextAttemptMs = Infinity;
-      attempt(node, progress).then(
-        () => (progress.obstacle = null),
-        (error: unknown) => {
-          progress.obstacle = `\`afterStart\` has not succeeded: ${formatError(error)}`;
-          progress.nextAttemptMs = performance.now() + retryIntervalMs;
-        },
-      );
+      const progress = progressByStart.get(start) ?? {
+        obstacle: '`afterStart` is running',
+        nextAttemptMs: 0,
+      };
+      progressByStart.set(start, progress);
+      if (performance.now() >= progress.nextAttemptMs) void begin(node, start, progress);
       return progress.obstacle;
     },
+    adopt(nodes) {
+      for (const start of nodes.flatMap((node) => node.getStart?.() ?? []))
+        progressByStart.set(start, { obstacle: null, nextAttemptMs: Infinity });
+    },
     close() {
-      for (const { cancellation } of latest.values())
-        cancellation.abort(new Error('the run ended'));
-      latest.clear();
+      for (const cancellation of attempts.values()) cancellation.abort(new Error('the run ended'));
     },
   };
 }

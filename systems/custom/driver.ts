@@ -89,6 +89,7 @@ export function createDriver(
     listKnownNodes: () => directory.listKnownNodes(),
     adoptCluster(nodes, known) {
       directory.learnKnownNodes(known);
+      startHooks.adopt(nodes);
       directory.learnCluster(nodes);
     },
     close() {

@@ -1,19 +1,12 @@
 /* The shape of each field of a system definition. */
-import {
-  type Shape,
-  arrayOf,
-  assertShape,
-  isBoolean,
-  isFunction,
-  isNumber,
-  isObject,
-  isString,
-  recordOf,
-  shape,
-} from './shapes.ts';
+import { type Shape, isObject, shapes } from '../../core/definitions.ts';
+import { arrayOf, assertMatches, isNumber, isString, recordOf, shape } from './shapes.ts';
 
+const { text, boolean: flag, function: hook } = shapes;
+const isFunction = hook.matches;
+const isBoolean = flag.matches;
 const isAbsent = (value: unknown): boolean => value === undefined || value === null;
-const isText = (value: unknown): boolean => typeof value === 'string' && value !== '';
+const isText = shapes.name.matches;
 const isPort = (value: unknown): boolean =>
   Number.isInteger(value) && Number(value) > 0 && Number(value) < 65_536;
 const isCommand = (value: unknown): boolean =>
@@ -32,9 +25,6 @@ function isLogPattern(value: unknown): boolean {
   return isText(value) || (value instanceof RegExp && ''.search(value) < 0);
 }
 
-const text = shape('a string', isString);
-const flag = shape('true or false', isBoolean);
-const hook = shape('a function', isFunction);
 const strings = shape('an array of strings', arrayOf(isString));
 const query = shape("a request such as 'GET /status', or a function", isString, isFunction);
 const command = shape('a string, an array of arguments or a function', isCommand, isFunction);
@@ -142,8 +132,8 @@ const clientFunctions = [
 export function assertFieldShapes(definition: Readonly<Record<string, unknown>>): void {
   assertFields(definition, fieldShapes, '');
   for (const [name, role] of Object.entries(definition.roles ?? {})) {
-    const shapes = { ...roleShapes, clients: flag, faults: flag };
-    assertFields(role as typeof definition, shapes, ` of the role ${name}`);
+    const wanted = { ...roleShapes, clients: flag, faults: flag };
+    assertFields(role as typeof definition, wanted, ` of the role ${name}`);
   }
   const { client } = definition;
   if (!isObject(client) || 'kind' in client) return;
@@ -155,11 +145,11 @@ export function assertFieldShapes(definition: Readonly<Record<string, unknown>>)
 
 function assertFields(
   values: Readonly<Record<string, unknown>>,
-  shapes: Readonly<Record<string, Shape>>,
+  fields: Readonly<Record<string, Shape>>,
   owner: string,
 ): void {
-  for (const [field, wanted] of Object.entries(shapes)) {
+  for (const [field, wanted] of Object.entries(fields)) {
     const value = values[field];
-    if (!isAbsent(value)) assertShape(value, wanted, `\`${field}\`${owner}`);
+    if (!isAbsent(value)) assertMatches(value, wanted, `\`${field}\`${owner}`);
   }
 }

@@ -2,7 +2,7 @@ import { validateHeaderName, validateHeaderValue } from 'node:http';
 import type { Json } from '../../core/json.ts';
 import { discoverInHeaders } from '../../core/secrets/discover.ts';
 import { isSecretName } from '../../core/secrets/positions.ts';
-import { assertShape, isNumber, isString, recordOf, shape } from './shapes.ts';
+import { assertMatches, isNumber, isString, recordOf, shape } from './shapes.ts';
 
 type HeaderValues = Readonly<Record<string, string>>;
 
@@ -37,7 +37,7 @@ export function resolveHeaders(
 ): HeaderValues {
   if (typeof headers !== 'function') return headers ?? {};
   const result = headers(request);
-  assertShape(result, resultShape, 'the result of `headers`');
+  assertMatches(result, resultShape, 'the result of `headers`');
   const learned = learnedSecrets.get(headers) ?? new Set();
   learnedSecrets.set(headers, learned);
   const values: Record<string, string> = {};

@@ -6,7 +6,7 @@ import type { RoleDefinition, SystemDefinition } from './definition.ts';
 import type { Directory } from './directory.ts';
 import { resultShapes } from './field-shapes.ts';
 import type { StartingNode } from './peer.ts';
-import { assertShape } from './shapes.ts';
+import { assertMatches } from './shapes.ts';
 
 type Definition = SystemDefinition<unknown>;
 
@@ -185,7 +185,7 @@ export function applyRoles(definition: Definition, { complete }: Directory): Def
     const value = definition.roles?.[node.role ?? '']?.[field] ?? definition[field] ?? {};
     if (typeof value !== 'function') return value;
     const result = value(node);
-    assertShape(result, resultShapes[field], `the result of \`${field}\` for ${node.id}`);
+    assertMatches(result, resultShapes[field], `the result of \`${field}\` for ${node.id}`);
     return result;
   };
   const dependsOnNode = (field: LaunchField): boolean =>

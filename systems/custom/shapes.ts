@@ -1,44 +1,31 @@
-/* Checks the values of a definition, because Node.js runs a system file without checking its types. */
-import { inspect } from 'node:util';
+/* Builds the shapes of a system file's values. Node.js runs the file without checking its types. */
+import { type Shape, formatGiven, isObject } from '../../core/definitions.ts';
 import { maskExternalText } from '../../core/secrets/mask.ts';
 
-/** The values that a field accepts. */
-export interface Shape {
-  /** Completes "expected `field` to be …". */
-  readonly expected: string;
-  readonly accepts: (value: unknown) => boolean;
+type Test = Shape['matches'];
+
+/** Returns the shape of the values that pass one of the tests. */
+export function shape(expected: string, ...tests: readonly Test[]): Shape {
+  return { expected, matches: (value) => tests.some((test) => test(value)) };
 }
 
-export function shape(expected: string, ...tests: readonly Shape['accepts'][]): Shape {
-  return { expected, accepts: (value) => tests.some((test) => test(value)) };
-}
+export const isString: Test = (value) => typeof value === 'string';
+export const isNumber: Test = (value) => Number.isFinite(value);
 
-export const isString = (value: unknown): boolean => typeof value === 'string';
-export const isFunction = (value: unknown): boolean => typeof value === 'function';
-export const isNumber = (value: unknown): boolean => Number.isFinite(value);
-export const isBoolean = (value: unknown): boolean => typeof value === 'boolean';
-
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  const isOther = Array.isArray(value) || value instanceof Promise || value instanceof RegExp;
-  return typeof value === 'object' && value !== null && !isOther;
-}
-
-export function arrayOf(...tests: readonly Shape['accepts'][]): Shape['accepts'] {
+export function arrayOf(...tests: readonly Test[]): Test {
   return (value) => Array.isArray(value) && value.every((each) => tests.some((test) => test(each)));
 }
 
-export function recordOf(...tests: readonly Shape['accepts'][]): Shape['accepts'] {
-  return (value) => isObject(value) && arrayOf(...tests)(Object.values(value));
+/** A promise, as an async function returns it, would pass for an empty object. */
+export function recordOf(...tests: readonly Test[]): Test {
+  return (value) =>
+    isObject(value) && !(value instanceof Promise) && arrayOf(...tests)(Object.values(value));
 }
 
 /** Throws unless the value has the shape. `subject` names the value, as in "`port`". */
-export function assertShape(value: unknown, { expected, accepts }: Shape, subject: string): void {
-  if (accepts(value)) return;
-  const got =
-    value instanceof Promise
-      ? 'a promise; the function must not be async'
-      : inspect(value, { depth: 1, breakLength: Infinity, maxArrayLength: 8 });
+export function assertMatches(value: unknown, { expected, matches }: Shape, subject: string): void {
+  if (matches(value)) return;
   throw new Error(
-    `expected ${subject} to be ${expected}, got ${maskExternalText(got).slice(0, 300)}`,
+    `expected ${subject} to be ${expected}, got ${maskExternalText(formatGiven(value))}`,
   );
 }

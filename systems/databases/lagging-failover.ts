@@ -1,8 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isPausable } from '../../core/cluster.ts';
 import type { Nemesis } from '../../core/nemesis.ts';
 import type { Peer } from '../custom/peer.ts';
-import { type Member, defineProcedure, waitFor } from './procedure.ts';
+import { type Member, defineProcedure, signalAll, waitFor } from './procedure.ts';
 
 /** How to inspect and interrupt the replication of a database that elects its own primary. */
 export interface Replication {
@@ -43,11 +42,4 @@ export function defineLaggingFailover(replication: Replication): Nemesis {
     },
     heal: ({ target }) => signalAll([target], 'resume'),
   });
-}
-
-async function signalAll(members: readonly Member[], action: 'pause' | 'resume'): Promise<void> {
-  for (const { node } of members) {
-    if (!isPausable(node)) throw new Error(`expected ${node.id} to be pausable, it is not`);
-    await node[action]();
-  }
 }

@@ -1,11 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Cluster, Node } from '../../core/cluster.ts';
+import type { FaultCluster, FaultNode } from '../../core/fault-cluster.ts';
 import type { Fault, Nemesis } from '../../core/nemesis.ts';
-import { toPeer } from '../custom/nodes.ts';
 import type { Peer } from '../custom/peer.ts';
 
 /** A node that a fault can both connect to and control. */
-export type Member = Peer & { readonly node: Node };
+export type Member = Peer & { readonly node: FaultNode };
 
 interface ProcedureContext {
   /** The leader, or a random node if the procedure needs no leader. */
@@ -48,12 +47,32 @@ export function defineProcedure({ name, summary, needsLeader, inject, heal }: Pr
   };
 }
 
-function createContext({ targets }: Fault, { nodes }: Cluster): ProcedureContext {
-  const members = nodes.map((node) => ({ ...toPeer(node.id, node.addresses), node }));
+function createContext({ targets }: Fault, { nodes }: FaultCluster): ProcedureContext {
+  const members = nodes.map(toMember);
   const target = members.find(({ id }) => targets.includes(id));
   if (target === undefined)
     throw new Error(`expected a node of the cluster, got ${targets.join()}`);
   return { target, others: members.filter((each) => each !== target) };
+}
+
+function toMember(node: FaultNode, index: number): Member {
+  const addresses = Object.entries(node.addresses);
+  const { host = '', port = 0 } = addresses[0]?.[1] ?? {};
+  const ports = Object.fromEntries(addresses.map(([name, each]) => [name, each.port]));
+  const address = `${host}:${port}`;
+  return { id: node.id, index, host, port, ports, address, url: `http://${address}`, node };
+}
+
+/** Pauses or resumes nodes, one after the other. */
+export async function signalAll(
+  members: readonly Member[],
+  action: 'pause' | 'resume',
+): Promise<void> {
+  for (const { node } of members) {
+    if (node[action] === undefined)
+      throw new Error(`expected ${node.id} to be pausable, it is not`);
+    await node[action]();
+  }
 }
 
 const deadlineMs = 120_000;

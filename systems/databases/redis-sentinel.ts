@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { defineSystem } from '../custom/definition.ts';
 import type { StartingNode, Target } from '../custom/peer.ts';
 import { defineProcedure } from './procedure.ts';
@@ -77,7 +76,7 @@ export const redisSentinel = defineSystem<Redis>({
     return info.role === 'master' ? true : `${info.master_host}:${info.master_port}`;
   },
   setup: async (nodes) => {
-    for (const node of nodes) await waitForDiscovery(node, nodes.length);
+    for (const node of nodes) await assertDiscovered(node, nodes.length);
   },
   client: {
     open: openRedis,
@@ -122,19 +121,11 @@ function sentinelConfig({ index, nodes, dataDir, host, ports }: StartingNode): s
   ].join('\n');
 }
 
-/**
- * Waits until a Sentinel has discovered its peers and the replicas. It cannot fail over before
- * that.
- */
-async function waitForDiscovery(node: Target, size: number): Promise<void> {
-  const sentinel = { ...node, port: node.ports.sentinel ?? 0 };
-  const seen = `slaves=${size - 1},sentinels=${size}`;
-  while (!node.signal.aborted) {
-    // The Sentinel may start listening later than the server on the same node.
-    const info = await fetchInfo(sentinel, 'sentinel').catch(() => null);
-    if (info?.master0?.endsWith(seen) === true) return;
-    await sleep(100);
-  }
+/** A Sentinel cannot fail over until it has discovered its peers and the replicas. */
+async function assertDiscovered({ id, host, ports }: Target, size: number): Promise<void> {
+  const { master0: seen = '' } = await fetchInfo({ host, port: ports.sentinel ?? 0 }, 'sentinel');
+  if (seen.endsWith(`slaves=${size - 1},sentinels=${size}`)) return;
+  throw new Error(`expected the Sentinel of ${id} to know all nodes, got ${seen}`);
 }
 
 async function fetchInfo(

@@ -1,6 +1,6 @@
-import type { Address } from '../../core/cluster.ts';
 import type { Peer } from '../custom/peer.ts';
 import { type Redis, type RedisReply, openRedis } from './redis-connection.ts';
+import type { Address } from './types.ts';
 
 /** Independent servers, to which a client sends each command concurrently. */
 export interface Servers {

@@ -1,8 +1,8 @@
 import type { Json } from '../../../core/json.ts';
-import type { OpenTarget } from '../../custom/operations.ts';
-import type { ClusterPeer, Peer } from '../../custom/peer.ts';
+import type { Peer } from '../../custom/peer.ts';
 import { loadLibrary } from '../library.ts';
 import { startMemberProxy } from './member-proxy.ts';
+import type { ClusterPeer, OpenTarget } from '../types.ts';
 
 /** MongoDB's official driver. */
 export const mongodbLibrary = 'mongodb';

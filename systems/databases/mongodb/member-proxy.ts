@@ -5,8 +5,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, type Socket, connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream/promises';
-import type { Address } from '../../../core/cluster.ts';
-import type { ClusterPeer } from '../../custom/peer.ts';
+import type { Address, ClusterPeer } from '../types.ts';
 
 export interface MemberProxy extends Address {
   /** Also ends the open connections. */

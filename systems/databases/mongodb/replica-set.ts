@@ -1,8 +1,9 @@
 import type { Leadership } from '../../custom/definition.ts';
-import type { ClusterPeer, Peer } from '../../custom/peer.ts';
+import type { Peer } from '../../custom/peer.ts';
 import type { Replication } from '../lagging-failover.ts';
 import { waitFor } from '../procedure.ts';
 import { assertCanConnect, collection, database, replicaSet, runCommand } from './connection.ts';
+import type { ClusterPeer } from '../types.ts';
 
 interface Hello {
   readonly isWritablePrimary: boolean;

@@ -1,6 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { defineSystem } from '../../custom/definition.ts';
-import type { SetupTarget, StartingNode, Target } from '../../custom/peer.ts';
+import type { SetupTarget, StartingNode } from '../../custom/peer.ts';
 import { type JetStream, openJetStream } from './jetstream.ts';
 import { queueStream, queues } from './queues.ts';
 import { registerStream, registers } from './registers.ts';
@@ -25,11 +24,15 @@ export const nats = defineSystem<JetStream>({
     const { meta_cluster: cluster } = (await answer.json()) as JetStreamInfo;
     return cluster?.leader;
   },
-  setup: async (nodes) => {
-    const [first] = nodes as readonly [SetupTarget];
-    for (const stream of [queueStream, registerStream]) {
-      const config = { ...stream, num_replicas: Math.min(nodes.length, 3) };
-      while (!first.signal.aborted && !(await tryCreateStream(first, config))) await sleep(200);
+  async setup(nodes) {
+    const connection = await openJetStream(nodes[0] as SetupTarget);
+    try {
+      for (const stream of [queueStream, registerStream]) {
+        const config = { ...stream, num_replicas: Math.min(nodes.length, 3) };
+        await connection.ask(`$JS.API.STREAM.CREATE.${config.name}`, config);
+      }
+    } finally {
+      connection.close();
     }
   },
   client: {
@@ -42,19 +45,6 @@ export const nats = defineSystem<JetStream>({
 
 interface JetStreamInfo {
   readonly meta_cluster?: { readonly leader?: string };
-}
-
-/** Tries to create the stream. Returns false until the servers have formed a cluster. */
-async function tryCreateStream(node: Target, config: { readonly name: string }): Promise<boolean> {
-  const connection = await openJetStream(node);
-  try {
-    await connection.ask(`$JS.API.STREAM.CREATE.${config.name}`, config);
-    return true;
-  } catch {
-    return false;
-  } finally {
-    connection.close();
-  }
 }
 
 function buildConfig({ id, host, port, ports, nodes, dataDir }: StartingNode): string {

@@ -1,5 +1,5 @@
-import type { Address } from '../../../core/cluster.ts';
 import { loadLibrary } from '../library.ts';
+import type { Address } from '../types.ts';
 
 export const natsLibrary = '@nats-io/transport-node';
 

@@ -1,8 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isPausable } from '../../../core/cluster.ts';
 import { defineSystem } from '../../custom/definition.ts';
 import type { Target } from '../../custom/peer.ts';
-import { defineProcedure, waitFor } from '../procedure.ts';
+import { defineProcedure, signalAll, waitFor } from '../procedure.ts';
 import { type Rabbitmq, declareQuorumQueues, openSession, queues } from './queues.ts';
 import { rabbitmqEnvironment, rabbitmqFiles, rabbitmqStartCommand } from './start.ts';
 
@@ -16,11 +15,10 @@ const split = defineProcedure({
   summary:
     'pauses a node until its peers declare it down, lets it serve on its own, and then restarts it as an operator would',
   needsLeader: false,
-  async inject({ target: { node } }) {
-    if (!isPausable(node)) throw new Error(`expected ${node.id} to be pausable, it is not`);
-    await node.pause();
+  async inject({ target }) {
+    await signalAll([target], 'pause');
     await sleep(silenceMs);
-    await node.resume();
+    await signalAll([target], 'resume');
     await sleep(partitionedMs);
   },
   async heal({ target }) {

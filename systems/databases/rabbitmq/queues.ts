@@ -1,9 +1,9 @@
 import type { EventEmitter } from 'node:events';
-import type { Address } from '../../../core/cluster.ts';
 import { type ClientTarget, DefiniteFailure, type Operations } from '../../custom/operations.ts';
 import { formatError } from '../../custom/outcomes.ts';
 import { awaitDelivery } from '../await-delivery.ts';
 import { loadLibrary } from '../library.ts';
+import type { Address } from '../types.ts';
 
 export const amqpLibrary = 'amqplib';
 export const user = 'dtest';

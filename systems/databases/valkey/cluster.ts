@@ -1,9 +1,10 @@
 // cspell:ignore ADDSLOTSRANGE MYID
 import type { Leadership } from '../../custom/definition.ts';
-import type { ClusterPeer, Peer } from '../../custom/peer.ts';
+import type { Peer } from '../../custom/peer.ts';
 import type { Replication } from '../lagging-failover.ts';
 import { waitFor } from '../procedure.ts';
 import { runCommand } from './connection.ts';
+import type { ClusterPeer } from '../types.ts';
 
 const slotCount = 16_384;
 

@@ -1,8 +1,8 @@
-import type { Address } from '../../../core/cluster.ts';
-import { DefiniteFailure, type OpenTarget } from '../../custom/operations.ts';
+import { DefiniteFailure } from '../../custom/operations.ts';
 import { formatError } from '../../custom/outcomes.ts';
 import { loadLibrary } from '../library.ts';
 import { type Redis, type RedisReply, classifyErrorReply } from '../redis-connection.ts';
+import type { Address, OpenTarget } from '../types.ts';
 
 /** The Valkey project's client for Node.js. */
 export const valkeyLibrary = 'iovalkey';

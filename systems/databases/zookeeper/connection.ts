@@ -1,5 +1,5 @@
-import type { OpenTarget } from '../../custom/operations.ts';
 import { type Session, openSession } from './session.ts';
+import type { OpenTarget } from '../types.ts';
 
 /** A client's sessions and locks on one server. */
 export interface ZooKeeper {

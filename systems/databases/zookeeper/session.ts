@@ -1,5 +1,4 @@
 import { type Socket, connect } from 'node:net';
-import type { Address } from '../../../core/cluster.ts';
 import {
   type Reader,
   encodeBuffer,
@@ -9,6 +8,7 @@ import {
   createReader,
   encodeString,
 } from './jute.ts';
+import type { Address } from '../types.ts';
 
 /**
  * A session with one server. It implements the wire protocol directly, because no maintained
