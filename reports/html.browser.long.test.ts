@@ -226,7 +226,7 @@ describe.skipIf(path === undefined)('report.html in a browser (skipped without C
 
   it('draws a transaction cycle', async () => {
     await using opened = await open(cycleRun());
-    expect(await opened.page.locator('svg.ring').count()).toBe(2);
+    expect(await opened.page.locator('svg.ring').count()).toBe(1);
     expect(opened.complaints).toEqual([]);
   });
 

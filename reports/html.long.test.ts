@@ -34,7 +34,6 @@ describe('report.html', () => {
     const verdict = { ...part!, details: { failures } };
     const page = await pageOf({ ...run, results: { ...run.results, verdict } });
     expect(page.length).toBeLessThan(5_000_000);
-    // One is the witness, and twelve others are drawn.
-    expect(page.match(/\d+ more failures/g)).toEqual(['27 more failures']);
+    expect(page).toContain('39 other violations');
   });
 });

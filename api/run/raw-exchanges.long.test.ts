@@ -76,5 +76,5 @@ it('fencing tokens beyond 2^53 reach the service and the checker exactly', async
   });
   expect(received.size).toBeGreaterThan(1);
   expect(received.difference(issued)).toEqual(new Set());
-  expect(saved.results.verdict.summary).toContain('tokenOrder');
+  expect(saved.results.verdict.summary).toContain('tokens out of order');
 });

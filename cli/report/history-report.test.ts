@@ -41,7 +41,12 @@ describe('a history from another tool', () => {
       expect.stringMatching(/^INVALID history\.edn: not line/u),
     ]);
     expect(stdout).toContain('report  history.report.html');
-    for (const part of ['✗ Invalid', 'id="evidence"', 'data-chart="throughput"', 'id="timeline"']) {
+    for (const part of [
+      '✗ Invalid',
+      'id="explanation"',
+      'data-chart="throughput"',
+      'id="timeline"',
+    ]) {
       expect(page('history.report.html')).toContain(part);
     }
   });

@@ -12,8 +12,7 @@ export const quietFlag = Flags.boolean({
 export const verboseFlag = Flags.boolean({
   default: false,
   helpGroup: 'Output',
-  description:
-    'For an invalid run, also print the key steps, node states, latencies and fault effects.',
+  description: 'For an invalid run, also print the counts, latencies and fault effects.',
 });
 
 export const junitFlag = Flags.string({

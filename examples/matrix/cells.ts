@@ -79,7 +79,7 @@ export const matrix: Readonly<Record<Row, Readonly<Record<Shape, Entry>>>> = {
   lock: {
     ...createStrongCells(
       /one holder at a time.*guarantee checked: mutual exclusion with fencing tokens/,
-      /\btokenOrder: \d+/,
+      /\btokens out of order: \d+/,
     ),
     peers: 'Peers that are cut off would both grant the lock, and no merge can undo that.',
   },

@@ -118,10 +118,17 @@ function findSightings(
     const note = `the first result with ${name}${found > 1 ? ' repeated' : ''}`;
     return [{ record: first, relevance: 'suspect', note, ...(found > 1 && { isSymptom: true }) }];
   }
-  const last = sightings.at(-1);
+  // Other replicas may keep an element that the culprit's node has lost.
+  const isLocal = ({ invoke }: Operation): boolean =>
+    !value.isElement || invoke.node === culprit.invoke.node;
+  const last = sightings.findLast(isLocal);
   const since = Math.max(getEnd(value.write), last === undefined ? 0 : getEnd(last));
   const miss = earlier.find(
-    (each) => value.isElement && each.invoke.index > since && countSightings(each, value) === 0,
+    (each) =>
+      value.isElement &&
+      isLocal(each) &&
+      each.invoke.index > since &&
+      countSightings(each, value) === 0,
   );
   const dependencies: Dependency[] = [];
   if (last !== undefined) dependencies.push({ record: last, relevance: 'context' });

@@ -67,7 +67,7 @@ const minShare = 0.7;
 
 /** Whether the checker's other examples occurred in the same place, which points to a node or a fault. */
 function describeSpread(scene: Scene, { history }: Records): string[] {
-  const { evidence, faults, nodes } = scene;
+  const { evidence, nodes } = scene;
   const { failures = [] } = collectEvidence(evidence.part)[0] ?? {};
   const examples = listExamples(scene).map(({ events }) => (isList(events) ? events : []));
   if (nodes.size === 0 || failures.length + examples.length < 3) return [];
@@ -95,11 +95,8 @@ function describeSpread(scene: Scene, { history }: Records): string[] {
       node,
       complete.timeNs,
     );
-    const isEarly =
-      faults.length > 0 && faults.every(({ begin }) => begin.timeNs > complete.timeNs);
-    const when = isEarly
-      ? 'before the first fault'
-      : affliction?.replace(/^restarted.*/u, 'just restarted');
+
+    const when = affliction?.replace(/^restarted.*/u, 'just restarted');
     const place = when === undefined ? node : `${node} (${when})`;
     places['exposed it'].push(...Array<string>(exposed).fill(place));
     places['came first'].push(...Array<string>(first).fill(place));
@@ -111,7 +108,8 @@ function describeSpread(scene: Scene, { history }: Records): string[] {
     const isTelling =
       own.length >= 3 &&
       same.length >= minShare * own.length &&
-      (place?.includes('(') === true || (all.size > 1 && same.length === own.length));
+      (place?.includes('(') === true ||
+        (role === 'exposed it' && all.size > 1 && same.length === own.length));
     return isTelling
       ? `In ${same.length} of ${own.length} examples of this violation, the operation that ${role} ran on ${place ?? ''}.`
       : [];

@@ -15,7 +15,7 @@ import {
 } from './trace.ts';
 
 /** The steps of the nodes that are in the causal past of the violation and touched what it is about. */
-export function listTraceSteps(scene: Scene, { trace }: Records): Candidate[] {
+export function listTraceSteps(scene: Scene, { trace, necessity }: Records): Candidate[] {
   if (trace === undefined) return [];
   const past = findCausalPast(trace.turns, scene);
   const chain = findChain(past, scene);
@@ -24,11 +24,12 @@ export function listTraceSteps(scene: Scene, { trace }: Records): Candidate[] {
     ...(depth === 0 && scene.witness.node !== undefined && { isBlamed: true as const }),
     weight: depth === 0 ? weights.culprit : weights.cause - 7 * depth,
   }));
+  const isStalledAnyway = isStall(scene) && necessity?.failsWithoutFaults === true;
   const others = past.filter((turn) => !chain.includes(turn));
   return [
     ...links,
     ...listFocusSteps(others, scene),
-    ...(scene.members.length > 0 ? [] : listRecentSteps(others, scene)),
+    ...(scene.members.length > 0 || isStalledAnyway ? [] : listRecentSteps(others, scene)),
     // An exit follows the node's other steps of the same instant.
     ...listRestartSteps(past, scene),
     ...(isStall(scene) ? listTrafficSteps(trace.turns) : []),
@@ -97,7 +98,12 @@ const rebuilt =
 function listRestartSteps(turns: readonly Turn[], scene: Scene): Candidate[] {
   const steps = turns.flatMap((turn, at): Candidate[] => {
     const { node, exit, timeNs, state } = turn;
-    if (exit === undefined) return [];
+    // The step with the stack trace reports an exception that is the violation.
+    if (
+      exit === undefined ||
+      (exit.includes('threw') && scene.witness.anomaly === 'uncaught exception')
+    )
+      return [];
     const restart = turns.slice(at + 1).find((each) => each.node === node);
     const hasLog = 'last index' in state;
     const lost = (restart?.changes ?? []).filter(
@@ -210,14 +216,16 @@ function listTrafficSteps(turns: readonly Turn[]): Candidate[] {
     const handlers = last.filter(
       ({ received }) => received.length > 0 && received.every((each) => each.kind === kind),
     );
-    const reactions = new Set(
-      handlers.flatMap(({ sent, changes }) => [
-        ...sent.map((each) => each.kind),
-        ...(changes.length > 0 ? ['a change of state'] : []),
-      ]),
+    // A step may also send what a timer has made due, so only the usual reactions count.
+    const reactions = [...kinds.keys()].filter(
+      (reply) =>
+        2 * handlers.filter(({ sent }) => sent.some((each) => each.kind === reply)).length >
+        handlers.length,
     );
     const effect =
-      handlers.length === 0 ? '' : `; followed by ${[...reactions].join(', ') || 'no message'}`;
+      handlers.length === 0
+        ? ''
+        : `; the receiver usually sends ${reactions.join(', ') || 'nothing'}`;
     return `${all.length} × ${formatMessage(all.at(-1) as Message)} from ${senders} to ${receivers}${effect}`;
   });
   const text = `in the last ${trafficNs / 1e9} s, the nodes send ${details.length === 0 ? 'no message' : 'these kinds of messages'}`;

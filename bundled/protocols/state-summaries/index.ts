@@ -89,7 +89,9 @@ function summarizeShards(
       ...summarizeKeys(values, keys, formatBriefly),
       ...summarizeEach(prepared, 'transaction', ({ id, steps }) => {
         const locked = [...locks].filter(([, { holders }]) => holders.includes(id));
-        return `prepared ${formatBriefly(steps)} with locks on ${formatBriefly(locked.map(([key]) => key))}`;
+        const held =
+          locked.length === 0 ? 'no lock' : `locks on ${formatBriefly(locked.map(([key]) => key))}`;
+        return `prepared ${formatBriefly(steps)} with ${held}`;
       }),
       ...summarizeEach(committed, 'record of transaction', () => 'committed'),
     };

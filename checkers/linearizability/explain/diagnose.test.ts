@@ -37,7 +37,12 @@ function createFaultEvents(action: string, node: string, others: string): object
     { from: node, to: other },
     { from: other, to: node },
   ]);
-  const fault = { process: 'nemesis', fault: action, faultId: 0, value: { data: { cut } } };
+  const fault = {
+    process: 'nemesis',
+    fault: action,
+    faultId: 0,
+    value: { data: { cut }, targets: [node] },
+  };
   const phases = action === 'heal' ? ['heal', 'end'] : ['begin', 'active'];
   return phases.map((phase) => ({ ...fault, phase }));
 }
@@ -219,4 +224,24 @@ it.each([
   ['n1 put 1; n2 get 3', /no write of 3 had begun/u],
 ])('explains a key without appends as a register: %s', async (script, expected) => {
   expect((await check('kv', script)).summary).toMatch(expected);
+});
+
+describe('a history that admits several culprits', () => {
+  const repeated = 'n1 write 1 info; n1 read 1; n1 write 2; n1 read 1';
+
+  it('names a repeated write if an indeterminate value comes back without a fault', async () => {
+    expect((await check('register', repeated)).summary).toContain('write applied twice');
+    const withFault = repeated.replace('write 2;', 'write 2; kill; heal;');
+    expect((await check('register', withFault)).summary).not.toContain('twice');
+  });
+
+  it('prefers the read that a fault explains', async () => {
+    const reads = 'n2 write 5; n2 write null info; n1 read null; n2 read 5';
+    expect((await check('register', `cut n1 n2; ${reads}; heal`)).summary).toMatch(
+      /wrong read on n1 during a fault .*, or else on n2: read → 5/u,
+    );
+    expect((await check('register', `cut n2 n1; ${reads}; heal`)).summary).not.toContain(
+      'wrong read',
+    );
+  });
 });

@@ -1,0 +1,98 @@
+import { describe, expect, it } from 'vitest';
+import type { HistoryEvent } from '../../core/event.ts';
+import { historyOf } from '../../core/history.ts';
+import type { Json } from '../../core/json.ts';
+import type { NodeStatus } from '../../core/node-status.ts';
+import { explain } from './explain.ts';
+import type { Records } from './scene.ts';
+import { formatExplanation } from './text.ts';
+
+function operate(node: string, op: string, value: Json, more: object = {}): object[] {
+  const call = { process: Number(node.slice(1)), op, key: 'k', node };
+  return [
+    { ...call, phase: 'invoke', value: op === 'read' ? null : value },
+    { ...call, phase: 'ok', value, ...more },
+  ];
+}
+
+function inject(fault: string, phases: string[], seen: object = {}): object[] {
+  const value = { summary: `${fault} of n1`, targets: ['n1'], seen };
+  return phases.map((phase) => ({ process: 'nemesis', fault, faultId: 0, phase, value }));
+}
+
+/** Explains the loss of element 5, which the marked operations show. An event occurs every 0.5 s. */
+function explainLoss(script: readonly object[], records: Partial<Records> = {}): string {
+  const events = script.map(
+    (event, index) => ({ ...event, index, timeNs: index * 5e8 }) as HistoryEvent,
+  );
+  const marked = events.filter((event) => 'isNamed' in event).map(({ index }) => index);
+  const lost = {
+    count: 1,
+    examples: [{ words: 'element 5 is missing', value: 5, events: marked }],
+  };
+  const verdict = {
+    checker: 'set-full',
+    valid: 'invalid',
+    summary: 'element 5 is missing',
+    details: { lost },
+  } as const;
+  const explanation = explain({ history: historyOf(events), results: { verdict }, ...records });
+  return formatExplanation(explanation).replaceAll(/\s+/gu, ' ');
+}
+
+const named = { isNamed: true };
+
+describe('an explanation on real processes', () => {
+  const restart = [
+    ...operate('n1', 'add', 5, named),
+    ...operate('n1', 'read', [5]),
+    ...inject('kill', ['begin', 'active', 'heal', 'end'], { running: ['n1'] }),
+    ...operate('n1', 'read', []),
+    ...operate('n2', 'read', [5]),
+    ...operate('n1', 'read', [], named),
+  ];
+
+  it('has the restart, the first read that misses the element, and the nodes that keep it', () => {
+    expect(explainLoss(restart)).toMatch(
+      /add 5 on n1.*has 5.*kill of n1.*restarted at 3\.000 s.*on n1 \(restarted 1\.500 s earlier\).*the first of the reads that miss 5.*later reads that have 5: all on n2; none on n1/u,
+    );
+  });
+
+  it('dates the log lines that are new around the damage, in any time zone', () => {
+    const lines = [
+      '2030-01-01 17:29:58.000 INFO loaded 3 records',
+      '2030-01-01 17:30:03.100 INFO loaded 0 records',
+      '2030-01-01 17:30:03.200 WARN discarded a torn record',
+      '2030-01-01 17:30:40.000 WARN shutting down',
+    ];
+    const facts = { originAt: '2030-01-01T12:00:00.000Z' };
+    const text = explainLoss(restart, { logs: [{ node: 'n1', lines }], facts });
+    expect(text).toMatch(/3\.2000 s n1 logs unusual lines.*discarded a torn record/u);
+    expect(text).not.toMatch(/loaded|shutting/u);
+  });
+
+  const takeover = [
+    ...operate('n2', 'add', 1, { phase: 'fail', reason: 'refused' }),
+    ...operate('n1', 'add', 2),
+    ...inject('partition', ['begin', 'active']),
+    ...operate('n1', 'add', 3),
+    ...operate('n2', 'add', 4),
+    ...operate('n1', 'add', 5, named),
+    ...operate('n2', 'read', [2, 4], named),
+  ];
+
+  it('says that a deposed leader still served', () => {
+    const lead = (id: string, term: number): NodeStatus => ({ id, role: 'leader', term });
+    const statusSamples = [
+      { timeNs: 0, statuses: { n1: lead('n1', 1), n2: null } },
+      { timeNs: 3.5e9, statuses: { n1: lead('n1', 1), n2: lead('n2', 2) } },
+    ];
+    expect(explainLoss(takeover, { statusSamples })).toContain(
+      'add 5 on n1 (leader in term 1, but n2 has been leader in term 2 since 3.500 s, target of the partition fault)',
+    );
+  });
+
+  it('infers from the acknowledged updates who led, if no node reports it', () => {
+    expect(explainLoss(takeover)).toContain('n2 acknowledges 1 update from here to 4.500 s');
+  });
+});
