@@ -122,6 +122,7 @@ it('gives no advice that would leave the history invalid', async () => {
 
 it.each<[string, readonly Row[], string, string]>([
   ['an initial value', [read(9), ['write', 4], read(4)], 'unknown', '--init 9'],
+  ['an initial value that only a cas saw', [['cas', [0, 4]], read(4)], 'unknown', '--init 0'],
   ['a value from the future', [read(9), ['write', 9]], 'invalid', '--init 9'],
   ['a marker for an error', [['write', 4], read(-1), read(4)], 'unknown', '-1 was read'],
   [
@@ -156,6 +157,14 @@ it('takes a read of "" during the first append for the initial value', async () 
     valid: 'unknown',
     details: { choices: [{ flags: `--init '""'` }] },
   });
+});
+
+it('does not take a given initial value for a marker', async () => {
+  const events = [read(0), ['write', 'a'], read(0)].map(([op, input, output = null], at) => {
+    return { client: at % 2, op, input, output, start: at, end: at + 0.5 };
+  });
+  const [{ verdict }] = (await check({ events, init: 0 })).files as [CheckedFile];
+  expect(verdict.valid).toBe('invalid');
 });
 
 it('asks what the key of a transaction means', async () => {

@@ -8,7 +8,7 @@ import { shellQuote } from '../shell-quote.ts';
 import type { Alternative } from './alternative.ts';
 import type { ChosenChecker } from './choose-checker.ts';
 import { inferFirstValues, insertInitialWrites } from './first-values.ts';
-import { collectWrittenValues, listPlaceholderMeanings } from './placeholders.ts';
+import { collectWrittenValues, listPlaceholders } from './placeholders.ts';
 import { reinterpretEvents } from './reinterpreted-events.ts';
 import { listValueConversions } from './value-conversions.ts';
 
@@ -33,7 +33,7 @@ export function* listAlternatives(history: InvalidHistory): Generator<Alternativ
   }
   if (chosen.guessed) yield* listSiblings(history);
   if (mayBeMisread(history) && verbatimModels.has(chosen.model))
-    yield* listPlaceholderMeanings(events);
+    yield* listPlaceholders(events, options.init ?? (chosen.model === 'kv-string' ? '' : null));
   const isRegister = chosen.model === 'register' || chosen.model === 'cas-register';
   if (isRegister && format.startsWith('jepsen') && hasLateNilRead(events, options.init)) {
     yield {

@@ -44,9 +44,9 @@ interface KeyState {
   readonly appended: string[];
   /**
    * Processes that invoked an operation before any write completed, and may still observe the
-   * initial value.
+   * initial value. Each maps to its input.
    */
-  readonly early: Set<number>;
+  readonly early: Map<number, Json>;
   /** Null if the key was initially empty. */
   first: Json | undefined;
   isUnclear: boolean;
@@ -136,7 +136,7 @@ function createKeyState(): KeyState {
   return {
     begun: new Map(),
     appended: [],
-    early: new Set(),
+    early: new Map(),
     first: undefined,
     isUnclear: false,
     isOver: false,
@@ -146,16 +146,21 @@ function createKeyState(): KeyState {
 function trackEvent(object: KeyState, event: OpEvent): void {
   const { process, phase, op, value } = event;
   if (phase === 'invoke') {
-    if (!object.isOver) object.early.add(process);
+    if (!object.isOver) object.early.set(process, value);
     if (op === 'append') object.appended.push(stringify(value));
     else if (op === 'cas')
       object.begun.set(valueKey(getPairElement(value, 1)), getPairElement(value, 0));
     else if (!readOps.has(op)) object.begun.set(valueKey(value), undefined);
     return;
   }
+  const input = object.early.get(process) ?? null;
   const isEarly = object.early.delete(process);
   if (phase !== 'ok') return;
-  const seen = readOps.has(op) ? value : op === 'cas' ? getPairElement(value, 0) : undefined;
+  const seen = readOps.has(op)
+    ? value
+    : op === 'cas'
+      ? getPairElement(value ?? input, 0)
+      : undefined;
   if (isEarly && seen !== undefined && object.first === undefined) observe(object, seen);
   // An append preserves the initial value.
   if (!readOps.has(op) && op !== 'append') object.isOver = true;

@@ -24,9 +24,12 @@ export function collectWrittenValues(
 
 /**
  * For objects that return what was written unchanged, finds results that were never written and look
- * unlike the written values, or come from several keys. The alternatives take them for nothing, and for errors.
+ * unlike the written values, or come from several keys. The alternative ignores these results.
  */
-export function* listPlaceholderMeanings(events: Iterable<HistoryEvent>): Generator<Alternative> {
+export function* listPlaceholders(
+  events: Iterable<HistoryEvent>,
+  init: Json,
+): Generator<Alternative> {
   const written = collectWrittenValues(events);
   const keysByResult = new Map<Json, Set<Key | undefined>>();
   for (const event of events) {
@@ -34,7 +37,7 @@ export function* listPlaceholderMeanings(events: Iterable<HistoryEvent>): Genera
     const { op, phase, key, value } = event;
     if (op === 'append' || keysByResult.size > maxPlaceholders) return;
     if (phase !== 'ok' || !isRead(op) || typeof value === 'object') continue;
-    if (!written.has(valueKey(value)))
+    if (value !== init && !written.has(valueKey(value)))
       keysByResult.set(value, (keysByResult.get(value) ?? new Set()).add(key));
   }
   if (keysByResult.size === 0) return;
@@ -44,21 +47,19 @@ export function* listPlaceholderMeanings(events: Iterable<HistoryEvent>): Genera
     .map(([value]) => value);
   if (placeholders.length === 0) return;
   const advice = `${placeholders.map(formatValue).join(' and ')} was read but never written; if that means "nothing" or an error, convert it with --write-mapping`;
-  for (const phase of ['ok', 'info'] as const) {
-    yield {
-      effect: 'doubt',
-      advice,
-      flags: '--write-mapping',
-      *rewrite(some) {
-        for (const event of some) {
-          const isResult = !isFaultEvent(event) && event.phase === 'ok' && isRead(event.op);
-          yield isResult && placeholders.includes(event.value)
-            ? { ...event, phase, value: null }
-            : event;
-        }
-      },
-    };
-  }
+  yield {
+    effect: 'doubt',
+    advice,
+    flags: '--write-mapping',
+    *rewrite(some) {
+      for (const event of some) {
+        const isResult = !isFaultEvent(event) && event.phase === 'ok' && isRead(event.op);
+        yield isResult && placeholders.includes(event.value)
+          ? { ...event, phase: 'info', value: null }
+          : event;
+      }
+    },
+  };
 }
 
 /** Values have the same shape if they differ only in their runs of letters and digits. */

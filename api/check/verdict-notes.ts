@@ -6,6 +6,8 @@ import { listLinearizations } from '../../reports/evidence/linearizations.ts';
 export interface NotedVerdict {
   readonly verdict: Verdict;
   readonly format: string;
+  /** Whether dtest chose the checker. Default: false. */
+  readonly guessed?: boolean;
 }
 
 /** A reason for `invalid` that Jepsen's or Maelstrom's checker of the same workload does not apply. */
@@ -43,9 +45,14 @@ const stricterRules: readonly StricterRule[] = [
   },
 ];
 
-/** Notes that help to interpret an invalid verdict: the rules behind it, and the weaker checks. */
+/** Notes that help to interpret a verdict: the rules behind it, and the weaker checks. */
 export function listVerdictNotes(noted: NotedVerdict): readonly string[] {
   const { verdict, format } = noted;
+  if (verdict.valid === 'valid' && verdict.checker === 'bank' && noted.guessed === true) {
+    return [
+      'a stale read with the right total passes; to check linearizability, define a model and use --model',
+    ];
+  }
   if (verdict.valid !== 'invalid') return [];
   if (verdict.parts !== undefined) {
     return verdict.parts.flatMap((part) => listVerdictNotes({ ...noted, verdict: part }));

@@ -281,6 +281,6 @@ function linearizableAs(model: string): CheckerGuess {
 function noGuess(reason: string): CheckerGuess {
   return {
     kind: 'unknown',
-    reason: `${reason}; name a checker with --checker, or a model with --model (--write-mapping translates other names of operations)`,
+    reason: `${reason}; name a checker with --checker, or a model or a file that defines one with --model (--write-mapping translates other names of operations)`,
   };
 }

@@ -45,7 +45,14 @@ export function findInterval(
   // Clocks advance faster than counters and ids, and all events usually have the same one.
   const maxRate = Math.max(...pairs.map(rate));
   const alike = pairs.filter(({ start, end }) => start.path === end.path);
-  const unnamed = alike.length > 0 ? alike : pairs;
+  const isClock = (column: Column): boolean => {
+    const values = collect(column, exchanges);
+    return new Set(values).size > 0.9 * values.length;
+  };
+  const unlike = isEventLog
+    ? pairs.filter(({ start, end }) => isClock(start) && isClock(end))
+    : pairs;
+  const unnamed = alike.length > 0 ? alike : unlike;
   const maxSpan = Math.max(...unnamed.map(({ span }) => span));
   const [pair, ...rivals] =
     maxRate > 0

@@ -16,7 +16,7 @@ import {
 } from '../mapping/conventions.ts';
 import { isBlank, isZero } from '../mapping/layout.ts';
 import { formatValue } from '../mapping/mapping.ts';
-import { type Column, type Exchange, collect, collectTexts, splitName } from './columns.ts';
+import { type Column, type Exchange, collect, splitName } from './columns.ts';
 import { formatComment, formatLiteral, gapMarker } from './source-text.ts';
 import type { Hints } from './hints.ts';
 import type { KindDraft } from './values.ts';
@@ -80,12 +80,15 @@ export function findOutcomeColumns(
     const isType = column.path === type?.path;
     // The only type of completion says nothing, unless it is a word for an outcome.
     if (isType && values.length === 1 && readWords(values[0] ?? null) === undefined) return [];
+    const names = drafts.map(({ kind }) => kind.value);
     const isOutcome =
       isType ||
       hints.suggests(column, 'outcome') ||
       outcomeFlags.has(column.name) ||
       isOutput(column) ||
-      values.some((value) => value !== true && value !== false && readWords(value) !== undefined) ||
+      values.some(
+        (value) => value !== true && value !== false && readWords(value, names) !== undefined,
+      ) ||
       (drafts.every(({ op }) => op === 'cas') && values.length <= 2);
     const isFew = new Set(values.map(findStem)).size <= maxValues;
     return isError || (isOutcome && isFew) ? [{ column, drafts, isError }] : [];
@@ -315,16 +318,13 @@ function listPlaceholders(
   const { output: column, op = '' } = draft;
   if (column === undefined || !queries.has(op)) return [];
   const written = collectWritten(drafts);
-  const texts = collectTexts(column, draft.kind.exchanges);
-  const unwritten = texts.difference(written);
-  const isRare = unwritten.size <= maxSeparateGaps && unwritten.size < texts.size;
   const isComputed = drafts.some((each) => /^(?:add|append|increment)/.test(each.op ?? ''));
   const own = replies.filter((reply) => reply.draft === draft);
   return [...Map.groupBy(own, ({ exchange }) => column.get(exchange) ?? null)].flatMap(
     ([value, matching]) => {
       const isNothing = value === '' || isNotFoundWord(value) || (value === 0 && !isComputed);
       const isWord = typeof value === 'string' && readWords(findStem(value)) !== undefined;
-      const isSuspect = isNothing || isWord || (!isComputed && isRare);
+      const isSuspect = isNothing || isWord;
       if (typeof value === 'object' || written.has(formatValue(value)) || !isSuspect) return [];
       const outcome = isNothing ? 'not-found' : undefined;
       return [{ column, values: [value], replies: matching, outcome, isScoped: true }];

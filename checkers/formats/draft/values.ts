@@ -302,7 +302,9 @@ class KindDrafter {
     const isPair = (value: Json | undefined): boolean => Array.isArray(value) && value.length === 2;
     const pair = this.free.find(
       (column) =>
-        exchanges.every((each) => isPair(column.get(each))) && !isWithin(this.key, column),
+        exchanges.every((each) => isPair(column.get(each))) &&
+        !isWithin(this.key, column) &&
+        !hints.isInResponse(column),
     );
     if (pair !== undefined) return [this.take('input', pair, true)];
     const shared = this.findCasParts();
