@@ -92,14 +92,11 @@ export async function checkInMemory(
     witness,
     doubts: diagnostics.doubts,
   });
-  const explanation =
-    request.omitsEvidence === true
-      ? null
-      : explain({ history: { events: () => events }, results: { verdict: qualified } });
+
   return {
     chosen,
     verdict: qualified,
-    ...(explanation && { explanation }),
+    ...(request.omitsEvidence !== true && explainSteps(events, qualified)),
     operations,
     counts: witness.countOperations(),
     notes: [
@@ -113,6 +110,14 @@ export async function checkInMemory(
         : []),
     ],
   };
+}
+
+function explainSteps(
+  events: Iterable<HistoryEvent>,
+  verdict: Verdict,
+): Pick<CheckOutcome, 'explanation'> {
+  const explanation = explain({ history: { events: () => events }, results: { verdict } });
+  return explanation === null ? {} : { explanation };
 }
 
 const singleClientNote =

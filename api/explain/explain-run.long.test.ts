@@ -31,13 +31,11 @@ async function explainInWords(run: Run): Promise<string> {
 }
 
 describe('the explanation of a simulated run', () => {
-  it('names the isolated leader and its successor, and whether the faults are needed', async () => {
+  it('shows the read that a leader served alone, and whether the faults are needed', async () => {
     const text = await explainInWords(await runWithBug('raft-stale-leader-read', 1));
-    expect(text).toMatch(
-      /n1 \(leader\) cut off.*n3 becomes leader in term 2.*while n1 is still leader/u,
-    );
-    expect(text).toMatch(/✗ .* on n1 \(leader in term 1, but n3 has been leader in term 2 since/u);
-    expect(text).toContain('n1 received no message from another node meanwhile');
+    expect(text).toContain('n1 (leader) cut off; healed at 2.785 s; without this fault, the run');
+    expect(text).toContain('by the acknowledgment, messages with 278 had reached n2');
+    expect(text).toMatch(/read → 278 on n1 \(leader in term 4\)[^✗]* n1 received no message/u);
     expect(text).toContain('Without injected faults, this seed does not fail in this way');
   });
 

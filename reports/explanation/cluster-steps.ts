@@ -8,13 +8,13 @@ import { type Candidate, decay, formatSeconds, weights } from './explanation.ts'
 import { type RoleChange, findRolesAt, isSoleLeader } from './roles.ts';
 import { type Records, type Scene, getNode } from './scene.ts';
 
-export function listTargets({ begin }: FaultSpan): string[] {
+function listTargets({ begin }: FaultSpan): string[] {
   const targets = readFaultField(begin, 'targets');
   return isList(targets) ? targets.filter((each) => typeof each === 'string') : [];
 }
 
 /** When healing restarted the fault's targets; undefined if the fault did not stop them. */
-export function getRestartNs({ heal, end }: FaultSpan): number | undefined {
+function getRestartNs({ heal, end }: FaultSpan): number | undefined {
   const seen = end === undefined ? undefined : readFaultField(end, 'seen');
   return isObject(seen) && isList(seen.running) ? heal?.timeNs : undefined;
 }

@@ -37,7 +37,7 @@ export function listOperationSteps(context: OperationContext): Candidate[] {
       text: [step.text, ...facts].join('; '),
       ...(details.length > 0 && { details }),
       ...(relevance === 'culprit' && { isBlamed: true }),
-      weight: weights[relevance] + (relevance === 'suspect' || isCentral ? 10 : 0),
+      weight: weights[relevance] + (isCentral ? 10 : 0),
     };
   });
   const isKept = ({ weight }: Candidate): boolean => weight >= weights.named;
@@ -151,7 +151,8 @@ function describeResult(operation: Operation, { followed, witness }: Scene): str
   }
   return followed.flatMap((each) => {
     const times = each.isElement ? countSightings(operation, each) : null;
-    const name = JSON.stringify(each.value);
+    const ofKey = operation.invoke.key === undefined && each.key !== '' ? ` in ${each.key}` : '';
+    const name = `${JSON.stringify(each.value)}${ofKey}`;
     if (times === null || (each.write.invoke.index === operation.invoke.index && times < 2))
       return [];
     return times === 0 ? `lacks ${name}` : `has ${name}${times > 1 ? ` ${times} times` : ''}`;
