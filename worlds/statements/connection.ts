@@ -153,7 +153,7 @@ export class Connection {
     const codec = this.#codec;
     const isIntercepting = (this.#options.host.interceptor ?? this.#arrival) !== null;
     if (isIntercepting || !this.#canForward(this.#requests, this.#server)) {
-      return this.#enqueue(this.#requests, data);
+      return this.#enqueue(this.#requests, data, this.#request, this.#server);
     }
     // The server works while the proxy scans.
     this.#server.write(data);
@@ -161,32 +161,38 @@ export class Connection {
       at = codec.scanRequest(data, at);
     }
     if (codec.opaqueReason !== null) this.#becomeOpaque(codec.opaqueReason);
-    return this.#server.writableLength > 0;
+    this.#requests.pauseUntilWritten(this.#server);
+    return false;
   }
 
   #receiveReplies(data: Buffer): boolean {
     if (this.#hasEnded) return false;
     const codec = this.#codec;
-    if (!this.#canForward(this.#replies, this.#caller)) return this.#enqueue(this.#replies, data);
+    if (!this.#canForward(this.#replies, this.#caller)) {
+      return this.#enqueue(this.#replies, data, this.#reply, this.#caller);
+    }
     this.#caller.write(data);
     for (let at = 0; at < data.length && codec.opaqueReason === null;) {
       at = codec.scanReply(data, at, false);
     }
     if (codec.opaqueReason !== null) this.#becomeOpaque(codec.opaqueReason);
     if (this.#requests.peek() !== undefined) this.#advance();
-    return this.#caller.writableLength > 0;
+    this.#replies.pauseUntilWritten(this.#caller);
+    return false;
   }
 
   #canForward(inbox: Inbox, receiver: Socket): boolean {
     return this.#exchange === null && inbox.peek() === undefined && !receiver.writableNeedDrain;
   }
 
-  /** A small chunk is copied, so that it does not retain a whole read buffer. */
-  #enqueue(inbox: Inbox, data: Buffer): boolean {
-    const isKept = data.length > data.buffer.byteLength / 2;
-    inbox.add(isKept ? data : Buffer.from(data));
+  /** Returns whether it keeps the buffer. A small chunk is copied, so that it does not retain a whole one. */
+  #enqueue(inbox: Inbox, data: Buffer, withheld: Withheld, receiver: Socket): boolean {
+    const isLarge = data.length > data.buffer.byteLength / 2;
+    inbox.add(isLarge ? data : Buffer.from(data));
     this.#advance();
-    return isKept;
+    if (inbox.peek() !== undefined || withheld.size > 0) return isLarge;
+    inbox.pauseUntilWritten(receiver);
+    return false;
   }
 
   /** Moves the queued bytes in both directions until each has to wait. */
@@ -295,6 +301,10 @@ export class Connection {
       this.#caller.write(this.#reply.take());
     };
     if (this.#reply.size > maxWithheldBytes) release();
+    if (exchange.isReplyStreamed === true && codec.replyProgress !== 'answered') {
+      this.#caller.write(piece);
+      return true;
+    }
     this.#reply.add(piece);
     if (codec.replyProgress === 'answered') this.#answer(exchange);
     else if (codec.replyProgress === 'urgent') this.#caller.write(this.#reply.take());

@@ -20,6 +20,16 @@ export class Inbox {
     if (this.#size >= maxQueuedBytes) this.#socket.pause();
   }
 
+  /**
+   * Stops reading until the receiver has taken what was written to it, which may be the read buffer
+   * itself. A slow receiver then causes no garbage. The inbox must be empty.
+   */
+  pauseUntilWritten(receiver: Socket): void {
+    if (receiver.writableLength === 0 || !receiver.writable) return;
+    this.#socket.pause();
+    receiver.write('', () => this.#socket.resume());
+  }
+
   peek(): Buffer | undefined {
     return this.#chunks[0];
   }
