@@ -26,7 +26,7 @@ it.concurrent('etcd stays linearizable while its leader is replaced and transfer
 it.concurrent('a member that is wiped without being removed crashes', async () => {
   const remove = (node: NemesisNode): Promise<void> => node.wipe();
   const membership = { uses: ['wipe'] as const, remove, add: () => undefined };
-  const nemesis = [{ fault: 'membership:one', at: '500ms', for: '200ms' }];
+  const nemesis = [{ fault: 'membership:follower', at: '500ms', for: '200ms' }];
   const { valid, reason } = await run({ ...options, system: { ...etcd, membership }, nemesis });
   expect([valid, reason]).toEqual(['invalid', expect.stringContaining('node crash')]);
 });

@@ -48,7 +48,7 @@ function createMembership(hooks: MembershipHooks): Nemesis {
   return defineNemesis({
     name: 'membership',
     summary: 'removes a member, and adds it again',
-    targets: ['one', 'leader'],
+    targets: ['one', 'leader', 'follower'],
     uses,
     effects: { needsQuorumToHeal: true },
     async inject(context) {
