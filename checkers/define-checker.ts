@@ -45,7 +45,8 @@ export function defineChecker(definition: CheckerDefinition): Checker {
     isEventual,
     async check(history, context = {}) {
       const result = await definition.check(history, context);
-      if (!isObject(result as unknown)) return result as Verdict;
+      const returned: unknown = result;
+      if (!isObject(returned)) return returned as Verdict;
       const { valid, summary: found, evidence } = result;
       const validity = typeof valid === 'boolean' ? (valid ? 'valid' : 'invalid') : valid;
       // Reports read the other fields of `details`, whose forms are internal.

@@ -1,4 +1,3 @@
-import type { Node } from './cluster.ts';
 import type { NodeId } from './node-id.ts';
 import type { Role } from './roles.ts';
 import type { Settings } from './settings.ts';

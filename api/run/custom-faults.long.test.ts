@@ -2,7 +2,15 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { type FaultEvent, type Nemesis, UsageError, defineNemesis, run } from '../../index.ts';
+import {
+  type FaultEvent,
+  type HistoryEvent,
+  type Nemesis,
+  UsageError,
+  defineNemesis,
+  isFaultEvent,
+  run,
+} from '../../index.ts';
 import { everyAction } from '../../systems/custom/testing/every-action.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
 
@@ -26,9 +34,7 @@ function runWith(nemesis: Nemesis, target: string, signal?: AbortSignal) {
 
 function readFaultEvents(path: string): FaultEvent[] {
   const lines = readFileSync(join(path, 'history.jsonl'), 'utf8').trim().split('\n');
-  return lines
-    .map((line) => JSON.parse(line) as FaultEvent)
-    .filter(({ process }) => process === 'nemesis');
+  return lines.map((line) => JSON.parse(line) as HistoryEvent).filter(isFaultEvent);
 }
 
 describe.concurrent('a custom fault', () => {

@@ -1,22 +1,29 @@
 import { type Endpoint, type NemesisContext, type NemesisNode, defineSystem } from 'dtest';
 import { rollback } from './rollback.ts';
 
+/** The fields of the responses that this file reads. */
+interface Reply {
+  members: { ID: string; peerURLs: string[] }[];
+  kvs?: [{ value: string }];
+  header: { member_id: string };
+  leader: string;
+  raftTerm: string;
+}
+
 /** Calls etcd's JSON gateway. */
 async function call(node: { url: string; signal: AbortSignal }, path: string, body: object = {}) {
   const signal = AbortSignal.any([node.signal, AbortSignal.timeout(3000)]);
   const request = { method: 'POST', body: JSON.stringify(body), signal };
   const response = await fetch(`${node.url}/v3/${path}`, request);
   if (!response.ok) throw new Error(await response.text());
-  return response.json();
+  return (await response.json()) as Reply;
 }
 
 const peerUrl = ({ host, ports }: Endpoint) => `http://${host}:${ports.peer}`;
 
 async function findMember(node: NemesisNode, via: NemesisNode) {
   const { members } = await call(via, 'cluster/member/list');
-  return members.find(
-    (each: { peerURLs: string[] }) => each.peerURLs[0] === peerUrl(node.internal),
-  );
+  return members.find((each) => each.peerURLs[0] === peerUrl(node.internal));
 }
 
 /** Resolves with the leader that has removed the node. */
@@ -51,7 +58,7 @@ export default defineSystem({
   client: {
     async read({ key }, node) {
       const { kvs } = await call(node, 'kv/range', { key: btoa(key) });
-      return kvs === undefined ? null : JSON.parse(atob(kvs[0].value));
+      return kvs === undefined ? null : (JSON.parse(atob(kvs[0].value)) as unknown);
     },
     write: ({ key, value }, node) =>
       call(node, 'kv/put', { key: btoa(key), value: btoa(JSON.stringify(value)) }),
@@ -68,8 +75,8 @@ export default defineSystem({
     },
   },
   async transfer({ from, to }) {
-    const { ID } = await findMember(to, from);
-    await call(from, 'maintenance/transfer-leadership', { targetID: ID });
+    const member = await findMember(to, from);
+    await call(from, 'maintenance/transfer-leadership', { targetID: member?.ID });
   },
   nemeses: [rollback],
 });

@@ -42,7 +42,7 @@ const deposits = defineWorkload({
     for (const { invoke, complete } of operations) {
       if (invoke.op !== 'deposit' || complete?.value !== true) continue;
       if (statements.get(invoke.key)?.includes(Number(invoke.value)) === false) {
-        return `account ${invoke.key} lacks the acknowledged deposit ${invoke.value}`;
+        return `account ${invoke.key} lacks the acknowledged deposit ${Number(invoke.value)}`;
       }
     }
     return true;

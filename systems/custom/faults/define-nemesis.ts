@@ -65,9 +65,8 @@ const nodeAbilities: readonly FaultAbility[] = ['kill', 'pause', 'wipe', 'files'
  * definition is invalid.
  */
 export function defineNemesis(declared: NemesisDefinition): Nemesis {
-  const definition = isObject(declared as unknown)
-    ? resolveAliases(declared, fieldAliases.nemesis)
-    : declared;
+  const given: unknown = declared;
+  const definition = isObject(given) ? resolveAliases(declared, fieldAliases.nemesis) : declared;
   validateDefinition(definition);
   const { name, summary, targets, uses = [], effects, inject, heal } = definition;
   const injections = new WeakMap<Fault, Injection>();
@@ -153,7 +152,8 @@ function assertFaultName(name: string): void {
 
 /** Throws unless a member of `nemeses` is the result of `defineNemesis`, or an object of the same form. */
 export function assertNemesis(nemesis: Nemesis): void {
-  if (isObject(nemesis as unknown) && !('choose' in (nemesis as object))) {
+  const given: unknown = nemesis;
+  if (isObject(given) && !('choose' in given)) {
     throw new Error(
       'expected each of `nemeses` to be the result of defineNemesis, or a `Nemesis` with `choose`',
     );
