@@ -354,7 +354,12 @@ describe('the description of a statement', () => {
     await using pair = await openProxiedPair(protocol);
     if (protocol === 'postgres') await play(pair, postgresHandshake);
     const statement = new Promise((resolve) => {
-      pair.proxies.intercept({ before: (each) => void resolve(each) });
+      pair.proxies.intercept({
+        before(each) {
+          resolve(each);
+          return undefined;
+        },
+      });
     });
     await pair.caller.send(request);
     expect(await statement).toMatchObject(expected);
