@@ -57,10 +57,19 @@ export function findFollowedValues(suspects: Suspects): FollowedValue[] {
   const words = new Set(summary.match(/[\w.-]+/gu));
   const isQuoted = (access: Access): boolean =>
     words.has(JSON.stringify(access.value).replaceAll('"', ''));
+  // A transaction's finding names the elements that contradict a read after quoting that read.
+  const objections = new Set(summary.split(', but ')[1]?.match(/[\w.-]+/gu));
+  const rivals = [...writers.values()]
+    .flat()
+    .filter(
+      ({ key, value: own }) =>
+        summary.includes(`read ${key} as `) && objections.has(JSON.stringify(own)),
+    );
   const wanted =
     value === undefined
       ? [
           ...elements.filter(isOdd),
+          ...rivals,
           ...named.toReversed().flatMap(listWrites).filter(isQuoted),
           ...results,
           ...named.flatMap(listResults),
