@@ -170,7 +170,7 @@ class Execution implements Disposable {
     const sinceMs = performance.now();
     let open = this.#listTransactions().filter(({ id }) => !inherited.includes(id));
     const deadlineMs = this.#clock.elapsedMs + timeoutMs;
-    for (; open[0] !== undefined; await sleep(pollMs)) {
+    while (open[0] !== undefined) {
       const { id, caller, callee } = open[0];
       if (this.#clock.elapsedMs >= deadlineMs) {
         const last = this.#trace.findLast(id);
@@ -178,6 +178,7 @@ class Execution implements Disposable {
         const message = `${testbed.getName(caller)} left a transaction on ${testbed.getName(callee)} open for ${formatDuration(timeoutMs)} after the scenario`;
         return { kind: 'open-transaction', message, log: [] };
       }
+      await sleep(pollMs);
       const current = this.#listTransactions().map((each) => each.id);
       open = open.filter(
         (each) => current.includes(each.id) && !this.#trace.wasIdleSince(each.id, sinceMs),

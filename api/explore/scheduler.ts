@@ -206,7 +206,10 @@ export class Scheduler {
         return;
       }
       if (performance.now() < endMs || isOver()) continue;
-      if (this.#requests.some(({ gates }) => gates.length > 0)) return onStall();
+      if (this.#requests.some(({ gates }) => gates.length > 0)) {
+        onStall();
+        return;
+      }
       if (request.waitsForLock) return;
     }
   }

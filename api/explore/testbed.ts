@@ -143,7 +143,13 @@ export class Testbed implements AsyncDisposable {
   async #start(nodes: readonly Node[]): Promise<void> {
     if (nodes.length === 0) return;
     await Promise.all(nodes.map((node) => node.start()));
-    await waitForReadiness({ system: this.#system, clock: realClock }, this.#cluster, {});
+    // Other nodes may be down: they start later, or their exit is reported separately.
+    const awaited: Node[] = [];
+    for (const node of this.#cluster.nodes) {
+      if (nodes.includes(node) || (await node.isRunning())) awaited.push(node);
+    }
+    const cluster = { ...this.#cluster, nodes: awaited };
+    await waitForReadiness({ system: this.#system, clock: realClock }, cluster, {});
   }
 
   #describeDatabase(database: Database): TestbedRole {

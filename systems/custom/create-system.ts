@@ -106,8 +106,7 @@ export function createCustomSystem(
     launch: {
       ...launch,
       databases: listDatabases(definition, roles, folder),
-      getImage: (id) =>
-        findDatabaseImage(definition, roles?.find((role) => role.nodes.includes(id))?.name),
+      getImage: (id) => findDatabaseImage(definition, roles, id),
       // Every world asks for a node's environment, including those in which an image starts itself.
       environment(config, settings) {
         directory.learnConfig(config);

@@ -47,10 +47,12 @@ export function listDatabases(
 
 /** Returns the image of a node that is a database. */
 export function findDatabaseImage(
-  { roles = {} }: SystemDefinition<unknown>,
-  role: string | undefined,
+  definition: SystemDefinition<unknown>,
+  roles: readonly Role[] | undefined,
+  id: string,
 ): ImageSpec | undefined {
-  return roles[role ?? '']?.database?.image;
+  const role = roles?.find(({ nodes }) => nodes.includes(id));
+  return definition.roles?.[role?.name ?? '']?.database?.image;
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { Pool, QueryResult } from 'pg';
+import type { Pool } from 'pg';
 import type { Database } from '../../core/database.ts';
 import { parseCommand } from '../custom/commands.ts';
 import { type Redis, openRedis } from './redis-connection.ts';
@@ -25,7 +25,7 @@ function openPostgresPool(connectionString: string): DatabaseClient {
     async query(statement, parameters = []) {
       const results = await (await opened).query(statement, [...parameters]);
       // A script has one result for each statement.
-      return ([results].flat() as QueryResult[]).at(-1)?.rows;
+      return [results].flat().at(-1)?.rows;
     },
     [Symbol.asyncDispose]: async () => (await opened).end(),
   };
@@ -62,6 +62,9 @@ function openRedisConnection(url: URL): DatabaseClient {
       previous = reply.catch(() => undefined);
       return reply;
     },
-    [Symbol.asyncDispose]: () => Promise.resolve(close()),
+    [Symbol.asyncDispose]() {
+      close();
+      return Promise.resolve();
+    },
   };
 }

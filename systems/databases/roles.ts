@@ -99,7 +99,10 @@ function createRole(options: DatabaseOptions, product: Product): RoleDefinition 
     checkInstalled: () => (url === undefined ? checkInstalled(product) : null),
     ping: (at) => run(at, protocol === 'redis' ? 'PING' : 'SELECT 1'),
     async setUp(at, folder) {
-      if (typeof setup !== 'string') return void (await setup?.({ url: at }));
+      if (typeof setup !== 'string') {
+        await setup?.({ url: at });
+        return;
+      }
       const script = await readFile(resolve(folder, setup), 'utf8');
       // pg_dump frames its output with these commands of psql.
       await run(at, script.replaceAll(/^\uFEFF|^\\(?:un)?restrict \w+\r?$/gm, ''));
