@@ -69,14 +69,27 @@ export function listRoleFaults(
     }));
 }
 
+/** A short outage meets only a client's first reconnection. A server's last one also outlasts its timeouts. */
+const longOutageMs = 6000;
+
 /**
  * Plans the default faults of roles. A kill cures a process that another fault has left stuck, so
  * the roles that depend on others are killed at the beginning of each round.
  */
 export function planRoleFaults(options: FaultPlanOptions, topology: Topology): PlannedFault[] {
   const dependents = listFaultableRoles(topology).filter(({ dependsOn }) => dependsOn.length > 0);
-  return planRounds(
+  const faults = planRounds(
     options,
     ({ nemesis, role }) => nemesis.name === 'kill' && dependents.some(({ name }) => name === role),
+  );
+  const dependencies = new Set(dependents.flatMap(({ dependsOn }) => dependsOn));
+  const longOutages = listFaultableRoles(topology)
+    .filter(({ name, kind }) => kind === 'server' && dependencies.has(name))
+    .map(({ name }) => faults.findLast(({ kind, role }) => kind === 'kill' && role === name));
+  const minMs = Math.min(longOutageMs, options.timeMs / 5);
+  return faults.map((fault) =>
+    longOutages.includes(fault)
+      ? { ...fault, durationMs: Math.max(fault.durationMs, minMs) }
+      : fault,
   );
 }
