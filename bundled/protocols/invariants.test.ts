@@ -355,6 +355,6 @@ describe('invariants', () => {
           ['n2', at(5, 'b')],
         ]),
       ),
-    ).toBe('at index 5 n1 and n2 differ: k is "a" and "b"');
+    ).toBe('at index 5 n1 and n2 differ: key k is "a" and "b"');
   });
 });

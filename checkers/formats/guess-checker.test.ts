@@ -37,7 +37,7 @@ describe('guessChecker', () => {
       kind: 'unknown',
       reason:
         'no checker supports all of these operations: read, zap; ' +
-        'name a checker with --checker, or a model with --model (--write-mapping translates other names of operations)',
+        'name a checker with --checker, or a model or a file that defines one with --model (--write-mapping translates other names of operations)',
     });
   });
 });

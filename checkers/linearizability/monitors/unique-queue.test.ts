@@ -94,7 +94,7 @@ describe('the counterexample for a queue of unique values', () => {
       'not linearizable: duplicate: dequeue → 1 ended at event 5, ' +
         'but dequeue → 1 by process 1 had returned at event 3, and 1 had been enqueued only once',
     );
-    expect(await summaryOf([dequeue(1, 7), enqueue(0, 7)].join('\n'))).toBe(
+    expect(await summaryOf([dequeue(1, 7), enqueue(0, 8)].join('\n'))).toBe(
       'not linearizable: the system returned a value that was never enqueued: ' +
         'dequeue → 7 ended at event 1, but no enqueue of 7 had begun',
     );

@@ -37,8 +37,9 @@ export function createFlow(from: Socket, to: Socket, way: ProxyLink): Flow {
   from.on('data', (bytes: Buffer) => {
     stages.push({ kind: 'bytes', bytes });
     if (stages.isFull()) from.pause();
-    if (Math.random() < (way.lane?.()?.impairments.idleCloses ?? 0)) {
-      way.onReset?.();
+    // A probe's connection, which counts no resets, must stay open.
+    if (way.onReset !== undefined && Math.random() < (way.lane?.()?.impairments.idleCloses ?? 0)) {
+      way.onReset();
       stages.push({ kind: 'end' });
       closeGracefully(from);
     }
