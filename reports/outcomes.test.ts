@@ -25,7 +25,9 @@ const telling: RunStats = {
 describe('outcome formatting', () => {
   it('separates mismatches from failures', () => {
     expect(formatOutcomes(telling)).toBe('100 ok, 40 mismatch, 13 fail, 2 info');
-    expect(buildMetricRows(telling, 9).map(({ name, outcomes }) => [name, ...outcomes])).toEqual([
+    expect(
+      buildMetricRows(telling, 9).map(({ name, outcomes }) => [name, ...outcomes.map(Number)]),
+    ).toEqual([
       ['cas', 10, 40, 10, 2],
       ['read', 90, 0, 3, 0],
       ['all', 100, 40, 13, 2],
@@ -45,7 +47,9 @@ describe('outcome formatting', () => {
   });
 
   it('treats every failed cas as a mismatch if the results have no reasons', () => {
-    expect(buildMetricRows(silent, 9).map(({ name, outcomes }) => [name, ...outcomes])).toEqual([
+    expect(
+      buildMetricRows(silent, 9).map(({ name, outcomes }) => [name, ...outcomes.map(Number)]),
+    ).toEqual([
       ['cas', 10, 50, 0, 2],
       ['read', 90, 0, 3, 0],
       ['all', 100, 50, 3, 2],

@@ -40,7 +40,9 @@ describe('a simulated run is invalid, rather than an internal error,', () => {
     expect(valid).toBe('invalid');
     expect(reason).toMatch(/^n\d threw RangeError: no such entry$/u);
     const explanation = explain({ history: historyOf([]), results: { verdict } });
-    expect(formatExplanation(explanation)).toMatch(/threw at the input [^]*false-start\.test\.ts/u);
+    expect(formatExplanation(explanation)).toMatch(
+      /threw at the input\s[^]*false-start\.test\.ts/u,
+    );
   });
 
   it('if several nodes lead before the start', async () => {

@@ -118,8 +118,8 @@ interface Loop {
   failover?: Promise<void> | undefined;
   /** The node that accepted writes when the forced failover ended. */
   writer?: NodeId;
-  /** When the last kill was healed, and how many operations had succeeded by then. */
-  restart?: { readonly targets: readonly NodeId[]; readonly timeNs: number; readonly ok: number };
+  /** When the last fault was healed, and how many operations had succeeded by then. */
+  healed?: { readonly restarted: readonly NodeId[]; readonly timeNs: number; readonly ok: number };
 }
 
 /** How often a fault without a target retries. */
@@ -349,7 +349,7 @@ async function inject(
   if (nemesis === undefined) throw new Error(`expected a known fault, got ${planned.kind}`);
   const fault = chooseFault(planned, nemesis, [...loop.active.values()], loop.options);
   if (fault === null) return 'no target';
-  if (fault === 'must wait' || isJustRestarted(fault, loop)) return 'must wait';
+  if (fault === 'must wait' || isTooEarlyForOutage(fault, planned, loop)) return 'must wait';
   const common = { fault: planned.kind, faultId: id };
   const about = { variant: fault.variant, targets: fault.targets, summary: fault.summary };
   const { data, alone = false } = fault;
@@ -404,29 +404,35 @@ async function heal(
   // Refresh the list of members: the next change of members heals to the list that was seen last.
   if (nemesis.effects?.needsQuorumToHeal === true) await loop.options.observer.look();
   loop.active.delete(id);
-  if (fault.kind === 'kill')
-    loop.restart = { targets: fault.targets, timeNs: recorder.nowNs(), ok: recorder.counts.ok };
+  const restarted = fault.kind === 'kill' ? fault.targets : [];
+  loop.healed = { restarted, timeNs: recorder.nowNs(), ok: recorder.counts.ok };
 }
 
-const minOperationsBetweenKills = 40;
+const minOperationsBeforeOutage = 40;
 
-/** A kill of a server can lose nothing unless it has served clients since its restart. */
-function isJustRestarted(
+/**
+ * A kill of a server can lose nothing unless it has served clients since its restart. Among serial
+ * faults, it also waits until its clients are back to their usual work after the previous one.
+ */
+function isTooEarlyForOutage(
   { kind, targets }: ActiveFault['fault'],
-  { restart, options }: Loop,
+  { isSerial = false }: PlannedFault,
+  { healed, options }: Loop,
 ): boolean {
   const { cluster, recorder, traits } = options;
-  if (kind !== 'kill' || restart === undefined || !worldTraits[cluster.world].hasRealProcesses)
+  if (kind !== 'kill' || healed === undefined || !worldTraits[cluster.world].hasRealProcesses)
     return false;
   const isServer = listRoles({ nodes: cluster.nodes.length, roles: traits?.roles }).some(
     (role) =>
       role.kind === 'server' &&
-      role.nodes.some((node) => targets.includes(node) && restart.targets.includes(node)),
+      role.nodes.some(
+        (node) => targets.includes(node) && (isSerial || healed.restarted.includes(node)),
+      ),
   );
   return (
     isServer &&
-    recorder.counts.ok - restart.ok < minOperationsBetweenKills &&
-    recorder.nowNs() - restart.timeNs < maxSettleNs
+    recorder.counts.ok - healed.ok < minOperationsBeforeOutage &&
+    recorder.nowNs() - healed.timeNs < maxSettleNs
   );
 }
 

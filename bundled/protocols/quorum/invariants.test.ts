@@ -20,7 +20,7 @@ function watchFor(name: string): (state: QuorumState) => string | null {
 
 describe("the quorum register's invariants detect", () => {
   it('two values with the same timestamp', () => {
-    const look = watchFor('one value a stamp');
+    const check = watchFor('one value a stamp');
     const one = nodeNamed('n1');
     const other = nodeNamed('n2');
     storeIfNewer(one, 'k', first);
@@ -32,7 +32,7 @@ describe("the quorum register's invariants detect", () => {
   });
 
   it('a node that reverts to an older value', () => {
-    const look = watchFor('never older');
+    const check = watchFor('never older');
     const node = nodeNamed('n1');
     storeIfNewer(node, 'k', first);
     expect(check(node)).toBeNull();
@@ -44,7 +44,7 @@ describe("the quorum register's invariants detect", () => {
   });
 
   it('a settled value that is not, or no longer, on a quorum', () => {
-    const look = watchFor('held by a quorum');
+    const check = watchFor('held by a quorum');
     const one = nodeNamed('n1');
     const other = nodeNamed('n2');
     storeIfNewer(other, 'k', first);
