@@ -3,6 +3,8 @@ import tseslint from 'typescript-eslint';
 // Only these directories may do I/O. All others take a Clock and an Rng, so that the simulator can
 // control both.
 const outside = [
+  // Only real processes have starts.
+  'core/node-start.ts',
   'core/open-file.ts',
   'core/platform.ts',
   'systems/',

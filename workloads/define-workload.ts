@@ -14,7 +14,7 @@ const required = {
   operations: {
     expected: 'an object with the value of each operation, or an array of their names',
     matches: (value) =>
-      (isObject(value) || shapes.names.matches(value)) && Object.keys(value ?? {}).length > 0,
+      (isObject(value) || shapes.names.matches(value)) && Object.keys(value).length > 0,
   },
 } satisfies Record<string, Shape>;
 

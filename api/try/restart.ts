@@ -45,7 +45,7 @@ export async function tryRestart(
   const isNeeded = checks.some(({ sent }) => 'lookUp' in sent);
   const notReady = isNeeded ? await restartAll(trial) : null;
   if (isNeeded && notReady === null) await afterRestart?.();
-  return Promise.all(
+  return await Promise.all(
     checks.map(async ({ each, session, sent }) => {
       if (!('lookUp' in sent)) return describe(each, sent);
       if (notReady !== null)

@@ -138,7 +138,7 @@ export function listWriterSteps(
   const calmNs = faults[0]?.begin.timeNs ?? toNs;
   const reigns: Reign[] = [];
   const latest = new Map<string, Reign>();
-  let wasRejected = false;
+  let wasRejected = false as boolean;
   visitOperations(history, (operation) => {
     const { complete } = operation;
     const node = getNode(operation);

@@ -27,7 +27,8 @@ export function createPacedSource(options: OpSourceOptions): OpSource {
       dispatch();
     } catch (error) {
       isOver = true;
-      for (const resolve of waiting.values()) resolve(Promise.reject(error as Error));
+      const failure = error instanceof Error ? error : new Error(String(error));
+      for (const resolve of waiting.values()) resolve(Promise.reject(failure));
       waiting.clear();
     }
   };
@@ -57,8 +58,12 @@ export function createPacedSource(options: OpSourceOptions): OpSource {
       const free = [...waiting.keys()];
       upcoming ??= drawNext(free);
       if (upcoming === undefined) return;
-      const { dueNs = 0, worker = free[0] as number } = upcoming;
-      if (dueNs > nowNs()) return dispatchAt(dueNs);
+      const { dueNs = 0 } = upcoming;
+      const worker = upcoming.worker ?? (free[0] as number);
+      if (dueNs > nowNs()) {
+        dispatchAt(dueNs);
+        return;
+      }
       const resolve = waiting.get(worker);
       if (resolve === undefined) return;
       waiting.delete(worker);

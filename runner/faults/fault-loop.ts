@@ -416,7 +416,7 @@ const minOperationsBeforeOutage = 40;
  */
 function isTooEarlyForOutage(
   { kind, targets }: ActiveFault['fault'],
-  { isSerial = false }: PlannedFault,
+  { isSerial }: PlannedFault,
   { healed, options }: Loop,
 ): boolean {
   const { cluster, recorder, traits } = options;
@@ -426,7 +426,7 @@ function isTooEarlyForOutage(
     (role) =>
       role.kind === 'server' &&
       role.nodes.some(
-        (node) => targets.includes(node) && (isSerial || healed.restarted.includes(node)),
+        (node) => targets.includes(node) && (isSerial === true || healed.restarted.includes(node)),
       ),
   );
   return (

@@ -136,7 +136,7 @@ interface Restart {
  * before any write, which could trigger a lazy recovery.
  */
 async function restartAllNodes(context: RunContext, driver: WorkloadDriver): Promise<Restart> {
-  const { test, recorder, observer, meter, stopConditions } = context;
+  const { test, recorder, meter, stopConditions } = context;
   const { plan } = test;
   meter.say('restarting all nodes');
   await readKeysOnEveryNode(context, { stage: 'readback', retry: true });

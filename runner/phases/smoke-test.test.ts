@@ -113,8 +113,7 @@ describe('the baseline on several nodes', () => {
     const [own, common] = [create(), create()];
     return {
       ...common,
-      respond: (node, ...rest) =>
-        (node === 'n1' ? own : common).respond?.('n3', ...rest) ?? rejected,
+      respond: (node, ...rest) => (node === 'n1' ? own : common).respond('n3', ...rest),
     };
   }
 
@@ -156,9 +155,7 @@ describe('the baseline on several nodes', () => {
   it('finds a node that acknowledges enqueues and drops them', async () => {
     const store = createStore();
     const respond: Script['respond'] = (node, op, ...rest) =>
-      node === 'n2' && op.op === 'enqueue'
-        ? ok(null)
-        : (store.respond?.('n3', op, ...rest) ?? rejected);
+      node === 'n2' && op.op === 'enqueue' ? ok(null) : store.respond('n3', op, ...rest);
     const { valid, reason } = await runScript(
       { ...store, respond },
       { ...brief, workload: 'queue' },

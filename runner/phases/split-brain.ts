@@ -27,7 +27,7 @@ interface Rivals {
  * still claim to lead one election at the `--settle` deadline, and with nothing as soon as they do not.
  */
 export async function detectSplitBrain(context: RunContext): Promise<Verdict | undefined> {
-  const { test, recorder, observer, meter, stopConditions } = context;
+  const { test, observer, meter, stopConditions } = context;
   const { system, plan, clock } = test;
   const mustElectOne =
     system.driver.reportsLeader === true &&

@@ -74,7 +74,7 @@ it.each<[string, Lifetime[], FaultWindow[], refused: number, final: number]>([
     0,
     0,
   ],
-])('judges a node that exits %s', (_, lifetimes, windows, refused, final) => {
+])('judges a node that exits %s', (...[, lifetimes, windows, refused, final]) => {
   const context = {
     windows,
     nemeses: new Map([['partition', { requires: { cutsLinks: true } }]]),

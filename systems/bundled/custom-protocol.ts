@@ -24,7 +24,7 @@ export function createProtocolSystem(
   definition: ProtocolDefinition<unknown, unknown>,
   path: string,
 ): System {
-  const { name, summary, nodes = 3, workloads = [], invoke } = defineProtocol(definition);
+  const { name, summary, nodes = 3, workloads = [] } = defineProtocol(definition);
   const operations = listOperations(definition);
   const protocol = toProtocol(definition);
   const files = collectSourceFiles(path);
@@ -39,7 +39,7 @@ export function createProtocolSystem(
           open: (withinMs) => openNode(node, withinMs, client),
           clock,
           timeoutMs,
-          ...(invoke !== undefined && { operation: toInvocation }),
+          ...(protocol.takesInvocations === true && { operation: toInvocation }),
         }),
       inspect: inspectNode,
     },
@@ -67,10 +67,10 @@ export function createProtocolSystem(
 
 /** Throws if an operation could not reach the protocol. */
 function listOperations(definition: ProtocolDefinition<unknown, unknown>): readonly string[] {
-  const { operations = ['read', 'write'], invoke } = definition;
+  const { operations = ['read', 'write'] } = definition;
   const requests: readonly string[] = [...operationNames, ...transactionNames, 'lookup', 'locate'];
   const other = operations.find((op) => !requests.includes(op));
-  if (invoke !== undefined || other === undefined) return operations;
+  if (definition.invoke !== undefined || other === undefined) return operations;
   throw new Error(`expected \`invoke\` in a protocol with the operation "${other}", got none`);
 }
 

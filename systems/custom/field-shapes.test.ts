@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type SystemDefinition, defineSystem } from './definition.ts';
+import { defineSystem } from './definition.ts';
 
 it.each<[object, string]>([
   [{ nodes: '3' }, '`nodes` to be a positive integer, got "3"'],
@@ -12,7 +12,7 @@ it.each<[object, string]>([
   [{ roles: { api: { nodes: 1, afterStart: 'POST /unseal' } } }, '`afterStart` of the role api'],
   [{ client: { read: 'GET /kv/{key}' } }, '`read` of `client` to be a function'],
 ])('refuses %j', (fields, message) => {
-  expect(() => defineSystem({ name: 'kv', ...fields } as SystemDefinition)).toThrow(message);
+  expect(() => defineSystem({ name: 'kv', ...fields })).toThrow(message);
 });
 
 it('accepts a client that keeps state beside its functions', () => {

@@ -44,7 +44,7 @@ export function toPeer(
 }
 
 /** Converts nodes to the `Peer` objects that user code receives. */
-export function toPeers(nodes: readonly Node[]): readonly Peer[] {
+function toPeers(nodes: readonly Node[]): readonly Peer[] {
   const ids = nodes.map(({ id }) => id);
   return nodes.map(({ id, addresses }) => toPeer(id, addresses, ids));
 }

@@ -10,7 +10,7 @@ it('a definition with an unknown or missing field is rejected', () => {
 });
 
 it('an async step is rejected', () => {
-  const step = async () => [];
+  const step = async () => await Promise.resolve([]);
   expect(() => defineProtocol({ ...echo, step } as never)).toThrow('not async');
 });
 

@@ -9,8 +9,6 @@ export function toProtocol(
   const {
     name,
     init,
-    step,
-    invoke,
     wakeAt = () => Infinity,
     status = () => ({}),
     counters = () => ({}),
@@ -19,12 +17,12 @@ export function toProtocol(
   return {
     name,
     init,
-    takesInvocations: invoke !== undefined,
+    takesInvocations: definition.invoke !== undefined,
     step(state, input, nowMs) {
-      if (input.kind !== 'request' || invoke === undefined)
-        return accept(step(state, input, nowMs), 'step');
+      if (input.kind !== 'request' || definition.invoke === undefined)
+        return accept(definition.step(state, input, nowMs), 'step');
       const operation = { ...(input.request as unknown as Invocation), id: input.id };
-      return accept(invoke(state, operation, nowMs), 'invoke');
+      return accept(definition.invoke(state, operation, nowMs), 'invoke');
     },
     wakeAt,
     status: (state) => ({

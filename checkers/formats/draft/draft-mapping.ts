@@ -97,16 +97,8 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
   const process =
     namedProcess ??
     (pairing === undefined ? findProcess(operations, leftOver, interval) : undefined);
-  const unused = leftOver
-    .filter((column) => column !== process)
-    .map((column) => {
-      const owners = drafts.filter((draft) => free.get(draft)?.includes(column));
-      const assessed = assessUnused(column, owners, process ?? columns.find(isLink));
-      // What an operation returned is never a mere id.
-      const isResult =
-        hints.suggests(column, 'output') || drafts.some(({ output }) => output === column);
-      return isResult && assessed.values.length > 1 ? { ...assessed, isHarmless: false } : assessed;
-    });
+  const others = leftOver.filter((column) => column !== process);
+  const unused = listUnused(others, free, process ?? columns.find(isLink), hints);
   return renderMapping({
     command: options.command,
     pairing,
@@ -118,6 +110,23 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
     skipped: kinds.filter((kind) => !isOperation(kind)),
     outcomeRules: writeOutcomeRules(sources, drafts, hints),
     unused,
+  });
+}
+
+function listUnused(
+  columns: readonly Column[],
+  free: ReadonlyMap<KindDraft, readonly Column[]>,
+  client: Column | undefined,
+  hints: Hints,
+): readonly UnusedColumn[] {
+  const drafts = [...free.keys()];
+  return columns.map((column) => {
+    const owners = drafts.filter((draft) => free.get(draft)?.includes(column));
+    const assessed = assessUnused(column, owners, client);
+    // What an operation returned is never a mere id.
+    const isResult =
+      hints.suggests(column, 'output') || drafts.some(({ output }) => output === column);
+    return isResult && assessed.values.length > 1 ? { ...assessed, isHarmless: false } : assessed;
   });
 }
 
