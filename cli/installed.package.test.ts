@@ -293,6 +293,17 @@ describe('every command and entry point of the tarball', () => {
     await dtest('clean --leave-kept');
   });
 
+  it('explore injects faults into a request', async () => {
+    writeFileSync(
+      join(cwd, 'seats/seats.explore.ts'),
+      `import { defineSystem } from 'dtest';
+      const env = ({ host, port, dataDir }) => ({ HOST: host, PORT: port, DATA_DIR: dataDir });
+      export default defineSystem({ name: 'seats', roles: { web: { nodes: 1, command: 'node server.js', env } } });
+      export const scenarios = { look: ({ web, id }) => web.request('GET /shows/' + id) };`,
+    );
+    expect(await dtest('explore seats/seats.explore.ts --faults reset')).toMatch(/^✓ VALID/);
+  });
+
   it('serve sends its page script', async () => {
     const server = startInBackground('serve --port 0');
     const address = await new Promise<string>((resolve, reject) => {

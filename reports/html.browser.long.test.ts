@@ -73,7 +73,7 @@ describe.skipIf(path === undefined)('report.html in a browser (skipped without C
     await using opened = await open(tracedRun({ ops: 100 }), { javaScriptEnabled: false });
     const { page } = opened;
     expect(await page.locator('.plot img').first().isVisible()).toBe(true);
-    expect(await page.locator('.operation.stuck').first().isVisible()).toBe(true);
+    expect(await page.locator('.item.culprit').first().isVisible()).toBe(true);
     expect(await page.locator('.unscripted').first().isVisible()).toBe(true);
     expect(await page.locator('button:visible').count()).toBe(0);
   });

@@ -37,7 +37,12 @@ const launch: Launch = {
     { name: 'peer', port: 7001, reachedBy: 'peers' },
   ],
   image: { kind: 'bundled' },
-  command: (place) => [place.nodeBinary, '-e', program, JSON.stringify(place)],
+  command: ({ start: _start, ...place }) => [
+    place.nodeBinary,
+    '-e',
+    program,
+    JSON.stringify(place),
+  ],
 };
 
 const refuse = () => Promise.reject(new Error('The chatter has no clients.'));

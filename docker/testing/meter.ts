@@ -78,7 +78,12 @@ export const meter: System = {
       { name: 'stream', port: 7002, reachedBy: 'peers' },
     ],
     image: { kind: 'bundled' },
-    command: (place) => [place.nodeBinary, '-e', program, JSON.stringify(place)],
+    command: ({ start: _start, ...place }) => [
+      place.nodeBinary,
+      '-e',
+      program,
+      JSON.stringify(place),
+    ],
   },
 };
 

@@ -36,9 +36,10 @@ export function buildServerCommand(
   config: HostConfig,
   ...more: readonly string[]
 ): readonly string[] {
-  const { packageRoot, nodeBinary } = config.place;
-  const path = `${packageRoot}/${programs[program]}`;
-  return [nodeBinary, ...memoryFlags, path, JSON.stringify(config), ...more];
+  // A command that differs after a restart would need a new container.
+  const { start: _start, ...place } = config.place;
+  const path = `${place.packageRoot}/${programs[program]}`;
+  return [place.nodeBinary, ...memoryFlags, path, JSON.stringify({ ...config, place }), ...more];
 }
 
 /**
