@@ -9,7 +9,7 @@ import type { System } from './system.ts';
  * routes, because it is usually inferred.
  */
 export function listStatementRoutes(
-  { launch: { databases = [], sharesAddresses = false }, traits }: System,
+  { launch: { databases = [], sharesAddresses = false, ports }, traits }: System,
   nodes: readonly NodeId[],
 ): readonly StatementRoute[] {
   const roles = listRoles({ nodes: nodes.length, roles: traits?.roles });
@@ -28,8 +28,10 @@ export function listStatementRoutes(
   ];
   return [
     ...services.flatMap((role) => {
-      // Nodes that advertise their addresses must all know the same ones.
-      const others = sharesAddresses ? [] : services.filter((other) => other !== role);
+      // Nodes that advertise their addresses must all know the same ones, and a node's other
+      // ports are not on the proxy's host.
+      const keepsAddresses = sharesAddresses || ports.length > 1;
+      const others = keepsAddresses ? [] : services.filter((other) => other !== role);
       return role.nodes.flatMap((caller) => listFrom(caller, others));
     }),
     ...listFrom(clientCaller, services),
