@@ -72,7 +72,8 @@ interface Reference extends Omit<Member, 'record'> {
 
 function resolve(evidence: SelectedEvidence, history: History): Counterexample {
   const faultEvents: FaultEvent[] = [];
-  const named = findReferenced(history, listReferences(evidence), faultEvents);
+  const references = [...listMentions(evidence), ...listReferences(evidence)];
+  const named = findReferenced(history, references, faultEvents);
   const listRecords = (...wanted: Member['relevance'][]): Operation[] =>
     named.filter(({ relevance }) => wanted.includes(relevance)).map(({ record }) => record);
   const suspects = {
@@ -167,6 +168,16 @@ function listReferences(evidence: SelectedEvidence): readonly Reference[] {
     case 'other':
       return [];
   }
+}
+
+/** A dependency may rest on a transaction outside the cycle, which only the summary names. */
+function listMentions({ kind, summary }: SelectedEvidence): readonly Reference[] {
+  const mentions = kind === 'cycle' ? summary.matchAll(/process (\d+) at ([\d.]+) s/gu) : [];
+  return [...mentions].map(([, process, seconds]) => ({
+    matches: ({ invoke }) =>
+      invoke.process === Number(process) && (invoke.timeNs / 1e9).toFixed(3) === seconds,
+    relevance: 'named',
+  }));
 }
 
 /** The reason for a dependency, unless the summary of the cycle states it. */
