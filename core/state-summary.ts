@@ -12,8 +12,6 @@ export type SummarizeState<State = never> = (state: State, keys: readonly string
 /** What one node holds of a key, as byte strings. */
 export interface KeyContent {
   readonly stored: string | undefined;
-  /** The values that prepared transactions would write or append. */
-  readonly prepared?: readonly string[];
 }
 
 /** Reads a key from a node's state. */

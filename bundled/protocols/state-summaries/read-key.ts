@@ -36,11 +36,5 @@ function readCell(
 
 function readShards({ groups }: ShardsState, key: string): KeyContent {
   const machines = groups.map(({ replica }) => replica.machine as ShardMachine);
-  const steps = machines.flatMap(({ prepared }) =>
-    [...prepared.values()].flatMap((part) => part.steps),
-  );
-  return {
-    stored: machines.find(({ values }) => values.has(key))?.values.get(key),
-    prepared: steps.flatMap((step) => (step.key === key && 'value' in step ? step.value : [])),
-  };
+  return { stored: machines.find(({ values }) => values.has(key))?.values.get(key) };
 }
