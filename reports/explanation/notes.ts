@@ -25,6 +25,7 @@ export function listNotes(scene: Scene, records: Records): string[] {
     ...describeSpread(scene, records),
     ...describeFailedWrite(scene),
     ...describeOtherEvidence(scene),
+    ...listOtherKeys(scene),
     ...listCrashNotes(scene),
     ...(isList(problems) ? problems.slice(0, 3) : [])
       .filter((each) => typeof each === 'string')
@@ -143,6 +144,16 @@ function describeOtherEvidence(scene: Scene): string[] {
       typeof words === 'string' && words !== witness.summary ? `Also: ${shorten(words, 300)}` : [],
     )
     .slice(0, 2);
+}
+
+/** Keys fail independently, so the others may have another cause. */
+function listOtherKeys({ evidence }: Scene): string[] {
+  if (evidence.kind !== 'failure') return [];
+  const { failures = [] } = collectEvidence(evidence.part)[0] ?? {};
+  return failures
+    .filter(({ summary }) => summary !== evidence.failure.summary)
+    .slice(0, 2)
+    .map(({ summary }) => `Also: ${shorten(summary, 300)}`);
 }
 
 /** A client produces a dirty read too, if it reports an indeterminate write as failed. */

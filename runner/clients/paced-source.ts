@@ -59,7 +59,8 @@ export function createPacedSource(options: OpSourceOptions): OpSource {
       upcoming ??= drawNext(free);
       if (upcoming === undefined) return;
       const { dueNs = 0 } = upcoming;
-      const worker = upcoming.worker ?? (free[0] as number);
+      const worker = upcoming.worker ?? free[0];
+      if (worker === undefined) return;
       if (dueNs > nowNs()) {
         dispatchAt(dueNs);
         return;

@@ -1,4 +1,4 @@
-import type { Address, Node } from '../../core/cluster.ts';
+import type { Address } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { NodeConfig, PortSpec } from '../../core/system.ts';
@@ -41,12 +41,6 @@ export function toPeer(
     address,
     url: `http://${address}`,
   };
-}
-
-/** Converts nodes to the `Peer` objects that user code receives. */
-function toPeers(nodes: readonly Node[]): readonly Peer[] {
-  const ids = nodes.map(({ id }) => id);
-  return nodes.map(({ id, addresses }) => toPeer(id, addresses, ids));
 }
 
 /** Converts a node's configuration to the argument of a user-defined start command. */
