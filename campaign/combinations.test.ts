@@ -1,3 +1,6 @@
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { UsageError } from '../api/failure.ts';
 import { describeVariedOptions } from './campaign-plan.ts';
@@ -45,8 +48,30 @@ describe('expandCombinations', () => {
 
   it('gives each system its default workloads, unless one is specified', async () => {
     const found = await plans(createAxis('system', ['shards', 'quorum']));
-    const expected = ['bank', 'txn-list-append', 'register', 'kv'];
+    const expected = ['bank', 'txn-list-append', 'kv-cas', 'kv'];
     expect(found.plans.map(({ workload }) => workload)).toEqual(expected);
+  });
+
+  it('deletes keys of a custom protocol that supports it', async () => {
+    const library = new URL('../index.ts', import.meta.url).href;
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'dtest-deletes-'));
+    const findWorkload = async (operations: readonly string[]) => {
+      const file = join(folder.path, `${operations.join('-')}.protocol.ts`);
+      const definition = `{ name: 'idle', operations: ${JSON.stringify(operations)}, init: () => ({}), step: () => [] }`;
+      writeFileSync(
+        file,
+        `import { defineProtocol } from '${library}'; export default defineProtocol(${definition});`,
+      );
+      const [plan] = (await plans(createAxis('system', [file]), createAxis('nemesis', ['kill'])))
+        .plans;
+      // Without `status`, it has no leader to kill.
+      expect(new Set(plan?.faults.map(({ variant }) => variant))).toEqual(
+        new Set(['one', 'minority']),
+      );
+      return plan?.workload;
+    };
+    expect(await findWorkload(['read', 'write', 'cas'])).toBe('register');
+    expect(await findWorkload(['read', 'write', 'cas', 'delete'])).toBe('kv-cas');
   });
 
   it('supports the default workloads of every bundled system', async () => {

@@ -145,8 +145,15 @@ async function toCombination(choice: Choice, name: string | undefined): Promise<
     if (flag === 'workload') return [];
     return flag.startsWith('set ') ? ['--set', `${flag.slice(4)}=${value}`] : [`--${flag}`, value];
   });
-  const { workload } = resolveParts(name, await findSystem(choice.get('system') ?? 'raft'));
-  return { workload: workload.name, words, revision: currentRevision };
+  const system = await findSystem(choice.get('system') ?? 'raft');
+  const workload = resolveParts(name, system).workload.name;
+  // `kv-cas` is `register` with deletes.
+  const addsDeletes =
+    name === undefined &&
+    workload === 'register' &&
+    !choice.has('world') &&
+    system.driver.operations.includes('delete');
+  return { workload: addsDeletes ? 'kv-cas' : workload, words, revision: currentRevision };
 }
 
 /**

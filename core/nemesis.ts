@@ -130,6 +130,8 @@ export interface FaultSelection {
   readonly isStateTriggered?: boolean;
   /** The variant that targets the leader. */
   readonly leaderVariant?: string;
+  /** @internal The variants that wait for an election. Default: none. */
+  readonly electionVariants?: readonly string[];
   /** The variants that leave a healthy, connected majority. Default: none. */
   readonly minorityVariants?: readonly string[];
   /** The variants that need a role of at least three nodes. Default: none. */
@@ -170,6 +172,11 @@ export interface FaultEffects {
   readonly mayCrashNodes?: boolean;
   /** The cluster must agree to heal it, which may have to wait until other faults are over. */
   readonly needsQuorumToHeal?: boolean;
+}
+
+/** Whether a variant targets the leader. */
+export function targetsLeader({ selection }: Nemesis, variant: string): boolean {
+  return variant === 'leader' || variant === selection?.leaderVariant;
 }
 
 /** Lists the worlds that support a fault; undefined if all do. */

@@ -1,10 +1,13 @@
 /**
  * The revision of the search: the choices that a seed makes, and the checks of a simulated run.
- * Plans and campaigns record it. Those that were saved without it keep the first revision, so that
- * their seeds reproduce their results. There will be no third revision: after a later change,
- * `replay` reports that the history differs.
+ * Plans and campaigns record it, so that their seeds reproduce their results.
+ *
+ * 1. Plans that were saved without a revision.
+ * 2. Adds the campaign hints, the invariants on behavior and the final checks.
+ * 3. Adds the focused ranges, and plans no faults for the leader of a system that has none. It
+ *    changes only how plans are made, not how they run.
  */
-export const currentRevision = 2;
+export const currentRevision = 3;
 
 /** Whether a plan or a campaign's combination was saved before revisions were recorded. */
 export function isFirstRevision({ revision = 1 }: { readonly revision?: number }): boolean {

@@ -5,8 +5,8 @@ interface Described {
 }
 
 /**
- * Defines an integer setting from `least` (default 1) to `most` (default 999,999,999). `swarm` and
- * `wideSwarm` list the values to choose from when settings are randomized.
+ * Defines an integer setting from `least` (default 1) to `most` (default 999,999,999). `swarm`,
+ * `wideSwarm` and `extremes` list the values to choose from when settings are randomized.
  */
 export function integerSetting<const Name extends string>(
   name: Name,
@@ -17,10 +17,11 @@ export function integerSetting<const Name extends string>(
     readonly most?: number;
     readonly swarm?: readonly number[];
     readonly wideSwarm?: readonly number[];
+    readonly extremes?: readonly number[];
   },
 ): SettingSpec<Name, number> {
   const { summary, default: defaultValue, least = 1, most = 999_999_999 } = options;
-  const { swarm = [], wideSwarm = swarm } = options;
+  const { swarm = [], wideSwarm = swarm, extremes = [] } = options;
   return {
     name,
     summary,
@@ -29,6 +30,7 @@ export function integerSetting<const Name extends string>(
     default: typeof defaultValue === 'number' ? String(defaultValue) : defaultValue,
     swarm: swarm.map(String),
     wideSwarm: wideSwarm.map(String),
+    extremes: extremes.map(String),
     parse(text) {
       const value = Number(text);
       return /^\d+$/.test(text) && value >= least && value <= most ? value : undefined;

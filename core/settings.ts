@@ -23,6 +23,8 @@ export interface SettingSpec<Name extends string = string, Value = unknown> {
   readonly swarm: readonly string[];
   /** The values for a wide swarm. Default: those of `swarm`. */
   readonly wideSwarm?: readonly string[];
+  /** Values at which a short run reaches a limit or a threshold. Only focused seeds of a wide swarm use them. */
+  readonly extremes?: readonly string[];
   /** The values for a wide swarm, if they name nodes. */
   readonly wideSwarmAmong?: (nodes: readonly string[]) => readonly string[];
   /** The worlds in which it applies. Default: all. Other worlds accept only its default value. */

@@ -110,7 +110,7 @@ export interface SystemTraits {
   readonly statesNodes?: boolean;
   /** Default: unlimited. */
   readonly maxNodes?: number;
-  /** Its membership may change, but it has no leadership to transfer. */
+  /** It has no leader to follow, to target or to replace. Its membership may still change. */
   readonly hasNoLeader?: boolean;
   /** A former leader may go on claiming to lead until an operator demotes it. */
   readonly mayKeepFormerLeader?: boolean;

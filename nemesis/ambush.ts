@@ -16,7 +16,10 @@ export const ambush: Nemesis = {
   summary:
     'cuts the power or the links of a node when it reaches a rare state: a file rename, a leader transfer, a vote or an election win',
   variants: ambushVariants,
-  selection: { isStateTriggered: true },
+  selection: {
+    isStateTriggered: true,
+    electionVariants: ['new-leader', 'second-election', 'hung-disk', 'bare-majority'],
+  },
   requires: { mechanisms: { sim: 'a hook on every step of the nodes' } },
   unsupportedReason: (cluster) =>
     isAmbushable(cluster)

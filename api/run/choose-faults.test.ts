@@ -23,6 +23,15 @@ it('the command that reproduces a run includes its intensity and upgrade target'
   );
 });
 
+it('the default faults force no failover in a system without a leader', () => {
+  const listVariants = (system: string) =>
+    planned({ system })
+      .faults.map(({ variant }) => variant)
+      .join();
+  expect(listVariants('raft')).toMatch(/leader/);
+  expect(listVariants('quorum')).not.toMatch(/leader/);
+});
+
 it('all omits faults that may need a privilege or a second version', () => {
   expect(planned({ nemesis: 'all' }).nemesis.join()).not.toMatch(/power|disk|clock|limit|upgrade/);
 });

@@ -46,6 +46,8 @@ export interface FaultPlanContext {
   readonly timeMs: number;
   readonly intervalMs: number;
   readonly seed: number;
+  /** See `Plan.revision`. */
+  readonly revision: number;
   readonly swarm: Swarm | null;
 }
 
@@ -101,7 +103,10 @@ function draftFaults(options: FaultOptions, frame: FaultPlanContext): FaultDraft
   if (usesTopology && (isTargeted || hasFaultsByRole(scope.topology))) {
     return draftDefaultFaults(frame, scope, isTargeted);
   }
-  const named = chooseNemeses(nemesis, scope);
+  const named = chooseNemeses(nemesis, {
+    ...scope,
+    hasNoLeader: omitsLeaderFaults(frame, swarm !== null),
+  });
   const kinds = nemesis?.trim() === 'all' ? (swarm?.faults(named) ?? named) : named;
   if (kinds.length > 0) assertMajorityRemains(scope);
   return { nemesis: nameFaults(kinds, scope), faults: planFaults(toPlanOptions(kinds, frame)) };
@@ -123,7 +128,9 @@ function draftDefaultFaults(
   const targets = (kind: string): boolean =>
     isTargeted && kinds.some(({ nemesis }) => nemesis.name === kind);
   const forcesFailover =
-    listFailoverRoles(topology).length > 0 && (targets('partition') || targets('kill'));
+    scope.hasNoLeader !== true &&
+    listFailoverRoles(topology).length > 0 &&
+    (targets('partition') || targets('kill'));
   // dtest cannot see whether an existing cluster stores its data.
   const restarts =
     targets('kill') && frame.world !== 'there' && system.traits?.fullRestart !== false;
@@ -139,6 +146,19 @@ function draftDefaultFaults(
   };
 }
 
+/**
+ * Whether a system gets no faults for a leader, because it has none. Without a swarm, simulated
+ * bundled systems keep those variants, which then pick any node, so that published seeds keep
+ * their histories.
+ */
+function omitsLeaderFaults(
+  { parts: { system }, world, revision }: FaultPlanContext,
+  hasSwarm: boolean,
+): boolean {
+  const hasPublishedSeeds = world === 'sim' && system.file === undefined && !hasSwarm;
+  return system.traits?.hasNoLeader === true && revision >= 3 && !hasPublishedSeeds;
+}
+
 function createScope(frame: FaultPlanContext): NemesisScope {
   const { parts, world, mode, nodes, settings, swarm } = frame;
   const { system, workload } = parts;
@@ -149,6 +169,8 @@ function createScope(frame: FaultPlanContext): NemesisScope {
     topology: { nodes, roles: system.traits?.roles },
     databases: system.launch.databases,
     aims: swarm?.isWide === true,
+    // The command that reproduces a run has no swarm, and its names must select the same variants.
+    hasNoLeader: omitsLeaderFaults(frame, false),
     hasPacketLinks: () => world === 'local' && usesNamespaces(system),
     outside: (kind) => system.constraints?.violatedAssumption?.(kind, settings) ?? null,
     impossible: (kind) => whyFaultUnsupported(system, kind, world) ?? whyTooFewNodes(kind, nodes),

@@ -1,7 +1,12 @@
 import { type WorldName, formatWorld } from '../../core/cluster.ts';
 import type { Database } from '../../core/database.ts';
 import { findNearest } from '../../core/nearest.ts';
-import { type Nemesis, isAvailableIn, listSupportingWorlds } from '../../core/nemesis.ts';
+import {
+  type Nemesis,
+  isAvailableIn,
+  listSupportingWorlds,
+  targetsLeader,
+} from '../../core/nemesis.ts';
 import {
   type Role,
   type Topology,
@@ -31,6 +36,8 @@ export interface NemesisScope {
   readonly databases?: readonly Database[] | undefined;
   /** Whether `all` includes state-triggered faults. */
   readonly aims?: boolean;
+  /** Whether a fault's name alone leaves out the variants that need a leader. Default: false. */
+  readonly hasNoLeader?: boolean;
   /** Whether the nodes of the `local` world get network namespaces. Default: false. */
   hasPacketLinks?(): boolean;
   /** The assumption of the system that a fault violates, or null. */
@@ -315,7 +322,15 @@ function listDefaultVariants(nemesis: Nemesis, aim: Aim, scope: NemesisScope): r
         ? !optInVariants.includes(variant) && hasEnoughNodes(nemesis, variant, aim, scope)
         : betweenRoles?.defaults.includes(variant),
     )
-    .filter((variant) => fitsNodes(nemesis, variant, aim, scope));
+    .filter((variant) => fitsNodes(nemesis, variant, aim, scope))
+    .filter((variant) => scope.hasNoLeader !== true || !needsLeader(nemesis, variant));
+}
+
+function needsLeader(nemesis: Nemesis, variant: string): boolean {
+  return (
+    targetsLeader(nemesis, variant) ||
+    nemesis.selection?.electionVariants?.includes(variant) === true
+  );
 }
 
 function listAllowedVariants(nemesis: Nemesis, scope: NemesisScope): readonly string[] {

@@ -62,6 +62,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
       ? worldTraits[world].faultIntervalMs
       : 3 * progressBoundMs({ settings, timeoutMs });
   const nemesisIntervalMs = parseInterval(options) ?? pace?.intervalMs(timeMs) ?? defaultIntervalMs;
+  const revision = options.revision ?? currentRevision;
   const { faults, ...named } = chooseFaults(options, {
     parts: { workload, system },
     world,
@@ -70,6 +71,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     nodes,
     timeMs,
     seed,
+    revision,
     swarm,
     intervalMs: nemesisIntervalMs,
   });
@@ -93,7 +95,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     ...named,
     nemesisIntervalMs: named.nemesisIntervalMs ?? nemesisIntervalMs,
     seed,
-    revision: options.revision ?? currentRevision,
+    revision,
     faults,
     thresholds: planThresholds(options),
     ...(options.expectedExit?.length ? { expectedExits: options.expectedExit } : {}),
@@ -122,21 +124,29 @@ function planLoadBalancer(
 
 /** Large clusters are chosen only in the simulator, where nodes need no processes. */
 function chooseSwarm(
-  {
-    swarm = 'off',
-    ancestors = [],
-    seed,
-    revision = currentRevision,
-  }: Choices & { readonly seed: number },
+  options: Choices & { readonly seed: number },
   { workload, system }: Parts,
   world: WorldName,
 ): Swarm | null {
+  const { swarm = 'off', ancestors = [], seed, revision = currentRevision } = options;
   if (swarm === 'off') return null;
   const defaultNodes = Math.min(getDefaultNodes(system), world === 'sim' ? Infinity : 5);
   const usesHints = world === 'sim' && !isFirstRevision({ revision });
   const hints = usesHints ? system.simulation?.campaign : undefined;
   const isWide = swarm === 'wide';
-  return createSwarm(seed, { isWide, defaultNodes, ancestors, hints, workload: workload.name });
+  const mayFocus = isWide && world === 'sim' && revision >= 3 && options.mode !== 'liveness';
+  // Custom code, and the faults and settings that a user names, may need other nodes.
+  const maySingleNodeRun =
+    system.file === undefined && options.nemesis?.trim() === 'all' && !options.set?.length;
+  const focus = mayFocus ? { maySingleNodeRun } : undefined;
+  return createSwarm(seed, {
+    isWide,
+    defaultNodes,
+    ancestors,
+    hints,
+    workload: workload.name,
+    focus,
+  });
 }
 
 /** Other systems are deployed as their file or their database says, with the timing that they need. */

@@ -236,6 +236,7 @@ export async function checkRun(
     others: logs.checkers,
     logWarnings: logs.warnings,
     unsupported: listUnsupported(plan, found, execution.facts),
+    hasNoLeader: system.traits?.hasNoLeader,
     reads: workload.reads,
   });
   const counterexample = findCounterexample({ history: execution.history, results });

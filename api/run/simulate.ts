@@ -41,7 +41,9 @@ export async function simulate(
     { runId: 'simulated', workDir: '' },
   );
   const execution = await time.run(() => executeTest(test, createTraceSink(trace), watcher));
-  const results = await evaluateRun(plan, execution, found.workload.checker(plan), {});
+  const results = await evaluateRun(plan, execution, found.workload.checker(plan), {
+    hasNoLeader: test.system.traits?.hasNoLeader,
+  });
   const ended = { execution, results, virtualNs: time.nowNs(), events: time.events() };
   const { simulation: { coveragePoints = [] } = {} } = test.system;
   return coveragePoints.length === 0 ? ended : { ...ended, reached: [...reached] };

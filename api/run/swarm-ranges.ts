@@ -15,6 +15,11 @@ export interface SwarmRange {
   readonly intervalsMs: readonly number[];
   /** The seed chooses one fault for each of these predicates, and no other faults. */
   readonly fewFaults?: readonly ((nemesis: Nemesis, variant: string) => boolean)[];
+  /**
+   * Whether half of the settings get their extreme values, and `fewFaults` may also choose opt-in
+   * variants and administrative requests. Default: false.
+   */
+  readonly isFocused?: boolean;
   /** Ends the main phase after this many operations. Default: no limit. */
   readonly ops?: number;
   /** Whether batches are so small that operations queue on slow links. Default: false. */
@@ -133,6 +138,58 @@ const reconfiguration: SwarmRange = {
   intervalsMs: [500, 1000],
   changesMembers: true,
 };
+
+/** Matches faults by their names in `--nemesis`: a kind, or a kind with a variant. */
+function anyOf(...names: readonly string[]): (nemesis: Nemesis, variant: string) => boolean {
+  return ({ name }, variant) => names.includes(name) || names.includes(`${name}:${variant}`);
+}
+
+/** Faults that wait for a coverage point, whichever other fault leads a node there. */
+const atCoveragePoint = anyOf('ambush:cut-off', 'ambush:sync', 'power:in-the-act');
+
+const focused: SwarmRange = {
+  ...mixed,
+  intervalsMs: [300, 500],
+  ops: 600,
+  hasSmallBatches: true,
+  isFocused: true,
+};
+
+/**
+ * Lists the ranges that reach what independent choices rarely do. Most repeat one fault that starts
+ * a transition, and another that interrupts it.
+ */
+export function listFocusedRanges(maySingleNodeRun: boolean): readonly SwarmRange[] {
+  const limits = { ...burst, hasSmallBatches: true, isFocused: true };
+  const restarts = {
+    ...focused,
+    nodes: maySingleNodeRun ? [1, 3, 3, 5] : [3, 3, 5],
+    intervalsMs: [500, 1000],
+    fewFaults: [anyOf('kill:all', 'power:all'), anyOf('ambush:files', 'power:after-syncing')],
+  };
+  const transfers = {
+    ...focused,
+    fewFaults: [anyOf('transfer'), anyOf('ambush:cut-off'), atCoveragePoint],
+  };
+  const memberChanges = {
+    ...reconfiguration,
+    ...focused,
+    nodes: reconfiguration.nodes,
+    intervalsMs: reconfiguration.intervalsMs,
+    fewFaults: [
+      anyOf('membership'),
+      anyOf('membership:halfway', 'membership:churn'),
+      atCoveragePoint,
+    ],
+  };
+  // A leader that is cut off keeps appending entries, which its successor truncates.
+  const truncations = {
+    ...focused,
+    intervalsMs: [500, 1000],
+    fewFaults: [anyOf('partition:isolate-leader'), atCoveragePoint],
+  };
+  return [limits, restarts, transfers, memberChanges, truncations];
+}
 
 /** Lists the ranges that the second revision of the search added to `listWideRanges`. */
 export function listAddedRanges(defaultNodes: number): readonly SwarmRange[] {

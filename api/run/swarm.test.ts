@@ -1,9 +1,11 @@
+import { hash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { formatRunCommand } from './command-line.ts';
+import { formatRunCommand, listRunArguments } from './command-line.ts';
+import { parseArguments } from '../options/arguments.ts';
 import { progressBoundMs } from '../../runner/verdict/liveness.ts';
 import { getBundledParts } from '../registry/parts.ts';
 import { createPlan } from './plan.ts';
-import { type RunChoices, defaultRunOptions } from './options.ts';
+import { type RunChoices, defaultRunOptions, runOptions } from './options.ts';
 import { systems } from '../../systems/index.ts';
 
 const raft = getBundledParts('register', 'raft');
@@ -12,6 +14,8 @@ const plan = (seed: number, more: Partial<RunChoices> = {}) =>
   createPlan(raft, 'sim', { ...defaultRunOptions, nemesis: 'all', swarm: 'on', seed, ...more });
 
 const seeds = Array.from({ length: 60 }, (_, seed) => seed);
+/** Enough for several seeds of each range of a wide swarm. */
+const manySeeds = Array.from({ length: 200 }, (_, seed) => seed);
 
 describe('a swarm', () => {
   it('keeps a setting that the workload needs, unless the user changes it', () => {
@@ -93,7 +97,7 @@ describe('a swarm', () => {
   });
 
   it('combines all tight settings in some seeds, and uses only link faults in others', () => {
-    const plans = seeds.map((seed) => plan(seed, { swarm: 'wide' }));
+    const plans = manySeeds.map((seed) => plan(seed, { swarm: 'wide' }));
     const hasty = plans.filter(
       ({ concurrency, keys, settings }) =>
         concurrency === 30 && keys === 1 && settings.electionMs === '100',
@@ -107,7 +111,7 @@ describe('a swarm', () => {
   });
 
   it('lets a minority of five members fall behind, over slow links and in small batches', () => {
-    const plans = seeds.map((seed) => plan(seed, { swarm: 'wide' }));
+    const plans = manySeeds.map((seed) => plan(seed, { swarm: 'wide' }));
     const lagging = plans.filter(
       ({ nemesis }) => nemesis.length === 2 && nemesis.join().includes(':minority'),
     );
@@ -169,6 +173,58 @@ describe('a swarm', () => {
       [5, 50, 500, 500, 61],
       [5, 50, 500, 2500, 12],
     ]);
+  });
+
+  it('keeps the choices of the second revision', () => {
+    const options = { ...defaultRunOptions, nemesis: 'all', swarm: 'wide', revision: 2 } as const;
+    const hashes = [raft, getBundledParts('kv', 'quorum')].map((parts) => {
+      const choices = seeds.map((seed) => {
+        const plan = createPlan(parts, 'sim', { ...options, seed });
+        return [formatRunCommand(plan, parts.system), plan.faults];
+      });
+      return hash('sha256', JSON.stringify(choices)).slice(0, 12);
+    });
+    expect(hashes).toEqual(['957868553b92', 'aa7b05bc243c']);
+  });
+
+  it('reaches limits, and interrupts restarts, transfers and membership changes', () => {
+    const commands = manySeeds.map((seed) =>
+      formatRunCommand(plan(seed, { swarm: 'wide' }), raft.system),
+    );
+    for (const pattern of [
+      /maxPending=2/,
+      /maxBatchBytes=50/,
+      /kill:all.*snapshotEntries=[125] /,
+      /--nodes 1 /,
+      /power:in-the-act,transfer/,
+      /membership:halfway/,
+      /--nemesis partition:isolate-leader,ambush:sync /,
+    ]) {
+      expect(commands).toContainEqual(expect.stringMatching(pattern));
+    }
+  });
+
+  it('keeps several nodes if the user names faults or settings', () => {
+    for (const more of [{ nemesis: 'partition' }, { set: ['members=n1,n2'] }]) {
+      for (const seed of manySeeds) {
+        expect(plan(seed, { swarm: 'wide', ...more }).nodes).toBeGreaterThan(2);
+      }
+    }
+  });
+
+  it.each([
+    ['kv', 'quorum'],
+    ['dht', 'chord'],
+  ])('plans no fault for a leader in %s on %s, with a command that reproduces it', (...names) => {
+    const parts = getBundledParts(...names);
+    for (const seed of seeds) {
+      const options = { ...defaultRunOptions, nemesis: 'all', swarm: 'wide', seed } as const;
+      const drawn = createPlan(parts, 'sim', options);
+      const variants = drawn.faults.map(({ variant }) => variant);
+      expect(variants.join()).not.toMatch(/leader|election|hung-disk|bare-majority/);
+      const [, ...words] = listRunArguments(drawn, parts.system);
+      expect(createPlan(parts, 'sim', parseArguments(runOptions, words))).toEqual(drawn);
+    }
   });
 
   it('gives a hash table dozens of nodes, but only in the simulator', () => {

@@ -10,6 +10,7 @@ import {
   type Load,
   type SwarmRange,
   listAddedRanges,
+  listFocusedRanges,
   listWideRanges,
   narrowRange,
 } from './swarm-ranges.ts';
@@ -50,7 +51,12 @@ interface SwarmOptions {
   readonly hints?: CampaignHints | undefined;
   /** With hints, each workload of a campaign makes its own choices from a seed. */
   readonly workload: string;
+  /** Present if some seeds use the focused ranges. */
+  readonly focus?: { readonly maySingleNodeRun: boolean } | undefined;
 }
+
+/** The fraction of seeds that use a focused range. */
+const focusedFraction = 1 / 3;
 
 /** Values of `clientStallMs`. The highest outlasts the lease of a lock. */
 const stallsMs = ['0', '0', '100', '1500'];
@@ -61,7 +67,7 @@ const stallsMs = ['0', '0', '100', '1500'];
  */
 export function createSwarm(
   seed: number,
-  { isWide, defaultNodes, ancestors, hints, workload }: SwarmOptions,
+  { isWide, defaultNodes, ancestors, hints, workload, focus }: SwarmOptions,
 ): Swarm {
   const streamName = hints === undefined ? 'swarm' : `swarm of ${workload}`;
   const source = (label: string): Rng => rngOf(findDonorSeed(label, seed, ancestors), streamName);
@@ -72,7 +78,10 @@ export function createSwarm(
         ...(hints === undefined ? [] : listAddedRanges(defaultNodes)),
       ]
     : [narrowRange];
-  const range = stream('range').pick(ranges);
+  const isFocused = focus !== undefined && stream('focus').float() < focusedFraction;
+  const range = stream('range').pick(
+    isFocused ? listFocusedRanges(focus.maySingleNodeRun) : ranges,
+  );
   const size = stream('nodes').pick(range.nodes);
   const drawnPace: Pace = {
     load: range.load(stream('load')),
@@ -96,13 +105,14 @@ export function createSwarm(
     intervalMs: (timeMs) => Math.max(100, Math.min(intervalMs, Math.round(timeMs / 4))),
     settings(specs, given, nodes) {
       const drawn = specs.flatMap((spec): [string, string][] => {
-        const { name, swarm, wideSwarm = swarm, wideSwarmAmong } = spec;
+        const { name, swarm, wideSwarm = swarm, wideSwarmAmong, extremes = [] } = spec;
         const own = stream(`setting ${name}`);
         // Without membership faults, spare machines would only make the cluster smaller.
         const among = range.fewFaults === undefined ? wideSwarmAmong?.(nodeIds(nodes)) : undefined;
         const values = isWide ? (among ?? wideSwarm) : swarm;
-        if (values.length === 0 || name in given) return [];
-        const value = range.setting(values, own, name);
+        const isExtreme = isFocused && extremes.length > 0 && own.float() < 0.5;
+        if ((values.length === 0 && !isExtreme) || name in given) return [];
+        const value = isExtreme ? own.pick(extremes) : range.setting(values, own, name);
         if (isSlow && Number(value) < Number(spec.default)) return [];
         return value === undefined ? [] : [[name, value]];
       });
@@ -164,17 +174,23 @@ function findDonorSeed(
 }
 
 /**
- * Chooses the range's faults. Membership changes are excluded, because they may not heal while
- * other faults are active.
+ * Chooses the range's faults. Unfocused ranges exclude membership changes, because they may not heal
+ * while other faults are active. A focused range chooses none if the system lacks its first fault.
  */
 function pickRangeFaults(
-  { fewFaults = [] }: SwarmRange,
+  { fewFaults = [], isFocused = false }: SwarmRange,
   kinds: readonly NemesisChoice[],
   rng: Rng,
 ): NemesisChoice[] {
   const candidates = kinds
-    .filter(({ nemesis }) => nemesis.effects?.needsQuorumToHeal !== true)
-    .flatMap(({ nemesis, variants }) => variants.map((variant) => ({ nemesis, variant })));
+    .filter(({ nemesis }) => isFocused || nemesis.effects?.needsQuorumToHeal !== true)
+    .flatMap(({ nemesis, variants }) => {
+      const optIn = isFocused ? (nemesis.selection?.optInVariants ?? []) : [];
+      return [...variants, ...optIn].map((variant) => ({ nemesis, variant }));
+    });
+  if (isFocused && !candidates.some(({ nemesis, variant }) => fewFaults[0]?.(nemesis, variant))) {
+    return [];
+  }
   const drawn = fewFaults.flatMap(
     (fits) => rng.shuffle(candidates).find(({ nemesis, variant }) => fits(nemesis, variant)) ?? [],
   );

@@ -10,6 +10,41 @@ export const readsSetting = oneOf('reads', {
   swarm: ['index', 'lease'],
 });
 
+/** Settings of every bundled store. */
+export const storeSettings = [
+  integerSetting('snapshotEntries', {
+    summary: 'Number of log entries between snapshots.',
+    default: 100_000,
+    swarm: [10, 100, 1000],
+    extremes: [1, 2, 5],
+  }),
+  integerSetting('maxPending', {
+    summary: 'Number of pending requests at which a node rejects new ones.',
+    default: 8192,
+    extremes: [2, 4],
+  }),
+] as const;
+
+export const maxReadsOptions = {
+  summary: 'Number of pending reads at which new reads are rejected.',
+  extremes: [1, 3],
+};
+
+/** The limits of a leader that replicates a log in order. */
+export const logLimitSettings = [
+  integerSetting('maxBatchBytes', {
+    summary: 'Approximate maximum bytes of commands per message. A single entry may be larger.',
+    default: 256 * 1024,
+    extremes: [50, 300],
+  }),
+  integerSetting('maxUncommitted', {
+    summary: 'Number of uncommitted entries at which proposals are rejected.',
+    default: 20_000,
+    extremes: [3, 8],
+  }),
+  integerSetting('maxReads', { ...maxReadsOptions, default: 20_000 }),
+] as const;
+
 /** Settings shared by all consensus protocols. */
 export const consensusSettings = [
   readsSetting,
@@ -35,5 +70,6 @@ export const consensusSettings = [
     summary: 'Maximum size of a snapshot chunk, in bytes.',
     default: 64 * 1024,
     wideSwarm: [100, 1000],
+    extremes: [100],
   }),
 ] as const;

@@ -22,7 +22,7 @@ export interface Store {
   readonly hasSessions: boolean;
   /** Whether the store supports membership changes and leadership transfer. */
   readonly isAdministrable: boolean;
-  /** If true, the store supports membership changes only. */
+  /** Whether all nodes are equal, so that there is no leadership to transfer or to attack. */
   readonly hasNoLeader?: boolean;
 }
 

@@ -1,4 +1,4 @@
-import type { FaultContext, Nemesis } from '../../core/nemesis.ts';
+import { type FaultContext, type Nemesis, targetsLeader } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { rngOf } from '../../core/rng.ts';
 import {
@@ -42,7 +42,7 @@ export function listFaultScopes(
     return [createScope({ kind: 'quorum', nodes: listFaultableNodes(topology) }, planned, options)];
   }
 
-  const isForLeader = ['leader', nemesis.selection?.leaderVariant].includes(planned.variant);
+  const isForLeader = targetsLeader(nemesis, planned.variant);
   const allowed =
     planned.role === undefined ? listFaultableRoles(topology) : [getRole(planned.role, options)];
   const scopes = rngOf(planned.draw, 'role')

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { simulate } from '../../api/run/simulate.ts';
+import { createPlanner } from '../../campaign/combinations.ts';
 import { createSearchPlanner } from '../../scripts/bugs/hunt.ts';
 
 it('a cluster that retrying clients have overloaded gets the time to recover', async () => {
@@ -14,11 +15,9 @@ it('a cluster that retrying clients have overloaded gets the time to recover', a
 });
 
 it('a cluster that cannot serve all clients within their timeout is valid if it serves a few', async () => {
-  const plan = createSearchPlanner({
-    system: 'chain',
-    bug: null,
-    words: 'counter --swarm wide --nemesis all --time 10s'.split(' '),
-  })(7200203);
+  const words = '--system chain --swarm wide --nemesis all --time 10s'.split(' ');
+  const planner = await createPlanner({ workload: 'counter', words, revision: 2 });
+  const plan = planner.planFor(7200203);
   expect(plan).toMatchObject({ concurrency: 30, settings: { sessions: 'on', maxBatch: '1' } });
   const { valid, reason } = (await simulate(plan)).results;
   expect(valid, reason).toBe('valid');

@@ -20,6 +20,8 @@ export interface EvaluationContext extends CheckContext {
   readonly reads?: readonly string[] | undefined;
   /** What the system or the world ruled out before the run began, for "not tried". */
   readonly unsupported?: readonly string[];
+  /** See `SystemTraits.hasNoLeader`. */
+  readonly hasNoLeader?: boolean | undefined;
 }
 
 /**
@@ -30,7 +32,14 @@ export async function evaluateRun(
   plan: Plan,
   execution: Execution,
   checker: Checker,
-  { others = [], logWarnings = [], reads, unsupported = [], ...context }: EvaluationContext,
+  {
+    others = [],
+    logWarnings = [],
+    reads,
+    unsupported = [],
+    hasNoLeader,
+    ...context
+  }: EvaluationContext,
 ): Promise<Results> {
   const { history } = execution;
   const stats = computeStats(execution);
@@ -58,7 +67,12 @@ export async function evaluateRun(
     ),
     verdict,
     faults,
-    exercised: summarizeExercised(plan, execution, { assessment, reads, unsupported }),
+    exercised: summarizeExercised(plan, execution, {
+      assessment,
+      reads,
+      unsupported,
+      hasNoLeader,
+    }),
     ...(warnings.length === 0 ? {} : { warnings }),
     stats,
     thresholds,

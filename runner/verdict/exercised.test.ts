@@ -14,11 +14,12 @@ interface Scenario {
   readonly nemesis?: readonly string[];
   /** The nodes that are reported as leader, one after the other, from time 0 and time 100. */
   readonly leaders?: readonly string[];
+  readonly hasNoLeader?: boolean;
 }
 
 /** Only partitions are scheduled. */
 function summarize(steps: readonly Step[], scenario: Scenario = {}): Exercised {
-  const { nemesis = ['partition'], leaders = [] } = scenario;
+  const { nemesis = ['partition'], leaders = [], hasNoLeader } = scenario;
   const plan = { nodes: 3, nemesis, faults: [{ kind: 'partition' }] } as unknown as Plan;
   const events = steps.map((step, index): HistoryEvent => ({ ...step, index, timeNs: index + 1 }));
   const statusSamples = leaders.map((id, term): StatusSample => ({
@@ -28,7 +29,12 @@ function summarize(steps: readonly Step[], scenario: Scenario = {}): Exercised {
   const execution = { history: historyOf(events), statusSamples } as unknown as Execution;
   const kinds = [...new Set(nemesis.map((name) => name.replace(/:.*/, '')))];
   const assessment = assessFaults(execution, { kinds, isSimulated: false });
-  return summarizeExercised(plan, execution, { assessment, reads: [], unsupported: [] });
+  return summarizeExercised(plan, execution, {
+    assessment,
+    reads: [],
+    unsupported: [],
+    hasNoLeader,
+  });
 }
 
 function isolate(node: string, seen: JsonObject = {}): Step[] {
@@ -75,6 +81,11 @@ describe('failovers without leader reports', () => {
     const exercised = summarize([accept('n1'), accept('n2'), ...isolate('n1'), accept('n3')]);
     expect(exercised.failovers).toBe(0);
     expect(exercised.notTried).toContainEqual(expect.stringContaining('not observable'));
+  });
+
+  it('are not missed in a system without a leader', () => {
+    const exercised = summarize([accept('n1'), ...isolate('n1')], { hasNoLeader: true });
+    expect(exercised.notTried.join()).not.toMatch(/failover|leader/);
   });
 });
 

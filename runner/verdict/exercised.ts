@@ -15,13 +15,15 @@ export interface ExercisedOptions {
   readonly reads: readonly string[] | undefined;
   /** What the system or the world ruled out before the run began. */
   readonly unsupported: readonly string[];
+  /** Whether the system has no leader, and so no failover to test. Default: false. */
+  readonly hasNoLeader?: boolean | undefined;
 }
 
 /** Summarizes what a run exercised and what it did not. */
 export function summarizeExercised(
   plan: Plan,
   execution: Execution,
-  { assessment, reads, unsupported }: ExercisedOptions,
+  { assessment, reads, unsupported, hasNoLeader = false }: ExercisedOptions,
 ): Exercised {
   const { history, lifetimes, crashes = [], recovery, kubeletRestarts } = execution;
   const windows = listFaultWindows(history);
@@ -38,6 +40,7 @@ export function summarizeExercised(
     assessment,
     failovers: observed,
     mayHaveRestarted,
+    hasNoLeader,
     recovery,
   });
   return {

@@ -14,6 +14,7 @@ export interface UntriedFacts {
   readonly assessment: FaultAssessment;
   readonly failovers: Failovers;
   readonly mayHaveRestarted: boolean;
+  readonly hasNoLeader: boolean;
   /** The verdict of the recovery check. */
   readonly recovery?: Verdict | undefined;
 }
@@ -28,7 +29,9 @@ export function listUntried(facts: UntriedFacts): string[] {
     ...assessment.faults.flatMap((effect) => describeMissedFaults(effect, facts)),
     ...describeMissedRounds(facts),
     ...describeMissedRoles(facts),
-    ...(listFailoverRoles(plan).length === 0 ? [] : describeMissedFailover(facts)),
+    ...(facts.hasNoLeader || listFailoverRoles(plan).length === 0
+      ? []
+      : describeMissedFailover(facts)),
     ...describeMissedRestart(facts),
   ];
 }

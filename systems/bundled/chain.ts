@@ -7,7 +7,7 @@ export const chain = createBundledSystem({
   violatedAssumption: (fault, { queries }) =>
     fault === 'clock' && queries === 'any' ? 'clocks are skewed more than leases allow for' : null,
   campaign: {
-    workloads: ['register', 'counter'],
+    workloads: ['kv-cas', 'counter'],
     roundTrips: 4,
     minimalRedundancy: [{ keepEntries: '0', snapshotEntries: '10', snapshotChunk: '100' }],
     // A lock operation reads at the tail and writes at the head, through one node.

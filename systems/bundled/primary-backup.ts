@@ -5,7 +5,7 @@ export const primaryBackup = createBundledSystem({
   summary:
     'A key-value store on primary-backup replication with view changes (Oki and Liskov 1988).',
   campaign: {
-    workloads: ['register', 'bank'],
+    workloads: ['kv-cas', 'bank'],
     roundTrips: 3,
     minimalRedundancy: [{ keepEntries: '0', snapshotEntries: '10', snapshotChunk: '100' }],
   },

@@ -4,7 +4,7 @@ export const raft = createBundledSystem({
   name: 'raft',
   summary: 'A key-value store on Raft (Ongaro and Ousterhout 2014).',
   campaign: {
-    workloads: ['register', 'txn-list-append', 'lock'],
+    workloads: ['kv-cas', 'txn-list-append', 'lock'],
     roundTrips: 3,
     minimalRedundancy: [
       { members: 'n1,n2', keepEntries: '0' },

@@ -7,7 +7,7 @@ export const ring = createBundledSystem({
     'A sharded store on consistent hashing (Karger et al. 1997), whose keys move as nodes join and leave.',
   operations: [...operationNames, 'locate'],
   campaign: {
-    workloads: ['register', 'append', 'placement'],
+    workloads: ['kv-cas', 'append', 'placement'],
     roundTrips: 2,
     needsAllNodes: () => true,
     minimalRedundancy: [{ members: 'n1,n2' }],

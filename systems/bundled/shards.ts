@@ -5,7 +5,7 @@ export const shards = createBundledSystem({
   summary:
     'Shards on Raft groups, with cross-shard transactions by two-phase commit (Gray and Lamport 2004).',
   campaign: {
-    workloads: ['bank', 'txn-list-append', 'register'],
+    workloads: ['bank', 'txn-list-append', 'kv-cas'],
     roundTrips: 12,
     maxInFlight: 5,
     minimalRedundancy: [{ shards: '2', keepEntries: '0' }],

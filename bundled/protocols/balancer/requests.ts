@@ -6,9 +6,6 @@ import { getBackend, chooseBackend, usableBackends } from './pool.ts';
 import { sendRequest, reply } from './send.ts';
 import type { BalancerState, Operation, StepContext } from './state.ts';
 
-/** Maximum operations in flight per node. Further requests are rejected. */
-const maxOperations = 8192;
-
 /** Stored bytes at which a node rejects new writes. The other stores have the same capacity. */
 const maxBytes = 2 ** 28;
 
@@ -22,7 +19,7 @@ export function startOperation(
   const { state, nowMs } = context;
   const { operations, counters, settings, work } = state;
   const isFull = value !== undefined && work.bytes >= maxBytes;
-  if (isFull || operations.size >= maxOperations) {
+  if (isFull || operations.size >= settings.maxPending) {
     counters.requestsOverloaded += 1;
     reply(context, id, { kind: 'refused', reason: 'overloaded' });
     return;

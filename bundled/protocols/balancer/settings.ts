@@ -1,5 +1,6 @@
 import { oneOf, integerSetting } from '../../../core/setting-kinds.ts';
 import type { ValuesOf } from '../../../core/settings.ts';
+import { storeSettings } from '../settings.ts';
 import { policies } from './pool.ts';
 
 /** User-configurable settings of the balancer. */
@@ -37,11 +38,7 @@ export const balancerSettings = [
     default: 100,
     swarm: [20, 500],
   }),
-  integerSetting('snapshotEntries', {
-    summary: 'Log entries between snapshots.',
-    default: 100_000,
-    swarm: [10, 100, 1000],
-  }),
+  ...storeSettings,
 ] as const;
 
 export type BalancerSettings = ValuesOf<typeof balancerSettings>;

@@ -23,13 +23,7 @@ import type { Overlay } from './overlay.ts';
 import { recoverCells } from './records.ts';
 import { dhtSettings } from './settings.ts';
 import { handleStore, writeStartMarker, handleRead, compactIfDue } from './storage.ts';
-import {
-  type DhtState,
-  type StoredEntry,
-  type StepContext,
-  maxBytes,
-  maxOperations,
-} from './state.ts';
+import { type DhtState, type StoredEntry, type StepContext, maxBytes } from './state.ts';
 
 export type Dht<Inner, Message> = Protocol<DhtState<Inner>, DhtMessage<Message>>;
 
@@ -176,7 +170,7 @@ function handleRequest<Inner, Message>(
   }
   const { op, key } = request;
   const isFull = op === 'set' && state.heldBytes >= maxBytes;
-  if (isFull || state.operations.size >= maxOperations) {
+  if (isFull || state.operations.size >= state.settings.maxPending) {
     state.counters.requestsOverloaded += 1;
     effects.push({
       kind: 'reply',

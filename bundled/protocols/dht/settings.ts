@@ -1,4 +1,5 @@
 import { integerSetting } from '../../../core/setting-kinds.ts';
+import { storeSettings } from '../settings.ts';
 
 /** Settings shared by all distributed hash tables. */
 export const dhtSettings = [
@@ -23,9 +24,5 @@ export const dhtSettings = [
     default: 60_000,
     swarm: [5000],
   }),
-  integerSetting('snapshotEntries', {
-    summary: 'Log entries between snapshots.',
-    default: 100_000,
-    swarm: [10, 100, 1000],
-  }),
+  ...storeSettings,
 ] as const;

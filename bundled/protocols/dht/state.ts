@@ -6,9 +6,6 @@ import type { DhtMessage } from './messages.ts';
 import type { Overlay } from './overlay.ts';
 import type { dhtSettings } from './settings.ts';
 
-/** Maximum operations in flight per node. Further requests are rejected. */
-export const maxOperations = 8192;
-
 /** Total size of keys and values at which writes are rejected. */
 export const maxBytes = 2 ** 28;
 

@@ -1,6 +1,6 @@
 import { integerSetting } from '../../../core/setting-kinds.ts';
 import { type Settings, type ValuesOf, readSettings } from '../../../core/settings.ts';
-import { consensusSettings } from '../settings.ts';
+import { consensusSettings, maxReadsOptions } from '../settings.ts';
 
 /** The maximum number of slots per message that `isMessage` accepts, regardless of `maxBatch`. */
 export const batchLimit = 65_536;
@@ -20,7 +20,14 @@ export const paxosSettings = [
     default: 1024,
     most: batchLimit,
     swarm: [3, 30],
+    extremes: [1, 3],
   }),
+  integerSetting('window', {
+    summary: 'Number of unchosen slots at which proposals are rejected.',
+    default: 8192,
+    extremes: [3, 8],
+  }),
+  integerSetting('maxReads', { ...maxReadsOptions, default: 8192 }),
 ] as const;
 
 /** Internal limits that suit every cluster. Only tests change them. */
@@ -28,14 +35,6 @@ const paxosBounds = [
   integerSetting('resendMs', {
     summary: 'Milliseconds after which an unanswered message is resent.',
     default: { setting: 'heartbeatMs', times: 2 },
-  }),
-  integerSetting('window', {
-    summary: 'Number of unchosen slots at which proposals are rejected.',
-    default: 8192,
-  }),
-  integerSetting('maxReads', {
-    summary: 'Number of pending reads at which new reads are rejected.',
-    default: 8192,
   }),
   integerSetting('driftPercent', {
     summary: 'Maximum drift between two clocks, in percent.',

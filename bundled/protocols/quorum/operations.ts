@@ -4,13 +4,7 @@ import { isLater, isSameWrite, emptyCell } from '../cell.ts';
 import { getEntry, isDurable, storeIfNewer, markSettled } from './replica.ts';
 import type { QueryResponse } from './messages.ts';
 import { enqueue } from './outbox.ts';
-import {
-  type Operation,
-  type QuorumState,
-  type StepContext,
-  maxBytes,
-  maxOperations,
-} from './state.ts';
+import { type Operation, type QuorumState, type StepContext, maxBytes } from './state.ts';
 
 /** Starts a client request, or rejects it if a register does not support it. */
 export function startOperation(context: StepContext, id: number, request: Request): void {
@@ -21,7 +15,7 @@ export function startOperation(context: StepContext, id: number, request: Reques
   }
   const isRead = request.op === 'get';
   const isFull = !isRead && state.heldBytes >= maxBytes;
-  if (isFull || state.operations.size >= maxOperations) {
+  if (isFull || state.operations.size >= state.settings.maxPending) {
     state.counters.requestsOverloaded += 1;
     reply(context, id, { kind: 'refused', reason: 'overloaded' });
     return;

@@ -1,5 +1,6 @@
 import { integerSetting } from '../../../core/setting-kinds.ts';
 import { type SettingSpec, type Settings, readSettings } from '../../../core/settings.ts';
+import { storeSettings } from '../settings.ts';
 
 /** Defines a setting for the size of a quorum. */
 function quorumSize<const Name extends string>(
@@ -38,11 +39,7 @@ export const quorumSettings = [
     default: 100,
     swarm: [20, 500],
   }),
-  integerSetting('snapshotEntries', {
-    summary: 'Log entries between snapshots.',
-    default: 100_000,
-    swarm: [10, 100, 1000],
-  }),
+  ...storeSettings,
 ] as const;
 
 export interface QuorumSettings {
@@ -51,6 +48,7 @@ export interface QuorumSettings {
   readonly requestTimeoutMs: number;
   readonly resendMs: number;
   readonly snapshotEntries: number;
+  readonly maxPending: number;
 }
 
 /** Parses the settings. Throws on a malformed value, or on a quorum larger than the cluster. */

@@ -4,9 +4,6 @@ import type { Cell } from '../cell.ts';
 import type { QuorumMessage, BatchItem } from './messages.ts';
 import type { QuorumSettings } from './settings.ts';
 
-/** Maximum operations in flight per node. Further requests are rejected. */
-export const maxOperations = 8192;
-
 /**
  * Total size of keys and values at which writes are rejected. The other stores have the same
  * capacity.

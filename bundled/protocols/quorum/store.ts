@@ -9,4 +9,5 @@ export const quorumStore: Store = {
   bugs: quorumBugs.map((bug) => ({ ...bug, protocol: () => bug.plant(quorum) })),
   hasSessions: false,
   isAdministrable: false,
+  hasNoLeader: true,
 };

@@ -1,6 +1,6 @@
 import { fraction, onOrOff, integerSetting } from '../../../core/setting-kinds.ts';
 import { type Settings, type ValuesOf, readSettings } from '../../../core/settings.ts';
-import { consensusSettings } from '../settings.ts';
+import { consensusSettings, logLimitSettings } from '../settings.ts';
 
 /** The user-visible settings of Raft, including those shared by all consensus protocols. */
 export const raftSettings = [
@@ -27,12 +27,14 @@ export const raftSettings = [
     default: 1000,
     least: 0,
     wideSwarm: [1, 10, 1000],
+    extremes: [0, 1],
   }),
   integerSetting('maxInflight', {
     summary: 'Maximum number of in-flight append messages per follower.',
     default: 2,
     swarm: [1, 16],
   }),
+  ...logLimitSettings,
 ] as const;
 
 /** Internal limits that suit every cluster. Only tests change them. */
@@ -40,18 +42,6 @@ const raftBounds = [
   fraction('clockDrift', {
     summary: 'Maximum clock drift that leases tolerate, as a fraction.',
     default: 0.1,
-  }),
-  integerSetting('maxBatchBytes', {
-    summary: 'Approximate maximum bytes of commands per message. A single entry may be larger.',
-    default: 256 * 1024,
-  }),
-  integerSetting('maxUncommitted', {
-    summary: 'Number of uncommitted entries at which proposals are rejected.',
-    default: 20_000,
-  }),
-  integerSetting('maxReads', {
-    summary: 'Number of pending reads at which new reads are rejected.',
-    default: 20_000,
   }),
 ] as const;
 

@@ -5,13 +5,7 @@ import { emptyWindow, isFirstCopy } from './forward-window.ts';
 import type { Forward, ForwardReply } from './message.ts';
 import { waitForLeader } from './route.ts';
 import { sendReply, removeRequest, overloaded, completeRequest } from './complete-request.ts';
-import {
-  type Requester,
-  type PendingRequest,
-  type ReplicaState,
-  type Turn,
-  maxPending,
-} from './state.ts';
+import { type Requester, type PendingRequest, type ReplicaState, type Turn } from './state.ts';
 
 /** Admits a request and dispatches it, or rejects it if too many are pending. */
 export function admit<Inner, Message>(
@@ -20,7 +14,7 @@ export function admit<Inner, Message>(
   request: ReplicaRequest,
 ): void {
   const { state, nowMs } = turn;
-  if (state.pending.size >= maxPending) {
+  if (state.pending.size >= state.settings.maxPending) {
     state.counters.requestsOverloaded += 1;
     sendReply(turn, from, overloaded);
     return;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Reply } from '../../../core/protocol.ts';
 import { takeSnapshot } from '../kv/index.ts';
 import type { ReplicaRequest } from './command.ts';
-import { maxPending, retryMs } from './state.ts';
+import { retryMs } from './state.ts';
 import {
   type LoneOptions,
   type LoneReplica,
@@ -154,6 +154,7 @@ describe('a leader', () => {
 
   it('rejects requests when too many are pending, and accepts more once they complete', () => {
     const lone = led('n1');
+    const { maxPending } = lone.state.settings;
     for (let id = 0; id <= maxPending; id++) lone.request(id, get);
     expect(lone.replies.get(maxPending)).toEqual({ kind: 'refused', reason: 'overloaded' });
     expect(lone.replies.size).toBe(1);

@@ -1,5 +1,6 @@
 import { onOrOff, integerSetting } from '../../../core/setting-kinds.ts';
 import type { ValuesOf } from '../../../core/settings.ts';
+import { storeSettings } from '../settings.ts';
 
 /** Also available as the flag `--forward`. */
 export const forwardSetting = onOrOff('forward', {
@@ -16,11 +17,7 @@ export const replicaSettings = [
     default: 2000,
     swarm: [500, 2000, 10_000],
   }),
-  integerSetting('snapshotEntries', {
-    summary: 'Number of log entries between snapshots.',
-    default: 100_000,
-    swarm: [10, 100, 1000],
-  }),
+  ...storeSettings,
 ] as const;
 
 export type ReplicaSettings = ValuesOf<typeof replicaSettings>;

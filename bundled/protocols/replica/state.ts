@@ -7,9 +7,6 @@ import type { ForwardWindow } from './forward-window.ts';
 import type { ForwardingMessage, ReplicaMessage } from './message.ts';
 import type { ReplicaSettings } from './settings.ts';
 
-/** Maximum number of pending requests per node. Further ones are rejected. */
-export const maxPending = 8192;
-
 /** Maximum number of in-flight forwarded requests per node. Further ones are rejected. */
 export const maxForwards = 4096;
 

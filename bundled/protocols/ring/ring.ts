@@ -16,9 +16,6 @@ import type { DurableState, Peer, Placement, RingRecord, RingState, StepContext 
 
 export type RingProtocol = Protocol<RingState, RingMessage>;
 
-/** Maximum requests in flight per node. Further requests are rejected. */
-const maxCalls = 8192;
-
 /**
  * Creates a sharded store without replication or consensus. Consistent hashing assigns each slot of
  * keys to a node (Karger et al. 1997), nodes gossip the membership, and the previous owner hands a
@@ -96,7 +93,8 @@ function handleRequest(context: StepContext, id: number, request: Request): void
   const { state, nowMs } = context;
   if (!isKeyRequest(request))
     state.replies.push({ id, reply: handleClusterRequest(context, request) });
-  else if (state.calls.size < maxCalls) route(context, { id, request, begunMs: nowMs, sent: null });
+  else if (state.calls.size < state.settings.maxPending)
+    route(context, { id, request, begunMs: nowMs, sent: null });
   else state.replies.push({ id, reply: { kind: 'refused', reason: 'overloaded' } });
 }
 

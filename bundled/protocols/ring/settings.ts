@@ -2,8 +2,9 @@ import { oneOf, integerSetting } from '../../../core/setting-kinds.ts';
 import type { ValuesOf } from '../../../core/settings.ts';
 import { membersSetting } from '../members.ts';
 import { replicaSettings } from '../replica/settings.ts';
+import { storeSettings } from '../settings.ts';
 
-const [, requestTimeoutMs, snapshotEntries] = replicaSettings;
+const [, requestTimeoutMs] = replicaSettings;
 
 /** User-configurable settings of the consistent hashing store. */
 export const ringSettings = [
@@ -28,7 +29,7 @@ export const ringSettings = [
     swarm: [100, 200],
   }),
   requestTimeoutMs,
-  snapshotEntries,
+  ...storeSettings,
 ] as const;
 
 export type RingSettings = ValuesOf<typeof ringSettings>;

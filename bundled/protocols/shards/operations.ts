@@ -6,13 +6,7 @@ import { startSnapshotRead } from './snapshot-read.ts';
 import { createPart } from './part.ts';
 import { splitByShard } from './split-by-shard.ts';
 import { shardOf } from './shard-of.ts';
-import {
-  type RetryReason,
-  type Operation,
-  type ShardPart,
-  type StepContext,
-  maxOperations,
-} from './state.ts';
+import { type RetryReason, type Operation, type ShardPart, type StepContext } from './state.ts';
 
 /** Starts a client request, or rejects it if it is unsupported or the node is overloaded. */
 export function startOperation(context: StepContext, id: number, request: Request): void {
@@ -22,7 +16,7 @@ export function startOperation(context: StepContext, id: number, request: Reques
     reply(context, id, { kind: 'refused', reason: 'unsupported' });
     return;
   }
-  if (state.operations.size >= maxOperations) {
+  if (state.operations.size >= state.settings.maxPending) {
     reply(context, id, { kind: 'refused', reason: 'overloaded' });
     return;
   }

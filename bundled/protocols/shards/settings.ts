@@ -30,10 +30,10 @@ const transactionSettings = [
 ] as const;
 
 /**
- * Not configurable here: membership is fixed, and forwarding is always on because no node leads all
- * shards.
+ * Not configurable here: membership is fixed, forwarding is always on because no node leads all
+ * shards, and one transaction may need any number of reads at once.
  */
-const fixedSettings: ReadonlySet<string> = new Set(['members', 'forward']);
+const fixedSettings: ReadonlySet<string> = new Set(['members', 'forward', 'maxReads']);
 
 /** User-configurable settings of the sharded store. */
 export const shardsSettings = [
@@ -41,6 +41,6 @@ export const shardsSettings = [
   ...[...replicaSettings, ...raftSettings].filter(({ name }) => !fixedSettings.has(name)),
 ];
 
-export const coordinatorSettings = [...transactionSettings, replicaSettings[1]] as const;
+export const coordinatorSettings = [...transactionSettings, ...replicaSettings] as const;
 
 export type CoordinatorSettings = ValuesOf<typeof coordinatorSettings>;

@@ -58,7 +58,9 @@ function init(groups: Groups, options: ProtocolOptions): ShardsState {
   const settings = readSettings(coordinatorSettings, options.settings);
   const rng = rngOf(seed, `life of ${self} at ${nowMs} after ${durable.records.length} records`);
   const draw = (): string => rng.int(0, 2 ** 32 - 1).toString(36);
-  const all = groups.init(options, settings.shards);
+  // The limit counts clients' requests. Each may need several requests to one shard at once.
+  const { maxPending: _, ...ofShards } = options.settings;
+  const all = groups.init({ ...options, settings: ofShards }, settings.shards);
   return {
     self,
     settings,

@@ -4,9 +4,6 @@ import type { ShardResponse, SharedDisk, Group, Groups, GroupsMessage } from './
 import type { TransactionOutcome } from './part.ts';
 import type { CoordinatorSettings } from './settings.ts';
 
-/** Maximum operations in flight per node. Further requests are rejected. */
-export const maxOperations = 8192;
-
 /** The state of one node: its shard replicas and its transaction coordinator. */
 export interface ShardsState extends SharedDisk {
   readonly self: NodeId;

@@ -1,5 +1,6 @@
 import { oneOf, integerSetting } from '../../../core/setting-kinds.ts';
 import type { ValuesOf } from '../../../core/settings.ts';
+import { logLimitSettings } from '../settings.ts';
 
 /** User-configurable settings of stores on the view-based log. */
 export const viewSettings = [
@@ -23,11 +24,14 @@ export const viewSettings = [
     summary: 'Log entries retained in memory after a snapshot, for slightly lagging nodes.',
     default: 1000,
     least: 0,
+    extremes: [0, 1],
   }),
   integerSetting('snapshotChunk', {
     summary: 'Maximum snapshot bytes per message.',
     default: 64 * 1024,
+    extremes: [100],
   }),
+  ...logLimitSettings,
 ] as const;
 
 /** Offered only by topologies in which the primary is the decider. */
@@ -47,27 +51,6 @@ export const queriesSetting = oneOf('queries', {
   swarm: ['tail', 'any'],
 });
 
-/** Limits that suit every cluster and are not user-configurable. Only tests change them. */
-export const viewBounds = [
-  integerSetting('maxBatchBytes', {
-    summary: 'Maximum estimated bytes of commands per message. A single entry may exceed it.',
-    default: 256 * 1024,
-  }),
-  integerSetting('maxUncommitted', {
-    summary: 'Maximum uncommitted entries. Further proposals are rejected.',
-    default: 20_000,
-  }),
-  integerSetting('maxReads', {
-    summary: 'Maximum reads awaiting confirmation of the view. Further reads are rejected.',
-    default: 20_000,
-  }),
-] as const;
-
-export const allViewSettings = [
-  ...viewSettings,
-  replicationSetting,
-  queriesSetting,
-  ...viewBounds,
-] as const;
+export const allViewSettings = [...viewSettings, replicationSetting, queriesSetting] as const;
 
 export type ViewSettings = ValuesOf<typeof allViewSettings>;

@@ -178,7 +178,7 @@ describe('administrative requests', () => {
     const parts = getBundledParts('set', 'balancer');
     const choices = { swarm: 'wide', nemesis: 'all', time: '10s', seed: 7_400_561 } as const;
     const { results } = await simulate(
-      createPlan(parts, 'sim', { ...defaultRunOptions, ...choices }),
+      createPlan(parts, 'sim', { ...defaultRunOptions, ...choices, revision: 2 }),
     );
     expect(results.valid, results.reason).toBe('valid');
   });
