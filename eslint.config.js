@@ -14,6 +14,7 @@ const outside = [
   'worlds/simulator/virtual-time.ts',
   'reports/package-files.ts',
   'bundled/server/',
+  'bundled/async-node/',
   'worlds/kubernetes/',
   'worlds/links/',
   'worlds/local/',

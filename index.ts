@@ -81,12 +81,8 @@ export {
   type HttpRequest,
   http,
 } from './systems/custom/http-requests.ts';
-export {
-  type ClientTarget,
-  DataLoss,
-  DefiniteFailure,
-  type Operations,
-} from './systems/custom/operations.ts';
+export { DefiniteFailure } from './core/definite-failure.ts';
+export { type ClientTarget, DataLoss, type Operations } from './systems/custom/operations.ts';
 export type {
   Endpoint,
   NamedNode,
@@ -122,6 +118,8 @@ export {
   type ProtocolDefinition,
   defineProtocol,
 } from './bundled/protocols/custom/define-protocol.ts';
+export { type NodeDefinition, defineNode } from './bundled/async-node/define-node.ts';
+export type { NodeConnection, NodeEnv } from './bundled/async-node/env.ts';
 export type { Progress } from './runner/test.ts';
 export { defineWorkload } from './workloads/define-workload.ts';
 export type { CheckOptions, CheckResult, UnreadableFile } from './api/check/check.ts';
@@ -208,5 +206,5 @@ export type { ProgressOptions as Watching } from './api/progress-options.ts';
 export type { NemesisContext as Struck } from './systems/custom/faults/nemesis-context.ts';
 export type { ConcurrencyOptions as Crew } from './core/concurrent/for-each-concurrent.ts';
 export { forEachConcurrent as shareOut } from './core/concurrent/for-each-concurrent.ts';
-export { DefiniteFailure as NotDone } from './systems/custom/operations.ts';
+export { DefiniteFailure as NotDone } from './core/definite-failure.ts';
 export { trySystem as tryOut };

@@ -38,6 +38,8 @@ export interface Digest {
   readonly events: number;
   /** The coverage points that the nodes reached, if recorded. */
   readonly reached?: readonly string[];
+  /** Why no seed can have a verdict, for example because the program needs the real machine. */
+  readonly endsCampaign?: string;
 }
 
 const maxReasonLength = 600;

@@ -140,6 +140,8 @@ async function runRemaining(
   await pool.simulateAll(remainingJobs(request, done), {
     signal: stopCondition.signal,
     onResult({ combination, seed, plan }, digest, wallMs) {
+      if (digest.endsCampaign !== undefined)
+        throw new Error(`seed ${seed}: ${digest.endsCampaign}`);
       const line = { combination, seed, ...digest, wallMs: Math.round(wallMs) };
       journal.append(line);
       tally.add(line);

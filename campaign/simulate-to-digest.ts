@@ -1,5 +1,6 @@
 import type { Plan } from '../core/run.ts';
 import { sameData } from '../core/same-data.ts';
+import { UnsupportedUse } from '../core/unsupported-use.ts';
 import { messageOf } from '../api/failure.ts';
 import { simulate } from '../api/run/simulate.ts';
 import { verifyPlan } from '../api/run/verify.ts';
@@ -8,6 +9,7 @@ import {
   type Digest,
   createCrashDigest,
   createDigest,
+  createHarnessErrorDigest,
   createNondeterminismDigest,
 } from './digest.ts';
 
@@ -45,6 +47,8 @@ async function simulateOnce(plan: Plan): Promise<Digest> {
     const ended = { ...run, history: run.execution.history };
     return createDigest(ended, thrown[0] ?? null);
   } catch (error) {
+    if (error instanceof UnsupportedUse)
+      return { ...createHarnessErrorDigest(error), endsCampaign: error.message };
     return createCrashDigest(thrown[0] ?? error);
   }
 }

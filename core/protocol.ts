@@ -188,6 +188,8 @@ export type Reply<Result = Value | readonly Value[]> =
         /** New members did not catch up in time, or the transfer's target did not become leader. */
         | 'gave-up';
       readonly leader?: NodeId;
+      /** The error that the client records, instead of the reason. */
+      readonly detail?: string;
     }
   /** Indeterminate: it may still take effect. */
   | { readonly kind: 'unknown'; readonly reason: string };

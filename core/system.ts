@@ -168,6 +168,8 @@ export interface SimulationSupport {
    * then delivers messages without copying them, in most seeds. Default: false.
    */
   readonly hasImmutableMessages?: boolean;
+  /** Its nodes are `defineNode` programs. Real ones use the clocks and files of Node.js, not those of the server. */
+  readonly hasAsyncNodes?: boolean;
   /** Properties of the nodes' states that must hold after every step. */
   readonly invariants?: readonly Invariant[];
   /** Properties of the nodes' messages, replies and disk contents. */

@@ -26,6 +26,7 @@ interface Machine {
   received: Message[];
   sent: Message[];
   log: string[];
+  output: string[];
 }
 
 /** Above this many turns, the older half keeps only those that an explanation may use. */
@@ -71,6 +72,7 @@ export function createTraceRecorder(
       if (recording.isOver || typeof text !== 'string') return;
       if (what === 'gets' && recording.startNs === Infinity)
         recording.startNs = recording.nowNs - (JSON.parse(text) as HistoryEvent).timeNs;
+      if (what === 'prints') recording.machines.get(node)?.output.push(text);
       // Starts and changes of role are steps of their own.
       if (what === 'logs' && !/^(?:started|role is now)/u.test(text))
         recording.machines.get(node)?.log.push(text);
@@ -114,6 +116,7 @@ function observeMachines(
         received: [],
         sent: [],
         log: [],
+        output: [],
       }),
     turned: (node, state) =>
       recording.isOver ? undefined : recordTurn(recording, node, summarize(state)),
@@ -152,12 +155,12 @@ function recordTurn(
 ): void {
   const machine = recording.machines.get(node);
   if (recording.isOver || machine === undefined) return;
-  const { sent, log, hasSynced, isDown: isRestart } = machine;
+  const { sent, log, output, hasSynced, isDown: isRestart } = machine;
   const received = machine.received.map((each) => ({ ...each, deliveries: ++each.deliveries }));
   machine.hasSynced = false;
   const changes = state === null ? [] : listChanges(machine.state, state);
   machine.state = state ?? machine.state;
-  const isIdle = received.length + sent.length + changes.length === 0;
+  const isIdle = received.length + sent.length + changes.length + output.length === 0;
   if (isIdle && exit === undefined && !isRestart) return;
   const id = recording.nextId++;
   for (const message of sent) message.sender = id;
@@ -169,11 +172,18 @@ function recordTurn(
     sent,
     changes,
     log,
+    output,
     hasSynced,
     isRestart,
   };
   recording.turns.push({ ...turn, state: machine.state, ...(exit !== undefined && { exit }) });
-  Object.assign(machine, { received: [], sent: [], log: [], isDown: exit !== undefined });
+  Object.assign(machine, {
+    received: [],
+    sent: [],
+    log: [],
+    output: [],
+    isDown: exit !== undefined,
+  });
   if (recording.turns.length - recording.kept < maxTurns) return;
   const recent = recording.turns.splice(-maxTurns / 2);
   recording.turns = [

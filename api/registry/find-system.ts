@@ -5,7 +5,11 @@ import { assertKnown } from '../../core/nearest.ts';
 import type { System } from '../../core/system.ts';
 import { discoverSecrets } from '../../core/secrets/discover.ts';
 import { addPublicTexts } from '../../core/secrets/mask.ts';
-import { isProtocolDefinition } from '../../bundled/protocols/custom/define-protocol.ts';
+import { type NodeDefinition, isNodeDefinition } from '../../bundled/async-node/define-node.ts';
+import {
+  type ProtocolDefinition,
+  isProtocolDefinition,
+} from '../../bundled/protocols/custom/define-protocol.ts';
 import { nemeses } from '../../nemesis/index.ts';
 import { systems } from '../../systems/index.ts';
 import { ComposeError } from '../../systems/custom/compose/compose-error.ts';
@@ -27,20 +31,47 @@ export async function findSystem(given: string | SystemDefinition<unknown>): Pro
     return loadAndValidate('--system', () => createMaelstromSystem(given));
   }
   if (typeof given === 'string' && !isPath(given)) return getBundledSystem(given);
-  const [{ loadSystem, createSystemFromDefinition }, { importFile }, { createProtocolSystem }] =
-    await Promise.all([
-      import('../../systems/custom/load.ts'),
-      import('../../systems/custom/import-file.ts'),
-      import('../../systems/bundled/custom-protocol.ts'),
-    ]);
-  if (typeof given !== 'string')
+  const [{ loadSystem, createSystemFromDefinition }, { importFile }] = await Promise.all([
+    import('../../systems/custom/load.ts'),
+    import('../../systems/custom/import-file.ts'),
+  ]);
+  if (typeof given !== 'string') {
+    if (isHostedDefinition(given))
+      throw new UsageError(
+        'expected the path of the file that defines the node, got its definition',
+      );
     return loadAndValidate(given.name, () => createSystemFromDefinition(given));
+  }
   const path = resolve(given);
   if (!existsSync(path)) throw new UsageError(`expected a system, found no file at ${given}`);
   return loadAndValidate(given, async () => {
     const exported = await importFile(path);
-    return isProtocolDefinition(exported) ? createProtocolSystem(exported, path) : loadSystem(path);
+    if (!isHostedDefinition(exported)) return loadSystem(path);
+    const system = hostedSystems.get(exported) ?? createHostedSystem(exported, path);
+    hostedSystems.set(exported, system);
+    return system;
   });
+}
+
+type HostedDefinition = NodeDefinition<unknown, unknown> | ProtocolDefinition<unknown, unknown>;
+
+/** A campaign loads its system for every seed, and must bundle it only once. */
+const hostedSystems = new WeakMap<HostedDefinition, Promise<System>>();
+
+function isHostedDefinition(value: unknown): value is HostedDefinition {
+  return isProtocolDefinition(value) || isNodeDefinition(value);
+}
+
+async function createHostedSystem(definition: HostedDefinition, path: string): Promise<System> {
+  return isProtocolDefinition(definition)
+    ? (await import('../../systems/bundled/custom-protocol.ts')).createProtocolSystem(
+        definition,
+        path,
+      )
+    : (await import('../../systems/bundled/async-node/create-system.ts')).createNodeSystem(
+        definition,
+        path,
+      );
 }
 
 /** Returns the bundled system of that name. */

@@ -26,7 +26,7 @@ export const runCheckerOptions = {
   },
   settle: {
     ...describeRunFlag('settle'),
-    description: `Deadline for the system to converge after the workload, such as 10s. The run ends as soon as it has. Default: ${defaultDeadlineMs / 1000}s if the guarantee is eventual; ${defaultSettleMs / 1000}s in the simulator.`,
+    description: `Deadline for the system to converge after the workload, such as 10s. The run ends as soon as it has. Default: ${defaultDeadlineMs / 1000}s if the guarantee is eventual; ${defaultSettleMs / 1000}s for a simulated protocol.`,
   },
   consistency: describeRunFlag('consistency'),
   assume: { ...describeRunFlag('assume'), kind: 'several', campaign: 'none' },
@@ -91,7 +91,8 @@ export function planCheckerOptions(
     ...fromSystem,
     ...parseChoices(workload, given),
   });
-  const settleMs = chosen.settleMs ?? chooseDeadline(workload, { ...run, checkerOptions: chosen });
+  const settleMs =
+    chosen.settleMs ?? chooseDeadline(workload, system, { ...run, checkerOptions: chosen });
   const options = settleMs === undefined ? chosen : { ...chosen, settleMs };
   return Object.keys(options).length === 0 ? {} : { checkerOptions: options };
 }
@@ -115,12 +116,13 @@ function addImpliedOptions(
   );
 }
 
-/** A simulated run waits for the whole deadline, so there it is part of what a seed does. */
+/** A simulated step function waits for the whole deadline, so there it is part of what a seed does. */
 function chooseDeadline(
   workload: Workload,
+  { simulation }: System,
   run: WorkloadOptions & Pick<Plan, 'world'>,
 ): number | undefined {
-  if (run.world === 'sim') {
+  if (run.world === 'sim' && simulation?.hasAsyncNodes !== true) {
     return run.checkerOptions?.staleReads === 'allow' ? defaultSettleMs : undefined;
   }
   return workload.guarantee?.(run).mayHoldLater === undefined ? undefined : defaultDeadlineMs;

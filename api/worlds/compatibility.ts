@@ -112,7 +112,8 @@ export function whyFaultUnsupported(
   if (fault === 'duplicate' && system.launch.mayBypassProxies !== true) {
     return 'its nodes do not serve HTTP';
   }
-  if (fault === 'clock' && system.simulation?.createProtocol === undefined) {
+  const { createProtocol, hasAsyncNodes = false } = system.simulation ?? {};
+  if (fault === 'clock' && (createProtocol === undefined || (hasAsyncNodes && world !== 'sim'))) {
     return 'only the bundled server has a monotonic clock that dtest can set; use wall-clock';
   }
   if (system.traits?.hasNoLeader === true && fault === 'transfer')

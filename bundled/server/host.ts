@@ -5,6 +5,7 @@ import { type Protocol, getRoleInfo } from '../../core/protocol.ts';
 import { rngOf } from '../../core/rng.ts';
 import type { FullStatus } from '../../core/system.ts';
 import { defaultTransport } from '../../core/transport.ts';
+import { type AsyncNodeState, isAsyncProtocol } from '../async-node/to-protocol.ts';
 import { createEnvironment } from './faults/environment.ts';
 import { createPages } from './http/pages.ts';
 import { type HttpServer, createHttpServer } from './http/server.ts';
@@ -172,6 +173,8 @@ async function recover(
     nowMs,
     schedule,
   });
+  if (isAsyncProtocol<object>(protocol))
+    protocol.attach(state as AsyncNodeState, { wake: loop.wake });
   return { wal, loop };
 }
 

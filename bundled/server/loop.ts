@@ -41,6 +41,8 @@ export interface Loop<Payload = Uint8Array> {
   message(from: NodeId, payload: Payload): boolean;
   /** Reports that all persists up to this number are durable. */
   durable(number: number): void;
+  /** Gives the protocol a tick soon, whatever its `wakeAt` says. */
+  readonly wake: () => void;
   status(): ProtocolStatus;
   counters(): Counters;
   /** Stops accepting inputs. Effects that wait for the disk may still be executed. */
@@ -77,6 +79,9 @@ export function createLoop<State, Message, Payload>(
       loop.durable = number;
       loop.held.release(number);
       enqueueInput(loop, { kind: 'persisted', number });
+    },
+    wake() {
+      if (loop.inputs.length === 0) enqueueInput(loop, { kind: 'tick' });
     },
     status: () => options.protocol.status(options.state),
     counters: () => options.protocol.counters(options.state),

@@ -1,6 +1,7 @@
-import { registerHooks } from 'node:module';
+import { registerHooks, setSourceMapsSupport } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { entryUrl } from '../../core/entry-point.ts';
+import { messageOf } from '../../core/message-of.ts';
 import { isProtocolDefinition } from '../protocols/custom/define-protocol.ts';
 import { toProtocol } from '../protocols/custom/to-protocol.ts';
 import { runProgram } from './program.ts';
@@ -12,9 +13,17 @@ import { runProgram } from './program.ts';
  */
 const [, , config, file = ''] = process.argv;
 const apiUrl = entryUrl('bundled/protocols/custom/node-api.ts').href;
+setSourceMapsSupport(true);
 registerHooks({
-  resolve: (specifier, context, next) =>
-    specifier === 'dtest' ? { url: apiUrl, shortCircuit: true } : next(specifier, context),
+  resolve(specifier, context, next) {
+    try {
+      return specifier === 'dtest' ? { url: apiUrl, shortCircuit: true } : next(specifier, context);
+    } catch (cause) {
+      const advice =
+        'dtest brings packages along if it can bundle them: npm install --save-dev rolldown';
+      throw Object.assign(cause as Error, { message: `${messageOf(cause)}; ${advice}` });
+    }
+  },
 });
 const { default: definition } = (await import(pathToFileURL(file).href)) as {
   readonly default?: unknown;

@@ -8,8 +8,11 @@ export class ConfigError extends Error {
   override readonly name = 'ConfigError';
 }
 
-/** Parses the program's argument. Throws a `ConfigError` that names the invalid field. */
-export function parseConfig(argument: string | undefined): HostConfig {
+/**
+ * Parses the program's argument. Throws a `ConfigError` that names the invalid field. `peerPorts` are the
+ * ports that other nodes connect to.
+ */
+export function parseConfig(argument: string | undefined, peerPorts = ['peer']): HostConfig {
   if (argument === undefined) fail('the argument', 'a HostConfig as JSON', undefined);
   const config = expectObject('the argument', parseJson(argument));
   const place = expectObject('place', config.place);
@@ -19,7 +22,7 @@ export function parseConfig(argument: string | undefined): HostConfig {
   );
   if (!nodes.includes(id)) fail('place.nodes', `the node's own id ${id} among them`, nodes);
   if (new Set(nodes).size < nodes.length) fail('place.nodes', 'different names', nodes);
-  const listen = parseAddresses('place.listen', place.listen, ['client', 'peer', 'http']);
+  const listen = parseAddresses('place.listen', place.listen, ['client', ...peerPorts, 'http']);
   return {
     protocol: expectString('protocol', config.protocol),
     place: {
@@ -28,7 +31,7 @@ export function parseConfig(argument: string | undefined): HostConfig {
       id,
       nodes,
       listen,
-      peers: parsePeers(id, nodes, place.peers),
+      peers: parsePeers(id, nodes, place.peers, peerPorts),
       dataDir: expectString('place.dataDir', place.dataDir),
       packageRoot: expectString('place.packageRoot', place.packageRoot),
       nodeBinary: expectString('place.nodeBinary', place.nodeBinary),
@@ -50,11 +53,12 @@ function parsePeers(
   self: NodeId,
   nodes: readonly NodeId[],
   value: unknown,
+  ports: readonly string[],
 ): Readonly<Record<NodeId, Addresses>> {
   const peers = expectObject('place.peers', value);
   const others = nodes.filter((node) => node !== self);
   return Object.fromEntries(
-    others.map((node) => [node, parseAddresses(`place.peers.${node}`, peers[node], ['peer'])]),
+    others.map((node) => [node, parseAddresses(`place.peers.${node}`, peers[node], ports)]),
   );
 }
 

@@ -5,6 +5,8 @@ import { type Candidate, decay, weights } from './explanation.ts';
 import type { Records, Scene } from './scene.ts';
 
 const maxStackLines = 12;
+/** It tells nothing, and an async node gets it for every timer, connection and file. */
+const tickInput = '{"kind":"tick"}';
 
 /** The crashes and exceptions that the verdict reports, with their logs and stack traces. */
 export function listCrashSteps({ evidence, witness }: Scene): Candidate[] {
@@ -13,7 +15,8 @@ export function listCrashSteps({ evidence, witness }: Scene): Candidate[] {
   const thrown = parseThrown(details)
     .slice(0, 1)
     .map(({ node: own, stack, input }) => ({
-      summary: `${own} threw at the input ${shorten(input, 300)}`,
+      summary:
+        input === tickInput ? `${own} threw:` : `${own} threw at the input ${shorten(input, 300)}`,
       log: stack.split('\n').slice(0, maxStackLines),
     }));
   const crashes = readCrashes(details);

@@ -29,6 +29,7 @@ export function listTraceSteps(scene: Scene, { trace, necessity }: Records): Can
   return [
     ...links,
     ...listFocusSteps(others, scene),
+    ...listOutputSteps(past, scene),
     ...(scene.members.length > 0 || isStalledAnyway ? [] : listRecentSteps(others, scene)),
     // An exit follows the node's other steps of the same instant.
     ...listRestartSteps(past, scene),
@@ -168,6 +169,34 @@ function listFocusSteps(turns: readonly Turn[], { focus, members, fromNs }: Scen
     return [{ ...step, nodes, text: `${step.text}${same}`, weight }];
   });
   return decay(steps, 4);
+}
+
+const maxOutputLines = 5;
+
+/** For each node, the last lines that it logged about the followed values, and then its last other ones. */
+function listOutputSteps(turns: readonly Turn[], { nodes, focus }: Scene): Candidate[] {
+  const lines = turns.flatMap(({ node, timeNs, output }) =>
+    output.map((text) => ({ node, timeNs, text })),
+  );
+  const steps = [...Map.groupBy(lines, ({ node }) => node)].map(([node, own]): Candidate => {
+    const about = own.filter(({ text }) => focus.hasValue(text)).slice(-2);
+    const others = own.filter((line) => !about.includes(line)).slice(about.length - maxOutputLines);
+    const shown = own.filter((line) => about.includes(line) || others.includes(line));
+    return {
+      kind: 'log',
+      timeNs: shown.at(-1)?.timeNs ?? 0,
+      who: node,
+      nodes: [node],
+      label: 'log lines',
+      text: `${node} has logged:`,
+      log: shown.map(
+        ({ timeNs, text }) =>
+          `${formatSeconds(timeNs)}  ${shorten(text.split('\n', 1).join(), 200)}`,
+      ),
+      weight: nodes.has(node) || about.length > 0 ? weights.suspect + 5 : weights.context,
+    };
+  });
+  return decay(steps, 5);
 }
 
 /** The last changes of state on the involved nodes, one of each kind, for a violation without operations. */

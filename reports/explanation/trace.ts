@@ -19,6 +19,8 @@ export interface Turn {
   /** The state after the step. */
   readonly state: StateSummary;
   readonly log: readonly string[];
+  /** What the user's own code logged. */
+  readonly output: readonly string[];
   /** Whether the node's disk finished a sync since its previous step. */
   readonly hasSynced: boolean;
   /** Why the process ended with this step. */

@@ -18,7 +18,7 @@ export interface Settling {
 
 export interface FinalState {
   readonly reads: KeyReadResult;
-  /** Absent if the run has no deadline, or is simulated. */
+  /** Absent if the run has no deadline, or simulates a step function. */
   readonly settling?: Settling;
 }
 
@@ -43,10 +43,11 @@ const maxIntervalMs = 2000;
 export async function readFinalState(context: RunContext, retry: boolean): Promise<FinalState> {
   const { test, meter, stopConditions } = context;
   const settleMs = test.plan.checkerOptions?.settleMs;
-  if (settleMs !== undefined && test.world.time === undefined) {
+  const canPoll = test.world.time === undefined || test.system.simulation?.hasAsyncNodes === true;
+  if (settleMs !== undefined && canPoll) {
     return pollUntilSettled(context, { settleMs, retry, isFinal: () => true });
   }
-  // Virtual time is free, and polls would change the history of a seed. The extra millisecond
+  // Polls would change the history of a step function's saved seeds. The extra millisecond
   // covers a timer that fires early.
   if (settleMs !== undefined) await test.clock.sleep(settleMs + 1, stopConditions.signal);
   meter.say('reading every key on every node');

@@ -6,91 +6,62 @@ import {
   defineProtocol,
 } from '../../bundled/protocols/custom/define-protocol.ts';
 import { toProtocol } from '../../bundled/protocols/custom/to-protocol.ts';
-import { describeSettings, describeSimulation } from './custom-simulation.ts';
-import { buildServerCommand, serverPorts, inspectNode, openNode } from './server-program.ts';
-import { listImportedFiles, hashSourceFile } from '../custom/source-file.ts';
-import { createRespClient } from '../resp/client.ts';
-import { toInvocation } from '../resp/invocations.ts';
+import { describeSimulation } from './custom-simulation.ts';
+import { bundleModule, bundlerName } from './bundler.ts';
+import { createHostedSystem } from './hosted-system.ts';
+import { importsPackages, listImportedFiles } from '../custom/source-file.ts';
+import { hasLibrary } from '../databases/library.ts';
 import { operationNames } from '../resp/operations.ts';
 import { transactionNames } from '../resp/transactions.ts';
 
-/** The subdirectory of `dataDir` that holds the protocol's source files. */
-const sourceDirectory = 'protocol';
+interface Code {
+  readonly main: string;
+  readonly files: Readonly<Record<string, string>>;
+}
 
-/**
- * Creates a `System` from a user-defined protocol, which the bundled server runs in every world.
- */
-export function createProtocolSystem(
+/** Creates a `System` from a user-defined protocol and the file that exports it. */
+export async function createProtocolSystem(
   definition: ProtocolDefinition<unknown, unknown>,
   path: string,
-): System {
-  const { name, summary, nodes = 3, workloads = [] } = defineProtocol(definition);
-  const operations = listOperations(definition);
+): Promise<System> {
+  assertDeliverable(defineProtocol(definition));
   const protocol = toProtocol(definition);
-  const files = collectSourceFiles(path);
-  return {
-    name,
-    summary: summary ?? `A custom protocol, ${path}.`,
-    file: hashSourceFile(path),
-    driver: {
-      operations,
-      connect: (node, { timeoutMs, clock, name: client }) =>
-        createRespClient({
-          open: (withinMs) => openNode(node, withinMs, client),
-          clock,
-          timeoutMs,
-          ...(protocol.takesInvocations === true && { operation: toInvocation }),
-        }),
-      inspect: inspectNode,
-    },
-    traits: {
-      defaultNodes: nodes,
-      statesNodes: definition.nodes !== undefined,
-      hasNoLeader: definition.status === undefined,
-    },
-    extensions: { workloads },
-    settings: describeSettings(name, definition),
+  return createHostedSystem(definition, path, {
+    takesInvocations: definition.invoke !== undefined,
     simulation: { ...describeSimulation(definition), createProtocol: () => protocol },
-    launch: {
-      ports: serverPorts,
-      image: { kind: 'bundled' },
-      command: (place, chosen) =>
-        buildServerCommand(
-          'own-protocol',
-          { protocol: name, place, settings: chosen, seed: 1 },
-          `${place.dataDir}/${files.main}`,
-        ),
-      files: () => files.texts,
-    },
-  };
+    program: 'own-protocol',
+    ...(await collectCode(path)),
+  });
 }
 
 /** Throws if an operation could not reach the protocol. */
-function listOperations(definition: ProtocolDefinition<unknown, unknown>): readonly string[] {
-  const { operations = ['read', 'write'] } = definition;
+function assertDeliverable({
+  operations = [],
+  ...definition
+}: ProtocolDefinition<unknown, unknown>): void {
   const requests: readonly string[] = [...operationNames, ...transactionNames, 'lookup', 'locate'];
   const other = operations.find((op) => !requests.includes(op));
-  if (definition.invoke !== undefined || other === undefined) return operations;
+  if (definition.invoke !== undefined || other === undefined) return;
   throw new Error(`expected \`invoke\` in a protocol with the operation "${other}", got none`);
 }
 
-/**
- * Collects the protocol file and its relative imports, because a container has no other access to
- * them.
- */
-function collectSourceFiles(path: string): {
-  readonly main: string;
-  readonly texts: Readonly<Record<string, string>>;
-} {
+/** The simulator needs no bundle, so a failure to make one shows only when a real node misses a package. */
+async function collectCode(path: string): Promise<Code> {
+  const canBundle = importsPackages(path) && hasLibrary(bundlerName);
+  const code = canBundle ? await bundleModule(path).catch(() => undefined) : undefined;
+  return code === undefined
+    ? copyFiles(path)
+    : { main: 'bundle.mjs', files: { 'bundle.mjs': code } };
+}
+
+/** Collects the file and its relative imports. */
+function copyFiles(path: string): Code {
   const all = listImportedFiles(path);
   let top = dirname(path);
   while (!all.every((each) => each.startsWith(`${top}/`))) top = dirname(top);
-  const place = (each: string): string => `${sourceDirectory}/${relative(top, each)}`;
+  const texts = all.map((each) => [relative(top, each), readFileSync(each, 'utf8')] as const);
   return {
-    main: place(path),
-    texts: {
-      [`${sourceDirectory}/package.json`]: '{"type":"module"}',
-      ...Object.fromEntries(all.map((each) => [place(each), readFileSync(each, 'utf8')])),
-    },
+    main: relative(top, path),
+    files: { 'package.json': '{"type":"module"}', ...Object.fromEntries(texts) },
   };
 }

@@ -16,7 +16,10 @@ export const serverPorts: readonly PortSpec[] = [
 const programs = {
   main: entryPath('bundled/server/main.ts'),
   'own-protocol': entryPath('bundled/server/own-protocol.ts'),
+  'async-node': entryPath('bundled/async-node/real/main.ts'),
 };
+
+export type ServerProgram = keyof typeof programs;
 
 /**
  * Fixes the size of the young generation. A growing one copies survivors (keys, values, log
@@ -32,7 +35,7 @@ const memoryFlags = [
 
 /** Builds the command that runs a protocol in one of the programs in `bundled/server/`. */
 export function buildServerCommand(
-  program: keyof typeof programs,
+  program: ServerProgram,
   config: HostConfig,
   ...more: readonly string[]
 ): readonly string[] {

@@ -6,7 +6,8 @@ import type { Client } from '../../core/system.ts';
 import { createFunctionClient } from './function-client.ts';
 import { toPeer } from './nodes.ts';
 import type { Target } from './peer.ts';
-import { DefiniteFailure, type Operations } from './operations.ts';
+import { DefiniteFailure } from '../../core/definite-failure.ts';
+import type { Operations } from './operations.ts';
 import { systemClock } from './system-clock.ts';
 import { type OddServer, oddServer } from './testing/odd-server.ts';
 

@@ -6,13 +6,8 @@ import type { ClientOptions } from './client-options.ts';
 import { createDeadline } from './deadline.ts';
 import { type GuardedCall, runGuarded } from './guarded.ts';
 import { KeyUse } from './key-use.ts';
-import {
-  type ClientTarget,
-  type OpenTarget,
-  type Operations,
-  isDataLoss,
-  isDefiniteFailure,
-} from './operations.ts';
+import { isDefiniteFailure } from '../../core/definite-failure.ts';
+import { type ClientTarget, type OpenTarget, type Operations, isDataLoss } from './operations.ts';
 import {
   okOutcome,
   hasResult,

@@ -105,12 +105,6 @@ interface HeldLock {
 
 type Operation<Args, Connection> = (args: Args, node: ClientTarget<Connection>) => unknown;
 
-/** Throw this from an operation that definitely did not take effect and never will. */
-export class DefiniteFailure extends Error {
-  // A system file may import another copy of dtest, so the error is recognized by this name.
-  override readonly name = 'NotDone';
-}
-
 /**
  * Throw this from an operation if the system says that stored data is gone for good. It makes the
  * run invalid if a write to that key had been acknowledged.
@@ -122,9 +116,4 @@ export class DataLoss extends Error {
 /** Whether an error is a `DataLoss`, also of another copy of dtest. */
 export function isDataLoss(error: unknown): boolean {
   return error instanceof Error && error.name === 'DataLoss';
-}
-
-/** Whether an error is a `DefiniteFailure`, also of another copy of dtest. */
-export function isDefiniteFailure(error: unknown): boolean {
-  return error instanceof Error && error.name === 'NotDone';
 }

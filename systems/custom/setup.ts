@@ -6,7 +6,7 @@ import { createDeadline } from './deadline.ts';
 import type { SystemDefinition } from './definition.ts';
 import { isNotLeaderText } from './failure-signals.ts';
 import { runGuarded } from './guarded.ts';
-import { isDefiniteFailure } from './operations.ts';
+import { isDefiniteFailure } from '../../core/definite-failure.ts';
 import { formatError } from './outcomes.ts';
 import type { SetupTarget } from './peer.ts';
 import { probeNode } from './reachable.ts';

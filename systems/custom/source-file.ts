@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import type { SourceFile } from '../../core/system.ts';
 
@@ -16,14 +17,27 @@ export function listImportedFiles(path: string): readonly string[] {
   const read = (each: string): void => {
     if (seen.has(each) || !existsSync(each)) return;
     seen.add(each);
-    const text = readFileSync(each, 'utf8');
-    for (const [, specifier = ''] of text.matchAll(relativeImport)) {
-      read(resolve(dirname(each), specifier));
+    for (const specifier of listSpecifiers(each)) {
+      if (specifier.startsWith('.')) read(resolve(dirname(each), specifier));
     }
   };
   read(path);
   return [...seen];
 }
 
-/** Also matches false positives, for example in comments. An extra file is harmless. */
-const relativeImport = /(?:from|import)\s*\(?\s*['"](\.[^'"]+)['"]/g;
+/** Whether the file or one of its relative imports may import a package other than dtest. */
+export function importsPackages(path: string): boolean {
+  return listImportedFiles(path)
+    .flatMap(listSpecifiers)
+    .some(
+      (specifier) => !specifier.startsWith('.') && specifier !== 'dtest' && !isBuiltin(specifier),
+    );
+}
+
+/** Also finds false positives, for example in comments. An extra one is harmless. */
+function listSpecifiers(path: string): readonly string[] {
+  const imports = readFileSync(path, 'utf8').matchAll(
+    /(?:from|import)\s*\(?\s*['"]([^'"\n]+)['"]/g,
+  );
+  return [...imports].map(([, specifier = '']) => specifier);
+}

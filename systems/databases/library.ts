@@ -9,6 +9,10 @@ export function loadLibrary(name: string, purpose = 'connect to the database'): 
   return load(name);
 }
 
+export function hasLibrary(name: string): boolean {
+  return findLoader(name) !== undefined;
+}
+
 /** Makes a system refuse to run if its client library is not installed. */
 export function withRequiredLibrary(system: System, name: string): System {
   const message = explainMissingLibrary(name, `connect to ${system.name}`);
@@ -16,7 +20,7 @@ export function withRequiredLibrary(system: System, name: string): System {
     ...system,
     constraints: {
       ...system.constraints,
-      checkSettings: () => (findLoader(name) === undefined ? message : null),
+      checkSettings: () => (hasLibrary(name) ? null : message),
     },
   };
 }

@@ -1,6 +1,6 @@
 import type { QueryError, ResultSetHeader } from 'mysql2';
 import type { Connection } from 'mysql2/promise';
-import { DefiniteFailure } from '../custom/operations.ts';
+import { DefiniteFailure } from '../../core/definite-failure.ts';
 import type { Target } from '../custom/peer.ts';
 
 /** A connection to a MariaDB server that accepts `user` without a password. */

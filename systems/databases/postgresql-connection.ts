@@ -1,5 +1,5 @@
 import type { DatabaseError } from 'pg';
-import { DefiniteFailure } from '../custom/operations.ts';
+import { DefiniteFailure } from '../../core/definite-failure.ts';
 import type { Target } from '../custom/peer.ts';
 
 /** A connection to a PostgreSQL server that trusts its clients. */

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { type ClientTarget, DefiniteFailure } from '../custom/operations.ts';
+import { DefiniteFailure } from '../../core/definite-failure.ts';
+import type { ClientTarget } from '../custom/operations.ts';
 import { type Redis, classifyErrorReply } from './redis-connection.ts';
 import { sendWrite } from './redis-write.ts';
 

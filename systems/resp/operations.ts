@@ -152,6 +152,7 @@ const refusals = new Set([
   'NOBACKEND',
   'LOCKED',
   'UNSUPPORTED',
+  'REFUSED',
   // Redis errors: it is loading, cannot persist, is out of memory, or is a replica.
   'LOADING',
   'MISCONF',

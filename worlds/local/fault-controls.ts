@@ -86,6 +86,7 @@ export function addFaultControls<BaseNode extends Node>(
 function controlsHost({ system, changed = [] }: WorldOptions): boolean {
   return (
     system.simulation?.createProtocol !== undefined &&
+    system.simulation.hasAsyncNodes !== true &&
     (changed.includes('disk') || changed.includes('clock'))
   );
 }

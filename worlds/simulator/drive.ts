@@ -7,12 +7,17 @@ import type { Rng } from '../../core/rng.ts';
  */
 export interface Drive {
   names(): readonly string[];
+  has(name: string): boolean;
   create(name: string): void;
   rename(from: string, to: string): void;
   remove(name: string): void;
   syncNames(): void;
   read(name: string, fromOffset: number): Uint8Array;
+  size(file: FileId): number;
+  readAt(file: FileId, position: number, lengthBytes: number): Uint8Array;
   append(file: FileId, bytes: Uint8Array): void;
+  /** Overwrites or extends the file. A gap is filled with zeros. */
+  write(file: FileId, position: number, bytes: Uint8Array): void;
   truncate(file: FileId, lengthBytes: number): void;
   sync(file: FileId): void;
   /**
@@ -41,7 +46,7 @@ interface Content {
   lengthBytes: number;
   /** The length of the durable prefix of the cached content. */
   syncedBytes: number;
-  /** After an unsynced truncation, the durable content instead of that prefix. */
+  /** After an unsynced truncation or overwrite, the durable content instead of that prefix. */
   durable: Uint8Array | null;
 }
 
@@ -59,6 +64,7 @@ export function createDrive(): Drive {
   const files: Files = { cached: new Map(), durable: new Map(), unsynced: [] };
   return {
     names: () => [...files.cached.keys()],
+    has: (name) => files.cached.has(name),
     open: (name) => ({ content: contentOf(files, name) }),
     create: (name) => create(files, name),
     rename: (from, to) => rename(files, from, to),
@@ -74,7 +80,11 @@ export function createDrive(): Drive {
       const { cached: bytes, lengthBytes } = contentOf(files, name);
       return bytes.slice(fromOffset, Math.max(fromOffset, lengthBytes));
     },
+    size: ({ content }) => content.lengthBytes,
+    readAt: ({ content }, position, lengthBytes) =>
+      content.cached.slice(position, Math.min(content.lengthBytes, position + lengthBytes)),
     append: ({ content }, bytes) => append(content, bytes),
+    write: ({ content }, position, bytes) => write(content, position, bytes),
     truncate({ content }, lengthBytes) {
       content.durable ??= content.cached.slice(0, content.syncedBytes);
       content.lengthBytes = Math.min(content.lengthBytes, lengthBytes);
@@ -166,12 +176,19 @@ function append(content: Content, bytes: Uint8Array): void {
   content.lengthBytes = needed;
 }
 
+function write(content: Content, position: number, bytes: Uint8Array): void {
+  if (position < content.syncedBytes)
+    content.durable ??= content.cached.slice(0, content.syncedBytes);
+  append(content, new Uint8Array(Math.max(0, position + bytes.length - content.lengthBytes)));
+  content.cached.set(bytes, position);
+}
+
 const sectorBytes = 64;
 
 /** Returns the synced bytes plus a random prefix of the rest, in which some sectors are zeroed. */
 function survivingBytes(content: Content, rng: Rng): Uint8Array {
   const { cached, lengthBytes, syncedBytes, durable } = content;
-  // An unsynced truncation may or may not have become durable.
+  // An unsynced truncation or overwrite may or may not have become durable.
   if (durable !== null) return rng.float() < 0.5 ? durable : cached.slice(0, lengthBytes);
   const bytes = cached.slice(0, rng.int(syncedBytes, lengthBytes));
   for (let at = syncedBytes; at < bytes.length; at += sectorBytes) {

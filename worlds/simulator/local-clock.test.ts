@@ -10,7 +10,7 @@ function pass(time: Simulation, ms: number): Promise<void> {
 describe('a local clock', () => {
   it('has an independent rate and offset', async () => {
     const time = createSimulation();
-    const clock = createLocalClock(time, 5000, 1.5);
+    const clock = createLocalClock(time, { offsetMs: 5000, rate: 1.5, skewMs: 0 });
     expect(clock.nowMs()).toBe(5000);
     await pass(time, 100);
     expect(clock.nowMs()).toBeCloseTo(5150, 6);
@@ -18,7 +18,7 @@ describe('a local clock', () => {
 
   it('converts a local delay to simulation time', async () => {
     const time = createSimulation();
-    const clock = createLocalClock(time, 0, 0.5);
+    const clock = createLocalClock(time, { offsetMs: 0, rate: 0.5, skewMs: 0 });
     await pass(time, clock.trueNs(30) / 1e6);
     expect(clock.nowMs()).toBeCloseTo(30, 6);
   });
@@ -32,7 +32,7 @@ describe('a local clock', () => {
     await fc.assert(
       fc.asyncProperty(fc.array(act, { maxLength: 20 }), async (acts) => {
         const time = createSimulation();
-        const clock = createLocalClock(time, 0, 1);
+        const clock = createLocalClock(time, { offsetMs: 0, rate: 1, skewMs: 0 });
         let lastMs = clock.nowMs();
         for (const each of acts) {
           if ('rate' in each) clock.setRate(each.rate);

@@ -6,6 +6,9 @@ import type { Simulation } from './virtual-time.ts';
  */
 export interface LocalClock {
   nowMs(): number;
+  /** The machine's wall clock. It follows the monotonic one, but steps back to the shared time at `synchronize`. */
+  wallMs(): number;
+  synchronize(): void;
   /** Converts a duration on this clock to simulation time. */
   trueNs(localMs: number): number;
   /** Sets the clock's rate: 1.01 is one percent fast. */
@@ -13,15 +16,18 @@ export interface LocalClock {
   jump(forwardMs: number): void;
 }
 
-/** Creates a machine's simulated monotonic clock, with an offset and a drift rate. */
+/** The wall clock at the start of every simulation: 15 January 2027. */
+const epochMs = 1.8e12;
+
+/** Creates a machine's simulated clocks. `skewMs` is how far its wall clock is ahead of the shared time. */
 export function createLocalClock(
   simulation: Simulation,
-  offsetMs: number,
-  initialRate: number,
+  { offsetMs, rate: initialRate, skewMs }: Readonly<Record<'offsetMs' | 'rate' | 'skewMs', number>>,
 ): LocalClock {
   let rate = initialRate;
   let sinceNs = 0;
   let shownMs = offsetMs;
+  let wallOffsetMs = skewMs - offsetMs;
   const nowMs = (): number => shownMs + ((simulation.nowNs() - sinceNs) / 1e6) * rate;
   const restart = (fromMs: number): void => {
     shownMs = fromMs;
@@ -29,6 +35,8 @@ export function createLocalClock(
   };
   return {
     nowMs,
+    wallMs: () => epochMs + Math.floor(nowMs() + wallOffsetMs),
+    synchronize: () => void (wallOffsetMs = simulation.nowNs() / 1e6 + skewMs - nowMs()),
     trueNs: (localMs) => (localMs / rate) * 1e6,
     setRate(next) {
       restart(nowMs());

@@ -10,6 +10,7 @@ import type { Drive } from './drive.ts';
 import type { LocalClock } from './local-clock.ts';
 import type { DiskHealth, FileChange } from './mounted-disk.ts';
 import type { MessageInFlight } from './message-codec.ts';
+import type { NodeConnections } from './node-connections.ts';
 import type { Process } from './process.ts';
 import type { Simulation } from './virtual-time.ts';
 
@@ -22,6 +23,7 @@ export interface MachineOptions {
   readonly settings: Settings;
   readonly rng: Rng;
   readonly codec: Codec<MessageInFlight>;
+  readonly connections: NodeConnections;
   readonly send: (to: NodeId, payload: MessageInFlight) => void;
   /** Called after every turn of the node's loop. */
   readonly onTurn: (id: NodeId, state: unknown) => void;

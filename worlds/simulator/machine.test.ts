@@ -6,6 +6,7 @@ import type { RespConnection } from '../../core/wire/resp-connection.ts';
 import { defaultConditions } from './conditions.ts';
 import { type Machine, createMachine } from './machine.ts';
 import { createCopyingCodec } from './message-codec.ts';
+import { createNodeConnections } from './node-connections.ts';
 import { type Simulation, createSimulation } from './virtual-time.ts';
 
 interface Bench {
@@ -39,6 +40,11 @@ async function booted(work: (bench: Bench) => Promise<void>, syncMs = 2): Promis
     settings: { gossip: 'on' },
     codec: createCopyingCodec(),
     send: (to) => void sent.push({ to, atMs: time.nowNs() / 1e6 }),
+    connections: createNodeConnections({
+      time,
+      transmit: () => undefined,
+      announce: () => undefined,
+    }),
     onTurn: () => undefined,
     onDeath: () => undefined,
     moments: defineKillPoints<SingleState>({ late: ({ ticks }) => ticks > 5 }),

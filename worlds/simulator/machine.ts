@@ -12,6 +12,7 @@ import type { Rng } from '../../core/rng.ts';
 import type { Inspectable, NodeStatus } from '../../core/system.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { Dialable } from '../../core/wire/resp-connection.ts';
+import { createAsyncMachine } from './async-machine.ts';
 import { createDrive } from './drive.ts';
 import { createClientConnections } from './client-connections.ts';
 import {
@@ -45,6 +46,9 @@ export interface Machine
 /** The delay between process start and its first disk access. */
 const bootMs = [5, 50] as const;
 
+/** Wall clocks agree about as well as NTP makes them. */
+const maxSkewMs = 10;
+
 /** Timeout for status requests, the same as for real nodes. */
 const inspectMs = 500;
 
@@ -67,7 +71,11 @@ export function createMachine(options: MachineOptions): Machine {
     failing: null,
     awaited: null,
     held: [],
-    clock: createLocalClock(simulation, offsetMs, 1 + drift * (2 * rng.float() - 1)),
+    clock: createLocalClock(simulation, {
+      offsetMs,
+      rate: 1 + drift * (2 * rng.float() - 1),
+      skewMs: rng.split('wall clock').int(-maxSkewMs, maxSkewMs),
+    }),
     onEnd: [],
     silent: new Error(`no answer from ${id}`),
     refused: new Error(`no connection to ${id}: connection refused`),
@@ -93,7 +101,12 @@ export function createMachine(options: MachineOptions): Machine {
     failWhen: (moment) => asPromise(() => failAtCoveragePoint(state, moment)),
     neverFail: () => asPromise(() => void (state.failing = null)),
     jumpClock: (forwardMs) => asPromise(() => state.clock.jump(forwardMs)),
-    setClockRate: (rate) => asPromise(() => state.clock.setRate(rate)),
+    setClockRate: (rate) =>
+      asPromise(() => {
+        state.clock.setRate(rate);
+        // The fault has been healed.
+        if (rate === 1) state.clock.synchronize();
+      }),
     setDiskFault: (fault) => asPromise(() => void (state.health.fault = fault)),
     flipBit: () => Promise.resolve(state.drive.flipBit(rng.split(`flip ${state.incarnation}`))),
     wipeDisk: () => asPromise(() => state.drive.wipe()),
@@ -116,6 +129,7 @@ function asPromise(act: () => void): Promise<void> {
 function start(state: MachineState): void {
   if (state.isUp) return;
   state.isUp = true;
+  state.options.connections.setPower(state.options.id, true);
   state.incarnation++;
   note(state, 'info', 'started');
   const { simulation, rng } = state.options;
@@ -133,6 +147,7 @@ async function boot(state: MachineState): Promise<void> {
   const isOver = (): boolean => bootIncarnation !== state.incarnation || !state.isUp;
   const processRng = rng.split(`life ${bootIncarnation}`);
   const guarded = guard(state, bootIncarnation);
+  const print = (line: string): void => note(state, 'output', line);
   const disk = mountDisk({
     drive: state.drive,
     health: state.health,
@@ -174,6 +189,9 @@ async function boot(state: MachineState): Promise<void> {
         state.sent();
       },
       log: (level, message) => note(state, level, message),
+      print,
+      createMachine: () => createAsyncMachine(state, processRng.split('files'), print),
+      isOver,
       onThrow,
       onEnd: (reason) => {
         if (!isOver()) exitProcess(state, reason);
@@ -209,6 +227,8 @@ function exitProcess(state: MachineState, reason: string): void {
   note(state, reason === 'killed' ? 'info' : 'error', reason);
   state.options.simulation.trace?.insight?.ended(state.options.id, reason);
   state.process?.loop.stop();
+  const { id, connections, rng } = state.options;
+  if (state.process?.isAsync === true) connections.end(id, rng.split(`exit ${state.incarnation}`));
   if (state.process !== null) state.options.onDeath(state.process.state);
   state.process = null;
   state.isUp = false;
@@ -219,6 +239,7 @@ function exitProcess(state: MachineState, reason: string): void {
 }
 
 function losePower(state: MachineState, reason = 'lost power'): void {
+  state.options.connections.setPower(state.options.id, false);
   exitProcess(state, reason);
   state.drive.losePower(state.options.rng.split(`power ${state.incarnation}`));
 }
@@ -230,7 +251,9 @@ function losePower(state: MachineState, reason = 'lost power'): void {
 function mayFail(state: MachineState, moment: PowerMoment, rng: Rng): void {
   const { process, failing } = state;
   if (failing?.moment !== moment) return;
-  const isHarmless = moment === 'sending' && (process?.wal.waitingBytes() ?? 0) === 0;
+  const hasUnsyncedFiles = process?.isAsync === true && state.drive.unsynced().length > 0;
+  const isHarmless =
+    moment === 'sending' && (process?.wal.waitingBytes() ?? 0) === 0 && !hasUnsyncedFiles;
   if (isHarmless || rng.float() >= failing.share) return;
   powerCycle(state);
 }
@@ -301,7 +324,7 @@ function inspect({ options, isPaused, process, silent }: MachineState): Promise<
 const maxLogLines = 10_000;
 
 function note({ log, options }: MachineState, level: string, message: string): void {
-  options.simulation.trace?.note(options.id, 'logs', message);
+  options.simulation.trace?.note(options.id, level === 'output' ? 'prints' : 'logs', message);
   const seconds = (options.simulation.nowNs() / 1e9).toFixed(6);
   if (log.length < maxLogLines) log.push(`${seconds} ${level} ${message}`);
 }

@@ -3,7 +3,7 @@ import type { DiskConditions } from '../../core/conditions.ts';
 import type { Rng } from '../../core/rng.ts';
 import type { Disk, DiskFile } from '../../bundled/server/wal/disk.ts';
 import { sampleMs } from './conditions.ts';
-import type { Drive } from './drive.ts';
+import type { Drive, FileId } from './drive.ts';
 
 /** Options for one process's view of a drive, in which operations take time and may fail. */
 export interface MountOptions {
@@ -40,7 +40,8 @@ export interface DiskHealth {
 export function mountDisk(options: MountOptions): Disk {
   const { drive, onFileChange } = options;
   return {
-    list: () => runNow(options, () => drive.names()),
+    // Absolute paths are the files of an async node.
+    list: () => runNow(options, () => drive.names().filter((name) => !name.startsWith('/'))),
     read: (name, fromOffset = 0) => asSingleChunk(drive.read(name, fromOffset)),
     create: (name) =>
       runNow(options, () => {
@@ -80,17 +81,23 @@ function openFile(options: MountOptions, name: string): DiskFile {
       }),
     sync: () =>
       runAfterSyncDelay(options, () => {
-        const { fault } = health;
-        if (fault.failingSyncs > 0) {
-          health.fault = { ...fault, failingSyncs: fault.failingSyncs - 1 };
-          drive.failSync(file);
-          throw new Error('EIO: input/output error');
-        }
-        drive.sync(file);
+        if (!syncFile(drive, file, health)) throw new Error('EIO: input/output error');
         options.onSync();
       }),
     close: () => Promise.resolve(),
   };
+}
+
+/** Syncs a file, unless the disk's fault makes that fail. Returns whether it succeeded. */
+export function syncFile(drive: Drive, file: FileId, health: DiskHealth): boolean {
+  const { fault } = health;
+  if (fault.failingSyncs === 0) {
+    drive.sync(file);
+    return true;
+  }
+  health.fault = { ...fault, failingSyncs: fault.failingSyncs - 1 };
+  drive.failSync(file);
+  return false;
 }
 
 /**

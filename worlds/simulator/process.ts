@@ -2,6 +2,8 @@ import type { Thrown } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { type Protocol, getRoleInfo } from '../../core/protocol.ts';
 import type { Settings } from '../../core/settings.ts';
+import type { SimulatedMachine } from '../../bundled/async-node/simulated/machine.ts';
+import { type AsyncNodeState, isAsyncProtocol } from '../../bundled/async-node/to-protocol.ts';
 import { type Codec, type Loop, createLoop } from '../../bundled/server/loop.ts';
 import type { LoopLog } from '../../bundled/server/loop-state.ts';
 import { createRoleLogger } from '../../bundled/server/role-logger.ts';
@@ -18,6 +20,7 @@ export interface Process {
   readonly wal: Wal;
   readonly loop: Loop<MessageInFlight>;
   readonly state: unknown;
+  readonly isAsync: boolean;
 }
 
 export interface ProcessOptions {
@@ -33,6 +36,11 @@ export interface ProcessOptions {
   readonly codec: Codec<MessageInFlight>;
   readonly send: (to: NodeId, payload: MessageInFlight) => void;
   readonly log: (level: 'info' | 'warn' | 'error', message: string) => void;
+  /** Called with the lines that the user's code logs. */
+  readonly print: (line: string) => void;
+  /** Called only for an async node. */
+  readonly createMachine: () => SimulatedMachine;
+  readonly isOver: () => boolean;
   /** Called if the node must exit, because its disk failed or the protocol threw. */
   readonly onEnd: (reason: string) => void;
   readonly onThrow?: ((thrown: Thrown) => void) | undefined;
@@ -75,13 +83,16 @@ export async function startProcess(options: ProcessOptions): Promise<Process> {
       options.onThrow?.({ node: self, stack: what, input: JSON.stringify(input).slice(0, 2000) });
       options.onEnd(`the protocol threw: ${what}; input: ${JSON.stringify(input)}`);
     },
-    onLog: (message) => options.log('info', message),
+    onLog: options.print,
     onTurn: () => {
       logRole();
       if (process !== null) options.onTurn(process);
     },
   });
-  process = { wal, loop, state };
+  const isAsync = isAsyncProtocol<SimulatedMachine>(protocol);
+  if (isAsync && !options.isOver())
+    protocol.attach(state as AsyncNodeState, { ...options.createMachine(), wake: loop.wake });
+  process = { wal, loop, state, isAsync };
   return process;
 }
 

@@ -1,9 +1,11 @@
+import type { Frame } from '../../bundled/async-node/platform.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { encodePayload } from '../../core/wire/frame-payload.ts';
 import type { Ambushes } from './ambush/ambushes.ts';
 import type { Deliver, Links } from './links.ts';
 import type { Machine } from './machine.ts';
 import type { MessageInFlight, MessageCodec } from './message-codec.ts';
+import type { Carrier } from './node-connections.ts';
 import type { Simulation } from './virtual-time.ts';
 
 /** The components on the path between two machines. */
@@ -21,9 +23,14 @@ export interface SendContext {
  */
 export function createSender(
   from: NodeId,
-  { time: { trace }, network, codec, ambushes, machines }: SendContext,
+  context: SendContext,
 ): (to: NodeId, payload: MessageInFlight) => void {
-  const { isolated } = ambushes;
+  const {
+    time: { trace },
+    codec,
+    ambushes,
+    machines,
+  } = context;
   return (to, payload) => {
     ambushes.activeTrigger()?.sends?.(from);
     trace?.note(from, `sends ${to}`, encodePayload(payload.message));
@@ -32,8 +39,39 @@ export function createSender(
       arrived?.();
       machines.get(to)?.receive(from, isDuplicated ? codec.duplicate(payload) : payload);
     };
-    if (isolated.isBetween(from, to))
-      isolated.stop(from, to, () => network.send(from, to, deliver));
-    else network.send(from, to, deliver);
+    transmit(context, from, to, deliver);
   };
+}
+
+/** Creates the same path for the segments of connections. */
+export function createCarrier(context: SendContext): Carrier {
+  const { time, ambushes } = context;
+  return {
+    time,
+    transmit: (from, to, deliver) => transmit(context, from, to, deliver),
+    announce(from, to, frame) {
+      ambushes.activeTrigger()?.sends?.(from);
+      time.trace?.note(from, `streams to ${to}`, frame);
+      return time.trace?.carries?.(from, to, toReadable(frame));
+    },
+  };
+}
+
+function transmit(
+  { network, ambushes: { isolated } }: SendContext,
+  from: NodeId,
+  to: NodeId,
+  deliver: Deliver,
+): void {
+  if (isolated.isBetween(from, to)) isolated.stop(from, to, () => network.send(from, to, deliver));
+  else network.send(from, to, deliver);
+}
+
+/** Explanations show the fields of a message, and most text frames are JSON. */
+function toReadable(frame: Frame): unknown {
+  try {
+    return JSON.parse(typeof frame === 'string' ? frame : new TextDecoder().decode(frame));
+  } catch {
+    return typeof frame === 'string' ? frame : `${frame.length} bytes`;
+  }
 }

@@ -19,7 +19,8 @@ import { type Links, createLinks } from './links.ts';
 import { type Machine, createMachine } from './machine.ts';
 import type { MachineOptions } from './machine-state.ts';
 import { createCopyingCodec, sharingCodec } from './message-codec.ts';
-import { createSender } from './send.ts';
+import { createNodeConnections } from './node-connections.ts';
+import { createCarrier, createSender } from './send.ts';
 import { type Simulation, type SimulationOptions, createSimulation } from './virtual-time.ts';
 import { type InvariantWatch, watchInvariants } from './invariant-watch.ts';
 import { createCoverageRecorder } from './coverage-recorder.ts';
@@ -82,6 +83,8 @@ async function start(
     coveragePoints,
     rng: rng.split('ambush'),
   });
+  const path = { time, network, codec, ambushes, machines };
+  const connections = createNodeConnections(createCarrier(path));
   const thrown: Thrown[] = [];
   for (const id of nodes) {
     const node = createMachine({
@@ -93,7 +96,8 @@ async function start(
       settings,
       rng: rng.split(id),
       codec,
-      send: createSender(id, { time, network, codec, ambushes, machines }),
+      connections,
+      send: createSender(id, path),
       ...createHooks(id, { time, invariantWatch, ambushes }),
       onThrow(each) {
         if (thrown.length < maxThrown) thrown.push(each);

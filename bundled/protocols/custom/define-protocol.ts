@@ -74,7 +74,7 @@ export interface SimulatedSystemDefinition<State, Message> {
 /** Without `invoke`, these operations arrive as the requests get, set, cas, append, incr and del, respectively. */
 export type ProtocolOperation = 'read' | 'write' | 'cas' | 'append' | 'add-and-get' | 'delete';
 
-const synchronous: Shape = {
+export const synchronous: Shape = {
   expected: 'a function that is not async',
   matches: (value) => typeof value === 'function' && value.constructor.name === 'Function',
 };
@@ -99,7 +99,9 @@ const predicates: Shape = {
 };
 
 /** The compiler checks that the list is complete. */
-const systemFields: Readonly<Record<keyof SimulatedSystemDefinition<unknown, unknown>, Shape>> = {
+export const systemFields: Readonly<
+  Record<keyof SimulatedSystemDefinition<unknown, unknown>, Shape>
+> = {
   summary: shapes.text,
   nodes: positiveInteger,
   operations: shapes.names,

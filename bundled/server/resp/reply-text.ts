@@ -76,7 +76,7 @@ function renderWith(renderValue: (value: Value) => string): Render {
       case 'ok':
         return renderValue(reply.value as Value);
       case 'refused':
-        return renderRejection(reply);
+        return reply.detail === undefined ? renderRejection(reply) : error('REFUSED', reply.detail);
       case 'unknown':
         return error('UNKNOWN', `it may have taken effect or may do so yet: ${reply.reason}`);
     }

@@ -1,4 +1,5 @@
-import { type ClientTarget, DefiniteFailure, type Operations } from '../../custom/operations.ts';
+import { DefiniteFailure } from '../../../core/definite-failure.ts';
+import type { ClientTarget, Operations } from '../../custom/operations.ts';
 import {
   type KeyValue,
   callGateway,

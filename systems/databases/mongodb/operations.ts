@@ -1,5 +1,6 @@
 import type { Json } from '../../../core/json.ts';
-import { type ClientTarget, DefiniteFailure, type Operations } from '../../custom/operations.ts';
+import { DefiniteFailure } from '../../../core/definite-failure.ts';
+import type { ClientTarget, Operations } from '../../custom/operations.ts';
 import { type Mongodb, type UpdateResult, openMongodb } from './connection.ts';
 
 const duplicateKey = 11_000;

@@ -1,4 +1,5 @@
-import { DefiniteFailure, type Operations } from '../../custom/operations.ts';
+import { DefiniteFailure } from '../../../core/definite-failure.ts';
+import type { Operations } from '../../custom/operations.ts';
 import { awaitDelivery } from '../await-delivery.ts';
 import { type JetStream, type Message, noMessageStatus } from './jetstream.ts';
 

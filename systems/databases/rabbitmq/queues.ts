@@ -1,5 +1,6 @@
 import type { EventEmitter } from 'node:events';
-import { type ClientTarget, DefiniteFailure, type Operations } from '../../custom/operations.ts';
+import { DefiniteFailure } from '../../../core/definite-failure.ts';
+import type { ClientTarget, Operations } from '../../custom/operations.ts';
 import { formatError } from '../../custom/outcomes.ts';
 import { awaitDelivery } from '../await-delivery.ts';
 import { loadLibrary } from '../library.ts';

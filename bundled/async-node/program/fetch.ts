@@ -1,0 +1,90 @@
+// `fetch` between nodes. Each request has a connection of its own, and bodies are not streamed.
+import type { NodeConnection, NodeEnv } from '../env.ts';
+import type { Connections } from './connections.ts';
+
+const service = 'dtest:fetch';
+
+/** A request or a response is two frames: its head as JSON, and its body. */
+interface Parts {
+  readonly head: RequestInit & ResponseInit & { readonly url?: string };
+  readonly body: Uint8Array<ArrayBuffer> | null;
+}
+
+/** Creates a `fetch` whose host names are nodes. `findNode` refuses any other host. */
+export function createFetch(
+  connections: Connections,
+  findNode: (url: URL) => string,
+): typeof fetch {
+  return async (input, init) => {
+    const given = init?.signal ?? (input instanceof Request ? input.signal : undefined);
+    const request = new Request(input, init);
+    const to = findNode(new URL(request.url));
+    const exchange = async (): Promise<Response> => {
+      const connection = await connections.connect(to, service);
+      const close = (): void => connection.close();
+      given?.addEventListener('abort', close);
+      try {
+        given?.throwIfAborted();
+        await write(connection, { method: request.method, url: request.url }, request);
+        const { head, body } = await read(connection);
+        return new Response(body, head);
+      } finally {
+        given?.removeEventListener('abort', close);
+        close();
+      }
+    };
+    given?.throwIfAborted();
+    return await new Promise((resolve, reject) => {
+      const abort = (): void => reject(given?.reason as Error);
+      given?.addEventListener('abort', abort);
+      exchange()
+        .then(resolve, (cause: unknown) => reject(new TypeError('fetch failed', { cause })))
+        .finally(() => given?.removeEventListener('abort', abort))
+        .catch(reject);
+    });
+  };
+}
+
+/** Serves the requests of other nodes. As in an HTTP server, an exception becomes the status 500. */
+export function serveFetch(
+  connections: Connections,
+  handler: Parameters<NodeEnv['onFetch']>[0],
+  report: (error: unknown) => void,
+): void {
+  const respond = async ({ head, body }: Parts): Promise<Response> => {
+    try {
+      return await handler(new Request(head.url ?? '', { ...head, body }));
+    } catch (error) {
+      report(error);
+      return new Response(null, { status: 500 });
+    }
+  };
+  connections.listen(async (connection) => {
+    const parts = await read(connection).catch(() => undefined);
+    if (parts === undefined) return;
+    const response = await respond(parts);
+    await write(connection, { status: response.status, statusText: response.statusText }, response);
+    connection.close();
+  }, service);
+}
+
+async function write(
+  connection: NodeConnection,
+  head: Parts['head'],
+  content: Request | Response,
+): Promise<void> {
+  const body = new Uint8Array(await content.arrayBuffer());
+  connection.send(JSON.stringify({ ...head, headers: [...content.headers] }));
+  connection.send(body);
+}
+
+function read(connection: NodeConnection): Promise<Parts> {
+  return new Promise((resolve, reject) => {
+    let head: Parts['head'] = {};
+    connection.onData((frame) => {
+      if (typeof frame === 'string') head = JSON.parse(frame) as Parts['head'];
+      else resolve({ head, body: frame.length === 0 ? null : new Uint8Array(frame) });
+    });
+    connection.onClose((error) => reject(error ?? new Error('other side closed')));
+  });
+}

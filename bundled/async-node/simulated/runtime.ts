@@ -1,0 +1,195 @@
+// Runs one start of an async node in a `vm` context with its own microtask queue. Its promises advance
+// only when that queue is drained, so the node is a step function, and a kill simply drops the context.
+import { inspect } from 'node:util';
+import { Script, constants, createContext } from 'node:vm';
+import { UnsupportedUse } from '../../../core/unsupported-use.ts';
+import type { ProtocolOptions } from '../../../core/protocol.ts';
+import { rngOf } from '../../../core/rng.ts';
+import type { Bundle, Outputs, Program, SocketEvents, Sockets } from '../platform.ts';
+import {
+  type AsyncProtocol,
+  type Attachment,
+  type Runtime,
+  toAsyncProtocol,
+} from '../to-protocol.ts';
+import { EventLoop } from './event-loop.ts';
+import type { ErrorHandlers, Host } from './host.ts';
+import type { SimulatedMachine } from './machine.ts';
+import type * as Realm from './realm/main.ts';
+import { listenForRejections, routeRejections } from './rejections.ts';
+import { bundleName, createStackMapper } from './stacks.ts';
+
+/** JavaScript that evaluates to a `Bundle`, and its source map as JSON. */
+export interface BundleSource {
+  readonly code: string;
+  readonly map: string;
+}
+
+interface Scripts {
+  readonly realm: Script;
+  readonly program: Script;
+  readonly mapStacks: (text: string) => string;
+}
+
+/** Evaluating any script drains the context's microtasks. */
+const emptyScript = new Script('');
+
+const globalClasses = Object.getOwnPropertyNames(globalThis).filter((name) => /^[A-Z]/u.test(name));
+
+/** Creates the simulator's protocol from the bundles of `realm/main.ts` and of the user's file. */
+export function createSimulatedProtocol(
+  name: string,
+  realm: BundleSource,
+  program: BundleSource,
+): AsyncProtocol<SimulatedMachine> {
+  const scripts = {
+    realm: new Script(realm.code, { filename: 'dtest-realm.js' }),
+    program: new Script(program.code, { filename: bundleName }),
+    mapStacks: createStackMapper(program.map),
+  };
+  return toAsyncProtocol(name, (...args) => new SimulatedRuntime(scripts, ...args));
+}
+
+class SimulatedRuntime implements Runtime {
+  program: Program | undefined;
+  readonly #scripts: Scripts;
+  readonly #machine: Attachment<SimulatedMachine>;
+  readonly #loop: EventLoop;
+  #handlers: ErrorHandlers | undefined;
+  /** The first error that ended the process. */
+  #fatal: Error | undefined;
+
+  constructor(
+    scripts: Scripts,
+    outputs: Outputs,
+    machine: Attachment<SimulatedMachine>,
+    { self, seed, nowMs }: ProtocolOptions,
+  ) {
+    this.#scripts = scripts;
+    this.#machine = machine;
+    const context = createContext(constants.DONT_CONTEXTIFY, { microtaskMode: 'afterEvaluate' });
+    const loop = new EventLoop(nowMs, {
+      drain: () => {
+        emptyScript.runInContext(context);
+        if (this.#fatal !== undefined) throw this.#fatal;
+      },
+      onUncaught: (error) => {
+        if (!this.#handle(error)) throw this.#fatal as Error;
+      },
+      wake: machine.wake,
+      rng: rngOf(seed, 'event loop'),
+    });
+    this.#loop = loop;
+    const rng = rngOf(seed, 'program');
+    const host: Host = {
+      ...machine,
+      self,
+      loop,
+      outputs,
+      sockets: throughLoop(machine.sockets, loop),
+      random: () => rng.float(),
+      getGlobal: (name) => globalThis[name],
+      globalClasses,
+      getModule: process.getBuiltinModule,
+      isProcessMethod: (name) => typeof Reflect.get(process, name) === 'function',
+      print: (line) => machine.print(scripts.mapStacks(line)),
+      refuse: (action, stack) =>
+        this.#refuse(`${self} ${action}, which the simulator does not support`, stack),
+      crash: (error) => this.#crash(error),
+    };
+    routeRejections((context as typeof globalThis).Promise.prototype, (reason, promise) =>
+      loop.post(() => {
+        if (this.#handlers?.rejected(reason, promise) !== true) throw reason;
+      }),
+    );
+    loop.post(() => {
+      const realm = {} as typeof Realm;
+      (scripts.realm.runInContext(context) as Bundle)(realm as object, () => undefined, noPaths);
+      const { handlers, start } = realm.install(host);
+      this.#handlers = handlers;
+      const bundle = scripts.program.runInContext(context) as Bundle;
+      this.program = start((...args) => this.#load(self, () => bundle(...args)));
+    });
+  }
+
+  advance(deliver: ((program: Program) => void) | undefined, nowMs: number): void {
+    listenForRejections();
+    this.#machine.yieldToHost();
+    this.#loop.run(nowMs, deliver && (() => this.program && deliver(this.program)));
+  }
+
+  wakeAt(): number {
+    return this.#loop.wakeAt();
+  }
+
+  /** Node.js has loaded the same modules, so an error here is not the program's bug. */
+  #load(self: string, evaluate: () => void): void {
+    try {
+      evaluate();
+    } catch (error) {
+      const [message, ...frames] = describeError(error).split('\n');
+      this.#refuse(
+        `${self} could not load its modules in the simulator: ${message}`,
+        ['', ...frames].join('\n'),
+      );
+      throw error;
+    }
+  }
+
+  /** Returns whether a listener of the program's `process` has handled the error. */
+  #handle(error: unknown): boolean {
+    try {
+      if (this.#fatal === undefined && this.#handlers?.uncaught(error) === true) return true;
+      this.#crash(error);
+    } catch (nested) {
+      this.#crash(nested);
+    }
+    return false;
+  }
+
+  #crash(error: unknown): void {
+    const stack = this.#scripts.mapStacks(describeError(error));
+    this.#fatal ??= Object.assign(new Error(), { stack });
+  }
+
+  #refuse(what: string, stack: string): void {
+    if (this.#fatal !== undefined) return;
+    const frames = this.#scripts
+      .mapStacks(stack)
+      .split('\n')
+      .slice(1, 1 + maxFrames);
+    this.#fatal = new UnsupportedUse([what, ...frames, advice].join('\n'));
+    this.#machine.abort(this.#fatal);
+  }
+}
+
+function describeError(error: unknown): string {
+  const { stack } = (error ?? {}) as Partial<Error>;
+  return typeof stack === 'string' ? stack : `Uncaught ${inspect(error)}`;
+}
+
+const noPaths = { __filename: '', __dirname: '' };
+const maxFrames = 5;
+const advice =
+  'Use what `env` offers instead, or replace the module with `modules` in defineNode. A program that needs the real machine can be tested with defineSystem.';
+
+/** Delivers socket events as I/O callbacks of the node's loop. */
+function throughLoop(sockets: Sockets, loop: EventLoop): Sockets {
+  const defer = (getEvents: () => SocketEvents | undefined): SocketEvents => ({
+    data: (frame) => loop.post(() => getEvents()?.data(frame)),
+    close: (code) => loop.post(() => getEvents()?.close(code)),
+  });
+  return {
+    listen: (service, accept) =>
+      sockets.listen(service, (from, socket) => {
+        let events: SocketEvents | undefined;
+        loop.post(() => (events = accept(from, socket)));
+        return defer(() => events);
+      }),
+    connect: (to, service, events) =>
+      sockets.connect(to, service, {
+        ...defer(() => events),
+        open: () => loop.post(() => events.open()),
+      }),
+  };
+}

@@ -1,0 +1,397 @@
+// Each probe runs in real Node.js and in a simulated node, and must give the same result.
+import { execa } from 'execa';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { Json } from '../../../core/json.ts';
+import { runNatively, runSimulated, simulateProbes } from './testing/cluster.ts';
+import type { Probe } from './testing/probe.ts';
+
+async function expectSame(probe: Probe): Promise<void> {
+  const expected = await runNatively(probe);
+  expect(expected).not.toBeNull();
+  expect(await runSimulated(probe)).toEqual(expected);
+}
+
+/** Schedules a callback, which records its label and schedules those of its children. */
+type Task = [how: 'tick' | 'promise' | 'microtask' | 'await' | 'immediate', children: Task[]];
+
+describe('the event loop of a simulated node', () => {
+  it('runs ticks, microtasks and immediates in the order of Node.js', async () => {
+    const { task } = fc.letrec<{ task: Task }>((tie) => ({
+      task: fc.tuple(
+        fc.constantFrom('tick', 'promise', 'microtask', 'await', 'immediate'),
+        fc.oneof({ maxDepth: 4 }, fc.constant<Task[]>([]), fc.array(tie('task'), { maxLength: 3 })),
+      ),
+    }));
+    const probe: Probe<Task[]> = (_, tasks) =>
+      new Promise((resolve) => {
+        const seen: string[] = [];
+        let pending = 0;
+        const schedulers = {
+          tick: (act: () => void) => process.nextTick(act),
+          promise: (act: () => void) => Promise.resolve().then(act),
+          microtask: queueMicrotask,
+          await: async (act: () => void) => {
+            await (async () => Promise.resolve())();
+            act();
+          },
+          immediate: setImmediate,
+        };
+        const schedule = (all: Task[], prefix: string): void => {
+          for (const [at, [how, children]] of all.entries()) {
+            pending++;
+            void schedulers[how](() => {
+              seen.push(`${prefix}${at} ${how}`);
+              schedule(children, `${prefix}${at}.`);
+              if (--pending === 0) resolve(seen);
+            });
+          }
+        };
+        schedule(tasks, '');
+      });
+    await fc.assert(
+      fc.asyncProperty(fc.array(task, { minLength: 2, maxLength: 6 }), async (tasks) => {
+        expect(await runSimulated(probe, tasks)).toEqual(await runNatively(probe, tasks));
+      }),
+      { numRuns: 40 },
+    );
+  });
+
+  const rules: Record<string, Probe> = {
+    'runs an immediate of an I/O callback before any timer': () =>
+      Promise.race([
+        new Promise((resolve) => setTimeout(resolve, 0, 'timer')),
+        new Promise((resolve) => setImmediate(resolve, 'immediate')),
+      ]),
+    'runs equal timers in order, each with its ticks and microtasks': () =>
+      new Promise((resolve) => {
+        const seen: string[] = [];
+        for (const name of ['a', 'b']) {
+          setTimeout(() => {
+            void Promise.resolve().then(() => seen.push(`${name} promise`));
+            process.nextTick(() => seen.push(`${name} tick`));
+            seen.push(name);
+          }, 2);
+        }
+        setTimeout(resolve, 2, seen);
+      }),
+    'treats an invalid delay as 1 ms': () =>
+      new Promise((resolve) => {
+        const seen: unknown[] = [];
+        for (const delay of [1, 0, undefined, 1.9])
+          setTimeout(() => seen.push(String(delay)), delay);
+        setTimeout(resolve, 1, seen);
+      }),
+    'does not run what was cleared, even in the same phase': () =>
+      new Promise((resolve) => {
+        const seen: string[] = [];
+        setImmediate(() => clearImmediate(immediate));
+        const immediate = setImmediate(() => seen.push('immediate'));
+        setTimeout(() => clearTimeout(Number(timeout)), 1);
+        const timeout = setTimeout(() => seen.push('timeout'), 1);
+        setTimeout(() => {
+          timeout.refresh();
+          setTimeout(resolve, 1, seen);
+        }, 1);
+      }),
+    'repeats an interval until it clears itself, and a timeout when it is refreshed': () =>
+      new Promise((resolve) => {
+        const counts = { interval: 0, timeout: 0 };
+        const interval = setInterval(() => {
+          if (++counts.interval < 3) return;
+          clearInterval(interval);
+          const timeout = setTimeout(
+            () => (++counts.timeout < 3 ? timeout.refresh() : resolve(counts)),
+            1,
+          );
+        }, 1);
+      }),
+    'continues a promise whose handler is a built-in function': async ({ require }) => {
+      const emitter = new (require('events'))();
+      const text = Promise.resolve('aGk=').then(atob);
+      // eslint-disable-next-line @typescript-eslint/unbound-method -- That is the case to test.
+      const bytes = await text.then(Buffer.from);
+      return [bytes.toString('hex'), await text.then(emitter.emit.bind(emitter, 'none'))];
+    },
+  };
+  it.each(Object.entries(rules))('%s', (_, probe) => expectSame(probe));
+});
+
+describe('the modules and globals of a simulated node', () => {
+  const probes: Record<string, Probe> = {
+    'timers/promises and AbortSignal': async ({ require }) => {
+      const timers = require('timers/promises');
+      const seen: unknown[] = [await timers.setTimeout(1, 'a'), await timers.setImmediate('b')];
+      for await (const value of timers.setInterval(1, 'c')) if (seen.push(value) === 4) break;
+      const signal = AbortSignal.any([new AbortController().signal, AbortSignal.timeout(1)]);
+      const error = (await timers
+        .setTimeout(5000, '', { signal })
+        .catch((each: unknown) => each)) as Error;
+      const slept = await require('util').promisify(setTimeout)(1, 'd');
+      return [
+        ...seen,
+        slept,
+        error.name,
+        (error.cause as Error).name,
+        error.cause instanceof Error,
+      ];
+    },
+    events: async ({ require }) => {
+      const Emitter = require('events');
+      function Old(this: object): void {
+        Reflect.apply(Emitter, this, []);
+      }
+      require('util').inherits(Old, Emitter);
+      const old = Reflect.construct(Old, []) as InstanceType<typeof Emitter>;
+      setImmediate(() => old.emit('done', 1, 2));
+      const done = await Emitter.once(old, 'done');
+      const error = new Error('unheard');
+      const thrown = await Promise.resolve()
+        .then(() => old.emit('error', error))
+        .catch((each: unknown) => each);
+      return [done, old.listenerCount('error'), thrown === error, old instanceof Emitter];
+    },
+    EventTarget: () => {
+      const target = new EventTarget();
+      const seen: unknown[] = [];
+      target.addEventListener('x', (event) => seen.push((event as CustomEvent).detail), {
+        once: true,
+      });
+      target.addEventListener('x', { handleEvent: (event) => event.preventDefault() });
+      const send = (detail: number) =>
+        target.dispatchEvent(new CustomEvent('x', { detail, cancelable: true }));
+      return [send(1), send(2), seen];
+    },
+    structuredClone: () => {
+      const shared = { bytes: Uint16Array.of(1, 300), at: new Date(5) };
+      const copy = structuredClone({ map: new Map([[1, shared]]), set: new Set([shared]), shared });
+      const { bytes, at } = copy.shared;
+      const isShared = copy.map.get(1) === copy.shared && copy.set.has(copy.shared);
+      return [isShared, copy.shared === shared, copy.map instanceof Map, [...bytes], at.getTime()];
+    },
+    'Buffer, and errors of built-in functions': () => {
+      const bytes = Buffer.concat([Buffer.from('é'), new TextEncoder().encode('x')]);
+      try {
+        return new URL('no scheme');
+      } catch (error) {
+        const kinds = [
+          error instanceof TypeError,
+          error instanceof Error,
+          error instanceof RangeError,
+        ];
+        return [bytes.toString('hex'), bytes instanceof Buffer, bytes instanceof Uint8Array, kinds];
+      }
+    },
+    'crypto and zlib': async ({ require }) => {
+      const { createHash, randomBytes, randomInt } = require('crypto');
+      const zlib = require('zlib');
+      const zipped = await require('util').promisify(zlib.gzip)('text');
+      return [
+        createHash('sha1').update('a').copy().update('b').digest('hex'),
+        Buffer.from(await crypto.subtle.digest('SHA-256', zipped.subarray(0, 2))).toString('hex'),
+        zlib.gunzipSync(zipped).toString(),
+        [randomBytes(3).length, randomInt(4, 5), crypto.randomUUID().replace(/[^-]/g, '.')],
+      ];
+    },
+    WebAssembly: async () => {
+      const { instance } = await WebAssembly.instantiate(
+        Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0),
+      );
+      return instance instanceof WebAssembly.Instance;
+    },
+    ws: async ({ require, hostName }) => {
+      const { WebSocket, WebSocketServer } = require('ws');
+      const { once } = require('events');
+      const server = new WebSocketServer({ host: hostName, port: 0 });
+      await once(server, 'listening');
+      const url = `ws://${hostName}:${(server.address() as { port: number }).port}/a?b`;
+      const seen: unknown[] = [];
+      server.on('connection', (socket, request) => {
+        socket.send(`${request.url} ${String(request.headers.token)}`);
+        socket.on('message', (data, binary) => socket.send(data, { binary }));
+      });
+      const client = new WebSocket(url, { headers: { Token: 't' } });
+      client.onmessage = ({ data }) =>
+        seen.push(typeof data === 'string' ? data : [...(data as Buffer)]);
+      await once(client, 'open');
+      client.send('é');
+      client.send(Uint8Array.of(1, 2));
+      client.ping('p');
+      seen.push(String(await once(client, 'pong')));
+      client.close(4000, 'bye');
+      seen.push(client.readyState, String(await once(client, 'close')));
+      const second = new WebSocket(url);
+      await once(second, 'open');
+      for (const each of server.clients) each.terminate();
+      seen.push(String(await once(second, 'close')));
+      await new Promise((resolve) => server.close(resolve));
+      const refused = new WebSocket(url);
+      refused.on('error', () => seen.push('error'));
+      seen.push(await new Promise((resolve) => refused.on('close', resolve)));
+      // Only the order of the pong among the messages is open.
+      return seen.map(String).sort();
+    },
+    fetch: async ({ serve }) => {
+      const origin = await serve(async (request) => {
+        const { pathname } = new URL(request.url);
+        if (pathname === '/never') await new Promise(() => undefined);
+        if (pathname === '/empty') return new Response(null, { status: 204 });
+        const echo = [request.method, request.headers.get('content-type'), await request.text()];
+        return Response.json(echo, { status: 409, headers: { 'X-Term': '3' } });
+      });
+      const response = await fetch(`${origin}/echo`, { method: 'PUT', body: 'é' });
+      const late = fetch(`${origin}/never`, { signal: AbortSignal.timeout(20) }).catch(
+        (error: unknown) => (error as Error).name,
+      );
+      return [
+        [response.ok, response.status, response.headers.get('x-term'), await response.json()],
+        await (await fetch(`${origin}/empty`)).text(),
+        await late,
+      ];
+    },
+  };
+  it.each(Object.entries(probes))('have %s', (_, probe) => expectSame(probe));
+
+  it('include every global of Node.js, if only to refuse it', async () => {
+    // A script from standard input would also have the modules as globals.
+    const script = 'console.log(Object.getOwnPropertyNames(globalThis).join())';
+    const source = `data:text/javascript,${script}`;
+    const { stdout } = await execa(process.execPath, ['--import', source, '/dev/null']);
+    const names = stdout.split(',');
+    expect(names).toContain('structuredClone');
+    const probe: Probe<string[]> = (_, all) => all.filter((name) => !(name in globalThis));
+    expect(await runSimulated(probe, names)).toEqual([]);
+  });
+});
+
+describe('the files of a simulated node', () => {
+  const path = fc.constantFrom('a', 'b', 'd', 'd/a', '/d/e/../b');
+  const text = fc.constantFrom('', 'x', 'long text');
+  const position = fc.option(fc.nat(12));
+  const handleCall = fc.oneof(
+    fc.tuple(fc.constant('write'), text, position),
+    fc.tuple(fc.constant('read'), fc.nat(5), position),
+    fc.tuple(fc.constantFrom('writeFile', 'appendFile'), text),
+    fc.tuple(fc.constant('truncate'), fc.nat(12)),
+    fc.constantFrom(['readFile', 'hex'], ['sync'], ['stat']),
+  );
+  const call = fc.oneof(
+    fc.tuple(fc.constantFrom('writeFile', 'appendFile'), path, text),
+    fc.tuple(fc.constant('readFile'), path, fc.constant('hex')),
+    fc.tuple(fc.constantFrom('unlink', 'readdir', 'stat', 'access'), path),
+    fc.tuple(
+      fc.constant('mkdir'),
+      fc.constantFrom('d', 'd/e'),
+      fc.record({ recursive: fc.boolean() }),
+    ),
+    fc.tuple(
+      fc.constant('rename'),
+      fc.constantFrom('a', 'b', 'd/a'),
+      fc.constantFrom('a', 'b', 'd/a'),
+    ),
+    fc.tuple(
+      fc.constant('open'),
+      fc.constantFrom('a', 'b'),
+      fc.constantFrom('r+', 'w+', 'wx+', 'a+'),
+      fc.array(handleCall, { maxLength: 5 }),
+    ),
+  );
+
+  type Call = [string, ...Json[]];
+  const probe: Probe<Call[]> = async ({ env }, calls) => {
+    const attempt = async (target: object, [name, ...args]: Call): Promise<unknown> => {
+      const method = Reflect.get(target, name) as (...args: unknown[]) => Promise<unknown>;
+      const buffer = Buffer.alloc(5);
+      const given =
+        name === 'read' ? [buffer, 0, ...args] : name === 'open' ? args.slice(0, 2) : args;
+      try {
+        const result = (await method.apply(target, given)) as Awaited<
+          ReturnType<typeof env.fs.stat>
+        >;
+        if (name === 'stat') return result.isFile() ? result.size : 'directory';
+        if (name === 'read') return [Reflect.get(result, 'bytesRead'), buffer.toString('hex')];
+        if (name !== 'open') return name === 'mkdir' ? null : result;
+        return await runAll(result, [...(args[2] as Call[]), ['close']]);
+      } catch (error) {
+        return (error as NodeJS.ErrnoException).code;
+      }
+    };
+    const runAll = async (target: object, all: Call[]): Promise<unknown[]> => {
+      const results = [];
+      for (const each of all) results.push(await attempt(target, each));
+      return results;
+    };
+    return runAll(env.fs, calls);
+  };
+
+  it('behave like real ones', async () => {
+    await fc.assert(
+      fc.asyncProperty(fc.array(call, { minLength: 5, maxLength: 20 }), async (given) => {
+        const calls = given as Call[];
+        expect(await runSimulated(probe, calls)).toEqual(await runNatively(probe, calls));
+      }),
+      { numRuns: 40 },
+    );
+  });
+
+  it('are also what node:fs uses', async () => {
+    const result = await runSimulated(async ({ require }) => {
+      await require('fs/promises').writeFile('a', 'text');
+      return require('util').promisify(require('fs').readFile)('/a', 'utf8');
+    });
+    expect(result).toBe('text');
+  });
+});
+
+describe('a simulated node refuses what would reach the real machine', () => {
+  // Each of these works in Node.js, without leaving this process or its temporary directory.
+  const uses: Record<string, Probe> = {
+    'used net.Socket': ({ require }) => new (require('net').Socket)().pending,
+    'used http.createServer': ({ require }) => require('http').createServer().listening,
+    'used dgram.createSocket': ({ require }) =>
+      typeof require('dgram').createSocket('udp4').close(),
+    'used dns.getServers': ({ require }) => typeof require('dns').getServers(),
+    'used child_process.spawnSync': ({ require }) =>
+      require('child_process').spawnSync('true').status,
+    'used worker_threads.MessageChannel': ({ require }) =>
+      typeof new (require('worker_threads').MessageChannel)(),
+    'used async_hooks.AsyncLocalStorage': ({ require }) =>
+      typeof new (require('async_hooks').AsyncLocalStorage)(),
+    'used fs.existsSync': ({ require }) => require('fs').existsSync('/'),
+    'used os.freemem': ({ require }) => require('os').freemem(),
+    'used process.cpuUsage': () => process.cpuUsage(),
+    'used performance.eventLoopUtilization': ({ require }) =>
+      require('perf_hooks').performance.eventLoopUtilization(),
+    'used crypto.generateKeyPairSync': ({ require }) =>
+      typeof require('crypto').generateKeyPairSync('ed25519'),
+    'used crypto.createHash().write': ({ require }) =>
+      require('crypto').createHash('sha1').write('a'),
+    'used crypto.subtle.generateKey': async () =>
+      (await crypto.subtle.generateKey({ name: 'HMAC', hash: 'SHA-1' }, false, ['sign'])).type,
+    'used zlib.createGzip': ({ require }) => require('zlib').createGzip().destroy().destroyed,
+    'used Blob': () => new Blob(['a']).text(),
+    'used ReadableStream': () => new ReadableStream().locked,
+    'used a body as a stream.getReader': () => typeof new Response('a').body?.getReader(),
+    'used Atomics.wait': () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 1),
+    'used captureRejections': ({ require }) =>
+      typeof new (require('events'))({ captureRejections: true }),
+    'used the option withFileTypes': ({ env }) =>
+      Reflect.apply(env.fs.readdir.bind(env.fs), null, ['/', { withFileTypes: true }]),
+    'used the option noServer': ({ require }) =>
+      new (require('ws').WebSocketServer)({ noServer: true }).clients.size,
+    'loaded yaml in a way that a bundler cannot follow': ({ require }) => typeof require('yaml'),
+    'connected to null, which is not a node': async () => (await fetch('data:,a')).text(),
+  };
+
+  it.each(Object.entries(uses))('%s', async (action, probe) => {
+    expect(await runNatively(probe)).not.toBeNull();
+    await expect(runSimulated(probe)).rejects.toThrow(`n1 ${action}`);
+  });
+
+  it('even if the program catches the error, and names the source line', async () => {
+    const run = simulateProbes(({ n2 }) => n2.ask(({ connectQuietly }) => connectQuietly()));
+    await expect(run).rejects.toThrow(
+      /^n2 used net\.connect, .*\n +at connectQuietly \(probe\.node\.ts:9:\d+\)\n/,
+    );
+  });
+});

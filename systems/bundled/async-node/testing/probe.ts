@@ -1,0 +1,17 @@
+import type { NodeEnv } from '../../../../bundled/async-node/env.ts';
+
+/** A function that is sent to a node as text, so it must not use the variables around it. */
+export type Probe<Input = never> = (context: ProbeContext, input: Input) => unknown;
+
+export interface ProbeContext {
+  readonly env: NodeEnv;
+  /** An object in the node's module. */
+  readonly memory: Record<string, unknown>;
+  readonly require: ((name: 'ws') => typeof import('ws')) & typeof process.getBuiltinModule;
+  readonly hostName: string;
+  /** Serves HTTP, and resolves with the origin. */
+  readonly serve: (handler: Parameters<NodeEnv['onFetch']>[0]) => Promise<string>;
+  /** Functions of the node's file, whose lines a stack trace must name. */
+  readonly connectQuietly: () => void;
+  readonly fail: () => never;
+}

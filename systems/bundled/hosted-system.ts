@@ -1,0 +1,77 @@
+import type { SimulatedSystemDefinition } from '../../bundled/protocols/custom/define-protocol.ts';
+import type { PortSpec, SimulationSupport, System } from '../../core/system.ts';
+import { hashSourceFile } from '../custom/source-file.ts';
+import { createRespClient } from '../resp/client.ts';
+import { toInvocation } from '../resp/invocations.ts';
+import { describeSettings } from './custom-simulation.ts';
+import {
+  type ServerProgram,
+  buildServerCommand,
+  inspectNode,
+  openNode,
+  serverPorts,
+} from './server-program.ts';
+
+type Definition = SimulatedSystemDefinition<unknown, unknown> & {
+  readonly name: string;
+  readonly status?: unknown;
+};
+
+/** How dtest runs one kind of user's code. */
+interface Hosting {
+  readonly takesInvocations: boolean;
+  readonly simulation: SimulationSupport;
+  readonly program: ServerProgram;
+  /** In addition to those of the bundled server. */
+  readonly ports?: readonly PortSpec[];
+  /** The code that a real node needs, by relative path, because a container has no other access to it. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The one of those files that the program loads. */
+  readonly main: string;
+}
+
+/** The subdirectory of `dataDir` that holds the code. */
+const codeDirectory = 'protocol';
+
+/** Creates a `System` whose nodes are a user's code, which the bundled server runs in every world. */
+export function createHostedSystem(definition: Definition, path: string, hosting: Hosting): System {
+  const { name, summary, nodes = 3, workloads = [], operations = ['read', 'write'] } = definition;
+  const files = Object.entries(hosting.files).map(
+    ([file, text]) => [`${codeDirectory}/${file}`, text] as const,
+  );
+  return {
+    name,
+    summary: summary ?? `A custom protocol, ${path}.`,
+    file: hashSourceFile(path),
+    driver: {
+      operations,
+      connect: (node, { timeoutMs, clock, name: client }) =>
+        createRespClient({
+          open: (withinMs) => openNode(node, withinMs, client),
+          clock,
+          timeoutMs,
+          ...(hosting.takesInvocations && { operation: toInvocation }),
+        }),
+      inspect: inspectNode,
+    },
+    traits: {
+      defaultNodes: nodes,
+      statesNodes: definition.nodes !== undefined,
+      hasNoLeader: definition.status === undefined,
+    },
+    extensions: { workloads },
+    settings: describeSettings(name, definition),
+    simulation: hosting.simulation,
+    launch: {
+      ports: [...serverPorts, ...(hosting.ports ?? [])],
+      image: { kind: 'bundled' },
+      command: (place, settings) =>
+        buildServerCommand(
+          hosting.program,
+          { protocol: name, place, settings, seed: 1 },
+          `${place.dataDir}/${codeDirectory}/${hosting.main}`,
+        ),
+      files: () => Object.fromEntries(files),
+    },
+  };
+}
