@@ -120,10 +120,10 @@ function listRestartSteps(turns: readonly Turn[], scene: Scene): Candidate[] {
       (!isOnScene || restart === undefined || (lost.length === 0 && !hasLog))
     )
       return [];
+    // A node that describes no state may have lost anything.
+    const same = Object.keys(state).length > 1 ? ' with the same durable state' : '';
     const difference =
-      lost.length === 0
-        ? 'the same durable state'
-        : `another state: ${formatChanges(lost, scene.focus)}`;
+      lost.length === 0 ? same : ` with another state: ${formatChanges(lost, scene.focus)}`;
     const log = [...turn.log, ...(restart?.log ?? [])].slice(0, 3);
     return [
       {
@@ -133,7 +133,7 @@ function listRestartSteps(turns: readonly Turn[], scene: Scene): Candidate[] {
         who: node,
         nodes: [node],
         label: exit,
-        text: `${node}${formatRole(state)} stops: ${shorten(exit, 300)}${restart === undefined ? '' : `; it restarts at ${formatSeconds(restart.timeNs)} with ${difference}`}`,
+        text: `${node}${formatRole(state)} stops: ${shorten(exit, 300)}${restart === undefined ? '' : `; it restarts at ${formatSeconds(restart.timeNs)}${difference}`}`,
         ...(log.length > 0 && { log }),
         weight:
           (isOnScene ? weights.suspect : weights.context) +

@@ -78,8 +78,9 @@ export function createFileSystem(options: FileSystemOptions): SystemCalls {
     },
     rename(from, to) {
       if (isDirectory(from)) fail('ENOTSUP', from);
-      assertFile(from);
+      assertParent(from);
       assertParent(to);
+      assertFile(from);
       if (isDirectory(to)) fail('EISDIR', to);
       drive.rename(from, to);
       onFileChange?.('renamed', `${from} to ${to}`);

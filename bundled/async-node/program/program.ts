@@ -134,7 +134,7 @@ function toDescriber(
   const reader = stateReaders.find((name) => definition[name] !== undefined);
   if (reader === undefined) return undefined;
   return refuse(
-    `has \`${reader}\`, but its \`main\` did not return a function that describes the state`,
+    `has \`${reader}\` without a function that describes its state as the result of \`main\``,
   );
 }
 

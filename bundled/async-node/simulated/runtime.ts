@@ -158,7 +158,8 @@ class SimulatedRuntime implements Runtime {
       .mapStacks(stack)
       .split('\n')
       .slice(1, 1 + maxFrames);
-    this.#fatal = new UnsupportedUse([what, ...frames, advice].join('\n'));
+    const place = frames.map((frame) => `, ${frame.trim()}`).join('');
+    this.#fatal = new UnsupportedUse(`${what}${place}. ${advice}`);
     this.#machine.abort(this.#fatal);
   }
 }
@@ -169,9 +170,9 @@ function describeError(error: unknown): string {
 }
 
 const noPaths = { __filename: '', __dirname: '' };
-const maxFrames = 5;
+const maxFrames = 3;
 const advice =
-  'Use what `env` offers instead, or replace the module with `modules` in defineNode. A program that needs the real machine can be tested with defineSystem.';
+  'Use `env` instead, replace the module with `modules`, or test a program that needs the real machine with defineSystem';
 
 /** Delivers socket events as I/O callbacks of the node's loop. */
 function throughLoop(sockets: Sockets, loop: EventLoop): Sockets {

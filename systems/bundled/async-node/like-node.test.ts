@@ -391,7 +391,7 @@ describe('a simulated node refuses what would reach the real machine', () => {
   it('even if the program catches the error, and names the source line', async () => {
     const run = simulateProbes(({ n2 }) => n2.ask(({ connectQuietly }) => connectQuietly()));
     await expect(run).rejects.toThrow(
-      /^n2 used net\.connect, .*\n +at connectQuietly \(probe\.node\.ts:9:\d+\)\n/,
+      /^n2 used net\.connect, .*, at connectQuietly \(probe\.node\.ts:9:\d+\)/,
     );
   });
 });

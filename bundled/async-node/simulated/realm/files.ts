@@ -56,11 +56,14 @@ export function createFiles(host: Host, refuse: Platform['refuse']): NodeFiles {
       });
     };
   const mkdir = (path: string, recursive: boolean): void => {
-    if (recursive && path !== '/') mkdir(posix.dirname(path), true);
     try {
       files.mkdir(path);
     } catch (error) {
-      if (!recursive || !files.stat(path).isDirectory) throw error;
+      const { code } = error as NodeJS.ErrnoException;
+      if (recursive && code === 'ENOENT') {
+        mkdir(posix.dirname(path), true);
+        files.mkdir(path);
+      } else if (!recursive || code !== 'EEXIST' || !files.stat(path).isDirectory) throw error;
     }
   };
   const members = {
