@@ -16,10 +16,10 @@ export function createRequire(
   const { refuse, requireBuiltin } = platform;
   const standIns: Readonly<Record<string, () => unknown>> = {
     dtest: () => createDtestModule(refuse),
-    ws: () => createWsModule({ ...network, Emitter: require('events') as never }, refuse),
+    ws: () => createWsModule({ ...network, Emitter: requireModule('events') as never }, refuse),
     fs: () => createFsModule(platform.fs, refuse),
     'fs/promises': () => platform.fs,
-    module: () => refuseOtherMembers({ createRequire: () => require }, 'module', refuse),
+    module: () => refuseOtherMembers({ createRequire: () => requireModule }, 'module', refuse),
   };
   const load = (name: string): unknown => {
     if (Object.hasOwn(standIns, name)) return standIns[name]?.();
@@ -35,12 +35,12 @@ export function createRequire(
     return requireBuiltin(name) ?? refuse(`loaded ${name} in a way that a bundler cannot follow`);
   };
   const cache = new Map<string, unknown>();
-  const require = (specifier: string): unknown => {
+  const requireModule = (specifier: string): unknown => {
     const name = specifier.replace(/^node:/u, '');
     if (!cache.has(name)) cache.set(name, load(name));
     return cache.get(name);
   };
-  return Object.assign(require, { resolve: createRefused('require.resolve', refuse) });
+  return Object.assign(requireModule, { resolve: createRefused('require.resolve', refuse) });
 }
 
 /** dtest has already validated the definitions, and only it uses the workloads and checkers. */

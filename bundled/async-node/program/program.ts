@@ -30,10 +30,10 @@ export function startProgram(platform: Platform, bundle: Bundle): Program {
     env.nodes.includes(hostname)
       ? hostname
       : platform.refuse(`connected to ${origin}, which is not a node`);
-  const require = createRequire(platform, { connections: env, findNode });
-  installNetworkGlobals(createFetch(env, findNode), require);
+  const requireModule = createRequire(platform, { connections: env, findNode });
+  installNetworkGlobals(createFetch(env, findNode), requireModule);
   const exports: { default?: Definition } = {};
-  bundle(exports, require, { __filename: '/node.js', __dirname: '/' });
+  bundle(exports, requireModule, { __filename: '/node.js', __dirname: '/' });
   const definition = exports.default as Definition;
 
   let describe: (() => unknown) | undefined;
@@ -98,10 +98,10 @@ function createEnv(platform: Platform, handlers: Handlers): NodeEnv {
   };
 }
 
-function installNetworkGlobals(fetch: typeof globalThis.fetch, require: Require): void {
+function installNetworkGlobals(fetch: typeof globalThis.fetch, requireModule: Require): void {
   let Standard: WebSocketClass | undefined;
   const createStandard = (): WebSocketClass =>
-    class WebSocket extends (require('ws') as WebSocketClass) {
+    class WebSocket extends (requireModule('ws') as WebSocketClass) {
       constructor(...args: ConstructorParameters<WebSocketClass>) {
         super(...args);
         // Unlike that of `ws`, an error of the standard class does not need a listener.
