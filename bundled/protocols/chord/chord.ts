@@ -95,9 +95,11 @@ function init({
     looks: [],
     counters: { deaths: 0, joins: 0, predecessorChanges: 0, successorChanges: 0, reunions: 0 },
   };
-  if (!isFirstLife) return state;
+  // A single node has no ring to join, and no second ring to look for.
+  const isAlone = nodes.length === 1;
+  if (!isFirstLife && !isAlone) return state;
   createRing(state, nowMs);
-  state.placeAtMs = nowMs + rng.int(0, 10_000);
+  state.placeAtMs = isAlone ? Infinity : nowMs + rng.int(0, 10_000);
   return state;
 }
 

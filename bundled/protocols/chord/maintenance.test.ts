@@ -33,3 +33,11 @@ function restartInTurn(gapMs: number) {
 it.each([0, 100, 180, 380, 980])('nodes that all restart %i ms apart form a ring', (gapMs) => {
   expect(restartInTurn(gapMs)).toEqual(['settled', 'settled', 'settled']);
 });
+
+it('a single node that restarts forms a ring, and then waits for a later time', () => {
+  const options = { self: 'n1', nodes: ['n1'], seed: 1, nowMs: 0, settings: {} };
+  const state = chord.init({ ...options, isFirstLife: false });
+  for (let nowMs = 0; nowMs <= 15_000; nowMs += 100) chord.step(state, { kind: 'tick' }, nowMs);
+  expect(chord.standing(state)).toBe('settled');
+  expect(chord.wakeAt(state)).toBeGreaterThan(15_000);
+});

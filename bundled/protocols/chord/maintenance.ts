@@ -24,8 +24,8 @@ export const fingerCount = 53;
  */
 export function lookUpSelf(context: StepContext): void {
   const { state, nowMs } = context;
-  const { place, settings, missing, nodes, self } = state;
-  if (place === 'out' || nowMs < state.placeAtMs || nodes.length === 1) return;
+  const { place, settings, missing, self } = state;
+  if (place === 'out' || nowMs < state.placeAtMs) return;
   const isStable = place === 'in' && missing.length === 0;
   state.placeAtMs = nowMs + (isStable ? idleIntervalMs : repairIntervalMs);
   const purpose = place === 'in' ? 'reunite' : 'join';
