@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { expect, it } from 'vitest';
+import { getBundledSystem } from '../../api/registry/find-system.ts';
 import type { Clock } from '../../core/clock.ts';
 import type { Cluster, Node } from '../../core/cluster.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
@@ -58,4 +59,14 @@ it('a missing leader is reported only if the system reports leaders', async () =
   await using server = await oddServer();
   const error = await obstacle(server.node, { leader: 'GET /say/200?{"leader":null} -> leader' });
   expect(String(error)).toContain('to follow one leader within 60 s');
+});
+
+it('a system without a leader is not told to follow one, whatever roles it reports', async () => {
+  const chord = getBundledSystem('chord');
+  const inspect = ({ id }: Node) => Promise.resolve({ id, role: 'candidate', term: 0 } as const);
+  const system = { ...chord, driver: { ...chord.driver, inspect } };
+  const cluster = { nodes: [nodeAt(1)] } as unknown as Cluster;
+  await expect(waitForReadiness({ system, clock: hastyClock() }, cluster, {})).rejects.toThrow(
+    'expected every node to be ready within 60 s of the start, got: n1: not ready',
+  );
 });

@@ -49,6 +49,7 @@ export async function waitForReadiness(
   cluster: Cluster,
   { signal, onUnready }: ReadinessListener,
 ): Promise<void> {
+  const hasLeader = system.traits?.hasNoLeader !== true;
   const startNs = clock.nowNs();
   const nowNs = (): number => clock.nowNs() - startNs;
   await using observer = observe({ cluster, system, clock, nowNs, intervalMs: pollIntervalMs });
@@ -57,10 +58,11 @@ export async function waitForReadiness(
     if (signal?.aborted === true) throw new Error(interruptedMessage);
     if (isSettled(statusSample)) return;
     await assertNoneExited(cluster, statusSample);
-    const wanted = reportsRoles(statusSample)
-      ? `follow one leader${isSharded(statusSample) ? ' per shard' : ''}`
-      : 'be ready';
-    const said = describeUnreadyNodes(statusSample, observer);
+    const wanted =
+      hasLeader && reportsRoles(statusSample)
+        ? `follow one leader${isSharded(statusSample) ? ' per shard' : ''}`
+        : 'be ready';
+    const said = describeUnreadyNodes(statusSample, observer, hasLeader);
     onUnready?.(`waiting for every node to ${wanted}; ${said}`, listUnavailableNodes(statusSample));
     if (nowNs() > readyDeadlineMs * 1e6) {
       const seconds = readyDeadlineMs / 1000;
@@ -107,10 +109,12 @@ export async function waitForRecovery(
     if (supervision?.signal.aborted === true) return String(supervision.signal.reason);
     if (isLate) {
       const seconds = recoveryTimeoutMs / 1000;
-      const missing = observer.statusSamples.some(reportsRoles)
-        ? 'did not follow one leader'
-        : 'were not all ready';
-      return `${seconds} s after all faults were healed, the nodes still ${missing} (${formatSample(statusSample)})`;
+      const hasLeader = test.system.traits?.hasNoLeader !== true;
+      const missing =
+        hasLeader && observer.statusSamples.some(reportsRoles)
+          ? 'did not follow one leader'
+          : 'were not all ready';
+      return `${seconds} s after all faults were healed, the nodes still ${missing} (${formatSample(statusSample, hasLeader)})`;
     }
     await clock.sleep(pollIntervalMs);
   }
@@ -141,9 +145,9 @@ function reportsRoles({ statuses }: StatusSample): boolean {
  * Formats a sample: `n1: follower, term 2, follows n2; n2: no answer`. Campaigns group failures by
  * this text.
  */
-function formatSample({ statuses }: StatusSample): string {
+function formatSample({ statuses }: StatusSample, hasLeader: boolean): string {
   const said = Object.entries(statuses).map(
-    ([id, status]) => `${id}: ${status === null ? 'no answer' : formatStatus(status)}`,
+    ([id, status]) => `${id}: ${status === null ? 'no answer' : formatStatus(status, hasLeader)}`,
   );
   return said.join('; ');
 }
@@ -152,16 +156,23 @@ function formatSample({ statuses }: StatusSample): string {
  * Groups the nodes by why they are not ready, as in `n1, n2: GET /health: 503`. An error in the
  * system file affects them all.
  */
-function describeUnreadyNodes({ statuses }: StatusSample, { silence }: Observer): string {
+function describeUnreadyNodes(
+  { statuses }: StatusSample,
+  { silence }: Observer,
+  hasLeader: boolean,
+): string {
   const nodesBy = new Map<string, NodeId[]>();
   for (const [id, status] of Object.entries(statuses)) {
-    const said = status === null ? messageOf(silence(id)) : formatStatus(status);
+    const said = status === null ? messageOf(silence(id)) : formatStatus(status, hasLeader);
     nodesBy.set(said, [...(nodesBy.get(said) ?? []), id]);
   }
   return [...nodesBy].map(([said, nodes]) => `${nodes.join(', ')}: ${said}`).join('; ');
 }
 
-function formatStatus({ role, term, leader = 'none', obstacle, shards }: NodeStatus): string {
+function formatStatus(
+  { role, term, leader = 'none', obstacle, shards }: NodeStatus,
+  hasLeader: boolean,
+): string {
   if (obstacle !== undefined) return obstacle;
   if (shards !== undefined) {
     const views = Object.entries(shards).map(
@@ -169,5 +180,6 @@ function formatStatus({ role, term, leader = 'none', obstacle, shards }: NodeSta
     );
     return views.join(', ') || 'knows no shard';
   }
-  return role === 'equal' ? 'ready' : `${role}, term ${term}, follows ${leader}`;
+  if (role === 'equal') return 'ready';
+  return hasLeader ? `${role}, term ${term}, follows ${leader}` : 'not ready';
 }
