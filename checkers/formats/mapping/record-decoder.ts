@@ -232,5 +232,9 @@ function listEventFields({ shape, dialect }: Layout): readonly string[] {
 function expectKey(key: Json | undefined, { where }: HistoryRecord): Key | undefined {
   if (typeof key === 'string' || typeof key === 'number') return key;
   if (key === undefined) return undefined;
-  throw new BadInput(where, 'a key that is a number or a string', JSON.stringify(key));
+  throw new BadInput(
+    where,
+    'a key that is a number or a string (--write-mapping can convert it)',
+    JSON.stringify(key),
+  );
 }
