@@ -94,7 +94,7 @@ class SimulatedRuntime implements Runtime {
       isProcessMethod: (name) => typeof Reflect.get(process, name) === 'function',
       print: (line) => machine.print(scripts.mapStacks(line)),
       refuse: (action, stack) =>
-        this.#refuse(`${self} ${action}, which the simulator does not support`, stack),
+        this.#refuse(`${self} ${action}, which the simulator does not support`, stack, advice),
       crash: (error) => this.#crash(error),
     };
     routeRejections((context as typeof globalThis).Promise.prototype, (reason, promise) =>
@@ -108,7 +108,16 @@ class SimulatedRuntime implements Runtime {
       const { handlers, start } = realm.install(host);
       this.#handlers = handlers;
       const bundle = scripts.program.runInContext(context) as Bundle;
-      this.program = start((...args) => this.#load(self, () => bundle(...args)));
+      // Node.js has already loaded the same modules.
+      const program = start((...args) =>
+        this.#require(`${self} could not load its modules in the simulator`, () => bundle(...args)),
+      );
+      const undescribed = `${self} could not describe its state`;
+      this.program = {
+        ...program,
+        status: () => this.#require(undescribed, () => program.status()),
+        inspect: () => this.#require(undescribed, () => structuredClone(program.inspect())),
+      };
     });
   }
 
@@ -122,17 +131,14 @@ class SimulatedRuntime implements Runtime {
     return this.#loop.wakeAt();
   }
 
-  /** Node.js has loaded the same modules, so an error here is not the program's bug. */
-  #load(self: string, evaluate: () => void): void {
+  /** Runs code of the program whose failure says nothing about the system, and so has no verdict. */
+  #require<Result>(failure: string, act: () => Result): Result {
     try {
-      evaluate();
+      return act();
     } catch (error) {
-      const [message, ...frames] = describeError(error).split('\n');
-      this.#refuse(
-        `${self} could not load its modules in the simulator: ${message}`,
-        ['', ...frames].join('\n'),
-      );
-      throw error;
+      const stack = describeError(error);
+      this.#refuse(`${failure}: ${stack.split('\n', 1).join()}`, stack);
+      throw this.#fatal as Error;
     }
   }
 
@@ -152,14 +158,15 @@ class SimulatedRuntime implements Runtime {
     this.#fatal ??= Object.assign(new Error(), { stack });
   }
 
-  #refuse(what: string, stack: string): void {
+  #refuse(what: string, stack: string, remedy = ''): void {
     if (this.#fatal !== undefined) return;
     const frames = this.#scripts
       .mapStacks(stack)
       .split('\n')
-      .slice(1, 1 + maxFrames);
+      .filter((line) => line.trimStart().startsWith('at '))
+      .slice(0, maxFrames);
     const place = frames.map((frame) => `, ${frame.trim()}`).join('');
-    this.#fatal = new UnsupportedUse(`${what}${place}. ${advice}`);
+    this.#fatal = new UnsupportedUse(`${what}${place}${remedy}`);
     this.#machine.abort(this.#fatal);
   }
 }
@@ -172,7 +179,7 @@ function describeError(error: unknown): string {
 const noPaths = { __filename: '', __dirname: '' };
 const maxFrames = 3;
 const advice =
-  'Use `env` instead, replace the module with `modules`, or test a program that needs the real machine with defineSystem';
+  '. Use `env` instead, replace the module with `modules`, or test a program that needs the real machine with defineSystem';
 
 /** Delivers socket events as I/O callbacks of the node's loop. */
 function throughLoop(sockets: Sockets, loop: EventLoop): Sockets {

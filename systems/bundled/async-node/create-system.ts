@@ -54,7 +54,7 @@ function toFiles({ code, map }: BundleSource, path: string): Readonly<Record<str
 
 /** Returns a copy of the state that a node describes, or undefined while its `main` runs. */
 function describe(node: unknown): unknown {
-  return structuredClone((node as AsyncNodeState).runtime?.program?.inspect());
+  return (node as AsyncNodeState).runtime?.program?.inspect();
 }
 
 /** Makes the user's functions read the described state of a node instead of its runtime. */
