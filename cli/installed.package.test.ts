@@ -255,6 +255,18 @@ describe('every command and entry point of the tarball', () => {
     }
   });
 
+  it('an async node asks for the bundler, and then runs in the simulator and natively', async () => {
+    cpSync(
+      join(root, 'systems/bundled/async-node/testing/relay.node.js'),
+      join(cwd, 'relay.node.js'),
+    );
+    const line = 'run --system relay.node.js -t 1s --rate 30 --nemesis none --world';
+    await dtest(`${line} sim`, [254]);
+    await install(cwd, 'rolldown');
+    for (const world of ['sim', 'local'])
+      expect(await dtest(`${line} ${world}`)).toMatch(/^✓ VALID/);
+  });
+
   it('run partitions nodes in network namespaces', async () => {
     const line = 'run -w local -n 3 -t 2s --nemesis partition --nemesis-interval 500ms --json';
     const stdout = await dtest(line, [0, 2], { DTEST_LOCAL_NETWORK: 'namespaces' });
@@ -323,8 +335,9 @@ describe('every command and entry point of the tarball', () => {
     const notLoaded = findEntryPoints(root).filter(
       (path) => !loaded.includes(`/dist/${path.replace(/\.ts$/, '.js')}\n`),
     );
-    // Browsers run these two, and the tests above have found them in pages.
+    // The first is bundled into simulated nodes. Browsers run the others, which the tests above have found in pages.
     expect(notLoaded).toEqual([
+      'bundled/async-node/simulated/realm/main.ts',
       'cli/serve/server/pages/scripts/main.ts',
       'reports/page/scripts/main.ts',
     ]);

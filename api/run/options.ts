@@ -31,7 +31,7 @@ export const runOptions = describeFallbacks({
     group: 'System',
     valueName: 'NAME',
     description:
-      'System under test: a name from `dtest list systems`, a system file, or maelstrom:COMMAND.',
+      'System under test: a name from `dtest list systems`, the file of a system, protocol or async node, or maelstrom:COMMAND.',
     campaign: 'none',
     format: formatSystemFlag,
   },

@@ -31,7 +31,8 @@ async function dtest(...args: readonly string[]) {
 }
 
 const briefly = ['--time', '1s', '--rate', '30', '--nemesis', 'none'];
-const yjs = join(import.meta.dirname, '../../examples/async-node/yjs.node.ts');
+const root = join(import.meta.dirname, '../..');
+const yjs = join(root, 'examples/async-node/yjs.node.ts');
 
 it('a campaign accepts Yjs, and finds a reused client ID that its seed reproduces', async () => {
   const options = [
@@ -73,41 +74,10 @@ it('a campaign accepts Yjs, and finds a reused client ID that its seed reproduce
   expect((await dtest('replay', 'latest')).notes).toEqual(['the same history, byte for byte']);
 });
 
-// n1 keeps a register in a file. The others reach it by fetch to read, and by a WebSocket to write.
-const relay = `
-  async main(env) {
-    let queue = Promise.resolve();
-    const apply = ({ op, key, value }) => (queue = queue.then(async () => {
-      if (op === 'read') return JSON.parse(await readFile('k' + key, 'utf8').catch(() => 'null'));
-      await writeFile('k' + key, JSON.stringify(value));
-      console.log('stored', value);
-      return null;
-    }));
-    env.onFetch(async (request) => Response.json(await apply(await request.json())));
-    new WebSocketServer({ port: 81 }).on('connection', (socket) =>
-      socket.on('message', async (data) => socket.send(JSON.stringify(await apply(JSON.parse(data))))));
-    env.serve(async (operation) => {
-      const body = JSON.stringify(operation);
-      if (operation.op === 'read') return (await fetch('http://n1/', { method: 'POST', body })).json();
-      const socket = new WebSocket('ws://n1:81');
-      socket.onopen = () => socket.send(body);
-      await once(socket, 'message');
-      socket.close();
-    });
-  }`;
-const relayImports = `
-  import { once } from 'node:events';
-  import { readFile, writeFile } from 'node:fs/promises';
-  import { WebSocketServer } from 'ws';`;
-
 it.each(['sim', 'local'])(
   'connections, files and the console work in the world %s',
   async (world) => {
-    save(
-      'node_modules/ws/index.js',
-      'exports.WebSocketServer = "only for the import by dtest itself";',
-    );
-    const file = saveNode('relay', relay, relayImports);
+    const file = join(root, 'systems/bundled/async-node/testing/relay.node.js');
     const { valid, reason, path } = await dtest(
       'run',
       '--system',

@@ -187,7 +187,7 @@ export function listWriterSteps(
   return decay(steps, 12);
 }
 
-/** Describes the faults that affected a node at a time: `cut off`, or `restarted 0.2 s earlier`. */
+/** Describes the faults that affected a node at a time: `cut off`, or `restarted at 4.2 s`. */
 export function describeAffliction(
   { faults, fromNs }: Scene,
   node: string,
@@ -203,6 +203,6 @@ export function describeAffliction(
   const isRecent = restartNs !== undefined && restartNs > Math.min(fromNs, timeNs - 3e9);
   return [
     ...active.map(({ begin }) => `target of the ${begin.fault} fault`),
-    ...(isRecent ? [`restarted ${formatSeconds(timeNs - restartNs)} earlier`] : []),
+    ...(isRecent ? [`restarted at ${formatSeconds(restartNs)}`] : []),
   ];
 }

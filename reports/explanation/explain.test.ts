@@ -54,7 +54,7 @@ describe('an explanation on real processes', () => {
 
   it('has the restart, the first read that misses the element, and the nodes that keep it', () => {
     expect(explainLoss(restart)).toMatch(
-      /add 5 on n1.*has 5.*kill of n1.*restarted at 3\.000 s.*on n1 \(restarted 1\.500 s earlier\).*the first of the reads that miss 5.*later reads that have 5: all on n2; none on n1/u,
+      /add 5 on n1.*has 5.*kill of n1.*restarted at 3\.000 s.*on n1 \(restarted at 3\.000 s\).*the first of the reads that miss 5.*later reads that have 5: all on n2; none on n1/u,
     );
   });
 

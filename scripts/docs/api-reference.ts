@@ -21,12 +21,12 @@ const sections: readonly (readonly [title: string, paths: RegExp])[] = [
   ['Campaigns', /^(reports\/)?campaign\//],
   ['Benchmarks', /^(benchmark|reports\/comparison)\//],
   ['Defining faults', /nemesis|faults\/|cluster\.ts|real-node/],
-  ['Defining a system', /^systems\//],
+  ['Defining a system', /^systems\/|definite-failure/],
   [
     'Defining workloads, checkers and models',
     /workload|models\/|checker|core\/(generator|event|history|smoke-test)/,
   ],
-  ['Defining a protocol', /protocol/],
+  ['Defining a protocol or an async node', /protocol|async-node/],
   ['Configuration and utilities', /./],
 ];
 
