@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { commonPatterns } from '../../checkers/log-patterns.ts';
 import { assertKnown } from '../../core/nearest.ts';
@@ -14,6 +14,7 @@ import { nemeses } from '../../nemesis/index.ts';
 import { systems } from '../../systems/index.ts';
 import { ComposeError } from '../../systems/custom/compose/compose-error.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
+import { getErrorCode } from '../../systems/custom/outcomes.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { workloads } from '../../workloads/index.ts';
 import { UsageError, messageOf } from '../failure.ts';
@@ -45,12 +46,20 @@ export async function findSystem(given: string | SystemDefinition<unknown>): Pro
   const path = resolve(given);
   if (!existsSync(path)) throw new UsageError(`expected a system, found no file at ${given}`);
   return loadAndValidate(given, async () => {
-    const exported = await importFile(path);
+    const exported = await importFile(path).catch((error: unknown) => explainImport(path, error));
     if (!isHostedDefinition(exported)) return loadSystem(path);
     const system = hostedSystems.get(exported) ?? createHostedSystem(exported, path);
     hostedSystems.set(exported, system);
     return system;
   });
+}
+
+function explainImport(path: string, error: unknown): never {
+  const isMissingModule = getErrorCode(error).endsWith('MODULE_NOT_FOUND');
+  if (!isMissingModule || !readFileSync(path, 'utf8').includes('defineNode')) throw error;
+  throw new Error(
+    `${messageOf(error)}; \`modules\` applies only inside a node, so load a package that needs it with await import() in \`main\``,
+  );
 }
 
 type HostedDefinition = NodeDefinition<unknown, unknown> | ProtocolDefinition<unknown, unknown>;

@@ -6,7 +6,7 @@ export interface Runtime {
   /** Undefined until the bundle has been evaluated. */
   readonly program: Program | undefined;
   /** Delivers an input, if there is one, and may run what else is due. Throws if the program has crashed. */
-  advance(deliver: ((program: Program) => void) | undefined, nowMs: number): void;
+  advance(deliver: ((program: Program) => void) | undefined): void;
   wakeAt(): number;
 }
 
@@ -50,9 +50,9 @@ export function toAsyncProtocol<Machine>(
     attach(state, machine) {
       state.runtime = startRuntime(createOutputs(state, machine.wake), machine, state.options);
     },
-    step(state, input, nowMs) {
+    step(state, input) {
       state.isStepping = true;
-      state.runtime?.advance(toDelivery(input), nowMs);
+      state.runtime?.advance(toDelivery(input));
       state.isStepping = false;
       return state.effects.splice(0);
     },

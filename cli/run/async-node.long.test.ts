@@ -119,6 +119,28 @@ it('an invariant sees the described state, and the explanation quotes the consol
   ]);
 });
 
+it('the workload leader needs only a status', async () => {
+  const fields = (leaders: string) => `main: (env) => {
+      const isLeader = () => env.self === 'n1' || (${leaders}.includes(env.self) && performance.now() > 500);
+      return () => ({ role: isLeader() ? 'leader' : 'follower', leader: isLeader() ? undefined : 'n1', term: 1 });
+    }, status: (state) => state`;
+  const run = (name: string, leaders: string) =>
+    dtest(
+      'run',
+      'leader',
+      '--system',
+      saveNode(name, fields(leaders)),
+      '-w',
+      'sim',
+      '--settle',
+      '1s',
+      ...briefly,
+    );
+  const correct = await run('one-leader', '[]');
+  expect(correct.valid, correct.reason).toBe('valid');
+  expect((await run('two-leaders', `['n2']`)).valid).toBe('invalid');
+});
+
 it('replaced modules apply in packages too, and missing ones can be caught', async () => {
   save(
     'node_modules/speedy/index.js',

@@ -53,6 +53,7 @@ export function createHostedSystem(definition: Definition, path: string, hosting
           ...(hosting.takesInvocations && { operation: toInvocation }),
         }),
       inspect: inspectNode,
+      reportsLeader: definition.status !== undefined,
     },
     traits: {
       defaultNodes: nodes,

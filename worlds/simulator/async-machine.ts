@@ -16,6 +16,7 @@ export function createAsyncMachine(
   const { drive, health, incarnation, options } = state;
   const { id, simulation, conditions } = options;
   return {
+    nowMs: () => state.clock.nowMs(),
     wallMs: () => state.clock.wallMs(),
     sockets: options.connections.open(id),
     files: createFileSystem({

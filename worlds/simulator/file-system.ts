@@ -133,7 +133,9 @@ function openFile(options: FileSystemOptions, path: string, { truncates }: OpenM
   if (truncates) truncate(0);
   return {
     read: (position, length) => drive.readAt(file, position, length),
-    write: (position, bytes) => void (bytes.length > 0 && write(position, bytes)),
+    write(position, bytes) {
+      if (bytes.length > 0) write(position, bytes);
+    },
     truncate,
     sync() {
       if (!syncFile(drive, file, health)) fail('EIO', path);

@@ -61,7 +61,10 @@ export function startProgram(platform: Platform, bundle: Bundle): Program {
     status() {
       if (definition.status === undefined)
         return hasStarted || handlers.serve !== undefined ? { role: 'equal' } : {};
-      return describe === undefined ? {} : { role: 'equal', ...definition.status(describe()) };
+      if (describe === undefined) return {};
+      const status = definition.status(describe());
+      // Many libraries record the leader only on followers.
+      return { role: 'equal', ...status, ...(status.role === 'leader' && { leader: env.self }) };
     },
     inspect: () => describe?.(),
   };

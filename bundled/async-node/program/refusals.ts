@@ -11,9 +11,10 @@ const probes = new Set(['then', '__esModule', 'default']);
 export function createRefused(name: string, refuse: Refuse): object {
   const reject = (): never => refuse(`used ${name}`);
   // An arrow function could not be extended.
-  return new Proxy(function () {} as object, {
-    apply: reject,
-    construct: reject,
+  function refused(): never {
+    return reject();
+  }
+  return new Proxy(refused, {
     get(target, key): unknown {
       if (key === Symbol.toPrimitive) return reject;
       const isOrdinary = typeof key === 'symbol' || key in target || probes.has(key);

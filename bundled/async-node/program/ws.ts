@@ -13,7 +13,7 @@ import {
 
 interface ServerOptions {
   /** Without it, the server accepts connections to any port. */
-  readonly port?: number;
+  readonly port?: number | string;
   readonly path?: string;
   readonly noServer?: boolean;
   readonly verifyClient?: unknown;
@@ -66,7 +66,9 @@ export function createWsModule(
     close(onClose?: () => void): void {
       servers.delete(this);
       if (onClose !== undefined) this.once('close', onClose);
-      const check = (): void => void (this.clients.size === 0 && this.emit('close'));
+      const check = (): void => {
+        if (this.clients.size === 0) this.emit('close');
+      };
       for (const client of this.clients) client.once('close', check);
       process.nextTick(check);
     }
@@ -87,9 +89,10 @@ function serves({ port, path }: ServerOptions, url: URL): boolean {
 function accept(
   server: Server,
   connection: NodeConnection,
-  { url, protocols: [protocol = ''], headers }: Handshake,
+  { url, protocols, headers }: Handshake,
   WebSocket: WebSocketClass,
 ): void {
+  const [protocol = ''] = protocols;
   connection.send(protocol);
   const client = new WebSocket({ connection, protocol });
   server.clients.add(client);
@@ -98,9 +101,21 @@ function accept(
   const named = Object.entries(headers).map(
     ([name, value]) => [name.toLowerCase(), value] as const,
   );
+  const standard = {
+    host,
+    connection: 'Upgrade',
+    upgrade: 'websocket',
+    'sec-websocket-version': '13',
+    // Some servers use it to identify the client.
+    'sec-websocket-key': Buffer.from(crypto.getRandomValues(new Uint8Array(16))).toString('base64'),
+    ...(protocols.length > 0 && { 'sec-websocket-protocol': protocols.join() }),
+  };
+  const socket = { remoteAddress: connection.peer };
   server.emit('connection', client, {
+    method: 'GET',
     url: `${pathname}${search}`,
-    headers: { host, ...Object.fromEntries(named) },
-    socket: { remoteAddress: connection.peer },
+    headers: { ...standard, ...Object.fromEntries(named) },
+    socket,
+    connection: socket,
   });
 }

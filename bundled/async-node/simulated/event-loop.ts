@@ -19,6 +19,7 @@ export interface Immediate {
 }
 
 export interface EventLoopOptions {
+  readonly nowMs: () => number;
   /** Runs the node's microtasks. */
   readonly drain: () => void;
   /** Called with what a callback threw. It throws to end the step. */
@@ -32,8 +33,6 @@ export interface EventLoopOptions {
 const continueProbability = 0.9;
 
 export class EventLoop {
-  /** The monotonic time of the current step. It stands still while callbacks run. */
-  nowMs: number;
   readonly #options: EventLoopOptions;
   /** Latest first. Of two with the same deadline, the older one runs first. */
   readonly #timers: Timer[] = [];
@@ -42,15 +41,14 @@ export class EventLoop {
   #ticks: Callback[] = [];
   #isRunning = false;
 
-  constructor(nowMs: number, options: EventLoopOptions) {
-    this.nowMs = nowMs;
+  constructor(options: EventLoopOptions) {
     this.#options = options;
   }
 
   /** Starts or restarts a timer. */
   startTimer(timer: Timer): void {
     this.stopTimer(timer);
-    timer.dueMs = this.nowMs + timer.delayMs;
+    timer.dueMs = this.#options.nowMs() + timer.delayMs;
     this.#timers.splice(this.#countLater(timer.dueMs), 0, timer);
     this.#wakeIfIdle();
   }
@@ -76,9 +74,8 @@ export class EventLoop {
     if (this.#io.push(callback) === 1) this.#options.wake();
   }
 
-  /** Runs what is due at this time. The input counts as an I/O event. */
-  run(nowMs: number, input?: Callback): void {
-    this.nowMs = nowMs;
+  /** Runs what is due. The input counts as an I/O event. */
+  run(input?: Callback): void {
     this.#isRunning = true;
     this.#runTimers();
     const io = this.#io;
@@ -98,12 +95,15 @@ export class EventLoop {
 
   wakeAt(): number {
     // A time that has already come would ask for another step in the same instant.
-    if (this.#immediates.length > 0) return this.nowMs + 0.01;
+    if (this.#immediates.length > 0) return this.#options.nowMs() + 0.01;
     return this.#timers.at(-1)?.dueMs ?? Infinity;
   }
 
   #runTimers(): void {
-    for (let timer; (timer = this.#timers.at(-1)) !== undefined && timer.dueMs <= this.nowMs;) {
+    for (
+      let timer;
+      (timer = this.#timers.at(-1)) !== undefined && timer.dueMs <= this.#options.nowMs();
+    ) {
       if (timer.repeats) this.startTimer(timer);
       else this.stopTimer(timer);
       this.#call(timer.callback);

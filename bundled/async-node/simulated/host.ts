@@ -8,7 +8,7 @@ import type { SimulatedMachine } from './machine.ts';
  */
 export interface Host extends Pick<
   SimulatedMachine,
-  'wallMs' | 'files' | 'afterFileDelay' | 'print'
+  'nowMs' | 'wallMs' | 'files' | 'afterFileDelay' | 'print'
 > {
   readonly self: string;
   readonly loop: EventLoop;

@@ -2,6 +2,8 @@ import type { Sockets } from '../platform.ts';
 
 /** What the simulator gives one process of an async node. No callback runs after the process has exited. */
 export interface SimulatedMachine {
+  /** The monotonic clock. It stands still while callbacks run. */
+  readonly nowMs: () => number;
   /** Whole milliseconds since 1970. */
   readonly wallMs: () => number;
   readonly sockets: Sockets;

@@ -36,7 +36,7 @@ function stopIfUnused(): void {
 }
 
 /** Without a listener, Node.js prints a warning if a reported rejection is handled later. */
-function ignore(): void {}
+const ignore = (): void => undefined;
 
 function onRejection(reason: unknown, promise: Promise<unknown>): void {
   for (let each: unknown = promise; each !== null; each = Object.getPrototypeOf(each)) {

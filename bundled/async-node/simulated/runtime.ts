@@ -63,12 +63,13 @@ class SimulatedRuntime implements Runtime {
     scripts: Scripts,
     outputs: Outputs,
     machine: Attachment<SimulatedMachine>,
-    { self, seed, nowMs }: ProtocolOptions,
+    { self, seed }: ProtocolOptions,
   ) {
     this.#scripts = scripts;
     this.#machine = machine;
     const context = createContext(constants.DONT_CONTEXTIFY, { microtaskMode: 'afterEvaluate' });
-    const loop = new EventLoop(nowMs, {
+    const loop = new EventLoop({
+      nowMs: machine.nowMs,
       drain: () => {
         emptyScript.runInContext(context);
         if (this.#fatal !== undefined) throw this.#fatal;
@@ -90,7 +91,7 @@ class SimulatedRuntime implements Runtime {
       random: () => rng.float(),
       getGlobal: (name) => globalThis[name],
       globalClasses,
-      getModule: process.getBuiltinModule,
+      getModule: process.getBuiltinModule.bind(process),
       isProcessMethod: (name) => typeof Reflect.get(process, name) === 'function',
       print: (line) => machine.print(scripts.mapStacks(line)),
       refuse: (action, stack) =>
@@ -112,19 +113,19 @@ class SimulatedRuntime implements Runtime {
       const program = start((...args) =>
         this.#require(`${self} could not load its modules in the simulator`, () => bundle(...args)),
       );
-      const undescribed = `${self} could not describe its state`;
+      const failure = `${self} could not describe its state`;
       this.program = {
         ...program,
-        status: () => this.#require(undescribed, () => program.status()),
-        inspect: () => this.#require(undescribed, () => structuredClone(program.inspect())),
+        status: () => this.#require(failure, () => program.status()),
+        inspect: () => this.#require(failure, () => structuredClone(program.inspect())),
       };
     });
   }
 
-  advance(deliver: ((program: Program) => void) | undefined, nowMs: number): void {
+  advance(deliver: ((program: Program) => void) | undefined): void {
     listenForRejections();
     this.#machine.yieldToHost();
-    this.#loop.run(nowMs, deliver && (() => this.program && deliver(this.program)));
+    this.#loop.run(deliver && (() => this.program && deliver(this.program)));
   }
 
   wakeAt(): number {
@@ -179,7 +180,7 @@ function describeError(error: unknown): string {
 const noPaths = { __filename: '', __dirname: '' };
 const maxFrames = 3;
 const advice =
-  '. Use `env` instead, replace the module with `modules`, or test a program that needs the real machine with defineSystem';
+  '. Replace that module with `modules`, import another build of the package, or test the program as real processes with defineSystem';
 
 /** Delivers socket events as I/O callbacks of the node's loop. */
 function throughLoop(sockets: Sockets, loop: EventLoop): Sockets {

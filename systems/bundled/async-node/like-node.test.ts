@@ -193,6 +193,10 @@ describe('the modules and globals of a simulated node', () => {
         [randomBytes(3).length, randomInt(4, 5), crypto.randomUUID().replace(/[^-]/g, '.')],
       ];
     },
+    'the means by which Lodash finds util.types': () => {
+      const binding = Reflect.get(process, 'binding') as ((name: string) => object) | undefined;
+      return typeof (binding?.call(process, 'util') ?? {});
+    },
     WebAssembly: async () => {
       const { instance } = await WebAssembly.instantiate(
         Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0),
@@ -201,13 +205,14 @@ describe('the modules and globals of a simulated node', () => {
     },
     ws: async ({ require, hostName }) => {
       const { WebSocket, WebSocketServer } = require('ws');
-      const { once } = require('events');
+      const once = require('events').once.bind(null);
       const server = new WebSocketServer({ host: hostName, port: 0 });
       await once(server, 'listening');
       const url = `ws://${hostName}:${(server.address() as { port: number }).port}/a?b`;
       const seen: unknown[] = [];
       server.on('connection', (socket, request) => {
-        socket.send(`${request.url} ${String(request.headers.token)}`);
+        const { token, upgrade, 'sec-websocket-key': key } = request.headers;
+        socket.send([request.method, request.url, token, upgrade, key?.length].join());
         socket.on('message', (data, binary) => socket.send(data, { binary }));
       });
       const client = new WebSocket(url, { headers: { Token: 't' } });
@@ -377,7 +382,7 @@ describe('a simulated node refuses what would reach the real machine', () => {
     'used captureRejections': ({ require }) =>
       typeof new (require('events'))({ captureRejections: true }),
     'used the option withFileTypes': ({ env }) =>
-      Reflect.apply(env.fs.readdir.bind(env.fs), null, ['/', { withFileTypes: true }]),
+      Reflect.apply(env.fs.readdir.bind(env.fs), null, ['/', { withFileTypes: true }]) as unknown,
     'used the option noServer': ({ require }) =>
       new (require('ws').WebSocketServer)({ noServer: true }).clients.size,
     'loaded yaml in a way that a bundler cannot follow': ({ require }) => typeof require('yaml'),

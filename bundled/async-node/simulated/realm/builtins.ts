@@ -101,8 +101,8 @@ function createOs({ self }: Host): object {
   return {
     EOL: '\n',
     hostname: () => self,
-    platform: () => process.platform,
-    arch: () => process.arch,
+    platform: () => 'linux',
+    arch: () => 'x64',
     type: () => 'Linux',
     release: () => '6.0.0',
     endianness: () => 'LE',
@@ -145,7 +145,6 @@ function promisify(original: AnyFunction): AnyFunction {
     custom ??
     function (...args) {
       return new Promise((resolve, reject) => {
-        // eslint-disable-next-line @typescript-eslint/strict-boolean-expressions -- As in Node.js.
         original.call(this, ...args, (error: Error | null, value: unknown) =>
           error ? reject(error) : resolve(value),
         );

@@ -9,9 +9,9 @@ type Methods = Record<string, Method>;
 
 const locale = 'en-US';
 
-export function installClocks({ wallMs, loop }: Host, refuse: Platform['refuse']): void {
-  const startMs = loop.nowMs;
-  const performance = { timeOrigin: wallMs(), now: () => loop.nowMs - startMs };
+export function installClocks({ wallMs, nowMs }: Host, refuse: Platform['refuse']): void {
+  const startMs = nowMs();
+  const performance = { timeOrigin: wallMs(), now: () => nowMs() - startMs };
   const ignored = { mark: () => undefined, measure: () => undefined };
   Object.assign(globalThis, {
     Date: simulateDate(wallMs),

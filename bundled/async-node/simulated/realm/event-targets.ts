@@ -23,8 +23,9 @@ class Event {
     this.defaultPrevented = this.cancelable;
   }
 
-  /** An event of Node.js has only one target. */
-  stopPropagation(): void {}
+  stopPropagation(): void {
+    // An event of Node.js has only one target.
+  }
 
   stopImmediatePropagation(): void {
     this.cancelBubble = true;

@@ -44,7 +44,11 @@ export function installGlobals(host: Host, refuse: Platform['refuse']): void {
 }
 
 function borrowBuffer(Original: typeof Buffer): unknown {
-  const Borrowed = Object.assign(borrow(Original), borrowMembers(Original, Object.keys(Original)), {
+  // The real constructor would print its deprecation warning in dtest's own process.
+  function Buffer(source: number | string, ...rest: []): Uint8Array {
+    return typeof source === 'number' ? Original.alloc(source) : Original.from(source, ...rest);
+  }
+  const Borrowed = Object.assign(Buffer, borrowMembers(Original, Object.keys(Original)), {
     prototype: Original.prototype as unknown,
     // Uninitialized memory differs between runs.
     allocUnsafe: (size: number) => Original.alloc(size),
@@ -92,8 +96,8 @@ function removeBackgroundWork(refuse: Platform['refuse']): void {
       }
     },
     FinalizationRegistry: class FinalizationRegistry {
-      register(): void {}
-      unregister(): void {}
+      readonly register = (): void => undefined;
+      readonly unregister = (): boolean => false;
     },
   });
   for (const name of ['wait', 'waitAsync'])

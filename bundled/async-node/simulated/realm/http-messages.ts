@@ -21,7 +21,6 @@ function encodeBody(body: unknown): readonly [Uint8Array | null, string?] {
   return [new TextEncoder().encode(body as string), `${type};charset=UTF-8`];
 }
 
-// eslint-disable-next-line max-lines-per-function -- The classes share `refuse`.
 export function createHttpMessages(
   refuse: Platform['refuse'],
 ): Readonly<Record<'Request' | 'Response', unknown>> {

@@ -42,6 +42,8 @@ export function installProcess(
     stderr: output,
     // Only a child process has it.
     send: undefined,
+    // It is deprecated, so libraries such as Lodash look for it before they use it.
+    binding: undefined,
     cwd: () => '/',
     uptime: () => performance.now() / 1000,
     hrtime: createHrtime(host),
@@ -76,8 +78,8 @@ export function installProcess(
   };
 }
 
-function createHrtime({ loop }: Host): NodeJS.HRTime {
-  const bigint = (): bigint => BigInt(Math.round(loop.nowMs * 1e6));
+function createHrtime({ nowMs }: Host): NodeJS.HRTime {
+  const bigint = (): bigint => BigInt(Math.round(nowMs() * 1e6));
   const hrtime = ([seconds, nanoseconds] = [0, 0]): [number, number] => {
     const elapsedNs = bigint() - BigInt(seconds) * 1_000_000_000n - BigInt(nanoseconds);
     return [Number(elapsedNs / 1_000_000_000n), Number(elapsedNs % 1_000_000_000n)];
