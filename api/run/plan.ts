@@ -63,6 +63,11 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
       : 3 * progressBoundMs({ settings, timeoutMs });
   const nemesisIntervalMs = parseInterval(options) ?? pace?.intervalMs(timeMs) ?? defaultIntervalMs;
   const revision = options.revision ?? currentRevision;
+  if (world === 'sim' && system.simulation?.hasAsyncNodes && options.expectedExit?.length) {
+    throw new UsageError(
+      'expected --expected-exit with real processes; a simulated node may exit only after a disk error, so leave it out',
+    );
+  }
   const { faults, ...named } = chooseFaults(options, {
     parts: { workload, system },
     world,

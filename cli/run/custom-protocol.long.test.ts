@@ -28,11 +28,11 @@ async function dtest(...words: readonly string[]): Promise<Json> {
 }
 
 it('a custom protocol is checked in the simulator, and a seed reproduces its bug', async () => {
-  const cuts = ['--nemesis', 'partition', '--nemesis-interval', '200ms'];
+  const cuts = ['--nemesis', 'partition', '--nemesis-interval', '200ms', '--rate', '300'];
   const words = ['run', '--system', protocol, '-w', 'sim', '--keys', '1', '-t', '1s', ...cuts];
   const run = (seed: number, readers: string): Promise<Json> =>
     dtest(...words, '--seed', `${seed}`, '--set', `readers=${readers}`);
-  let seed = 1;
+  let seed = 5;
   let trusting = await run(seed, 'trusting');
   while (trusting.valid === 'valid' && seed < 40) trusting = await run((seed += 1), 'trusting');
   expect([trusting.valid, trusting.reason]).toEqual(['invalid', expect.stringContaining('read')]);

@@ -15,6 +15,8 @@ export interface FileSystemOptions {
   readonly health: DiskHealth;
   readonly rng: Rng;
   readonly onSync: () => void;
+  /** Called before a call fails because of the disk's fault. */
+  readonly onFault: () => void;
   readonly onWrite: (bytes: Uint8Array) => void;
   readonly onFileChange?: ((change: FileChange, name: string) => void) | undefined;
 }
@@ -117,8 +119,12 @@ function openDirectory({ drive }: FileSystemOptions, path: string): OpenFile {
 function openFile(options: FileSystemOptions, path: string, { truncates }: OpenMode): OpenFile {
   const { drive, health, rng } = options;
   const file = drive.open(path);
+  const failByFault = (code: 'EIO' | 'ENOSPC'): never => {
+    options.onFault();
+    return fail(code, path);
+  };
   const write = (position: number, bytes: Uint8Array): void => {
-    if (health.fault.full) fail('ENOSPC', path);
+    if (health.fault.full) failByFault('ENOSPC');
     drive.write(file, position, bytes);
     options.onWrite(bytes);
   };
@@ -138,7 +144,7 @@ function openFile(options: FileSystemOptions, path: string, { truncates }: OpenM
     },
     truncate,
     sync() {
-      if (!syncFile(drive, file, health)) fail('EIO', path);
+      if (!syncFile(drive, file, health)) failByFault('EIO');
       options.onSync();
     },
     stat: () => ({ size: drive.size(file), isDirectory: false }),

@@ -23,6 +23,11 @@ export interface Process {
   readonly isAsync: boolean;
 }
 
+export interface AsyncMachine extends SimulatedMachine {
+  /** Whether a disk fault has made one of the process's calls fail. */
+  readonly hasDiskFailed: () => boolean;
+}
+
 export interface ProcessOptions {
   readonly self: NodeId;
   readonly nodes: readonly NodeId[];
@@ -39,7 +44,7 @@ export interface ProcessOptions {
   /** Called with the lines that the user's code logs. */
   readonly print: (line: string) => void;
   /** Called only for an async node. */
-  readonly createMachine: () => SimulatedMachine;
+  readonly createMachine: () => AsyncMachine;
   readonly isOver: () => boolean;
   /** Called if the node must exit, because its disk failed or the protocol threw. */
   readonly onEnd: (reason: string) => void;
@@ -70,6 +75,7 @@ export async function startProcess(options: ProcessOptions): Promise<Process> {
     () => getRoleInfo(protocol, state),
     (level, message, fields) => options.log(level, `${message} ${JSON.stringify(fields)}`),
   );
+  let machine: AsyncMachine | undefined;
   const loop = createLoop({
     protocol,
     state,
@@ -80,6 +86,11 @@ export async function startProcess(options: ProcessOptions): Promise<Process> {
     send: options.send,
     onCrash: ({ error, input }) => {
       const what = error instanceof Error ? (error.stack ?? error.message) : String(error);
+      // Stopping is a correct response to a failed write, and what the write-ahead log does too.
+      if (machine?.hasDiskFailed() === true) {
+        options.onEnd(`exited after a disk error: ${what}`);
+        return;
+      }
       options.onThrow?.({ node: self, stack: what, input: JSON.stringify(input).slice(0, 2000) });
       options.onEnd(`the protocol threw: ${what}; input: ${JSON.stringify(input)}`);
     },
@@ -90,8 +101,10 @@ export async function startProcess(options: ProcessOptions): Promise<Process> {
     },
   });
   const isAsync = isAsyncProtocol<SimulatedMachine>(protocol);
-  if (isAsync && !options.isOver())
-    protocol.attach(state as AsyncNodeState, { ...options.createMachine(), wake: loop.wake });
+  if (isAsync && !options.isOver()) {
+    machine = options.createMachine();
+    protocol.attach(state as AsyncNodeState, { ...machine, wake: loop.wake });
+  }
   process = { wal, loop, state, isAsync };
   return process;
 }

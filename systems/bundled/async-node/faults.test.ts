@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { healthyDisk } from '../../../core/cluster.ts';
 import { defaultConditions, randomConditions } from '../../../worlds/simulator/conditions.ts';
 import { type ProbedNode, runSimulated, simulateProbes } from './testing/cluster.ts';
 import type { Probe } from './testing/probe.ts';
@@ -121,6 +122,15 @@ describe('an error in a simulated node', () => {
       });
     },
   );
+
+  it('is no violation after a disk error, to which stopping is a correct response', async () => {
+    await simulateProbes(async ({ cluster, n1 }) => {
+      await n1.setDiskFault({ ...healthyDisk, full: true });
+      await n1.ask(({ env }) => env.fs.writeFile('a', 'b').catch(() => process.exit(1)));
+      expect([await n1.isRunning(), cluster.thrown]).toEqual([false, []]);
+      expect(await n1.logs()).toContain('exited after a disk error');
+    });
+  });
 
   it('leaves an operation indeterminate, unless it is a DefiniteFailure', async () => {
     await simulateProbes(async ({ n1 }) => {
