@@ -16,33 +16,33 @@ export function createFetch(
   findNode: (url: URL) => string,
 ): typeof fetch {
   return async (input, init) => {
-    const given = init?.signal ?? (input instanceof Request ? input.signal : undefined);
     const request = new Request(input, init);
-    const to = findNode(new URL(request.url));
-    const exchange = async (): Promise<Response> => {
-      const connection = await connections.connect(to, service);
-      const close = (): void => connection.close();
-      given?.addEventListener('abort', close);
-      try {
-        given?.throwIfAborted();
-        await write(connection, { method: request.method, url: request.url }, request);
-        const { head, body } = await read(connection);
-        return new Response(body, head);
-      } finally {
-        given?.removeEventListener('abort', close);
-        close();
-      }
-    };
-    given?.throwIfAborted();
-    return await new Promise((resolve, reject) => {
-      const abort = (): void => reject(given?.reason as Error);
-      given?.addEventListener('abort', abort);
-      exchange()
-        .then(resolve, (cause: unknown) => reject(new TypeError('fetch failed', { cause })))
-        .finally(() => given?.removeEventListener('abort', abort))
-        .catch(reject);
+    const { signal } = request;
+    signal.throwIfAborted();
+    const connecting = connections.connect(findNode(new URL(request.url)), service);
+    const aborted = new Promise<never>((_, reject) => {
+      signal.addEventListener('abort', () => reject(signal.reason as Error));
     });
+    try {
+      return await Promise.race([exchange(connecting, request), aborted]);
+    } finally {
+      connecting.then(
+        (connection) => connection.close(),
+        () => undefined,
+      );
+    }
   };
+}
+
+async function exchange(connecting: Promise<NodeConnection>, request: Request): Promise<Response> {
+  try {
+    const connection = await connecting;
+    await write(connection, { method: request.method, url: request.url }, request);
+    const { head, body } = await read(connection);
+    return new Response(body, head);
+  } catch (cause) {
+    throw new TypeError('fetch failed', { cause });
+  }
 }
 
 /** Serves the requests of other nodes. As in an HTTP server, an exception becomes the status 500. */
