@@ -46,10 +46,10 @@ interface Recording {
   isOver: boolean;
 }
 
-/** Creates a recorder of the steps that lead to a violation. */
+/** Creates a recorder of the steps that lead to a violation. `summarize` returns null while a node starts. */
 export function createTraceRecorder(
   scene: Scene,
-  summarize: (state: unknown) => StateSummary,
+  summarize: (state: unknown) => StateSummary | null,
 ): TraceRecorder {
   const recording: Recording = {
     scene,
@@ -103,7 +103,7 @@ export function createTraceRecorder(
 
 function observeMachines(
   recording: Recording,
-  summarize: (state: unknown) => StateSummary,
+  summarize: (state: unknown) => StateSummary | null,
 ): MachineObserver {
   const { scene } = recording;
   return {
@@ -118,8 +118,10 @@ function observeMachines(
         log: [],
         output: [],
       }),
-    turned: (node, state) =>
-      recording.isOver ? undefined : recordTurn(recording, node, summarize(state)),
+    turned(node, state) {
+      const summary = recording.isOver ? null : summarize(state);
+      if (summary !== null) recordTurn(recording, node, summary);
+    },
     disk(node, what) {
       const machine = recording.machines.get(node);
       if (machine !== undefined && what.includes('synced')) machine.hasSynced = true;

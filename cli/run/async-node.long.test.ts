@@ -119,6 +119,19 @@ it('an invariant sees the described state, and the explanation quotes the consol
   ]);
 });
 
+it('a crash is the headline, not the anomaly that follows it', async () => {
+  const fields = `main(env) { env.serve(() => 'never written'); setTimeout(() => { throw new Error('first'); }, 500); }`;
+  const { reason } = await dtest(
+    'run',
+    '--system',
+    saveNode('crashing', fields),
+    '-w',
+    'sim',
+    ...briefly,
+  );
+  expect(reason).toMatch(/^n\d threw Error: first/);
+});
+
 it('the workload leader needs only a status', async () => {
   const fields = (leaders: string) => `main: (env) => {
       const isLeader = () => env.self === 'n1' || (${leaders}.includes(env.self) && performance.now() > 500);

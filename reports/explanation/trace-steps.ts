@@ -374,7 +374,10 @@ function describeTurn(turn: Turn, focus: Focus): Omit<Candidate, 'weight'> {
     ...(news === '' ? [] : [`⇒ ${news}`]),
   ];
   const [first] = rankMessages(sent, focus);
-  const targets = [...new Set(sent.filter(({ kind }) => kind === first?.kind).map(({ to }) => to))];
+  // Messages without a kind are alike only if their fields are.
+  const isAlike = ({ kind, fields }: Message): boolean =>
+    kind === first?.kind && (kind !== 'message' || fields === first.fields);
+  const targets = [...new Set(sent.filter(isAlike).map(({ to }) => to))];
   const role = changes.some(({ name }) => name === 'role') ? '' : formatRole(state);
   return {
     kind: 'trace',

@@ -49,7 +49,11 @@ export const baselineCondition = {
 export const correctnessConditions: readonly CorrectnessCondition[] = [
   { id: 'invariants-hold', check: checkInvariants },
   // Before the history, because a crash, and dtest's restart after it, can be the cause of an anomaly.
-  { id: 'no-node-crashed', check: ({ execution }) => checkCrashes(execution.crashes ?? []) },
+  {
+    id: 'no-node-crashed',
+    check: ({ plan, execution: { crashes = [], thrown = [], outside } }) =>
+      countsExceptionsAsCrashes(plan) ? checkExceptions(thrown, outside) : checkCrashes(crashes),
+  },
   { id: 'history-is-correct', check: checkHistory },
   {
     id: 'no-data-was-lost',
@@ -60,12 +64,18 @@ export const correctnessConditions: readonly CorrectnessCondition[] = [
   { id: 'one-leader-remained', check: ({ execution }) => execution.splitBrain ?? null },
   {
     id: 'no-protocol-threw',
-    check: ({ execution: { thrown = [], outside } }) => checkExceptions(thrown, outside),
+    check: ({ plan, execution: { thrown = [], outside } }) =>
+      countsExceptionsAsCrashes(plan) ? null : checkExceptions(thrown, outside),
   },
   { id: 'logs-show-no-bug', check: ({ logVerdicts }) => logVerdicts },
   { id: 'cluster-made-progress', check: ({ plan, execution }) => checkLiveness(plan, execution) },
   { id: 'operations-succeeded-again', check: ({ execution }) => execution.recovery ?? null },
 ];
+
+/** Saved campaigns and the catalogue of planted bugs name the anomaly that followed an exception. */
+function countsExceptionsAsCrashes({ world, systemFile, revision = 1 }: Plan): boolean {
+  return world === 'sim' && systemFile !== undefined && revision >= 3;
+}
 
 /** In the order in which the reason for UNKNOWN lists them. */
 export const evidenceConditions: readonly EvidenceCondition[] = [
