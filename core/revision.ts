@@ -4,8 +4,8 @@
  *
  * 1. Plans that were saved without a revision.
  * 2. Adds the campaign hints, the invariants on behavior and the final checks.
- * 3. Adds the focused ranges, and plans no faults for the leader of a system that has none. It
- *    changes only how plans are made, not how they run.
+ * 3. Adds the focused ranges, and plans no faults for the leader of a system that has none. An
+ *    exception in a user's code precedes the anomalies of the history.
  */
 export const currentRevision = 3;
 
