@@ -45,10 +45,10 @@ export function installGlobals(host: Host, refuse: Platform['refuse']): void {
 
 function borrowBuffer(Original: typeof Buffer): unknown {
   // The real constructor would print its deprecation warning in dtest's own process.
-  function Buffer(source: number | string, ...rest: []): Uint8Array {
+  function construct(source: number | string, ...rest: []): Uint8Array {
     return typeof source === 'number' ? Original.alloc(source) : Original.from(source, ...rest);
   }
-  const Borrowed = Object.assign(Buffer, borrowMembers(Original, Object.keys(Original)), {
+  const Borrowed = Object.assign(construct, borrowMembers(Original, Object.keys(Original)), {
     prototype: Original.prototype as unknown,
     // Uninitialized memory differs between runs.
     allocUnsafe: (size: number) => Original.alloc(size),
