@@ -35,11 +35,13 @@ const cores = availableParallelism();
 export default defineConfig({
   plugins: [
     {
-      // The examples import the package by its name, which resolves only after a build.
+      // Examples and test nodes import the package by its name, which resolves only after a build.
       name: 'dtest-in-examples',
       enforce: 'pre',
-      resolveId: (id, importer) =>
-        id === 'dtest' && importer?.startsWith(join(import.meta.dirname, 'examples')) === true
+      resolveId: (id, importer = '') =>
+        id === 'dtest' &&
+        (importer.startsWith(join(import.meta.dirname, 'examples')) ||
+          importer.endsWith('.node.js'))
           ? join(import.meta.dirname, 'index.ts')
           : null,
     },
