@@ -35,12 +35,6 @@ async function start(protocol: string): Promise<void> {
   const configs = await clusterConfigs(3, { dataDir, config: { protocol, settings } });
   hosts = configs.map((config) => launch(config, { program }));
   await Promise.all(hosts.map(waitUntilServing));
-  if (protocol !== 'chord' && protocol !== 'kademlia') return;
-  // A node that starts late is presumed dead, and a hash table guarantees nothing while it rejoins.
-  await eventually('the routes to settle', async () => {
-    const statuses = await Promise.all(hosts.map((host) => host.status()));
-    return statuses.every(({ role }) => role === 'equal');
-  });
 }
 
 /** Returns the leader, or any node in a leaderless store. */

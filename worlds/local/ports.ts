@@ -83,7 +83,8 @@ export async function applyNodePorts(
 
 /** IANA's ephemeral range, which macOS uses. Linux reports its range in /proc. */
 const ianaEphemeral: PortRange = { low: 49152, high: 65535 };
-const lowest = 10_000;
+/** `fetch` refuses to connect to some ports, of which 10080 is the highest. */
+const lowest = 10_100;
 
 function findUsableRange(): PortRange {
   const text = readSysctl('net.ipv4.ip_local_port_range') ?? '';
