@@ -1,6 +1,6 @@
+import type { SimulatedMachine } from '../../bundled/async-node/simulated/machine.ts';
 import type { Rng } from '../../core/rng.ts';
 import { sampleMs } from './conditions.ts';
-import type { AsyncMachine } from './process.ts';
 import { createFileSystem } from './file-system.ts';
 import { type MachineState, unlessHung, whileUp } from './machine-state.ts';
 
@@ -12,12 +12,10 @@ export function createAsyncMachine(
   state: MachineState,
   rng: Rng,
   print: (line: string) => void,
-): AsyncMachine {
+): SimulatedMachine {
   const { drive, health, incarnation, options } = state;
   const { id, simulation, conditions } = options;
-  let hasDiskFailed = false;
   return {
-    hasDiskFailed: () => hasDiskFailed,
     nowMs: () => state.clock.nowMs(),
     wallMs: () => state.clock.wallMs(),
     sockets: options.connections.open(id),
@@ -29,7 +27,6 @@ export function createAsyncMachine(
         state.synced();
         options.onSync?.();
       },
-      onFault: () => void (hasDiskFailed = true),
       onWrite: (bytes) => simulation.trace?.note(id, 'writes', bytes),
       onFileChange: options.onFileChange,
     }),

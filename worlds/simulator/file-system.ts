@@ -1,5 +1,6 @@
 // The files of an async node. They share a machine's flat drive with its write-ahead log, under their
 // absolute paths. A directory is an empty file whose name ends with a slash.
+import { InjectedDiskError } from '../../bundled/async-node/simulated/disk-errors.ts';
 import type {
   FileFacts,
   OpenFile,
@@ -15,8 +16,6 @@ export interface FileSystemOptions {
   readonly health: DiskHealth;
   readonly rng: Rng;
   readonly onSync: () => void;
-  /** Called before a call fails because of the disk's fault. */
-  readonly onFault: () => void;
   readonly onWrite: (bytes: Uint8Array) => void;
   readonly onFileChange?: ((change: FileChange, name: string) => void) | undefined;
 }
@@ -31,8 +30,12 @@ const descriptions = {
   ENOTSUP: 'the simulator cannot rename a directory',
 };
 
-function fail(code: keyof typeof descriptions, path: string): never {
-  throw Object.assign(new Error(`${code}: ${descriptions[code]}, '${path}'`), { code });
+function fail(
+  code: keyof typeof descriptions,
+  path: string,
+  Failure: new (message: string) => Error = Error,
+): never {
+  throw Object.assign(new Failure(`${code}: ${descriptions[code]}, '${path}'`), { code });
 }
 
 const directoryFacts: FileFacts = { size: 4096, isDirectory: true };
@@ -119,12 +122,8 @@ function openDirectory({ drive }: FileSystemOptions, path: string): OpenFile {
 function openFile(options: FileSystemOptions, path: string, { truncates }: OpenMode): OpenFile {
   const { drive, health, rng } = options;
   const file = drive.open(path);
-  const failByFault = (code: 'EIO' | 'ENOSPC'): never => {
-    options.onFault();
-    return fail(code, path);
-  };
   const write = (position: number, bytes: Uint8Array): void => {
-    if (health.fault.full) failByFault('ENOSPC');
+    if (health.fault.full) fail('ENOSPC', path, InjectedDiskError);
     drive.write(file, position, bytes);
     options.onWrite(bytes);
   };
@@ -144,7 +143,7 @@ function openFile(options: FileSystemOptions, path: string, { truncates }: OpenM
     },
     truncate,
     sync() {
-      if (!syncFile(drive, file, health)) failByFault('EIO');
+      if (!syncFile(drive, file, health)) fail('EIO', path, InjectedDiskError);
       options.onSync();
     },
     stat: () => ({ size: drive.size(file), isDirectory: false }),

@@ -2,6 +2,7 @@ import type { Thrown } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { type Protocol, getRoleInfo } from '../../core/protocol.ts';
 import type { Settings } from '../../core/settings.ts';
+import { DiskErrorExit } from '../../bundled/async-node/simulated/disk-errors.ts';
 import type { SimulatedMachine } from '../../bundled/async-node/simulated/machine.ts';
 import { type AsyncNodeState, isAsyncProtocol } from '../../bundled/async-node/to-protocol.ts';
 import { type Codec, type Loop, createLoop } from '../../bundled/server/loop.ts';
@@ -23,11 +24,6 @@ export interface Process {
   readonly isAsync: boolean;
 }
 
-export interface AsyncMachine extends SimulatedMachine {
-  /** Whether a disk fault has made one of the process's calls fail. */
-  readonly hasDiskFailed: () => boolean;
-}
-
 export interface ProcessOptions {
   readonly self: NodeId;
   readonly nodes: readonly NodeId[];
@@ -44,7 +40,7 @@ export interface ProcessOptions {
   /** Called with the lines that the user's code logs. */
   readonly print: (line: string) => void;
   /** Called only for an async node. */
-  readonly createMachine: () => AsyncMachine;
+  readonly createMachine: () => SimulatedMachine;
   readonly isOver: () => boolean;
   /** Called if the node must exit, because its disk failed or the protocol threw. */
   readonly onEnd: (reason: string) => void;
@@ -75,7 +71,6 @@ export async function startProcess(options: ProcessOptions): Promise<Process> {
     () => getRoleInfo(protocol, state),
     (level, message, fields) => options.log(level, `${message} ${JSON.stringify(fields)}`),
   );
-  let machine: AsyncMachine | undefined;
   const loop = createLoop({
     protocol,
     state,
@@ -86,8 +81,7 @@ export async function startProcess(options: ProcessOptions): Promise<Process> {
     send: options.send,
     onCrash: ({ error, input }) => {
       const what = error instanceof Error ? (error.stack ?? error.message) : String(error);
-      // Stopping is a correct response to a failed write, and what the write-ahead log does too.
-      if (machine?.hasDiskFailed() === true) {
+      if (error instanceof DiskErrorExit) {
         options.onEnd(`exited after a disk error: ${what}`);
         return;
       }
@@ -102,8 +96,7 @@ export async function startProcess(options: ProcessOptions): Promise<Process> {
   });
   const isAsync = isAsyncProtocol<SimulatedMachine>(protocol);
   if (isAsync && !options.isOver()) {
-    machine = options.createMachine();
-    protocol.attach(state as AsyncNodeState, { ...machine, wake: loop.wake });
+    protocol.attach(state as AsyncNodeState, { ...options.createMachine(), wake: loop.wake });
   }
   process = { wal, loop, state, isAsync };
   return process;

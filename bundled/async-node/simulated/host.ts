@@ -1,4 +1,5 @@
 import type { Outputs, Sockets } from '../platform.ts';
+import type { DiskErrors } from './disk-errors.ts';
 import type { EventLoop } from './event-loop.ts';
 import type { SimulatedMachine } from './machine.ts';
 
@@ -12,6 +13,7 @@ export interface Host extends Pick<
 > {
   readonly self: string;
   readonly loop: EventLoop;
+  readonly diskErrors: DiskErrors;
   readonly outputs: Outputs;
   /** Its events arrive through the loop. */
   readonly sockets: Sockets;
@@ -29,6 +31,8 @@ export interface Host extends Pick<
   readonly refuse: (action: string, stack: string) => void;
   /** Ends the process with this uncaught error. */
   readonly crash: (error: unknown) => void;
+  /** Ends the process at its own request. The error says where. */
+  readonly exit: (error: Error) => void;
 }
 
 /** How the host reports an error to the realm's `process`. Each returns false if nothing handles it. */

@@ -12,6 +12,7 @@ import {
   type Runtime,
   toAsyncProtocol,
 } from '../to-protocol.ts';
+import { DiskErrorExit, DiskErrors } from './disk-errors.ts';
 import { EventLoop } from './event-loop.ts';
 import type { ErrorHandlers, Host } from './host.ts';
 import type { SimulatedMachine } from './machine.ts';
@@ -55,6 +56,7 @@ class SimulatedRuntime implements Runtime {
   readonly #scripts: Scripts;
   readonly #machine: Attachment<SimulatedMachine>;
   readonly #loop: EventLoop;
+  readonly #diskErrors: DiskErrors;
   #handlers: ErrorHandlers | undefined;
   /** The first error that ended the process. */
   #fatal: Error | undefined;
@@ -67,6 +69,7 @@ class SimulatedRuntime implements Runtime {
   ) {
     this.#scripts = scripts;
     this.#machine = machine;
+    this.#diskErrors = new DiskErrors(machine.nowMs);
     const context = createContext(constants.DONT_CONTEXTIFY, { microtaskMode: 'afterEvaluate' });
     const loop = new EventLoop({
       nowMs: machine.nowMs,
@@ -86,6 +89,7 @@ class SimulatedRuntime implements Runtime {
       ...machine,
       self,
       loop,
+      diskErrors: this.#diskErrors,
       outputs,
       sockets: throughLoop(machine.sockets, loop),
       random: () => rng.float(),
@@ -97,6 +101,7 @@ class SimulatedRuntime implements Runtime {
       refuse: (action, stack) =>
         this.#refuse(`${self} ${action}, which the simulator does not support`, stack, advice),
       crash: (error) => this.#crash(error),
+      exit: (error) => this.#end(error, this.#diskErrors.isHandling()),
     };
     routeRejections((context as typeof globalThis).Promise.prototype, (reason, promise) =>
       loop.post(() => {
@@ -155,8 +160,12 @@ class SimulatedRuntime implements Runtime {
   }
 
   #crash(error: unknown): void {
+    this.#end(error, this.#diskErrors.areCauseOf(error));
+  }
+
+  #end(error: unknown, isDueToDisk: boolean): void {
     const stack = this.#scripts.mapStacks(describeError(error));
-    this.#fatal ??= Object.assign(new Error(), { stack });
+    this.#fatal ??= Object.assign(isDueToDisk ? new DiskErrorExit() : new Error(), { stack });
   }
 
   #refuse(what: string, stack: string, remedy = ''): void {

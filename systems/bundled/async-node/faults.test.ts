@@ -123,15 +123,6 @@ describe('an error in a simulated node', () => {
     },
   );
 
-  it('is no violation after a disk error, to which stopping is a correct response', async () => {
-    await simulateProbes(async ({ cluster, n1 }) => {
-      await n1.setDiskFault({ ...healthyDisk, full: true });
-      await n1.ask(({ env }) => env.fs.writeFile('a', 'b').catch(() => process.exit(1)));
-      expect([await n1.isRunning(), cluster.thrown]).toEqual([false, []]);
-      expect(await n1.logs()).toContain('exited after a disk error');
-    });
-  });
-
   it('leaves an operation indeterminate, unless it is a DefiniteFailure', async () => {
     await simulateProbes(async ({ n1 }) => {
       expect(await n1.ask(({ fail }) => fail())).toMatch(/^UNKNOWN .*out of luck$/);
@@ -150,6 +141,56 @@ describe('an error in a simulated node', () => {
   it('rejects a message that JSON would change', async () => {
     const result = await runSimulated(({ env }) => env.send('n2', { peers: new Set() }));
     expect(result).toMatch(/expected JSON or a Uint8Array, got a Set$/);
+  });
+});
+
+describe('a simulated node whose write fails on a full disk', () => {
+  const stop = (probe: Probe) =>
+    simulateProbes(async ({ cluster, n1, sleep }) => {
+      await n1.setDiskFault({ ...healthyDisk, full: true });
+      await n1.ask(probe);
+      await sleep(50);
+      expect(await n1.isRunning()).toBe(false);
+      return { thrown: cluster.thrown, log: await n1.logs() };
+    });
+
+  const responses: Record<string, Probe> = {
+    'leave the error uncaught': ({ env }) => void env.fs.writeFile('a', 'b'),
+    'throw an error with that cause later': ({ env }) =>
+      env.fs.writeFile('a', 'b').catch((cause: unknown) =>
+        setTimeout(() => {
+          throw new Error('cannot save', { cause });
+        }, 10),
+      ),
+    'throw an error that quotes it': ({ env }) =>
+      void env.fs.writeFile('a', 'b').catch((error: unknown) => {
+        throw new Error(`cannot save: ${String(error)}`);
+      }),
+    'exit at once': ({ env }) => env.fs.writeFile('a', 'b').catch(() => process.exit(1)),
+    'remove the file and exit': ({ env }) =>
+      env.fs.writeFile('a', 'b').catch(() => env.fs.unlink('a').then(() => process.exit(1))),
+    'exit from a listener for the error': ({ env }) => {
+      process.on('unhandledRejection', () => process.exit(1));
+      void env.fs.writeFile('a', 'b');
+    },
+  };
+  it.each(Object.entries(responses))('may %s', async (_, probe) => {
+    const { thrown, log } = await stop(probe);
+    expect([thrown, log]).toEqual([[], expect.stringContaining('exited after a disk error')]);
+  });
+
+  const crashes: Record<string, Probe> = {
+    'throws another error later': ({ env, fail }) =>
+      env.fs.writeFile('a', 'b').catch(() => setTimeout(fail, 10)),
+    'has a defect in its error handler': ({ env, fail }) =>
+      void env.fs.writeFile('a', 'b').catch(fail),
+    'exits after it has carried on': ({ env }) =>
+      env.fs.writeFile('a', 'b').catch(() => setTimeout(() => process.exit(1), 10)),
+    'leaves another file error uncaught': ({ env }) =>
+      void env.fs.writeFile('a', 'b').catch(() => env.fs.readFile('missing')),
+  };
+  it.each(Object.entries(crashes))('crashes if it %s', async (_, probe) => {
+    expect((await stop(probe)).thrown).toHaveLength(1);
   });
 });
 

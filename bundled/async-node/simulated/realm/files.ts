@@ -92,16 +92,23 @@ export function createFiles(host: Host, refuse: Platform['refuse']): NodeFiles {
   return refuseOtherMembers(members, 'fs.promises', refuse) as unknown as NodeFiles;
 }
 
-function createPerformer({ afterFileDelay, loop }: Host): Context['perform'] {
+function createPerformer({ afterFileDelay, loop, diskErrors }: Host): Context['perform'] {
   return (call, kind = 'call') =>
     new Promise((resolve, reject) => {
+      const complete = diskErrors.trackCall();
       afterFileDelay(kind, () => {
         try {
           const result = call();
-          loop.post(() => resolve(result));
+          loop.post(() => {
+            complete();
+            resolve(result);
+          });
         } catch (error) {
           const { message, code } = error as NodeJS.ErrnoException;
-          loop.post(() => reject(Object.assign(new Error(message), { code })));
+          loop.post(() => {
+            complete(error as Error);
+            reject(Object.assign(new Error(message), { code }));
+          });
         }
       });
     });

@@ -52,7 +52,7 @@ export function installProcess(
       host.loop.nextTick(() => callback(...args)),
     exit(code = 0): never {
       const error = new Error(`the node called process.exit(${code})`);
-      host.crash(error);
+      host.exit(error);
       throw error;
     },
   };
