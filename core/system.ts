@@ -12,7 +12,7 @@ import type { FaultNeeds } from './fault-needs.ts';
 import type { ExpectedExit } from './incarnation.ts';
 import type { Invariant, ReportedViolation } from './invariant.ts';
 import type { KubernetesDeployment } from './kubernetes.ts';
-import type { ReadKey, SummarizeState } from './state-summary.ts';
+import type { ReadKey, StateSummary, SummarizeState } from './state-summary.ts';
 import type { CoveragePoint } from './coverage-point.ts';
 import type { KnownNode } from './known-node.ts';
 import type { LoadClient, LoadTarget, OnEnd } from './load-client.ts';
@@ -168,16 +168,22 @@ export interface SimulationSupport {
    * then delivers messages without copying them, in most seeds. Default: false.
    */
   readonly hasImmutableMessages?: boolean;
-  /** Its nodes are `defineNode` programs. Real ones use the clocks and files of Node.js, not those of the server. */
-  readonly hasAsyncNodes?: boolean;
+  /**
+   * The final reads are repeated until they converge, as in a real world. Default: they wait for the whole
+   * deadline, because polls would change the histories of published seeds.
+   */
+  readonly pollsUntilSettled?: boolean;
+  /** Its nodes can call `process.exit`, but `--expected-exit` cannot excuse that in the simulator. */
+  readonly canExit?: boolean;
   /** Properties of the nodes' states that must hold after every step. */
   readonly invariants?: readonly Invariant[];
   /** Properties of the nodes' messages, replies and disk contents. */
   readonly behaviorInvariants?: readonly BehaviorInvariant[];
   /** Rare states that a campaign should reach. */
   readonly coveragePoints?: readonly CoveragePoint[];
-  /** Summarizes a node's state for explanations. Default: the fields of the state. */
-  readonly summarizeState?: SummarizeState | undefined;
+  /** Summarizes a node's state for explanations. Null while it starts. Default: the fields of the state. */
+  readonly summarizeState?:
+    ((...args: Parameters<SummarizeState>) => StateSummary | null) | undefined;
   /** Lets explanations say where a write was applied, aborted or overwritten. */
   readonly readKey?: ReadKey;
   readonly campaign?: CampaignHints;
@@ -254,6 +260,8 @@ export interface Launch {
   readonly ports: readonly PortSpec[];
   /** The image that contains the program, for the `docker` world. */
   readonly image: ImageSpec;
+  /** The program keeps its time and data in the bundled server, which can inject faults into both. */
+  readonly usesServerClockAndDisk?: boolean;
   /** The image of a node that does not run in `image`. The launch command starts it. */
   getImage?(node: NodeId): ImageSpec | undefined;
   /** The roles that are databases, which are prepared before the other nodes start. */

@@ -74,12 +74,11 @@ async function traceSimulation(
   if (protocol === undefined) return null;
   const keys = scene.focus.keys.map(encodeKey);
   const elements = scene.followed.filter(({ isElement }) => isElement);
+  const summarizeState = simulation?.summarizeState ?? summarizeFields;
   const summarize = (state: unknown): StateSummary | null => {
-    const { role: _, ...held } =
-      simulation?.summarizeState?.(state as never, keys) ?? summarizeFields(state);
-    const roleInfo = getRoleInfo(protocol, state);
-    const isEmpty = roleInfo.role === 'other' && Object.keys(held).length === 0;
-    if (isEmpty && simulation?.hasAsyncNodes === true) return null;
+    const summary = summarizeState(state as never, keys);
+    if (summary === null) return null;
+    const { role: _, ...held } = summary;
     // A summary shortens a long list, so each followed element gets a field of its own.
     const copies = elements.flatMap(({ key, value }) => {
       const { stored = '' } = simulation?.readKey?.(state as never, encodeKey(key)) ?? {};
@@ -100,7 +99,7 @@ async function traceSimulation(
       ([name]) => !elements.some(({ key }) => name.endsWith(`key ${key}`)),
     );
     return {
-      role: describeRole(roleInfo),
+      role: describeRole(getRoleInfo(protocol, state)),
       ...Object.fromEntries([...copies, ...others]),
     };
   };

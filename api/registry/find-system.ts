@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { commonPatterns } from '../../checkers/log-patterns.ts';
 import { assertKnown } from '../../core/nearest.ts';
@@ -46,7 +46,7 @@ export async function findSystem(given: string | SystemDefinition<unknown>): Pro
   const path = resolve(given);
   if (!existsSync(path)) throw new UsageError(`expected a system, found no file at ${given}`);
   return loadAndValidate(given, async () => {
-    const exported = await importFile(path).catch((error: unknown) => explainImport(path, error));
+    const exported = await importFile(path).catch(explainImport);
     if (!isHostedDefinition(exported)) return loadSystem(path);
     const system = hostedSystems.get(exported) ?? createHostedSystem(exported, path);
     hostedSystems.set(exported, system);
@@ -54,11 +54,15 @@ export async function findSystem(given: string | SystemDefinition<unknown>): Pro
   });
 }
 
-function explainImport(path: string, error: unknown): never {
-  const isMissingModule = getErrorCode(error).endsWith('MODULE_NOT_FOUND');
-  if (!isMissingModule || !readFileSync(path, 'utf8').includes('defineNode')) throw error;
+/** A module that a package misses may be one that an async node replaces. */
+function explainImport(error: unknown): never {
+  if (!getErrorCode(error).endsWith('MODULE_NOT_FOUND')) throw error;
+  // `import` names the importer in the message, and `require` in a field.
+  const [problem, named] = messageOf(error).split('\n', 1).join().split(' imported from ');
+  const importer = named ?? (error as { requireStack?: string[] }).requireStack?.[0];
+  if (importer?.includes('/node_modules/') !== true) throw error;
   throw new Error(
-    `${messageOf(error)}; \`modules\` applies only inside a node, so load a package that needs it with await import() in \`main\``,
+    `${String(problem)} imported from ${importer}; install it, or, if \`modules\` of an async node replaces it, load the package with await import() in \`main\``,
   );
 }
 

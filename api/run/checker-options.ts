@@ -122,7 +122,7 @@ function chooseDeadline(
   { simulation }: System,
   run: WorkloadOptions & Pick<Plan, 'world'>,
 ): number | undefined {
-  if (run.world === 'sim' && simulation?.hasAsyncNodes !== true) {
+  if (run.world === 'sim' && simulation?.pollsUntilSettled !== true) {
     return run.checkerOptions?.staleReads === 'allow' ? defaultSettleMs : undefined;
   }
   return workload.guarantee?.(run).mayHoldLater === undefined ? undefined : defaultDeadlineMs;

@@ -63,9 +63,9 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
       : 3 * progressBoundMs({ settings, timeoutMs });
   const nemesisIntervalMs = parseInterval(options) ?? pace?.intervalMs(timeMs) ?? defaultIntervalMs;
   const revision = options.revision ?? currentRevision;
-  if (world === 'sim' && system.simulation?.hasAsyncNodes && options.expectedExit?.length) {
+  if (world === 'sim' && system.simulation?.canExit && options.expectedExit?.length) {
     throw new UsageError(
-      'expected --expected-exit with real processes; a simulated node may exit only after a disk error, so leave it out',
+      'expected --expected-exit with real processes; a simulated node may exit only on a disk error, so leave it out',
     );
   }
   const { faults, ...named } = chooseFaults(options, {

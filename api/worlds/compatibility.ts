@@ -112,8 +112,7 @@ export function whyFaultUnsupported(
   if (fault === 'duplicate' && system.launch.mayBypassProxies !== true) {
     return 'its nodes do not serve HTTP';
   }
-  const { createProtocol, hasAsyncNodes = false } = system.simulation ?? {};
-  if (fault === 'clock' && (createProtocol === undefined || (hasAsyncNodes && world !== 'sim'))) {
+  if (fault === 'clock' && world !== 'sim' && system.launch.usesServerClockAndDisk !== true) {
     return 'only the bundled server has a monotonic clock that dtest can set; use wall-clock';
   }
   if (system.traits?.hasNoLeader === true && fault === 'transfer')

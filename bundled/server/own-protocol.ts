@@ -8,10 +8,10 @@ import { runProgram } from './program.ts';
 
 /**
  * Entry point of the server for a custom protocol: `node bundled/server/own-protocol.ts
- * '<HostConfig as JSON>' FILE`. In FILE, `import … from 'dtest'` resolves to only the part of dtest
- * that a node needs, because a container has nothing else.
+ * '<HostConfig as JSON>' FILE [BUNDLING_ERROR]`. In FILE, `import … from 'dtest'` resolves to only the
+ * part of dtest that a node needs, because a container has nothing else.
  */
-const [, , config, file = ''] = process.argv;
+const [, , config, file = '', bundlingError] = process.argv;
 const apiUrl = entryUrl('bundled/protocols/custom/node-api.ts').href;
 setSourceMapsSupport(true);
 registerHooks({
@@ -20,7 +20,9 @@ registerHooks({
       return specifier === 'dtest' ? { url: apiUrl, shortCircuit: true } : next(specifier, context);
     } catch (cause) {
       const advice =
-        'dtest brings packages along if it can bundle them: npm install --save-dev rolldown';
+        bundlingError === undefined
+          ? 'dtest brings packages along if it can bundle them: npm install --save-dev rolldown'
+          : `dtest could not bundle the packages: ${bundlingError}`;
       throw Object.assign(cause as Error, { message: `${messageOf(cause)}; ${advice}` });
     }
   },

@@ -218,3 +218,32 @@ it('a real node of a protocol gets the packages that it imports', async () => {
   const { valid, reason } = await dtest('run', '--system', file, '--world', 'local', ...briefly);
   expect(valid, reason).toBe('valid');
 });
+
+it('a real node of a protocol says why its packages could not be bundled', async () => {
+  // Node.js never loads the second file.
+  save('broken/node_modules/lazy/index.js', `exports.load = () => require('./later.js');`);
+  save('broken/node_modules/lazy/later.js', 'const = ;');
+  const file = save(
+    'broken/lazy.protocol.ts',
+    `import { defineProtocol } from 'dtest';
+    import { load } from 'lazy';
+    export default defineProtocol({ name: 'lazy', nodes: 1, init: () => ({ load }), step: () => [] });`,
+  );
+  const args = ['run', '--system', file, '--world', 'local', ...briefly];
+  const { stdout, stderr } = await inProcess(directory, args);
+  expect(stdout + stderr).toMatch(/could not bundle the packages: [^]*later\.js/);
+  expect(stdout + stderr).not.toContain('npm install');
+});
+
+it.each([
+  ['a CommonJS package', 'needy', true],
+  ['an ES module package', 'needy/index.mjs', true],
+  ['the file itself', 'absent', false],
+])('a module that %s misses is named, with advice that fits', async (_, specifier, isAdvised) => {
+  save('node_modules/needy/index.js', `require('absent');`);
+  save('node_modules/needy/index.mjs', `import 'absent';`);
+  const file = saveNode(specifier.replace(/\W/g, '-'), 'main() {}', `import '${specifier}';`);
+  const { stderr } = await inProcess(directory, ['run', '--system', file, '-w', 'sim']);
+  expect(stderr).toContain("'absent'");
+  expect(stderr.includes('import()')).toBe(isAdvised);
+});

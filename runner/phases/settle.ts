@@ -43,7 +43,8 @@ const maxIntervalMs = 2000;
 export async function readFinalState(context: RunContext, retry: boolean): Promise<FinalState> {
   const { test, meter, stopConditions } = context;
   const settleMs = test.plan.checkerOptions?.settleMs;
-  const canPoll = test.world.time === undefined || test.system.simulation?.hasAsyncNodes === true;
+  const canPoll =
+    test.world.time === undefined || test.system.simulation?.pollsUntilSettled === true;
   if (settleMs !== undefined && canPoll) {
     return pollUntilSettled(context, { settleMs, retry, isFinal: () => true });
   }

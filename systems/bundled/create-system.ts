@@ -97,6 +97,7 @@ export function createBundledSystem(options: BundledOptions): System {
     launch: {
       ports: serverPorts,
       image: { kind: 'bundled' },
+      usesServerClockAndDisk: true,
       command: (place, chosen) => buildCommand(name, place, chosen),
     },
     traits: {

@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { messageOf } from '../../core/message-of.ts';
 import type { System } from '../../core/system.ts';
 import {
   type ProtocolDefinition,
@@ -17,7 +19,10 @@ import { transactionNames } from '../resp/transactions.ts';
 interface Code {
   readonly main: string;
   readonly files: Readonly<Record<string, string>>;
+  readonly moreArguments?: readonly string[];
 }
+
+const maxReasonLength = 500;
 
 /** Creates a `System` from a user-defined protocol and the file that exports it. */
 export async function createProtocolSystem(
@@ -30,6 +35,7 @@ export async function createProtocolSystem(
     takesInvocations: definition.invoke !== undefined,
     simulation: { ...describeSimulation(definition), createProtocol: () => protocol },
     program: 'own-protocol',
+    usesServerClockAndDisk: true,
     ...(await collectCode(path)),
   });
 }
@@ -45,13 +51,18 @@ function assertDeliverable({
   throw new Error(`expected \`invoke\` in a protocol with the operation "${other}", got none`);
 }
 
-/** The simulator needs no bundle, so a failure to make one shows only when a real node misses a package. */
+/**
+ * The simulator needs no bundle, and a local node may find the packages without one. So a failure to
+ * bundle is passed to the node, which reports it if it misses a package.
+ */
 async function collectCode(path: string): Promise<Code> {
-  const canBundle = importsPackages(path) && hasLibrary(bundlerName);
-  const code = canBundle ? await bundleModule(path).catch(() => undefined) : undefined;
-  return code === undefined
-    ? copyFiles(path)
-    : { main: 'bundle.mjs', files: { 'bundle.mjs': code } };
+  if (!importsPackages(path) || !hasLibrary(bundlerName)) return copyFiles(path);
+  try {
+    return { main: 'bundle.mjs', files: { 'bundle.mjs': await bundleModule(path) } };
+  } catch (error) {
+    const reason = stripVTControlCharacters(messageOf(error)).replaceAll(/\s+/gu, ' ');
+    return { ...copyFiles(path), moreArguments: [reason.slice(0, maxReasonLength)] };
+  }
 }
 
 /** Collects the file and its relative imports. */

@@ -6,6 +6,7 @@ import { formatGiven } from '../../core/definitions.ts';
 import type { Invariant } from '../../core/invariant.ts';
 import { assertKnown } from '../../core/nearest.ts';
 import { type SettingSpec, parseSetting } from '../../core/settings.ts';
+import { summarizeFields } from '../../core/state-summary.ts';
 import type { SimulationSupport } from '../../core/system.ts';
 import { createSettingSpecs } from '../custom/settings.ts';
 
@@ -20,7 +21,7 @@ export function describeSimulation(definition: Definition): SimulationSupport {
       ...defineCoveragePoints(definition.coveragePoints ?? {}),
       ...defineKillPoints(definition.killPoints ?? {}),
     ],
-    summarizeState,
+    summarizeState: (state, keys) => summarizeState?.(state, keys) ?? summarizeFields(state),
     ...(roundTrips !== undefined && { campaign: { roundTrips } }),
   };
 }

@@ -22,12 +22,15 @@ interface Hosting {
   readonly takesInvocations: boolean;
   readonly simulation: SimulationSupport;
   readonly program: ServerProgram;
+  readonly usesServerClockAndDisk: boolean;
   /** In addition to those of the bundled server. */
   readonly ports?: readonly PortSpec[];
   /** The code that a real node needs, by relative path, because a container has no other access to it. */
   readonly files: Readonly<Record<string, string>>;
   /** The one of those files that the program loads. */
   readonly main: string;
+  /** The program's arguments after that file. */
+  readonly moreArguments?: readonly string[];
 }
 
 /** The subdirectory of `dataDir` that holds the code. */
@@ -66,11 +69,13 @@ export function createHostedSystem(definition: Definition, path: string, hosting
     launch: {
       ports: [...serverPorts, ...(hosting.ports ?? [])],
       image: { kind: 'bundled' },
+      usesServerClockAndDisk: hosting.usesServerClockAndDisk,
       command: (place, settings) =>
         buildServerCommand(
           hosting.program,
           { protocol: name, place, settings, seed: 1 },
           `${place.dataDir}/${codeDirectory}/${hosting.main}`,
+          ...(hosting.moreArguments ?? []),
         ),
       files: () => Object.fromEntries(files),
     },

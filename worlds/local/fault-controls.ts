@@ -85,8 +85,7 @@ export function addFaultControls<BaseNode extends Node>(
 
 function controlsHost({ system, changed = [] }: WorldOptions): boolean {
   return (
-    system.simulation?.createProtocol !== undefined &&
-    system.simulation.hasAsyncNodes !== true &&
+    system.launch.usesServerClockAndDisk === true &&
     (changed.includes('disk') || changed.includes('clock'))
   );
 }

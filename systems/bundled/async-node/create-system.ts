@@ -35,9 +35,11 @@ export async function createNodeSystem(
       createProtocol: () => protocol,
       // Each receiver parses its own copy.
       hasImmutableMessages: true,
-      hasAsyncNodes: true,
+      pollsUntilSettled: true,
+      canExit: true,
     },
     program: 'async-node',
+    usesServerClockAndDisk: false,
     ports: [{ name: connectionsPort, port: 7003, reachedBy: 'peers' }],
     main: 'bundle.cjs',
     files: toFiles(program, path),
@@ -72,7 +74,9 @@ function onDescribedStates(support: SimulationSupport): SimulationSupport {
     })),
     summarizeState(node, keys) {
       const state = describe(node);
-      return state === undefined ? {} : summarizeState(state as never, keys);
+      if (state !== undefined) return summarizeState(state as never, keys);
+      const status = (node as AsyncNodeState).runtime?.program?.status() ?? {};
+      return 'role' in status ? {} : null;
     },
   };
 }
