@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { healthyDisk } from '../../../core/cluster.ts';
 import { defaultConditions, randomConditions } from '../../../worlds/simulator/conditions.ts';
-import { type ProbedNode, runSimulated, simulateProbes } from './testing/cluster.ts';
+import { type ProbedNode, runNatively, runSimulated, simulateProbes } from './testing/cluster.ts';
 import type { Probe } from './testing/probe.ts';
 
 const seeds = [...Array(12).keys()];
@@ -76,6 +76,14 @@ describe('a start of a simulated node', () => {
   });
 
   it('runs due timers before the messages that arrived during a pause', async () => {
+    const inNode = await runNatively(({ env }) => {
+      const timer = new Promise((resolve) => setTimeout(resolve, 1, 'timer'));
+      const input = env.fs.stat('/').then(() => 'input');
+      // The thread stands still until both are due.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+      return Promise.race([timer, input]);
+    });
+    expect(inNode).toBe('timer');
     await simulateProbes(async ({ n1, n2, sleep }) => {
       await n1.ask(({ env, memory }) => {
         env.onMessage(() => (memory.first ??= 'message'));

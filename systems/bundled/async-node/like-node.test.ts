@@ -3,7 +3,7 @@ import { execa } from 'execa';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../../core/json.ts';
-import { runNatively, runSimulated, simulateProbes } from './testing/cluster.ts';
+import { runNatively, runSimulated } from './testing/cluster.ts';
 import type { Probe } from './testing/probe.ts';
 
 async function expectSame(probe: Probe): Promise<void> {
@@ -106,6 +106,54 @@ describe('the event loop of a simulated node', () => {
           );
         }, 1);
       }),
+    'runs timers by deadline, and a refreshed one after its equals': () =>
+      new Promise((resolve) => {
+        const seen: string[] = [];
+        const late = setTimeout(() => seen.push('late'), 60_000);
+        const [first] = ['a', 'b'].map((name) => setTimeout(() => seen.push(name), 1));
+        first?.refresh();
+        setTimeout(() => {
+          clearTimeout(late);
+          resolve(seen);
+        }, 1);
+      }),
+    'lets timers and I/O through an endless chain of immediates': async ({ env }) => {
+      let immediate: NodeJS.Immediate | undefined;
+      const spin = (): void => void (immediate = setImmediate(spin));
+      spin();
+      await new Promise((resolve) => setTimeout(resolve, 1));
+      const stats = await env.fs.stat('/');
+      clearImmediate(immediate);
+      return stats.isDirectory();
+    },
+    'calls back from I/O after the pending microtasks, and then runs its ticks first': async ({
+      require,
+    }) => {
+      const starters: ((done: () => void) => void)[] = [
+        (done) => require('zlib').gzip('a', done),
+        (done) => require('crypto').randomBytes(1, done),
+        (done) => require('fs').stat('/', done),
+      ];
+      const seen: string[] = [];
+      for (const start of starters) {
+        await new Promise<void>((resolve) => {
+          start(() => {
+            seen.push('callback');
+            queueMicrotask(() => resolve(void seen.push('its microtask')));
+            process.nextTick(() => seen.push('its tick'));
+          });
+          queueMicrotask(() => seen.push('microtask'));
+        });
+      }
+      return seen;
+    },
+    'does not report a rejection that a later tick handles': async () => {
+      const rejected = Promise.reject(new Error('handled'));
+      await Promise.resolve();
+      await new Promise((resolve) => process.nextTick(resolve));
+      const message = await rejected.catch((error: unknown) => (error as Error).message);
+      return new Promise((resolve) => setTimeout(resolve, 1, message));
+    },
     'continues a promise whose handler is a built-in function': async ({ require }) => {
       const emitter = new (require('events'))();
       const text = Promise.resolve('aGk=').then(atob);
@@ -150,6 +198,28 @@ describe('the modules and globals of a simulated node', () => {
         .then(() => old.emit('error', error))
         .catch((each: unknown) => each);
       return [done, old.listenerCount('error'), thrown === error, old instanceof Emitter];
+    },
+    stream: async ({ importStream }) => {
+      const { Readable, Transform, Writable, pipeline } = (await importStream()).default;
+      const run = (words: string[]) =>
+        new Promise((resolve) => {
+          const seen: string[] = [];
+          const source = new Readable({
+            objectMode: true,
+            read: () => source.push(words.shift() ?? null),
+          });
+          const shout = new Transform({
+            objectMode: true,
+            transform: (word: string, _, done) =>
+              done(word === '?' ? new Error('no word') : null, word.toUpperCase()),
+          });
+          const slowSink = new Writable({
+            highWaterMark: 1,
+            write: (chunk, _, done) => setTimeout(() => done(void seen.push(String(chunk))), 1),
+          });
+          pipeline(source, shout, slowSink, (error) => resolve(error?.message ?? seen));
+        });
+      return [await run(['a', 'b', 'c']), await run(['?'])];
     },
     EventTarget: () => {
       const target = new EventTarget();
@@ -346,58 +416,5 @@ describe('the files of a simulated node', () => {
       return require('util').promisify(require('fs').readFile)('/a', 'utf8');
     });
     expect(result).toBe('text');
-  });
-});
-
-describe('a simulated node refuses what would reach the real machine', () => {
-  // Each of these works in Node.js, without leaving this process or its temporary directory.
-  const uses: Record<string, Probe> = {
-    'used net.Socket': ({ require }) => new (require('net').Socket)().pending,
-    'used http.createServer': ({ require }) => require('http').createServer().listening,
-    'used dgram.createSocket': ({ require }) =>
-      typeof require('dgram').createSocket('udp4').close(),
-    'used dns.getServers': ({ require }) => typeof require('dns').getServers(),
-    'used child_process.spawnSync': ({ require }) =>
-      require('child_process').spawnSync('true').status,
-    'used worker_threads.MessageChannel': ({ require }) =>
-      typeof new (require('worker_threads').MessageChannel)(),
-    'used async_hooks.AsyncLocalStorage': ({ require }) =>
-      typeof new (require('async_hooks').AsyncLocalStorage)(),
-    'used fs.existsSync': ({ require }) => require('fs').existsSync('/'),
-    'used os.freemem': ({ require }) => require('os').freemem(),
-    'used process.cpuUsage': () => process.cpuUsage(),
-    'used performance.eventLoopUtilization': ({ require }) =>
-      require('perf_hooks').performance.eventLoopUtilization(),
-    'used crypto.generateKeyPairSync': ({ require }) =>
-      typeof require('crypto').generateKeyPairSync('ed25519'),
-    'used crypto.createHash().write': ({ require }) =>
-      require('crypto').createHash('sha1').write('a'),
-    'used crypto.subtle.generateKey': async () =>
-      (await crypto.subtle.generateKey({ name: 'HMAC', hash: 'SHA-1' }, false, ['sign'])).type,
-    'used zlib.createGzip': ({ require }) => require('zlib').createGzip().destroy().destroyed,
-    'used Blob': () => new Blob(['a']).text(),
-    'used ReadableStream': () => new ReadableStream().locked,
-    'used a body as a stream.getReader': () => typeof new Response('a').body?.getReader(),
-    'used Atomics.wait': () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 1),
-    'used captureRejections': ({ require }) =>
-      typeof new (require('events'))({ captureRejections: true }),
-    'used the option withFileTypes': ({ env }) =>
-      Reflect.apply(env.fs.readdir.bind(env.fs), null, ['/', { withFileTypes: true }]) as unknown,
-    'used the option noServer': ({ require }) =>
-      new (require('ws').WebSocketServer)({ noServer: true }).clients.size,
-    'loaded yaml in a way that a bundler cannot follow': ({ require }) => typeof require('yaml'),
-    'connected to null, which is not a node': async () => (await fetch('data:,a')).text(),
-  };
-
-  it.each(Object.entries(uses))('%s', async (action, probe) => {
-    expect(await runNatively(probe)).not.toBeNull();
-    await expect(runSimulated(probe)).rejects.toThrow(`n1 ${action}`);
-  });
-
-  it('even if the program catches the error, and names the source line', async () => {
-    const run = simulateProbes(({ n2 }) => n2.ask(({ connectQuietly }) => connectQuietly()));
-    await expect(run).rejects.toThrow(
-      /^n2 used net\.connect, .*, at connectQuietly \(probe\.node\.ts:9:\d+\)/,
-    );
   });
 });

@@ -74,7 +74,14 @@ export function createFiles(host: Host, refuse: Platform['refuse']): NodeFiles {
     appendFile: write('a'),
     truncate: (path: string, length?: number) =>
       withFile(path, 'r+', (file) => file.truncate(length)),
-    rename: (from: string, to: string) => perform(() => files.rename(resolve(from), resolve(to))),
+    async rename(from: string, to: string) {
+      try {
+        await perform(() => files.rename(resolve(from), resolve(to)));
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code === 'ENOTSUP') refuse('renamed a directory');
+        throw error;
+      }
+    },
     unlink: (path: string) => perform(() => files.unlink(resolve(path))),
     mkdir(path: string, given?: Options | number) {
       const { recursive = false } = typeof given === 'number' ? {} : parseOptions(given, refuse);

@@ -35,8 +35,9 @@ interface Bench {
 export async function simulateProbes<Result>(
   work: (bench: Bench) => Promise<Result>,
   options: { readonly seed?: number; readonly conditions?: Conditions } = {},
+  file = probeFile,
 ): Promise<Result> {
-  const system = await findSystem(probeFile);
+  const system = await findSystem(file);
   const world = createSimulatedWorld();
   const { clock } = world.time;
   const toProbed = (node: Machine): ProbedNode => ({
@@ -87,6 +88,7 @@ export async function runNatively<Input extends Json>(
   const context: Partial<ProbeContext> = {
     env: { fs: openRealFiles(root) } as NodeEnv,
     require: createRequire(import.meta.url) as ProbeContext['require'],
+    importStream: () => import('node:stream'),
     hostName: '127.0.0.1',
     async serve(handler) {
       const listener = getRequestListener(handler, { overrideGlobalObjects: false });

@@ -25,6 +25,7 @@ export default defineNode({
       env,
       memory,
       require: createRequire(import.meta.url) as ProbeContext['require'],
+      importStream: () => import('node:stream'),
       hostName: env.self,
       serve(handler) {
         env.onFetch(handler);

@@ -8,6 +8,8 @@ export interface ProbeContext {
   /** An object in the node's module. */
   readonly memory: Record<string, unknown>;
   readonly require: ((name: 'ws') => typeof import('ws')) & typeof process.getBuiltinModule;
+  /** The bundler replaces this import with the `readable-stream` that dockerode installs. */
+  readonly importStream: () => Promise<{ readonly default: typeof import('node:stream') }>;
   readonly hostName: string;
   /** Serves HTTP, and resolves with the origin. */
   readonly serve: (handler: Parameters<NodeEnv['onFetch']>[0]) => Promise<string>;
