@@ -42,3 +42,9 @@ export function describeFault(event: FaultEvent): string {
   const summary = readFaultField(event, 'summary');
   return typeof summary === 'string' ? summary : event.fault;
 }
+
+/** The nodes that a fault affected; empty if the history does not name them. */
+export function listFaultTargets({ begin }: FaultSpan): string[] {
+  const targets = readFaultField(begin, 'targets');
+  return Array.isArray(targets) ? targets.filter((each) => typeof each === 'string') : [];
+}

@@ -40,3 +40,8 @@ export function operationsOf(history: History): Operation[] {
   }
   return operations;
 }
+
+/** The node that responded. After a redirect, it is not the node that the client contacted. */
+export function findRespondingNode({ invoke, complete }: Operation): string | undefined {
+  return complete?.raw?.answeredBy ?? complete?.node ?? invoke.node;
+}

@@ -1,6 +1,6 @@
 import type { OpEvent } from '../../core/event.ts';
 import { formatInstant } from '../../core/format-instant.ts';
-import type { Operation } from '../../core/history.ts';
+import { type Operation, findRespondingNode } from '../../core/history.ts';
 import { hasUsableTimes } from '../event-times.ts';
 import type { Model } from '../models/model.ts';
 import { getTimedOperation } from './operations.ts';
@@ -85,9 +85,4 @@ export function describeEarlierCompletion(
 export function describePlace(operation: Operation): string {
   const node = findRespondingNode(operation);
   return node === undefined ? `by process ${operation.invoke.process}` : `on ${node}`;
-}
-
-/** The node that responded. After a redirect, it is not the node that the client contacted. */
-export function findRespondingNode({ invoke, complete }: Operation): string | undefined {
-  return complete?.raw?.answeredBy ?? complete?.node ?? invoke.node;
 }

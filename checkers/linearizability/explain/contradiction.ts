@@ -1,6 +1,8 @@
 import type { AnomalyName } from '../../../core/anomaly.ts';
+import type { Operation } from '../../../core/history.ts';
 import type { Json } from '../../../core/json.ts';
 import type { Model } from '../../models/model.ts';
+import { describeEarlierCompletion } from '../format.ts';
 import type { Partition } from '../partition.ts';
 
 /** The violation of an operation that did not see a write that had completed before it began. */
@@ -22,7 +24,7 @@ export interface Contradiction {
   /** A clause without a full stop: `write 2 on n1 had been acknowledged 1.1 ms before`. */
   readonly reason: string;
   /** The index of the other operation that the reason names, if any. */
-  readonly witness: number | null;
+  readonly witness?: number;
   /** The indexes of further operations that the reason names. */
   readonly others?: readonly number[];
 }
@@ -34,21 +36,48 @@ export interface Culprit {
   readonly isShown: (at: number) => boolean;
 }
 
+/** The operations up to the culprit's return, by their indexes, and their order in real time. */
+export interface Prefix {
+  readonly model: Model;
+  readonly part: Partition;
+  readonly culprit: number;
+  /** Whether an operation had begun when the culprit returned. */
+  readonly hasBegun: (at: number) => boolean;
+  /** Whether an operation had definitely completed when another began, by default the culprit. */
+  readonly precedes: (at: number, other?: number) => boolean;
+  /** Finds the last other operation that contradicts the culprit, preferring one that is shown. */
+  readonly findWitness: (contradicts: (at: number) => boolean) => number | undefined;
+  /** States that an operation had completed when the culprit began or ended. `more` continues the reason. */
+  readonly cite: (
+    witness: number,
+    more?: string,
+    moment?: Contradiction['moment'],
+  ) => Pick<Contradiction, 'moment' | 'reason' | 'witness'>;
+}
+
 /**
  * Finds a simple contradiction of an operation, or returns null. Each claim follows from the order
  * of events alone.
  */
-export type Contradict = (model: Model, part: Partition, culprit: Culprit) => Contradiction | null;
+export type Contradict = (prefix: Prefix) => Contradiction | null;
 
-/**
- * Returns the index of the last operation for which `contradicts` is true, preferring one that the
- * counterexample shows, or -1 if there is none.
- */
-export function findLastWitness(
-  { operations }: Partition,
-  { isShown }: Culprit,
-  contradicts: (at: number) => boolean,
-): number {
-  const witnesses = [...operations.calls.keys()].filter(contradicts);
-  return witnesses.findLast(isShown) ?? witnesses.at(-1) ?? -1;
+export function createPrefix(model: Model, part: Partition, culprit: Culprit): Prefix {
+  const { calls, returns } = part.operations;
+  const { invoke, complete = invoke } = part.records()[culprit.at] as Operation;
+  return {
+    model,
+    part,
+    culprit: culprit.at,
+    hasBegun: (at) => (calls[at] ?? Infinity) <= (returns[culprit.at] ?? 0),
+    precedes: (at, other = culprit.at) => (returns[at] ?? Infinity) < (calls[other] ?? 0),
+    findWitness(contradicts) {
+      const witnesses = [...calls.keys()].filter((at) => at !== culprit.at && contradicts(at));
+      return witnesses.findLast(culprit.isShown) ?? witnesses.at(-1);
+    },
+    cite(witness, more = '', moment = 'began') {
+      const event = moment === 'began' ? invoke : complete;
+      const reason = `${describeEarlierCompletion(model, part, witness, event)}${more}`;
+      return { moment, reason, witness };
+    },
+  };
 }

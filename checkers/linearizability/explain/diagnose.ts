@@ -1,6 +1,9 @@
 import type { AnomalyName } from '../../../core/anomaly.ts';
 import { describeFault, overlapsSpan } from '../../../core/fault-spans.ts';
 import type { Json } from '../../../core/json.ts';
+import type { Model } from '../../models/model.ts';
+import { type TimeFormatter, describePlace } from '../format.ts';
+import { type Contradiction, missedWrite } from './contradiction.ts';
 import {
   type KeyHistory,
   type KeyOperation,
@@ -9,16 +12,10 @@ import {
   isFinalRead,
 } from './key-history.ts';
 import { findSeparatingFault } from './partitions.ts';
-import {
-  type Miss,
-  type Observation,
-  type WriteTrace,
-  findWriters,
-  traceWrite,
-} from './trace-write.ts';
+import { type Observation, type WriteTrace, findWriters, traceWrite } from './trace-write.ts';
 
 /** The name of a violation, with the operations that justify the name. */
-export interface Diagnosis {
+interface Diagnosis {
   readonly anomaly: AnomalyName;
   /** A more specific name for the sentence. */
   readonly title?: string;
@@ -33,28 +30,69 @@ export interface RelatedOperation {
   readonly note: string;
 }
 
-/** Describes an operation with its node, such as `write 5 on n2`, and the time at which it ended. */
-export interface Describer {
+interface Case {
+  readonly history: KeyHistory;
+  readonly culprit: KeyOperation;
+  /** Describes an operation with its node, such as `write 5 on n2`. */
   readonly name: (operation: KeyOperation) => string;
+  /** Describes the time at which an operation ended. */
   readonly end: (operation: KeyOperation) => string;
+}
+
+/** The case of a missed write. */
+interface MissCase extends Case, Omit<WriteTrace, 'observe'> {
+  /** The successful operations that ended after the write began, in order of invocation. */
+  readonly observed: readonly Observed[];
+}
+
+type Observed = Observation & { readonly operation: KeyOperation };
+
+/**
+ * Names a contradiction from the whole history of its key, if that shows which anomaly it is. A
+ * missed write is a split brain, a repeated write, a lost write or a stale read.
+ */
+export function diagnose(
+  { violation, unwritten }: Contradiction,
+  {
+    model,
+    times,
+    history,
+    culprit,
+  }: Pick<Case, 'history' | 'culprit'> & { model: Model; times: TimeFormatter },
+  witness: KeyOperation | undefined,
+): Diagnosis | null {
+  const known: Case = {
+    history,
+    culprit,
+    name: ({ operation, record }) =>
+      `${model.describeOperation({ ...operation, phase: 'ok' })} ${describePlace(record)}`,
+    end: ({ record }) => times.at(record.complete ?? record.invoke),
+  };
+  if (unwritten !== undefined) return diagnoseUnwritten(known, unwritten);
+  if (violation !== missedWrite || witness === undefined) return null;
+  const trace = traceWrite(history.operations, { culprit, witness, init: model.init });
+  if (trace === null) return null;
+  const observed = history.operations
+    .filter((each) => hasSucceeded(each) && each.returnedAt > trace.write.calledAt)
+    .map((operation) => ({ ...trace.observe(operation), operation }));
+  const miss = { ...known, ...trace, observed };
+  const stale = findStaleRead(miss);
+  const repeated = stale === null ? findRepeatedWrite(miss) : null;
+  return findSplitBrain(miss) ?? repeated ?? findLostWrite(miss) ?? stale;
 }
 
 /**
  * Diagnoses a value that no write could have provided: a read from the future if its only write
- * began later, and a dirty read if all of its writes failed. Returns null otherwise.
+ * began later, and a dirty read if all of its writes failed.
  */
-export function diagnoseUnwritten(
-  { operations }: KeyHistory,
-  { culprit, value }: { readonly culprit: KeyOperation; readonly value: Json },
-  describe: Describer,
-): Diagnosis | null {
-  const all = findWriters(operations, value);
+function diagnoseUnwritten({ history, culprit, name, end }: Case, value: Json): Diagnosis | null {
+  const all = findWriters(history.operations, value);
   const writers = all.filter(({ calledAt }) => calledAt < culprit.returnedAt);
   const [later, another] = all;
   if (writers.length === 0 && later !== undefined && another === undefined) {
     return {
       anomaly: 'read from the future',
-      proof: `that value comes only from ${describe.name(later)}, which began later`,
+      proof: `that value comes only from ${name(later)}, which began later`,
       related: [{ operation: later, note: 'began after its value was read' }],
     };
   }
@@ -62,55 +100,29 @@ export function diagnoseUnwritten(
   if (write === undefined || !writers.every(hasFailed)) return null;
   return {
     anomaly: 'dirty read',
-    proof: `that value comes only from ${describe.name(write)}, which was reported as failed ${describe.end(write)}`,
+    proof: `that value comes only from ${name(write)}, which was reported as failed ${end(write)}`,
     related: [{ operation: write, note: 'reported as failed' }],
   };
-}
-
-interface Case {
-  readonly history: KeyHistory;
-  readonly culprit: KeyOperation;
-  readonly trace: WriteTrace;
-  /** The successful operations that ended after the write began, in order of invocation. */
-  readonly observed: readonly Observed[];
-  readonly describe: Describer;
-}
-
-type Observed = Observation & { readonly operation: KeyOperation };
-
-/**
- * Classifies a missed write as split brain, repeated write, lost write or stale read. Returns null if the history
- * does not show which.
- */
-export function diagnoseMiss(
-  history: KeyHistory,
-  miss: Miss,
-  describe: Describer,
-): Diagnosis | null {
-  const trace = traceWrite(history.operations, miss);
-  if (trace === null) return null;
-  const observed = history.operations
-    .filter((each) => hasSucceeded(each) && each.returnedAt > trace.write.calledAt)
-    .map((operation) => ({ ...trace.observe(operation), operation }));
-  const found: Case = { history, culprit: miss.culprit, trace, observed, describe };
-  const stale = findStaleRead(found);
-  const repeated = stale === null ? findRepeatedWrite(found) : null;
-  return findSplitBrain(found) ?? repeated ?? findLostWrite(found) ?? stale;
 }
 
 /**
  * The value of an indeterminate write came back after it was overwritten. Without a fault in between
  * that could have lost the newer write, the likely cause is a retry that was not deduplicated.
  */
-function findRepeatedWrite({ history, culprit, trace, describe }: Case): Diagnosis | null {
-  const { write, previous } = trace;
+function findRepeatedWrite({
+  history,
+  culprit,
+  write,
+  previous,
+  name,
+}: MissCase): Diagnosis | null {
   if (previous?.operation.phase !== 'info') return null;
   if (history.faults.some((fault) => overlapsSpan(fault, write.calledAt, culprit.returnedAt)))
     return null;
   return {
     anomaly: 'duplicate',
     title: 'write applied twice, or a later one lost,',
-    proof: `the indeterminate ${describe.name(previous)} had already taken effect once`,
+    proof: `the indeterminate ${name(previous)} had already taken effect once`,
     related: [{ operation: previous, note: 'its value came back after it was overwritten' }],
   };
 }
@@ -125,8 +137,8 @@ function listDivergences(observed: readonly Observed[]): Extract<Observed, { kin
 }
 
 /** Two nodes that could not reach each other both acknowledged writes, and their states diverged. */
-function findSplitBrain({ history, culprit, trace, observed, describe }: Case): Diagnosis | null {
-  const { write, previous } = trace;
+function findSplitBrain(miss: MissCase): Diagnosis | null {
+  const { history, culprit, write, previous, observed, name } = miss;
   const conflicts = [
     ...(previous === undefined ? [] : [{ rival: previous, operation: culprit }]),
     ...listDivergences(observed),
@@ -137,7 +149,7 @@ function findSplitBrain({ history, culprit, trace, observed, describe }: Case): 
     if (fault === undefined) continue;
     return {
       anomaly: 'split brain',
-      proof: `${describe.name(write)} and ${describe.name(rival)} were both acknowledged during a partition between these nodes (${describeFault(fault.begin)})`,
+      proof: `${name(write)} and ${name(rival)} were both acknowledged during a partition between these nodes (${describeFault(fault.begin)})`,
       related: [
         { operation: write, note: 'conflicting write' },
         { operation: rival, note: 'conflicting write' },
@@ -152,9 +164,8 @@ function findSplitBrain({ history, culprit, trace, observed, describe }: Case): 
  * An acknowledged write is never returned again, and replication lag cannot be the reason: while no
  * fault was active, either another write had built on the state without it, or every node was read.
  */
-function findLostWrite(found: Case): Diagnosis | null {
-  const { history, trace, observed, describe } = found;
-  const { write } = trace;
+function findLostWrite(miss: MissCase): Diagnosis | null {
+  const { history, write, observed, name, end } = miss;
   if (!hasSucceeded(write)) return null;
   const lastSeenAt = observed
     .filter(({ kind }) => kind === 'present')
@@ -164,11 +175,11 @@ function findLostWrite(found: Case): Diagnosis | null {
     record.complete !== undefined &&
     !history.faults.some((fault) => overlapsSpan(fault, calledAt, record.complete?.index ?? 0));
   const acknowledged = write.isRead ? [] : [{ operation: write, note: 'lost' }];
-  const lastMiss = findLastMissOnEveryNode(found, isConclusive);
+  const lastMiss = findLastMissOnEveryNode(miss, isConclusive);
   if (lastMiss !== undefined) {
     return {
       anomaly: 'lost write',
-      proof: `the write was still missing ${describe.end(lastMiss)}, in the last read on every node that served one`,
+      proof: `the write was still missing ${end(lastMiss)}, in the last read on every node that served one`,
       related: [...acknowledged, { operation: lastMiss, note: 'also misses the write' }],
     };
   }
@@ -176,7 +187,7 @@ function findLostWrite(found: Case): Diagnosis | null {
   if (diverged === undefined) return null;
   return {
     anomaly: 'lost write',
-    proof: `${describe.name(diverged.rival)} was applied without that write, which never reappeared`,
+    proof: `${name(diverged.rival)} was applied without that write, which never reappeared`,
     related: [
       ...acknowledged,
       { operation: diverged.rival, note: 'applied without the write' },
@@ -187,7 +198,7 @@ function findLostWrite(found: Case): Diagnosis | null {
 
 /** The last read of the key, if the last read on each node missed the write or was not served. */
 function findLastMissOnEveryNode(
-  { history, observed }: Case,
+  { history, observed }: MissCase,
   isConclusive: (operation: KeyOperation) => boolean,
 ): KeyOperation | undefined {
   // Clients abandon a key while the run continues, so its last ordinary reads may only show a lag.
@@ -209,7 +220,7 @@ function findLastMissOnEveryNode(
 }
 
 /** The write still existed: another operation saw it during or after the read that missed it, or in the same round of final reads. */
-function findStaleRead({ culprit, observed, describe }: Case): Diagnosis | null {
+function findStaleRead({ culprit, observed, name, end }: MissCase): Diagnosis | null {
   const isConcurrentOrLater = ({ returnedAt, record }: KeyOperation): boolean =>
     returnedAt > culprit.calledAt ||
     (record.invoke.stage === 'recovery' && culprit.record.invoke.stage === 'recovery');
@@ -219,7 +230,7 @@ function findStaleRead({ culprit, observed, describe }: Case): Diagnosis | null 
   if (!culprit.isRead || seen === undefined) return null;
   return {
     anomaly: 'stale read',
-    proof: `${describe.name(seen.operation)} saw that write ${describe.end(seen.operation)}`,
+    proof: `${name(seen.operation)} saw that write ${end(seen.operation)}`,
     related: [{ operation: seen.operation, note: 'sees the write' }],
   };
 }

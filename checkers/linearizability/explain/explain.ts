@@ -1,32 +1,24 @@
 import type { AnomalyName } from '../../../core/anomaly.ts';
-import { describeFault, overlapsSpan, readFaultField } from '../../../core/fault-spans.ts';
-import type { Operation } from '../../../core/history.ts';
+import { describeFault, listFaultTargets, overlapsSpan } from '../../../core/fault-spans.ts';
+import { type Operation, findRespondingNode } from '../../../core/history.ts';
 import type { Model } from '../../models/model.ts';
 import type { ObjectName } from '../../models/view.ts';
 import { createDecider } from '../algorithm.ts';
 import { type Partition, filterPartition } from '../partition.ts';
-import {
-  describeResponder,
-  describePlace,
-  findRespondingNode,
-  formatOperationAt,
-  createTimeFormatter,
-} from '../format.ts';
+import { describeResponder, formatOperationAt, createTimeFormatter } from '../format.ts';
 import { contradictAppendable } from './appendable.ts';
 import { contradictCollection } from './collection.ts';
-import { type Contradict, type Contradiction, type Culprit, missedWrite } from './contradiction.ts';
-import { contradictCounter } from './counter.ts';
 import {
-  type Describer,
-  type Diagnosis,
-  type RelatedOperation,
-  diagnoseMiss,
-  diagnoseUnwritten,
-} from './diagnose.ts';
+  type Contradict,
+  type Contradiction,
+  type Culprit,
+  createPrefix,
+  missedWrite,
+} from './contradiction.ts';
+import { contradictCounter } from './counter.ts';
+import { type RelatedOperation, diagnose } from './diagnose.ts';
 import type { KeyHistory, KeyOperation } from './key-history.ts';
-import { contradictMutex } from './mutex.ts';
-import { contradictRegister } from './register.ts';
-import { contradictSet } from './set.ts';
+import { contradictMutex, contradictRegister, contradictSet } from './register.ts';
 
 /** Why an operation cannot be linearized. */
 export interface Explanation {
@@ -74,7 +66,7 @@ export function explain(
   const record = part.records()[culprit.at];
   if (record === undefined) throw new Error(`expected an operation at index ${culprit.at}`);
   const view = model.view?.(part.operations.operation(culprit.at)) ?? null;
-  const found = view === null ? null : contradictions[view.object]?.(model, part, culprit);
+  const found = view && contradictions[view.object]?.(createPrefix(model, part, culprit));
   const register = found ? null : reinterpretAsRegister(model, history);
   if (register !== null) {
     return explain(register.model, part, culprit, { stateText, history: register.history });
@@ -83,64 +75,53 @@ export function explain(
     violation: unordered,
     moment: 'ended',
     reason: `the longest linearizable prefix ends in the state ${stateText}`,
-    witness: null,
   };
-  const { violation, moment, reason, witness } = contradiction;
-  const diagnosis = diagnose(contradiction, { model, part, record, history });
-  const anomaly = diagnosis?.anomaly ?? contradiction.anomaly ?? 'not linearizable';
-  const ordering = (contradiction.others ?? []).flatMap((at) => {
-    const operation = findOperation(history, part.records()[at]);
-    return operation === undefined ? [] : { operation, note: 'shows the order of the writes' };
-  });
-  const related = [...(diagnosis?.related ?? []), ...ordering];
-
-  const event = moment === 'began' ? record.invoke : (record.complete ?? record.invoke);
+  const { violation, moment, reason, witness = null, others = [] } = contradiction;
+  const findOperation = (at: number | null): KeyOperation | undefined =>
+    history.operations.find(({ calledAt }) => calledAt === part.records()[at ?? -1]?.invoke.index);
+  const ordering = others
+    .flatMap((at) => findOperation(at) ?? [])
+    .map((operation) => ({ operation, note: 'shows the order of the writes' }));
+  const times = createTimeFormatter(part);
   const label = formatOperationAt(model, part, culprit.at);
-  const when = `${moment} ${createTimeFormatter(part).at(event)}`;
+  const when = `${moment} ${times.at(moment === 'began' ? record.invoke : (record.complete ?? record.invoke))}`;
   const node = findRespondingNode(record);
   const onNode = node === undefined ? '' : ` on ${node}`;
-  const proof = diagnosis === null ? '' : `; ${diagnosis.proof}`;
-  const explained = { anomaly, violation, witness, related };
-  const rival = findLikelierCulprit({ model, part, record, history }, witness);
-  if (rival !== null) {
-    const { operation, node: other, fault } = rival;
+
+  const earlier = findOperation(witness);
+  const rival = earlier && findLikelierCulprit({ model, part, history }, earlier, node);
+  if (rival !== undefined) {
     return {
-      ...explained,
       anomaly: 'not linearizable',
-      related: [{ operation, note: 'the likelier culprit' }, ...ordering],
-      sentence: `wrong read on ${other} during a fault (${fault}), or else${onNode}: ${label}${onNode} ${when}, but ${reason}; without the reads on ${other} during that fault, the results up to there are linearizable`,
+      violation,
+      witness,
+      related: [{ operation: rival.read, note: 'the likelier culprit' }, ...ordering],
+      sentence: `wrong read on ${rival.node} during a fault (${rival.fault}), or else${onNode}: ${label}${onNode} ${when}, but ${reason}; without the reads on ${rival.node} during that fault, the results up to there are linearizable`,
     };
   }
-  switch (anomaly) {
-    case 'read from the future':
-      return {
-        ...explained,
-        sentence: `${anomaly}${onNode}: ${label} ${when}, but ${diagnosis?.proof ?? reason}`,
-      };
-    case 'dirty read': {
-      const sentence = `${anomaly}${onNode}: ${label} ${when}, but ${diagnosis?.proof ?? reason}`;
-      return { ...explained, violation: 'saw a failed write', sentence };
-    }
-    case 'stale read':
-    case 'duplicate':
-      return {
-        ...explained,
-        sentence: `${diagnosis?.title ?? anomaly}${onNode}: ${label} ${when}, but ${reason}${proof}`,
-      };
-    case 'lost write':
-    case 'split brain':
-      return {
-        ...explained,
-        sentence: `${anomaly}: ${label}${onNode} ${when}, but ${reason}${proof}`,
-      };
-    case 'not linearizable': {
-      const title =
-        violation === missedWrite
-          ? `stale read or lost write${onNode}`
-          : `${describeResponder(record)} ${violation}`;
-      return { ...explained, sentence: `${title}: ${label} ${when}, but ${reason}` };
-    }
-  }
+  const suspect = findOperation(culprit.at);
+  const diagnosis =
+    suspect && diagnose(contradiction, { model, history, times, culprit: suspect }, earlier);
+  const anomaly = diagnosis?.anomaly ?? contradiction.anomaly ?? 'not linearizable';
+  // The proof about a value that was never written includes the reason.
+  const isImplied = contradiction.unwritten !== undefined;
+  const why = diagnosis ? `${isImplied ? '' : `${reason}; `}${diagnosis.proof}` : reason;
+  const title =
+    anomaly !== 'not linearizable'
+      ? `${diagnosis?.title ?? anomaly}${onNode}`
+      : violation === missedWrite
+        ? `stale read or lost write${onNode}`
+        : `${describeResponder(record)} ${violation}`;
+  // The node that exposed a loss need not be the one that caused it.
+  const isLoss = anomaly === 'lost write' || anomaly === 'split brain';
+  const subject = isLoss ? `${anomaly}: ${label}${onNode}` : `${title}: ${label}`;
+  return {
+    anomaly,
+    violation: anomaly === 'dirty read' ? 'saw a failed write' : violation,
+    sentence: `${subject} ${when}, but ${why}`,
+    witness,
+    related: [...(diagnosis?.related ?? []), ...ordering],
+  };
 }
 
 /** Returns null unless every operation on the key has a view in `model.asRegister`. */
@@ -160,40 +141,6 @@ function reinterpretAsRegister(
   return { model: { ...others, ...asRegister }, history: { ...history, operations } };
 }
 
-interface DiagnoseContext {
-  readonly model: Model;
-  readonly part: Partition;
-  readonly record: Operation;
-  readonly history: KeyHistory;
-}
-
-function diagnose(
-  { violation, unwritten, witness }: Contradiction,
-  { model, part, record, history }: DiagnoseContext,
-): Diagnosis | null {
-  const culprit = findOperation(history, record);
-  if (culprit === undefined) return null;
-  const moments = createTimeFormatter(part);
-  const describe: Describer = {
-    name: (each) =>
-      `${model.describeOperation({ ...each.operation, phase: 'ok' })} ${describePlace(each.record)}`,
-    end: (each) => moments.at(each.record.complete ?? each.record.invoke),
-  };
-  if (unwritten !== undefined) {
-    return diagnoseUnwritten(history, { culprit, value: unwritten }, describe);
-  }
-  const earlier = findOperation(history, part.records()[witness ?? -1]);
-  if (violation !== missedWrite || earlier === undefined) return null;
-  return diagnoseMiss(history, { culprit, witness: earlier, init: model.init }, describe);
-}
-
-function findOperation(
-  { operations }: KeyHistory,
-  wanted: Operation | undefined,
-): KeyOperation | undefined {
-  return operations.find(({ calledAt }) => calledAt === wanted?.invoke.index);
-}
-
 const maxRecheckSteps = 20_000;
 
 /**
@@ -201,23 +148,19 @@ const maxRecheckSteps = 20_000;
  * culprit if a fault affected only its node, and that node's reads during the fault are all that is wrong.
  */
 function findLikelierCulprit(
-  { model, part, record, history }: DiagnoseContext,
-  witness: number | null,
-): { readonly operation: KeyOperation; readonly node: string; readonly fault: string } | null {
-  const operation = findOperation(history, part.records()[witness ?? -1]);
-  const node = operation === undefined ? undefined : findRespondingNode(operation.record);
-  if (operation?.isRead !== true || node === undefined) return null;
-  const fault = history.faults.find((span) => {
-    const targets = readFaultField(span.begin, 'targets');
-    const isTarget = (each: string | undefined): boolean =>
-      Array.isArray(targets) && targets.includes(each);
-    return (
-      isTarget(node) &&
-      !isTarget(findRespondingNode(record)) &&
-      overlapsSpan(span, operation.calledAt, operation.returnedAt)
-    );
-  });
-  if (fault === undefined) return null;
+  { model, part, history }: { model: Model; part: Partition; history: KeyHistory },
+  read: KeyOperation,
+  culpritNode = '',
+): { readonly read: KeyOperation; readonly node: string; readonly fault: string } | undefined {
+  const node = findRespondingNode(read.record);
+  if (!read.isRead || node === undefined) return undefined;
+  const fault = history.faults.find(
+    (span) =>
+      listFaultTargets(span).includes(node) &&
+      !listFaultTargets(span).includes(culpritNode) &&
+      overlapsSpan(span, read.calledAt, read.returnedAt),
+  );
+  if (fault === undefined) return undefined;
   const rest = filterPartition(part, (at) => {
     const each = part.records()[at] as Operation;
     const isAffected =
@@ -226,5 +169,5 @@ function findLikelierCulprit(
     return !isAffected || model.readOnly?.(part.operations.operation(at)) !== true;
   });
   const isExcused = createDecider(model, rest.operations, 'auto').run(maxRecheckSteps) === 'valid';
-  return isExcused ? { operation, node, fault: describeFault(fault.begin) } : null;
+  return isExcused ? { read, node, fault: describeFault(fault.begin) } : undefined;
 }

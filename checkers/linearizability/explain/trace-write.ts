@@ -19,7 +19,7 @@ export interface WriteTrace {
 }
 
 /** An operation that missed a write, and the earlier operation that wrote or read it. */
-export interface Miss {
+interface Miss {
   readonly culprit: KeyOperation;
   readonly witness: KeyOperation;
   readonly init: unknown;
@@ -50,7 +50,7 @@ export function traceWrite(all: readonly KeyOperation[], miss: Miss): WriteTrace
 }
 
 /** The value that an operation writes or inserts; undefined if it does neither. */
-export function getWrittenValue(view: ObjectView | null): Json | undefined {
+function getWrittenValue(view: ObjectView | null): Json | undefined {
   switch (view?.kind) {
     case 'cas':
       return view.to;
