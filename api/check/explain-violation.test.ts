@@ -8,7 +8,7 @@ import { brief } from '../../checkers/testing/brief.ts';
 import type { OpEvent } from '../../core/event.ts';
 import { historyOf } from '../../core/history.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import { collectEvidence } from '../../reports/evidence/evidence.ts';
+import { listViolations } from '../../reports/evidence/violations.ts';
 import { renderExplanationSection } from '../../reports/explanation/section.ts';
 import { checkFiles } from '../../cli/check/check-files.ts';
 import { checkFlagsFor, filesOf } from '../../cli/testing/check-flags-for.ts';
@@ -88,10 +88,10 @@ describe('the evidence of a streaming checker', () => {
   });
 
   it('is rendered with the operations that were in flight', () => {
-    const [failure] = collectEvidence(invalidVerdict).flatMap(({ failures }) => failures);
+    const [failure] = listViolations(invalidVerdict);
     const results = { verdict: invalidVerdict };
     const { markup = '' } = renderExplanationSection({ history: historyOf([]), results }) ?? {};
-    for (const { label } of failure!.operations) expect(markup).toContain(label);
+    for (const { label } of failure!.references) expect(markup).toContain(label);
     expect(markup).toContain('cannot be linearized');
   });
 });

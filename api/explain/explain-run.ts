@@ -4,7 +4,6 @@ import { getRoleInfo } from '../../core/protocol.ts';
 import type { Run } from '../../core/run.ts';
 import { defaultOf } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
-import { findCounterexample } from '../../reports/evidence/witness.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import type { Explanation } from '../../reports/explanation/explanation.ts';
 import { describeRole } from '../../reports/explanation/roles.ts';
@@ -29,21 +28,19 @@ export async function explainRun(
   { canSimulate = true } = {},
 ): Promise<Explanation | null> {
   const { plan, path, facts } = run;
-  const counterexample = findCounterexample(run);
-  if (counterexample === null) return null;
-  if (plan.world !== 'sim') {
-    const settings =
-      plan.systemFile === undefined && canSimulate
-        ? await loadParts(plan).then(
-            ({ system }) => listChangedSettings(run, system),
-            () => [],
-          )
-        : [];
-    return explain({ ...run, settings, logs: [...readNodeLogs(join(path, historyFile))] });
-  }
-  const parts = canSimulate ? await loadParts(plan).catch(() => null) : null;
-  if (parts === null) return explain(run);
-  const scene = createScene(counterexample);
+  const scene = createScene(run);
+  if (scene === null) return null;
+  const isSimulated = plan.world === 'sim';
+  // A user's system file is code, which is not loaded only to list its settings.
+  const mayLoad = canSimulate && (isSimulated || plan.systemFile === undefined);
+  const parts = mayLoad ? await loadParts(plan).catch(() => null) : null;
+  const records = {
+    ...run,
+    settings: parts === null ? [] : listChangedSettings(run, parts.system),
+  };
+  if (!isSimulated)
+    return explain({ ...records, logs: [...readNodeLogs(join(path, historyFile))] });
+  if (parts === null) return explain(records);
   const traced = await traceSimulation(run, parts, scene);
   // A campaign saves many failures, and must not spend its time on them.
   const necessity =
@@ -51,16 +48,15 @@ export async function explainRun(
       ? null
       : await findNecessaryFaults(run, parts, { scene, events: traced.events });
   const { invariants = [], behaviorInvariants = [] } = parts.system.simulation ?? {};
-  const { evidence } = scene;
+  const { violation } = scene;
   const rule = [...invariants, ...behaviorInvariants].find(
-    ({ name }) => evidence.kind === 'invariant' && name === evidence.brokenInvariant.invariant,
+    ({ name }) => violation.kind === 'invariant' && name === violation.brokenInvariant.invariant,
   );
   return explain({
-    ...run,
+    ...records,
     ...(traced && { trace: traced.trace }),
     ...(necessity && { necessity }),
     ...(rule && { rule: rule.summary }),
-    settings: listChangedSettings(run, parts.system),
   });
 }
 

@@ -18,17 +18,16 @@ export async function findNecessaryFaults(
   parts: Parts,
   { scene, events }: { readonly scene: Scene; readonly events: number },
 ): Promise<Necessity | null> {
-  const ids = scene.faults
-    .filter(({ begin }) => begin.timeNs <= scene.toNs && begin.faultId < plan.faults.length)
-    .map(({ begin }) => begin.faultId);
+  const begun = scene.faults.flatMap(({ begin }) =>
+    begin.timeNs <= scene.toNs ? begin.faultId : [],
+  );
+  const ids = begun.filter((id) => id < plan.faults.length);
   const runs = Math.min(maxRuns, Math.floor(maxEvents / events));
   if (ids.length === 0 || runs === 0) return null;
   const signature = getFailureSignature(results.verdict);
   // Later faults are left out too, such as the final restart, because they may trigger the same bug again.
   const { fullRestart: _, ...withoutRestart } = plan;
-  const followsRestart = scene.faults.some(
-    ({ begin }) => begin.timeNs <= scene.toNs && begin.faultId >= plan.faults.length,
-  );
+  const followsRestart = begun.length > ids.length;
   const repeat = async (kept: readonly number[]): Promise<Verdict | null> => {
     const faults = plan.faults.filter((_fault, id) => kept.includes(id));
     const repeated = await simulate(

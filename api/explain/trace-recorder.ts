@@ -1,6 +1,7 @@
 import type { HistoryEvent } from '../../core/event.ts';
+import { findRespondingNode } from '../../core/history.ts';
 import type { StateSummary } from '../../core/state-summary.ts';
-import { type Scene, getEndNs, getNode } from '../../reports/explanation/scene.ts';
+import { type Scene, getEndNs } from '../../reports/explanation/scene.ts';
 import {
   type Message,
   type RunTrace,
@@ -17,16 +18,24 @@ export interface TraceRecorder {
   finish(): RunTrace;
 }
 
-/** What a node has done since its last step ended. */
 interface Machine {
   readonly unsynced: () => string | null;
   state: StateSummary;
   isDown: boolean;
-  hasSynced: boolean;
+  pending: Activity;
+}
+
+/** What a node has done since its last step ended. */
+interface Activity {
   received: Message[];
   sent: Message[];
   log: string[];
   output: string[];
+  hasSynced: boolean;
+}
+
+function createActivity(): Activity {
+  return { received: [], sent: [], log: [], output: [], hasSynced: false };
 }
 
 /** Above this many turns, the older half keeps only those that an explanation may use. */
@@ -36,9 +45,9 @@ const maxTurns = 40_000;
 interface Recording {
   readonly scene: Scene;
   readonly machines: Map<string, Machine>;
-  turns: Turn[];
-  /** The number of turns at the start that have been thinned out. */
-  kept: number;
+  /** The older turns that an explanation may use, and then all recent ones. */
+  readonly kept: Turn[];
+  readonly turns: Turn[];
   nextId: number;
   nowNs: number;
   /** Infinity until the history has its first event. */
@@ -54,8 +63,8 @@ export function createTraceRecorder(
   const recording: Recording = {
     scene,
     machines: new Map(),
+    kept: [],
     turns: [],
-    kept: 0,
     nextId: 0,
     nowNs: 0,
     startNs: Infinity,
@@ -72,10 +81,10 @@ export function createTraceRecorder(
       if (recording.isOver || typeof text !== 'string') return;
       if (what === 'gets' && recording.startNs === Infinity)
         recording.startNs = recording.nowNs - (JSON.parse(text) as HistoryEvent).timeNs;
-      if (what === 'prints') recording.machines.get(node)?.output.push(text);
+      if (what === 'prints') recording.machines.get(node)?.pending.output.push(text);
       // Starts and changes of role are steps of their own.
       if (what === 'logs' && !/^(?:started|role is now)/u.test(text))
-        recording.machines.get(node)?.log.push(text);
+        recording.machines.get(node)?.pending.log.push(text);
     },
     carries(from, to, content) {
       const sender = recording.machines.get(from);
@@ -90,10 +99,11 @@ export function createTraceRecorder(
         deliveries: 0,
         ...readMessage(content),
       };
-      sender.sent.push(message);
+      sender.pending.sent.push(message);
       return () => {
         const receiver = recording.machines.get(to);
-        if (!recording.isOver && receiver?.isDown === false) receiver.received.push(message);
+        if (!recording.isOver && receiver?.isDown === false)
+          receiver.pending.received.push(message);
       };
     },
     insight: observeMachines(recording, summarize),
@@ -105,95 +115,60 @@ function observeMachines(
   recording: Recording,
   summarize: (state: unknown) => StateSummary | null,
 ): MachineObserver {
-  const { scene } = recording;
+  const { scene, machines } = recording;
   return {
-    made: (node, unsynced) =>
-      void recording.machines.set(node, {
-        unsynced,
-        state: {},
-        isDown: false,
-        hasSynced: false,
-        received: [],
-        sent: [],
-        log: [],
-        output: [],
-      }),
+    made(node, unsynced) {
+      machines.set(node, { unsynced, state: {}, isDown: false, pending: createActivity() });
+    },
     turned(node, state) {
       const summary = recording.isOver ? null : summarize(state);
       if (summary !== null) recordTurn(recording, node, summary);
     },
     disk(node, what) {
-      const machine = recording.machines.get(node);
-      if (machine !== undefined && what.includes('synced')) machine.hasSynced = true;
+      const machine = machines.get(node);
+      if (machine !== undefined && what.includes('synced')) machine.pending.hasSynced = true;
     },
     ended(node, reason) {
-      const machine = recording.machines.get(node);
-      const unsynced = machine?.unsynced() ?? null;
+      const machine = machines.get(node);
+      if (machine === undefined) return;
+      const { pending } = machine;
+      const unsynced = machine.unsynced();
       const hasThrown = reason.includes('threw');
-      if (machine !== undefined) {
-        machine.log = machine.log.filter((line) => line !== reason);
-        // The messages that a node received last may be why it threw. Otherwise it never saw them.
-        if (!hasThrown) machine.received = [];
-      }
+      pending.log = pending.log.filter((line) => line !== reason);
+      // The messages that a node received last may be why it threw. Otherwise it never saw them.
+      if (!hasThrown) pending.received = [];
       const [first = ''] = reason.split('\n');
-      recordTurn(
-        recording,
-        node,
-        null,
-        unsynced === null ? first : `${first}, with ${unsynced} not synced`,
-      );
+      const exit = unsynced === null ? first : `${first}, with ${unsynced} not synced`;
+      recordTurn(recording, node, machine.state, exit);
       recording.isOver ||= hasThrown && scene.witness.anomaly === 'uncaught exception';
     },
-    violationSeen: () => void (recording.isOver ||= scene.evidence.kind === 'invariant'),
+    violationSeen: () => void (recording.isOver ||= scene.violation.kind === 'invariant'),
     over: () => void (recording.isOver = true),
   };
 }
 
-function recordTurn(
-  recording: Recording,
-  node: string,
-  state: StateSummary | null,
-  exit?: string,
-): void {
+function recordTurn(recording: Recording, node: string, state: StateSummary, exit?: string): void {
   const machine = recording.machines.get(node);
   if (recording.isOver || machine === undefined) return;
-  const { sent, log, output, hasSynced, isDown: isRestart } = machine;
-  const received = machine.received.map((each) => ({ ...each, deliveries: ++each.deliveries }));
-  machine.hasSynced = false;
-  const changes = state === null ? [] : listChanges(machine.state, state);
-  machine.state = state ?? machine.state;
+  const { pending, isDown: isRestart } = machine;
+  const { sent, output } = pending;
+  const received = pending.received.map((each) => ({ ...each, deliveries: ++each.deliveries }));
+  const changes = listChanges(machine.state, state);
+  machine.state = state;
   const isIdle = received.length + sent.length + changes.length + output.length === 0;
-  if (isIdle && exit === undefined && !isRestart) return;
+  if (isIdle && exit === undefined && !isRestart) {
+    pending.hasSynced = false;
+    return;
+  }
   const id = recording.nextId++;
   for (const message of sent) message.sender = id;
-  const turn = {
-    id,
-    timeNs: recording.nowNs,
-    node,
-    received,
-    sent,
-    changes,
-    log,
-    output,
-    hasSynced,
-    isRestart,
-  };
-  recording.turns.push({ ...turn, state: machine.state, ...(exit !== undefined && { exit }) });
-  Object.assign(machine, {
-    received: [],
-    sent: [],
-    log: [],
-    output: [],
-    isDown: exit !== undefined,
-  });
-  if (recording.turns.length - recording.kept < maxTurns) return;
-  const recent = recording.turns.splice(-maxTurns / 2);
-  recording.turns = [
-    ...recording.turns.slice(0, recording.kept),
-    ...recording.turns.slice(recording.kept).filter((each) => isWorthKeeping(each, recording)),
-  ];
-  recording.kept = recording.turns.length;
-  recording.turns = recording.turns.concat(recent);
+  const timeNs = recording.nowNs;
+  recording.turns.push({ ...pending, id, timeNs, node, received, changes, state, isRestart, exit });
+  machine.pending = createActivity();
+  machine.isDown = exit !== undefined;
+  if (recording.turns.length < maxTurns) return;
+  const older = recording.turns.splice(0, maxTurns / 2);
+  recording.kept.push(...older.filter((each) => isWorthKeeping(each, recording)));
 }
 
 function isWorthKeeping(turn: Turn, { scene, startNs }: Recording): boolean {
@@ -207,7 +182,9 @@ function isWorthKeeping(turn: Turn, { scene, startNs }: Recording): boolean {
     [...received, ...sent].some(({ carries }) => carries.length > 0) ||
     scene.members.some(
       ({ record }) =>
-        getNode(record) === node && record.invoke.timeNs <= runNs && runNs <= getEndNs(record),
+        findRespondingNode(record) === node &&
+        record.invoke.timeNs <= runNs &&
+        runNs <= getEndNs(record),
     )
   );
 }
@@ -215,16 +192,17 @@ function isWorthKeeping(turn: Turn, { scene, startNs }: Recording): boolean {
 /** Converts all times to the run's clock. */
 function finish(recording: Recording): RunTrace {
   const { scene } = recording;
+  const turns = [...recording.kept, ...recording.turns];
   const zeroNs = recording.startNs === Infinity ? recording.nowNs : recording.startNs;
   // Many protocols rightly send before they sync, so that is worth stating only if it may have mattered.
   const mayMatter =
-    scene.members.length === 0 || recording.turns.some(({ exit }) => exit?.endsWith('not synced'));
+    scene.members.length === 0 || turns.some(({ exit }) => exit?.endsWith('not synced'));
   const move = (message: Message): Message => ({
     ...message,
     sentNs: message.sentNs - zeroNs,
     isUnsynced: message.isUnsynced && mayMatter,
   });
-  const moved = recording.turns.map((turn) => ({
+  const moved = turns.map((turn) => ({
     ...turn,
     timeNs: turn.timeNs - zeroNs,
     received: turn.received.map(move),

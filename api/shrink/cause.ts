@@ -1,8 +1,7 @@
-import type { History, Operation } from '../../core/history.ts';
+import { type History, type Operation, findRespondingNode } from '../../core/history.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { findCounterexample } from '../../reports/evidence/witness.ts';
-import { getNode } from '../../reports/explanation/scene.ts';
 import { getFailureSignature } from '../../runner/shrink/signature.ts';
 
 /** What a shrunk failure must have in common with the original, so that it has the same explanation. */
@@ -29,11 +28,13 @@ export function findCause(
 ): Cause | null {
   const counterexample = findCounterexample({ history, results: { verdict } });
   if (counterexample === null) return null;
-  const { witness, members, evidence } = counterexample;
+  const { witness, members, violation } = counterexample;
   const culprit = members.findLast(({ relevance }) => relevance === 'culprit')?.record;
   // Every transaction of a cycle exposes it, so no node is special.
   const node =
-    evidence.kind === 'cycle' ? null : (witness.node ?? (culprit && getNode(culprit)) ?? null);
+    violation.kind === 'cycle'
+      ? null
+      : (witness.node ?? (culprit && findRespondingNode(culprit)) ?? null);
   const atNs = culprit?.invoke.timeNs ?? witness.atNs ?? Infinity;
   const status = statusSamples.findLast(({ timeNs }) => timeNs <= atNs)?.statuses[node ?? ''];
   const listUncertain = (...wanted: readonly string[]): Operation[] =>

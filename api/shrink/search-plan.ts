@@ -2,7 +2,6 @@ import { operationsOf } from '../../core/history.ts';
 import type { Plan } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Workload } from '../../core/workload.ts';
-import { findCounterexample } from '../../reports/evidence/witness.ts';
 import { createScene, getEndNs } from '../../reports/explanation/scene.ts';
 import type { Clue } from '../../runner/shrink/big-cuts.ts';
 import { type RecordedRun, createExplicitPlan } from '../../runner/explicit-plan.ts';
@@ -61,14 +60,14 @@ export async function searchPlan(
 }
 
 function findClue({ history, plan }: RecordedRun, verdict: Verdict): Clue {
-  const counterexample = findCounterexample({ history, results: { verdict } });
-  if (counterexample === null) return { atNs: Infinity, keys: [], named: [] };
-  const { evidence, members, witness, focus } = createScene(counterexample);
+  const scene = createScene({ history, results: { verdict } });
+  if (scene === null) return { atNs: Infinity, keys: [], named: [] };
+  const { violation, members, witness, focus } = scene;
   const atNs = witness.atNs ?? Infinity;
   // An invariant violation names no operation. The requests in flight on its node are the best
   // guess.
   const suspects =
-    evidence.kind !== 'invariant'
+    violation.kind !== 'invariant'
       ? members.map(({ record }) => record)
       : operationsOf(history)
           .filter(({ invoke }) => invoke.node === witness.node && invoke.timeNs <= atNs)

@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { explain } from '../explanation/explain.ts';
 import { cycleRun, longCycle, writeSkew } from '../testing/cycle-run.ts';
-import { parseCycle } from './cycle.ts';
+import { isCycle } from './guards.ts';
 import { drawCycle } from './ring.ts';
 
 const written = JSON.parse(JSON.stringify(writeSkew)) as JsonObject;
 
 describe('a cycle of transactions', () => {
   it('survives a round trip through JSON', () => {
-    expect(parseCycle(written)).toEqual(writeSkew);
+    expect(isCycle(written)).toBe(true);
   });
 
   it.each<[string, Json]>([
@@ -23,7 +23,7 @@ describe('a cycle of transactions', () => {
     ],
     ['nothing at all', null],
   ])('is not drawn when there is %s', (_, value) => {
-    expect(parseCycle(value)).toBeNull();
+    expect(isCycle(value)).toBe(false);
   });
 
   it('is printed with the reason for every dependency', () => {

@@ -1,5 +1,4 @@
 import type { Operation } from '../../core/history.ts';
-import type { Json } from '../../core/json.ts';
 import {
   type Access,
   countSightings,
@@ -9,15 +8,36 @@ import {
   listWrites,
 } from './accesses.ts';
 import { isList } from './json.ts';
+import type { Reference, Violation } from './violations.ts';
+
+/** An operation of a witness, and the reason why it belongs there. */
+export interface Member {
+  readonly record: Operation;
+  readonly relevance: Reference['relevance'] | 'suspect' | 'context';
+  /** The checker's description, if it gave one. */
+  readonly label?: string | undefined;
+  readonly note?: string | undefined;
+  /** Whether it shows the same damage as the culprit, but earlier. */
+  readonly isSymptom?: true;
+}
+
+/** Whether the violation is known to depend on an operation. */
+export function isEssential({ relevance }: Member): boolean {
+  return relevance === 'culprit' || relevance === 'named' || relevance === 'cause';
+}
+
+export function listRecords(
+  members: readonly Member[],
+  ...wanted: Member['relevance'][]
+): Operation[] {
+  return members.filter(({ relevance }) => wanted.includes(relevance)).map(({ record }) => record);
+}
 
 /** The operations that a checker named, and the other operations on their keys. */
-export interface Suspects {
+interface Suspects {
   readonly named: readonly Operation[];
   readonly culprits: readonly Operation[];
   readonly neighbors: readonly Operation[];
-  readonly summary: string;
-  /** The value that the checker's finding is about, if it names one. */
-  readonly value: Json | undefined;
 }
 
 /** A value that identifies its write, so that it can be followed through the run. */
@@ -27,20 +47,31 @@ export interface FollowedValue extends Access {
   readonly isElement: boolean;
 }
 
-/** An operation that the wrong result depends on, or that bounds the time of the damage. */
-export interface Dependency {
-  readonly record: Operation;
-  readonly relevance: 'cause' | 'suspect' | 'context';
-  readonly note?: string;
-  /** Whether it shows the same damage as the culprit, but earlier. */
-  readonly isSymptom?: true;
+/** Adds the operations that could have led to the wrong result, and sorts all by invocation. */
+export function addDependencies(
+  violation: Violation,
+  referenced: readonly Member[],
+  neighbors: readonly Operation[],
+): { readonly members: readonly Member[]; readonly followed: readonly FollowedValue[] } {
+  const named = listRecords(referenced, 'culprit', 'named');
+  const suspects = { named, culprits: listRecords(referenced, 'culprit'), neighbors };
+  const followed = findFollowedValues(suspects, violation);
+  const byIndex = new Map<number, Member>();
+  for (const each of [...referenced, ...findDependencies(suspects, followed)]) {
+    const { index } = each.record.invoke;
+    byIndex.set(index, { ...byIndex.get(index), ...each });
+  }
+  const members = [...byIndex].sort(([one], [other]) => one - other).map(([, each]) => each);
+  return { members, followed };
 }
 
 const maxFollowed = 3;
 
 /** Finds the values that a violation is about, with the operations that wrote them. */
-export function findFollowedValues(suspects: Suspects): FollowedValue[] {
-  const { named, culprits, neighbors, summary, value } = suspects;
+function findFollowedValues(
+  { named, culprits, neighbors }: Suspects,
+  { summary, value }: Violation,
+): FollowedValue[] {
   const identify = (access: Access): string => JSON.stringify([access.key, access.value]);
   const writers = Map.groupBy(
     neighbors.flatMap((write) => listWrites(write).map((access) => ({ ...access, write }))),
@@ -81,26 +112,18 @@ export function findFollowedValues(suspects: Suspects): FollowedValue[] {
   return [...new Set(wanted.map(identify))]
     .flatMap((id) => (writers.get(id)?.length === 1 ? (writers.get(id) ?? []) : []))
     .slice(0, maxFollowed)
-    .map(({ key, value: own, write }) => ({
-      key,
-      value: own,
-      write,
-      isElement: collections.has(key),
-    }));
+    .map((each) => ({ ...each, isElement: collections.has(each.key) }));
 }
 
-/** Finds the operations that could have led to the wrong result, besides those that the checker named. */
-export function findDependencies(
-  suspects: Suspects,
-  followed: readonly FollowedValue[],
-): Dependency[] {
+/** Finds the operations that the wrong result may depend on, or that bound the time of the damage. */
+function findDependencies(suspects: Suspects, followed: readonly FollowedValue[]): Member[] {
   const culprit = suspects.culprits.at(-1);
   if (culprit === undefined) return [];
   const earlier = suspects.neighbors.filter(
     ({ invoke }) => invoke.index < getEnd(culprit) && invoke.index !== culprit.invoke.index,
   );
   const all = [
-    ...followed.map(({ write }): Dependency => ({ record: write, relevance: 'cause' })),
+    ...followed.map(({ write }): Member => ({ record: write, relevance: 'cause' })),
     ...followed.slice(0, 2).flatMap((value) => findSightings(value, earlier, culprit)),
     // The other elements of a collection do not affect the one that is followed.
     ...(followed.some(({ isElement }) => isElement) ? [] : findUpdates(suspects, earlier, culprit)),
@@ -115,7 +138,7 @@ function findSightings(
   value: FollowedValue,
   earlier: readonly Operation[],
   culprit: Operation,
-): Dependency[] {
+): Member[] {
   const name = JSON.stringify(value.value);
   const found = countSightings(culprit, value) ?? 0;
   const sightings = earlier.filter((each) => (countSightings(each, value) ?? 0) > 0);
@@ -139,7 +162,7 @@ function findSightings(
       each.invoke.index > since &&
       countSightings(each, value) === 0,
   );
-  const dependencies: Dependency[] = [];
+  const dependencies: Member[] = [];
   if (last !== undefined) dependencies.push({ record: last, relevance: 'context' });
   if (miss !== undefined && miss.invoke.index < culprit.invoke.index) {
     const note = `the first of the reads that miss ${name}`;
@@ -149,7 +172,7 @@ function findSightings(
 }
 
 /** What the processes of the named operations last did on the key, such as acquiring a lock. */
-function findPredecessors({ named, neighbors }: Suspects): Dependency[] {
+function findPredecessors({ named, neighbors }: Suspects): Member[] {
   if (named.length !== 2) return [];
   return named.flatMap(({ invoke: { process, index } }) => {
     const own = neighbors.filter(
@@ -175,7 +198,7 @@ function findUpdates(
   { named }: Suspects,
   earlier: readonly Operation[],
   culprit: Operation,
-): Dependency[] {
+): Member[] {
   const updates = earlier.filter((each) => !isRead(each));
   const isAlone = named.length === 1;
   const since = isAlone ? 0 : Math.min(...named.map(({ invoke }) => invoke.index));

@@ -2,16 +2,18 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { invalidRun, staleRead } from '../testing/invalid-run.ts';
-import { collectEvidence } from './evidence.ts';
-import { parseFailure } from './failure.ts';
 import { type Bar, type TimelineItem, barHeight, layOut } from './layout.ts';
+import { type Violation, listViolations } from './violations.ts';
 
-const failure = parseFailure(staleRead)!;
+function listIn(details: JsonObject): Violation[] {
+  return listViolations({ checker: 'c', valid: 'invalid', summary: 's', details });
+}
 
 describe('evidence', () => {
   it('is found in nested verdicts', () => {
-    const [found] = collectEvidence(invalidRun({ ops: 10 }).results.verdict);
-    expect(found).toMatchObject({ checker: 'linearizable', failures: [failure], unreadable: [] });
+    expect(listViolations(invalidRun({ ops: 10 }).results.verdict)).toMatchObject([
+      { kind: 'failure', failure: staleRead },
+    ]);
   });
 
   const broken: [string, JsonObject][] = [
@@ -27,38 +29,27 @@ describe('evidence', () => {
     ['a summary that is no text', { ...staleRead, summary: 3 }],
     ['no stuck list', { ...staleRead, stuck: null }],
   ];
-  it.each(broken)('with %s is shown as JSON and not drawn', (_, value) => {
-    expect(parseFailure(value)).toBeNull();
-    const verdict = {
-      checker: 'c',
-      valid: 'invalid' as const,
-      summary: 's',
-      details: { failures: [value] },
-    };
-    expect(collectEvidence(verdict)).toEqual([
-      { checker: 'c', failures: [], cycles: [], invariantViolations: [], unreadable: [value] },
-    ]);
+  it.each(broken)('with %s is ignored', (_, value) => {
+    expect(listIn({ failures: [value, staleRead] })).toMatchObject([{ failure: staleRead }]);
   });
 
-  it('of invariants lists each violation, and malformed ones as JSON', () => {
+  it('of invariants lists each violation, except malformed ones', () => {
     const brokenInvariant = { invariant: 'one leader', node: 'n1', timeNs: 5e9, summary: 'two' };
     const { node: _, ...everywhere } = brokenInvariant;
     const odd = { ...brokenInvariant, timeNs: '5 s' };
-    const details = { breaches: [brokenInvariant, everywhere, odd] };
-    const verdict = { checker: 'invariants', valid: 'invalid' as const, summary: 's', details };
-    expect(collectEvidence(verdict)).toEqual([
-      {
-        checker: 'invariants',
-        failures: [],
-        cycles: [],
-        invariantViolations: [brokenInvariant, everywhere],
-        unreadable: [odd],
-      },
+    expect(listIn({ breaches: [brokenInvariant, everywhere, odd] })).toMatchObject([
+      { node: 'n1', brokenInvariant },
+      { node: null, brokenInvariant: everywhere },
     ]);
   });
 
   it('of any shape at all is read without throwing', () => {
-    fc.assert(fc.property(fc.jsonValue(), (value) => void parseFailure(value as Json)));
+    fc.assert(
+      fc.property(fc.jsonValue(), (value) => {
+        const items = [value as Json];
+        listIn({ failures: items, cycles: items, breaches: items, lost: { examples: items } });
+      }),
+    );
   });
 });
 

@@ -1,30 +1,31 @@
 import { type FaultEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
-import type {
-  EvidenceOperation,
-  LinearizabilityFailure,
-  TransactionCycle,
-} from '../../core/evidence.ts';
 import type { History, Operation } from '../../core/history.ts';
 import { type FaultSpan, collectFaultSpans } from '../../core/fault-spans.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
-import type { Json, JsonObject } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Json } from '../../core/json.ts';
+import { type Verdict, findDecidingPart } from '../../core/verdict.ts';
 import type { Witness, WitnessOperation } from '../../core/witness.ts';
 import { shorten } from '../markup/visible.ts';
 import { isRead, isSameValue, listKeys } from './accesses.ts';
 import {
-  type Dependency,
   type FollowedValue,
-  findDependencies,
-  findFollowedValues,
+  type Member,
+  addDependencies,
+  isEssential,
+  listRecords,
 } from './dependencies.ts';
-import { isFiniteNumber, isList, isObject, parseName, readRaw } from './json.ts';
-import { type SelectedEvidence, selectEvidence } from './select.ts';
+import { readRaw } from './guards.ts';
+import { isList, isObject, parseName } from './json.ts';
+import { type Reference, type Violation, listViolations, selectViolation } from './violations.ts';
 import { selectFaults } from './witness-faults.ts';
 
-/** A witness, with the evidence that it was resolved from. */
+/** A witness, with the violation that it was resolved from. */
 export interface Counterexample {
-  readonly evidence: SelectedEvidence;
+  /** The part of the verdict that has the violation. */
+  readonly part: Verdict;
+  readonly violation: Violation;
+  /** The part's violations of the same kind, including this one. */
+  readonly examples: readonly Violation[];
   readonly witness: Witness;
   /** One for each of `witness.operations`. */
   readonly members: readonly Member[];
@@ -33,12 +34,6 @@ export interface Counterexample {
   readonly neighbors: readonly Operation[];
   /** All faults of the history. */
   readonly faults: readonly FaultSpan[];
-}
-
-/** An operation of a witness, with its events and the reason why it belongs there. */
-export interface Member extends Omit<Dependency, 'relevance'> {
-  readonly relevance: 'culprit' | 'named' | Dependency['relevance'] | 'background';
-  readonly label?: string;
 }
 
 interface CheckedHistory {
@@ -56,205 +51,41 @@ const cache = new WeakMap<Verdict, { history: History; found: Counterexample }>(
 export function findCounterexample({ history, results }: CheckedHistory): Counterexample | null {
   const cached = cache.get(results.verdict);
   if (cached?.history === history) return cached.found;
-  const evidence = selectEvidence(results.verdict);
-  if (evidence === null) return null;
-  const found = resolve(evidence, history);
+  const part = findDecidingPart(results.verdict);
+  if (part === null) return null;
+  const found = resolve(part, history);
   cache.set(results.verdict, { history, found });
   return found;
 }
 
-/** How evidence refers to an operation: by one of its events, or by its process and start time. */
-interface Reference extends Omit<Member, 'record'> {
-  readonly matches: (operation: Operation) => boolean;
-  /** The operation as the evidence describes it, in case the history is not available. */
-  readonly fallback?: Operation;
-}
-
-function resolve(evidence: SelectedEvidence, history: History): Counterexample {
+function resolve(part: Verdict, history: History): Counterexample {
+  const all = listViolations(part);
+  const violation = selectViolation(part, all);
+  const { anomaly, summary, node = null } = violation;
   const faultEvents: FaultEvent[] = [];
-  const references = [...listMentions(evidence), ...listReferences(evidence)];
-  const named = findReferenced(history, references, faultEvents);
-  const listRecords = (...wanted: Member['relevance'][]): Operation[] =>
-    named.filter(({ relevance }) => wanted.includes(relevance)).map(({ record }) => record);
-  const suspects = {
-    named: listRecords('culprit', 'named'),
-    culprits: listRecords('culprit'),
-    neighbors: collectNeighbors(history, listRecords('culprit')),
-    summary: evidence.summary,
-    value:
-      evidence.kind === 'finding' && evidence.example.least === undefined
-        ? evidence.example.value
-        : undefined,
-  };
-  const followed = findFollowedValues(suspects);
-  const byIndex = new Map(named.map((each) => [each.record.invoke.index, each]));
-  for (const each of findDependencies(suspects, followed)) {
-    const { index } = each.record.invoke;
-    byIndex.set(index, { ...byIndex.get(index), ...each });
-  }
-  const members = [...byIndex].sort(([one], [other]) => one - other).map(([, each]) => each);
+  const referenced = findReferenced(history, violation.references, faultEvents);
+  const neighbors = collectNeighbors(history, referenced);
+  const { members, followed } = addDependencies(violation, referenced, neighbors);
   const operations = members.map(toWitnessOperation);
-  const culprits = operations.filter(({ isCulprit }) => isCulprit === true);
-  const origin = locateOrigin(evidence);
-  const atNs =
-    culprits.length === 0
-      ? origin.atNs
-      : Math.max(...culprits.map(({ callNs, returnNs }) => returnNs ?? callNs));
-  const essential = operations.filter((_, at) =>
-    ['culprit', 'named', 'cause'].includes(members[at]?.relevance ?? ''),
+  const ends = operations.flatMap((each) => (each.isCulprit ? (each.returnNs ?? each.callNs) : []));
+  const atNs = ends.length === 0 ? (violation.atNs ?? null) : Math.max(...ends);
+  const essential = members.flatMap((each, at) =>
+    isEssential(each) ? (operations[at] ?? []) : [],
   );
   const [key = null, otherKey] = new Set(operations.map((each) => parseName(each.key)));
   const faults = collectFaultSpans(faultEvents);
   const witness: Witness = {
-    checker: evidence.part.checker,
-    anomaly: evidence.anomaly,
-    summary: evidence.summary,
-    key: origin.key ?? (otherKey === undefined ? key : null),
-    ...(origin.node === null ? {} : { node: origin.node }),
+    checker: part.checker,
+    anomaly,
+    summary,
+    key: violation.key ?? (otherKey === undefined ? key : null),
+    ...(node === null ? {} : { node }),
     atNs,
     operations,
     faults: selectFaults(faults, { operations, essential, atNs }),
   };
-  return { evidence, witness, members, followed, neighbors: suspects.neighbors, faults };
-}
-
-interface Origin {
-  readonly key: string | null;
-  readonly node: string | null;
-  readonly atNs: number | null;
-}
-
-/** What the evidence itself says about where and when the violation occurred. */
-function locateOrigin(evidence: SelectedEvidence): Origin {
-  const unknown = { key: null, node: null, atNs: null };
-  switch (evidence.kind) {
-    case 'failure':
-      return { ...unknown, key: evidence.failure.key, atNs: evidence.failure.window.toNs };
-    case 'invariant':
-      return {
-        ...unknown,
-        node: evidence.brokenInvariant.node ?? null,
-        atNs: evidence.brokenInvariant.timeNs,
-      };
-    case 'cycle':
-      return unknown;
-    case 'finding':
-      return { ...unknown, node: parseName(evidence.example.node) };
-    case 'other': {
-      const { witness, thrown } = evidence.part.details ?? {};
-      const declared = witness ?? (isList(thrown) ? thrown[0] : undefined);
-      if (!isObject(declared)) return unknown;
-      const atNs = isFiniteNumber(declared.atNs) ? declared.atNs : null;
-      return { ...unknown, node: parseName(declared.node), atNs };
-    }
-  }
-}
-
-function listReferences(evidence: SelectedEvidence): readonly Reference[] {
-  switch (evidence.kind) {
-    case 'failure':
-      return listFailureReferences(evidence.failure);
-    case 'cycle':
-      return evidence.cycle.transactions.map((each, at, all) => ({
-        matches: matchByStart(each),
-        fallback: toRecord({ ...each, op: 'txn', key: null, input: null, output: null }, at),
-        relevance: 'culprit',
-        label: `${each.name} (${each.label})`,
-        note: `must precede ${all[(at + 1) % all.length]?.name ?? ''} (${evidence.cycle.dependencies[at]?.kind ?? ''})${explainEdge(evidence.cycle, at)}`,
-      }));
-    case 'finding':
-      return listFindingReferences(evidence.example);
-    case 'invariant':
-    case 'other':
-      return [];
-  }
-}
-
-/** A dependency may rest on a transaction outside the cycle, which only the summary names. */
-function listMentions({ kind, summary }: SelectedEvidence): readonly Reference[] {
-  const mentions = kind === 'cycle' ? summary.matchAll(/process (\d+) at ([\d.]+) s/gu) : [];
-  return [...mentions].map(([, process, seconds]) => ({
-    matches: ({ invoke }) =>
-      invoke.process === Number(process) && (invoke.timeNs / 1e9).toFixed(3) === seconds,
-    relevance: 'named',
-  }));
-}
-
-/** The reason for a dependency, unless the summary of the cycle states it. */
-function explainEdge({ dependencies, summary }: TransactionCycle, at: number): string {
-  const why = dependencies[at]?.why ?? '';
-  return summary.includes(why) ? '' : `: ${why}`;
-}
-
-/** The operations of a long counterexample that lead up to the culprit, besides the essential ones. */
-const maxContextOperations = 6;
-
-function listFailureReferences(failure: LinearizabilityFailure): readonly Reference[] {
-  const { operations, stuck, contradictedBy, linearization } = failure;
-  const isNamed = (at: number): boolean =>
-    stuck.includes(at) || at === contradictedBy || operations[at]?.note !== undefined;
-  const context = [...operations.keys()].filter((at) => !isNamed(at));
-  const kept = new Set(context.slice(-maxContextOperations));
-  // Without a direct contradiction, only the order and its states show what is wrong.
-  const isDirect = contradictedBy !== undefined;
-  return operations.flatMap((operation, at): Reference[] => {
-    if (!isNamed(at) && !kept.has(at)) return [];
-    const state = isDirect ? undefined : linearization.find((each) => each.operation === at)?.state;
-    const isCulprit = stuck.includes(at);
-    const note = isCulprit
-      ? 'cannot be linearized'
-      : (operation.note ?? (state === undefined ? undefined : `then the state is ${state}`));
-    const unnamed = isDirect ? 'background' : 'cause';
-    return [
-      {
-        matches: matchByStart(operation),
-        fallback: toRecord(operation, at),
-        relevance: isCulprit ? 'culprit' : isNamed(at) ? 'named' : unnamed,
-        label: operation.label,
-        ...(note === undefined ? {} : { note }),
-      },
-    ];
-  });
-}
-
-function listFindingReferences({ events, transactions }: JsonObject): readonly Reference[] {
-  if (isList(events)) {
-    return events.map((index, at) => ({
-      matches: ({ invoke, complete }) => invoke.index === index || complete?.index === index,
-      relevance: at === events.length - 1 ? 'culprit' : 'named',
-    }));
-  }
-  return (isList(transactions) ? transactions : []).filter(isObject).map((each) => ({
-    matches: matchByStart(each),
-    relevance: each.phase === 'fail' ? 'named' : 'culprit',
-    ...(typeof each.name === 'string' &&
-      typeof each.label === 'string' && { label: `${each.name} (${each.label})` }),
-  }));
-}
-
-/** Evidence has no event indexes, so the events get negative ones, in the order of the evidence. */
-function toRecord(operation: EvidenceOperation, at: number): Operation {
-  const { process, node, op, key, input, output, phase, callNs, returnNs, raw } = operation;
-  const common = { process, op, ...(node !== null && { node }), ...(key !== null && { key }) };
-  const index = at - 2 ** 20;
-  const invoke = { ...common, index, timeNs: callNs, phase: 'invoke', value: input } as const;
-  if (returnNs === null) return { invoke };
-  return {
-    invoke,
-    complete: { ...common, index, timeNs: returnNs, phase, value: output, ...(raw && { raw }) },
-  };
-}
-
-/** In a history without usable timestamps, evidence has event indexes in place of times. */
-function matchByStart(
-  wanted: Partial<Readonly<Record<'process' | 'callNs' | 'returnNs', Json>>>,
-): Reference['matches'] {
-  const { process, callNs, returnNs = null } = wanted;
-  return ({ invoke, complete }) =>
-    invoke.process === process &&
-    (['timeNs', 'index'] as const).some(
-      (clock) => invoke[clock] === callNs && (returnNs === null || complete?.[clock] === returnNs),
-    );
+  const examples = all.filter(({ field }) => field === violation.field);
+  return { part, violation, examples, witness, members, followed, neighbors, faults };
 }
 
 /** Visits each operation when it is complete, without retaining it, because a history may not fit in memory. */
@@ -287,16 +118,17 @@ function findReferenced(
   };
   visitOperations(history, visit, faultEvents);
   return references.flatMap((reference) => {
-    const { matches: _, fallback, ...member } = reference;
+    const { fallback, relevance, label, note } = reference;
     const record = found.get(reference) ?? fallback;
-    return record === undefined ? [] : { ...member, record };
+    return record === undefined ? [] : { record, relevance, label, note };
   });
 }
 
 /** Operations that are further from the violation than this many events are not examined. */
 const maxDistance = 100_000;
 
-function collectNeighbors(history: History, culprits: readonly Operation[]): Operation[] {
+function collectNeighbors(history: History, referenced: readonly Member[]): Operation[] {
+  const culprits = listRecords(referenced, 'culprit');
   const index = culprits.at(-1)?.invoke.index ?? -1;
   if (index < 0) return [];
   const keys = new Set(culprits.flatMap(listKeys));

@@ -1,17 +1,17 @@
-import { type FaultSpan, describeFault, readFaultField } from '../../core/fault-spans.ts';
-import type { Operation } from '../../core/history.ts';
+import {
+  type FaultSpan,
+  describeFault,
+  listFaultTargets,
+  readFaultField,
+} from '../../core/fault-spans.ts';
+import { type Operation, findRespondingNode } from '../../core/history.ts';
 import { isRead } from '../evidence/accesses.ts';
 import { isList, isObject } from '../evidence/json.ts';
 import { visitOperations } from '../evidence/witness.ts';
 import { plural } from '../format.ts';
 import { type Candidate, decay, formatSeconds, weights } from './explanation.ts';
-import { type RoleChange, findRolesAt, isSoleLeader } from './roles.ts';
-import { type Records, type Scene, getNode } from './scene.ts';
-
-function listTargets({ begin }: FaultSpan): string[] {
-  const targets = readFaultField(begin, 'targets');
-  return isList(targets) ? targets.filter((each) => typeof each === 'string') : [];
-}
+import { findRolesAt, isSoleLeader } from './roles.ts';
+import type { Scene } from './scene.ts';
 
 /** When healing restarted the fault's targets; undefined if the fault did not stop them. */
 function getRestartNs({ heal, end }: FaultSpan): number | undefined {
@@ -23,13 +23,13 @@ function getRestartNs({ heal, end }: FaultSpan): number | undefined {
 const slowInjectionNs = 5e6;
 
 /** The faults that began before the damage showed, by how closely they surround it. */
-export function listFaultSteps(scene: Scene, { necessity }: Records): Candidate[] {
-  const { faults, fromNs, toNs, nodes, witness } = scene;
+export function listFaultSteps(scene: Scene): Candidate[] {
+  const { faults, fromNs, toNs, nodes, witness, necessity } = scene;
   const steps = faults
     .filter(({ begin }) => begin.timeNs <= toNs)
     .flatMap((span): Candidate[] => {
       const { begin, active, heal, end } = span;
-      const targets = listTargets(span);
+      const targets = listFaultTargets(span);
       const isOnScene = targets.some((node) => nodes.has(node));
       const isDuring = (end?.timeNs ?? Infinity) >= fromNs;
       const isNeeded = necessity?.isNeeded.get(begin.faultId);
@@ -69,13 +69,9 @@ export function listFaultSteps(scene: Scene, { necessity }: Records): Candidate[
 }
 
 /** The nodes that became leader while the damage occurred, and those that led before it. */
-export function listLeaderSteps(
-  { fromNs, toNs }: Scene,
-  changes: readonly RoleChange[],
-  { trace }: Records,
-): Candidate[] {
-  const before = new Set(findRolesAt(changes, fromNs).values());
-  const steps = changes
+export function listLeaderSteps({ fromNs, toNs, roles, trace }: Scene): Candidate[] {
+  const before = new Set(findRolesAt(roles, fromNs).values());
+  const steps = roles
     .filter(({ role, timeNs }) => role.startsWith('leader') && timeNs <= toNs)
     // The steps of the operations name the first leader.
     .slice(1)
@@ -84,11 +80,10 @@ export function listLeaderSteps(
         each.timeNs >= fromNs || before.has(each) || (fromNs === toNs && at >= all.length - 2),
     )
     .map((change): Candidate => {
-      const { timeNs, node, role, isSampled } = change;
-      const rivals = [...findRolesAt(changes, timeNs).values()].filter(
+      const { timeNs, endNs, node, role, isSampled } = change;
+      const rivals = [...findRolesAt(roles, timeNs).values()].filter(
         (each) => each.node !== node && isSoleLeader(each) && isSoleLeader(change),
       );
-      const next = changes.find((each) => each.node === node && each.timeNs > timeNs);
       const turn = trace?.turns.find(
         (each) => each.node === node && each.timeNs === timeNs && each.state.role === role,
       );
@@ -98,8 +93,7 @@ export function listLeaderSteps(
       return {
         kind: 'role',
         timeNs,
-        endNs: next?.timeNs ?? null,
-        who: node,
+        endNs,
         nodes: [node],
         label: role,
         text: [
@@ -130,10 +124,8 @@ const maxGapNs = 1.5e9;
  * Infers who led from the history, for a system that reports no leader. It applies only if a single
  * node acknowledged updates before the first fault, while others rejected them.
  */
-export function listWriterSteps(
-  { faults, fromNs, toNs, members, nodes }: Scene,
-  { history }: Records,
-): Candidate[] {
+export function listWriterSteps(scene: Scene): Candidate[] {
+  const { history, faults, fromNs, toNs, members, nodes } = scene;
   if (members.length === 0 || nodes.size === 0) return [];
   const calmNs = faults[0]?.begin.timeNs ?? toNs;
   const reigns: Reign[] = [];
@@ -141,7 +133,7 @@ export function listWriterSteps(
   let wasRejected = false as boolean;
   visitOperations(history, (operation) => {
     const { complete } = operation;
-    const node = getNode(operation);
+    const node = findRespondingNode(operation);
     if (node === undefined || complete === undefined || isRead(operation)) return;
     const { timeNs } = complete;
     wasRejected ||= timeNs < calmNs && (complete.reason === 'refused' || node !== complete.node);
@@ -175,7 +167,6 @@ export function listWriterSteps(
         kind: 'role',
         timeNs: reign.fromNs,
         endNs: reign.toNs,
-        who: node,
         nodes: [node],
         label: 'acknowledges updates',
         text: `${node} acknowledges ${plural(count, 'update')} from here to ${formatSeconds(reign.toNs)}${isAlone ? '; no other node ever does' : shared.join('')}`,
@@ -193,7 +184,7 @@ export function describeAffliction(
   node: string,
   timeNs: number,
 ): string[] {
-  const own = faults.filter((span) => listTargets(span).includes(node));
+  const own = faults.filter((span) => listFaultTargets(span).includes(node));
   const active = own.filter(
     ({ begin, heal }) => begin.timeNs <= timeNs && (heal?.timeNs ?? Infinity) > timeNs,
   );

@@ -1,5 +1,5 @@
+import { findMax } from '../../core/arrays.ts';
 import { formatInstant } from '../../core/format-instant.ts';
-import { findCounterexample } from '../evidence/witness.ts';
 import { listFaultSteps, listLeaderSteps, listWriterSteps } from './cluster-steps.ts';
 import {
   type Candidate,
@@ -16,8 +16,8 @@ import {
   listRejectionSteps,
   listOperationSteps,
 } from './operation-steps.ts';
-import { findRolesAt, listLeaders, listRoleChanges } from './roles.ts';
-import { type Records, type Scene, createScene, findLastTime, getEndNs } from './scene.ts';
+import { findRolesAt, listLeaders } from './roles.ts';
+import { type Records, createScene } from './scene.ts';
 import { findLastStates, listTraceSteps } from './trace-steps.ts';
 
 /** Returns the explanation that a run carries, or else builds one from its records. */
@@ -32,39 +32,32 @@ export function getExplanation(
  * proposes weighted steps, and the heaviest are kept, in chronological order.
  */
 export function explain(records: Records): Explanation | null {
-  const counterexample = findCounterexample(records);
-  if (counterexample === null) return null;
-  const scene = createScene(counterexample);
-  const roles = listRoleChanges(records);
-  const isTimed = hasTimes(scene);
-  const context = { scene, records, roles, isTimed };
+  const scene = createScene(records);
+  if (scene === null) return null;
+  const { witness, toNs, roles, isTimed } = scene;
   const hasLeaders = roles.some(({ role }) => role.startsWith('leader'));
-  const operations = listOperationSteps(context);
+  const operations = listOperationSteps(scene);
+  const timedSources = [
+    listFaultSteps,
+    hasLeaders ? listLeaderSteps : listWriterSteps,
+    listTraceSteps,
+    listRejectionSteps,
+    listAftermathSteps,
+    listStallSteps,
+  ];
   const candidates = [
     ...operations,
     ...listCrashSteps(scene),
     // Without times, operations cannot be related to anything else.
-    ...(isTimed
-      ? [
-          ...listFaultSteps(scene, records),
-          ...(hasLeaders
-            ? listLeaderSteps(scene, roles, records)
-            : listWriterSteps(scene, records)),
-          ...listTraceSteps(scene, records),
-          ...listRejectionSteps(context),
-          ...listAftermathSteps(context),
-          ...listStallSteps(context),
-        ]
-      : []),
-    ...listLogSteps(scene, records),
+    ...(isTimed ? timedSources.flatMap((list) => list(scene)) : []),
+    ...listLogSteps(scene),
   ];
   const steps = chooseSteps(candidates, isTimed);
   const hidden = operations.filter(({ weight }) => weight >= weights.named).length - maxSteps;
   const notes = [
     ...(hidden > 0 ? [`The witness has ${hidden} more operations; --json lists them.`] : []),
-    ...listNotes(scene, records),
+    ...listNotes(scene),
   ];
-  const { witness, toNs } = scene;
   const states =
     records.trace === undefined
       ? [...findRolesAt(roles, toNs)].map(([node, { role }]) => [node, { role }] as const)
@@ -90,11 +83,9 @@ export function explain(records: Records): Explanation | null {
   };
 }
 
-/** A history without timestamps has event indexes as times, so no operation lasts a microsecond. */
-function hasTimes({ members }: Scene): boolean {
-  const completed = members.filter(({ record }) => record.complete !== undefined);
-  const lengths = completed.map(({ record }) => getEndNs(record) - record.invoke.timeNs);
-  return lengths.length === 0 || lengths.some((lengthNs) => lengthNs >= 1000);
+/** The time of the last step that has one. */
+function findLastTime(steps: readonly { readonly timeNs: number }[]): number {
+  return Math.max(0, findMax(steps.map(({ timeNs }) => timeNs).filter(Number.isFinite)));
 }
 
 function chooseSteps(candidates: readonly Candidate[], isTimed: boolean): ExplainedStep[] {
@@ -104,7 +95,7 @@ function chooseSteps(candidates: readonly Candidate[], isTimed: boolean): Explai
     isOfNode(one) &&
     isOfNode(other) &&
     one.kind !== other.kind &&
-    one.who === other.who &&
+    one.nodes[0] === other.nodes[0] &&
     one.timeNs === other.timeNs;
   const chosen = candidates
     .filter(({ weight }) => weight >= weights.background)
@@ -116,9 +107,9 @@ function chooseSteps(candidates: readonly Candidate[], isTimed: boolean): Explai
     .filter((each) => chosen.includes(each))
     .sort((one, other) => (one.timeNs === other.timeNs ? 0 : one.timeNs - other.timeNs))
     .map((candidate) => {
-      const { weight: _, isUndated, ...step } = candidate;
+      const { weight: _, who = candidate.nodes[0] ?? 'cluster', ...step } = candidate;
       const when = isTimed ? formatInstant(step.timeNs, 4) : `event ${step.timeNs}`;
-      const time = isUndated === true ? { timeNs: lastNs, when: '' } : { when };
-      return { ...step, ...time, rank: chosen.indexOf(candidate) };
+      const time = step.timeNs === Infinity ? { timeNs: lastNs, when: '' } : { when };
+      return { ...step, ...time, who, rank: chosen.indexOf(candidate) };
     });
 }

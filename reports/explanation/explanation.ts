@@ -64,10 +64,13 @@ export interface ExplainedStep {
 }
 
 /** A step that may be chosen. */
-export interface Candidate extends Omit<ExplainedStep, 'rank' | 'when'> {
+export interface Candidate extends Omit<ExplainedStep, 'rank' | 'when' | 'who'> {
+  /** Infinity if it is unknown. */
+  readonly timeNs: number;
+  /** Default: the first of `nodes`, or else `cluster`. */
+  readonly who?: string;
   /** One of `weights`, lowered by `decay`. */
   readonly weight: number;
-  readonly isUndated?: true;
 }
 
 /** How much each kind of step says about the cause. All sources use this one scale. */

@@ -1,42 +1,52 @@
-import { expectedExitHint, readCrashes } from '../evidence/crashes.ts';
-import { parseThrown } from '../evidence/thrown.ts';
+import type { Thrown } from '../../core/cluster.ts';
+import { filterItems, isString, listOf, objectOf } from '../evidence/json.ts';
 import { shorten } from '../markup/visible.ts';
 import { type Candidate, decay, weights } from './explanation.ts';
-import type { Records, Scene } from './scene.ts';
+import type { Scene } from './scene.ts';
 
 const maxStackLines = 12;
 /** It tells nothing, and an async node gets it for every timer, connection and file. */
 const tickInput = '{"kind":"tick"}';
 
+/** A node in a crash loop repeats the same report; `results.json` has more. */
+const maxCrashes = 3;
+
+const isThrown = objectOf<Pick<Thrown, 'node' | 'stack' | 'input'>>({
+  node: isString,
+  stack: isString,
+  input: isString,
+});
+const isCrash = objectOf({ cause: isString, summary: isString, log: listOf(isString) });
+
+/** The first crash of each cause that the verdict reports. */
+export function listCrashes({ part }: Scene): { summary: string; log: readonly string[] }[] {
+  const byCause = Map.groupBy(filterItems(part.details?.crashes, isCrash), ({ cause }) => cause);
+  return [...byCause.values()].slice(0, maxCrashes).flatMap(([first]) => first ?? []);
+}
+
 /** The crashes and exceptions that the verdict reports, with their logs and stack traces. */
-export function listCrashSteps({ evidence, witness }: Scene): Candidate[] {
-  const { details = {} } = evidence.part;
-  const { node = 'cluster', atNs } = witness;
-  const thrown = parseThrown(details)
+export function listCrashSteps(scene: Scene): Candidate[] {
+  const { node, atNs, anomaly } = scene.witness;
+  const crashes = listCrashes(scene).map(({ summary, log }) => ({
+    text: `${summary}. Its log:`,
+    log,
+  }));
+  const thrown = filterItems(scene.part.details?.thrown, isThrown)
     .slice(0, 1)
     .map(({ node: own, stack, input }) => ({
-      summary:
+      text:
         input === tickInput ? `${own} threw:` : `${own} threw at the input ${shorten(input, 300)}`,
       log: stack.split('\n').slice(0, maxStackLines),
     }));
-  const crashes = readCrashes(details);
-  return [...crashes, ...thrown].map(({ summary, log }, at) => ({
+  return [...crashes, ...thrown].map((report, at) => ({
+    ...report,
     kind: 'log',
     timeNs: at === 0 ? (atNs ?? Infinity) : Infinity,
-    ...((at > 0 || atNs === null) && { isUndated: true }),
-    who: at === 0 ? node : 'cluster',
-    nodes: at === 0 && witness.node !== undefined ? [node] : [],
-    label: witness.anomaly,
-    text: crashes.length > 0 ? `${summary}. Its log:` : summary,
-    log,
+    nodes: at === 0 && node !== undefined ? [node] : [],
+    label: anomaly,
     ...(at === 0 && { isBlamed: true }),
     weight: weights.culprit,
   }));
-}
-
-/** The advice that follows the steps of a crash. */
-export function listCrashNotes({ evidence }: Scene): string[] {
-  return readCrashes(evidence.part.details ?? {}).length > 0 ? [expectedExitHint] : [];
 }
 
 const maxLines = 4;
@@ -54,11 +64,10 @@ interface Line {
 }
 
 /** The few lines of each node's log that are unusual for this run. */
-export function listLogSteps(scene: Scene, { logs = [], facts }: Records): Candidate[] {
+export function listLogSteps(scene: Scene): Candidate[] {
+  const { logs = [], facts } = scene;
   const originMs = typeof facts?.originAt === 'string' ? Date.parse(facts.originAt) : NaN;
-  const shown = new Set(
-    readCrashes(scene.evidence.part.details ?? {}).flatMap(({ log }) => log.map(toKind)),
-  );
+  const shown = new Set(listCrashes(scene).flatMap(({ log }) => log.map(toKind)));
   const all = logs.map(({ node, lines }) => ({
     node,
     lines: [...lines]
@@ -86,8 +95,7 @@ export function listLogSteps(scene: Scene, { logs = [], facts }: Records): Candi
     return [
       {
         kind: 'log',
-        ...(timeNs === null ? { timeNs: Infinity, isUndated: true } : { timeNs }),
-        who: node,
+        timeNs: timeNs ?? Infinity,
         nodes: [node],
         label: 'unusual log lines',
         text: `${node} logs unusual lines ${timeNs === null ? 'at some time of the run' : 'from here on'}:`,

@@ -1,46 +1,45 @@
-import type { LinearizabilityFailure } from '../../core/evidence.ts';
-import type { Json, JsonObject } from '../../core/json.ts';
+import { findRespondingNode } from '../../core/history.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import { collectEvidence } from '../evidence/evidence.ts';
-import { isList, isObject } from '../evidence/json.ts';
+import { filterItems, isString } from '../evidence/json.ts';
 import { visitOperations } from '../evidence/witness.ts';
 import { jsonText } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import { describeAffliction } from './cluster-steps.ts';
 import { formatSeconds } from './explanation.ts';
-import { listCrashNotes } from './log-steps.ts';
-import { type Records, type Scene, getNode } from './scene.ts';
+import { listCrashes } from './log-steps.ts';
+import { type Scene, getEndNs } from './scene.ts';
 
 const maxOtherViolations = 3;
 
+const expectedExitHint =
+  'If the system exits like this by design, declare it with `expectedExits` in the system file, or with --expected-exit.';
+
+/** A client produces a dirty read too, if it reports an indeterminate write as failed. */
+const failedWriteHint =
+  'The client reported the write as failed. If its error does not guarantee that the write had no effect, the client must report it as indeterminate.';
+
 /** Sentences about the run as a whole, which rule causes in or out. */
-export function listNotes(scene: Scene, records: Records): string[] {
-  const { evidence } = scene;
-  const { rule, settings = [], results } = records;
-  const invariant = evidence.kind === 'invariant' ? evidence.brokenInvariant.invariant : '';
-  const { problems } = evidence.part.details ?? {};
+export function listNotes(scene: Scene): string[] {
+  const { part, violation, followed, rule, settings = [], results } = scene;
+  const invariant = violation.kind === 'invariant' ? violation.brokenInvariant.invariant : '';
   return [
     ...(rule === undefined ? [] : [`The invariant "${invariant}" states: ${rule}`]),
-    ...describeFaultFreedom(scene, records),
-    ...describeSpread(scene, records),
-    ...describeFailedWrite(scene),
+    ...describeFaultFreedom(scene),
+    ...describeSpread(scene),
+    ...(followed.some(({ write }) => write.complete?.phase === 'fail') ? [failedWriteHint] : []),
     ...describeOtherEvidence(scene),
-    ...listOtherKeys(scene),
-    ...listCrashNotes(scene),
-    ...(isList(problems) ? problems.slice(0, 3) : [])
-      .filter((each) => typeof each === 'string')
+    ...(listCrashes(scene).length > 0 ? [expectedExitHint] : []),
+    ...filterItems(part.details?.problems, isString)
+      .slice(0, 3)
       .map((each) => `Incomplete: ${shorten(each, 300)}.`),
-    ...listOtherViolations(results.verdict, evidence.part)
+    ...listOtherViolations(results.verdict, part)
       .slice(0, maxOtherViolations)
       .map((each) => `Also invalid: ${shorten(each, 400)}`),
     ...(settings.length === 0 ? [] : [`Settings: ${settings.join(', ')}.`]),
   ];
 }
 
-function describeFaultFreedom(
-  { faults, toNs, fromNs, members }: Scene,
-  { necessity, plan }: Records,
-): string[] {
+function describeFaultFreedom({ faults, toNs, fromNs, members, necessity, plan }: Scene): string[] {
   const begun = faults.filter(({ begin }) => begin.timeNs <= toNs);
   const { loss = 0, duplication = 0 } = plan?.conditions?.network ?? {};
   const flaws = [...(loss > 0 ? ['drops'] : []), ...(duplication > 0 ? ['duplicates'] : [])];
@@ -67,40 +66,36 @@ function describeFaultFreedom(
 const minShare = 0.7;
 
 /** Whether the checker's other examples occurred in the same place, which points to a node or a fault. */
-function describeSpread(scene: Scene, { history }: Records): string[] {
-  const { evidence, nodes } = scene;
-  const { failures = [] } = collectEvidence(evidence.part)[0] ?? {};
-  const examples = listExamples(scene).map(({ events }) => (isList(events) ? events : []));
-  if (nodes.size === 0 || failures.length + examples.length < 3) return [];
+function describeSpread(scene: Scene): string[] {
+  const { history, violation, examples, nodes } = scene;
+  // Every transaction of a cycle exposes it, so no node is special.
+  if (nodes.size === 0 || examples.length < 3 || violation.kind === 'cycle') return [];
+  const sought = examples.flatMap(
+    ({ references }) =>
+      [
+        {
+          role: 'exposed it',
+          reference: references.findLast(({ relevance }) => relevance === 'culprit'),
+        },
+        {
+          role: 'came first',
+          reference: references.find(({ isContradiction }) => isContradiction),
+        },
+      ] as const,
+  );
   const places = { 'exposed it': [] as string[], 'came first': [] as string[] };
   const all = new Set<string>();
   visitOperations(history, (operation) => {
-    const { invoke, complete = invoke } = operation;
-    const node = getNode(operation);
+    const node = findRespondingNode(operation);
     if (node === undefined) return;
-    if (complete.phase === 'ok') all.add(node);
-    const has = (index: Json | undefined): boolean =>
-      index === invoke.index || index === complete.index;
-    const isAt = (failure: LinearizabilityFailure, at = -1): boolean =>
-      failure.operations[at]?.process === invoke.process &&
-      failure.operations[at].callNs === invoke.timeNs;
-    const exposed =
-      examples.filter((each) => has(each.at(-1))).length +
-      failures.filter((each) => isAt(each, each.stuck.at(-1))).length;
-    const first =
-      examples.filter((each) => each.length === 2 && has(each[0])).length +
-      failures.filter((each) => isAt(each, each.contradictedBy)).length;
-    if (exposed + first === 0) return;
-    const [affliction] = describeAffliction(
-      { ...scene, fromNs: complete.timeNs },
-      node,
-      complete.timeNs,
-    );
-
-    const when = affliction?.replace(/^restarted.*/u, 'just restarted');
-    const place = when === undefined ? node : `${node} (${when})`;
-    places['exposed it'].push(...Array<string>(exposed).fill(place));
-    places['came first'].push(...Array<string>(first).fill(place));
+    if (operation.complete?.phase === 'ok') all.add(node);
+    for (const { role, reference } of sought) {
+      if (reference?.matches(operation) !== true) continue;
+      const timeNs = getEndNs(operation);
+      const [affliction] = describeAffliction({ ...scene, fromNs: timeNs }, node, timeNs);
+      const when = affliction?.replace(/^restarted.*/u, 'just restarted');
+      places[role].push(when === undefined ? node : `${node} (${when})`);
+    }
   });
   return Object.entries(places).flatMap(([role, own]) => {
     const [place, same = []] =
@@ -117,51 +112,20 @@ function describeSpread(scene: Scene, { history }: Records): string[] {
   });
 }
 
-/** The examples of the same kind as the witness, including it. */
-function listExamples({ evidence }: Scene): JsonObject[] {
-  if (evidence.kind !== 'finding') return [];
-  return (
-    Object.values(evidence.part.details ?? {})
-      .map((found) =>
-        isObject(found) && isList(found.examples) ? found.examples.filter(isObject) : [],
-      )
-      .find((examples) => examples.includes(evidence.example)) ?? []
-  );
-}
-
-/** The evidence of a violation that names no operations: further examples, or a custom checker's details. */
-function describeOtherEvidence(scene: Scene): string[] {
-  const { evidence, members, witness } = scene;
-  const { details, summary } = evidence.part;
-  if (members.length > 0 || details === undefined) return [];
-  const isOpaque =
-    evidence.kind === 'other' &&
-    witness.node === undefined &&
-    !JSON.stringify(details).includes(JSON.stringify(summary));
-  if (isOpaque) return [`Evidence: ${jsonText(details, 300)}`];
-  return listExamples(scene)
-    .flatMap(({ words }) =>
-      typeof words === 'string' && words !== witness.summary ? `Also: ${shorten(words, 300)}` : [],
-    )
-    .slice(0, 2);
-}
-
-/** Keys fail independently, so the others may have another cause. */
-function listOtherKeys({ evidence }: Scene): string[] {
-  if (evidence.kind !== 'failure') return [];
-  const { failures = [] } = collectEvidence(evidence.part)[0] ?? {};
-  return failures
-    .filter(({ summary }) => summary !== evidence.failure.summary)
+/** Further examples, if they may add something, or else the details of a custom checker. */
+function describeOtherEvidence({ part, violation, examples, members, witness }: Scene): string[] {
+  const { details, summary } = part;
+  if (violation.kind === 'other' && witness.node === undefined && details !== undefined) {
+    const isOpaque = !JSON.stringify(details).includes(JSON.stringify(summary));
+    return isOpaque ? [`Evidence: ${jsonText(details, 300)}`] : [];
+  }
+  // Keys fail independently, so the others may have another cause.
+  const isTelling =
+    violation.kind === 'failure' || (violation.kind === 'finding' && members.length === 0);
+  return examples
+    .filter((each) => isTelling && each.summary !== witness.summary)
     .slice(0, 2)
-    .map(({ summary }) => `Also: ${shorten(summary, 300)}`);
-}
-
-/** A client produces a dirty read too, if it reports an indeterminate write as failed. */
-function describeFailedWrite({ followed }: Scene): string[] {
-  if (!followed.some(({ write }) => write.complete?.phase === 'fail')) return [];
-  return [
-    'The client reported the write as failed. If its error does not guarantee that the write had no effect, the client must report it as indeterminate.',
-  ];
+    .map((each) => `Also: ${shorten(each.summary, 300)}`);
 }
 
 /** Lists the checker and summary of every invalid verdict without parts, except `shown`. */

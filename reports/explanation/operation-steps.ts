@@ -1,37 +1,29 @@
-import type { Operation } from '../../core/history.ts';
+import { type Operation, findRespondingNode } from '../../core/history.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { countSightings, isRead, listResults } from '../evidence/accesses.ts';
-import { isFiniteNumber, isList, isObject, readRaw } from '../evidence/json.ts';
+import { isEssential, listRecords } from '../evidence/dependencies.ts';
+import { readRaw } from '../evidence/guards.ts';
+import { isFiniteNumber, isList, isObject } from '../evidence/json.ts';
 import { createLabel, visitOperations } from '../evidence/witness.ts';
 import { count, duration } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import { describeAffliction } from './cluster-steps.ts';
 import { type Candidate, decay, formatNodes, formatSeconds, weights } from './explanation.ts';
-import { type RoleChange, findRolesAt, isSoleLeader, notServing, serving } from './roles.ts';
-import { type Records, type Scene, getEndNs, getNode, isStall } from './scene.ts';
+import { findRolesAt, isSoleLeader, notServing, serving } from './roles.ts';
+import { type Scene, getEndNs, isStall } from './scene.ts';
 import { describeHandling } from './trace-steps.ts';
 
-/** What the description of an operation draws on. */
-export interface OperationContext {
-  readonly scene: Scene;
-  readonly records: Records;
-  readonly roles: readonly RoleChange[];
-  /** False if the history has no usable times, so that event indexes are shown. */
-  readonly isTimed: boolean;
-}
-
 /** A step for each operation of the witness. */
-export function listOperationSteps(context: OperationContext): Candidate[] {
-  const { scene, records } = context;
-  const steps = scene.members.map(({ record, relevance, note }, at): Candidate => {
-    const { label = '' } = scene.witness.operations[at] ?? {};
-    const step = describeOperation(record, label, context);
-    const isCentral = weights[relevance] >= weights.cause;
+export function listOperationSteps(scene: Scene): Candidate[] {
+  const steps = scene.members.map((member): Candidate => {
+    const { record, relevance, label, note } = member;
+    const step = describeOperation(record, scene, label);
+    const isCentral = isEssential(member);
     const facts = [
       ...describeResult(record, scene),
       ...(note === undefined || step.text.includes(note) ? [] : [note]),
     ];
-    const details = isCentral ? describeHandling(record, scene, records) : [];
+    const details = isCentral ? describeHandling(record, scene) : [];
     return {
       ...step,
       text: [step.text, ...facts].join('; '),
@@ -52,14 +44,14 @@ export function listOperationSteps(context: OperationContext): Candidate[] {
 
 function describeOperation(
   operation: Operation,
-  label: string,
-  context: OperationContext,
+  scene: Scene,
+  label = createLabel(operation),
 ): Omit<Candidate, 'weight'> {
   const { invoke, complete } = operation;
-  const { isTimed, scene } = context;
+  const { isTimed } = scene;
   const raw = readRaw(complete?.raw);
   const clock = isTimed || invoke.index < 0 ? 'timeNs' : 'index';
-  const node = getNode(operation);
+  const node = findRespondingNode(operation);
   const isOtherKey = invoke.key !== undefined && String(invoke.key) !== scene.witness.key;
   const isOpen = complete === undefined || complete.phase === 'info';
   const lasted = isTimed
@@ -71,7 +63,7 @@ function describeOperation(
   const error = why === '' ? '' : ` ("${shorten(why, 200)}")`;
   const outcome = {
     invoke: 'indeterminate, never completed',
-    ok: `ok ${lasted}${isTimed ? describeSlowness(operation, context.records) : ''}`,
+    ok: `ok ${lasted}${isTimed ? describeSlowness(operation, scene) : ''}`,
     fail: `reported as failed ${lasted}${error}`,
     info: `indeterminate ${lasted}${error}`,
   }[complete?.phase ?? 'invoke'];
@@ -95,7 +87,7 @@ function describeOperation(
       shorten(label.replace(/, which failed$/u, ''), 300),
       isOtherKey ? ` of key ${JSON.stringify(invoke.key)}` : '',
       isRedirected ? ` on ${invoke.node}, answered by` : node === undefined ? '' : ' on',
-      node === undefined ? '' : ` ${node}${describeNode(node, operation, context)}`,
+      node === undefined ? '' : ` ${node}${describeNode(node, operation, scene)}`,
       `, ${outcome}`,
     ].join(''),
     events: [invoke, complete].flatMap((each) =>
@@ -105,7 +97,7 @@ function describeOperation(
 }
 
 /** An operation that succeeded very slowly waited for something, or was retried. */
-function describeSlowness(operation: Operation, { results, plan }: Records): string {
+function describeSlowness(operation: Operation, { results, plan }: Scene): string {
   const lastedMs = (getEndNs(operation) - operation.invoke.timeNs) / 1e6;
   const { p50 = Infinity } = results.stats?.latencyMs ?? {};
   if (plan !== undefined && lastedMs > plan.timeoutMs)
@@ -114,11 +106,8 @@ function describeSlowness(operation: Operation, { results, plan }: Records): str
 }
 
 /** The node's role and faults when it responded, and whether another node had replaced it as leader. */
-function describeNode(
-  node: string,
-  operation: Operation,
-  { scene, roles }: OperationContext,
-): string {
+function describeNode(node: string, operation: Operation, scene: Scene): string {
+  const { roles } = scene;
   const { timeNs } = operation.invoke;
   const atNs = operation.complete?.phase === 'ok' ? getEndNs(operation) : timeNs;
   const all = findRolesAt(roles, timeNs);
@@ -160,7 +149,7 @@ function describeResult(operation: Operation, { followed, witness }: Scene): str
 }
 
 /** What each node returned for the key afterwards, which tells a lag from a loss or a divergence. */
-export function listAftermathSteps({ scene, isTimed }: OperationContext): Candidate[] {
+export function listAftermathSteps(scene: Scene): Candidate[] {
   const { neighbors, followed, members, witness, toNs } = scene;
   const element = followed.find(({ isElement }) => isElement);
   const key = element?.key ?? witness.key;
@@ -171,8 +160,7 @@ export function listAftermathSteps({ scene, isTimed }: OperationContext): Candid
       listResults(each).some((result) => result.key === key),
   );
   const last = reads.at(-1);
-  if (last === undefined || !isTimed || members.length === 0 || scene.evidence.kind === 'cycle')
-    return [];
+  if (last === undefined || members.length === 0 || scene.violation.kind === 'cycle') return [];
   const isRepeated = members.some(
     ({ record }) => element !== undefined && (countSightings(record, element) ?? 0) > 1,
   );
@@ -184,7 +172,7 @@ export function listAftermathSteps({ scene, isTimed }: OperationContext): Candid
     ).length;
     return hits === 0 ? 'none' : hits === own.length ? 'all' : `${hits} of ${own.length}`;
   };
-  const byNode = [...Map.groupBy(reads, (each) => getNode(each) ?? 'any node')];
+  const byNode = [...Map.groupBy(reads, (each) => findRespondingNode(each) ?? 'any node')];
   const groups = [...Map.groupBy(byNode, ([, own]) => describe(own))].slice(0, 4);
   // Later updates replace a single value, so only a disagreement or the same result says something.
   const isSame = groups.every(([text]) =>
@@ -203,7 +191,6 @@ export function listAftermathSteps({ scene, isTimed }: OperationContext): Candid
     {
       kind: 'observation',
       timeNs: last.invoke.timeNs,
-      who: 'cluster',
       nodes: [],
       label: 'later reads',
       text: `${subject}: ${results.join('; ')}`,
@@ -217,20 +204,20 @@ export function listAftermathSteps({ scene, isTimed }: OperationContext): Candid
 const rejectionRadiusNs = 1e9;
 
 /** An operation that the culprit's node rejected at about the same time, unless it always does so. */
-export function listRejectionSteps(context: OperationContext): Candidate[] {
-  const { members, faults } = context.scene;
-  const culprit = members.findLast(({ relevance }) => relevance === 'culprit')?.record;
-  const node = culprit === undefined ? undefined : getNode(culprit);
+export function listRejectionSteps(scene: Scene): Candidate[] {
+  const { members, faults } = scene;
+  const culprit = listRecords(members, 'culprit').at(-1);
+  const node = culprit === undefined ? undefined : findRespondingNode(culprit);
   if (culprit === undefined || node === undefined || faults.length === 0) return [];
   const getDistanceNs = (operation: Operation): number =>
     Math.abs(getEndNs(operation) - getEndNs(culprit));
   const near: Operation[] = [];
   let usual = 0;
-  visitOperations(context.records.history, (operation) => {
+  visitOperations(scene.history, (operation) => {
     const { invoke, complete } = operation;
     if (
       complete?.reason !== 'refused' ||
-      getNode(operation) !== node ||
+      findRespondingNode(operation) !== node ||
       invoke.op === culprit.invoke.op
     )
       return;
@@ -244,7 +231,7 @@ export function listRejectionSteps(context: OperationContext): Candidate[] {
     members.some(({ record }) => record.invoke.index === nearest.invoke.index)
   )
     return [];
-  const step = describeOperation(nearest, createLabel(nearest), context);
+  const step = describeOperation(nearest, scene);
   const others =
     near.length > 1
       ? `; ${node} rejected ${near.length} operations within 1 s of the violation`
@@ -253,10 +240,10 @@ export function listRejectionSteps(context: OperationContext): Candidate[] {
 }
 
 /** For a lack of progress: each kind of operation that no longer succeeds on some node, and its last attempt. */
-export function listStallSteps(context: OperationContext): Candidate[] {
-  if (!isStall(context.scene)) return [];
+export function listStallSteps(scene: Scene): Candidate[] {
+  if (!isStall(scene)) return [];
   const kinds = new Map<string, { total: number; ok: number; okNs?: number; last: Operation }>();
-  visitOperations(context.records.history, (operation) => {
+  visitOperations(scene.history, (operation) => {
     const own = kinds.get(operation.invoke.op) ?? { total: 0, ok: 0, last: operation };
     kinds.set(operation.invoke.op, own);
     own.total++;
@@ -266,7 +253,7 @@ export function listStallSteps(context: OperationContext): Candidate[] {
     own.okNs = getEndNs(operation);
   });
   return [...kinds].slice(0, 4).map(([op, { total, ok, okNs, last }]) => {
-    const step = describeOperation(last, createLabel(last), context);
+    const step = describeOperation(last, scene);
     const since = okNs === undefined ? '' : `, the last at ${formatSeconds(okNs)}`;
     const text = `${step.text}; it is the last ${op}, and in the whole run ${count(ok)} of ${count(total)} succeeded${since}`;
     return { ...step, text, weight: weights.cause };

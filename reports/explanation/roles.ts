@@ -1,12 +1,15 @@
+import type { StatusSample } from '../../core/nemesis.ts';
 import type { NodeStatus } from '../../core/node-status.ts';
 import type { RoleInfo } from '../../core/protocol.ts';
 import { shorten } from '../markup/visible.ts';
 import { type Leadership, maxSteps } from './explanation.ts';
-import type { Records } from './scene.ts';
+import type { RunTrace } from './trace.ts';
 
 /** A node took a role, such as `leader in term 4`. */
 export interface RoleChange {
   readonly timeNs: number;
+  /** The time of the node's next change; null if there is none. */
+  endNs: number | null;
   readonly node: string;
   readonly role: string;
   /** Whether the time is that of a status sample, and so later than the change. */
@@ -39,7 +42,10 @@ export function describeRole({
 }
 
 /** Lists the changes of role: exact ones as far as a trace goes, and then those of the status samples. */
-export function listRoleChanges({ trace, statusSamples = [] }: Records): RoleChange[] {
+export function listRoleChanges(
+  trace?: RunTrace,
+  statusSamples: readonly StatusSample[] = [],
+): RoleChange[] {
   const traced = (trace?.turns ?? []).map(({ timeNs, node, state, exit }) => ({
     timeNs,
     node,
@@ -56,10 +62,15 @@ export function listRoleChanges({ trace, statusSamples = [] }: Records): RoleCha
         isSampled: true,
       })),
     );
-  const current = new Map<string, string>();
-  return [...traced, ...sampled].filter(
-    ({ node, role }) => current.get(node) !== role && current.set(node, role),
-  );
+  const current = new Map<string, RoleChange>();
+  return [...traced, ...sampled].flatMap((each) => {
+    const previous = current.get(each.node);
+    if (previous?.role === each.role) return [];
+    if (previous !== undefined) previous.endNs = each.timeNs;
+    const change = { ...each, endNs: null };
+    current.set(each.node, change);
+    return change;
+  });
 }
 
 /** Returns the last change of each node's role up to a time. */
@@ -84,9 +95,6 @@ export function listLeaders(
   return changes
     .filter(({ role, timeNs }) => role.startsWith('leader') && timeNs <= Math.max(...times))
     .slice(-maxSteps)
-    .map(({ node, role, timeNs }) => {
-      const next = changes.find((each) => each.node === node && each.timeNs > timeNs);
-      return { node, role, fromNs: timeNs, toNs: next?.timeNs ?? null };
-    })
+    .map(({ node, role, timeNs, endNs }) => ({ node, role, fromNs: timeNs, toNs: endNs }))
     .filter(({ toNs }) => toNs === null || toNs > Math.min(...times));
 }

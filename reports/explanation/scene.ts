@@ -1,11 +1,13 @@
-import { findMax, findMin } from '../../core/arrays.ts';
-import type { History, Operation } from '../../core/history.ts';
+import { findMin } from '../../core/arrays.ts';
+import { type History, type Operation, findRespondingNode } from '../../core/history.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import type { Json } from '../../core/json.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import { listKeys } from '../evidence/accesses.ts';
+import { isEssential } from '../evidence/dependencies.ts';
 import { isObject, parseName } from '../evidence/json.ts';
-import type { Counterexample } from '../evidence/witness.ts';
+import { type Counterexample, findCounterexample } from '../evidence/witness.ts';
+import { type RoleChange, listRoleChanges } from './roles.ts';
 import type { Focus, RunTrace } from './trace.ts';
 
 /** Everything that is known about a failed run. Only the history and the verdict are required. */
@@ -32,8 +34,8 @@ export interface Necessity {
   readonly isNeeded: ReadonlyMap<number, boolean>;
 }
 
-/** Where and when the damage occurred. Every source of steps selects by it. */
-export interface Scene extends Counterexample {
+/** The records, and where and when the damage occurred. Every source of steps selects by it. */
+export interface Scene extends Records, Counterexample {
   /** The start of the first operation that the wrong result depends on; otherwise `toNs`, or the last fault. */
   readonly fromNs: number;
   /** When the damage first showed. Infinity if the violation is a property of the whole run. */
@@ -41,14 +43,17 @@ export interface Scene extends Counterexample {
   /** The nodes that served those operations, or that the violation names. */
   readonly nodes: ReadonlySet<string>;
   readonly focus: Focus;
+  readonly roles: readonly RoleChange[];
+  /** False if the history has no usable times, so that event indexes are shown. */
+  readonly isTimed: boolean;
 }
 
-/** Locates the damage that a counterexample shows. */
-export function createScene(counterexample: Counterexample): Scene {
+/** Locates the damage that the witness shows. Returns null unless the verdict is invalid. */
+export function createScene(records: Records): Scene | null {
+  const counterexample = findCounterexample(records);
+  if (counterexample === null) return null;
   const { witness, members, faults } = counterexample;
-  const core = members
-    .filter(({ relevance }) => ['culprit', 'named', 'cause'].includes(relevance))
-    .map(({ record }) => record);
+  const core = members.filter(isEssential).map(({ record }) => record);
   const symptoms = members.filter(({ isSymptom }) => isSymptom === true);
   const toNs = Math.min(
     witness.atNs ?? Infinity,
@@ -56,14 +61,25 @@ export function createScene(counterexample: Counterexample): Scene {
   );
   const fromNs = Math.min(toNs, findMin(core.map(({ invoke }) => invoke.timeNs)));
   const named = core.length > 0 ? [] : (witness.summary.match(/\bn\d+\b/gu) ?? []);
+  const completed = members
+    .map(({ record }) => record)
+    .filter(({ complete }) => complete !== undefined);
   return {
+    ...records,
     ...counterexample,
     fromNs: Number.isFinite(fromNs) ? fromNs : (faults.at(-1)?.begin.timeNs ?? 0),
     toNs,
     nodes: new Set(
-      [witness.node, ...core.map(getNode), ...named].filter((each) => each !== undefined),
+      [witness.node, ...core.map(findRespondingNode), ...named].filter(
+        (each) => each !== undefined,
+      ),
     ),
     focus: createFocus(counterexample, core),
+    roles: listRoleChanges(records.trace, records.statusSamples),
+    // A history without timestamps has event indexes as times, so no operation lasts a microsecond.
+    isTimed:
+      completed.length === 0 ||
+      completed.some((each) => getEndNs(each) - each.invoke.timeNs >= 1000),
   };
 }
 
@@ -113,22 +129,12 @@ function escape(text: string): string {
   return text.replaceAll(/[\\^$.*+?()[\]{}|/]/gu, '\\$&');
 }
 
-/** The node that responded. After a redirect, it is not the node that the client contacted. */
-export function getNode({ invoke, complete }: Operation): string | undefined {
-  return complete?.raw?.answeredBy ?? complete?.node ?? invoke.node;
-}
-
 /** The time of an operation's completion, or of its invocation if it has none. */
 export function getEndNs({ invoke, complete = invoke }: Operation): number {
   return complete.timeNs;
 }
 
-/** The time of the last step that is known, for a violation that has no time of its own. */
-export function findLastTime(steps: readonly { readonly timeNs: number }[]): number {
-  return Math.max(0, findMax(steps.map(({ timeNs }) => timeNs).filter(Number.isFinite)));
-}
-
 /** Whether the violation is a lack of progress, which no operation and no node's state exposed. */
-export function isStall({ evidence, witness }: Scene): boolean {
-  return evidence.kind === 'other' && witness.atNs === null && witness.node === undefined;
+export function isStall({ violation, witness }: Scene): boolean {
+  return violation.kind === 'other' && witness.atNs === null && witness.node === undefined;
 }

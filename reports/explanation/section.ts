@@ -1,10 +1,8 @@
-import { collectEvidence } from '../evidence/evidence.ts';
-import { formatFailureHeading } from '../evidence/failure.ts';
-import { parseFindings } from '../evidence/findings.ts';
 import type { TimelineItem } from '../evidence/layout.ts';
 import { drawCycle } from '../evidence/ring.ts';
-import { selectEvidence } from '../evidence/select.ts';
 import { drawTimeline } from '../evidence/timeline.ts';
+import { type Violation, listViolations } from '../evidence/violations.ts';
+import { findCounterexample } from '../evidence/witness.ts';
 import { plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip } from '../markup/visible.ts';
@@ -16,16 +14,16 @@ import { listQuotedLines } from './text.ts';
 /** Renders the steps that led to the violation, as a picture and as a list. Null unless the verdict is invalid. */
 export function renderExplanationSection(run: Records): Markup | null {
   const explanation = getExplanation(run);
-  const evidence = selectEvidence(run.results.verdict);
-  if (explanation === null || evidence === null) return null;
+  const violation = findCounterexample(run)?.violation;
+  if (explanation === null || violation === undefined) return null;
   const { steps, notes } = explanation;
   const items = listItems(explanation);
   const isTimed = !steps.some(({ when }) => when.startsWith('event'));
   return markup`<section id="explanation"><h2>What happened</h2>
 ${items.length > 1 && markup`<div class="failure"><p class="small faint">The order from left to right is exact, but long waits are compressed. The numbers are those of the steps below, and ✗ marks the one that exposed the violation.</p>${drawTimeline(items, isTimed)}</div>`}
-<div class="cycle"><ol class="story">${steps.map(renderStep)}</ol>${evidence.kind === 'cycle' && drawCycle(evidence.cycle, 'cycle')}</div>
+<div class="cycle"><ol class="story">${steps.map(renderStep)}</ol>${violation.kind === 'cycle' && drawCycle(violation.cycle, 'cycle')}</div>
 ${notes.map((note) => markup`<p class="value">${clip(note, 1000)}</p>`)}
-${renderOtherViolations(run, evidence.summary)}</section>`;
+${renderOtherViolations(run, violation.summary)}</section>`;
 }
 
 function renderStep(step: ExplainedStep): Markup {
@@ -87,15 +85,20 @@ function listItems({ steps, leaders }: Explanation): TimelineItem[] {
 const maxOtherViolations = 40;
 
 function renderOtherViolations({ results }: Records, shown: string): Markup | null {
-  const others = collectEvidence(results.verdict)
-    .flatMap(({ failures, cycles, invariantViolations, unreadable }) => [
-      ...failures.map(formatFailureHeading),
-      ...cycles.map(({ anomaly, summary }) => `${anomaly}: ${summary}`),
-      ...invariantViolations.map(({ invariant, summary }) => `${invariant}: ${summary}`),
-      ...unreadable.flatMap(parseFindings).flatMap(({ words }) => words),
-    ])
+  // A cycle is also an example of one or more anomalies.
+  const bySummary = Map.groupBy(listViolations(results.verdict), ({ summary }) => summary);
+  const others = [...bySummary.values()]
+    .flatMap((same) => same.filter(({ kind }, at) => at === 0 || kind !== 'finding'))
+    .map(formatViolation)
     .filter((text) => !text.includes(shown) && !shown.includes(text))
     .slice(0, maxOtherViolations);
   if (others.length === 0) return null;
   return markup`<details class="more"><summary>${plural(others.length, 'other violation')} in this history</summary><ul class="small">${others.map((text) => markup`<li class="value">${clip(text, 1200)}</li>`)}</ul></details>`;
+}
+
+function formatViolation(violation: Violation): string {
+  const { kind, anomaly, summary, key = null } = violation;
+  if (kind === 'invariant') return `${violation.brokenInvariant.invariant}: ${summary}`;
+  if (kind === 'cycle') return `${anomaly}: ${summary}`;
+  return key === null || summary.startsWith(`key ${key}`) ? summary : `key ${key}: ${summary}`;
 }

@@ -1,10 +1,10 @@
-import type { Operation } from '../../core/history.ts';
+import { type Operation, findRespondingNode } from '../../core/history.ts';
 import type { StateSummary } from '../../core/state-summary.ts';
 import { duration } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import { type Candidate, decay, formatNodes, formatSeconds, weights } from './explanation.ts';
 import { serving, unsettled } from './roles.ts';
-import { type Records, type Scene, getEndNs, getNode, isStall } from './scene.ts';
+import { type Scene, getEndNs, isStall } from './scene.ts';
 import {
   type Change,
   type Focus,
@@ -15,7 +15,8 @@ import {
 } from './trace.ts';
 
 /** The steps of the nodes that are in the causal past of the violation and touched what it is about. */
-export function listTraceSteps(scene: Scene, { trace, necessity }: Records): Candidate[] {
+export function listTraceSteps(scene: Scene): Candidate[] {
+  const { trace, necessity } = scene;
   if (trace === undefined) return [];
   const past = findCausalPast(trace.turns, scene);
   const chain = findChain(past, scene);
@@ -130,7 +131,6 @@ function listRestartSteps(turns: readonly Turn[], scene: Scene): Candidate[] {
         kind: 'trace',
         timeNs,
         endNs: restart?.timeNs ?? null,
-        who: node,
         nodes: [node],
         label: exit,
         text: `${node}${formatRole(state)} stops: ${shorten(exit, 300)}${restart === undefined ? '' : `; it restarts at ${formatSeconds(restart.timeNs)}${difference}`}`,
@@ -185,7 +185,6 @@ function listOutputSteps(turns: readonly Turn[], { nodes, focus }: Scene): Candi
     return {
       kind: 'log',
       timeNs: shown.at(-1)?.timeNs ?? 0,
-      who: node,
       nodes: [node],
       label: 'log lines',
       text: `${node} has logged:`,
@@ -258,7 +257,7 @@ function listTrafficSteps(turns: readonly Turn[]): Candidate[] {
     return `${all.length} × ${formatMessage(all.at(-1) as Message)} from ${senders} to ${receivers}${effect}`;
   });
   const text = `in the last ${trafficNs / 1e9} s, the nodes send ${details.length === 0 ? 'no message' : 'these kinds of messages'}`;
-  const step = { kind: 'observation', who: 'cluster', nodes: [], label: 'messages' } as const;
+  const step = { kind: 'observation', nodes: [], label: 'messages' } as const;
   return [{ ...step, timeNs: endNs, text, details, weight: weights.cause }];
 }
 
@@ -292,16 +291,9 @@ function listStateSteps(turns: readonly Turn[], scene: Scene, endNs: number): Ca
       ([text, own]) =>
         `${formatNodes(own.map(({ node }) => node))}: ${shorten(abbreviate(text), 280) || 'none of these'}`,
     );
-  const step = { kind: 'observation', who: 'cluster', nodes: [], label: 'states' } as const;
-  return [
-    {
-      ...step,
-      timeNs: endNs,
-      text: `the state of the nodes${isStall(scene) ? '' : ', without what is the same on all'}`,
-      details,
-      weight: weights.suspect + 12,
-    },
-  ];
+  const text = `the state of the nodes${isStall(scene) ? '' : ', without what is the same on all'}`;
+  const step = { kind: 'observation', nodes: [], label: 'states' } as const;
+  return [{ ...step, timeNs: endNs, text, details, weight: weights.suspect + 12 }];
 }
 
 /** Returns the last state of each node. That of a node that is down says so in its role. */
@@ -321,9 +313,10 @@ function isShown(name: string, text: string, focus: Focus): boolean {
 }
 
 /** Describes how a node handled an operation: the messages that it waited for, and who had the value. */
-export function describeHandling(operation: Operation, scene: Scene, { trace }: Records): string[] {
+export function describeHandling(operation: Operation, scene: Scene): string[] {
+  const { trace } = scene;
   const { invoke, complete } = operation;
-  const node = getNode(operation);
+  const node = findRespondingNode(operation);
   const endNs = getEndNs(operation);
   if (trace === undefined || node === undefined || complete?.phase !== 'ok' || endNs > trace.endNs)
     return [];
@@ -382,7 +375,6 @@ function describeTurn(turn: Turn, focus: Focus): Omit<Candidate, 'weight'> {
   return {
     kind: 'trace',
     timeNs,
-    who: node,
     nodes: [node],
     label: news || (received[0]?.kind ?? first?.kind ?? 'step'),
     text: `${node}${role} ${clauses.join(' ')}`,

@@ -24,7 +24,7 @@ export interface Turn {
   /** Whether the node's disk finished a sync since its previous step. */
   readonly hasSynced: boolean;
   /** Why the process ended with this step. */
-  readonly exit?: string;
+  readonly exit: string | undefined;
   /** Whether the step is the first after a restart. Its changes are relative to the exit. */
   readonly isRestart: boolean;
 }

@@ -6,7 +6,7 @@ import type {
 } from '../../core/evidence.ts';
 import type { InvariantViolation } from '../../core/invariant.ts';
 import { sameData } from '../../core/same-data.ts';
-import { collectEvidence } from '../evidence/evidence.ts';
+import { type Violation, listViolations } from '../evidence/violations.ts';
 import { type Counterexample, findCounterexample } from '../evidence/witness.ts';
 import type { ReportInput } from '../records.ts';
 
@@ -49,25 +49,25 @@ export function findEvidenceRegions(
   run: Pick<ReportInput, 'history' | 'results'>,
 ): EvidenceRegion[] {
   const counterexample = findCounterexample(run);
-  const evidence = collectEvidence(run.results.verdict);
   const first = counterexample === null ? [] : witnessRegions(counterexample);
-  const others = [
-    ...evidence.flatMap(({ failures, cycles }) => [
-      ...failures.map((failure) => failureRegion(failure)),
-      ...cycles.map(cycleRegion),
-    ]),
-    ...evidence.flatMap((each) => each.invariantViolations).map(invariantRegion),
-  ].filter((each) => !first.some((witness) => sameData(witness, each)));
+  const others = listViolations(run.results.verdict)
+    .sort((one, other) => Number(one.kind === 'invariant') - Number(other.kind === 'invariant'))
+    .flatMap(violationRegions)
+    .filter((each) => !first.some((witness) => sameData(witness, each)));
   return [...first, ...others]
     .slice(0, maxRegions)
     .map((each, at) => ({ ...each, name: `${at + 1}: ${each.name}` }));
 }
 
-function witnessRegions({ evidence, witness }: Counterexample): EvidenceRegion[] {
-  if (evidence.kind === 'failure') return [failureRegion(evidence.failure)];
-  if (evidence.kind === 'cycle') return [cycleRegion(evidence.cycle)];
-  if (evidence.kind === 'invariant') return [invariantRegion(evidence.brokenInvariant)];
-  if (witness.operations.length === 0) return [];
+function violationRegions(violation: Violation): EvidenceRegion[] {
+  if (violation.kind === 'failure') return [failureRegion(violation.failure)];
+  if (violation.kind === 'cycle') return [cycleRegion(violation.cycle)];
+  return violation.kind === 'invariant' ? [invariantRegion(violation.brokenInvariant)] : [];
+}
+
+function witnessRegions({ violation, witness }: Counterexample): EvidenceRegion[] {
+  const own = violationRegions(violation);
+  if (own.length > 0 || witness.operations.length === 0) return own;
   const { anomaly, key, operations } = witness;
   const blamed = operations.filter(({ isCulprit }) => isCulprit === true);
   const toNs = findMax(operations.map(({ callNs, returnNs }) => returnNs ?? callNs));
@@ -83,11 +83,12 @@ function failureRegion({
   operations,
   stuck,
   anomaly,
+  related = [],
 }: LinearizabilityFailure): EvidenceRegion {
   const title = anomaly ?? unnamedFailure;
   const blamed = stuck.flatMap((at) => operations[at] ?? []);
   const name = key === null ? title : `${title}, key ${key}`;
-  return createRegion(name, key, { ...window, blamed, operations });
+  return createRegion(name, key, { ...window, blamed, operations: [...operations, ...related] });
 }
 
 function cycleRegion({ anomaly, transactions }: TransactionCycle): EvidenceRegion {

@@ -1,6 +1,7 @@
 import { type FaultEvent, type OpEvent, isFaultEvent } from '../../../core/event.ts';
 import { type FaultSpan, collectFaultSpans } from '../../../core/fault-spans.ts';
 import { type History, type Operation, historyOf, operationsOf } from '../../../core/history.ts';
+import { outcomeOf } from '../../findings.ts';
 import type { Model, ModelOperation } from '../../models/model.ts';
 import type { ObjectView } from '../../models/view.ts';
 import type { Partition } from '../partition.ts';
@@ -71,7 +72,7 @@ function toKeyOperation(
   record: Operation,
 ): (KeyOperation & { readonly partition: string | null }) | null {
   const { invoke, complete } = record;
-  const phase = complete?.phase === 'ok' || complete?.phase === 'fail' ? complete.phase : 'info';
+  const phase = outcomeOf(record);
   const operation: ModelOperation = {
     process: invoke.process,
     op: invoke.op,

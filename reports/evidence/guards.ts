@@ -1,0 +1,102 @@
+/** Guards for the evidence in a verdict's details. Malformed evidence is ignored, so that no diagram shows a guess. */
+
+import { anomalyNames } from '../../core/anomaly.ts';
+import type { RawExchange } from '../../core/event.ts';
+import type {
+  EvidenceOperation,
+  EvidenceTransaction,
+  LinearizabilityFailure,
+  TransactionCycle,
+} from '../../core/evidence.ts';
+import type { InvariantViolation } from '../../core/invariant.ts';
+import type { Json } from '../../core/json.ts';
+import {
+  isFiniteNumber,
+  isObject,
+  isString,
+  listOf,
+  nullable,
+  objectOf,
+  oneOf,
+  optional,
+} from './json.ts';
+
+/** Reads the request and response of an event. An imported history may have anything in that field. */
+export function readRaw(value: unknown): RawExchange | undefined {
+  const { request, response, answeredBy } = isObject(value) ? value : {};
+  if (!isString(request)) return undefined;
+  return {
+    request,
+    ...(isString(response) && { response }),
+    ...(isString(answeredBy) && { answeredBy }),
+  };
+}
+
+const isJson = (value: unknown): value is Json => value !== undefined;
+
+const callFields = {
+  process: isFiniteNumber,
+  node: nullable(isString),
+  phase: oneOf('ok', 'info', 'fail'),
+  callNs: isFiniteNumber,
+  returnNs: nullable(isFiniteNumber),
+  label: isString,
+};
+
+function returnsAfterCall({ callNs, returnNs }: EvidenceOperation | EvidenceTransaction): boolean {
+  return returnNs === null || returnNs >= callNs;
+}
+
+const isOperation = objectOf<Omit<EvidenceOperation, 'raw'>>(
+  {
+    ...callFields,
+    op: isString,
+    key: nullable((value) => isString(value) || isFiniteNumber(value)),
+    input: isJson,
+    output: isJson,
+    note: optional(isString),
+  },
+  returnsAfterCall,
+);
+
+export const isFailure = objectOf<LinearizabilityFailure>(
+  {
+    key: nullable(isString),
+    model: isString,
+    anomaly: optional(oneOf(...anomalyNames)),
+    violation: optional(isString),
+    summary: isString,
+    window: objectOf({ fromNs: isFiniteNumber, toNs: isFiniteNumber }),
+    operations: listOf(isOperation),
+    linearization: listOf(objectOf({ operation: isFiniteNumber, state: isString })),
+    stuck: listOf(isFiniteNumber),
+    contradictedBy: optional(isFiniteNumber),
+    related: optional(listOf(isOperation)),
+    omitted: isFiniteNumber,
+  },
+  ({ operations, stuck, linearization }) =>
+    operations.length > 0 &&
+    [...stuck, ...linearization.map(({ operation }) => operation)].every((at) => at in operations),
+);
+
+export const isCycle = objectOf<TransactionCycle>(
+  {
+    anomaly: isString,
+    summary: isString,
+    transactions: listOf(
+      objectOf<EvidenceTransaction>({ ...callFields, name: isString }, returnsAfterCall),
+    ),
+    dependencies: listOf(
+      objectOf({ kind: oneOf('ww', 'wr', 'rw', 'process', 'realtime'), why: isString }),
+    ),
+  },
+  ({ transactions, dependencies }) =>
+    transactions.length > 0 && transactions.length === dependencies.length,
+);
+
+export const isInvariantViolation = objectOf<InvariantViolation>({
+  invariant: isString,
+  node: optional(isString),
+  timeNs: isFiniteNumber,
+  summary: isString,
+});

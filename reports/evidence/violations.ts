@@ -1,0 +1,220 @@
+import type {
+  EvidenceOperation,
+  LinearizabilityFailure,
+  TransactionCycle,
+} from '../../core/evidence.ts';
+import type { Operation } from '../../core/history.ts';
+import type { InvariantViolation } from '../../core/invariant.ts';
+import type { Json, JsonObject } from '../../core/json.ts';
+import type { Verdict } from '../../core/verdict.ts';
+import { isCycle, isFailure, isInvariantViolation } from './guards.ts';
+import { filterItems, isFiniteNumber, isList, isObject, isString, parseName } from './json.ts';
+
+/** One violation in the details of a verdict, in the same terms for every checker. */
+export type Violation = {
+  /** The field of the details that lists it and the others of its kind. */
+  readonly field: string;
+  readonly anomaly: string;
+  readonly summary: string;
+  /** Where and when it occurred, if the evidence says so itself. */
+  readonly key?: string | null;
+  readonly node?: string | null;
+  readonly atNs?: number | null;
+  /** The value that it is about, if it names one. */
+  readonly value?: Json | undefined;
+  readonly references: readonly Reference[];
+} & (
+  | { readonly kind: 'failure'; readonly failure: LinearizabilityFailure }
+  | { readonly kind: 'cycle'; readonly cycle: TransactionCycle }
+  | { readonly kind: 'invariant'; readonly brokenInvariant: InvariantViolation }
+  /** `other` is a verdict that has only its summary, and possibly a node and a time. */
+  | { readonly kind: 'finding' | 'other' }
+);
+
+/** How evidence refers to an operation: by one of its events, or by its process and start time. */
+export interface Reference {
+  readonly matches: (operation: Operation) => boolean;
+  /** The operation as the evidence describes it, in case the history is not available. */
+  readonly fallback?: Operation;
+  readonly relevance: 'culprit' | 'named' | 'cause' | 'background';
+  /** Whether it alone contradicts the culprit. */
+  readonly isContradiction?: boolean;
+  readonly label?: string;
+  readonly note?: string | undefined;
+}
+
+/** Lists the violations of a verdict and of all its parts, in order. */
+export function listViolations({ checker, valid, details = {}, parts = [] }: Verdict): Violation[] {
+  return [
+    ...filterItems(details.breaches, isInvariantViolation).map(fromInvariant),
+    ...filterItems(details.failures, isFailure).map((each) => fromFailure(each, checker)),
+    ...filterItems(details.cycles, isCycle).map(fromCycle),
+    ...(valid === 'invalid' ? listFindings(details) : []),
+    ...parts.flatMap(listViolations),
+  ];
+}
+
+/**
+ * Selects the violation that all reports describe, from the deciding part of a verdict. It is the one
+ * that the summary quotes, so the two agree for every checker and for runs saved by earlier versions.
+ */
+export function selectViolation(part: Verdict, all: readonly Violation[]): Violation {
+  const quoted = all.filter(({ summary }) => part.summary.includes(summary));
+  const findings = quoted.filter(({ kind }) => kind === 'finding');
+  // One cycle can be an example of several anomalies. The summary names one of them.
+  const finding =
+    findings.find(({ field, summary }) => part.summary.includes(`${field}: ${summary}`)) ??
+    findings[0];
+  const typed = quoted.find(({ kind }) => kind !== 'finding');
+  if (typed === undefined) return finding ?? fromSummary(part);
+  if (typed.kind === 'invariant') return { ...typed, summary: part.summary };
+  return { ...typed, anomaly: finding?.anomaly ?? typed.anomaly };
+}
+
+function fromInvariant(brokenInvariant: InvariantViolation): Violation {
+  const { summary, node = null, timeNs: atNs } = brokenInvariant;
+  const names = { kind: 'invariant', field: 'breaches', anomaly: 'invariant violation' } as const;
+  return { ...names, summary, node, atNs, references: [], brokenInvariant };
+}
+
+/** The operations of a long counterexample that lead up to the culprit, besides the essential ones. */
+const maxContextOperations = 6;
+
+function fromFailure(failure: LinearizabilityFailure, checker: string): Violation {
+  const { key, summary, window, stuck, contradictedBy, linearization, related = [] } = failure;
+  // Without a direct contradiction, only the order and its states show what is wrong.
+  const isDirect = contradictedBy !== undefined;
+  const all = [...failure.operations, ...related].map((operation, at): Reference => {
+    const { label, note } = operation;
+    const common = { matches: matchByStart(operation), fallback: toRecord(operation, at), label };
+    if (stuck.includes(at))
+      return { ...common, relevance: 'culprit', note: 'cannot be linearized' };
+    const isContradiction = at === contradictedBy;
+    if (isContradiction || note !== undefined)
+      return { ...common, relevance: 'named', isContradiction, note };
+    if (isDirect) return { ...common, relevance: 'background' };
+    const step = linearization.find((each) => each.operation === at);
+    return { ...common, relevance: 'cause', note: step && `then the state is ${step.state}` };
+  });
+  const context = all.filter(({ relevance }) => relevance !== 'culprit' && relevance !== 'named');
+  const dropped = new Set(context.slice(0, -maxContextOperations));
+  const unnamed = checker === 'sequential' ? 'not sequentially consistent' : 'not linearizable';
+  return {
+    kind: 'failure',
+    field: 'failures',
+    anomaly: failure.anomaly ?? unnamed,
+    summary,
+    key,
+    atNs: window.toNs,
+    references: all.filter((each) => !dropped.has(each)),
+    failure,
+  };
+}
+
+function fromCycle(cycle: TransactionCycle): Violation {
+  const { anomaly, summary, transactions, dependencies } = cycle;
+  // A dependency may rest on a transaction outside the cycle, which only the summary names.
+  const mentions = [...summary.matchAll(/process (\d+) at ([\d.]+) s/gu)].map(
+    ([, process, seconds]): Reference => ({
+      matches: ({ invoke }) =>
+        invoke.process === Number(process) && (invoke.timeNs / 1e9).toFixed(3) === seconds,
+      relevance: 'named',
+    }),
+  );
+  const members = transactions.map((each, at): Reference => {
+    const { kind = '', why = '' } = dependencies[at] ?? {};
+    const next = transactions[at + 1] ?? transactions[0] ?? each;
+    return {
+      matches: matchByStart(each),
+      fallback: toRecord({ ...each, op: 'txn', key: null, input: null, output: null }, at),
+      relevance: 'culprit',
+      label: `${each.name} (${each.label})`,
+      note: `must precede ${next.name} (${kind})${summary.includes(why) ? '' : `: ${why}`}`,
+    };
+  });
+  const references = [...mentions, ...members];
+  return { kind: 'cycle', field: 'cycles', anomaly, summary, references, cycle };
+}
+
+/** Transaction anomalies that have one of the standard names. */
+const standardNames: ReadonlyMap<string, string> = new Map([
+  ['G1a', 'dirty read'],
+  ['G1b', 'dirty read'],
+  ['duplicate-elements', 'duplicate'],
+]);
+
+/** The examples of each kind of finding that a checker counted. */
+function listFindings(details: JsonObject): Violation[] {
+  return Object.entries(details).flatMap(([field, found]) =>
+    filterItems(isObject(found) && found.examples, isObject).flatMap((example) => {
+      const { words, node, value, least } = example;
+      if (!isString(words)) return [];
+      return {
+        kind: 'finding',
+        field,
+        anomaly: isString(details.anomaly) ? details.anomaly : (standardNames.get(field) ?? field),
+        summary: words,
+        node: parseName(node),
+        // A sum outside its bounds is not a value that anything wrote.
+        value: least === undefined ? value : undefined,
+        references: listFindingReferences(example),
+      };
+    }),
+  );
+}
+
+function listFindingReferences({ events, transactions }: JsonObject): Reference[] {
+  if (isList(events)) {
+    return events.map((index, at) => ({
+      matches: ({ invoke, complete }) => invoke.index === index || complete?.index === index,
+      relevance: at === events.length - 1 ? 'culprit' : 'named',
+      isContradiction: at === 0 && events.length === 2,
+    }));
+  }
+  return filterItems(transactions, isObject).map((each) => ({
+    matches: matchByStart(each),
+    relevance: each.phase === 'fail' ? 'named' : 'culprit',
+    ...(isString(each.name) && isString(each.label) && { label: `${each.name} (${each.label})` }),
+  }));
+}
+
+/** A verdict without examples may declare a witness, or list exceptions. */
+function fromSummary({ checker, summary, details = {} }: Verdict): Violation {
+  const [thrown] = filterItems(details.thrown, isObject);
+  const unnamed = checker === 'linearizable' ? 'not linearizable' : `${checker} violation`;
+  const { anomaly, node, atNs } = isObject(details.witness) ? details.witness : (thrown ?? {});
+  return {
+    kind: 'other',
+    field: 'witness',
+    anomaly: isString(anomaly) ? anomaly : thrown === undefined ? unnamed : 'uncaught exception',
+    summary,
+    node: parseName(node),
+    atNs: isFiniteNumber(atNs) ? atNs : null,
+    references: [],
+  };
+}
+
+/** Evidence has no event indexes, so the events get negative ones, in the order of the evidence. */
+function toRecord(operation: EvidenceOperation, at: number): Operation {
+  const { process, node, op, key, input, output, phase, callNs, returnNs, raw } = operation;
+  const common = { process, op, ...(node !== null && { node }), ...(key !== null && { key }) };
+  const index = at - 2 ** 20;
+  const invoke = { ...common, index, timeNs: callNs, phase: 'invoke', value: input } as const;
+  if (returnNs === null) return { invoke };
+  return {
+    invoke,
+    complete: { ...common, index, timeNs: returnNs, phase, value: output, ...(raw && { raw }) },
+  };
+}
+
+/** In a history without usable timestamps, evidence has event indexes in place of times. */
+function matchByStart(
+  wanted: Partial<Readonly<Record<'process' | 'callNs' | 'returnNs', Json>>>,
+): Reference['matches'] {
+  const { process, callNs, returnNs = null } = wanted;
+  return ({ invoke, complete }) =>
+    invoke.process === process &&
+    (['timeNs', 'index'] as const).some(
+      (clock) => invoke[clock] === callNs && (returnNs === null || complete?.[clock] === returnNs),
+    );
+}
