@@ -13,6 +13,11 @@ export interface SectionOptions {
   readonly leaseMs: number;
   /** Whether holders get fencing tokens and write with them. */
   readonly isFenced: boolean;
+  /**
+   * A lock that is held for whole leases, and requested only just after the system has answered.
+   * It is then held across outages, and no request that timed out takes it unseen after a restart.
+   */
+  readonly longLock?: Key;
 }
 
 /** A worker's critical section, chosen at random when it requests the lock. */
@@ -24,7 +29,7 @@ interface Section {
 }
 
 type Stage =
-  | { readonly at: 'outside'; readonly fromNs: number }
+  | { readonly at: 'outside'; readonly fromNs: number; readonly section?: Section }
   | { readonly at: 'asking'; readonly section: Section }
   | {
       readonly at: 'inside';
@@ -34,12 +39,14 @@ type Stage =
       readonly fromNs: number;
     };
 
-const outside: Stage = { at: 'outside', fromNs: 0 };
+const outside = { at: 'outside', fromNs: 0 } as const satisfies Stage;
 /** The delay before the next attempt after the lock was held. */
 const retryDelayNs = 50e6;
 const pausedShare = 0.1;
 /** Without writes, holders keep the lock for up to this fraction of a lease, so that an overlap can show. */
 const maxHoldShare = 0.5;
+/** The long lock is requested rarely, so that few requests meet the beginning of an outage. */
+const longLockRequestsPerLease = 6;
 
 /**
  * Generates critical sections: a worker acquires a lock, writes with its fencing token, and
@@ -49,15 +56,21 @@ export function criticalSections(options: SectionOptions): OpGenerator {
   return sections(
     options,
     Array.from({ length: options.workers }, () => outside),
+    0,
   );
 }
 
-function sections(options: SectionOptions, stages: readonly Stage[]): OpGenerator {
+function sections(
+  options: SectionOptions,
+  stages: readonly Stage[],
+  longLockDueNs: number,
+): OpGenerator {
   const self: OpGenerator = {
     next(context) {
       let untilNs = Infinity;
       const readySinceNs = (worker: number): number => {
         const stage = stages[worker] ?? outside;
+        if (stage.at === 'outside' && stage.section !== undefined) return -Infinity;
         return stage.at === 'inside' ? stage.fromNs : Infinity;
       };
       for (const worker of prioritizeHolders(context, options, readySinceNs)) {
@@ -68,7 +81,8 @@ function sections(options: SectionOptions, stages: readonly Stage[]): OpGenerato
         }
         const { op, then } = next;
         const draw = { op, worker };
-        return { kind: 'op', draw, then: sections(options, stages.with(worker, then)) };
+        const following = sections(options, stages.with(worker, then), longLockDueNs);
+        return { kind: 'op', draw, then: following };
       }
       return untilNs === Infinity
         ? { kind: 'pending', then: self }
@@ -79,7 +93,16 @@ function sections(options: SectionOptions, stages: readonly Stage[]): OpGenerato
       const worker = event.process % options.workers;
       const before = stages[worker] ?? outside;
       const after = follow(options, before, event);
-      return after === before ? self : sections(options, stages.with(worker, after));
+      const { longLock, leaseMs } = options;
+      const isAnswered = event.phase === 'ok' || event.reason === 'mismatch';
+      const isDue = longLock !== undefined && event.timeNs >= longLockDueNs;
+      if (isDue && isAnswered && after.at === 'outside') {
+        const section = { lock: longLock, writes: 0, awayNs: leaseMs * 1e6 };
+        const requesting = stages.with(worker, { ...outside, section });
+        const dueNs = event.timeNs + section.awayNs / longLockRequestsPerLease;
+        return sections(options, requesting, dueNs);
+      }
+      return after === before ? self : sections(options, stages.with(worker, after), longLockDueNs);
     },
   };
   return self;
@@ -112,7 +135,7 @@ function step(options: SectionOptions, stage: Stage, { timeNs, rng }: GeneratorC
   if (stage.at === 'asking') return { kind: 'wait', untilNs: Infinity };
   if (stage.fromNs > timeNs) return { kind: 'wait', untilNs: stage.fromNs };
   if (stage.at === 'outside') {
-    const section = chooseSection(options, rng);
+    const section = stage.section ?? chooseSection(options, rng);
     const op = { op: 'acquire', key: section.lock, value: { leaseMs: options.leaseMs } };
     return { kind: 'op', op, then: { at: 'asking', section } };
   }
@@ -124,12 +147,15 @@ function step(options: SectionOptions, stage: Stage, { timeNs, rng }: GeneratorC
   return { kind: 'op', op: { op: 'guarded-write', key, value: { token } }, then: stage };
 }
 
-function chooseSection({ locks, leaseMs, isFenced }: SectionOptions, rng: Rng): Section {
+function chooseSection(options: SectionOptions, rng: Rng): Section {
+  const { locks, isFenced, longLock } = options;
   const lock = rng.pick(locks);
   const writes = isFenced ? rng.int(1, 3) : 0;
-  if (rng.float() < pausedShare) return { lock, writes, awayNs: 2 * leaseMs * 1e6 };
+  if (rng.float() < pausedShare) return { lock, writes, awayNs: 2 * options.leaseMs * 1e6 };
   const holdShare = isFenced ? 0 : rng.float() * maxHoldShare;
-  return { lock, writes, awayNs: Math.round(holdShare * leaseMs * 1e6) };
+  // Beside the long lock, the others change hands often under any lease.
+  const spanMs = longLock === undefined ? options.leaseMs : Math.min(options.leaseMs, leaseMs);
+  return { lock, writes, awayNs: Math.round(holdShare * spanMs * 1e6) };
 }
 
 /** Returns a worker's stage after one of its operations has completed. */

@@ -6,11 +6,14 @@ const quiet = { nemesis: 'none', time: '60s', keys: 1 };
 const mismatch = { phase: 'fail', reason: 'mismatch', error: 'no' } as const;
 
 describe('a lock with only acquire and release', () => {
-  function createLock({ checksOwner }: { readonly checksOwner: boolean }): Script {
+  function createLock({ checksOwner = true, isDurable = true }): Script {
     const holders = new Map<unknown, { readonly id: string; readonly untilMs: number }>();
     let grants = 0;
     return {
       operations: ['acquire', 'release'],
+      onStart() {
+        if (!isDurable) holders.clear();
+      },
       respond(_, { op, key, value }, { nowMs }) {
         const holder = holders.get(key);
         if (op === 'release') {
@@ -33,6 +36,24 @@ describe('a lock with only acquire and release', () => {
     const run = await runScript(createLock({ checksOwner }), { ...quiet, workload: 'lock' });
     expect(run.valid, run.reason).toBe(expected);
     expect(run.reason).toContain('guarantee checked: mutual exclusion without fencing tokens');
+  });
+
+  const restarts = { workload: 'lock', nemesis: 'kill', time: '30s', concurrency: 6 };
+
+  it.each([
+    [true, 'valid'],
+    [false, 'invalid'],
+  ])('that is durable (%s) is %s if a lease outlasts an outage', async (isDurable, expected) => {
+    for (const seed of [1, 2, 3]) {
+      const run = await runScript(createLock({ isDurable }), { ...restarts, lease: '30s', seed });
+      expect(run.valid, run.reason).toBe(expected);
+      expect(run.exercised?.notTried.join()).not.toContain('a lock held across a restart');
+    }
+  });
+
+  it('says that restarts were not tested if every outage outlasts the lease', async () => {
+    const run = await runScript(createLock({}), { ...restarts, lease: '100ms' });
+    expect(run.exercised?.notTried.join()).toContain('a lock held across a restart');
   });
 
   it('cannot be checked with fencing tokens', async () => {

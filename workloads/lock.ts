@@ -19,7 +19,7 @@ export const lock: Workload = {
     'locks with leases: mutual exclusion and, with fencing tokens, no write by a former holder',
   operations: ['acquire', 'release', 'guarded-write'],
   optional: { operations: ['guarded-write'], otherwise: { fencing: 'none' } },
-  generator: (options) => criticalSections(getSectionOptions(options)),
+  generator: (options) => criticalSections(reserveLongLock(getSectionOptions(options))),
   finalGenerator: (options, history) =>
     lastAcquisitions({ ...getSectionOptions(options), locks: locksIn(history) }),
   smokeTest: (options) => createLockTest(getSectionOptions(options), { renews: false }),
@@ -56,6 +56,13 @@ export function getSectionOptions(options: WorkloadOptions): SectionOptions {
   const stated = !isFenced && typeof lease === 'number' ? lease : undefined;
   const leaseMs = Number(stated ?? options.settings?.lockLeaseMs ?? defaultLeaseMs);
   return { locks: locksOf(options), workers: options.concurrency, leaseMs, isFenced };
+}
+
+/** With fencing tokens, a restart that forgets the locks shows in the next token. */
+function reserveLongLock(options: SectionOptions): SectionOptions {
+  const [longLock, ...locks] = options.locks;
+  if (options.isFenced || longLock === undefined || locks.length === 0) return options;
+  return { ...options, locks, longLock };
 }
 
 function locksOf({ keys, concurrency }: WorkloadOptions): readonly Key[] {

@@ -5,6 +5,7 @@ import { listReads } from '../clients/operation-kinds.ts';
 import type { Execution } from '../execute.ts';
 import { findResponder, observeFailovers } from './failovers.ts';
 import { type FaultWindow, listFaultWindows } from '../faults/fault-windows.ts';
+import { describeMissedHeldLock } from './held-locks.ts';
 import { findIdleNodes } from './idle-nodes.ts';
 import { listUntried } from './untried.ts';
 import type { FaultAssessment } from './fault-effects.ts';
@@ -51,7 +52,7 @@ export function summarizeExercised(
     expectedExits: crashes.filter(({ excuse }) => excuse !== undefined).length,
     ...countSuccesses(history),
     idleNodes: findIdleNodes(history, listReads(reads)),
-    notTried: [...untried, ...unsupported],
+    notTried: [...untried, ...describeMissedHeldLock(plan, history, windows), ...unsupported],
   };
 }
 
