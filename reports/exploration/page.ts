@@ -89,7 +89,12 @@ function renderSteps(steps: readonly Step[]): Markup {
     if (typeof step === 'number')
       return markup`<tr><td colspan="4" class="faint">… ${plural(step, 'statement')}</td></tr>`;
     const { fault, request } = step;
-    return markup`<tr class="${fault === undefined ? '' : 'blamed'}">${hasRequests && markup`<td>${request}</td>`}<td class="nowrap">${formatRoute(step)}</td><td class="value"><code>${formatStatement(step, 2000)}</code></td><td class="value">${formatReply(step, 300)}${fault !== undefined && markup` <span class="mark bad">✗ ${fault}</span>`}</td></tr>`;
+    // On a phone, the column of replies is scrolled out of view.
+    const mark = fault !== undefined && markup` <span class="mark bad">✗ ${fault}</span>`;
+    return markup`<tr class="${fault === undefined ? '' : 'blamed'}">
+${hasRequests && markup`<td>${request}</td>`}<td class="nowrap">${formatRoute(step)}</td>
+<td class="value"><code>${formatStatement(step, 2000)}</code>${mark}</td>
+<td class="value">${formatReply(step, 300)}</td></tr>`;
   });
   return markup`<div class="scroll" tabindex="0"><table class="dense"><thead><tr>${hasRequests && markup`<th>Request</th>`}<th>Connection</th><th>Statement</th><th>Reply</th></tr></thead><tbody>${rows}</tbody></table></div>`;
 }
