@@ -39,7 +39,7 @@ type Stage =
       readonly fromNs: number;
     };
 
-const outside = { at: 'outside', fromNs: 0 } as const satisfies Stage;
+const outside: Stage = { at: 'outside', fromNs: 0 };
 /** The delay before the next attempt after the lock was held. */
 const retryDelayNs = 50e6;
 const pausedShare = 0.1;
@@ -98,7 +98,7 @@ function sections(
       const isDue = longLock !== undefined && event.timeNs >= longLockDueNs;
       if (isDue && isAnswered && after.at === 'outside') {
         const section = { lock: longLock, writes: 0, awayNs: leaseMs * 1e6 };
-        const requesting = stages.with(worker, { ...outside, section });
+        const requesting = stages.with(worker, { at: 'outside', fromNs: 0, section });
         const dueNs = event.timeNs + section.awayNs / longLockRequestsPerLease;
         return sections(options, requesting, dueNs);
       }
