@@ -43,6 +43,12 @@ describe('mutual exclusion', () => {
     ['the same after its lease', acquire(0) + acquire(1), { lease: 2e-6 }, 'valid'],
     ['the same before the end of its lease', acquire(0) + acquire(1), { lease: 4e-6 }, 'invalid'],
     [
+      'a grant that arrives after its lease, while another has the lock',
+      '1 invoke acquire\n2 invoke acquire\n2 fail acquire\n' + acquire(0) + '1 ok acquire\n',
+      { lease: 4e-6 },
+      'valid',
+    ],
+    [
       'an indeterminate release',
       acquire(0) + release(0, 'info') + acquire(1) + release(1),
       { lease: 'none' },

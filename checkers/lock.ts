@@ -175,7 +175,8 @@ function checkHolds(analysis: Analysis, holds: readonly Hold[]): void {
       // The other hold must cover the whole `acquire`, unless this lock was definitely still held at its return.
       (each) => isDefinitelyHeld(each, now) && (lasts || each.acquired.index < hold.invoked.index),
     );
-    const perhaps = others.at(-1);
+    // A lease that ended before its response arrived may have preceded the other holds.
+    const perhaps = isPossiblyHeld(hold, now) ? others.at(-1) : undefined;
     if (holder !== undefined) analysis.twoHolders.add(describeOverlap(analysis, holder, hold));
     else if (perhaps !== undefined) analysis.perhaps.add(describeOverlap(analysis, perhaps, hold));
     // Unreleased holds would accumulate. The latest ones are enough to find an overlap.
