@@ -14,6 +14,8 @@ export interface Alternative {
   readonly advice: string;
   /** The flags that the advice names, quoted for a shell. */
   readonly flags?: string;
+  /** Replaces `flags` if they depend on a further condition. */
+  readonly choices?: readonly Readonly<Record<'condition' | 'flags', string>>[];
   /** Replaces the checker, the model or some options. */
   readonly checker?: string;
   readonly model?: string;

@@ -1,5 +1,6 @@
 // A violation is only as certain as the assumptions behind it. This file lists the other ways to
 // understand a history; `try-alternatives.ts` checks them.
+import type { Layout } from '../../checkers/formats/mapping/layout.ts';
 import type { CheckerOptions } from '../../checkers/index.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
@@ -17,8 +18,8 @@ export interface InvalidHistory {
   readonly events: Iterable<HistoryEvent>;
   readonly operations: number;
   readonly format: string;
-  /** False for the layouts of dtest and Jepsen, in which objects start empty and null means "nothing". */
-  readonly isCustomLayout: boolean;
+  /** Undefined for the layouts of dtest and Jepsen, in which objects start empty and null means "nothing". */
+  readonly customLayout: Layout | undefined;
   readonly chosen: ChosenChecker;
   /** The checker options that the user gave. */
   readonly options: CheckerOptions;
@@ -26,14 +27,16 @@ export interface InvalidHistory {
 
 /** Lists the alternatives that the history suggests, the most likely first. Each is found on demand. */
 export function* listAlternatives(history: InvalidHistory): Generator<Alternative> {
-  const { chosen, events, format, options } = history;
+  const { chosen, events, format, options, customLayout } = history;
   yield* listValueConversions(events);
   if (singleValueModels.has(chosen.model) && options.init === undefined) {
     yield* listInitialValues(history);
   }
   if (chosen.guessed) yield* listSiblings(history);
-  if (mayBeMisread(history) && verbatimModels.has(chosen.model))
-    yield* listPlaceholders(events, options.init ?? (chosen.model === 'kv-string' ? '' : null));
+  if (customLayout !== undefined && verbatimModels.has(chosen.model)) {
+    const init = options.init ?? (chosen.model === 'kv-string' ? '' : null);
+    yield* listPlaceholders(events, init, customLayout);
+  }
   const isRegister = chosen.model === 'register' || chosen.model === 'cas-register';
   if (isRegister && format.startsWith('jepsen') && hasLateNilRead(events, options.init)) {
     yield {
@@ -61,17 +64,12 @@ const verbatimModels: ReadonlySet<string | null> = new Set([
   'stack',
 ]);
 
-/** Whether neither the user nor the layout says what a value that was never written means. */
-function mayBeMisread({ chosen, isCustomLayout }: InvalidHistory): boolean {
-  return chosen.guessed && isCustomLayout;
-}
-
 /** What clients in typed languages return for an absent key. */
 const zeroValues: readonly Json[] = [0, '', false];
 
 /** A value that is read before any write may be the initial value. */
 function* listInitialValues(history: InvalidHistory): Generator<Alternative> {
-  const { events, chosen } = history;
+  const { events, chosen, customLayout } = history;
   const first = inferFirstValues({ events: () => events });
   const [value, ...others] = first.values;
   const isAssumed = chosen.model === 'kv-string' && value === '' && others.length === 0;
@@ -80,7 +78,9 @@ function* listInitialValues(history: InvalidHistory): Generator<Alternative> {
   // A value that is written later may be a read from the future. Any other came from an unrecorded setup.
   const written = collectWrittenValues(events);
   const isUnrecorded =
-    mayBeMisread(history) && first.values.some((each) => !written.has(valueKey(each)));
+    chosen.guessed &&
+    customLayout !== undefined &&
+    first.values.some((each) => !written.has(valueKey(each)));
   if (others.length > 0 || first.hasEmptyKey || first.transaction !== null) {
     const condition = 'the first value read from each key was its initial value';
     const effect = isUnrecorded ? 'doubt' : 'hint';

@@ -40,9 +40,9 @@ export async function checkInMemory(
   const usesTable = history.bytes >= minTableBytes && history.format !== 'dtest-jsonl';
   const collected = usesTable ? new EventTable() : new BlockList<HistoryEvent>();
   const clients = new Set<number>();
-  let isCustomLayout = false;
-  const onLayout = ({ dialect }: Layout): void => {
-    isCustomLayout = dialect === 'custom' || dialect === 'function';
+  let customLayout: Layout | undefined;
+  const onLayout = (layout: Layout): void => {
+    if (layout.dialect === 'custom' || layout.dialect === 'function') customLayout = layout;
   };
   const visit = await visitEvents(
     history.events({ ...diagnostics, onLayout }),
@@ -80,7 +80,7 @@ export async function checkInMemory(
       events,
       operations,
       format: history.format,
-      isCustomLayout,
+      customLayout,
       chosen,
       options: selection.options,
     },

@@ -64,9 +64,13 @@ export function describeGaps(source: string): readonly string[] {
 export function loadMapping(flags: MappingFlags): Mapping {
   const { mapping = {}, map = [], mapValue = [], ignoreField = [], timeUnit, durationUnit } = flags;
   if (typeof mapping === 'function' || pickMappingFunction(mapping) !== undefined) {
-    if (map.length + mapValue.length + ignoreField.length === 0) return { timeUnit, durationUnit };
+    const given = mapValue.map(parseValues).reduce(mergeMappings, { timeUnit, durationUnit });
+    const setsOutcomes = Object.keys(given.values ?? {}).every((name) =>
+      /^(?:outcome$|(?:in|out)put@)/.test(name),
+    );
+    if (map.length + ignoreField.length === 0 && setsOutcomes) return given;
     throw new UsageError(
-      'expected no --map, --map-value or --ignore-field with a mapping function; edit the function instead',
+      'expected no --map, --map-value or --ignore-field with a mapping function, except to give an outcome; edit the function instead',
     );
   }
   const base =

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { MappingFunction } from '../../checkers/formats/mapping-function.ts';
 import { checkText } from '../testing/check-text.ts';
 import type { CheckedFile } from './check-source.ts';
 import type { CheckOptions } from './check.ts';
@@ -118,6 +119,95 @@ describe('two signals that disagree', () => {
     expect(verdict.valid).toBe('unknown');
     expect(verdict.summary).toMatch(names);
     expect((await checkRecords(settled)).verdict.valid).toBe(valid);
+  });
+});
+
+/** The verdict, and then the verdict after each choice that it offers. */
+async function followChoices(records: readonly Row[], call: CheckOptions = {}): Promise<string[]> {
+  const { verdict } = await checkRecords(records, call);
+  const verdicts: string[] = [verdict.valid];
+  for (const { flags } of (verdict.details?.choices ?? []) as readonly { flags: string }[]) {
+    const mapValue = flags
+      .split(/ (?=--)/)
+      .map((flag) => flag.replace(/^--map-value '?(.*?)'?$/, '$1'));
+    verdicts.push((await checkRecords(records, { ...call, mapValue })).verdict.valid);
+  }
+  return verdicts;
+}
+
+describe('a failure whose effect is read', () => {
+  const cas = (more: Row): Row => ({ op: 'cas', key: 'k', old: 1, new: 2, ...more });
+  const ok = { ok: true };
+  const done = { status: 'ok' };
+  const events = (type: string): readonly Row[] => [
+    { client: 0, type: 'invoke', ...put(1) },
+    { client: 0, type: 'ok', ...put(1) },
+    { client: 0, type: 'invoke', ...put(2) },
+    { client: 0, type, ...put(2) },
+    { client: 1, type: 'invoke', ...get(null) },
+    { client: 1, type: 'ok', ...get(2) },
+  ];
+
+  it.each<[string, readonly Row[]]>([
+    ['a flag', sequence(put(1, ok), cas({ ok: false }), get(2, ok))],
+    ['a result', sequence(put(1), cas({ result: false }), get(undefined, { result: 2 }))],
+    ['a status', sequence(put(1, done), put(2, { status: 'FAILED' }), get(2, done))],
+    ['a type', events('failed')],
+  ])('is a question if only %s denies success', async (_, records) => {
+    expect(await followChoices(records)).toEqual(['unknown', 'valid', 'invalid']);
+  });
+
+  it('is a question if a mapping function assumes it', async () => {
+    const mapping: MappingFunction = ({ client, op, value, start, end, lost }) =>
+      ({
+        process: client as number,
+        op: op as string,
+        [op === 'put' ? 'input' : 'output']: value as number,
+        start: start as number,
+        end: end as number,
+        outcome: lost === true ? 'assumed-fail' : 'ok',
+      }) as const;
+    const records = sequence(put(1), put(2, { lost: true }), get(2));
+    expect(await followChoices(records, { mapping })).toEqual(['unknown', 'valid', 'invalid']);
+  });
+
+  it.each<[string, readonly Row[]]>([
+    ["Jepsen's word states it", events('fail')],
+    ['it was rejected', sequence(put(1, done), put(2, { status: 'rejected' }), get(2, done))],
+    [
+      'timeouts have their own field',
+      sequence(put(1, ok), cas({ ok: false }), get(2, ok), cas({ ok: false, error: 'timeout' })),
+    ],
+    [
+      'a stale read remains',
+      sequence(put(1, ok), cas({ ok: false }), get(2, ok), put(3, ok), get(1, ok)),
+    ],
+  ])('is a violation if %s', async (_, records) => {
+    expect(await followChoices(records)).toEqual(['invalid']);
+  });
+});
+
+describe('a result that was never written', () => {
+  it.each<[unknown, CheckOptions, readonly string[]]>([
+    ['timeout', {}, ['unknown', 'valid', 'invalid']],
+    ['E_GONE', {}, ['unknown', 'valid', 'invalid', 'invalid']],
+    [-1, { model: 'kv' }, ['unknown', 'valid', 'invalid', 'invalid']],
+    [99, {}, ['invalid']],
+  ])('is a question only if it is unlike the values: %s', async (result, call, verdicts) => {
+    const records = sequence(put(1), get(1), get(result), put(2), get(2));
+    expect(await followChoices(records, call)).toEqual(verdicts);
+  });
+
+  it('is a question if it is also the input of a write to another key', async () => {
+    const values = Array.from({ length: 8 }, (_, n) => put(n));
+    const records = sequence(...values, put('E_GONE', { key: 'other' }), get('E_GONE'), get(7));
+    expect(await followChoices(records)).toEqual(['unknown', 'valid', 'invalid', 'invalid']);
+  });
+
+  it('does not turn a read that timed out into one that found nothing', async () => {
+    const records = sequence(get(-1), put(1), get(-1, { error: 'timeout' }), get(1));
+    const { verdict } = await checkRecords(records, { mapValue: ['value@get:-1=not-found'] });
+    expect(verdict.valid).toBe('valid');
   });
 });
 

@@ -1,11 +1,14 @@
 // Checks a history, and then what its reader left open: unrecognized input and signals that disagree.
-import type { Rival } from '../../checkers/formats/mapping/findings.ts';
+import type { Remedy, Rival } from '../../checkers/formats/mapping/findings.ts';
 import type { Validity } from '../../core/verdict.ts';
 import { checkHistory } from './check-history.ts';
 import type { CheckOutcome, CheckRequest } from './check-request.ts';
 import { isInputError } from './input-errors.ts';
 import type { OpenedHistory } from './opened-history.ts';
 import { addAdvice } from './unrecognized.ts';
+
+/** Each one costs a check of the whole history. */
+const maxSeparateQuestions = 3;
 
 /** Like `checkHistory`, but the verdict is unknown if another reading of the file overturns it. */
 export async function checkAndReview(
@@ -17,40 +20,67 @@ export async function checkAndReview(
   const { checker } = outcome.verdict;
   const valid = findValidity(outcome);
   const threats = rivals.filter(({ threatens }) => threatens === valid);
-  const [first] = threats;
-  if (checker !== 'input' && first === undefined) return outcome;
+  if (checker !== 'input' && threats.length === 0) return outcome;
   const { findAdvice, formatRemedy, mergeRemedies } = await import('./advice.ts');
-  if (first === undefined) {
+  if (threats.length === 0) {
     return addAdvice(
       outcome,
       history.hasMappingFunction ? [] : findAdvice(history, request.signal),
     );
   }
-  const remedy = threats.map((rival) => rival.remedy).reduce(mergeRemedies);
-  const flags = formatRemedy(remedy).join(' ');
+  const format = (remedies: readonly Remedy[]): string =>
+    formatRemedy(remedies.reduce(mergeRemedies, {})).join(' ');
   // Sorting needs the whole history in memory, which a stream is meant to avoid.
-  if (request.stream && remedy.sort !== undefined)
-    return { ...outcome, notes: [...outcome.notes, `${first.problem}; ${flags} was not tried`] };
-  const other = await checkHistory(history.reread(remedy), request).catch((error: unknown) => {
-    if (isInputError(error)) return undefined;
-    throw error;
-  });
-  if (other === undefined) return outcome;
-  if (findValidity(other) === valid) {
-    // A violation that does not depend on the doubt is the better evidence.
-    const note = `${first.problem}; the verdict is the same with ${flags}`;
-    const { verdict } = valid === 'invalid' ? other : outcome;
-    return { ...outcome, verdict, notes: [...outcome.notes, note] };
-  }
-  const own = remedy.sort === undefined ? 'as it was read' : 'with --sort no';
-  const summary = `${first.problem}; the history is ${valid} ${own}, but ${other.verdict.valid} with ${flags}`;
-  const advice = remedy.sort === undefined ? ['--write-mapping'] : [];
-  const choices = [
-    { condition: 'if all times come from one clock', flags },
-    { condition: 'otherwise', flags: '--sort no' },
+  const { tried = [], skipped = [] } = Object.groupBy(threats, ({ remedy }) =>
+    request.stream && remedy.sort !== undefined ? 'skipped' : 'tried',
+  );
+  const notes = [
+    ...outcome.notes,
+    ...skipped.map(({ problem, remedy }) => `${problem}; ${format([remedy])} was not tried`),
   ];
-  const details = { unrecognized: [], advice, ...(remedy.sort === 'time' && { choices }) };
-  return { ...outcome, verdict: { checker: 'input', valid: 'unknown', summary, details } };
+  let result: CheckOutcome = { ...outcome, notes };
+  for (const group of groupRivals(tried)) {
+    const { problem } = group[0] as Rival;
+    const remedy = group.map((rival) => rival.remedy).reduce(mergeRemedies);
+    const flags = format([remedy]);
+    const other = await checkHistory(history.reread(remedy), request).catch((error: unknown) => {
+      if (isInputError(error)) return undefined;
+      throw error;
+    });
+    if (other === undefined) continue;
+    if (findValidity(other) === valid) {
+      // A violation that does not depend on the doubt is the better evidence.
+      const { verdict, explanation } = valid === 'invalid' ? other : outcome;
+      const note = `${problem}; the verdict is the same with ${flags}`;
+      result = {
+        ...outcome,
+        verdict,
+        ...(explanation && { explanation }),
+        notes: [...notes, note],
+      };
+      continue;
+    }
+    const open = group.flatMap(({ choice }) => choice ?? []);
+    const confirmation = format(open.map(({ otherwise }) => otherwise));
+    const isChoice = open.length === group.length;
+    const own = isChoice ? `with ${confirmation}` : 'as it was read';
+    const summary = `${problem}; the history is ${valid} ${own}, but ${other.verdict.valid} with ${flags}`;
+    const choices = [
+      { condition: [...new Set(open.map(({ condition }) => condition))].join(', and '), flags },
+      { condition: 'otherwise', flags: confirmation },
+    ];
+    const next = isChoice ? { advice: [], choices } : { advice: ['--write-mapping'] };
+    const details = { unrecognized: [], ...next };
+    return { ...outcome, verdict: { checker: 'input', valid: 'unknown', summary, details } };
+  }
+  return result;
+}
+
+/** Each question is tried alone, so that the user is asked only what matters, and then all together. */
+function groupRivals(rivals: readonly Rival[]): readonly (readonly Rival[])[] {
+  const groups = [...Map.groupBy(rivals, ({ choice }) => choice?.condition).values()];
+  if (groups.length <= 1) return groups;
+  return groups.length > maxSeparateQuestions ? [rivals] : [...groups, rivals];
 }
 
 /** A violation that an alternative would explain is still one, for the comparison of two readings. */

@@ -65,7 +65,8 @@ export function applyAlternatives(
   if (effect === 'note') return { verdict, notes: [advice] };
   const valid = effect === 'doubt' ? 'unknown' : 'invalid';
   const summary = `${advice}; otherwise ${verdict.summary}`;
-  const choices = flags === undefined ? [] : [{ condition: 'if so', flags }];
+  const choices =
+    explanation.choices ?? (flags === undefined ? [] : [{ condition: 'if so', flags }]);
   const details = { ...verdict.details, choices };
   return { verdict: { ...verdict, valid, summary, details }, notes: [] };
 }

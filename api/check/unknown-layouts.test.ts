@@ -27,19 +27,27 @@ function save(name: string, text: string): string {
   return path;
 }
 
-/** Undefined if the file is rejected. */
+/** The flags of the choices that are true of these recorders: every doubt is about a timeout. */
+const trueChoice = /after a timeout|means an error|"nil" means/;
+
+/** Checks a file, and answers dtest's questions. Undefined if the file is rejected. */
 async function tryCheck(path: string, options: CheckOptions): Promise<CheckedFile | undefined> {
   try {
-    return (await check({ threads: 1, ...options, files: path })).files[0] as CheckedFile;
+    const checked = (await check({ threads: 1, ...options, files: path })).files[0] as CheckedFile;
+    const choices = (checked.verdict.details?.choices ?? []) as readonly Record<string, string>[];
+    const { flags = '' } = choices.find(({ condition = '' }) => trueChoice.test(condition)) ?? {};
+    const added = parseFlags(flags.split(/ (?=--)/))?.mapValue ?? [];
+    if (added.length === 0) return checked;
+    expect(options.mapValue ?? []).not.toEqual(expect.arrayContaining([...added]));
+    return await tryCheck(path, { ...options, mapValue: [...(options.mapValue ?? []), ...added] });
   } catch (error) {
     if (isInputError(error)) return undefined;
     throw error;
   }
 }
 
-/** The options of the advised flags, unless the advice is to write a mapping. */
-function parseAdvice(checked: CheckedFile | undefined): CheckOptions | undefined {
-  const flags = (checked?.verdict.details?.advice ?? []) as readonly string[];
+/** The options of some flags, unless the advice is to write a mapping. */
+function parseFlags(flags: readonly string[]): CheckOptions | undefined {
   const select = (name: string): string[] =>
     flags.flatMap((flag) => new RegExp(`^${name} '?(.*?)'?$`).exec(flag)?.[1] ?? []);
   const options = { map: select('--map'), mapValue: select('--map-value') };
@@ -47,15 +55,24 @@ function parseAdvice(checked: CheckedFile | undefined): CheckOptions | undefined
 }
 
 /** Answers one gap as the author of the recorder would, who accepts dtest's suggestion if there is one. */
-function fillGap(lines: readonly string[], at: number, { outcomes, ops }: RecorderLayout): string {
+function fillGap(
+  lines: readonly string[],
+  at: number,
+  { outcomes, ops, lostResult }: RecorderLayout,
+): string {
   const line = lines[at] ?? '';
   const findMeaning = (words: object, text: string): string | undefined =>
-    Object.entries(words).find(([, word]) =>
+    Object.entries(words).findLast(([, word]) =>
       new RegExp(`(?:=== |case |includes\\()'?${word}\\b`, 'i').test(text.split('&&').at(-1) ?? ''),
     )?.[0];
-  if (line.trim() === 'TODO;') return '';
+  const [, flag] = /\/\/ +(\S+): (?:true, false|false, true)$/m.exec(lines.join('\n')) ?? [];
+  if (line.trim() === 'TODO;')
+    return flag === undefined ? '' : `if (${flag} === false) return 'info';`;
   if (line.includes('return TODO'))
-    return line.replace('TODO', `'${findMeaning(outcomes, line) ?? 'not-found'}'`);
+    return line.replace(
+      'TODO',
+      `'${findMeaning(outcomes, line) ?? findMeaning({ info: lostResult }, line) ?? 'not-found'}'`,
+    );
   if (line.includes('op: TODO')) return `op: '${findMeaning(ops, lines[at - 3] ?? '') ?? ''}',`;
   const [, suggestion = 'TODO'] = /Perhaps (\{.*?\}|.*)/.exec(lines[at - 1] ?? '') ?? [];
   return line.replace('TODO', suggestion);
@@ -64,23 +81,78 @@ function fillGap(lines: readonly string[], at: number, { outcomes, ops }: Record
 async function checkWithGeneratedMapping(
   path: string,
   layout: RecorderLayout,
+  maxGaps = 5,
 ): Promise<CheckedFile | undefined> {
   const source = { name: path, path, bytes: 0 };
   const draft = await generateMapping(source, await createSettings({}), { command: '' });
   const gaps = findGaps(draft);
-  expect(gaps.length, draft).toBeLessThanOrEqual(5);
+  expect(gaps.length, draft).toBeLessThanOrEqual(maxGaps);
   if (gaps.length > 0)
     expect(await tryCheck(path, { mapping: save('m.ts', draft) })).toBeUndefined();
   const lines = draft.split('\n');
-  const filled = lines.map((line, at) =>
-    gaps.includes(at + 1) ? fillGap(lines, at, layout) : line,
-  );
+  const [, unusedKey] = /\/\/ +(\S+): "[abc]", "[abc]", "[abc]"$/m.exec(draft) ?? [];
+  const filled = lines.map((line, at) => {
+    if (line.includes('const common') && unusedKey !== undefined)
+      return `${line} key: ${unusedKey},`;
+    return gaps.includes(at + 1) ? fillGap(lines, at, layout) : line;
+  });
   const checked = await tryCheck(path, { mapping: save('m.ts', filled.join('\n')) });
   expect(checked?.verdict.valid ?? 'unknown', `${checked?.verdict.summary}\n${draft}`).not.toBe(
     'unknown',
   );
   return checked;
 }
+
+/** Formats the invocation and the completion of an operation. */
+type LineFormat = (
+  parts: Readonly<Record<'client' | 'op' | 'key' | 'input' | 'result', string>>,
+) => readonly [string, string];
+
+it.each<[string, LineFormat]>([
+  [
+    'a client in two places',
+    ({ client, op, key, input, result }) => [
+      `Sending ${op} from client ${client} for ${key} ${input}`,
+      `Client ${client} got ${result}`,
+    ],
+  ],
+  [
+    'a completion that repeats its invocation',
+    ({ client, op, key, input, result }) => [
+      `c${client} ${op} ${key} ${input}`,
+      `c${client} ${op} ${key} ${input} -> ${result}`,
+    ],
+  ],
+  [
+    'an input that only the completion has',
+    ({ client, op, key, input, result }) => [
+      `p${client}: Doing ${op} key=${key} seq=0`,
+      `p${client}: ${op} key: ${key} value: ${input || result} retries: 0`,
+    ],
+  ],
+])('a text log with %s needs at most two answers', async (_, format) => {
+  const [histories] = fc.sample(recordedHistories, { seed: 1, numRuns: 1 });
+  const [layout] = fc.sample(recorderLayouts, { seed: 1, numRuns: 1 });
+  for (const [truth, history] of Object.entries(histories ?? {})) {
+    const lines = history.flatMap(({ client, op, key, input, output, outcome, start, end }) => {
+      if (outcome === 'fail' || (op === 'get' && outcome === 'info')) return [];
+      const [call, reply] = format({
+        client: `${client}`,
+        op: op === 'get' ? 'get' : 'put',
+        key,
+        input: `${input ?? ''}`,
+        result: op === 'get' ? `${output ?? 'nil'}` : 'ok',
+      });
+      // A write that timed out becomes a success if it was read, and is left out otherwise.
+      const isRead = history.some((each) => each.output === input);
+      return outcome === 'info' && !isRead ? [] : [[start, call] as const, [end, reply] as const];
+    });
+    const body = lines.sort(([one], [other]) => one - other).map(([, text]) => text);
+    const path = save('h.log', ['Starting 4 clients', ...body, 'All done', ''].join('\n'));
+    const checked = await checkWithGeneratedMapping(path, layout as RecorderLayout, 2);
+    expect(checked?.verdict.valid, checked?.verdict.summary).toBe(truth);
+  }
+});
 
 it('an unknown layout reaches its true verdict by the advice or the generated mapping, and no other', async () => {
   const property = fc.asyncProperty(
@@ -94,7 +166,7 @@ it('an unknown layout reaches its true verdict by the advice or the generated ma
         expect([truth, 'unknown'], first?.verdict.summary).toContain(
           first?.verdict.valid ?? 'unknown',
         );
-        const advised = parseAdvice(first);
+        const advised = parseFlags((first?.verdict.details?.advice ?? []) as readonly string[]);
         if (advised !== undefined)
           expect((await tryCheck(path, advised))?.verdict.valid).toBe(truth);
         const mapped = await checkWithGeneratedMapping(path, layout);

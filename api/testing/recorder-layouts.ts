@@ -65,7 +65,7 @@ export const recordedHistories = fc.noBias(steps).map((drawn) => {
 export const recorderLayouts = fc.noBias(
   fc.record({
     syntax: fc.constantFrom('json', 'json', 'json', 'csv', 'rows', 'words', 'pairs'),
-    shape: fc.constantFrom('operations', 'operations', 'duration', 'events'),
+    shape: fc.constantFrom('operations', 'operations', 'duration', 'events', 'events', 'unmarked'),
     nesting: fc.constantFrom('flat', 'flat', 'envelopes', 'arguments', 'tagged'),
     names: fc.record({
       client: fc.constantFrom('client', 'who', 'cid'),
@@ -89,7 +89,14 @@ export const recorderLayouts = fc.noBias(
       { ok: 'ok', fail: 'fail', info: 'timeout' },
       { ok: 200, fail: 409, info: 504 },
       { ok: 'OK', fail: 'CONFLICT', info: 'UNAVAILABLE' },
+      { ok: 'ok', fail: 'failed', info: 'failed' },
+      { ok: true, fail: false, info: false },
     ),
+    /** The result of a read that timed out, if it is recorded as a success. */
+    lostResult: fc.constantFrom(undefined, undefined, undefined, 'timeout', 'E_GONE'),
+    /** In an event log: whether a completion has its client in another place, and other messages between the events. */
+    movesClient: fc.boolean(),
+    hasMessages: fc.boolean(),
     phases: fc.constantFrom(['invoke', 'return'], ['out', 'in']),
     nothing: fc.constantFrom(null, null, 'nil'),
     noise: fc.constantFrom('none', 'serial', 'constant', 'region'),
@@ -113,11 +120,13 @@ function createRequest(each: RecordedOperation, layout: RecorderLayout): JsonObj
 }
 
 function createResponse(each: RecordedOperation, layout: RecorderLayout): JsonObject {
-  const { names, outcomes, nothing, nesting, syntax } = layout;
+  const { names, outcomes, nothing, nesting, syntax, lostResult } = layout;
+  const isLost = each.op === 'get' && each.outcome === 'info' && lostResult !== undefined;
   const hasOutput = each.op === 'get' && each.outcome === 'ok';
   const flat = {
     [names.outcome]: outcomes[each.outcome],
     ...(hasOutput ? { [names.output]: each.output ?? nothing } : {}),
+    ...(isLost ? { [names.outcome]: outcomes.ok, [names.output]: lostResult } : {}),
   };
   return syntax === 'json' && nesting === 'envelopes' ? { reply: flat } : flat;
 }
@@ -126,20 +135,26 @@ function createRecords(
   history: readonly RecordedOperation[],
   layout: RecorderLayout,
 ): readonly JsonObject[] {
-  const { names, shape, phases, noise } = layout;
+  const { names, shape, phases, noise, movesClient, hasMessages } = layout;
   const timed = history.flatMap((each, at): { time: number; record: JsonObject }[] => {
     const extras = { serial: `r-${at}`, constant: 'v2', region: `eu-${each.client % 2}` };
-    const head = {
+    const head: JsonObject = {
       [names.client]: each.client,
       ...(noise === 'none' ? {} : { tag: extras[noise] }),
     };
     const request = createRequest(each, layout);
     const response = createResponse(each, layout);
     const { start, end } = each;
-    if (shape === 'events') {
+    if (shape === 'events' || shape === 'unmarked') {
+      const mark = (time: number, name: string, phase = ''): JsonObject =>
+        shape === 'events' ? { clock: time, [names.phase]: phase } : { [name]: time };
+      const { [names.client]: client = null, ...rest } = head;
+      const sender = movesClient ? { ...rest, server: 'n1', to: client } : head;
+      const message = { ...mark(start - 1, 'clock', 'gossip'), ...head, text: 'hello' };
       return [
-        { time: start, record: { clock: start, [names.phase]: phases[0], ...head, ...request } },
-        { time: end, record: { clock: end, [names.phase]: phases[1], ...head, ...response } },
+        ...(hasMessages && at % 13 === 0 ? [{ time: start - 1, record: message }] : []),
+        { time: start, record: { ...mark(start, names.start, phases[0]), ...head, ...request } },
+        { time: end, record: { ...mark(end, names.end, phases[1]), ...sender, ...response } },
       ];
     }
     const times = shape === 'duration' ? { took: end - start } : { [names.end]: end };
@@ -154,8 +169,9 @@ export function writeRecording(
   history: readonly RecordedOperation[],
   layout: RecorderLayout,
 ): { readonly name: string; readonly text: string } {
+  // Words have no names that could tell an invocation from a completion.
+  const syntax = layout.shape === 'unmarked' && layout.syntax === 'words' ? 'pairs' : layout.syntax;
   const records = createRecords(history, layout);
-  const { syntax } = layout;
   const columns = [...new Set(records.flatMap((record) => Object.keys(record)))];
   const format = (value: Json | undefined): string =>
     typeof value === 'string' ? value : JSON.stringify(value);

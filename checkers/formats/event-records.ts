@@ -4,7 +4,13 @@ import { BadInput, type SourceLocation } from './bad-input.ts';
 import { pairOfKey } from './keyed.ts';
 import { type Lane, createLanes } from './lanes.ts';
 import type { LooseEvent, LooseItem, NemesisLine } from './loose-event.ts';
-import { type EventType, nonEventTypes, parseEventType } from './mapping/conventions.ts';
+import {
+  type EventType,
+  isPlainNegative,
+  nonEventTypes,
+  parseEventType,
+} from './mapping/conventions.ts';
+import { nameField } from './mapping/layout.ts';
 import { formatValue } from './mapping/mapping.ts';
 import type { Invocation } from './mapping/record-decoder.ts';
 import { ProcessMap } from './process-map.ts';
@@ -77,6 +83,8 @@ function readType(record: HistoryRecord, reading: Reading): EventType | null {
   const { get } = reading.decoder;
   const written = get.type(fields) ?? undefined;
   const type = parseEventType(written);
+  if (type === 'fail' && isPlainNegative(written))
+    reading.decoder.findings.doubtFailure(nameField(reading.layout, 'type'), written, where.line);
   if (type !== undefined) return type;
   const parts = [get.process, get.operation, get.input].filter(
     (read) => read(fields) !== undefined,

@@ -3,9 +3,10 @@ import type { TimeUnit } from './times.ts';
 
 /**
  * How an operation ended: it took effect (`ok`), certainly had no effect (`fail`), is indeterminate
- * (`info`), or found no value (`not-found`).
+ * (`info`), or found no value (`not-found`). `assumed-fail` is a guess of `fail`: if a violation
+ * depends on it, the verdict is unknown.
  */
-export type MappedOutcome = 'ok' | 'fail' | 'info' | 'not-found';
+export type MappedOutcome = 'ok' | 'fail' | 'assumed-fail' | 'info' | 'not-found';
 
 interface MappedParts {
   /** The client. */

@@ -6,7 +6,7 @@ import type { MappingFunction } from './mapping-function.ts';
 import { outcomes } from './mapping/conventions.ts';
 import { quote } from './mapping/findings.ts';
 import { type Field, type Layout, isBlank } from './mapping/layout.ts';
-import { type Mapping, type Role, roles } from './mapping/mapping.ts';
+import { type Mapping, type Role, roles, splitScope } from './mapping/mapping.ts';
 import { type HistoryRecord, sampleRecords } from './record.ts';
 import { timeUnits } from './times.ts';
 
@@ -42,12 +42,18 @@ export class RecordMapper {
   /** The layout of the mapped records. Call it after the first of them have been read. */
   createLayout(): Layout {
     const { shape = 'operations', defined, units } = this;
+    const given = this.options.mapping?.values ?? {};
+    const scoped = Object.entries(given).flatMap(([name, values]): Field[] => {
+      const [path, op] = splitScope(name);
+      if (op === undefined) return [];
+      return [{ path, segments: [path], source: 'given', values, isData: true, op }];
+    });
     const listFields = (role: Role): readonly Field[] => {
       const path = role === 'operation' ? 'op' : role;
       const isOptional = role === 'id' || role === 'duration';
       const isUsed = isOptional ? defined.has(path) : namesByShape[shape].has(path);
       if (!isUsed && role !== 'outcome') return [];
-      const values = role === 'outcome' ? identicalOutcomes : undefined;
+      const values = role === 'outcome' ? { ...identicalOutcomes, ...given.outcome } : undefined;
       return [{ path, segments: [path], source: 'given', values }];
     };
     const { timeUnit = units.timeUnit, durationUnit = units.durationUnit } =
@@ -56,6 +62,7 @@ export class RecordMapper {
       shape,
       dialect: 'function',
       fields: Object.fromEntries(roles.map((role) => [role, listFields(role)])) as Layout['fields'],
+      scoped,
       mapping: { timeUnit, durationUnit },
     };
   }
@@ -179,7 +186,7 @@ export class RecordMapper {
       return ['the same units for all records', result];
     }
     const { type, outcome = type, op } = given;
-    if (type !== 'invoke' && !(outcomes as readonly unknown[]).includes(outcome)) {
+    if (type !== 'invoke' && !mappedOutcomes.includes(outcome)) {
       const expected = shape === 'events' ? 'a type, one of invoke,' : 'an outcome, one of';
       return [`${expected} ${outcomes.join(', ')}`, outcome];
     }
@@ -188,6 +195,7 @@ export class RecordMapper {
   }
 }
 
+const mappedOutcomes: readonly unknown[] = [...outcomes, 'assumed-fail'];
 const identicalOutcomes = Object.fromEntries(outcomes.map((outcome) => [outcome, outcome]));
 
 /** `NaN`, a `Date` or a `Map` would be compared as something else. */

@@ -69,6 +69,8 @@ const token = new RegExp(
 /** One or two of these are more likely a label or a key, such as `user:1`. */
 const colonPair = /(?<![^\s,;|({[])([A-Za-z_]\w*): ?(?!(?<= )\w+:\D)(?=[^\s/])/g;
 const minColonPairs = 3;
+/** In `c1: put value: 5`, the first name is the sender of the message. */
+const numberedLabel = /^\w+\d: [A-Za-z]/;
 
 /** A line may be a JSON array, or end with a JSON object after a logger's prefix. */
 function parseLine(text: string, where: SourceLocation): JsonObject {
@@ -82,7 +84,10 @@ function parseLine(text: string, where: SourceLocation): JsonObject {
   const words: Json[] = [];
   const rest = isObject(object) ? text.slice(0, brace) : text;
   const hasColons = !rest.includes('"') && (rest.match(colonPair)?.length ?? 0) >= minColonPairs;
-  const pairs = hasColons ? rest.replaceAll(colonPair, '$1=') : rest;
+  const start = rest.search(colonPair);
+  const toPair = (pair: string, name: string, at: number): string =>
+    at === start && numberedLabel.test(rest.slice(at)) ? pair : `${name}=`;
+  const pairs = hasColons ? rest.replaceAll(colonPair, toPair) : rest;
   for (const [, name, assigned = '', word = assigned] of pairs.matchAll(token)) {
     if (name === undefined || name === 'words' || fields.has(name)) words.push(parseWord(word));
     else fields.set(name, parseWord(word));

@@ -66,7 +66,7 @@ function suggestNextSteps(checked: CheckedFile, typed = ''): string[] {
     ];
   }
   if (choices.length > 0) {
-    const confirm = guessed && model !== null && verdict.checker !== 'input';
+    const confirm = guessed && model !== null && !choices.at(-1)?.startsWith('otherwise');
     return [...choices, ...(confirm ? [`otherwise: ${base} --model ${model}`] : [])];
   }
   if (verdict.checker === 'input') {

@@ -207,6 +207,38 @@ export function coalesceColumns(one: Column, other: Column): Column {
   return combineColumns([one, other], code, (each) => one.get(each) ?? other.get(each));
 }
 
+/** A column with the value of `one` in the records of one type, and with that of `other` in the rest. */
+export function switchColumns(type: Column, value: Json, one: Column, other: Column): Column {
+  const code = `(${type.code} === ${formatLiteral(value)} ? ${one.code} : ${other.code})`;
+  const get: Column['get'] = (each) => (type.get(each) === value ? one : other).get(each);
+  return combineColumns([one, other], code, get);
+}
+
+/** In a log without types, a field that only the invocations have tells them from the completions. */
+export function createMarkerColumn(markers: readonly Column[]): Column {
+  const cases = markers.map(
+    ({ code, path }) => `${code} != null ? ${formatLiteral(`with ${path}`)} : `,
+  );
+  const code = `(${cases.join('')}${markers.length === 1 ? "'without'" : 'null'})`;
+  return combineColumns(markers, code, (exchange) => {
+    const marker = markers.find((each) => (each.get(exchange) ?? null) !== null);
+    return marker === undefined ? (markers.length === 1 ? 'without' : null) : `with ${marker.path}`;
+  });
+}
+
+/** Lists a column for each word of the arrays in a column, which has that word wherever it appears. */
+export function listWordColumns(parent: Column, exchanges: readonly Exchange[]): readonly Column[] {
+  const words = collect(parent, exchanges).flatMap(
+    (each) => (Array.isArray(each) ? each : []) as Json[],
+  );
+  return [...new Set(words.filter((word) => typeof word === 'string'))].map((word) => {
+    const code = `${parent.code}?.find((word: any) => word === ${formatLiteral(word)})`;
+    const get: Column['get'] = (exchange) =>
+      [parent.get(exchange)].flat().includes(word) ? word : undefined;
+    return { ...combineColumns([parent], code, get), path: word };
+  });
+}
+
 function combineColumns(parts: readonly Column[], code: string, get: Column['get']): Column {
   return { path: code, name: '', code, isInCall: false, parent: undefined, parts, get };
 }

@@ -18,11 +18,12 @@ import {
   isWithin,
   listColumns,
 } from './columns.ts';
+import { findEventPairing } from './event-pairing.ts';
 import { type Interval, findInterval } from './interval.ts';
 import { findOutcomeColumns, writeOutcomeRules } from './outcome-rules.ts';
 import { type UnusedColumn, renderMapping, renderOutline } from './render.ts';
 import { Hints } from './hints.ts';
-import { findEventPairing, findKindColumn, listKinds } from './structure.ts';
+import { type Kind, findKindColumn, listKinds, suggestName } from './structure.ts';
 import { type KindDraft, draftKinds } from './values.ts';
 
 export interface DraftOptions {
@@ -46,12 +47,14 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
     ...(pairing === undefined ? [] : listColumns(all, 'call')),
     ...listColumns(all, 'reply'),
   ].filter((column) => !hints.isIgnored(column));
-  const links = pairing?.link?.parts ?? [pairing?.link];
-  const isLink = ({ path }: Column): boolean => links.some((link) => link?.path === path);
+  const isLink = ({ path, isInCall }: Column): boolean =>
+    pairing?.linkPaths[isInCall ? 'call' : 'reply'].includes(path) ?? false;
   const ofCalls = columns.filter((each) => each.isInCall === (pairing !== undefined));
+  // Of equally good columns, the type of the invocations is the likeliest to name them.
+  const isType = ({ path }: Column): number => Number(path === pairing?.type.path);
   const kindColumn = findKindColumn(
     all,
-    ofCalls.filter((column) => !isLink(column)),
+    ofCalls.filter((column) => !isLink(column)).sort((one, other) => isType(other) - isType(one)),
     hints,
   );
   const kinds = listKinds(all, kindColumn, hints);
@@ -71,14 +74,17 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
   const open = columns.filter((column) => !structural.includes(column));
   const interval = findInterval(operations, open, hints);
   const candidates = open.filter((column) => !interval.columns.includes(column));
-  // Headers, summaries and log messages have no time or no name.
-  const isOperation = ({ op, value, exchanges: group }: (typeof kinds)[number]): boolean =>
-    op !== undefined ||
-    group.some((each) =>
-      interval.start === undefined
-        ? value !== null || kindColumn === undefined
-        : interval.columns.some((column) => !Number.isNaN(parseInstant(column.get(each)))),
-    );
+  // Headers, summaries and log messages have no time, no name or no completion.
+  const isMessage = ({ exchanges: group }: Kind): boolean =>
+    group.every(({ call, reply }) => reply === undefined && suggestName(call.fields) === undefined);
+  const isOperation = (kind: Kind): boolean =>
+    kind.op !== undefined ||
+    (!isMessage(kind) &&
+      kind.exchanges.some((each) =>
+        interval.start === undefined
+          ? kind.value !== null || kindColumn === undefined
+          : interval.columns.some((column) => !Number.isNaN(parseInstant(column.get(each)))),
+      ));
   const drafts = draftKinds(kinds.filter(isOperation), {
     columns: candidates.filter(({ path }) => path !== pairing?.type.path),
     interval,

@@ -7,6 +7,7 @@ import {
   findSignalTable,
   guessHttpOutcome,
   isNotFoundWord,
+  isPlainNegative,
   lookUpValue,
   mayMeanNotFound,
   outcomeFlags,
@@ -188,14 +189,11 @@ export function writeOutcomeRules(
     values.includes(false) ? 'flags' : 'words',
   );
   emit(words);
-  // "Failed" beside an unknown error may mean that the client only stopped waiting.
-  const isDisputed = (reply: Reply): boolean =>
-    erroneous.has(reply) && !queries.has(reply.draft.op ?? '') && reply.draft.op !== 'cas';
-  emit(
-    select('fail').map((rule) =>
-      rule.replies.some(isDisputed) ? { ...rule, outcome: undefined } : rule,
-    ),
-  );
+  // A plain negative, or "fail" beside an unknown error, may mean that the client only stopped waiting.
+  const isGuess = ({ column, values: [value = null], replies }: Rule): boolean =>
+    hints.translateOutcome(column, value) === undefined &&
+    (isPlainNegative(value) || replies.some((reply) => erroneous.has(reply)));
+  emit(select('fail').map((rule) => (isGuess(rule) ? { ...rule, outcome: 'assumed-fail' } : rule)));
   const isOpen = (rule: Rule): boolean => rule.replies.some((reply) => remaining.has(reply));
   const open = [...remaining].filter((reply) => !erroneous.has(reply));
   const isExplained = ({ values, replies }: Rule): boolean =>
@@ -315,17 +313,24 @@ function listPlaceholders(
   drafts: readonly KindDraft[],
   replies: readonly Reply[],
 ): readonly Rule[] {
-  const { output: column, op = '' } = draft;
-  if (column === undefined || !queries.has(op)) return [];
-  const written = collectWritten(drafts);
+  const { output, inputs, op = '' } = draft;
+  // If a write's input is in the field of the reads' results, that field may also have its error.
+  const isEcho = ({ path, isInCall }: Column): boolean =>
+    !isInCall && drafts.some((each) => each.output?.path === path);
+  const column = queries.has(op) ? output : inputs.find(isEcho);
+  if (column === undefined) return [];
+  const isWord = (value: Json): boolean =>
+    typeof value === 'string' && readWords(findStem(value)) !== undefined;
+  const all = [...collectWritten(drafts)];
+  const data = all.filter((value) => !isWord(value));
+  const written = new Set(data.length > 0.8 * all.length ? data : all);
   const isComputed = drafts.some((each) => /^(?:add|append|increment)/.test(each.op ?? ''));
   const own = replies.filter((reply) => reply.draft === draft);
   return [...Map.groupBy(own, ({ exchange }) => column.get(exchange) ?? null)].flatMap(
     ([value, matching]) => {
-      const isNothing = value === '' || isNotFoundWord(value) || (value === 0 && !isComputed);
-      const isWord = typeof value === 'string' && readWords(findStem(value)) !== undefined;
-      const isSuspect = isNothing || isWord;
-      if (typeof value === 'object' || written.has(formatValue(value)) || !isSuspect) return [];
+      const isEmpty = value === '' || isNotFoundWord(value) || (value === 0 && !isComputed);
+      const isNothing = isEmpty && queries.has(op);
+      if (written.has(formatValue(value)) || !(isNothing || isWord(value))) return [];
       const outcome = isNothing ? 'not-found' : undefined;
       return [{ column, values: [value], replies: matching, outcome, isScoped: true }];
     },

@@ -80,12 +80,15 @@ export function findReadBack(
   const isKey = (column: Column, exchanges: readonly Exchange[]): boolean =>
     column.isInCall === isEventLog && isFilled(column, exchanges);
   const keys = links.filter(({ written, read }) => isKey(written, writes) && isKey(read, reads));
-  const repeatsCall = (read: Column): boolean =>
-    columns.some(
+  // The line of an error may have another word in the same place.
+  const repeatsCall = (read: Column): boolean => {
+    const filled = reads.filter((each) => !isBlank(read.get(each)));
+    return columns.some(
       (column) =>
         column.isInCall &&
-        reads.every((each) => isBlank(read.get(each)) || read.get(each) === column.get(each)),
+        filled.filter((each) => read.get(each) === column.get(each)).length >= 0.8 * filled.length,
     );
+  };
   const results = links
     .filter(({ read, written }) => !read.isInCall && !hints.suggests(written, 'key'))
     .filter(({ read }) => !repeatsCall(read))

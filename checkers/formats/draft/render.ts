@@ -2,9 +2,10 @@ import type { Json } from '../../../core/json.ts';
 import { quote } from '../mapping/findings.ts';
 import type { HistoryRecord } from '../record.ts';
 import { type Column, collectTexts, helpers } from './columns.ts';
+import type { EventPairing } from './event-pairing.ts';
 import type { Interval } from './interval.ts';
 import { type Choice, formatComment, formatLiteral, gapMarker } from './source-text.ts';
-import type { EventPairing, Kind } from './structure.ts';
+import type { Kind } from './structure.ts';
 import type { KindDraft } from './values.ts';
 
 export interface UnusedColumn {
@@ -100,7 +101,7 @@ function renderOutcome({ outcomeRules, unused, pairing }: Draft): readonly strin
   const parameters = pairing === undefined ? 'record: any' : 'record: any, call: any';
   return [
     "// 'ok': it took effect. 'fail': it certainly had no effect. 'info': it may have had one, as after a timeout.",
-    "// 'not-found': the key had no value.",
+    "// 'not-found': the key had no value. 'assumed-fail': like 'fail', but dtest asks if a violation depends on it.",
     `function readOutcome(kind: any, ${parameters}): MappedOutcome {`,
     ...indent([...(doubtful.length > 0 ? gap : []), ...outcomeRules, "return 'ok';"]),
     '}',
@@ -182,13 +183,18 @@ function renderTimeless({ timeless, interval: { columns } }: Draft): readonly st
   return [...renderSample('Not an operation, as in line', timeless), `if (${test}) return null;`];
 }
 
-function renderPairing({ type, invocationTypes, link }: EventPairing): readonly string[] {
+function renderPairing({ type, invocationTypes, link, others }: EventPairing): readonly string[] {
   const id = link === undefined ? 'null' : 'link';
   const isForeign = link === undefined ? '' : ` || ${id} == null || ${id} === 'nemesis'`;
   return [
     ...(link === undefined ? [] : [`const link = ${link.code};`]),
-    `if (${type.code} == null${isForeign}) return null;`,
-    `const isCall = [${invocationTypes.map(formatLiteral).join(', ')}].includes(${type.code});`,
+    `const type = ${type.code};`,
+    `if (type == null${isForeign}) return null;`,
+    ...[...others].flatMap(([value, record]) => [
+      ...renderSample('Not an invocation or a completion, as in line', record),
+      `if (type === ${formatLiteral(value)}) return null;`,
+    ]),
+    `const isCall = [${invocationTypes.map(formatLiteral).join(', ')}].includes(type);`,
     `if (isCall) calls.set(${id}, record);`,
     `const call = calls.get(${id}) ?? record;`,
   ];

@@ -178,10 +178,16 @@ class KindDrafter {
     return isFlag || isNumber || isData ? column : undefined;
   }
 
+  private isEventLog(): boolean {
+    return this.search.columns.some(({ isInCall }) => isInCall);
+  }
+
   private take(property: string, column: Column, isSure: boolean, reason?: string): Column {
     const { length } = this.kind.exchanges;
     const mayBeMissing = property !== 'key' && collect(column, this.kind.exchanges).length < length;
-    const code = mayBeMissing ? `${column.code} ?? null` : column.code;
+    const value = mayBeMissing ? `${column.code} ?? null` : column.code;
+    const isLate = property === 'input' && this.isEventLog() && !column.isInCall;
+    const code = isLate ? `isCall ? null : ${value}` : value;
     const question = `Which field is the ${property}? Perhaps ${code}`;
     this.properties.set(property, isSure ? { code, reason } : { question });
     // In a transaction, one field is the input and the output.
@@ -314,8 +320,10 @@ class KindDrafter {
       (each) => isFilled(each, exchanges) && collect(each, writes).length === 0,
     );
     const parts = shared.length === 1 ? [...new Set([...own.slice(0, 1), ...shared])] : shared;
-    const namedExpected = hints.find(this.free, 'expected');
-    const namedReplacement = hints.find(this.free, 'replacement');
+    const isInputInCall = this.readBack?.value.written.isInCall ?? false;
+    const sent = this.free.filter(({ isInCall }) => isInCall || !isInputInCall);
+    const namedExpected = hints.find(sent, 'expected');
+    const namedReplacement = hints.find(sent, 'replacement');
     // A cas expects what others wrote, whereas its replacement is often new.
     const expected =
       namedExpected ??

@@ -155,7 +155,7 @@ function tabulate<Meaning extends string>(
 
 const outcomeWords = {
   ok: 'ok okay success succeed succeeded successful ack acked committed',
-  fail: 'fail failed failure reject rejected refused nack aborted abort',
+  fail: 'fail failed failure reject rejected refused nack aborted abort assumed-fail',
   info: 'info unknown timeout timed-out crash crashed indeterminate maybe error err exception ambiguous pending',
 };
 const returnWords =
@@ -279,6 +279,14 @@ export function decidePhase(signal: OutcomeSignal, op: string): 'ok' | 'fail' | 
     default:
       return signal;
   }
+}
+
+/**
+ * Whether a value says only that an operation did not succeed. Jepsen's `fail` and words such as
+ * `rejected` also say that it had no effect.
+ */
+export function isPlainNegative(value: Json | undefined): boolean {
+  return /^(?:false|failed|failure|assumed-fail)$/i.test(formatValue(value));
 }
 
 /** Whether a value is a placeholder such as `NotFound`, `(nil)` or `<empty>`. */

@@ -22,6 +22,8 @@ export interface Rival {
   readonly remedy: Remedy;
   /** The verdict that it could overturn. */
   readonly threatens: 'valid' | 'invalid';
+  /** If only the user can decide: when the remedy is right, and what confirms the first reading. */
+  readonly choice?: { readonly condition: string; readonly otherwise: Remedy };
 }
 
 const maxUnrecognized = 20;
@@ -37,6 +39,7 @@ export class Findings {
   /** `FIELD:VALUE=MEANING`, as `--map-value` takes it. */
   readonly guessedValues = new Set<string>();
   readonly notes = new Set<string>();
+  private readonly definiteFailures = new Set<string>();
 
   /** Keeps the first problem of each `kind`. */
   report(kind: string, problem: Unrecognized): void {
@@ -44,9 +47,27 @@ export class Findings {
     this.unrecognized.set(kind, problem);
   }
 
-  addRival(rival: Rival): void {
-    const id = JSON.stringify(rival.remedy);
+  addRival(rival: Rival, id = JSON.stringify(rival.remedy)): void {
     if (!this.rivals.has(id) && this.rivals.size < maxRivals) this.rivals.set(id, rival);
+  }
+
+  /** Recorders also write a plain negative, such as `"ok": false`, after a timeout. */
+  doubtFailure(path: string, value: Json | undefined, line: number, op?: string): void {
+    const field = op === undefined ? path : `${path}@${op}`;
+    const id = `${field}:${formatValue(value)}`;
+    if (this.rivals.has(id) || this.definiteFailures.has(id)) return;
+    const problem = `line ${line}: ${quote(path)}: ${quote(value)} was taken for a definite failure`;
+    const condition = 'if such an operation may have taken effect, as after a timeout';
+    const choice = { condition, otherwise: translate(field, value, 'fail') };
+    const remedy = translate(field, value, 'info');
+    this.addRival({ problem, remedy, threatens: 'invalid', choice }, id);
+  }
+
+  /** Withdraws that doubt, because the recorder marks its timeouts in another field. */
+  trustFailure(path: string, value: Json | undefined, op?: string): void {
+    const id = `${op === undefined ? path : `${path}@${op}`}:${formatValue(value)}`;
+    this.definiteFailures.add(id);
+    this.rivals.delete(id);
   }
 
   guessValue(field: string, value: Json | undefined, meaning: string): void {

@@ -71,6 +71,11 @@ export function translateValue(
   return others.every((other) => values[other] === translation) ? translation : undefined;
 }
 
+/** Whether the user has given a value an outcome for some operation. */
+export function isTranslated({ scoped = [] }: Layout, value: Json): boolean {
+  return scoped.some((field) => translateValue(field, value) !== undefined);
+}
+
 export type Getter = (record: JsonObject) => Json | undefined;
 
 /** The getters of top-level fields, by name. Files with the same fields share their optimized code. */

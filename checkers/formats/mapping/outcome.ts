@@ -9,6 +9,7 @@ import {
   findSignalTable,
   guessHttpOutcome,
   isOutcomeField,
+  isPlainNegative,
   lookUpValue,
   mayMeanNotFound,
   normalizeName,
@@ -119,8 +120,21 @@ export class OutcomeDecoder {
     for (const source of this.scopedSources) {
       if (source.field.op !== completion.op) continue;
       const given = this.readGiven({ source, value: source.get(record), completion });
-      if (given !== undefined) return this.resolve(given, undefined);
+      if (given === undefined) continue;
+      // A read that timed out may have the same placeholder as one that found nothing.
+      const isPlaceholder =
+        given.signal === 'not-found' &&
+        !isBlank(given.value) &&
+        this.sources.every(({ field }) => field.path !== source.field.path);
+      const stated = isPlaceholder ? this.decodeUnscoped(record, completion) : undefined;
+      return stated === undefined || stated.phase === 'ok'
+        ? this.resolve(given, undefined)
+        : stated;
     }
+    return this.decodeUnscoped(record, completion);
+  }
+
+  private decodeUnscoped(record: JsonObject, completion: Completion): DecodedOutcome {
     const error = this.readError(record, completion);
     if (error === undefined && this.sources.length === 0) return unqualified[completion.type];
     const only = this.sources[0];
@@ -159,7 +173,20 @@ export class OutcomeDecoder {
       return { ...unqualified[completion.type], error: text };
     }
     this.compareSignals(decisive, error === undefined ? statements : [...statements, error]);
+    for (const statement of statements) this.reviewFailure(statement, decisive);
     return this.resolve(decisive, text);
+  }
+
+  private reviewFailure(statement: Statement, decisive: Statement): void {
+    const { source, value, signal, isGiven, completion } = statement;
+    const { op, line } = completion;
+    if (isGiven || (signal !== 'refused' && signal !== 'fail') || !isPlainNegative(value)) return;
+    // The meaning of `false` depends on the operation.
+    const scope = signal === 'refused' ? op : undefined;
+    const { path } = source.field;
+    if (decisive.signal === 'info') this.findings.trustFailure(path, value, scope);
+    else if (statement === decisive && decidePhase(signal, op) === 'fail')
+      this.findings.doubtFailure(path, value, line, scope);
   }
 
   /** Reports a second field that contradicts the one that decides the outcome. */

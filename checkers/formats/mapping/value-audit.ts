@@ -1,6 +1,7 @@
 import type { Json, JsonObject } from '../../../core/json.ts';
 import { sameData } from '../../../core/same-data.ts';
 import {
+  definiteRefusals,
   isNotFoundWord,
   lookUpValue,
   operationsWithInput,
@@ -16,6 +17,7 @@ import {
   compileGetter,
   hasSeparateOutput,
   isBlank,
+  isTranslated,
   isZero,
   nameField,
 } from './layout.ts';
@@ -60,6 +62,11 @@ export class ValueAudit {
       return;
     }
     if (isInvocation) this.checkInput(op, input, line);
+    if (context.output === false && this.isCustom && definiteRefusals.has(op)) {
+      const field = nameField(this.layout, 'output');
+      if (!isOk) this.findings.trustFailure(field, false, op);
+      else if (context.isOutcomeAssumed) this.findings.doubtFailure(field, false, line, op);
+    }
     if (!isOk) return;
     if (queries.has(op)) this.checkQuery(op, context, this.getOtherValue?.(fields) ?? null);
     else if (this.updatesHaveOutput && updates.has(op)) this.checkUpdate(op, context);
@@ -134,12 +141,17 @@ export class ValueAudit {
       this.report('output', 'structured', { line, problem });
     }
     const field = nameField(layout, 'output');
-    for (const [word, op] of layout.dialect === 'function' ? [] : this.readWords) {
-      if (this.writtenWords.has(word)) continue;
+    for (const [word, op] of this.readWords) {
+      if (this.writtenWords.has(word) || isTranslated(layout, word)) continue;
+      const isNothing = isNotFoundWord(word);
       this.findings.addRival({
         problem: `${op} returned ${quote(word)}, which was never written and may not be a value`,
-        remedy: translate(`${field}@${op}`, word, isNotFoundWord(word) ? 'not-found' : 'info'),
+        remedy: translate(`${field}@${op}`, word, isNothing ? 'not-found' : 'info'),
         threatens: 'invalid',
+        choice: {
+          condition: `if ${quote(word)} means ${isNothing ? '"nothing"' : 'an error'}`,
+          otherwise: translate(`${field}@${op}`, word, 'ok'),
+        },
       });
     }
   }

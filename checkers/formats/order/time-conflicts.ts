@@ -33,6 +33,8 @@ export class TimeConflicts {
     const threatens = phase === 'invoke' ? 'invalid' : 'valid';
     if (this.rivals.some((rival) => rival.threatens === threatens)) return;
     const problem = `the order of the ${this.order} and the times disagree: line ${where.line} comes after line ${other.where.line}, but has an earlier time`;
-    this.rivals.push({ problem, threatens, remedy: { sort: 'time' } });
+    const condition = 'if all times come from one clock';
+    const choice = { condition, otherwise: { sort: 'no' } } as const;
+    this.rivals.push({ problem, threatens, remedy: { sort: 'time' }, choice });
   }
 }
