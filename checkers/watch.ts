@@ -63,11 +63,15 @@ interface Delivery {
   /** The revision that it directly follows in this response. */
   readonly after: number;
   readonly event: OpEvent;
+  /** The `change` to that value, if a client requested one. */
+  readonly origin: Operation | undefined;
 }
 
 /** Checks one key, and returns the number of distinct changes delivered. */
 function checkStream(analysis: Analysis, operations: readonly Operation[]): number {
-  const delivered = operations.flatMap(listDeliveries);
+  const changes = operations.filter(({ invoke }) => invoke.op === 'change');
+  const origins = new Map(changes.map((each) => [valueKey(each.invoke.value), each]));
+  const delivered = operations.flatMap((each) => listDeliveries(each, origins));
   const log = mergeDeliveries(analysis, delivered);
   const earlierOf = new Map(log.map(({ revision }, place) => [revision, log[place - 1]]));
   for (const each of delivered) {
@@ -79,19 +83,21 @@ function checkStream(analysis: Analysis, operations: readonly Operation[]): numb
       report(analysis, 'skipped', each, { but, other: earlier.event });
     }
   }
-  const changes = operations.filter(({ invoke }) => invoke.op === 'change');
-  checkOrigins(analysis, log, changes);
+  checkOrigins(analysis, log);
   checkLost(analysis, delivered, changes);
   return log.length;
 }
 
-function listDeliveries(operation: Operation): readonly Delivery[] {
+function listDeliveries(
+  operation: Operation,
+  origins: ReadonlyMap<string | number, Operation>,
+): readonly Delivery[] {
   const event = successOf(operation);
   if (event?.op !== 'watch') return [];
   const pairs = event.value as readonly (readonly [number, Json])[];
   return pairs.map(([revision, value], place) => {
     const after = pairs[place - 1]?.[0] ?? Number(operation.invoke.value);
-    return { revision, value, after, event };
+    return { revision, value, after, event, origin: origins.get(valueKey(value)) };
   });
 }
 
@@ -120,15 +126,10 @@ function mergeDeliveries(analysis: Analysis, delivered: readonly Delivery[]): re
 }
 
 /** Checks that each change was requested by a client, and that revisions respect real time. */
-function checkOrigins(
-  analysis: Analysis,
-  log: readonly Delivery[],
-  changes: readonly Operation[],
-): void {
-  const origins = new Map(changes.map((each) => [valueKey(each.invoke.value), each]));
+function checkOrigins(analysis: Analysis, log: readonly Delivery[]): void {
   let latest: OpEvent | undefined;
   for (const each of log) {
-    const origin = origins.get(valueKey(each.value));
+    const { origin } = each;
     if (origin === undefined || outcomeOf(origin) === 'fail') {
       report(analysis, 'unexpected', each, { but: 'no client made that change' });
       continue;
@@ -147,8 +148,7 @@ function checkLost(
   delivered: readonly Delivery[],
   changes: readonly Operation[],
 ): void {
-  const began = new Map(changes.map(({ invoke }) => [valueKey(invoke.value), invoke.index]));
-  const beginOf = (each?: Delivery): number => (each && began.get(valueKey(each.value))) ?? -1;
+  const beginOf = (each?: Delivery): number => each?.origin?.invoke.index ?? -1;
   let covered = 0;
   let latest: Delivery | undefined;
   for (const each of delivered.toSorted((one, other) => one.revision - other.revision)) {
@@ -176,7 +176,7 @@ function report(
   analysis[kind].add({
     severity: 0,
     words: `${describeDelivery(analysis, delivered)}, but ${but}`,
-    events: other === undefined ? [delivered.event] : [other, delivered.event],
+    events: [other, delivered.origin?.invoke, delivered.event].filter((each) => each !== undefined),
     evidence: {
       revision: delivered.revision,
       index: delivered.event.index,

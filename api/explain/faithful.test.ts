@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { checkers, pageOf } from '../../checkers/index.ts';
 import { linearizable } from '../../checkers/linearizability/index.ts';
 import { createBundledModel } from '../../checkers/models/index.ts';
+import { sessions } from '../../checkers/sessions.ts';
 import { generatorsByModel } from '../../checkers/testing/generators.ts';
 import { randomHistory } from '../../checkers/testing/random-history.ts';
 import type { Checker } from '../../core/checker.ts';
@@ -66,6 +67,22 @@ async function expectFaithfulCheck(
   if (explanation !== null) expectFaithful(explanation, events);
   return explanation !== null;
 }
+
+it('explains the evidence of a verdict whose invalid part only names a guarantee', async () => {
+  const call = { process: 0, node: 'n1' };
+  const operations = [
+    { ...call, phase: 'invoke', op: 'write', value: 1 },
+    { ...call, phase: 'ok', op: 'write', value: 1 },
+    { ...call, phase: 'invoke', op: 'read', value: null },
+    { ...call, phase: 'ok', op: 'read', value: null },
+  ];
+  const history = historyOf(disturb(operations as OpEvent[], 1));
+  const verdict = await sessions().check(history, {});
+  expect(verdict.parts).toContainEqual(expect.objectContaining({ valid: 'invalid' }));
+  expect(explain({ history, results: { verdict } })?.steps).toContainEqual(
+    expect.objectContaining({ label: 'read → null', isBlamed: true }),
+  );
+});
 
 describe('the steps have what the headline names, and agree with the history and its faults', () => {
   it.each(Object.values(checkers))('for $name', async (entry) => {

@@ -27,7 +27,8 @@ export function listWrites(operation: Operation): Access[] {
 /** Lists the values that a successful operation found. A collection is one value. */
 export function listResults(operation: Operation): Access[] {
   const { invoke, complete } = operation;
-  if (complete?.phase !== 'ok') return [];
+  // A watch returns only a part of a stream, so it does not show what the key lacks.
+  if (complete?.phase !== 'ok' || invoke.op === 'watch') return [];
   const steps = listMicroOperations(invoke.op, complete.value);
   if (steps.length > 0) return steps.filter(({ isWrite }) => !isWrite);
   const key = String(invoke.key ?? '');

@@ -82,13 +82,18 @@ const maxContextOperations = 6;
 
 function fromFailure(failure: LinearizabilityFailure, checker: string): Violation {
   const { key, summary, window, stuck, contradictedBy, linearization, related = [] } = failure;
+  const isSequential = checker === 'sequential';
   // Without a direct contradiction, only the order and its states show what is wrong.
   const isDirect = contradictedBy !== undefined;
   const all = [...failure.operations, ...related].map((operation, at): Reference => {
     const { label, note } = operation;
     const common = { matches: matchByStart(operation), fallback: toRecord(operation, at), label };
     if (stuck.includes(at))
-      return { ...common, relevance: 'culprit', note: 'cannot be linearized' };
+      return {
+        ...common,
+        relevance: 'culprit',
+        note: `cannot be ${isSequential ? 'ordered' : 'linearized'}`,
+      };
     const isContradiction = at === contradictedBy;
     if (isContradiction || note !== undefined)
       return { ...common, relevance: 'named', isContradiction, note };
@@ -98,7 +103,7 @@ function fromFailure(failure: LinearizabilityFailure, checker: string): Violatio
   });
   const context = all.filter(({ relevance }) => relevance !== 'culprit' && relevance !== 'named');
   const dropped = new Set(context.slice(0, -maxContextOperations));
-  const unnamed = checker === 'sequential' ? 'not sequentially consistent' : 'not linearizable';
+  const unnamed = isSequential ? 'not sequentially consistent' : 'not linearizable';
   return {
     kind: 'failure',
     field: 'failures',

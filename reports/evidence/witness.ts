@@ -3,7 +3,7 @@ import type { History, Operation } from '../../core/history.ts';
 import { type FaultSpan, collectFaultSpans } from '../../core/fault-spans.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import type { Json } from '../../core/json.ts';
-import { type Verdict, findDecidingPart } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict.ts';
 import type { Witness, WitnessOperation } from '../../core/witness.ts';
 import { shorten } from '../markup/visible.ts';
 import { isRead, isSameValue, listKeys } from './accesses.ts';
@@ -51,11 +51,18 @@ const cache = new WeakMap<Verdict, { history: History; found: Counterexample }>(
 export function findCounterexample({ history, results }: CheckedHistory): Counterexample | null {
   const cached = cache.get(results.verdict);
   if (cached?.history === history) return cached.found;
-  const part = findDecidingPart(results.verdict);
-  if (part === null) return null;
-  const found = resolve(part, history);
+  if (results.verdict.valid !== 'invalid') return null;
+  const found = resolve(findQuotedPart(results.verdict), history);
   cache.set(results.verdict, { history, found });
   return found;
+}
+
+/** Descends to the first invalid part, but not below a verdict that has the evidence itself. */
+function findQuotedPart(verdict: Verdict): Verdict {
+  const next = verdict.parts?.find(({ valid }) => valid === 'invalid');
+  const own = listViolations({ ...verdict, parts: [] });
+  const hasEvidence = own.some(({ summary }) => verdict.summary.includes(summary));
+  return next === undefined || hasEvidence ? verdict : findQuotedPart(next);
 }
 
 function resolve(part: Verdict, history: History): Counterexample {

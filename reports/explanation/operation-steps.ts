@@ -67,6 +67,8 @@ function describeOperation(
     fail: `reported as failed ${lasted}${error}`,
     info: `indeterminate ${lasted}${error}`,
   }[complete?.phase ?? 'invoke'];
+  // The outcome is stated separately.
+  const action = label.replace(/, which failed$/u, '');
   const isRedirected = invoke.node !== undefined && node !== invoke.node;
   return {
     kind: 'operation',
@@ -74,8 +76,9 @@ function describeOperation(
     endNs: isOpen ? null : complete[clock],
     who: `client ${invoke.process}`,
     nodes: node === undefined ? [] : [node],
-    label,
+    label: action,
     caption: [
+      isOtherKey && `key ${invoke.key}`,
       node && `on ${node}`,
       isOpen ? 'indeterminate' : complete.phase === 'fail' && 'failed',
     ]
@@ -84,7 +87,7 @@ function describeOperation(
     ...(raw && { raw }),
     text: [
       invoke.process < 0 ? 'initial value: ' : `process ${invoke.process}: `,
-      shorten(label.replace(/, which failed$/u, ''), 300),
+      shorten(action, 300),
       isOtherKey ? ` of key ${JSON.stringify(invoke.key)}` : '',
       isRedirected ? ` on ${invoke.node}, answered by` : node === undefined ? '' : ' on',
       node === undefined ? '' : ` ${node}${describeNode(node, operation, scene)}`,

@@ -4,7 +4,7 @@ import type { StatusSample } from '../../core/nemesis.ts';
 import type { Json } from '../../core/json.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import { listKeys } from '../evidence/accesses.ts';
-import { isEssential } from '../evidence/dependencies.ts';
+import { type Member, isEssential } from '../evidence/dependencies.ts';
 import { isObject, parseName } from '../evidence/json.ts';
 import { type Counterexample, findCounterexample } from '../evidence/witness.ts';
 import { type RoleChange, listRoleChanges } from './roles.ts';
@@ -61,9 +61,6 @@ export function createScene(records: Records): Scene | null {
   );
   const fromNs = Math.min(toNs, findMin(core.map(({ invoke }) => invoke.timeNs)));
   const named = core.length > 0 ? [] : (witness.summary.match(/\bn\d+\b/gu) ?? []);
-  const completed = members
-    .map(({ record }) => record)
-    .filter(({ complete }) => complete !== undefined);
   return {
     ...records,
     ...counterexample,
@@ -76,11 +73,18 @@ export function createScene(records: Records): Scene | null {
     ),
     focus: createFocus(counterexample, core),
     roles: listRoleChanges(records.trace, records.statusSamples),
-    // A history without timestamps has event indexes as times, so no operation lasts a microsecond.
-    isTimed:
-      completed.length === 0 ||
-      completed.some((each) => getEndNs(each) - each.invoke.timeNs >= 1000),
+    isTimed: hasTimes(records.history, members),
   };
+}
+
+/** A history without timestamps has event indexes as times, so no operation lasts a microsecond. */
+function hasTimes(history: History, members: readonly Member[]): boolean {
+  const lengths = members.flatMap(({ record: { invoke, complete } }) =>
+    complete === undefined ? [] : complete.timeNs - invoke.timeNs,
+  );
+  if (lengths.length > 0) return lengths.some((lengthNs) => lengthNs >= 1000);
+  const [, second] = history.events();
+  return second === undefined || second.timeNs !== second.index;
 }
 
 function createFocus({ witness, followed }: Counterexample, core: readonly Operation[]): Focus {

@@ -11,19 +11,21 @@ import type { ExplainedStep, Explanation } from './explanation.ts';
 import type { Records } from './scene.ts';
 import { listQuotedLines } from './text.ts';
 
-/** Renders the steps that led to the violation, as a picture and as a list. Null unless the verdict is invalid. */
+/** Renders the steps that led to the violation, as a picture and as a list. Null if there is nothing to show. */
 export function renderExplanationSection(run: Records): Markup | null {
   const explanation = getExplanation(run);
   const violation = findCounterexample(run)?.violation;
   if (explanation === null || violation === undefined) return null;
   const { steps, notes } = explanation;
+  const others = renderOtherViolations(run, violation.summary);
+  if (steps.length + notes.length === 0 && others === null) return null;
   const items = listItems(explanation);
   const isTimed = !steps.some(({ when }) => when.startsWith('event'));
   return markup`<section id="explanation"><h2>What happened</h2>
 ${items.length > 1 && markup`<div class="failure"><p class="small faint">The order from left to right is exact, but long waits are compressed. The numbers are those of the steps below, and ✗ marks the one that exposed the violation.</p>${drawTimeline(items, isTimed)}</div>`}
 <div class="cycle"><ol class="story">${steps.map(renderStep)}</ol>${violation.kind === 'cycle' && drawCycle(violation.cycle, 'cycle')}</div>
 ${notes.map((note) => markup`<p class="value">${clip(note, 1000)}</p>`)}
-${renderOtherViolations(run, violation.summary)}</section>`;
+${others}</section>`;
 }
 
 function renderStep(step: ExplainedStep): Markup {

@@ -12,6 +12,7 @@ import {
   formatMeasured,
   formatMissedThreshold,
   rate,
+  plural,
 } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip } from '../markup/visible.ts';
@@ -40,7 +41,7 @@ const tones = { valid: 'good', invalid: 'bad', unknown: 'unsure' } as const;
 /** Renders the verdict, its reason and the command that reproduces the run. */
 export function verdictSection(run: Run): Markup {
   const { plan, results, command } = run;
-  const about = `: ${plan.workload} on ${plan.system}, ${formatWorld(plan.world)}, ${plan.nodes} nodes, started ${run.startedAt}`;
+  const about = `: ${plan.workload} on ${plan.system}, ${formatWorld(plan.world)}, ${plural(plan.nodes, 'node')}, started ${run.startedAt}`;
   const caveats = listCaveats(run).map((caveat) => markup`<p>${caveat}</p>`);
   const warnings = listWarnings(run).map(
     ({ summary, log }) =>
