@@ -22,7 +22,7 @@ export function renderExplanationSection(run: Records): Markup | null {
   const items = listItems(explanation);
   const isTimed = !steps.some(({ when }) => when.startsWith('event'));
   return markup`<section id="explanation"><h2>What happened</h2>
-${items.length > 1 && markup`<div class="failure"><p class="small faint">The order from left to right is exact, but long waits are compressed. The numbers are those of the steps below, and ✗ marks the one that exposed the violation.</p>${drawTimeline(items, isTimed)}</div>`}
+${items.length > 1 && markup`<div class="failure"><p class="small faint">The order from left to right is exact, but long waits are compressed. The numbers are those of the steps below, and ✗ marks the one that exposed the violation. On a narrow screen, scroll sideways for the others.</p>${drawTimeline(items, isTimed)}</div>`}
 <div class="cycle"><ol class="story">${steps.map(renderStep)}</ol>${violation.kind === 'cycle' && drawCycle(violation.cycle, 'cycle')}</div>
 ${notes.map((note) => markup`<p class="value">${clip(note, 1000)}</p>`)}
 ${others}</section>`;
