@@ -145,6 +145,14 @@ it.each<[string, string, Partial<Record<Guarantee, Validity>>]>([
   expect(found).toEqual({ ...fine, ...blamed });
 });
 
+it('does not accept monotonic writes alone if a process saw two writes in the wrong order', () => {
+  const checker = sessions({ guarantees: ['monotonic-writes'] });
+  const check = (text: string) => (checker.check(historyOf(brief(text))) as Verdict).valid;
+  const writes = write(0, 1) + write(0, 2);
+  expect(check(writes + read(1, 2) + read(1, 1))).toBe('unknown');
+  expect(check(writes + read(1, 1) + read(1, 2))).toBe('valid');
+});
+
 it('finds the same sets of broken guarantees as the closure', () => {
   const subsets = fc.oneof(fc.subarray([...guarantees], { minLength: 1 }), {
     arbitrary: fc.constant(guarantees),

@@ -51,12 +51,14 @@ export function sessions(options: SessionsOptions = {}): Checker {
       const operations = operationsOf(history);
       const problem = describeUnsupportedOps(operations, ['read', 'write']);
       if (problem !== null) return inconclusive(checker, problem);
-      const found = checkRegisters(operations, {
-        checker,
-        init,
-        wanted,
-        budget: { steps: maxSteps },
-      });
+      const task = { checker, init, wanted, budget: { steps: maxSteps } };
+      const found = checkRegisters(operations, task);
+      if (checker === 'monotonic-writes' && found.verdict.valid === 'valid') {
+        // It constrains no read, so only a conflict with another guarantee can cast doubt on it.
+        const all = checkRegisters(operations, { ...task, wanted: guarantees });
+        const { valid, summary } = checkGuarantee(checker, all);
+        if (valid !== 'valid') return inconclusive(checker, `${summary}; use --checker sessions`);
+      }
       if (checker !== 'sessions') return found.verdict;
       return { ...found.verdict, parts: wanted.map((each) => checkGuarantee(each, found)) };
     },
