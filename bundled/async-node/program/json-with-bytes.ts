@@ -25,10 +25,16 @@ function replace(this: Readonly<Record<string, unknown>>, key: string, value: un
 }
 
 export function decode(text: string): unknown {
-  return text.includes(bytesField) ? JSON.parse(text, revive) : JSON.parse(text);
+  const value: unknown = JSON.parse(text);
+  return text.includes(bytesField) ? restoreBytes(value) : value;
 }
 
-function revive(_: string, value: unknown): unknown {
-  const base64 = (value as Readonly<Record<string, unknown>> | null)?.[bytesField];
-  return typeof base64 === 'string' ? Buffer.from(base64, 'base64') : value;
+/** Changes the value in place. A reviver would make `JSON.parse` several times slower. */
+function restoreBytes(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  const fields = value as Record<string, unknown>;
+  const base64 = fields[bytesField];
+  if (typeof base64 === 'string') return Buffer.from(base64, 'base64');
+  for (const key of Object.keys(fields)) fields[key] = restoreBytes(fields[key]);
+  return value;
 }
