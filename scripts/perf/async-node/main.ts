@@ -1,40 +1,47 @@
 // Measures how many seeds of an async node a whole `dtest campaign` runs per CPU minute. Exits with 1 below the target.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { delayJitOptimization } from '../../../api/compile-late.ts';
-import { campaign } from '../../../index.ts';
+import { join, resolve } from 'node:path';
+import { packageRoot } from '../../../api/package-root.ts';
+import { measure } from '../command/measure.ts';
+import { describeMachine, thisMachine } from '../machine.ts';
 import { readScriptFlags } from '../script-flags.ts';
 
 const usage = `Usage: npm run bench:node -- [flags]
 
 Runs a campaign of three simulated seconds per seed on examples/async-node/yjs.node.ts, with all faults.
-  --seeds N   default 500
+  --dtest FILE   the bin/dtest.js of an installed package; default this checkout's, which starts more slowly
+  --seeds N      default 500
+
+Needs GNU time.
 `;
 const minSeedsPerMinute = 500;
+const load = '--workloads set --stale-reads allow --time 3s --rate 30 --nemesis-interval 500ms';
 
-const { seeds } = readScriptFlags(usage, { seeds: 500 }, ['seeds']);
-delayJitOptimization();
+const { dtest, seeds } = readScriptFlags(
+  usage,
+  { dtest: join(packageRoot, 'bin/dtest.js'), seeds: 500 },
+  ['seeds'],
+);
+process.stdout.write(`${describeMachine(thisMachine())}\n`);
 const store = await mkdtemp(join(tmpdir(), 'dtest-bench-'));
 try {
-  const { valid, reason } = await campaign({
-    systems: [join(import.meta.dirname, '../../../examples/async-node/yjs.node.ts')],
-    workloads: ['set'],
-    staleReads: 'allow',
-    time: '3s',
-    rate: 30,
-    nemesisInterval: '500ms',
-    seeds: `1..${seeds}`,
-    workers: 1,
-    store,
+  const campaign = [
+    'campaign',
+    '--systems',
+    'yjs.node.ts',
+    '--seeds',
+    `1..${seeds}`,
+    ...load.split(' '),
+  ];
+  const { cpuSeconds } = await measure({
+    argv: [process.execPath, resolve(dtest), ...campaign, '--store', store, '--json'],
+    cwd: join(packageRoot, 'examples/async-node'),
+    expected: { test: (json) => (JSON.parse(json) as { valid: string }).valid === 'valid' },
   });
-  // It includes the start of this process, the worker thread, the compiler and the garbage collector.
-  const { user, system } = process.cpuUsage();
-  const seedsPerMinute = Math.round((60e6 * seeds) / (user + system));
-  process.stdout.write(
-    `${reason}; ${seedsPerMinute} seeds per CPU minute (target: ${minSeedsPerMinute})\n`,
-  );
-  process.exitCode = valid === 'valid' && seedsPerMinute >= minSeedsPerMinute ? 0 : 1;
+  const seedsPerMinute = Math.round((60 * seeds) / cpuSeconds);
+  process.stdout.write(`${seedsPerMinute} seeds per CPU minute (target: ${minSeedsPerMinute})\n`);
+  process.exitCode = seedsPerMinute >= minSeedsPerMinute ? 0 : 1;
 } finally {
   await rm(store, { recursive: true });
 }

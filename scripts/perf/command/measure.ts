@@ -33,7 +33,7 @@ export async function measureInAlternation(
   return [findMedians(firstCosts.slice(1)), findMedians(secondCosts.slice(1))];
 }
 
-async function measure({ argv, cwd, expected }: Command): Promise<Cost> {
+export async function measure({ argv, cwd, expected }: Command): Promise<Cost> {
   const { stdout, stderr } = await execa('time', ['-f', 'cost %U %S %M', ...argv], {
     cwd,
     reject: false,
