@@ -12,15 +12,16 @@ const usage = `Usage: npm run bench:node -- [flags]
 Runs a campaign of three simulated seconds per seed on examples/async-node/yjs.node.ts, with all faults.
   --dtest FILE   the bin/dtest.js of an installed package; default this checkout's, which starts more slowly
   --seeds N      default 500
+  --workers N    default that of a campaign
 
 Needs GNU time.
 `;
 const minSeedsPerMinute = 500;
 const load = '--workloads set --stale-reads allow --time 3s --rate 30 --nemesis-interval 500ms';
 
-const { dtest, seeds } = readScriptFlags(
+const { dtest, seeds, workers } = readScriptFlags(
   usage,
-  { dtest: join(packageRoot, 'bin/dtest.js'), seeds: 500 },
+  { dtest: join(packageRoot, 'bin/dtest.js'), seeds: 500, workers: '' },
   ['seeds'],
 );
 process.stdout.write(`${describeMachine(thisMachine())}\n`);
@@ -33,6 +34,7 @@ try {
     '--seeds',
     `1..${seeds}`,
     ...load.split(' '),
+    ...(workers === '' ? [] : ['--workers', workers]),
   ];
   const { cpuSeconds } = await measure({
     argv: [process.execPath, resolve(dtest), ...campaign, '--store', store, '--json'],

@@ -64,7 +64,6 @@ describe('a simulated node refuses what would reach the real machine', () => {
     },
     'read a body as a Blob': async () => (await new Response('a').blob()).size,
     'read a body as FormData': async () =>
-      // eslint-disable-next-line @typescript-eslint/no-deprecated -- Libraries still call it.
       (await new Response(new URLSearchParams('a=b')).formData()).get('a'),
     'used fs.promises.statfs': async ({ require }) =>
       typeof (await require('fs/promises').statfs('/')),
