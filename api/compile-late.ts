@@ -27,7 +27,7 @@ const lateFlags: readonly string[] = [
  * For a process that checks only small files, where the top-tier compiler costs more than it saves. A hard
  * search still reaches these counts. Its time is spread over hundreds of functions, so each gets baseline
  * code at once and is optimized cheaply, without inlining. Its heap is also too small to gain from collecting garbage early or on
- * several threads.
+ * several threads. Frequent minor collections would make V8 lower the limit that triggers a major one.
  */
 export const smallCheckFlags: readonly string[] = [
   '--no-lazy-feedback-allocation',
@@ -40,4 +40,5 @@ export const smallCheckFlags: readonly string[] = [
   '--invocation-count-for-osr=1000000',
   '--no-incremental-marking',
   '--no-parallel-scavenge',
+  '--semi-space-growth-factor=4',
 ];

@@ -1,6 +1,6 @@
 // The parent's side of the subprocess (`apart.ts`) that checks histories. A subprocess can be stopped at
 // any moment, even inside a sort or a user's model, and its parent survives when it runs out of memory.
-import { type ChildProcess, fork } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { addAbortListener } from 'node:events';
 import { isTimeout } from '../../checkers/work.ts';
 import { entryUrl } from '../../core/entry-point.ts';
@@ -104,6 +104,8 @@ interface Child {
 }
 
 function spawnChild(): Child {
+  // Most checks need no subprocess, and should not wait for this module.
+  const { fork } = process.getBuiltinModule('node:child_process');
   const child = fork(entryUrl('api/check/apart.ts'), {
     execArgv: [...heapFlags, ...listInheritedFlags()],
     serialization: 'advanced',

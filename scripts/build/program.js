@@ -4,6 +4,7 @@ import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, relative } from 'node:path';
 import { build } from 'rolldown';
 import { compileEagerly } from './compile-eagerly.js';
+import { escapeNonAscii } from './escape-non-ascii.js';
 import {
   collectModules,
   findDynamicSpecifiers,
@@ -24,7 +25,7 @@ const checkRoots = ['cli/main.js', 'cli/check/check-files.js'];
 
 /** The modules of which a check of linearizability calls most functions. */
 const hotModules =
-  /^(?:api\/(?:check|options)|cli\/check|checkers\/(?:formats|linearizability(?!\/stream)|models\/(?:kv|register|texts|value)))\b/;
+  /^(?:api\/(?:check|options)|cli\/check|checkers\/(?:formats|linearizability(?!\/stream)|models\/(?:kv|register|texts|value))|reports\/(?:evidence|explanation\/(?:explain|notes|operation-steps|scene)))\b/;
 
 /** Replaces the compiled modules in `dist` with chunks. Each entry point keeps its path. */
 export async function bundleProgram(dist, entryPoints) {
@@ -53,7 +54,12 @@ export async function bundleProgram(dist, entryPoints) {
     platform: 'node',
     external: (specifier) => !/^(?:[./\0]|@oxc-project\/runtime)/.test(specifier),
     tsconfig: false,
-    plugins: [preserveImportMeta(dist), compileEagerly(dist, hotModules), requireBuiltins()],
+    plugins: [
+      preserveImportMeta(dist),
+      compileEagerly(dist, hotModules),
+      requireBuiltins(),
+      escapeNonAscii(),
+    ],
     preserveEntrySignatures: 'allow-extension',
     output: {
       dir: join(dist, chunkDirectory),
