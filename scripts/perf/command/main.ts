@@ -2,6 +2,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { execa } from 'execa';
 import type { CheckedFile } from '../../../api/check/check-source.ts';
 import { textTable } from '../../../reports/text-table.ts';
 import { describeMachine, thisMachine } from '../machine.ts';
@@ -94,11 +95,22 @@ async function measureLargeHistories(): Promise<void> {
     for (const layout of layouts) {
       const file = join(cwd, 'history.jsonl');
       const bytes = await writeHistory(file, layout, flags.operations);
-      await addRow(
-        `${layout}, ${Math.round(bytes / 1e6)} MB`,
-        { argv: createCheckArguments([file]), cwd, expected: /^VALID / },
-        { argv: [process.execPath, parseLines, file], cwd, expected: /^\d+ lines$/ },
-      );
+      const builtIn = { argv: createCheckArguments([file]), cwd, expected: /^VALID / };
+      await addRow(`${layout}, ${Math.round(bytes / 1e6)} MB`, builtIn, {
+        argv: [process.execPath, parseLines, file],
+        cwd,
+        expected: /^\d+ lines$/,
+      });
+      if (layout !== 'whole operations') continue;
+      const mapping = join(cwd, 'mapping.ts');
+      await execa(process.execPath, [
+        ...builtIn.argv.slice(1),
+        '--write-mapping',
+        '--output',
+        mapping,
+      ]);
+      const argv = [...builtIn.argv, '--mapping', mapping];
+      await addRow(`${layout}, mapping function`, { ...builtIn, argv }, builtIn);
     }
   } finally {
     rmSync(cwd, { recursive: true });
