@@ -103,6 +103,17 @@ async function checkWithGeneratedMapping(
   return checked;
 }
 
+it('asks about a field that only the id of its request determines', async () => {
+  const records = Array.from({ length: 40 }, (_, id) => [
+    { event: 'invoke', id, key: 'a', ...(id % 2 === 0 ? { op: 'put', value: id } : { op: 'get' }) },
+    { event: 'return', id, how: id % 7 > 0, ...(id % 2 === 1 && { result: id - 1 }) },
+  ]).flat();
+  const path = save('h.jsonl', records.map((record) => `${JSON.stringify(record)}\n`).join(''));
+  const source = { name: path, path, bytes: 0 };
+  const draft = await generateMapping(source, await createSettings({}), { command: '' });
+  expect(draft).toMatch(/record\.how: false, true\n +TODO;/);
+});
+
 /** Formats the invocation and the completion of an operation. */
 type LineFormat = (
   parts: Readonly<Record<'client' | 'op' | 'key' | 'input' | 'result', string>>,

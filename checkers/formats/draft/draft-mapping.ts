@@ -2,7 +2,7 @@
 // leaves a gap wherever the data allow several readings.
 import { BadInput } from '../bad-input.ts';
 import { isObject } from '../json.ts';
-import { irrelevantNames, conditionNames } from '../mapping/conventions.ts';
+import { conditionNames, findRedundantRole, irrelevantNames } from '../mapping/conventions.ts';
 import { inferLayout } from '../mapping/infer-layout.ts';
 import { isBlank } from '../mapping/layout.ts';
 import { type Mapping, formatValue } from '../mapping/mapping.ts';
@@ -233,17 +233,20 @@ function assessUnused(
   const exchanges = drafts.flatMap(({ kind }) => kind.exchanges);
   const values = collect(column, exchanges);
   const distinct = [...new Map(values.map((value) => [formatValue(value), value])).values()];
-  const dependsOn = (determinant: (draft: KindDraft) => Column | undefined): boolean =>
-    drafts.every((draft) => {
+  const dependsOn = (determinant: (draft: KindDraft) => Column | undefined): boolean => {
+    const groups = drafts.flatMap((draft) => {
       const replies = draft.kind.exchanges.filter(({ reply }) => reply !== undefined);
-      const groups = Map.groupBy(replies, (each) => formatValue(determinant(draft)?.get(each)));
-      const isDetermined = [...groups.values()].every(
-        (group) => new Set(group.map((each) => formatValue(column.get(each)))).size === 1,
-      );
-      return (
-        isDetermined && (distinct.length === 1 || exchanges.length >= groups.size + minEvidence)
-      );
+      return [
+        ...Map.groupBy(replies, (each) => formatValue(determinant(draft)?.get(each))).values(),
+      ];
     });
+    const isDetermined = groups.every(
+      (group) => new Set(group.map((each) => formatValue(column.get(each)))).size === 1,
+    );
+    // An id determines everything, so only repetitions are evidence.
+    const repetitions = groups.flat().length - groups.length;
+    return isDetermined && (distinct.length === 1 || repetitions >= minEvidence);
+  };
   const hasKey = drafts.every(({ key }) => key !== undefined);
   const isUnique =
     values.length >= Math.max(minEvidence, 0.9 * exchanges.length) &&
@@ -255,6 +258,7 @@ function assessUnused(
       (hasKey &&
         (isUnique ||
           irrelevantNames.has(column.name) ||
+          findRedundantRole(column.name) === 'process' ||
           dependsOn(({ key }) => key) ||
           dependsOn(() => process))));
   return { column, values: distinct, isHarmless };
