@@ -179,8 +179,8 @@ export function listWriterSteps(scene: Scene): Candidate[] {
 }
 
 /** Describes the faults that affected a node at a time: `cut off`, or `restarted at 4.2 s`. */
-export function describeAffliction(
-  { faults, fromNs }: Scene,
+export function describeFaultsOnNode(
+  { faults, fromNs, roles, trace }: Scene,
   node: string,
   timeNs: number,
 ): string[] {
@@ -188,9 +188,12 @@ export function describeAffliction(
   const active = own.filter(
     ({ begin, heal }) => begin.timeNs <= timeNs && (heal?.timeNs ?? Infinity) > timeNs,
   );
-  const restartNs = own
-    .map((span) => getRestartNs(span) ?? Infinity)
-    .findLast((each) => each <= timeNs);
+  // Only a trace has the restarts that a node's state triggered.
+  const restarts =
+    timeNs <= (trace?.endNs ?? -Infinity)
+      ? roles.filter((each) => each.node === node && each.role === 'down').map(({ endNs }) => endNs)
+      : own.map(getRestartNs);
+  const restartNs = restarts.map((each) => each ?? Infinity).findLast((each) => each <= timeNs);
   const isRecent = restartNs !== undefined && restartNs > Math.min(fromNs, timeNs - 3e9);
   return [
     ...active.map(({ begin }) => `target of the ${begin.fault} fault`),

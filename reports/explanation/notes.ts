@@ -4,7 +4,7 @@ import { filterItems, isString } from '../evidence/json.ts';
 import { visitOperations } from '../evidence/witness.ts';
 import { jsonText } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
-import { describeAffliction } from './cluster-steps.ts';
+import { describeFaultsOnNode } from './cluster-steps.ts';
 import { formatSeconds } from './explanation.ts';
 import { listCrashes } from './log-steps.ts';
 import { type Scene, getEndNs } from './scene.ts';
@@ -92,7 +92,7 @@ function describeSpread(scene: Scene): string[] {
     for (const { role, reference } of sought) {
       if (reference?.matches(operation) !== true) continue;
       const timeNs = getEndNs(operation);
-      const [affliction] = describeAffliction({ ...scene, fromNs: timeNs }, node, timeNs);
+      const [affliction] = describeFaultsOnNode({ ...scene, fromNs: timeNs }, node, timeNs);
       const when = affliction?.replace(/^restarted.*/u, 'just restarted');
       places[role].push(when === undefined ? node : `${node} (${when})`);
     }

@@ -7,7 +7,7 @@ import { isFiniteNumber, isList, isObject } from '../evidence/json.ts';
 import { createLabel, visitOperations } from '../evidence/witness.ts';
 import { count, duration } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
-import { describeAffliction } from './cluster-steps.ts';
+import { describeFaultsOnNode } from './cluster-steps.ts';
 import { type Candidate, decay, formatNodes, formatSeconds, weights } from './explanation.ts';
 import { findRolesAt, isSoleLeader, notServing, serving } from './roles.ts';
 import { type Scene, getEndNs, isStall } from './scene.ts';
@@ -129,7 +129,7 @@ function describeNode(node: string, operation: Operation, scene: Scene): string 
       : [
           `but ${successor.node} has been ${successor.role} since ${formatSeconds(successor.timeNs)}`,
         ]),
-    ...describeAffliction(scene, node, atNs),
+    ...describeFaultsOnNode(scene, node, atNs),
   ];
   return facts.length === 0 ? '' : ` (${facts.join(', ')})`;
 }
