@@ -147,10 +147,10 @@ function markdown({ columns, rows }: Table): string {
   return [columns, columns.map(() => '---'), ...rows].map(line).join('\n');
 }
 
-const pages = ['docs/guides', 'docs/reference', 'docs/appendix'].flatMap((folder) =>
-  readdirSync(join(import.meta.dirname, folder))
+const pages = ['docs/guides', 'docs/reference', 'docs/appendix'].flatMap((directory) =>
+  readdirSync(join(import.meta.dirname, directory))
     .filter((name) => name.endsWith('.md'))
-    .map((name) => join(folder, name)),
+    .map((name) => join(directory, name)),
 );
 const marked = /<!-- table of (?<name>[\w-]+) -->\n[^]*?<!-- end of table -->/g;
 const isAccepting = process.env.ACCEPT_PAGES !== undefined;

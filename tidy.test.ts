@@ -41,9 +41,9 @@ const mayImport: Record<string, readonly string[]> = {
 
 const root = import.meta.dirname;
 
-function sources(folder: string): string[] {
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    const path = join(folder, entry.name);
+function sources(directory: string): string[] {
+  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(directory, entry.name);
     if (entry.isDirectory()) return sources(path);
     return path.endsWith('.ts') && !path.endsWith('.d.ts') ? [path] : [];
   });
@@ -68,11 +68,11 @@ it('every source directory is in the table', () => {
   expect(found.filter((name) => !(name in mayImport))).toEqual([]);
 });
 
-describe.each(directories)('%s/', (folder) => {
-  const paths = sources(join(root, folder));
+describe.each(directories)('%s/', (directory) => {
+  const paths = sources(join(root, directory));
 
   it('imports only what the table allows', () => {
-    const allowed = new Set([folder, ...(mayImport[folder] ?? [])]);
+    const allowed = new Set([directory, ...(mayImport[directory] ?? [])]);
     const wrong = paths
       .filter((path) => !/\.(test|bench)\.ts$|\/testing\//.test(path))
       .flatMap((path) =>
@@ -110,7 +110,7 @@ describe('import cycles', () => {
   });
 
   it('do not exist in this project', () => {
-    const paths = directories.flatMap((folder) => sources(join(root, folder)));
+    const paths = directories.flatMap((directory) => sources(join(root, directory)));
     const imports = new Map(paths.map((path) => [relative(root, path), importsOf(path)]));
     const advice =
       'expected no circle of imports; move what the files share into a file below them';
@@ -124,10 +124,10 @@ describe('the manual', () => {
     'docs',
     ...['tutorials', 'guides', 'reference', 'concepts', 'appendix'].map((name) => `docs/${name}`),
     'examples/ci',
-  ].flatMap((folder) =>
-    readdirSync(join(root, folder))
+  ].flatMap((directory) =>
+    readdirSync(join(root, directory))
       .filter((name) => name.endsWith('.md'))
-      .map((name) => join(folder, name)),
+      .map((name) => join(directory, name)),
   );
 
   it.each(pages)('%s has no broken links', (page) => {

@@ -58,18 +58,18 @@ function fail(error) {
  */
 function keepCompiled() {
   const caches = process.env.XDG_CACHE_HOME || join(homedir(), '.cache');
-  const folders = [
+  const directories = [
     join(root, inCheckout ? 'node_modules/.cache' : '../.cache', 'dtest'),
     join(caches, 'dtest/compiled'),
   ];
-  process.env.NODE_COMPILE_CACHE ??= folders.find(isWritable) ?? '';
+  process.env.NODE_COMPILE_CACHE ??= directories.find(isWritable) ?? '';
   if (process.env.NODE_COMPILE_CACHE !== '') enableCompileCache(process.env.NODE_COMPILE_CACHE);
 }
 
-function isWritable(folder) {
+function isWritable(directory) {
   try {
-    mkdirSync(folder, { recursive: true });
-    accessSync(folder, constants.W_OK);
+    mkdirSync(directory, { recursive: true });
+    accessSync(directory, constants.W_OK);
     return true;
   } catch {
     return false;

@@ -54,9 +54,9 @@ describe('expandCombinations', () => {
 
   it('deletes keys of a custom protocol that supports it', async () => {
     const library = new URL('../index.ts', import.meta.url).href;
-    using folder = mkdtempDisposableSync(join(tmpdir(), 'dtest-deletes-'));
+    using directory = mkdtempDisposableSync(join(tmpdir(), 'dtest-deletes-'));
     const findWorkload = async (operations: readonly string[]) => {
-      const file = join(folder.path, `${operations.join('-')}.protocol.ts`);
+      const file = join(directory.path, `${operations.join('-')}.protocol.ts`);
       const definition = `{ name: 'idle', operations: ${JSON.stringify(operations)}, init: () => ({}), step: () => [] }`;
       writeFileSync(
         file,

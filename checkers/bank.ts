@@ -204,7 +204,7 @@ function checkTotal(
   if (total === expected) return;
   wrongTotal.add({
     severity: -read.index,
-    words: `process ${read.process} read a total${formatKeySuffix(read)} of ${total} at ${at(read)}, but ${source}`,
+    message: `process ${read.process} read a total${formatKeySuffix(read)} of ${total} at ${at(read)}, but ${source}`,
     events: [...causes, read],
     evidence: { index: read.index, total, expected, balances: truncateValue(read.value) },
   });
@@ -228,7 +228,7 @@ function checkAccounts(
   ];
   wrongAccounts.add({
     severity: missing.length + strange.length,
-    words: `process ${read.process} read balances${formatKeySuffix(read)} at ${at(read)} ${words.join(' and ')}`,
+    message: `process ${read.process} read balances${formatKeySuffix(read)} at ${at(read)} ${words.join(' and ')}`,
     events: [read],
     evidence: {
       index: read.index,
@@ -245,7 +245,7 @@ function checkBalances({ negative, at }: Analysis, read: OpEvent, balances: Bala
   const [account, balance] = lowest;
   negative.add({
     severity: -read.index,
-    words: `process ${read.process} read a balance of ${balance} in account ${account}${formatKeySuffix(read)} at ${at(read)}`,
+    message: `process ${read.process} read a balance of ${balance} in account ${account}${formatKeySuffix(read)} at ${at(read)}`,
     events: [read],
     evidence: { index: read.index, account, balance },
   });

@@ -81,7 +81,7 @@ function listInconclusiveReasons({ perhaps, agreed, diverged }: Analysis): strin
   const first = perhaps.worst();
   if (first !== undefined) {
     inconclusiveReasons.push(
-      `${first.words}, but an update of unknown outcome may have changed it between the reads (${perhaps.count()} such keys)`,
+      `${first.message}, but an update of unknown outcome may have changed it between the reads (${perhaps.count()} such keys)`,
     );
   }
   if (agreed + diverged.count() + perhaps.count() === 0) {
@@ -142,7 +142,7 @@ function describeDivergence({ at }: Analysis, key: string, views: readonly (read
   const left = bySize.length > 4 ? `, and ${bySize.length - 4} other values` : '';
   return {
     severity: views.length,
-    words: `after all updates${key === '' ? '' : ` of key ${JSON.stringify(key)}`}, ${words.join(', but ')}${left}`,
+    message: `after all updates${key === '' ? '' : ` of key ${JSON.stringify(key)}`}, ${words.join(', but ')}${left}`,
     events: bySize.slice(0, 4).flatMap((events) => events.slice(0, 1)),
     evidence: {
       key,

@@ -117,7 +117,7 @@ function describeRead({ at }: Analysis, read: OpEvent): string {
 function describeOutside(analysis: Analysis, read: OpEvent, { min, max }: Range): Finding {
   return {
     severity: 0,
-    words: `${describeRead(analysis, read)}, but the updates add up to ${min === max ? min : `between ${min} and ${max}`}`,
+    message: `${describeRead(analysis, read)}, but the updates add up to ${min === max ? min : `between ${min} and ${max}`}`,
     events: [read],
     evidence: { index: read.index, min, max },
   };
@@ -163,7 +163,7 @@ function checkFinalReads(analysis: Analysis, operations: readonly Operation[]): 
   const isDue = reads.every((read) => isSettledRead(read, lastUpdateNs, settleMs));
   const report = (tally: Tally, finding: Finding): void => {
     if (isDue) tally.add(finding);
-    else inconclusiveReasons.push(describeEarlyRead(finding.words, settleMs));
+    else inconclusiveReasons.push(describeEarlyRead(finding.message, settleMs));
   };
   const outside = results.find((read) => !isWithin(range, read));
   const other = results.find(({ value }) => (value ?? 0) !== (first.value ?? 0));
@@ -171,7 +171,7 @@ function checkFinalReads(analysis: Analysis, operations: readonly Operation[]): 
   else if (other !== undefined) {
     report(analysis.diverged, {
       severity: 0,
-      words: `after all updates, ${describeRead(analysis, first)}, and ${describeRead(analysis, other)}`,
+      message: `after all updates, ${describeRead(analysis, first)}, and ${describeRead(analysis, other)}`,
       events: [first, other],
       evidence: { indexes: [first.index, other.index] },
     });

@@ -103,7 +103,7 @@ function checkCounter(
       outside.add({
         // Later wrong sums usually follow from the first.
         severity: -read.index,
-        words: `process ${read.process} read ${value}${formatKeySuffix(read)}${finalReads === null ? '' : ' in its final read'} at ${formatTime(read)}, but ${reason}`,
+        message: `process ${read.process} read ${value}${formatKeySuffix(read)}${finalReads === null ? '' : ' in its final read'} at ${formatTime(read)}, but ${reason}`,
         events: [read],
         evidence: { index: read.index, value, least, most },
       });

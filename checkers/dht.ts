@@ -117,12 +117,12 @@ function checkValues(analysis: Analysis, operations: readonly Operation[]): void
     const evidence = { key: keyOf(complete), value: truncateValue(value), index: complete.index };
     if (value === null) {
       if (!isStable || acknowledged === null) continue;
-      const words = `${about}, although the cluster was stable and ${formatValue(acknowledged.value)} had been acknowledged at ${at(acknowledged)}`;
-      lost.add({ severity: 0, words, events: [acknowledged, complete], evidence });
+      const message = `${about}, although the cluster was stable and ${formatValue(acknowledged.value)} had been acknowledged at ${at(acknowledged)}`;
+      lost.add({ severity: 0, message, events: [acknowledged, complete], evidence });
     } else if (put === undefined || put.invoke.index > complete.index) {
       foreign.add({
         severity: 0,
-        words: `${about}, which was never put there`,
+        message: `${about}, which was never put there`,
         events: [complete],
         evidence,
       });
@@ -130,8 +130,8 @@ function checkValues(analysis: Analysis, operations: readonly Operation[]): void
       // An indeterminate put may still take effect, even now.
       first ??= complete;
       if (valueKey(first.value) === valueKey(value)) continue;
-      const words = `${about}, although the cluster was stable and ${describeNode(first)} had got ${formatValue(first.value)}`;
-      different.add({ severity: 0, words, events: [first, complete], evidence });
+      const message = `${about}, although the cluster was stable and ${describeNode(first)} had got ${formatValue(first.value)}`;
+      different.add({ severity: 0, message, events: [first, complete], evidence });
     }
   }
   if (acknowledged !== null && operations.some(({ invoke }) => invoke.value === atRest)) {
@@ -141,31 +141,31 @@ function checkValues(analysis: Analysis, operations: readonly Operation[]): void
 
 function checkOwner(analysis: Analysis, operations: readonly Operation[]): void {
   const { at, owners, misplaced, hops } = analysis;
-  let first: { readonly event: OpEvent; readonly said: LookupResult } | null = null;
+  let first: { readonly event: OpEvent; readonly result: LookupResult } | null = null;
   let nearest: { readonly event: OpEvent; readonly distance: number } | null = null;
   for (const { invoke, complete } of operations) {
     if (invoke.op !== 'lookup' || invoke.value !== atRest || complete?.phase !== 'ok') continue;
-    const said = parseLookupResult(complete.value);
-    if (said === null) continue;
-    hops.set(said.hops, (hops.get(said.hops) ?? 0) + 1);
-    first ??= { event: complete, said };
-    if (nearest === null || said.ownDistance < nearest.distance) {
-      nearest = { event: complete, distance: said.ownDistance };
+    const result = parseLookupResult(complete.value);
+    if (result === null) continue;
+    hops.set(result.hops, (hops.get(result.hops) ?? 0) + 1);
+    first ??= { event: complete, result };
+    if (nearest === null || result.ownDistance < nearest.distance) {
+      nearest = { event: complete, distance: result.ownDistance };
     }
-    if (first.said.owner === said.owner) continue;
+    if (first.result.owner === result.owner) continue;
     const key = formatValue(keyOf(complete));
     owners.add({
       severity: 0,
-      words: `${describeNode(complete)} said at ${at(complete)} that ${said.owner} owns key ${key}, although the cluster was stable and ${describeNode(first.event)} had named ${first.said.owner}`,
+      message: `${describeNode(complete)} said at ${at(complete)} that ${result.owner} owns key ${key}, although the cluster was stable and ${describeNode(first.event)} had named ${first.result.owner}`,
       events: [first.event, complete],
       evidence: { key: keyOf(complete), first: first.event.index, index: complete.index },
     });
   }
-  if (first === null || nearest === null || nearest.distance >= first.said.distance) return;
-  const { event, said } = first;
+  if (first === null || nearest === null || nearest.distance >= first.result.distance) return;
+  const { event, result } = first;
   misplaced.add({
-    severity: said.distance - nearest.distance,
-    words: `${describeNode(event)} said at ${at(event)} that ${said.owner} owns key ${formatValue(keyOf(event))}, although the cluster was stable and ${describeNode(nearest.event)} is nearer to it`,
+    severity: result.distance - nearest.distance,
+    message: `${describeNode(event)} said at ${at(event)} that ${result.owner} owns key ${formatValue(keyOf(event))}, although the cluster was stable and ${describeNode(nearest.event)} is nearer to it`,
     events: [nearest.event, event],
     evidence: { key: keyOf(event), index: event.index, nearer: nearest.event.index },
   });
@@ -193,8 +193,8 @@ function checkHops(analysis: Analysis, nodes: number | undefined): Tally {
   const far = createTally();
   const { mean, count } = computeMeanHops(analysis);
   if (nodes === undefined || count < minLookups || mean <= maxMeanHops(nodes)) return far;
-  const words = `it took ${mean.toFixed(1)} steps in the mean to find an owner among ${nodes} nodes, more than ${maxMeanHops(nodes).toFixed(1)}`;
-  far.add({ severity: mean, words, evidence: hopHistogram(analysis) });
+  const message = `it took ${mean.toFixed(1)} steps in the mean to find an owner among ${nodes} nodes, more than ${maxMeanHops(nodes).toFixed(1)}`;
+  far.add({ severity: mean, message, evidence: hopHistogram(analysis) });
   return far;
 }
 
@@ -218,8 +218,8 @@ function hopHistogram({ hops }: Analysis): JsonObject {
 function describeHops(analysis: Analysis): string {
   const counts = Object.entries(hopHistogram(analysis));
   if (counts.length === 0) return 'no owner was looked up';
-  const words = counts.map(([steps, times]) => `${steps} × ${Number(times)}`).join(', ');
-  return `steps to owners: ${words} (mean ${computeMeanHops(analysis).mean.toFixed(1)})`;
+  const message = counts.map(([steps, times]) => `${steps} × ${Number(times)}`).join(', ');
+  return `steps to owners: ${message} (mean ${computeMeanHops(analysis).mean.toFixed(1)})`;
 }
 
 function describeNode({ node, process }: OpEvent): string {

@@ -35,7 +35,7 @@ export const echo: Checker = {
       if (sameValue(sent, returned)) continue;
       different.add({
         severity: 0,
-        words: `process ${complete.process} sent ${formatValue(sent)} and got ${formatValue(returned)} back at ${at(complete)}`,
+        message: `process ${complete.process} sent ${formatValue(sent)} and got ${formatValue(returned)} back at ${at(complete)}`,
         events: [complete],
         evidence: {
           sent: truncateValue(sent),

@@ -4,7 +4,7 @@ import { createTally, maxExamples, createVerdict } from './findings.ts';
 
 const finding = (severity: number, place = 0) => ({
   severity,
-  words: `finding ${severity}`,
+  message: `finding ${severity}`,
   evidence: { severity, place },
 });
 
@@ -19,7 +19,7 @@ it('keeps the most severe findings in order, and the earliest of equal ones', ()
         count: all.length,
         examples: expected
           .slice(0, maxExamples)
-          .map(({ words, evidence }) => ({ words, ...evidence })),
+          .map(({ message, evidence }) => ({ words: message, ...evidence })),
         leftOut: Math.max(0, all.length - maxExamples),
       });
     }),

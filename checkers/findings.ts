@@ -14,7 +14,7 @@ export interface Finding {
   /** Higher is more severe. Each checker chooses its unit. */
   readonly severity: number;
   /** A sentence without a full stop: value, process and times. */
-  readonly words: string;
+  readonly message: string;
   /**
    * An event of each operation that the sentence names. The last one belongs to the operation that
    * exposed the violation. Absent if the finding is not about particular operations.
@@ -52,8 +52,8 @@ export function createTally(): Tally {
     worst: () => kept[0],
     details: () => ({
       count,
-      examples: kept.map(({ words, events, evidence }) => ({
-        words,
+      examples: kept.map(({ message, events, evidence }) => ({
+        words: message,
         ...evidence,
         ...(events && { events: events.map(({ index }) => index) }),
       })),
@@ -136,7 +136,7 @@ export function createVerdict(input: VerdictInput): Verdict {
     return {
       checker,
       valid: 'invalid',
-      summary: `${prefix}${worst.words} (${counts})`,
+      summary: `${prefix}${worst.message} (${counts})`,
       details: { ...details, worstKind, ...(anomaly !== null && { anomaly }) },
     };
   }
@@ -163,8 +163,8 @@ export function createEventTimeFormatter(
  * verdict's evidence.
  */
 export function truncateValue(value: Json): Json {
-  const words = formatValue(value);
-  return words === JSON.stringify(value) ? value : words;
+  const message = formatValue(value);
+  return message === JSON.stringify(value) ? value : message;
 }
 
 /** Returns an operation's outcome. One that never completed is `info`. */

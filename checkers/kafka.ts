@@ -98,7 +98,7 @@ function buildKafkaVerdict(analysis: Analysis, operations: readonly Operation[])
       ? 'no client polled to the end of the log after the last send'
       : "some successful polls have no result in this file; Maelstrom's history.txt has them";
     inconclusiveReasons.push(
-      `${example.words} (unpolled: ${lost.count() + unpolled.count()}), but ${cause}`,
+      `${example.message} (unpolled: ${lost.count() + unpolled.count()}), but ${cause}`,
     );
   }
   return createVerdict({
@@ -251,7 +251,7 @@ function findUnpolled({ anomalies, unpolled, unpolledKeys }: Analysis, log: Log)
     if (offset === null || offset > highestPolled) {
       unpolled.add({
         severity: 0,
-        words: `${describeMessage(message)} was acknowledged and never polled`,
+        message: `${describeMessage(message)} was acknowledged and never polled`,
         events: [event],
         evidence,
       });
@@ -260,7 +260,7 @@ function findUnpolled({ anomalies, unpolled, unpolledKeys }: Analysis, log: Log)
     }
     anomalies.lost.add({
       severity: highestPolled - offset,
-      words: `${describeMessage(message)} was acknowledged and never polled, although offset ${highestPolled} was`,
+      message: `${describeMessage(message)} was acknowledged and never polled, although offset ${highestPolled} was`,
       events: highestPoll === undefined ? [event] : [event, highestPoll],
       evidence,
     });
@@ -280,7 +280,7 @@ function report(
   const { key, offset, value } = message;
   anomalies[anomaly].add({
     severity: 0,
-    words: `process ${event.process} ${verb} ${describeMessage(message)} at ${formatTime(event)}, ${reason}`,
+    message: `process ${event.process} ${verb} ${describeMessage(message)} at ${formatTime(event)}, ${reason}`,
     events: [event],
     evidence: { key, offset, value: truncateValue(value), index: event.index },
   });

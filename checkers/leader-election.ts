@@ -111,7 +111,7 @@ function describeRivals(
   const nodes = events.map((event) => `${nameReader(event)} at ${at(event)}`).join(', ');
   return {
     severity: rivals.length,
-    words: `split brain: ${rivals.length} nodes claimed to lead${shard === undefined ? '' : ` ${JSON.stringify(shard)}`} ${when}: ${nodes}`,
+    message: `split brain: ${rivals.length} nodes claimed to lead${shard === undefined ? '' : ` ${JSON.stringify(shard)}`} ${when}: ${nodes}`,
     events,
     evidence: { nodes: events.map(nameReader) },
   };

@@ -153,7 +153,7 @@ function listInconclusiveReasons({
   const first = perhaps.worst();
   if (first !== undefined && isInconclusive) {
     inconclusiveReasons.push(
-      `${first.words}; the first lease may have ended by then: say how long leases last (${perhaps.count()} such cases)`,
+      `${first.message}; the first lease may have ended by then: say how long leases last (${perhaps.count()} such cases)`,
     );
   }
   if (acquired === 0 && writes === 0) inconclusiveReasons.push('no lock was acquired');
@@ -194,7 +194,7 @@ function describeOverlap({ at }: Analysis, first: Hold, second: Hold): Finding {
       : `and released it at ${at(end)}${end.process === one.process ? '' : ` through process ${end.process}`}`;
   return {
     severity: (end ?? other).timeNs - other.timeNs,
-    words: `process ${one.process}${formatToken(one)} got the lock${formatKeySuffix(one)} at ${at(one)} ${until}, but process ${other.process}${formatToken(other)} got it at ${at(other)}`,
+    message: `process ${one.process}${formatToken(one)} got the lock${formatKeySuffix(one)} at ${at(one)} ${until}, but process ${other.process}${formatToken(other)} got it at ${at(other)}`,
     events: [one, ...(end === null ? [] : [end]), other],
     evidence: {
       firstHolder: one.process,
@@ -238,7 +238,7 @@ function describeTokenInversion(
 ): Finding {
   return {
     severity: Number(before.value) - Number(after.value),
-    words: `process ${after.event.process} got token ${after.value}${formatKeySuffix(after.event)} at ${at(after.event)}, but process ${before.event.process} had got token ${before.value} at ${at(before.event)}`,
+    message: `process ${after.event.process} got token ${after.value}${formatKeySuffix(after.event)} at ${at(after.event)}, but process ${before.event.process} had got token ${before.value} at ${at(before.event)}`,
     events: [before.event, after.event],
     evidence: {
       before: encodeToken(before.value),
@@ -259,7 +259,7 @@ function checkWrites(analysis: Analysis, operations: readonly Operation[]): void
     const { event, value } = reading;
     analysis.staleWrites.add({
       severity: Number(before.value) - Number(value),
-      words: `a write by process ${event.process} with token ${value}${formatKeySuffix(event)} was accepted at ${at(event)}, but token ${before.value} of process ${before.event.process} had been accepted at ${at(before.event)}`,
+      message: `a write by process ${event.process} with token ${value}${formatKeySuffix(event)} was accepted at ${at(event)}, but token ${before.value} of process ${before.event.process} had been accepted at ${at(before.event)}`,
       events: [before.event, event],
       evidence: {
         newer: encodeToken(before.value),
@@ -277,7 +277,7 @@ function checkLost({ at, lostLocks }: Analysis, own: readonly Operation[], lease
   const { first, last } = lost;
   lostLocks.add({
     severity: last.timeNs - first.timeNs,
-    words: `no process acquired the lock${formatKeySuffix(first)} again: process ${first.process} found it held from ${at(first)} to ${at(last)}, although leases last ${leaseMs / 1000} s`,
+    message: `no process acquired the lock${formatKeySuffix(first)} again: process ${first.process} found it held from ${at(first)} to ${at(last)}, although leases last ${leaseMs / 1000} s`,
     events: [first, last],
     evidence: { firstIndex: first.index, lastIndex: last.index },
   });

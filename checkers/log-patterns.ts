@@ -129,7 +129,7 @@ function addLine(tally: Tally, { log: { node, file }, number, text, name }: Matc
     trimmed.length <= shownCharacters ? trimmed : `${trimmed.slice(0, shownCharacters)}…`;
   tally.add({
     severity: 0,
-    words: `node ${node} logged a ${name} in line ${number}${file === undefined ? '' : ` of ${file}`}: ${shown}`,
+    message: `node ${node} logged a ${name} in line ${number}${file === undefined ? '' : ` of ${file}`}: ${shown}`,
     evidence: { node, file: file ?? null, line: number, text: shown },
   });
 }

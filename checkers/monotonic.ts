@@ -110,7 +110,7 @@ function compare({ at, strict }: Analysis, tally: Tally, before: Reading, after:
   const again = decrease === 0 ? ' again' : '';
   tally.add({
     severity: decrease,
-    words: `process ${event.process} got ${after.value}${again}${formatKeySuffix(event)} at ${at(event)}, after process ${before.event.process} had got ${before.value} at ${at(before.event)}`,
+    message: `process ${event.process} got ${after.value}${again}${formatKeySuffix(event)} at ${at(event)}, after process ${before.event.process} had got ${before.value} at ${at(before.event)}`,
     events: [before.event, event],
     evidence: {
       before: before.value,

@@ -8,8 +8,8 @@ import { checkers, pageOf } from './index.ts';
 const root = join(import.meta.dirname, '..');
 const docs = join(root, 'docs');
 const verdicts = join(docs, 'appendix', 'verdicts.md');
-const folder = mkdtempSync(join(tmpdir(), 'dtest-pages-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'dtest-pages-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 /** A checker's heading, a history, and a command with its output for that history. */
 const example =
@@ -26,8 +26,8 @@ const isAccepting = process.env.ACCEPT_PAGES !== undefined;
 async function outputOf(history: string, command: string): Promise<string> {
   const words = command.split(' ');
   const file = words.find((word) => word.endsWith('.jsonl')) ?? 'history.jsonl';
-  writeFileSync(join(folder, file), history);
-  const { stdout, stderr } = await inProcess(folder, words);
+  writeFileSync(join(directory, file), history);
+  const { stdout, stderr } = await inProcess(directory, words);
   // Only the duration differs from run to run.
   return `${(stdout + stderr).replace(/, [\d,]+ ms$/gm, ', 1 ms').trimEnd()}\n`;
 }

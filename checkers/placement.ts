@@ -94,7 +94,7 @@ function buildLayout(group: readonly Location[], owners: Tally): Layout {
     const but = owner === first.owner ? '' : `, but ${describeLocation(first)}`;
     owners.add({
       severity: 0,
-      words: `among ${members.join(', ')}, ${describeLocation(location)}${but}`,
+      message: `among ${members.join(', ')}, ${describeLocation(location)}${but}`,
       events: [first.event, event],
       evidence: { first: first.event.index, index: event.index },
     });
@@ -126,7 +126,7 @@ function checkBalance({ members, byKey }: Layout, uneven: Tally): number {
     if (length <= significanceThreshold(maxLoadRatio * mean)) continue;
     uneven.add({
       severity: length / mean,
-      words: `${owner ?? 'no node'} owned ${length} of ${byKey.size} keys, where each of ${members.length} members should have about ${Math.round(mean)}`,
+      message: `${owner ?? 'no node'} owned ${length} of ${byKey.size} keys, where each of ${members.length} members should have about ${Math.round(mean)}`,
       evidence: { owner, keys: length, members },
     });
   }
@@ -147,7 +147,7 @@ function checkMoves(one: Layout, other: Layout, moved: Tally): { count: number; 
   if (count > significanceThreshold(maxMovedRatio * of)) {
     moved.add({
       severity: count / of,
-      words: `from the members ${one.members.join(', ')} to ${other.members.join(', ')}, ${count} of ${of} keys moved between members that stayed`,
+      message: `from the members ${one.members.join(', ')} to ${other.members.join(', ')}, ${count} of ${of} keys moved between members that stayed`,
       evidence: { before: one.members, after: other.members, moved: count, of },
     });
   }

@@ -219,14 +219,14 @@ function deliver(account: Account, item: Item | undefined, event: OpEvent, value
   const who = `process ${event.process} got element ${formatValue(value)}${formatKeySuffix(event)} at ${account.at(event)}`;
   const evidence = { value: truncateValue(value), index: event.index };
   if (item === undefined || item.begun === 0) {
-    const words = `${who}, which no client had begun to enqueue`;
-    account.unexpected.add({ severity: 0, words, events: [event], evidence });
+    const message = `${who}, which no client had begun to enqueue`;
+    account.unexpected.add({ severity: 0, message, events: [event], evidence });
     return;
   }
   if (item.delivered >= item.begun) {
-    const words = `${who}, although it had already come out as often as it had been enqueued`;
+    const message = `${who}, although it had already come out as often as it had been enqueued`;
     if (item.isDuplicated !== true)
-      account.duplicated.add({ severity: 0, words, events: [event], evidence });
+      account.duplicated.add({ severity: 0, message, events: [event], evidence });
     item.isDuplicated = true;
     return;
   }
@@ -300,7 +300,7 @@ function checkMissing(
     const { process } = empty.complete;
     account.lost.add({
       severity: empty.complete.timeNs - enqueued.timeNs,
-      words: `element ${formatValue(value)}${formatKeySuffix(enqueued)}, which process ${enqueued.process} had enqueued by ${account.at(enqueued)}, never came out, but process ${process} found the queue empty at ${account.at(empty.complete)}`,
+      message: `element ${formatValue(value)}${formatKeySuffix(enqueued)}, which process ${enqueued.process} had enqueued by ${account.at(enqueued)}, never came out, but process ${process} found the queue empty at ${account.at(empty.complete)}`,
       events: [enqueued, empty.complete],
       evidence: {
         value: truncateValue(value),

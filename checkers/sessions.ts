@@ -140,7 +140,7 @@ function describeViolation(
   const broken = blame === '' ? '' : `; this breaks ${blame}`;
   return {
     severity: -all.length,
-    words: `no order of the writes${key} explains the reads: ${steps.map(({ words }) => words).join('; ')}${broken}`,
+    message: `no order of the writes${key} explains the reads: ${steps.map(({ words }) => words).join('; ')}${broken}`,
     events: all.slice(0, maxShownSteps).flatMap(({ event }) => event ?? []),
     evidence: {
       steps,

@@ -108,7 +108,7 @@ export function setFull(options: SetFullOptions & { readonly settleMs?: number }
 
 function listInconclusiveReasons({ pending, invisibleNs, settleMs }: Analysis): string[] {
   const worst = pending.worst();
-  if (worst !== undefined) return [describeEarlyRead(worst.words, settleMs ?? 0)];
+  if (worst !== undefined) return [describeEarlyRead(worst.message, settleMs ?? 0)];
   return invisibleNs.length === 0 ? ['no read began after an element was added'] : [];
 }
 
@@ -260,7 +260,7 @@ function reportElement(
   const where = key === undefined ? '' : `from key ${JSON.stringify(key)} `;
   analysis[kind].add({
     severity: 0,
-    words: `process ${process} read ${where}element ${formatValue(value)}${how} at ${at(complete)}${why}`,
+    message: `process ${process} read ${where}element ${formatValue(value)}${how} at ${at(complete)}${why}`,
     events: [complete],
     evidence: { value: truncateValue(value), index },
   });
@@ -312,7 +312,7 @@ function describeMissing(
   const how = `was missing from ${missedBy.final === true ? 'the final read' : laterReads} begun at ${at(missedBy)} by process ${missedBy.process}`;
   return {
     severity: missedBy.timeNs - known.timeNs,
-    words: `${what} ${how}`,
+    message: `${what} ${how}`,
     events: [known, missedBy],
     evidence: {
       value: truncateValue(value),

@@ -53,7 +53,7 @@ export const uniqueIds: Checker = {
           repeated.add(before);
           duplicated.add({
             severity: 0,
-            words: `identifier ${formatValue(value)}${formatKeySuffix(event)} was handed out twice: to process ${before.process} at ${at(before)} and to process ${process} at ${at(event)}`,
+            message: `identifier ${formatValue(value)}${formatKeySuffix(event)} was handed out twice: to process ${before.process} at ${at(before)} and to process ${process} at ${at(event)}`,
             events: [before, event],
             evidence: { value: truncateValue(value), first: before.index, again: event.index },
           });

@@ -175,7 +175,7 @@ function report(
 ): void {
   analysis[kind].add({
     severity: 0,
-    words: `${describeDelivery(analysis, delivered)}, but ${but}`,
+    message: `${describeDelivery(analysis, delivered)}, but ${but}`,
     events: [other, delivered.origin?.invoke, delivered.event].filter((each) => each !== undefined),
     evidence: {
       revision: delivered.revision,

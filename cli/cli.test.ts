@@ -7,19 +7,19 @@ import { systems as allSystems } from '../systems/index.ts';
 import { inProcess } from './testing/in-process.ts';
 
 const bin = join(import.meta.dirname, '../bin/dtest.js');
-let folder = '';
+let directory = '';
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'dtest-cli-'));
+  directory = mkdtempSync(join(tmpdir(), 'dtest-cli-'));
 });
 afterAll(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
-const dtest = (...words: readonly string[]) => inProcess(folder, words);
+const dtest = (...args: readonly string[]) => inProcess(directory, args);
 
 function file(name: string, text: string): string {
-  writeFileSync(join(folder, name), text);
+  writeFileSync(join(directory, name), text);
   return name;
 }
 
@@ -86,8 +86,8 @@ describe('invalid arguments exit with code 254 and an explanation, without a sta
     [['report', 'nowhere'], 'expected a run'],
     [['replay', 'nowhere'], 'expected a run'],
     [['list', 'nothings'], 'expected a kind (systems, '],
-  ])('%j: %s', async (words, expected) => {
-    const { exitCode, stderr } = await dtest(...words);
+  ])('%j: %s', async (args, expected) => {
+    const { exitCode, stderr } = await dtest(...args);
     expect(stderr).toContain(expected);
     expect(stderr).not.toMatch(/\n\s+at /);
     expect(exitCode).toBe(254);
@@ -104,8 +104,8 @@ describe('dtest check', () => {
   });
 
   it('merges the verdicts of several files', async () => {
-    const words = ['check', file('valid.jsonl', valid), file('stale.jsonl', stale), '--json'];
-    const { exitCode, stdout } = await dtest(...words);
+    const args = ['check', file('valid.jsonl', valid), file('stale.jsonl', stale), '--json'];
+    const { exitCode, stdout } = await dtest(...args);
     expect(exitCode).toBe(1);
     const { valid: merged, files } = JSON.parse(stdout) as {
       valid: string;
@@ -128,8 +128,8 @@ describe('dtest check', () => {
       line(6, 'invoke', 'read', null),
       line(6, 'ok', 'read', 0),
     ];
-    const words = ['check', file('hard.jsonl', hard.join('')), '--max-steps', '1'];
-    const { exitCode, stdout } = await dtest(...words);
+    const args = ['check', file('hard.jsonl', hard.join('')), '--max-steps', '1'];
+    const { exitCode, stdout } = await dtest(...args);
     expect([exitCode, stdout.split(' ')[0]]).toEqual([2, 'UNKNOWN']);
   });
 
@@ -169,7 +169,7 @@ describe('a run whose files were damaged', () => {
     [plan, undefined, "expected the run's history.jsonl"],
     [plan, '{"index"\n{}\n', 'history.jsonl:3: expected }'],
   ])('is rejected with code 254: %s, %s', async (test, history, expected) => {
-    const damaged = mkdtempSync(join(folder, 'damaged-'));
+    const damaged = mkdtempSync(join(directory, 'damaged-'));
     writeFileSync(join(damaged, 'test.json'), test);
     if (history !== undefined) writeFileSync(join(damaged, 'history.jsonl'), history);
     for (const command of ['report', 'replay']) {
@@ -189,7 +189,7 @@ describe('dtest', () => {
   it('prints its version and help', async () => {
     expect((await dtest('--version')).stdout).toMatch(/^dtest\/\d+\.\d+\.\d+ /);
     expect((await dtest('-v')).stdout).toMatch(/^dtest\/\d/);
-    for (const words of [
+    for (const args of [
       ['--help'],
       ['-h'],
       ['help', 'run'],
@@ -197,7 +197,7 @@ describe('dtest', () => {
       ['run', '-h'],
       [],
     ]) {
-      const { exitCode, stdout } = await dtest(...words);
+      const { exitCode, stdout } = await dtest(...args);
       expect([exitCode, stdout.includes('USAGE')]).toEqual([0, true]);
     }
   });
@@ -215,7 +215,7 @@ describe('dtest', () => {
   });
 
   it('loads a configuration that imports dtest in any directory', async () => {
-    const inside = mkdtempSync(join(folder, 'configured-'));
+    const inside = mkdtempSync(join(directory, 'configured-'));
     const config =
       "import { defineConfig } from 'dtest';\nexport default defineConfig({ nodes: 0 });\n";
     writeFileSync(join(inside, 'dtest.config.ts'), config);
@@ -225,7 +225,7 @@ describe('dtest', () => {
 
   it('keeps its exit code when standard output is closed', async () => {
     const pipe = execa('sh', ['-c', `"${process.execPath}" "${bin}" list formats; echo $? >&2`], {
-      cwd: folder,
+      cwd: directory,
       reject: false,
     });
     pipe.stdout.destroy();
@@ -240,7 +240,7 @@ describe('dtest', () => {
     ['{ set: ["color=red"] }', 'expected a setting of raft'],
     ['{ time: { s: 3 } }', 'expected "time" to be a string, a number or an array'],
   ])('validates the configuration %s like flags', async (text, expected) => {
-    const inside = mkdtempSync(join(folder, 'configured-'));
+    const inside = mkdtempSync(join(directory, 'configured-'));
     const config = `export default ${text};\n`;
     writeFileSync(join(inside, 'dtest.config.ts'), config);
     const { exitCode, stderr } = await inProcess(inside, ['run']);

@@ -36,21 +36,21 @@ afterAll(async () => {
 });
 
 /** An empty directory that the user owns. */
-async function emptyFolder(name: string): Promise<string> {
-  const folder = join(base, name);
-  mkdirSync(folder);
-  await user.owns(folder);
-  return folder;
+async function emptyDirectory(name: string): Promise<string> {
+  const directory = join(base, name);
+  mkdirSync(directory);
+  await user.owns(directory);
+  return directory;
 }
 
-async function install(folder: string, ...words: readonly string[]): Promise<void> {
-  const { exitCode, stderr } = await user.run('npm', ['install', ...words], { cwd: folder });
+async function install(directory: string, ...args: readonly string[]): Promise<void> {
+  const { exitCode, stderr } = await user.run('npm', ['install', ...args], { cwd: directory });
   expect(exitCode, stderr).toBe(0);
 }
 
 /** Without system fonts, charts have text only if the package includes a font. */
-const npx = (cwd: string, ...words: readonly string[]) =>
-  user.run('npx', ['--no-install', 'dtest', ...words], {
+const npx = (cwd: string, ...args: readonly string[]) =>
+  user.run('npx', ['--no-install', 'dtest', ...args], {
     cwd,
     env: { DISABLE_SYSTEM_FONTS_LOAD: '1' },
   });
@@ -81,23 +81,23 @@ const ways: Readonly<Record<string, () => Promise<readonly string[]>>> = {
 describe.each(Object.entries(ways).slice(0, isThorough ? undefined : 1))(
   'installed from %s',
   (way, words) => {
-    let folder = '';
+    let directory = '';
     beforeAll(async () => {
-      folder = await emptyFolder(way);
-      await install(folder, ...(await words()));
+      directory = await emptyDirectory(way);
+      await install(directory, ...(await words()));
     });
 
     it('dtest is three packages without install scripts, and less than 50 MB', async () => {
-      const lockfile = readFileSync(join(folder, 'node_modules/.package-lock.json'), 'utf8');
+      const lockfile = readFileSync(join(directory, 'node_modules/.package-lock.json'), 'utf8');
       const { packages } = JSON.parse(lockfile) as Lockfile;
       expect(Object.keys(packages).length).toBe(3);
       expect(Object.values(packages).filter((each) => each.hasInstallScript === true)).toEqual([]);
-      const { stdout } = await execa('du', ['-sk', join(folder, 'node_modules')]);
+      const { stdout } = await execa('du', ['-sk', join(directory, 'node_modules')]);
       expect(Number.parseInt(stdout, 10)).toBeLessThan(50_000);
     });
 
     it('dtest lists its bundled dependencies with their versions and licences', () => {
-      const dist = join(folder, 'node_modules/dtest/dist');
+      const dist = join(directory, 'node_modules/dtest/dist');
       const text = readFileSync(join(dist, 'bundled-dependencies.json'), 'utf8');
       const listed = JSON.parse(text) as { name: string; version: string; license: string }[];
       // pg-protocol is a transitive dependency, and Chart.js is copied instead of bundled.
@@ -111,7 +111,7 @@ describe.each(Object.entries(ways).slice(0, isThorough ? undefined : 1))(
     });
 
     it('dtest runs a cluster, checks it and renders charts with text', async () => {
-      const words = [
+      const args = [
         '-w',
         'local',
         '-n',
@@ -122,17 +122,26 @@ describe.each(Object.entries(ways).slice(0, isThorough ? undefined : 1))(
         'partition:isolate-leader',
         '--json',
       ];
-      const { stdout } = await npx(folder, 'run', 'register', ...words, '--nemesis-interval', '2s');
+      const { stdout } = await npx(
+        directory,
+        'run',
+        'register',
+        ...args,
+        '--nemesis-interval',
+        '2s',
+      );
       const json = JSON.parse(stdout) as Results & { path: string };
       expect(json.valid, json.reason).toBe('valid');
-      const charts = join(folder, json.path, 'charts');
+      const charts = join(directory, json.path, 'charts');
       expect(await inkInTitle(join(charts, 'latency-raw.png'))).toBeGreaterThan(1000);
       // Checks in worker threads, which must find their own file.
-      const check = await npx(folder, 'check', json.path, '--threads', '2');
+      const check = await npx(directory, 'check', json.path, '--threads', '2');
       expect(check.stdout).toMatch(/^VALID/);
-      const bin = join(folder, 'node_modules/dtest/bin/dtest.js');
+      const bin = join(directory, 'node_modules/dtest/bin/dtest.js');
       const hardened = ['--disallow-code-generation-from-strings', bin, 'check', json.path];
-      expect((await execa(process.execPath, hardened, { cwd: folder })).stdout).toMatch(/^VALID/);
+      expect((await execa(process.execPath, hardened, { cwd: directory })).stdout).toMatch(
+        /^VALID/,
+      );
     });
 
     it('a program gets the types, and wrong types are compile errors', async () => {
@@ -142,11 +151,11 @@ export const config = defineConfig({ nodes: 3 });
 export const wrong = defineConfig({ nodse: 3 });
 export const model: ReturnType<typeof defineModel> | undefined = undefined;
 `;
-      writeFileSync(join(folder, 'program.ts'), program);
+      writeFileSync(join(directory, 'program.ts'), program);
       const flags = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2024'];
       const tsc = join(root, 'node_modules/typescript/bin/tsc');
       const compile = [tsc, ...flags, 'program.ts'];
-      const { stdout } = await execa(process.execPath, compile, { cwd: folder, reject: false });
+      const { stdout } = await execa(process.execPath, compile, { cwd: directory, reject: false });
       expect(stdout).toBe('');
     });
   },
@@ -158,7 +167,7 @@ describe('every command and entry point of the tarball', () => {
   const commandsRun = new Set<string>();
 
   beforeAll(async () => {
-    cwd = await emptyFolder('commands');
+    cwd = await emptyDirectory('commands');
     await install(cwd, tarball);
     for (const name of ['models', 'protocol', 'seats']) {
       cpSync(join(root, 'examples', name), join(cwd, name), { recursive: true });
@@ -183,23 +192,23 @@ describe('every command and entry point of the tarball', () => {
     exitCodes: readonly number[] = [0],
     variables = {},
   ): Promise<string> {
-    const words = line.split(' ');
+    const args = line.split(' ');
     const env = { NODE_OPTIONS: `--require "${join(cwd, 'log-loads.cjs')}"`, ...variables };
-    const { exitCode, stdout, stderr } = await user.run('node', [bin, ...words], { cwd, env });
+    const { exitCode, stdout, stderr } = await user.run('node', [bin, ...args], { cwd, env });
     expect(exitCodes, `${line}\n${stdout}\n${stderr}`).toContain(exitCode);
-    commandsRun.add(words[0] ?? '');
+    commandsRun.add(args[0] ?? '');
     return stdout;
   }
 
   /** Starts a command that runs until the end of the test. */
   function startInBackground(line: string) {
-    const words = line.split(' ');
-    const running = execa(process.execPath, [bin, ...words], { cwd, reject: false });
+    const args = line.split(' ');
+    const running = execa(process.execPath, [bin, ...args], { cwd, reject: false });
     onTestFinished(async () => {
       running.kill();
       await running;
     });
-    commandsRun.add(words[0] ?? '');
+    commandsRun.add(args[0] ?? '');
     return running;
   }
 
@@ -350,12 +359,12 @@ function toJsonLines(events: readonly object[]): string {
 
 describe('installed without what is optional', () => {
   it('dtest runs, and reports that it rendered no charts', async () => {
-    const folder = await emptyFolder('no pictures');
-    await install(folder, '--omit=optional', tarball);
-    const run = await npx(folder, 'run', 'register', '-w', 'sim', '-t', '5s', '--seed', '1');
+    const directory = await emptyDirectory('no pictures');
+    await install(directory, '--omit=optional', tarball);
+    const run = await npx(directory, 'run', 'register', '-w', 'sim', '-t', '5s', '--seed', '1');
     expect(run.exitCode, run.stderr).toBe(0);
     expect(run.stdout).toContain('the report "charts" could not be rendered');
-    expect(readFileSync(join(folder, 'store/latest/report.html'), 'utf8')).toContain('<canvas>');
+    expect(readFileSync(join(directory, 'store/latest/report.html'), 'utf8')).toContain('<canvas>');
   });
 });
 
@@ -365,11 +374,13 @@ describe.runIf(isThorough)('with an unsupported Node.js version', () => {
   it.runIf(platform === 'linux-x64').each(['0.12.18', '8.16.2', '20.20.2'])(
     'dtest prints one line on %s, and exits with code 255',
     async (version) => {
-      const folder = await emptyFolder(`node ${version}`);
-      await install(folder, `node-${platform}@${version}`);
-      cpSync(join(root, 'bin'), join(folder, 'bin'), { recursive: true });
-      const node = join(folder, `node_modules/node-${platform}/bin/node`);
-      const ended = await user.run(node, [join(folder, 'bin/dtest.js'), 'run'], { cwd: folder });
+      const directory = await emptyDirectory(`node ${version}`);
+      await install(directory, `node-${platform}@${version}`);
+      cpSync(join(root, 'bin'), join(directory, 'bin'), { recursive: true });
+      const node = join(directory, `node_modules/node-${platform}/bin/node`);
+      const ended = await user.run(node, [join(directory, 'bin/dtest.js'), 'run'], {
+        cwd: directory,
+      });
       const says = `dtest: expected Node.js 24 or newer, got ${version};`;
       expect(ended).toMatchObject({ exitCode: 255, stdout: '' });
       expect(ended.stderr).toMatch(new RegExp(`^${says}[^\\n]+$`));
@@ -379,11 +390,14 @@ describe.runIf(isThorough)('with an unsupported Node.js version', () => {
 
 describe.runIf(isThorough)("installed with Yarn's Plug'n'Play", () => {
   it('dtest runs nodes that sync their logs, and renders its reports', async () => {
-    const [tools, folder] = [await emptyFolder('yarn'), await emptyFolder('plug and play')];
+    const [tools, directory] = [
+      await emptyDirectory('yarn'),
+      await emptyDirectory('plug and play'),
+    ];
     await install(tools, '@yarnpkg/cli-dist@4.19.0');
-    writeFileSync(join(folder, 'package.json'), '{}');
-    writeFileSync(join(folder, 'yarn.lock'), '');
-    await user.owns(folder);
+    writeFileSync(join(directory, 'package.json'), '{}');
+    writeFileSync(join(directory, 'yarn.lock'), '');
+    await user.owns(directory);
     const registry = await user.run('npm', ['config', 'get', 'registry'], { cwd: tools });
     const env = {
       YARN_ENABLE_TELEMETRY: '0',
@@ -391,12 +405,12 @@ describe.runIf(isThorough)("installed with Yarn's Plug'n'Play", () => {
       YARN_NPM_REGISTRY_SERVER: registry.stdout,
     };
     const yarn = (...args: readonly string[]) =>
-      user.run(join(tools, 'node_modules/.bin/yarn'), args, { cwd: folder, env });
+      user.run(join(tools, 'node_modules/.bin/yarn'), args, { cwd: directory, env });
     const added = await yarn('add', `dtest@${tarball}`);
     expect(added.exitCode, added.stdout).toBe(0);
     const run = await yarn(...'dtest run -w local -n 1 -t 1s --rate 50 --nemesis none'.split(' '));
     expect(run.exitCode, run.stderr).toBe(0);
-    const latest = join(folder, 'store/latest');
+    const latest = join(directory, 'store/latest');
     expect(await inkInTitle(join(latest, 'charts/latency-raw.png'))).toBeGreaterThan(1000);
     expect(readFileSync(join(latest, 'report.html'), 'utf8')).toContain('<canvas>');
   });

@@ -10,13 +10,13 @@ import {
 import { readEntry } from './serve/server/entry.ts';
 import { inProcess } from './testing/in-process.ts';
 
-const folder = realpathSync(mkdtempSync(join(tmpdir(), 'dtest-killed-')));
-const dtest = (...words: readonly string[]) => inProcess(folder, words);
+const directory = realpathSync(mkdtempSync(join(tmpdir(), 'dtest-killed-')));
+const dtest = (...args: readonly string[]) => inProcess(directory, args);
 let staging: StagingCluster;
 
 beforeAll(async () => {
   staging = await startStagingCluster();
-  writeFileSync(join(folder, 'staging.system.mts'), staging.systemSource);
+  writeFileSync(join(directory, 'staging.system.mts'), staging.systemSource);
   const program = `import { mkdirSync } from 'node:fs';
 import { run } from ${JSON.stringify(join(import.meta.dirname, '../index.ts'))};
 const [store, event] = process.argv.slice(2);
@@ -26,25 +26,25 @@ const onProgress = ({ phase, ok }) => {
 };
 const options = { system: './staging.system.mts', nemesis: 'none', rate: 100, time: '1s' };
 process.exitCode = (await run({ ...options, store, onProgress })).exitCode;`;
-  writeFileSync(join(folder, 'run.mjs'), program);
+  writeFileSync(join(directory, 'run.mjs'), program);
 });
 afterAll(async () => {
   await staging[Symbol.asyncDispose]();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 /** Starts a run that would be valid, and that kills itself in the phase `event`. */
 async function runUntil(event: string) {
-  const options = { cwd: folder, reject: false, env: { XDG_STATE_HOME: folder } };
+  const options = { cwd: directory, reject: false, env: { XDG_STATE_HOME: directory } };
   const ended = await execa(process.execPath, ['run.mjs', event, event], options);
   const { signal, stderr, exitCode } = ended;
-  return { signal, stderr, exitCode, path: realpathSync(join(folder, event, 'latest')) };
+  return { signal, stderr, exitCode, path: realpathSync(join(directory, event, 'latest')) };
 }
 
 async function expectNoCommandToPass(path: string): Promise<void> {
   const checked = await dtest('check', path, '--junit', 'junit.xml');
   expect(checked.exitCode, checked.stdout + checked.stderr).toBe(2);
-  expect(readFileSync(join(folder, 'junit.xml'), 'utf8')).toContain('<failure');
+  expect(readFileSync(join(directory, 'junit.xml'), 'utf8')).toContain('<failure');
   expect((await dtest('compare', path, path)).exitCode).toBe(254);
   expect((await readEntry(path, Date.now()))?.valid).not.toBe('valid');
 }
@@ -82,7 +82,7 @@ it('a valid run whose verdict cannot be saved exits with code 255', async () => 
 });
 
 it('every command exits with an error if a requested file cannot be written', async () => {
-  writeFileSync(join(folder, 'file'), '');
+  writeFileSync(join(directory, 'file'), '');
   const small = ['--time', '1s', '--rate', '50', '--nodes', '3', '--nemesis', 'none'];
   const campaign = [
     'campaign',
@@ -96,19 +96,19 @@ it('every command exits with an error if a requested file cannot be written', as
     'off',
     ...small,
   ];
-  for (const words of [
+  for (const args of [
     ['run', '--world', 'sim', ...small],
     ['check', 'store/latest'],
     ['compare', 'latest', 'latest'],
     campaign,
     ['merge', 'store/campaign', '--store', 'merged'],
   ]) {
-    const { exitCode, stderr } = await dtest(...words, '--junit', 'file/junit.xml');
-    expect(exitCode, words[0]).toBe(255);
+    const { exitCode, stderr } = await dtest(...args, '--junit', 'file/junit.xml');
+    expect(exitCode, args[0]).toBe(255);
     expect(stderr).toContain('file/junit.xml could not be written');
   }
   const { path } = JSON.parse((await dtest(...campaign, '--json')).stdout) as { path: string };
-  rmSync(join(folder, path, 'summary.json'));
-  mkdirSync(join(folder, path, 'summary.json'));
+  rmSync(join(directory, path, 'summary.json'));
+  mkdirSync(join(directory, path, 'summary.json'));
   expect((await dtest('campaign', '--resume', path)).exitCode).toBe(255);
 });

@@ -45,13 +45,13 @@ function dependsOnShrinking(command: string, field: string): boolean {
 }
 
 describe('compatibility with dtest 0.1.0', () => {
-  let folder = '';
+  let directory = '';
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'dtest-released-'));
-    cpSync(released, folder, { recursive: true });
+    directory = mkdtempSync(join(tmpdir(), 'dtest-released-'));
+    cpSync(released, directory, { recursive: true });
   });
   afterAll(() => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
 
   it('all exports still exist', () => {
@@ -67,7 +67,10 @@ describe('compatibility with dtest 0.1.0', () => {
   });
 
   it.each(promises.commands)('dtest $words', async ({ words, exitCode, says = '', ...more }) => {
-    const done = await inProcess(join(folder, more.folder ?? '.'), [...words.split(' '), '--json']);
+    const done = await inProcess(join(directory, more.folder ?? '.'), [
+      ...words.split(' '),
+      '--json',
+    ]);
     expect(done.exitCode, done.stderr).toBe(exitCode);
     const printed = JSON.parse(done.stdout) as unknown;
     expect(JSON.stringify(printed)).toContain(says);

@@ -37,7 +37,7 @@ const payloads = ['./evil$(touch ran).ts', 'maelstrom:touch ran'] as const;
 const originals = { run: '', simulation: '', campaign: '', benchmark: join(root, 'benchmark') };
 let staging: StagingCluster;
 
-const dtest = (...words: readonly string[]) => inProcess(project, words);
+const dtest = (...args: readonly string[]) => inProcess(project, args);
 
 async function save(line: string): Promise<string> {
   const { stdout, stderr, exitCode } = await dtest(...line.split(' '), '--json');
@@ -189,9 +189,9 @@ it.for([
           where = path;
           return text.startsWith('dtest ') ? `${text} ${payload}` : payload;
         });
-        for (const words of lines) {
-          pasteCommands((await dtest(...words, download)).stdout);
-          expect(existsSync(marker), `dtest ${words[0]} with ${payload} in ${where}`).toBe(false);
+        for (const args of lines) {
+          pasteCommands((await dtest(...args, download)).stdout);
+          expect(existsSync(marker), `dtest ${args[0]} with ${payload} in ${where}`).toBe(false);
         }
         const page = await sendRequest(server.url, `/${download.replace('store', 'run')}`, {});
         expect(page.status).toBe(200);
@@ -229,7 +229,7 @@ describe('a downloaded run', () => {
       settings: {},
     };
     writeFileSync(join(project, download, 'test.json'), JSON.stringify({ ...test, plan }));
-    for (const words of commands.run) await dtest(...words, download);
+    for (const args of commands.run) await dtest(...args, download);
     const refused = await dtest('replay', download);
     expect([refused.exitCode, existsSync(marker)]).toEqual([254, false]);
     expect(refused.stderr).toContain(`add --system '${command}'`);
@@ -269,8 +269,8 @@ it('a downloaded campaign is merged and resumed with the file that the user name
     text.replace('./own.protocol.ts', './store/own.protocol.ts'),
   );
   cpSync(join(project, 'evil.ts'), join(project, 'store/own.protocol.ts'));
-  for (const words of commands.campaign) {
-    const { exitCode, stderr } = await dtest(...words, download, '--system', './own.protocol.ts');
+  for (const args of commands.campaign) {
+    const { exitCode, stderr } = await dtest(...args, download, '--system', './own.protocol.ts');
     expect([exitCode, existsSync(marker)], stderr).toEqual([1, false]);
   }
 });
@@ -299,7 +299,7 @@ it('no command writes through a link that arrived with saved data', async () => 
     link('charts', outside);
     for (const name of files.flatMap((file) => [file, `${file}.tmp`]))
       link(name, join(outside, 'file'));
-    for (const words of lines) await dtest(...words, download);
+    for (const args of lines) await dtest(...args, download);
     if (kind !== 'run') continue;
     writeFileSync(
       join(project, history),
@@ -320,12 +320,12 @@ it('a worker runs no command from the queue', async () => {
     reject: false,
   });
   try {
-    const words = ['--world', 'local', '--nemesis', 'none', '--seeds', '1', '--queue', redis.url];
+    const args = ['--world', 'local', '--nemesis', 'none', '--seeds', '1', '--queue', redis.url];
     const { exitCode, stderr } = await dtest(
       'campaign',
       '--systems',
       `maelstrom:touch ${marker}`,
-      ...words,
+      ...args,
     );
     expect([exitCode, existsSync(marker)]).toEqual([255, false]);
     expect(stderr).toContain('add --system');

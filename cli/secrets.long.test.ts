@@ -91,8 +91,8 @@ function createProject({ onTestFinished }: TestContext, client: string) {
   return {
     cwd,
     read: (path: string) => readFileSync(join(cwd, path), 'utf8'),
-    dtest: async (exitCode: number, ...words: readonly string[]): Promise<string> => {
-      const result = await execa(process.execPath, [bin, ...words], {
+    dtest: async (exitCode: number, ...args: readonly string[]): Promise<string> => {
+      const result = await execa(process.execPath, [bin, ...args], {
         cwd,
         env,
         all: true,

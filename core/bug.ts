@@ -14,9 +14,9 @@ export interface Bug {
   /** What a user would notice. */
   readonly anomaly: string;
   /** The arguments of `dtest run` that are likely to expose the bug: workload, faults, settings. */
-  readonly hunt: readonly string[];
+  readonly reproArgs: readonly string[];
   /** The arguments that expose it without invariants, if clients need more to observe it. */
-  readonly huntFromOutside?: readonly string[];
+  readonly blackBoxReproArgs?: readonly string[];
   /** Why only an invariant can detect it, if that is the case. */
   readonly whyHidden?: string;
   /** Operations that the system offers only with this bug, which implements them incorrectly. */
@@ -24,6 +24,6 @@ export interface Bug {
 }
 
 /** Splits a command line at its spaces. */
-export function splitArguments(hunt: string): readonly string[] {
-  return hunt.split(' ');
+export function splitArguments(reproArgs: string): readonly string[] {
+  return reproArgs.split(' ');
 }

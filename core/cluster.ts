@@ -174,7 +174,7 @@ export const healthyDisk: DiskFault = { slowMs: 0, full: false, failingSyncs: 0 
 
 /** A machine that supports disk faults. */
 export interface DiskControl {
-  setDiskFault(trouble: DiskFault): Promise<void>;
+  setDiskFault(diskFault: DiskFault): Promise<void>;
   /**
    * Flips one bit on the disk; resolves to whether there was one. The process must not be running.
    */
@@ -196,7 +196,7 @@ export interface Administrable {
   administer(
     request: Administration,
     withinMs: number,
-  ): Promise<{ readonly done: boolean; readonly isRefused: boolean; readonly said: string }>;
+  ): Promise<{ readonly done: boolean; readonly isRefused: boolean; readonly response: string }>;
 }
 
 /** A simulated cluster that can be brought to rest, so that its replicas can be compared. */
@@ -274,7 +274,7 @@ export interface ImpairableNetwork {
   /**
    * Counts the messages that impairments have affected since the cluster started, if the world can.
    */
-  flawed?(): Promise<ImpairmentCounts>;
+  countImpairments?(): Promise<ImpairmentCounts>;
 }
 
 /** The numbers of messages or packets that each impairment affected. `resets` includes both kinds of closes. */

@@ -9,7 +9,7 @@ export interface Container {
   readonly environment: Readonly<Record<string, string>>;
   readonly user?: string;
   /** The working directory. */
-  readonly folder?: string;
+  readonly cwd?: string;
   readonly mounts?: readonly Mount[];
   /** The health check, in Docker's format. */
   readonly healthCheck?: HealthCheck;

@@ -14,15 +14,15 @@ export function sumTallies(all: readonly Tally[]): Tally {
 
 /** The data volume of a node that is a real process. */
 export interface Storage {
-  /** Why `cutPower` and `trouble` are unsupported here, with the remedy; null if they work. */
-  readonly obstacle: string | null;
+  /** Why `cutPower` and `setDiskFault` are unsupported here, with the remedy; null if they work. */
+  readonly unsupportedReason: string | null;
   /** Kills the node and drops its unsynced writes. With a seed, a random part of them survives. */
   cutPower(tearSeed: number | null): Promise<Tally>;
   /**
    * Replaces the current disk fault, and returns that fault's counters. Healing one may kill the
    * node.
    */
-  trouble(trouble: DiskFault): Promise<Tally>;
+  setDiskFault(diskFault: DiskFault): Promise<Tally>;
   /** Corrupts a file. The node must not be running. Rejects if no file matches. */
   damage(damage: Damage): Promise<{ readonly file: string; readonly bytes: number }>;
   /** Undoes the last damage, unless the file was written since. Resolves with whether it did. */

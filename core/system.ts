@@ -248,7 +248,7 @@ export interface FaultActions {
  */
 export interface AdministrationResult {
   readonly kind: 'done' | 'refused' | 'unknown';
-  readonly said: string;
+  readonly response: string;
 }
 
 /**
@@ -273,7 +273,7 @@ export interface Launch {
   /** Files that are written into the node's `dataDir` before each start, by their paths in it. */
   files?(place: NodeConfig, settings: Settings): Readonly<Record<string, string>>;
   /** The working directory in the `local` world. Default: the node's own directory. */
-  readonly folder?: string;
+  readonly cwd?: string;
   /** Logs that the program writes to files: paths or patterns, relative ones in its `dataDir`. */
   readonly logs?: readonly string[];
   /**
@@ -311,8 +311,8 @@ export interface Launch {
   readonly fixedPorts?: boolean | 'auto';
   /** The first port of each node in the local world. Default: free ports. */
   readonly nodePorts?: readonly number[];
-  /** Each local node runs in its own copy of `folder`. Default: false. */
-  readonly copiesFolder?: boolean;
+  /** Each local node runs in its own copy of `cwd`. Default: false. */
+  readonly copiesDirectory?: boolean;
   /** The local world starts the nodes in order, with this pause after each. Default: all at once. */
   readonly startIntervalMs?: number;
 }

@@ -35,7 +35,7 @@ describe('a cluster', () => {
         await until(
           `${node.id} to hear all others`,
           () => askChatter(node).catch(() => undefined),
-          (said) => Object.values(said?.heard ?? { none: 0 }).every((count) => count > 0),
+          (status) => Object.values(status?.heard ?? { none: 0 }).every((count) => count > 0),
         );
       }
     }

@@ -3,7 +3,15 @@ import type { Container, HealthCheck } from '../core/container.ts';
 
 /** Converts the settings that nodes and companions have in common to Docker API options. */
 export function toCreateOptions(container: Container): Docker.ContainerCreateOptions {
-  const { entrypoint, command, user, folder, healthCheck, stopSignal, platform } = container;
+  const {
+    entrypoint,
+    command,
+    user,
+    cwd: directory,
+    healthCheck,
+    stopSignal,
+    platform,
+  } = container;
   return {
     ...(platform === undefined ? {} : { platform }),
     // The API takes an empty list for "not set", and a list with an empty string for "none".
@@ -12,7 +20,7 @@ export function toCreateOptions(container: Container): Docker.ContainerCreateOpt
       : { Entrypoint: entrypoint.length === 0 ? [''] : [...entrypoint] }),
     ...(command === undefined ? {} : { Cmd: [...command] }),
     ...(user === undefined ? {} : { User: user }),
-    ...(folder === undefined ? {} : { WorkingDir: folder }),
+    ...(directory === undefined ? {} : { WorkingDir: directory }),
     ...(stopSignal === undefined ? {} : { StopSignal: stopSignal }),
     ...(healthCheck === undefined ? {} : { Healthcheck: toHealthConfig(healthCheck) }),
   };

@@ -12,10 +12,10 @@ describe('the Docker endpoint', () => {
 
   const writeContext = (name: string, host: string) => {
     const digest = createHash('sha256').update(name).digest('hex');
-    const folder = join(home, '.docker', 'contexts', 'meta', digest);
-    mkdirSync(folder, { recursive: true });
+    const directory = join(home, '.docker', 'contexts', 'meta', digest);
+    mkdirSync(directory, { recursive: true });
     const meta = { Name: name, Endpoints: { docker: { Host: host } } };
-    writeFileSync(join(folder, 'meta.json'), JSON.stringify(meta));
+    writeFileSync(join(directory, 'meta.json'), JSON.stringify(meta));
   };
   const chooseContext = (name: string) =>
     writeFileSync(join(home, '.docker', 'config.json'), JSON.stringify({ currentContext: name }));

@@ -19,8 +19,8 @@ export function engineHost(
   const chosen =
     environment.DOCKER_CONTEXT ?? getText(readJson(join(config, 'config.json')), 'currentContext');
   if (chosen === undefined || chosen === '' || chosen === 'default') return undefined;
-  const folder = createHash('sha256').update(chosen).digest('hex');
-  const meta = readJson(join(config, 'contexts', 'meta', folder, 'meta.json'));
+  const directory = createHash('sha256').update(chosen).digest('hex');
+  const meta = readJson(join(config, 'contexts', 'meta', directory, 'meta.json'));
   return getText(meta, 'Endpoints', 'docker', 'Host');
 }
 

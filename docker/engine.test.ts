@@ -8,18 +8,18 @@ import { connectEngine, versionProblem, explainConnectError } from './engine.ts'
 import { docker } from './index.ts';
 
 describe('the docker world is unavailable', () => {
-  let folder: string;
+  let directory: string;
   let socket: string;
   let server: Server | undefined;
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'dtest-engine-'));
-    socket = join(folder, 'engine.sock');
+    directory = mkdtempSync(join(tmpdir(), 'dtest-engine-'));
+    socket = join(directory, 'engine.sock');
     vi.stubEnv('DOCKER_HOST', `unix://${socket}`);
   });
   afterEach(() => {
     vi.unstubAllEnvs();
     server?.close();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
 
   const serve = async (answer: (request: string) => string | undefined, delayMs = 0) => {
@@ -71,12 +71,12 @@ describe('the docker world is unavailable', () => {
     await new Promise<void>((resolve) => listening.listen(0, '127.0.0.1', resolve));
     const { port } = listening.address() as AddressInfo;
     const digest = createHash('sha256').update('far').digest('hex');
-    const meta = join(folder, 'contexts', 'meta', digest);
+    const meta = join(directory, 'contexts', 'meta', digest);
     mkdirSync(meta, { recursive: true });
     const context = { Endpoints: { docker: { Host: `ssh://127.0.0.1:${String(port)}` } } };
     writeFileSync(join(meta, 'meta.json'), JSON.stringify(context));
     vi.stubEnv('DOCKER_HOST', '');
-    vi.stubEnv('DOCKER_CONFIG', folder);
+    vi.stubEnv('DOCKER_CONFIG', directory);
     vi.stubEnv('DOCKER_CONTEXT', 'far');
     expect(await docker.unavailable()).toContain('set DOCKER_HOST instead');
     expect(callers).toBe(0);

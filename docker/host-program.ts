@@ -20,18 +20,18 @@ const systemPaths = [
 export function createHostContainer(
   image: string,
   [program = '', ...args]: readonly string[],
-  { folder, searchPath }: { readonly folder: string; readonly searchPath: string },
+  { directory, searchPath }: { readonly directory: string; readonly searchPath: string },
 ): Container {
-  const executable = findProgram(program, folder, searchPath);
+  const executable = findProgram(program, directory, searchPath);
   const wanted = [
     ...systemPaths,
-    folder,
-    ...listAncestors(folder).map((ancestor) => join(ancestor, 'node_modules')),
+    directory,
+    ...listAncestors(directory).map((ancestor) => join(ancestor, 'node_modules')),
     findInstallation(executable),
     findInstallation(realpathSync(executable)),
     // A script that the program runs may be outside the project.
-    ...args.filter((arg) => arg.includes('/') && isFile(resolve(folder, arg))),
-  ].map((path) => resolve(folder, path));
+    ...args.filter((arg) => arg.includes('/') && isFile(resolve(directory, arg))),
+  ].map((path) => resolve(directory, path));
   const paths = [...new Set(wanted)].filter((path) => path !== '/' && existsSync(path));
   const roots = paths.filter(
     (path) => !paths.some((other) => other !== path && containsPath(other, path)),
@@ -42,16 +42,16 @@ export function createHostContainer(
     .filter((path) => !roots.some((root) => containsPath(root, path)));
   return {
     image,
-    folder,
+    cwd: directory,
     user: `${getUserId()}:${getGroupId()}`,
     environment: { PATH: searchPath, HOME: '/tmp' },
     mounts: [...new Set([...roots, ...linkTargets])].map(toReadOnlyMount),
   };
 }
 
-function findProgram(program: string, folder: string, searchPath: string): string {
+function findProgram(program: string, directory: string, searchPath: string): string {
   const directories = program.includes('/') ? [''] : searchPath.split(delimiter);
-  const found = directories.map((each) => resolve(folder, each, program)).find(isExecutable);
+  const found = directories.map((each) => resolve(directory, each, program)).find(isExecutable);
   if (found !== undefined) return found;
   throw new Error(
     `Expected the program "${program}" on this machine, to mount it into the containers, but found none. ` +

@@ -148,7 +148,7 @@ describe('an impaired link', () => {
     expect(all).toHaveLength(count);
     expect(Math.min(...waysMs(all))).toBeLessThan(80);
     const { network } = cluster;
-    const counts = isImpairable(network) ? await network.flawed?.() : undefined;
+    const counts = isImpairable(network) ? await network.countImpairments?.() : undefined;
     expect(counts).toMatchObject({ resets: expect.any(Number) as number });
     expect(counts!.delayed).toBeGreaterThan(count);
     expect(counts!.lost).toBeGreaterThan(20);

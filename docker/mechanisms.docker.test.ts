@@ -60,9 +60,9 @@ describe('holders without a system', () => {
     const network = createPacketNetwork(holders, { impairments });
     const impaired = { from: 'n1', to: 'n3', loss: 0, duplication: 0, slowMs: 0, delayMs: 10 };
     expect(await network.impair([impaired])).toMatchObject({ probes: 6, mechanism: 'netem' });
-    expect(await network.flawed?.()).toEqual({ delayed: 0, lost: 0 });
+    expect(await network.countImpairments?.()).toEqual({ delayed: 0, lost: 0 });
     await inHolder('n1', `echo x > /dev/udp/${holder('n3').address}/9`);
-    expect((await network.flawed?.())?.delayed).toBeGreaterThan(0);
+    expect((await network.countImpairments?.())?.delayed).toBeGreaterThan(0);
     await network.impair([]);
     expect(await inHolder('n1', 'tc qdisc show dev eth0')).not.toContain('htb');
   });
@@ -90,16 +90,16 @@ describe('holders without a system', () => {
     const link = { from: 'n1', to: 'n3' };
     await network.impair([{ ...link, loss: 0, duplication: 0, slowMs: 0, bytesPerSecond: 6000 }]);
     await inHolder('n1', `echo x > /dev/udp/${holder('n3').address}/9`);
-    expect((await network.flawed?.())?.lost).toBeGreaterThan(0);
+    expect((await network.countImpairments?.())?.lost).toBeGreaterThan(0);
     expect(await network.apply({ cut: [link] })).toMatchObject({ probes: 6 });
   });
 
   it('format impairments as valid netem arguments', async () => {
     const impairments = { loss: 0.1, duplication: 0, slowMs: 20, delayMs: 5, correlation: 0.25 };
     const words = formatNetemArgs({ ...impairments, corruption: 0.01, bytesPerSecond: 1000 });
-    const said = await inHolder('n1', `tc qdisc add dev lo root netem ${words} || true`);
+    const output = await inHolder('n1', `tc qdisc add dev lo root netem ${words} || true`);
     // Either it works, or the only error is that the kernel lacks netem.
-    expect(said.trim()).toMatch(/^(Error: Specified qdisc kind is unknown\.)?$/);
+    expect(output.trim()).toMatch(/^(Error: Specified qdisc kind is unknown\.)?$/);
   });
 
   it.each(mechanisms)(

@@ -29,7 +29,7 @@ describe('a node', () => {
     const status = await until(
       'an answer',
       () => askChatter(node).catch(() => undefined),
-      (said) => said !== undefined,
+      (status) => status !== undefined,
     );
     return status!;
   };

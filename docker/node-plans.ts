@@ -39,7 +39,7 @@ export function planNodes(
     const container =
       isHostProgram && roleImage === undefined
         ? createHostContainer(systemImage, launch.command(place, options.settings), {
-            folder: launch.folder ?? process.cwd(),
+            directory: launch.cwd ?? process.cwd(),
             searchPath:
               launch.environment?.(place, options.settings).PATH ?? process.env.PATH ?? '',
           })

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { createTar } from './tar.ts';
 
 it('tar can extract an archive, with modes and arbitrary content', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'dtest-tar-'));
+  const directory = mkdtempSync(join(tmpdir(), 'dtest-tar-'));
   try {
     const long = 'ü'.repeat(700);
     const archive = createTar([
@@ -14,13 +14,13 @@ it('tar can extract an archive, with modes and arbitrary content', () => {
       { path: 'data/empty', mode: 0o600, content: '' },
       { path: 'data/long.txt', mode: 0o644, content: long },
     ]);
-    execFileSync('tar', ['-xp', '--no-same-owner', '-C', folder], { input: archive });
-    expect(readFileSync(join(folder, 'data/long.txt'), 'utf8')).toBe(long);
-    expect(readFileSync(join(folder, 'data/empty'), 'utf8')).toBe('');
-    expect(statSync(join(folder, 'data')).mode & 0o777).toBe(0o777);
-    expect(statSync(join(folder, 'data/empty')).mode & 0o777).toBe(0o600);
+    execFileSync('tar', ['-xp', '--no-same-owner', '-C', directory], { input: archive });
+    expect(readFileSync(join(directory, 'data/long.txt'), 'utf8')).toBe(long);
+    expect(readFileSync(join(directory, 'data/empty'), 'utf8')).toBe('');
+    expect(statSync(join(directory, 'data')).mode & 0o777).toBe(0o777);
+    expect(statSync(join(directory, 'data/empty')).mode & 0o777).toBe(0o600);
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 });
 

@@ -66,9 +66,9 @@ export const corrupt: Nemesis = {
 };
 
 function chooseLast(variant: string, context: FaultContext): readonly NodeId[] | null {
-  const { nodes, afflicted, maxAfflicted, rng } = context;
-  const minority = nodes.slice(nodes.length - maxAfflicted);
-  const healthy = minority.filter((node) => !afflicted.has(node));
-  if (healthy.length === 0 || afflicted.size + healthy.length > maxAfflicted) return null;
+  const { nodes, afflicted: faulted, maxAfflicted: maxFaulted, rng } = context;
+  const minority = nodes.slice(nodes.length - maxFaulted);
+  const healthy = minority.filter((node) => !faulted.has(node));
+  if (healthy.length === 0 || faulted.size + healthy.length > maxFaulted) return null;
   return variant === 'minority' ? healthy : [rng.pick(healthy)];
 }

@@ -42,19 +42,20 @@ export const disk: Nemesis = {
   choose(variant, context) {
     const targets = chooseOne(context);
     if (targets === null) return null;
-    const trouble = faultsByVariant[variant]?.(chooseAmount(context, [50, 200, 1000]));
-    if (trouble === undefined) throw new Error(`expected a variant of disk, got ${variant}`);
+    const diskFault = faultsByVariant[variant]?.(chooseAmount(context, [50, 200, 1000]));
+    if (diskFault === undefined) throw new Error(`expected a variant of disk, got ${variant}`);
     const summary = `disk of ${targets.join(', ')}: ${variant}`;
-    return { kind: 'disk', variant, targets, summary, data: { trouble: { ...trouble } } };
+    return { kind: 'disk', variant, targets, summary, data: { trouble: { ...diskFault } } };
   },
   async inject({ targets, data }, cluster) {
-    const trouble = data.trouble as unknown as DiskFault;
+    const diskFault = data.trouble as unknown as DiskFault;
     if (isReal(cluster)) {
       const hasData = await hasStoredData(cluster, targets);
-      for (const { storage } of requireStorage(cluster, targets)) await storage.trouble(trouble);
+      for (const { storage } of requireStorage(cluster, targets))
+        await storage.setDiskFault(diskFault);
       return { ...data, hasData };
     }
-    for (const node of requireDiskControl(cluster, targets)) await node.setDiskFault(trouble);
+    for (const node of requireDiskControl(cluster, targets)) await node.setDiskFault(diskFault);
     return data;
   },
   async heal({ targets }, cluster) {
@@ -77,7 +78,7 @@ const faultsByVariant: Readonly<Record<string, (slowMs: number) => DiskFault>> =
 async function healReal(cluster: FaultCluster, targets: readonly NodeId[]): Promise<JsonObject> {
   const nodes = requireStorage(cluster, targets);
   const endedNodes = nodes.length - (await countRunning(nodes));
-  const tallies = await Promise.all(nodes.map(({ storage }) => storage.trouble(healthyDisk)));
+  const tallies = await Promise.all(nodes.map(({ storage }) => storage.setDiskFault(healthyDisk)));
   await startNodes(cluster, targets);
   return { healthy: targets, ...tallyEvidence(cluster, { endedNodes }, ...tallies) };
 }

@@ -17,12 +17,12 @@ export function chooseChange(variant: string, observed: FaultContext): Fault | n
 
 /** Removes members. With `swap`, the nodes that are not members replace them. */
 function chooseLeaving(variant: string, context: FaultContext): Fault | null {
-  const { nodes, leader, members = nodes, afflicted } = context;
+  const { nodes, leader, members = nodes, afflicted: faulted } = context;
   const ofMembers = { ...context, nodes: members };
   const leaving = chooseNodes(variant === 'swap' ? 'minority' : variant, ofMembers);
   if (leaving === null || leaving.length === members.length) return null;
   const joining =
-    variant === 'swap' ? listSpareNodes(context).filter((id) => !afflicted.has(id)) : [];
+    variant === 'swap' ? listSpareNodes(context).filter((id) => !faulted.has(id)) : [];
   const after = [...members.filter((node) => !leaving.includes(node)), ...joining];
   const out = `${formatNodes(leaving, leader)} no longer a member`;
   const summary = joining.length === 0 ? out : `${out}, but ${joining.join(', ')}`;
@@ -36,11 +36,11 @@ function chooseLeaving(variant: string, context: FaultContext): Fault | null {
  * cluster (Raft §6, figure 10).
  */
 function chooseTorn(context: FaultContext): Fault | null {
-  const { nodes, members = nodes, leader = members[0], maxAfflicted, rng } = context;
+  const { nodes, members = nodes, leader = members[0], maxAfflicted: maxFaulted, rng } = context;
   if (leader === undefined || context.afflicted.size > 0) return null;
   const others = rng.shuffle(members.filter((node) => node !== leader));
   const spares = listSpareNodes(context);
-  const joining = spares.length > 0 ? spares : others.slice(0, maxAfflicted - 1);
+  const joining = spares.length > 0 ? spares : others.slice(0, maxFaulted - 1);
   const after = [leader, ...joining];
   if (others.every((node) => after.includes(node))) return null;
   const summary = `cluster split, ${after.join(', ')} told to go on alone`;

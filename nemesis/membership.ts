@@ -49,11 +49,11 @@ export const membership: Nemesis = {
   async heal(fault, cluster) {
     if (['torn', 'halfway'].includes(fault.variant)) await cluster.network.apply({ cut: [] });
     const members = getMembers(fault, 'before');
-    const { done, said } = await changeMembers(cluster, members, healMs);
+    const { done, response } = await changeMembers(cluster, members, healMs);
     if (done) return { members };
     const seconds = healMs / 1000;
     throw new Error(
-      `expected the members to be ${members.join(', ')} again within ${seconds} s, got: ${said}`,
+      `expected the members to be ${members.join(', ')} again within ${seconds} s, got: ${response}`,
     );
   },
 };
@@ -64,10 +64,10 @@ export const membership: Nemesis = {
  */
 export function createEvidence(
   cluster: FaultCluster,
-  { done, isRefused, said }: Awaited<ReturnType<Administer>>,
+  { done, isRefused, response }: Awaited<ReturnType<Administer>>,
 ): JsonObject {
   const tally = { grantedRequests: Number(done), openRequests: Number(!done && !isRefused) };
-  return { done, said, ...tallyEvidence(cluster, tally) };
+  return { done, said: response, ...tallyEvidence(cluster, tally) };
 }
 
 async function churn({ data }: Fault, cluster: FaultCluster): Promise<JsonObject> {
@@ -80,7 +80,7 @@ async function churn({ data }: Fault, cluster: FaultCluster): Promise<JsonObject
   return createEvidence(cluster, {
     done: granted > 0,
     isRefused: answers.every(({ isRefused }) => isRefused),
-    said: `${granted} of ${answers.length} were granted in time`,
+    response: `${granted} of ${answers.length} were granted in time`,
   });
 }
 

@@ -39,11 +39,11 @@ describe.each(shapes)('$name', ({ nemesis, variant }) => {
   it.runIf(sparesQuorum)('always leaves a quorum unaffected', () => {
     fc.assert(
       fc.property(fc.nat(), fc.integer({ min: 3, max: 9 }), fc.nat(4), (seed, count, held) => {
-        const afflicted = new Set(rngOf(seed).shuffle(nodeIds(count)).slice(0, held));
-        const given = context(count, { afflicted }, seed);
+        const faulted = new Set(rngOf(seed).shuffle(nodeIds(count)).slice(0, held));
+        const given = context(count, { afflicted: faulted }, seed);
         const fault = nemesis.choose(variant, given);
         if (fault === null) return;
-        const all = new Set([...afflicted, ...fault.targets]);
+        const all = new Set([...faulted, ...fault.targets]);
         if (fault.targets.length > 0) expect(all.size).toBeLessThanOrEqual(given.maxAfflicted);
         expect(fault).toMatchObject({ kind: nemesis.name, variant });
         expect(fault.summary).not.toBe('');
@@ -111,8 +111,8 @@ describe('membership', () => {
 });
 
 describe('transfer', () => {
-  const successor = (variant: string, afflicted: readonly string[]): unknown =>
-    nemeses.transfer?.choose(variant, context(3, { afflicted: new Set(afflicted) }))?.data.to;
+  const successor = (variant: string, faulted: readonly string[]): unknown =>
+    nemeses.transfer?.choose(variant, context(3, { afflicted: new Set(faulted) }))?.data.to;
 
   it('targets a healthy member or a faulted one', () => {
     expect(successor('healthy', ['n2'])).toBe('n3');

@@ -69,16 +69,16 @@ const choosersByVariant: Readonly<Record<string, ChoosePartition>> = {
    * minority.
    */
   majority: (context) => {
-    const { nodes, afflicted, named, maxAfflicted, rng } = context;
+    const { nodes, afflicted: faulted, named, maxAfflicted: maxFaulted, rng } = context;
     if (named !== undefined) return split(named, without(named, nodes));
     const order = rng.shuffle(nodes);
     const sorted = [
-      ...order.filter((node) => afflicted.has(node)),
-      ...order.filter((node) => !afflicted.has(node)),
+      ...order.filter((node) => faulted.has(node)),
+      ...order.filter((node) => !faulted.has(node)),
     ];
-    const minority = sorted.slice(0, maxAfflicted);
-    const others = [...sorted.slice(maxAfflicted), ...(context.otherNodes ?? [])];
-    return minority.length < afflicted.size || others.length === 0 ? null : split(minority, others);
+    const minority = sorted.slice(0, maxFaulted);
+    const others = [...sorted.slice(maxFaulted), ...(context.otherNodes ?? [])];
+    return minority.length < faulted.size || others.length === 0 ? null : split(minority, others);
   },
 
   /** Two halves that are connected only through one node. */
@@ -168,8 +168,8 @@ function bridge(variant: string, { nodes, rng }: FaultContext): Fault | null {
 }
 
 function isolate(variant: string, node: NodeId | null, context: FaultContext): Fault | null {
-  const { afflicted, maxAfflicted } = context;
-  if (node === null || new Set([...afflicted, node]).size > maxAfflicted) return null;
+  const { afflicted: faulted, maxAfflicted: maxFaulted } = context;
+  if (node === null || new Set([...faulted, node]).size > maxFaulted) return null;
   const others = without([node], listLinkedNodes(context));
   return partitionFault({
     variant,
@@ -194,9 +194,9 @@ function without(left: readonly NodeId[], nodes: readonly NodeId[]): readonly No
 }
 
 function pickHealthy(context: FaultContext): NodeId | null {
-  const { nodes, afflicted, maxAfflicted, rng, named = nodes } = context;
-  const healthy = named.filter((node) => !afflicted.has(node));
-  return healthy.length === 0 || afflicted.size >= maxAfflicted ? null : rng.pick(healthy);
+  const { nodes, afflicted: faulted, maxAfflicted: maxFaulted, rng, named = nodes } = context;
+  const healthy = named.filter((node) => !faulted.has(node));
+  return healthy.length === 0 || faulted.size >= maxFaulted ? null : rng.pick(healthy);
 }
 
 function linksBetween(left: readonly NodeId[], right: readonly NodeId[]): Link[] {

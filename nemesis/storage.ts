@@ -24,7 +24,7 @@ export function requireStorage(
 /** Returns why a real cluster does not support power loss and disk faults, or null if it does. */
 export function explainNoDiskFaults(cluster: FaultCluster): string | null {
   if (!allNodesHave(cluster, 'storage')) return `the ${cluster.world} world cannot access disks`;
-  return cluster.nodes.flatMap(({ storage }) => storage?.obstacle ?? [])[0] ?? null;
+  return cluster.nodes.flatMap(({ storage }) => storage?.unsupportedReason ?? [])[0] ?? null;
 }
 
 /** Whether any target has data in its data directory. Otherwise a disk fault has no effect. */

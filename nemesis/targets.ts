@@ -34,9 +34,16 @@ export function chooseOne(context: FaultContext): readonly NodeId[] | null {
  * Returns null if no node is available.
  */
 export function chooseNodes(variant: string, context: FaultContext): readonly NodeId[] | null {
-  const { nodes, leader, afflicted, maxAfflicted, rng, named = nodes } = context;
-  const healthy = named.filter((node) => !afflicted.has(node));
-  const room = Math.min(healthy.length, maxAfflicted - afflicted.size);
+  const {
+    nodes,
+    leader,
+    afflicted: faulted,
+    maxAfflicted: maxFaulted,
+    rng,
+    named = nodes,
+  } = context;
+  const healthy = named.filter((node) => !faulted.has(node));
+  const room = Math.min(healthy.length, maxFaulted - faulted.size);
   if (room <= 0) return null;
   switch (variant) {
     case 'one':
@@ -58,11 +65,11 @@ export function chooseNodes(variant: string, context: FaultContext): readonly No
 /** Chooses a node without an active fault, or returns null if there is none. */
 export function chooseHealthy({
   nodes,
-  afflicted,
+  afflicted: faulted,
   rng,
   named = nodes,
 }: FaultContext): NodeId | null {
-  const healthy = named.filter((node) => !afflicted.has(node));
+  const healthy = named.filter((node) => !faulted.has(node));
   return healthy.length === 0 ? null : rng.pick(healthy);
 }
 

@@ -15,8 +15,8 @@ import { sampleRun } from './testing/sample-run.ts';
 import { tracedRun } from './testing/traced-run.ts';
 
 const path = findBrowser();
-const folder = mkdtempSync(join(tmpdir(), 'dtest-report-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'dtest-report-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 describe.skipIf(path === undefined)('report.html in a browser (skipped without Chromium)', () => {
   let browser: Browser;
@@ -28,7 +28,7 @@ describe.skipIf(path === undefined)('report.html in a browser (skipped without C
 
   async function open(run: Run, options: BrowserContextOptions = {}): Promise<WatchedPage> {
     const [artifact] = await html.render(run);
-    const file = join(folder, 'report.html');
+    const file = join(directory, 'report.html');
     writeFileSync(file, artifact!.content);
     const watched = await watchedPage(browser, options);
     await watched.page.goto(pathToFileURL(file).href);

@@ -167,15 +167,16 @@ export function findMembers(statusSample: StatusSample): readonly NodeId[] | und
  * each shard.
  */
 export function isSettled(statusSample: StatusSample): boolean {
-  const said = Object.values(statusSample.statuses);
+  const reported = Object.values(statusSample.statuses);
   if (isSharded(statusSample)) {
     const isUp = (status: NodeStatus | null): boolean =>
       status !== null && status.role !== 'candidate' && status.obstacle === undefined;
-    return said.every(isUp) && [...splitByShard(statusSample).values()].every(isSettled);
+    return reported.every(isUp) && [...splitByShard(statusSample).values()].every(isSettled);
   }
   const serves = (status: NodeStatus | null): boolean => status?.role === 'equal';
   // If no leader is reported, some nodes may serve clients while others redirect them.
-  if (said.some(serves)) return said.every((status) => serves(status) || status?.role === 'other');
+  if (reported.some(serves))
+    return reported.every((status) => serves(status) || status?.role === 'other');
   const leader = findLeader(statusSample);
   const members = findMembers(statusSample);
   // Some nodes report only that they are not the leader.

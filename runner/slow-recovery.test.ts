@@ -1,17 +1,19 @@
 import { expect, it } from 'vitest';
-import { createSearchPlanner } from '../scripts/bugs/hunt.ts';
+import { createSearchPlanner } from '../scripts/bugs/search.ts';
 import { simulate } from '../api/run/simulate.ts';
 
-async function livenessOf(words: string, seed: number) {
-  const plan = createSearchPlanner({ system: 'raft', bug: null, words: words.split(' ') })(seed);
+async function livenessOf(commandLine: string, seed: number) {
+  const plan = createSearchPlanner({ system: 'raft', bug: null, words: commandLine.split(' ') })(
+    seed,
+  );
   const { parts = [] } = (await simulate(plan)).results.verdict;
   return parts.find(({ checker }) => checker === 'liveness')?.valid;
 }
 
 it('a cluster is not reported as stuck because its links keep losing heartbeats', async () => {
-  const words =
+  const commandLine =
     'register --nodes 3 --concurrency 30 --rate 100 --time 10s --keys 1 --timeout 200ms --nemesis partition:isolate-leader,partition:bridge,partition:ring,power,flaky:loss,flaky:duplication,flaky:slow,transfer:healthy --nemesis-interval 500ms --set sessions=on --set requestTimeoutMs=500 --set snapshotEntries=10 --set reads=lease --set electionMs=100 --set maxBatch=1 --set snapshotChunk=100 --set electionSpreadMs=20 --set preVote=off --set keepEntries=1 --set maxInflight=1';
-  expect(await livenessOf(words, 216)).toBe('valid');
+  expect(await livenessOf(commandLine, 216)).toBe('valid');
 });
 
 it('a cluster is not reported as stuck because the client timeout is below its latency', async () => {
@@ -21,7 +23,7 @@ it('a cluster is not reported as stuck because the client timeout is below its l
 it.each([1, 2, 3, 4])(
   "a cluster is not reported as stuck because a lock's first client is bound to a follower (seed %i)",
   async (seed) => {
-    const words = 'lock -n 3 -c 3 --time 1s --forward off --nemesis none';
-    expect(await livenessOf(words, seed)).toBe('valid');
+    const commandLine = 'lock -n 3 -c 3 --time 1s --forward off --nemesis none';
+    expect(await livenessOf(commandLine, seed)).toBe('valid');
   },
 );

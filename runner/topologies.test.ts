@@ -309,7 +309,7 @@ it('`unreachable` hits only nodes that clients talk to', () => {
   ];
   const observer = { leaders: () => [], countShards: () => 0 } as unknown as Observer;
   const planned = { kind: 'unreachable', variant: 'one', atMs: 0, durationMs: 1, draw: 1 };
-  const options = { nodes: ['n1', 'n2', 'n3'], roles, afflicted: new Set<string>(), observer };
+  const options = { nodes: ['n1', 'n2', 'n3'], roles, faulted: new Set<string>(), observer };
   const scopes = listFaultScopes(planned, unreachable, options);
   expect(scopes.map(({ nodes }) => nodes)).toEqual([['n2', 'n3']]);
 });

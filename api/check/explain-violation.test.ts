@@ -14,12 +14,12 @@ import { checkFiles } from '../../cli/check/check-files.ts';
 import { checkFlagsFor, filesOf } from '../../cli/testing/check-flags-for.ts';
 import { formatEvidenceLines } from '../../cli/check/evidence-lines.ts';
 
-let folder = '';
+let directory = '';
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'dtest-retell-'));
+  directory = mkdtempSync(join(tmpdir(), 'dtest-retell-'));
 });
 afterAll(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const stale = brief(`
@@ -48,12 +48,12 @@ const events: readonly OpEvent[] = [
 ].map((event, index) => ({ ...event, index, timeNs: index * 1e6 }));
 
 function file(all: readonly OpEvent[]): string {
-  const path = join(folder, 'history.jsonl');
+  const path = join(directory, 'history.jsonl');
   writeFileSync(path, all.map((event) => `${JSON.stringify(event)}\n`).join(''));
   return path;
 }
 
-async function judged(all: readonly OpEvent[], stream: boolean): Promise<Verdict | undefined> {
+async function checkWith(all: readonly OpEvent[], stream: boolean): Promise<Verdict | undefined> {
   const outcome = await checkFiles([file(all)], checkFlagsFor({ stream }));
   return filesOf(outcome)[0]?.verdict;
 }
@@ -63,7 +63,7 @@ describe('a violation found while streaming', () => {
     ['of one key among others', events],
     ['without keys', stale],
   ])('is reported as if the file had been checked in memory, %s', async (_, all) => {
-    const [whole, streamed] = [await judged(all, false), await judged(all, true)];
+    const [whole, streamed] = [await checkWith(all, false), await checkWith(all, true)];
     expect(whole?.valid).toBe('invalid');
     expect(streamed?.valid).toBe('invalid');
     const first = (verdict?: Verdict) => (verdict?.details?.failures as unknown[])[0];

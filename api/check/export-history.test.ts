@@ -13,12 +13,12 @@ import { exportHistory } from './export-history.ts';
 import { UsageError } from '../failure.ts';
 import { checkFlagsFor, filesOf } from '../../cli/testing/check-flags-for.ts';
 
-let folder = '';
+let directory = '';
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'dtest-export-'));
+  directory = mkdtempSync(join(tmpdir(), 'dtest-export-'));
 });
 afterAll(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const reading = { format: undefined, keyed: 'auto' } as const;
@@ -49,8 +49,8 @@ describe.each(['edn', 'jsonl'])('the output of --export %s', (form) => {
   it('has the same verdict, and is unchanged by a second export', async () => {
     const seen = new Set<string>();
     for (let seed = 0; seed < 40; seed++) {
-      const original = join(folder, 'original.jsonl');
-      const [first, second] = [join(folder, 'first'), join(folder, 'second')];
+      const original = join(directory, 'original.jsonl');
+      const [first, second] = [join(directory, 'first'), join(directory, 'second')];
       const events = keyedHistory(seed);
       writeFileSync(original, events.map((event) => `${JSON.stringify(event)}\n`).join(''));
       await exportHistory([original], { ...reading, form, output: first });
@@ -69,7 +69,7 @@ describe('dtest check --export', () => {
   const bin = join(import.meta.dirname, '../../bin/dtest.js');
 
   it('writes only the history to standard output', async () => {
-    const path = join(folder, 'one.jsonl');
+    const path = join(directory, 'one.jsonl');
     writeFileSync(
       path,
       keyedHistory(1)
@@ -90,9 +90,9 @@ describe('dtest check --export', () => {
   });
 
   it('leaves no partial file', async () => {
-    const path = join(folder, 'bad.jsonl');
+    const path = join(directory, 'bad.jsonl');
     writeFileSync(path, '{"process":0,"type":"invoke","f":"read","value":null}\nwhat\n{}\n');
-    const output = join(folder, 'never.edn');
+    const output = join(directory, 'never.edn');
     await expect(exportHistory([path], { ...reading, form: 'edn', output })).rejects.toThrow(
       'bad.jsonl:2: expected an event as one JSON object, got "what"',
     );
@@ -113,8 +113,8 @@ describe('dtest check --export', () => {
       { form: 'edn', output: '/nowhere/x' },
       'expected to write /nowhere/x, but could not',
     ],
-  ])('rejects %j %j', async (words, flags, message) => {
-    const failure = exportHistory(words, { ...reading, ...flags });
+  ])('rejects %j %j', async (args, flags, message) => {
+    const failure = exportHistory(args, { ...reading, ...flags });
     await expect(failure).rejects.toThrow(UsageError);
     await expect(failure).rejects.toThrow(message);
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Plan, Run } from '../../core/run.ts';
 import { formatExplanation } from '../../reports/explanation/text.ts';
-import { listSearches, createSearchPlanner } from '../../scripts/bugs/hunt.ts';
+import { listSearches, createSearchPlanner } from '../../scripts/bugs/search.ts';
 import { simulate } from '../run/simulate.ts';
 import { explainRun } from './explain-run.ts';
 
@@ -21,8 +21,8 @@ function runWithBug(bug: string, seed: number): Promise<Run> {
 
 /** Runs a bug of two-phase commit without invariants, so that the clients see it. */
 function runShards(workload: string, bug: string, flags: string): Promise<Run> {
-  const words = `${workload} --invariants off --nodes 3 --rate 100 ${flags}`.split(' ');
-  return runOf(createSearchPlanner({ system: 'shards', bug, words })(1));
+  const args = `${workload} --invariants off --nodes 3 --rate 100 ${flags}`.split(' ');
+  return runOf(createSearchPlanner({ system: 'shards', bug, words: args })(1));
 }
 
 /** The terminal's text, on one line. */
@@ -77,8 +77,8 @@ describe('the explanation of a simulated run', () => {
   });
 
   it('does not exist for a valid run', async () => {
-    const words = 'register -n 3 --rate 50 --time 1s --nemesis none'.split(' ');
-    const plan = createSearchPlanner({ system: 'raft', bug: null, words })(1);
+    const args = 'register -n 3 --rate 50 --time 1s --nemesis none'.split(' ');
+    const plan = createSearchPlanner({ system: 'raft', bug: null, words: args })(1);
     expect(await explainRun(await runOf(plan))).toBeNull();
   });
 });

@@ -5,7 +5,7 @@ import { findCounterexample } from '../../reports/evidence/witness.ts';
 import { findEvidenceRegions } from '../../reports/operations/evidence-regions.ts';
 import { bundledSystems } from '../../systems/index.ts';
 import { workloads } from '../../workloads/index.ts';
-import { type BugSearch, listSearches, createSearchPlanner } from '../../scripts/bugs/hunt.ts';
+import { type BugSearch, listSearches, createSearchPlanner } from '../../scripts/bugs/search.ts';
 import { simulate } from '../run/simulate.ts';
 import { explainRun } from './explain-run.ts';
 import { expectFaithful } from './testing/expect-faithful.ts';
@@ -20,11 +20,11 @@ function plantBug(system: string, bug: string): BugSearch {
   return listSearches(new RegExp(`^${system} ${bug}$`, 'u'))[0]!;
 }
 
-function withoutInvariants(hunt: BugSearch): BugSearch {
-  return { ...hunt, words: [...hunt.words, '--invariants', 'off'] };
+function withoutInvariants(search: BugSearch): BugSearch {
+  return { ...search, words: [...search.words, '--invariants', 'off'] };
 }
 
-const hunts: readonly BugSearch[] = [
+const searches: readonly BugSearch[] = [
   ...['register', 'kv', 'kv-cas', 'rw', 'append', 'set', 'counter', 'lock', 'lease', 'watch'].map(
     (workload) => loseWrites(workload),
   ),
@@ -49,10 +49,10 @@ const hunts: readonly BugSearch[] = [
 const maxSeeds = 20;
 
 /** The first invalid runs of a seed search. */
-async function findInvalidRuns(hunt: BugSearch, count: number): Promise<Run[]> {
+async function findInvalidRuns(search: BugSearch, count: number): Promise<Run[]> {
   const runs: Run[] = [];
   for (let seed = 1; seed <= maxSeeds * count && runs.length < count; seed++) {
-    const plan = createSearchPlanner(hunt)(seed);
+    const plan = createSearchPlanner(search)(seed);
     const { execution, results } = await simulate(plan);
     if (results.valid !== 'invalid') continue;
     const { history } = execution;
@@ -91,17 +91,16 @@ async function expectOneStory(run: Run): Promise<void> {
 }
 
 describe('headline, evidence and explanation describe the same witness', () => {
-  it.each(hunts.map((hunt) => [hunt.words[0], hunt.bug ?? 'lost writes', hunt] as const))(
-    '%s with %s',
-    async (_workload, _bug, hunt) => {
-      const runs = await findInvalidRuns(hunt, tries(5));
-      expect(runs).not.toEqual([]);
-      for (const run of runs) await expectOneStory(run);
-    },
-  );
+  it.each(
+    searches.map((search) => [search.words[0], search.bug ?? 'lost writes', search] as const),
+  )('%s with %s', async (_workload, _bug, search) => {
+    const runs = await findInvalidRuns(search, tries(5));
+    expect(runs).not.toEqual([]);
+    for (const run of runs) await expectOneStory(run);
+  });
 
   it('is tested for every workload that the simulator can run', () => {
-    const covered = new Set(hunts.map(({ words }) => words[0]));
+    const covered = new Set(searches.map(({ words: args }) => args[0]));
     const simulated = Object.values(bundledSystems).filter(
       ({ simulation: { createProtocol: protocolWith } = {} }) => protocolWith,
     );

@@ -14,8 +14,8 @@ describe('a load balancer', () => {
     ['is not put before what runs already', raft!, 'there', /existing cluster/],
     ['hides nodes from clients that ask all of them', redlock!, 'local', /connects to all nodes/],
   ] as const)('%s', (_, system, world, expected) => {
-    const obstacle = whyNoLoadBalancer(system, world);
-    if (expected === null) expect(obstacle).toBeNull();
-    else expect(obstacle).toMatch(expected);
+    const unsupportedReason = whyNoLoadBalancer(system, world);
+    if (expected === null) expect(unsupportedReason).toBeNull();
+    else expect(unsupportedReason).toMatch(expected);
   });
 });

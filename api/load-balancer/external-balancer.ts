@@ -14,7 +14,7 @@ import { type BalancerProgram, formatAddress } from './programs.ts';
  * last one served the request.
  */
 const supervisor = `
-folder=$1 signal=$2; shift 2
+directory=$1 signal=$2; shift 2
 exec 3<&0
 PATH=$PATH:/usr/sbin "$@" >>backends.log 2>>error.log &
 program=$!
@@ -23,7 +23,7 @@ wait $program
 kill $! 2>/dev/null
 sed 's/.*, //' backends.log | sort | uniq -c
 tail -n 1 error.log >&2
-rm -r "$folder"`;
+rm -r "$directory"`;
 
 const startMs = 30_000;
 

@@ -6,8 +6,8 @@ import { createPlan } from '../run/plan.ts';
 import { simulate } from '../run/simulate.ts';
 import { getBundledParts } from './parts.ts';
 
-async function resultsOf(workload: string, words: string, seed: number) {
-  const options = parseArguments(runOptions, [...smallRunArgs, ...words.split(' ')]);
+async function resultsOf(workload: string, commandLine: string, seed: number) {
+  const options = parseArguments(runOptions, [...smallRunArgs, ...commandLine.split(' ')]);
   const plan = createPlan(getBundledParts(workload, options.system), 'sim', { ...options, seed });
   return (await simulate(plan)).results;
 }
@@ -28,10 +28,10 @@ it.each([
   ['monotonic', 'monotonic', forgetful],
   ['watch', 'watch', forgetful],
   ['lease', 'lock', forgetful],
-])('%s detects a store that loses writes', async (workload, checker, words) => {
+])('%s detects a store that loses writes', async (workload, checker, commandLine) => {
   let isDetected = false;
   for (let seed = 1; seed <= 20 && !isDetected; seed++) {
-    const { parts = [] } = (await resultsOf(workload, words, seed)).verdict;
+    const { parts = [] } = (await resultsOf(workload, commandLine, seed)).verdict;
     isDetected = parts.some((part) => part.checker === checker && part.valid === 'invalid');
   }
   expect(isDetected).toBe(true);

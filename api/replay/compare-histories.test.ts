@@ -6,14 +6,14 @@ import { compareHistories } from './compare-histories.ts';
 
 const made: string[] = [];
 afterAll(() => {
-  for (const folder of made) rmSync(folder, { recursive: true });
+  for (const directory of made) rmSync(directory, { recursive: true });
 });
 
-function folderWith(...lines: readonly string[]): string {
-  const folder = mkdtempSync(join(tmpdir(), 'dtest-histories-'));
-  made.push(folder);
-  writeFileSync(join(folder, 'history.jsonl'), lines.map((line) => `${line}\n`).join(''));
-  return folder;
+function directoryWith(...lines: readonly string[]): string {
+  const directory = mkdtempSync(join(tmpdir(), 'dtest-histories-'));
+  made.push(directory);
+  writeFileSync(join(directory, 'history.jsonl'), lines.map((line) => `${line}\n`).join(''));
+  return directory;
 }
 
 const [invoke, fail, telling, other] = [
@@ -36,5 +36,5 @@ it.each([
   ['another one where it ends before', [invoke, fail], [invoke], 'from line 2'],
   ['another one where it goes on', [invoke], [invoke, telling], 'from line 2'],
 ])('a history is %s', (_, saved, again, words) => {
-  expect(compareHistories(folderWith(...saved), folderWith(...again))).toContain(words);
+  expect(compareHistories(directoryWith(...saved), directoryWith(...again))).toContain(words);
 });

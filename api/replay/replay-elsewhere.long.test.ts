@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { inProcess } from '../../cli/testing/in-process.ts';
 
-let folder = '';
+let directory = '';
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'dtest-elsewhere-'));
+  directory = mkdtempSync(join(tmpdir(), 'dtest-elsewhere-'));
 });
 afterAll(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 interface Json {
@@ -21,16 +21,16 @@ interface Json {
   readonly stats: { readonly counts: { readonly ok: number } };
 }
 
-async function dtest(...words: readonly string[]): Promise<Json> {
-  const { stdout, stderr } = await inProcess(folder, [...words, '--json']);
+async function dtest(...args: readonly string[]): Promise<Json> {
+  const { stdout, stderr } = await inProcess(directory, [...args, '--json']);
   expect(stdout, stderr).not.toBe('');
   return JSON.parse(stdout) as Json;
 }
 
 it('replays a simulated run in the local world and back, and reports what was not carried over', async () => {
   const faults = ['--nemesis', 'kill,power:after-syncing', '--nemesis-interval', '1s'];
-  const words = ['-n', '3', '--rate', '50', '-t', '4s', '--seed', '3', '-w', 'sim', ...faults];
-  const simulated = await dtest('run', 'register', ...words);
+  const args = ['-n', '3', '--rate', '50', '-t', '4s', '--seed', '3', '-w', 'sim', ...faults];
+  const simulated = await dtest('run', 'register', ...args);
   const local = await dtest('replay', simulated.path, '--world', 'local');
   expect(local.notes).toEqual([
     expect.stringMatching(/^not carried over: \d power:after-syncing faults?, which local/),

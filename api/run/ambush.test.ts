@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { createSearchPlanner } from '../../scripts/bugs/hunt.ts';
+import { createSearchPlanner } from '../../scripts/bugs/search.ts';
 import { simulate } from './simulate.ts';
 
 function planFor(shape: string) {
-  const words = `register -n 3 --rate 30 --time 6s --set snapshotEntries=10 --nemesis-interval 700ms --nemesis ambush:${shape},transfer`;
-  return createSearchPlanner({ system: 'raft', bug: null, words: words.split(' ') });
+  const commandLine = `register -n 3 --rate 30 --time 6s --set snapshotEntries=10 --nemesis-interval 700ms --nemesis ambush:${shape},transfer`;
+  return createSearchPlanner({ system: 'raft', bug: null, words: commandLine.split(' ') });
 }
 
 describe.each([
@@ -27,8 +27,8 @@ describe.each([
   });
 
   it('gives the same history when every event waits for pending promises', async () => {
-    const eventsOf = async (isWary: boolean) => [
-      ...(await simulate(planFor(shape)(1), { isWary })).execution.history.events(),
+    const eventsOf = async (isUnoptimized: boolean) => [
+      ...(await simulate(planFor(shape)(1), { isUnoptimized })).execution.history.events(),
     ];
     expect(await eventsOf(true)).toEqual(await eventsOf(false));
   });

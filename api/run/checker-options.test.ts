@@ -11,22 +11,22 @@ import { runOptions } from './options.ts';
 import { createPlan } from './plan.ts';
 import { simulate } from './simulate.ts';
 
-function planBundled(workload: string, words: readonly string[]): Plan {
-  return createPlan(getBundledParts(workload, 'raft'), 'sim', parseArguments(runOptions, words));
+function planBundled(workload: string, args: readonly string[]): Plan {
+  return createPlan(getBundledParts(workload, 'raft'), 'sim', parseArguments(runOptions, args));
 }
 
 async function planCustom(
   checkerOptions: NonNullable<SystemDefinition['checkerOptions']>,
-  words: readonly string[] = [],
+  args: readonly string[] = [],
 ): Promise<Plan> {
   const parts = resolveParts('register', await findSystem({ ...smallKv, checkerOptions }));
-  return createPlan(parts, 'local', parseArguments(runOptions, words));
+  return createPlan(parts, 'local', parseArguments(runOptions, args));
 }
 
 it('stale reads pass only if they are allowed, and the verdict states the guarantee', async () => {
-  const words = ['--reads', 'local', '--nemesis', 'partition', '--invariants', 'off'];
-  const strict = await simulate(smallPlan(1, ...words));
-  const weak = await simulate(smallPlan(1, ...words, '--stale-reads', 'allow'));
+  const args = ['--reads', 'local', '--nemesis', 'partition', '--invariants', 'off'];
+  const strict = await simulate(smallPlan(1, ...args));
+  const weak = await simulate(smallPlan(1, ...args, '--stale-reads', 'allow'));
   expect([strict.results.valid, weak.results.valid]).toEqual(['invalid', 'valid']);
   expect(weak.results.reason).toContain('guarantee checked: stale reads allowed, no lost writes');
 });
@@ -37,8 +37,8 @@ it.each([
   ['lock', '--lease none --reentrant', { lease: 'none', reentrant: true }],
   ['txn-rw-register', '--assume linearizable-keys', { assume: ['linearizable-keys'] }],
   ['bank', '--negative-balances allow --total 7', { negativeBalances: 'allow', total: 7 }],
-])('%s %s is saved in the plan and in its command', (workload, words, expected) => {
-  const plan = planBundled(workload, words.split(' '));
+])('%s %s is saved in the plan and in its command', (workload, commandLine, expected) => {
+  const plan = planBundled(workload, commandLine.split(' '));
   expect(plan.checkerOptions).toEqual(expected);
   const command = formatRunCommand(plan, getBundledParts(workload, 'raft').system);
   expect(planBundled(workload, command.split(' ').slice(3)).checkerOptions).toEqual(expected);
@@ -51,8 +51,8 @@ it.each([
   ['register', '--stale-reads allow --settle soon', '--settle'],
   ['register', '--stale-reads allow --settle none', '--settle'],
   ['register', '--stale-reads allow --fail-fast', 'leave out --fail-fast'],
-])('%s %s is rejected before the run', (workload, words, message) => {
-  expect(() => planBundled(workload, words.split(' '))).toThrow(message);
+])('%s %s is rejected before the run', (workload, commandLine, message) => {
+  expect(() => planBundled(workload, commandLine.split(' '))).toThrow(message);
 });
 
 it('a system states its guarantee, and flags override it', async () => {

@@ -10,9 +10,9 @@ import { run } from '../../index.ts';
 
 const program = resolve(import.meta.dirname, '../../systems/custom/testing/kv-service.ts');
 
-let folder = '';
+let directory = '';
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'dtest-own-docker-'));
+  directory = mkdtempSync(join(tmpdir(), 'dtest-own-docker-'));
   // Any image with Node.js will do.
   const images = await ensureImages(new Docker(), { kind: 'bundled' }, () => undefined);
   const common = [
@@ -29,15 +29,15 @@ beforeAll(async () => {
     service('c', 'environment: { ID: c, PEERS: "a=http://a:8080,b=http://b:8080" }'),
     service('beside', `healthcheck: { test: [CMD, node, -e, "${check}"], interval: 1s }`),
   ];
-  writeFileSync(join(folder, 'compose.yml'), `services:\n${services.join('\n')}\n`);
+  writeFileSync(join(directory, 'compose.yml'), `services:\n${services.join('\n')}\n`);
 });
 afterAll(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 function defineComposed() {
   const { command: _, image: __, env: ___, ...rest } = smallKv;
-  const compose = { file: join(folder, 'compose.yml'), nodes: ['a', 'b', 'c'] };
+  const compose = { file: join(directory, 'compose.yml'), nodes: ['a', 'b', 'c'] };
   return { ...rest, compose, env: { DATA_DIR: '/var/lib/dtest' } };
 }
 
@@ -45,7 +45,7 @@ it('a Compose project is tested under faults', async () => {
   const system = { ...defineComposed(), logs: ['*.jsonl'] };
   const { valid, reason, faults, path } = await run({
     system,
-    store: folder,
+    store: directory,
     world: 'docker',
     nemesis: 'partition',
     nemesisInterval: '2s',
@@ -59,7 +59,7 @@ it('a Compose project is tested under faults', async () => {
 });
 
 it('the default faults restart containers that wrote to their volumes', async () => {
-  const options = { store: folder, world: 'docker', time: '3s', concurrency: 3 } as const;
+  const options = { store: directory, world: 'docker', time: '3s', concurrency: 3 } as const;
   const { valid, reason, verdict } = await run({ ...options, system: defineComposed() });
   expect(valid, reason).toBe('valid');
   const recovery = verdict.parts?.find(({ checker }) => checker === 'recovery');
@@ -70,7 +70,7 @@ it('a custom fault can use every action in containers', async () => {
   const { valid, reason } = await run({
     system: { ...defineComposed(), nemeses: [everyAction] },
     workload: 'rw',
-    store: folder,
+    store: directory,
     world: 'docker',
     nemesis: [{ fault: 'every-action', nodes: ['n2'], for: '200ms' }],
     time: '1s',

@@ -15,8 +15,8 @@ afterAll(() => {
   rmSync(store, { recursive: true });
 });
 
-const folder = resolve(import.meta.dirname, '../../systems/custom/testing');
-const file = join(folder, 'kv.system.ts');
+const directory = resolve(import.meta.dirname, '../../systems/custom/testing');
+const file = join(directory, 'kv.system.ts');
 const calm = { world: 'local', nemesis: 'none', ops: 120, concurrency: 3 } as const;
 
 describe('a custom system', () => {
@@ -38,7 +38,7 @@ describe('a custom system', () => {
         await fetch(`${url}/kv/${key}`, { method: 'PUT', body: JSON.stringify({ value }) });
       },
     };
-    const system = { ...smallKv, folder, client };
+    const system = { ...smallKv, cwd: directory, client };
     const blind = await run({ ...calm, workload: 'rw', system, store });
     expect(blind.valid).toBe('unknown');
     expect(blind.reason).toMatch(
@@ -48,7 +48,7 @@ describe('a custom system', () => {
 
   it('may be passed as a value, with a client in another program', async () => {
     const client = program([process.execPath, 'kv-client.ts']);
-    const system = { ...smallKv, folder, client };
+    const system = { ...smallKv, cwd: directory, client };
     expect((await run({ ...calm, system, store })).valid).toBe('valid');
   });
 

@@ -11,7 +11,7 @@ afterAll(() => {
   rmSync(store, { recursive: true });
 });
 
-const system = { ...smallKv, folder: resolve(import.meta.dirname, '../../systems/custom/testing') };
+const system = { ...smallKv, cwd: resolve(import.meta.dirname, '../../systems/custom/testing') };
 const options = { store, world: 'local', time: '3s', concurrency: 3 } as const;
 
 it.concurrent(

@@ -40,9 +40,11 @@ describe.each(Object.keys(systems))('%s', (system) => {
  * The simulator waits for pending promises only after events that are not marked quiet. These tests
  * also wait after every event, and copy the messages that bundled nodes otherwise share.
  */
-async function differenceOfWary(plan: Plan): Promise<string | null> {
+async function differenceOfUnoptimized(plan: Plan): Promise<string | null> {
   let runs = 0;
-  const { difference } = await runTwice((trace) => simulate(plan, { trace, isWary: runs++ > 0 }));
+  const { difference } = await runTwice((trace) =>
+    simulate(plan, { trace, isUnoptimized: runs++ > 0 }),
+  );
   return difference && formatDifference(difference);
 }
 
@@ -50,14 +52,14 @@ describe('quiet events and shared messages', () => {
   it.each(Object.keys(systems))('of %s do not change the run', async (system) => {
     for (let seed = 1; seed <= tries(10); seed++) {
       const planned = planFor(system, seed, { nemesisInterval: '500ms' });
-      expect(await differenceOfWary(planned), `seed ${seed}`).toBeNull();
+      expect(await differenceOfUnoptimized(planned), `seed ${seed}`).toBeNull();
     }
   });
 
   it('do not change a run that stops at its first invariant violation', async () => {
     const planned = planFor('raft', 1, { bug: 'raft-quorum-half' });
     expect((await simulate(planned)).results.valid).toBe('invalid');
-    expect(await differenceOfWary(planned)).toBeNull();
+    expect(await differenceOfUnoptimized(planned)).toBeNull();
   });
 });
 

@@ -10,12 +10,12 @@ import { run } from '../../index.ts';
 const program = resolve(import.meta.dirname, '../../systems/custom/testing/kv-service.ts');
 const names = ['one', 'three', 'two'] as const;
 const running = new Map<string, ChildProcess>();
-let folder = '';
+let directory = '';
 let ports: readonly number[] = [];
 
 function start(name: string): void {
   const urls = names.map((each, at) => `${each}=http://127.0.0.1:${String(ports[at])}`);
-  const data = join(folder, name);
+  const data = join(directory, name);
   mkdirSync(data, { recursive: true });
   const env = {
     ID: name,
@@ -27,13 +27,13 @@ function start(name: string): void {
 }
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'dtest-existing-'));
+  directory = mkdtempSync(join(tmpdir(), 'dtest-existing-'));
   ports = (await allocateAddresses(names.length)).map(({ port }) => port);
   for (const name of names) start(name);
 });
 afterAll(() => {
   for (const child of running.values()) child.kill('SIGKILL');
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 it("an existing cluster is checked, and its nodes are killed through the user's hooks", async () => {
@@ -51,7 +51,7 @@ it("an existing cluster is checked, and its nodes are killed through the user's 
   };
   const finished = await run({
     system,
-    store: folder,
+    store: directory,
     nemesis: 'kill',
     nemesisInterval: '2s',
     time: '6s',
@@ -63,7 +63,7 @@ it("an existing cluster is checked, and its nodes are killed through the user's 
   expect(finished.stats.counts.ok).toBeGreaterThan(0);
   // The first kill targets the leader, which the service identifies by another name.
   expect(killed[0]).toBe('one');
-  await expect(run({ system, store: folder, nemesis: 'partition' })).rejects.toThrow(
+  await expect(run({ system, store: directory, nemesis: 'partition' })).rejects.toThrow(
     'its file does not say how to cut its links',
   );
 });

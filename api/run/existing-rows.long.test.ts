@@ -23,7 +23,7 @@ function shopWith(rows: readonly number[]) {
   const system = {
     ...smallKv,
     nodes: 1,
-    folder: resolve(import.meta.dirname, '../../systems/custom/testing'),
+    cwd: resolve(import.meta.dirname, '../../systems/custom/testing'),
     env: ({ id, port }: { readonly id: string; readonly port: number }) => {
       return { ID: id, PORT: port, DATA_DIR: data };
     },

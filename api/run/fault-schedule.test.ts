@@ -13,16 +13,16 @@ import { defaultRunOptions } from './options.ts';
 import { createPlan } from './plan.ts';
 import { simulate } from './simulate.ts';
 
-let folder = '';
+let directory = '';
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'dtest-schedule-'));
+  directory = mkdtempSync(join(tmpdir(), 'dtest-schedule-'));
 });
 afterAll(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const fileWith = (text: string, name = 'faults.json'): string => {
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(path, text);
   return path;
 };
@@ -154,7 +154,7 @@ describe('a fault schedule', () => {
   });
 
   it('rejects a missing file or an unknown extension', async () => {
-    await expect(readFaultSchedule(join(folder, 'none.json'))).rejects.toThrow('no such file');
+    await expect(readFaultSchedule(join(directory, 'none.json'))).rejects.toThrow('no such file');
     await expect(readFaultSchedule('faults.yaml')).rejects.toThrow('.json, .ts or .js');
   });
 });

@@ -7,8 +7,8 @@ import { simulate } from './simulate.ts';
 
 it('with invariants off, only clients and observers detect violations, and the command has the flag', async () => {
   const findFailingChecker = async (invariants: string): Promise<string | undefined> => {
-    const words = ['--bug', 'raft-quorum-half', '--nodes', '4', '--invariants', invariants];
-    const { results } = await simulate(smallPlan(3, ...words));
+    const args = ['--bug', 'raft-quorum-half', '--nodes', '4', '--invariants', invariants];
+    const { results } = await simulate(smallPlan(3, ...args));
     return classifyFailure(results.verdict)?.checker;
   };
   expect(await findFailingChecker('on')).toBe('invariants');

@@ -1,13 +1,15 @@
 import { expect, it } from 'vitest';
 import { isFaultEvent } from '../../core/event.ts';
-import { createSearchPlanner } from '../../scripts/bugs/hunt.ts';
+import { createSearchPlanner } from '../../scripts/bugs/search.ts';
 import { simulate } from './simulate.ts';
 
 it.each(['one', 'halfway', 'churn'])(
   'membership:%s heals to all members, however soon the next one follows',
   async (shape) => {
-    const words = `set -n 4 --rate 20 --time 4s --nemesis-interval 200ms --nemesis membership:${shape}`;
-    const plan = createSearchPlanner({ system: 'raft', bug: null, words: words.split(' ') })(1);
+    const commandLine = `set -n 4 --rate 20 --time 4s --nemesis-interval 200ms --nemesis membership:${shape}`;
+    const plan = createSearchPlanner({ system: 'raft', bug: null, words: commandLine.split(' ') })(
+      1,
+    );
     const { results, execution } = await simulate(plan);
     expect(results.valid, results.reason).toBe('valid');
     const ends = [...execution.history.events()]
@@ -21,9 +23,9 @@ it.each(['one', 'halfway', 'churn'])(
 it.each(['raft', 'ring'])(
   'membership heals %s to the initial members, also if no leader is known',
   async (system) => {
-    const words =
+    const commandLine =
       'set -n 5 --set members=n1,n2,n3 --rate 10 --time 4s --nemesis-interval 200ms --nemesis kill:leader,membership:swap';
-    const plan = createSearchPlanner({ system, bug: null, words: words.split(' ') })(1);
+    const plan = createSearchPlanner({ system, bug: null, words: commandLine.split(' ') })(1);
     const { execution } = await simulate(plan);
     const ends = [...execution.history.events()]
       .filter(isFaultEvent)

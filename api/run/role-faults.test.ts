@@ -16,7 +16,7 @@ type Fields = Partial<SystemDefinition<unknown>>;
 function createSystem(fields: Fields) {
   const client = http({ read: 'GET /{key}', write: 'PUT /{key} {value}' });
   const definition = { name: 'shop', image: 'shop', command: 'shop', client, ...fields };
-  return createCustomSystem(definition, { folder: '.' }, null);
+  return createCustomSystem(definition, { directory: '.' }, null);
 }
 
 function plan(fields: Fields, flags: RunFlags = {}, faults?: readonly ScheduledFault[]): Plan {
@@ -111,8 +111,8 @@ describe('a role in a fault', () => {
     [{ nodes: 2 }, {}],
   ])('is reproduced by the printed flags (%#)', (fields, flags) => {
     const first = plan(fields, flags);
-    const words = listRunArguments(first, createSystem(fields));
-    const read = (flag: string) => words.find((_, at) => words[at - 1] === flag);
+    const args = listRunArguments(first, createSystem(fields));
+    const read = (flag: string) => args.find((_, at) => args[at - 1] === flag);
     const again = { nemesis: read('--nemesis'), nemesisInterval: read('--nemesis-interval') };
     expect(first.faults.length).toBeGreaterThan(2);
     expect(plan(fields, again).faults).toEqual(first.faults);

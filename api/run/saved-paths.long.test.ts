@@ -48,8 +48,8 @@ const readSavedTest = (run: string) =>
 beforeAll(async () => {
   staging = await startStagingCluster();
   const ci = createCheckout('ci');
-  const words = 'run -s ./tickets.system.mts --nemesis none --ops 12 --json';
-  const { stdout, stderr, exitCode } = await inProcess(join(ci, 'test'), words.split(' '));
+  const commandLine = 'run -s ./tickets.system.mts --nemesis none --ops 12 --json';
+  const { stdout, stderr, exitCode } = await inProcess(join(ci, 'test'), commandLine.split(' '));
   expect(exitCode, stderr).toBe(1);
   cpSync(resolve(ci, 'test', (JSON.parse(stdout) as { path: string }).path), artifact, {
     recursive: true,

@@ -25,16 +25,16 @@ export interface SimulateOptions {
   readonly watcher?: RunListener;
   readonly trace?: Trace;
   /** See `SimulationOptions`. */
-  readonly isWary?: boolean;
+  readonly isUnoptimized?: boolean;
 }
 
 /** Simulates and checks a plan in memory, for campaigns, shrinking and benchmarks. */
 export async function simulate(
   plan: Plan,
-  { parts, watcher = {}, trace, isWary = false }: SimulateOptions = {},
+  { parts, watcher = {}, trace, isUnoptimized = false }: SimulateOptions = {},
 ): Promise<SimulationResult> {
   const found = parts ?? (await loadParts(plan));
-  const world = createSimulatedWorld({ trace, isWary });
+  const world = createSimulatedWorld({ trace, isUnoptimized });
   const { time, reached } = world;
   const test = createTest(
     { plan, parts: found, world, keep: false },

@@ -222,8 +222,8 @@ describe('a swarm', () => {
       const drawn = createPlan(parts, 'sim', options);
       const variants = drawn.faults.map(({ variant }) => variant);
       expect(variants.join()).not.toMatch(/leader|election|hung-disk|bare-majority/);
-      const [, ...words] = listRunArguments(drawn, parts.system);
-      expect(createPlan(parts, 'sim', parseArguments(runOptions, words))).toEqual(drawn);
+      const [, ...args] = listRunArguments(drawn, parts.system);
+      expect(createPlan(parts, 'sim', parseArguments(runOptions, args))).toEqual(drawn);
     }
   });
 

@@ -11,8 +11,8 @@ export function listUnsupported(
 ): string[] {
   const defaultFaults = plan.nodes === 1 ? ['kill'] : ['partition', 'kill'];
   const faults = defaultFaults.flatMap((fault) => {
-    const obstacle = whyFaultUnsupported(system, fault, plan.world);
-    if (obstacle !== null) return `${fault} (${obstacle})`;
+    const unsupportedReason = whyFaultUnsupported(system, fault, plan.world);
+    if (unsupportedReason !== null) return `${fault} (${unsupportedReason})`;
     // Runs without any fault, or without a restart, already say so.
     const isOmitted =
       plan.nemesis.length > 0 && !plan.nemesis.some((name) => name.startsWith(fault));

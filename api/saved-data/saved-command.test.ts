@@ -4,8 +4,8 @@ import { shellQuote } from '../shell-quote.ts';
 import { quoteSavedCommand } from './saved-command.ts';
 
 it('a command that dtest wrote is unchanged', () => {
-  const words = ['run', '--threshold', 'p99<50ms', '-s', "maelstrom:sh -c 'echo $x'", ''];
-  const command = `dtest ${words.map(shellQuote).join(' ')}`;
+  const args = ['run', '--threshold', 'p99<50ms', '-s', "maelstrom:sh -c 'echo $x'", ''];
+  const command = `dtest ${args.map(shellQuote).join(' ')}`;
   expect(quoteSavedCommand(command)).toBe(command);
 });
 

@@ -10,6 +10,6 @@ const quotedCommand = /^dtest(?: (?:[\w.,:=/%@+-]|'[^'\p{Cc}]*'|\\')+)*$/u;
 export function quoteSavedCommand(saved: unknown): string {
   const text = typeof saved === 'string' ? saved : '';
   if (text === '' || quotedCommand.test(text)) return text;
-  const words = text.split(/[\s\p{Cc}]+/u).filter((word) => word !== '');
-  return ['dtest', ...words.slice(words[0] === 'dtest' ? 1 : 0).map(shellQuote)].join(' ');
+  const args = text.split(/[\s\p{Cc}]+/u).filter((word) => word !== '');
+  return ['dtest', ...args.slice(args[0] === 'dtest' ? 1 : 0).map(shellQuote)].join(' ');
 }

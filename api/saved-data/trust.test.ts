@@ -36,8 +36,8 @@ function write(path: string, content = 'export default {};'): void {
   writeFileSync(join(root, path), content);
 }
 
-function git(...words: readonly string[]): void {
-  execFileSync('git', words, { cwd: join(root, 'app'), stdio: 'ignore' });
+function git(...args: readonly string[]): void {
+  execFileSync('git', args, { cwd: join(root, 'app'), stdio: 'ignore' });
 }
 
 /** Creates the project `app`, whose only file of its own is `test/own.ts`. */

@@ -2,14 +2,14 @@ import { expect, it } from 'vitest';
 import { historyOf } from '../../core/history.ts';
 import { getFailureSignature } from '../../runner/shrink/signature.ts';
 import { lock } from '../../workloads/lock.ts';
-import { createSearchPlanner } from '../../scripts/bugs/hunt.ts';
+import { createSearchPlanner } from '../../scripts/bugs/search.ts';
 import { simulate } from '../run/simulate.ts';
 import { createBudget } from './budget.ts';
 import { searchPlan } from './search-plan.ts';
 
 it('a shrunk bank is still opened, and does not fail without its bug', async () => {
-  const words = 'bank -n 3 --rate 200 --time 500ms --nemesis none'.split(' ');
-  const plan = createSearchPlanner({ system: 'raft', bug: 'client-txn-in-steps', words })(1);
+  const args = 'bank -n 3 --rate 200 --time 500ms --nemesis none'.split(' ');
+  const plan = createSearchPlanner({ system: 'raft', bug: 'client-txn-in-steps', words: args })(1);
   const {
     execution,
     results: { verdict },

@@ -10,13 +10,13 @@ const require = createRequire(import.meta.url);
 const { trySystem } = require('./try-system.ts') as typeof import('./try-system.ts');
 
 async function tryPrimary(environment = '') {
-  const folder = mkdtempSync(join(tmpdir(), 'dtest-calibrate-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(join(tmpdir(), 'dtest-calibrate-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   await using block = await reservePorts(2);
   const [first, second] = block.ports;
-  copyFileSync(join(import.meta.dirname, 'testing/primary.js'), join(folder, 'primary.mjs'));
+  copyFileSync(join(import.meta.dirname, 'testing/primary.js'), join(directory, 'primary.mjs'));
   const start = `${environment}${process.execPath} primary.mjs`;
-  const system = join(folder, 'dtest.system.ts');
+  const system = join(directory, 'dtest.system.ts');
   writeFileSync(
     system,
     `import { defineSystem, tcp } from 'dtest';
@@ -33,11 +33,11 @@ export default defineSystem({
 });`,
   );
   const { findings } = await trySystem({ system, world: 'local', timeout: '10s' });
-  return { findings, folder, first };
+  return { findings, directory, first };
 }
 
 it('proposes the lines with which it read and wrote, and leaves the project as it was', async () => {
-  const { findings, folder, first } = await tryPrimary();
+  const { findings, directory, first } = await tryPrimary();
   expect(findings.flatMap(({ edit }) => edit?.after.trim() ?? [])).toEqual([
     String.raw`write: { request: 'SET {key} {value}', ok: { status: 0, body: /^entry \d+$/ } },`,
     String.raw`read: { request: 'GET {key} -> /holds (\\d+)/', absent: { status: 0, body: /^\d+ is empty$/ } },`,
@@ -47,7 +47,7 @@ it('proposes the lines with which it read and wrote, and leaves the project as i
   );
   expect(others.filter(({ result }) => result !== 'good')).toEqual([]);
   expect(others.map(({ came }) => came)).toContain(`n2: responded "0 NOT_LEADER ${first}"`);
-  expect(readdirSync(folder)).toEqual(['dtest.system.ts', 'primary.mjs']);
+  expect(readdirSync(directory)).toEqual(['dtest.system.ts', 'primary.mjs']);
 });
 
 it('does not call a response a refusal if it has the value, or the write took effect', async () => {
@@ -69,14 +69,14 @@ it('proposes no condition for a response that also follows a dropped write', asy
 
 /** Tries one node through a Bash client. `report` prints its result, given the response in `$r`. */
 async function tryOwnClient(report: string) {
-  const folder = mkdtempSync(join(tmpdir(), 'dtest-calibrate-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(join(tmpdir(), 'dtest-calibrate-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   await using block = await reservePorts(1);
-  copyFileSync(join(import.meta.dirname, 'testing/primary.js'), join(folder, 'primary.mjs'));
+  copyFileSync(join(import.meta.dirname, 'testing/primary.js'), join(directory, 'primary.mjs'));
   const exchange =
     '{ exec 3<>/dev/tcp/127.0.0.1/$1 && echo "$2" >&3 && read -r r <&3; } 2>/dev/null';
-  writeFileSync(join(folder, 'client.sh'), `${exchange}\n${report}\n`);
-  const system = join(folder, 'dtest.system.ts');
+  writeFileSync(join(directory, 'client.sh'), `${exchange}\n${report}\n`);
+  const system = join(directory, 'dtest.system.ts');
   writeFileSync(
     system,
     `import { defineSystem, shell } from 'dtest';

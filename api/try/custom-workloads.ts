@@ -9,7 +9,7 @@ import { planCheckerOptions } from '../run/checker-options.ts';
 import { defaultRunOptions } from '../run/options.ts';
 import { formatRequest, formatOutcome } from './deviation.ts';
 import { type Finding, unknownCause } from './finding.ts';
-import { adviceOnLoss, findRestartObstacle, restartAll } from './restart.ts';
+import { adviceOnLoss, whyRestartUnsupported, restartAll } from './restart.ts';
 import { type Trial, invokeOnce } from './trial.ts';
 
 const operations = 30;
@@ -24,7 +24,7 @@ export async function tryCustomWorkloads(trial: Trial, node: Node): Promise<read
   for (const definition of trial.system.extensions?.workloads ?? []) {
     trial.signal?.throwIfAborted();
     const workload = createCustomWorkload(definition);
-    const canKill = findRestartObstacle(trial) === null;
+    const canKill = whyRestartUnsupported(trial) === null;
     // Without keys, a second attempt would not start from the initial state.
     const isOnce = trial.system.driver.ignoresKeys?.(workload.operations) === true;
     const first = await tryWorkload(trial, node, { workload, isKilled: isOnce && canKill });

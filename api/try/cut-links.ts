@@ -19,9 +19,10 @@ export async function tryLinks(trial: Trial): Promise<readonly Finding[]> {
     did: 'cut all links between the nodes for a moment',
     expected: 'blocked messages',
   };
-  const nemesis = trial.obstacleTo('kill') === null ? 'kill' : 'none';
-  const obstacle = trial.obstacleTo('partition');
-  if (obstacle !== null) return [{ ...common, came: obstacle, result: 'skipped', nemesis }];
+  const nemesis = trial.whyUnsupported('kill') === null ? 'kill' : 'none';
+  const unsupportedReason = trial.whyUnsupported('partition');
+  if (unsupportedReason !== null)
+    return [{ ...common, came: unsupportedReason, result: 'skipped', nemesis }];
   const blocked = await countBlockedMessages(trial);
   const notReady = await whyNotReady(trial);
   if (notReady !== null) {

@@ -15,13 +15,14 @@ export async function tryDeadNode(trial: Trial, serving: Node): Promise<readonly
   const [old, fresh] = [createUpdate(trial, 6), createUpdate(trial, 7)];
   if (old === undefined || fresh === undefined) return [];
   const { op: change } = old;
-  const obstacle = trial.obstacleTo('kill');
+  const unsupportedReason = trial.whyUnsupported('kill');
   const did = `${change} to a dead node`;
   const choosesNodes = trial.system.traits?.asksAllNodes === true;
   const expected = choosesNodes
     ? 'any outcome, since the client chooses its nodes'
     : 'failed or indeterminate, never ok';
-  if (obstacle !== null) return [{ did, came: obstacle, expected, result: 'skipped' }];
+  if (unsupportedReason !== null)
+    return [{ did, came: unsupportedReason, expected, result: 'skipped' }];
   const victim = trial.clientNodes.findLast((node) => node !== serving) ?? serving;
   const outcomes: Outcome[] = [];
   {

@@ -9,10 +9,10 @@ const require = createRequire(import.meta.url);
 const { trySystem } = require('./try-system.ts') as typeof import('./try-system.ts');
 
 async function tryStore(nodes: number, requests: readonly string[]) {
-  const folder = mkdtempSync(join(tmpdir(), 'dtest-json-store-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  copyFileSync(join(import.meta.dirname, 'testing/json-store.js'), join(folder, 'store.mjs'));
-  const system = join(folder, 'dtest.system.ts');
+  const directory = mkdtempSync(join(tmpdir(), 'dtest-json-store-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  copyFileSync(join(import.meta.dirname, 'testing/json-store.js'), join(directory, 'store.mjs'));
+  const system = join(directory, 'dtest.system.ts');
   writeFileSync(
     system,
     `import { defineSystem, http } from 'dtest';

@@ -56,7 +56,7 @@ async function tryReads(
     expected: readsExpectation,
   };
   const missed = responses.filter(({ outcome }) => outcome.phase === 'ok' && !isWritten(outcome));
-  if (missed.length === 0) return [{ ...common, ...judgeRefusals('read', responses) }];
+  if (missed.length === 0) return [{ ...common, ...checkRefusals('read', responses) }];
   const proxies = trial.usesProxies
     ? '. The nodes see the addresses of the link proxies; if they identify each other by address, give them network namespaces (`dtest doctor` says how), or an image and --world docker'
     : '';
@@ -99,7 +99,7 @@ async function tryWrites(trial: Trial, serving: Node, others: readonly Node[]): 
   if (lost.length === 0)
     return {
       ...common,
-      ...judgeRefusals(
+      ...checkRefusals(
         'write',
         results.filter(({ isRefused }) => !isRefused),
       ),
@@ -152,7 +152,7 @@ function describeApplied(applied: readonly Attempt[]): Omit<Finding, 'did' | 'ex
 }
 
 /** A node may refuse an operation, but an error or silence is not a refusal. */
-function judgeRefusals(
+function checkRefusals(
   op: string,
   responses: readonly Attempt[],
 ): Omit<Finding, 'did' | 'came' | 'expected'> {

@@ -12,9 +12,9 @@ import { type Trial, defaultSettleMs, whyNotReady } from './trial.ts';
 type Result = Omit<Finding, 'did' | 'expected'>;
 
 /** Returns why all nodes cannot be restarted, or null. */
-export function findRestartObstacle(trial: Trial): string | null {
+export function whyRestartUnsupported(trial: Trial): string | null {
   const isExcluded = trial.system.traits?.fullRestart === false;
-  return isExcluded ? 'the system sets `fullRestart: false`' : trial.obstacleTo('kill');
+  return isExcluded ? 'the system sets `fullRestart: false`' : trial.whyUnsupported('kill');
 }
 
 /** Checks that an acknowledged update of each workload survives killing and restarting all nodes. */
@@ -31,9 +31,9 @@ export async function tryRestart(
     expected: `that the ${update} is still in effect`,
     ...result,
   });
-  const obstacle = findRestartObstacle(trial);
-  if (obstacle !== null)
-    return workloads.map((each) => describe(each, { came: obstacle, result: 'skipped' }));
+  const unsupportedReason = whyRestartUnsupported(trial);
+  if (unsupportedReason !== null)
+    return workloads.map((each) => describe(each, { came: unsupportedReason, result: 'skipped' }));
   await using sessions = new AsyncDisposableStack();
   const checks = await Promise.all(
     workloads.map(async (each) => {
@@ -140,11 +140,12 @@ export async function startAgain(trial: Trial, nodes: readonly Node[]): Promise<
       trial.signal?.throwIfAborted();
       return messageOf(error);
     }
-    const obstacle = await whyNotReady(trial);
+    const unsupportedReason = await whyNotReady(trial);
     const delayMs = retryDelaysMs[attempt];
-    if (obstacle === null || nodes.length < 2 || delayMs === undefined) return obstacle;
+    if (unsupportedReason === null || nodes.length < 2 || delayMs === undefined)
+      return unsupportedReason;
     const running = await Promise.all(nodes.map((node) => node.isRunning()));
-    if (running.every(Boolean)) return obstacle;
+    if (running.every(Boolean)) return unsupportedReason;
     await trial.clock.sleep(delayMs, trial.signal);
   }
 }
@@ -153,10 +154,10 @@ export const adviceOnRecovery = `${unknownCause}. A node restarts on the files t
 
 export const adviceOnLoss = 'a run that kills nodes may report this as a violation';
 
-function adviseOnLoss({ cluster, obstacleTo }: Trial): string {
+function adviseOnLoss({ cluster, whyUnsupported }: Trial): string {
   const place = cluster.world === 'local' ? '' : '. Only what a node keeps in `dataDir` survives';
   const faults =
-    cluster.nodes.length < 2 || (obstacleTo('partition') ?? obstacleTo('pause')) !== null
+    cluster.nodes.length < 2 || (whyUnsupported('partition') ?? whyUnsupported('pause')) !== null
       ? ''
       : '. If the service is not meant to keep its data, test it with --nemesis partition,pause';
   return `${adviceOnLoss}${place}${faults}`;

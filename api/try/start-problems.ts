@@ -20,9 +20,9 @@ export function adviseOnStartError(message: string): string {
 /** Shows where nodes that did not become ready listen, and what they respond to a read. */
 export async function explainUnreadiness(
   trial: Trial,
-  obstacle: string,
+  problem: string,
 ): Promise<Pick<Finding, 'next' | 'exchanges'>> {
-  if (obstacle.includes('its log:')) return { next: adviseOnStartError(obstacle) };
+  if (problem.includes('its log:')) return { next: adviseOnStartError(problem) };
   const misplaced = await describeMisplacedPorts(trial);
   if (misplaced !== null) return { next: misplaced };
   const readers = trial.system.driver.operations.includes('read') ? trial.clientNodes : [];

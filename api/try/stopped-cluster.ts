@@ -17,7 +17,7 @@ export async function withdrawUnsafeProposals(
 ): Promise<readonly Finding[]> {
   // Other clients get no response from a dead node.
   const runsProgram = trial.system.traits?.startsProcessPerOperation === true;
-  const mayKill = trial.cluster.world !== 'there' && trial.obstacleTo('kill') === null;
+  const mayKill = trial.cluster.world !== 'there' && trial.whyUnsupported('kill') === null;
   if (!runsProgram || !mayKill || findings.every(({ change }) => change === undefined))
     return findings;
   await Promise.all(trial.cluster.nodes.map((each) => each.kill()));

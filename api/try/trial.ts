@@ -23,7 +23,7 @@ export interface Trial {
   /** Whether the system states that a read may miss a recent write. */
   readonly allowsStaleReads: boolean;
   /** Why a fault cannot be injected here, as a clause, or null. */
-  readonly obstacleTo: (fault: string) => string | null;
+  readonly whyUnsupported: (fault: string) => string | null;
   /** Returns an unused key, in the form that workloads use. */
   readonly freshKey: () => Key;
   /** Returns a key far above those of any run, which can be used before any key has been read. */

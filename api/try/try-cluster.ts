@@ -100,8 +100,8 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
       alternatives: [...(await listPortChanges(trial)), ...reordered],
     },
   });
-  const obstacle = await prepareCluster(trial, request);
-  if (obstacle !== null) return await giveUp({ ...start, result: 'wrong', ...obstacle });
+  const problem = await prepareCluster(trial, request);
+  if (problem !== null) return await giveUp({ ...start, result: 'wrong', ...problem });
   const afterMs = Math.round((trial.clock.nowNs() - startedNs) / 1e6);
   const came = `ready after ${afterMs} ms${await describeLeader(trial)}`;
   const ready: Finding = { ...start, came, result: 'good' };
@@ -147,7 +147,7 @@ async function prepareCluster(
   using monitor = monitorStart(trial.cluster.nodes, trial.clock, world.time ? undefined : onNote);
   const onProgress = monitor.update;
   // A command of `setup` may be what makes a node open its port.
-  const isSetupFirst = trial.system.launch.copiesFolder === true;
+  const isSetupFirst = trial.system.launch.copiesDirectory === true;
   const earlyError = isSetupFirst ? await runSetup(trial, onProgress) : null;
   const misplaced = earlyError === null ? await waitForDeclaredPorts(trial) : null;
   if (misplaced !== null) return { came: misplaced };
@@ -253,7 +253,7 @@ function createTrial(request: ClusterTrial, cluster: Cluster): Trial {
         system.traits?.checkerOptions?.({ workload: name, settings })?.staleReads === 'allow',
     ),
     signal,
-    obstacleTo: (fault) =>
+    whyUnsupported: (fault) =>
       whyFaultUnsupported(system, fault, world.name) ??
       (fault === 'kill' ? cluster.restartObstacle : null) ??
       null,

@@ -39,14 +39,14 @@ const tried = (system: SystemDefinition<unknown>): Promise<TryResult> =>
   trySystem({ system, world: 'local', timeout: '10s' });
 
 /** The action of each failed check, with its advice. */
-function troubles({ findings }: TryResult): readonly string[] {
+function listProblems({ findings }: TryResult): readonly string[] {
   const found = findings.filter(({ result }) => result !== 'good');
   return found.map(({ did, next }: Finding) => `${did}: ${next ?? ''}`);
 }
 
 it('finds nothing to fix in a correct definition whose nodes reject the first writes', async () => {
   const result = await tried(copies({ REFUSES: '2' }));
-  expect(troubles(result)).toEqual([]);
+  expect(listProblems(result)).toEqual([]);
   expect([result.valid, result.workloads[0]]).toEqual(['valid', 'register']);
 });
 
@@ -54,7 +54,7 @@ it('distinguishes a client that confuses values, unconnected nodes, and data los
   const swapped = { cas: 'POST /keys/{key} {"from": {to}, "to": {from}}' } as const;
   const result = await tried(copies({ FORGETS: '1', ALONE: '1' }, swapped));
   expect(result.valid).toBe('invalid');
-  expect(troubles(result)).toEqual([
+  expect(listProblems(result)).toEqual([
     expect.stringMatching(/^cas from 1 to 2 when the value is 1.*does not know/),
     expect.stringMatching(/^write 5 through n1, then read through n2.*did not return the value/),
     expect.stringMatching(/^cut all links.*--nemesis kill/),
@@ -97,7 +97,7 @@ it.each([
   ['a file that dtest cannot write', { files: { a: '', 'a/b': '' } }, 'does not know the cause'],
 ])('says what is known about a failed start: %s', async (_, fields, advice) => {
   const result = await tried({ ...copies(), ...fields });
-  expect(troubles(result)).toEqual([expect.stringContaining(advice)]);
+  expect(listProblems(result)).toEqual([expect.stringContaining(advice)]);
 });
 
 it('gives nodes the ports at which they expect each other, unless one is in use', async () => {
@@ -131,10 +131,10 @@ it('accepts a write beside a dead node only from a client that declares that it 
       await fetch(`${nodes[0]?.url}/keys/${key}`, { method: 'PUT', body });
     },
   };
-  expect(troubles(await tried({ ...copies(), client }))).toEqual([
+  expect(listProblems(await tried({ ...copies(), client }))).toEqual([
     expect.stringMatching(/^write to n2, which is dead.*`asksAllNodes: true`/),
   ]);
-  expect(troubles(await tried({ ...copies(), client, asksAllNodes: true }))).toEqual([]);
+  expect(listProblems(await tried({ ...copies(), client, asksAllNodes: true }))).toEqual([]);
 });
 
 /** A queue of one element, and a lock, in the register of a key. Only sequential use is correct. */
@@ -170,7 +170,7 @@ it.concurrent.each([
   ['a service without keys', { client: keyless }, 2],
 ])('checks %s across nodes and after a restart', async (_, fields, count) => {
   const result = await tried({ ...copies(), ...fields });
-  expect(troubles(result)).toEqual([]);
+  expect(listProblems(result)).toEqual([]);
   expect(result.findings.filter(({ did }) => /each node|kill all/.test(did))).toHaveLength(count);
 });
 
@@ -189,5 +189,5 @@ it.concurrent.each([
   ['a service without keys', { client: keyless }, ['rw: write through', 'cut all', 'write, kill']],
 ])('finds unconnected nodes and lost data of %s', async (_, fields, checks) => {
   const result = await tried({ ...copies({ FORGETS: '1', ALONE: '1' }), ...fields });
-  expect(troubles(result)).toEqual(checks.map((did): unknown => expect.stringContaining(did)));
+  expect(listProblems(result)).toEqual(checks.map((did): unknown => expect.stringContaining(did)));
 });

@@ -14,22 +14,22 @@ import { findSystem } from '../registry/find-system.ts';
 const root = resolve(import.meta.dirname, '../..');
 const names = ['one', 'two', 'three'] as const;
 const services: ChildProcess[] = [];
-let folder = '';
+let directory = '';
 let system = '';
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'dtest-owed-'));
+  directory = mkdtempSync(join(tmpdir(), 'dtest-owed-'));
   const ports = (await allocateAddresses(names.length)).map(({ port }) => port);
   const urls = names.map((name, at) => `${name}=http://127.0.0.1:${ports[at]}`);
   for (const [at, name] of names.entries()) {
-    const data = join(folder, name);
+    const data = join(directory, name);
     mkdirSync(data);
     const env = { ID: name, DATA_DIR: data, PORT: String(ports[at]) };
     const PEERS = urls.filter((url) => !url.startsWith(`${name}=`)).join(',');
     const program = join(root, 'systems/custom/testing/kv-service.ts');
     services.push(spawn(process.execPath, [program], { env: { ...env, PEERS }, stdio: 'ignore' }));
   }
-  writeFileSync(join(folder, 'cut'), '0');
-  system = join(folder, 'cluster.system.ts');
+  writeFileSync(join(directory, 'cut'), '0');
+  system = join(directory, 'cluster.system.ts');
   const pids = Object.fromEntries(names.map((name, at) => [name, services[at]!.pid]));
   const at = Object.fromEntries(names.map((name, index) => [name, `127.0.0.1:${ports[index]}`]));
   writeFileSync(
@@ -42,7 +42,7 @@ export default {
   at: ${JSON.stringify(at)},
   pause: ({ name }) => process.kill(pids[name], 'SIGSTOP'),
   resume: ({ name }) => process.kill(pids[name], 'SIGCONT'),
-  cut: (links) => writeFileSync(${JSON.stringify(join(folder, 'cut'))}, String(links.length)),
+  cut: (links) => writeFileSync(${JSON.stringify(join(directory, 'cut'))}, String(links.length)),
   client: http({ read: 'GET /kv/{key} -> value', write: 'PUT /kv/{key} {"value": {value}}' }),
 };
 `,
@@ -50,15 +50,15 @@ export default {
 });
 afterAll(() => {
   for (const service of services) service.kill('SIGKILL');
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
-const cutLinks = (): number => Number(readFileSync(join(folder, 'cut'), 'utf8'));
+const cutLinks = (): number => Number(readFileSync(join(directory, 'cut'), 'utf8'));
 const isStopped = async (): Promise<boolean> =>
   (await processTable.look(services[1]!.pid!))?.isStopped === true;
 
 it('heals the faults that a killed dtest left in an existing cluster', async () => {
-  const faults = join(folder, 'faults.json');
+  const faults = join(directory, 'faults.json');
   const common = { at: '0s', for: '10m' };
   writeFileSync(
     faults,
@@ -67,14 +67,14 @@ it('heals the faults that a killed dtest left in an existing cluster', async () 
       { ...common, fault: 'pause', nodes: ['n2'] },
     ]),
   );
-  const words = ['run', 'rw', '--system', system, '--nemesis-file', faults, '--time', '10m'];
-  const dtest = spawn(process.execPath, [join(root, 'bin/dtest.js'), ...words], {
-    cwd: folder,
-    env: { ...process.env, TMPDIR: folder },
+  const args = ['run', 'rw', '--system', system, '--nemesis-file', faults, '--time', '10m'];
+  const dtest = spawn(process.execPath, [join(root, 'bin/dtest.js'), ...args], {
+    cwd: directory,
+    env: { ...process.env, TMPDIR: directory },
     stdio: 'ignore',
   });
   await eventually('both faults', async () => (await isStopped()) && cutLinks() > 0);
-  const world = createExistingWorld(join(folder, `dtest-${userInfo().uid}`));
+  const world = createExistingWorld(join(directory, `dtest-${userInfo().uid}`));
   const clean = () => world.clean({ isAlive: isOwnerAlive, includeKept: false, findSystem });
   expect(await clean()).toEqual([]);
   expect(await isStopped()).toBe(true);

@@ -5,7 +5,7 @@ import { type StatementRoute, clientCaller } from '../../core/statement.ts';
 import { listStatementRoutes } from '../../core/statement-routes.ts';
 import type { System } from '../../core/system.ts';
 import { explainUnsupportedFault } from '../../worlds/existing/fault-actions.ts';
-import { adviseOnObstacle, findNamespaceSupport } from '../../worlds/local/network-mode.ts';
+import { adviseOnProblem, findNamespaceSupport } from '../../worlds/local/network-mode.ts';
 import { UsageError } from '../failure.ts';
 
 /** Why a system cannot run in a world, as a clause; null if it can. */
@@ -97,9 +97,9 @@ export function whyFaultUnsupported(
     return 'its nodes have no connections: their messages go through dtest, which can cut links';
   }
   if (linkFaults.has(fault) && world === 'local' && sharesAddresses === true) {
-    const { obstacle } = findNamespaceSupport();
-    if (obstacle !== undefined) {
-      return `its nodes advertise their addresses and ${obstacle.reason}; to cut links, ${adviseOnObstacle(system, obstacle)}`;
+    const { problem } = findNamespaceSupport();
+    if (problem !== undefined) {
+      return `its nodes advertise their addresses and ${problem.reason}; to cut links, ${adviseOnProblem(system, problem)}`;
     }
   }
   const isSilent = isConnected && ports.every(({ reachedBy }) => reachedBy === 'clients');

@@ -1,7 +1,7 @@
 import { availableParallelism, totalmem } from 'node:os';
 import type { KubernetesOptions } from '../../core/kubernetes.ts';
 import { getArch, getOs } from '../../core/platform.ts';
-import type { NamespaceObstacle } from '../../worlds/local/namespaces/support.ts';
+import type { NamespaceProblem } from '../../worlds/local/namespaces/support.ts';
 import { messageOf } from '../failure.ts';
 import { ownerMark } from '../owner.ts';
 import { readPackageJson } from '../package-root.ts';
@@ -49,10 +49,10 @@ async function localFindings(): Promise<Finding[]> {
   ];
 }
 
-function describeLocalLinks(obstacle: NamespaceObstacle | null): Finding {
+function describeLocalLinks(problem: NamespaceProblem | null): Finding {
   const what = 'local links';
-  if (obstacle === null) return { what, state: 'good', found: 'a network namespace per node' };
-  const { reason, remedy, command } = obstacle;
+  if (problem === null) return { what, state: 'good', found: 'a network namespace per node' };
+  const { reason, remedy, command } = problem;
   const limits = 'proxies miss UDP, `nodePorts` and addresses that nodes advertise';
   const advice = command === undefined ? remedy : 'run dtest in the shell that this command opens:';
   return {

@@ -208,15 +208,15 @@ it('an operation without a response times out', async () => {
 });
 
 it('the journal is written to disk during the round', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'dtest-load-'));
-  parts.defer(() => rm(folder, { recursive: true, force: true }));
+  const directory = await mkdtemp(join(tmpdir(), 'dtest-load-'));
+  parts.defer(() => rm(directory, { recursive: true, force: true }));
   const { threads, columns } = await round({
     load: { kind: 'closed', clients: 2 },
     seconds: 0.3,
     threads: 2,
-    own: { journalDir: folder },
+    own: { journalDir: directory },
   });
-  expect((await readdir(folder)).sort()).toEqual(['thread-0.ops', 'thread-1.ops']);
+  expect((await readdir(directory)).sort()).toEqual(['thread-0.ops', 'thread-1.ops']);
   expect(threads.every(({ journal }) => journal === null)).toBe(true);
   expect(columns.count).toBeGreaterThan(100);
 });

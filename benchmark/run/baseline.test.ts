@@ -15,21 +15,21 @@ const asked = { store, baseline: undefined, failOn: undefined };
 
 describe('the baseline of a benchmark', () => {
   const now = sampleBench({ seed: 9, rounds: 8, speeds: { raft: 0.6 } });
-  const folder = join(store, 'bench-now/1');
+  const directory = join(store, 'bench-now/1');
   const planned: PlannedBench = { subjects: 1, rounds: 8, cells: now.cells };
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(directory, { recursive: true });
 
   it('is compared with the new results in a report page', async () => {
     saveBench(store, 'bench-before', { seed: 8, rounds: 8 });
     const given = { ...asked, baseline: 'bench-before', failOn: ['throughput<-5%'] };
-    const { comparison } = await (await openBaseline(given, planned)).compare(now, folder);
+    const { comparison } = await (await openBaseline(given, planned)).compare(now, directory);
     expect([comparison?.exitCode, comparison?.gates[0]?.outcome]).toEqual([3, 'missed']);
-    expect(readFileSync(join(folder, 'compare.html'), 'utf8')).toContain('▼ worse');
+    expect(readFileSync(join(directory, 'compare.html'), 'utf8')).toContain('▼ worse');
   });
 
   it('is not compared unless requested', async () => {
     const baseline = await openBaseline(asked, planned);
-    expect(await baseline.compare(now, folder)).toEqual({ comparison: null, notCompared: null });
+    expect(await baseline.compare(now, directory)).toEqual({ comparison: null, notCompared: null });
   });
 
   it.each([
@@ -71,7 +71,7 @@ describe('the baseline of a benchmark', () => {
     const given = { ...asked, baseline: 'bench-before', failOn: ['p99>+5%'] };
     const baseline = await openBaseline(given, { ...planned, cells: [] });
     const other = sampleBench({ seed: 1, clients: [256] });
-    const { comparison, notCompared } = await baseline.compare(other, folder);
+    const { comparison, notCompared } = await baseline.compare(other, directory);
     expect(comparison).toBeNull();
     expect(notCompared).toMatch(/^expected at least one combination/u);
   });

@@ -8,9 +8,9 @@ import { parseSubjects } from './subjects.ts';
 const file = resolve(import.meta.dirname, '../../systems/custom/testing/kv.system.ts');
 
 it('a custom system is benchmarked by its file, alongside other systems', async () => {
-  const { words, known, custom } = await loadSubjects(['raft', file, `${file}:reads=own`]);
+  const { words: args, known, custom } = await loadSubjects(['raft', file, `${file}:reads=own`]);
   expect(custom?.name).toBe('small-kv');
-  expect(parseSubjects(words, [], known).map(({ name, system }) => [name, system])).toEqual([
+  expect(parseSubjects(args, [], known).map(({ name, system }) => [name, system])).toEqual([
     ['raft', 'raft'],
     ['small-kv', 'small-kv'],
     ['small-kv:reads=own', 'small-kv'],
@@ -34,9 +34,9 @@ it.each([
   { paths: ['v1.2/api/a.mjs', 'Next/api/a.mjs'], names: ['kv-v1-2', 'kv-next'] },
 ])('checkouts of one system are named after their directories: $names', async (each) => {
   const files = writeSystemFiles(each.paths);
-  const { words, known } = await loadSubjects(files);
-  expect(words).toEqual(each.names);
-  expect(words.map((name) => known[name]?.file?.path)).toEqual(files);
+  const { words: args, known } = await loadSubjects(files);
+  expect(args).toEqual(each.names);
+  expect(args.map((name) => known[name]?.file?.path)).toEqual(files);
 });
 
 it('two systems with the same name in one directory are rejected', async () => {

@@ -26,7 +26,7 @@ export async function loadSubjects(given: readonly string[]): Promise<LoadedSubj
     if (isPath(file)) loaded.set(file, await findSystem(file));
   }
   const custom = new Map<string, System>();
-  const words = given.map((arg) => {
+  const args = given.map((arg) => {
     const [file = '', ...settings] = arg.split(':');
     const system = loaded.get(file);
     if (system === undefined) return arg;
@@ -42,7 +42,7 @@ export async function loadSubjects(given: readonly string[]): Promise<LoadedSubj
   });
   const [first] = custom.values();
   return {
-    words,
+    words: args,
     known: { ...benchmarkableSystems, ...Object.fromEntries(custom) },
     custom: first,
   };

@@ -50,7 +50,7 @@ export interface MeasureContext {
   readonly hasIntegerValues: boolean | undefined;
   readonly signal: AbortSignal;
   readonly onStage: (stage: string) => void;
-  /** Receives the obstacle and the last log lines while the start is slow. */
+  /** Receives the problem and the last log lines while the start is slow. */
   readonly onSlowStart: ((line: string) => void) | undefined;
   /** Receives the facts that the world reports about the cluster. */
   readonly onFacts: (facts: Cluster['facts']) => void;

@@ -29,7 +29,7 @@ describe('a latency objective', () => {
       'the round failed the check: a stale read',
     ],
   ] as const)('is missed, with a reason, if %s', (_, rate, more, why) => {
-    const { met, why: said } = evaluate(rate, more);
-    expect([met, said]).toEqual([false, expect.stringContaining(why)]);
+    const { met, why: output } = evaluate(rate, more);
+    expect([met, output]).toEqual([false, expect.stringContaining(why)]);
   });
 });

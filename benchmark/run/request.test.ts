@@ -145,8 +145,8 @@ describe('an invalid request is rejected with a hint:', () => {
     ['a fault on a no-op system', ['null'], { nemesis: 'kill' }, 'which cannot fail'],
   ];
 
-  it.each(cases)('%s', (_, words, flags, message) => {
-    expect(() => asked(words, flags)).toThrow(message);
+  it.each(cases)('%s', (_, args, flags, message) => {
+    expect(() => asked(args, flags)).toThrow(message);
   });
 
   it('the simulator, whose time is virtual', () => {

@@ -132,8 +132,8 @@ const starts: Readonly<Record<'client' | 'http', readonly Uint8Array[]>> = {
 
 function startsOf(door: Door): readonly Uint8Array[] {
   if (door === 'client' || door === 'http') return starts[door];
-  const said = conversations.get(transportOf(door)) ?? new Uint8Array(0);
-  return [said, ...['7fffffff06', 'ffffffff', '00000001'].map((hex) => Buffer.from(hex, 'hex'))];
+  const output = conversations.get(transportOf(door)) ?? new Uint8Array(0);
+  return [output, ...['7fffffff06', 'ffffffff', '00000001'].map((hex) => Buffer.from(hex, 'hex'))];
 }
 
 /** The incomplete request that an idle connection leaves behind. */

@@ -70,7 +70,7 @@ describe('field names', () => {
 });
 
 describe('a history', () => {
-  const said = (events: readonly HistoryEvent[]): unknown[] =>
+  const summarize = (events: readonly HistoryEvent[]): unknown[] =>
     events.map(({ phase, value }) => [phase, value]);
 
   it('may be wrapped in an object with metadata', () => {
@@ -85,7 +85,7 @@ describe('a history', () => {
       ...each,
       id: numbers[at],
     }));
-    expect(said(read(records).events)).toEqual(said(read(overlapping).events));
+    expect(summarize(read(records).events)).toEqual(summarize(read(overlapping).events));
   });
 
   it('may have requests and responses in nested objects, after a state dump', () => {
@@ -97,7 +97,7 @@ describe('a history', () => {
       { action: 'return', proc: 2, data: { ok: true, value: 61 } },
     ]);
     expect(events.map((event) => 'key' in event && event.key)).toEqual(['a', 'a', 'a', 'a']);
-    expect(said(events).slice(2)).toEqual([
+    expect(summarize(events).slice(2)).toEqual([
       ['invoke', null],
       ['ok', 61],
     ]);

@@ -55,9 +55,9 @@ describe('a file of whole operations', () => {
         const time = (event: OpEvent): string => String(startNs + BigInt(event.timeNs));
         const operations = operationsOf(historyOf(events)).map(({ invoke, complete }): Written => {
           const how = complete?.phase;
-          const said = complete === undefined ? null : output(how === 'ok' ? complete.value : null);
+          const text = complete === undefined ? null : output(how === 'ok' ? complete.value : null);
           const ended = complete === undefined ? never : time(complete);
-          const all = [invoke.process, input(invoke), said, time(invoke), ended];
+          const all = [invoke.process, input(invoke), text, time(invoke), ended];
           const named = Object.fromEntries(names.map((name, at) => [name, all[at]]));
           return how === undefined || how === 'ok' ? named : { ...named, status: how };
         });

@@ -11,7 +11,7 @@ import { micro } from './transaction.ts';
  */
 export function checkInternal(
   history: ListHistory,
-  words: ListExplainer,
+  explainer: ListExplainer,
   anomalies: Anomalies,
 ): void {
   const { transactions } = history;
@@ -19,14 +19,14 @@ export function checkInternal(
     const start = transactions.microStart[at] ?? 0;
     const end = transactions.microEnd[at] ?? 0;
     if (end - start < 2) continue;
-    checkAgainstEarlier({ history, words, anomalies, at, start, end });
-    checkFutureReads({ history, words, anomalies, at, start, end });
+    checkAgainstEarlier({ history, explainer, anomalies, at, start, end });
+    checkFutureReads({ history, explainer, anomalies, at, start, end });
   }
 }
 
 interface TransactionContext {
   readonly history: ListHistory;
-  readonly words: ListExplainer;
+  readonly explainer: ListExplainer;
   readonly anomalies: Anomalies;
   readonly at: number;
   readonly start: number;
@@ -41,7 +41,7 @@ interface KeyState {
 
 function checkAgainstEarlier({
   history,
-  words,
+  explainer,
   anomalies,
   at,
   start,
@@ -63,14 +63,14 @@ function checkAgainstEarlier({
     if (twice !== undefined) {
       anomalies.add('duplicate-elements', [at], () => {
         const name = keyName(transactions, each);
-        const list = words.list(each);
-        return `${describeTransaction(transactions, at)} read ${name} as ${list}, with its own ${words.element(twice)} among the elements of others`;
+        const list = explainer.list(each);
+        return `${describeTransaction(transactions, at)} read ${name} as ${list}, with its own ${explainer.element(twice)} among the elements of others`;
       });
     }
     if (!agrees(history, known, each)) {
       const name = keyName(transactions, each);
-      const list = words.list(each);
-      const before = describeKeyState(words, known);
+      const list = explainer.list(each);
+      const before = describeKeyState(explainer, known);
       anomalies.add(
         'internal',
         [at],
@@ -101,14 +101,21 @@ function agrees(
   return true;
 }
 
-function describeKeyState(words: ListExplainer, { lastRead, own }: KeyState): string {
-  const appended = own.length > 0 ? [`appended ${own.map(words.element).join(', ')}`] : [];
-  return [...appended, ...(lastRead === null ? [] : [`read ${words.list(lastRead)}`])].join(
+function describeKeyState(explainer: ListExplainer, { lastRead, own }: KeyState): string {
+  const appended = own.length > 0 ? [`appended ${own.map(explainer.element).join(', ')}`] : [];
+  return [...appended, ...(lastRead === null ? [] : [`read ${explainer.list(lastRead)}`])].join(
     ' and ',
   );
 }
 
-function checkFutureReads({ history, words, anomalies, at, start, end }: TransactionContext): void {
+function checkFutureReads({
+  history,
+  explainer,
+  anomalies,
+  at,
+  start,
+  end,
+}: TransactionContext): void {
   const { transactions } = history;
   const later = new Map<number, number[]>();
   for (let each = end - 1; each >= start; each--) {
@@ -124,8 +131,8 @@ function checkFutureReads({ history, words, anomalies, at, start, end }: Transac
     if (early === undefined) continue;
     anomalies.add('future-read', [at], () => {
       const name = keyName(transactions, each);
-      const list = words.list(each);
-      return `${describeTransaction(transactions, at)} read ${name} as ${list}, before it appended ${words.element(early)} itself`;
+      const list = explainer.list(each);
+      return `${describeTransaction(transactions, at)} read ${name} as ${list}, before it appended ${explainer.element(early)} itself`;
     });
   }
 }

@@ -20,7 +20,11 @@ interface Defects {
  * Finds the anomalies that a single read shows: values that were never appended, duplicates, values
  * of aborted transactions, and so on.
  */
-export function checkReads(history: ListHistory, words: ListExplainer, anomalies: Anomalies): void {
+export function checkReads(
+  history: ListHistory,
+  explainer: ListExplainer,
+  anomalies: Anomalies,
+): void {
   const { transactions, lists } = history;
   const faults = lists.timelines.map((timeline) => findDefects(history, timeline));
   for (let at = 0; at < transactions.count; at++) {
@@ -34,7 +38,7 @@ export function checkReads(history: ListHistory, words: ListExplainer, anomalies
       const number = lists.readTimeline[read] ?? -1;
       const fault = faults[number];
       if (fault === undefined) continue;
-      const context = { history, words, anomalies, transaction: at, each, read };
+      const context = { history, explainer, anomalies, transaction: at, each, read };
       reportDefects(context, fault);
       checkAppendOrder(context, fault);
       checkIntermediateRead(context);
@@ -44,7 +48,7 @@ export function checkReads(history: ListHistory, words: ListExplainer, anomalies
 
 interface ReadContext {
   readonly history: ListHistory;
-  readonly words: ListExplainer;
+  readonly explainer: ListExplainer;
   readonly anomalies: Anomalies;
   readonly transaction: number;
   readonly each: number;
@@ -78,11 +82,12 @@ function findDefects({ transactions, versions }: ListHistory, timeline: Timeline
 }
 
 function reportDefects(context: ReadContext, faults: Defects): void {
-  const { history, words, read } = context;
+  const { history, explainer, read } = context;
   const { transactions, lists, versions } = history;
   const length = lists.readLength[read] ?? 0;
   const timeline = lists.timelines[lists.readTimeline[read] ?? -1];
-  const elementAt = (place: number): string => words.element(timeline?.elements[place - 1] ?? 0);
+  const elementAt = (place: number): string =>
+    explainer.element(timeline?.elements[place - 1] ?? 0);
   if (length >= faults.garbage) {
     report(context, 'garbage-read', `but ${elementAt(faults.garbage)} was never appended`);
   }
@@ -102,7 +107,7 @@ function reportDefects(context: ReadContext, faults: Defects): void {
   if (length >= faults.incompatible) {
     const other = versions.main(timeline?.key ?? 0)?.elements[faults.incompatible - 1] ?? 0;
     const mine = elementAt(faults.incompatible);
-    const theirs = words.element(other);
+    const theirs = explainer.element(other);
     report(
       context,
       'incompatible-order',
@@ -115,32 +120,32 @@ function reportDefects(context: ReadContext, faults: Defects): void {
  * Finds appends of one transaction to one key that a read shows in another order, or only in part.
  */
 function checkAppendOrder(context: ReadContext, { misplaced }: Defects): void {
-  const { history, words, read } = context;
+  const { history, explainer, read } = context;
   const { transactions, lists, versions } = history;
   if ((lists.readLength[read] ?? 0) < misplaced) return;
   const timeline = lists.timelines[lists.readTimeline[read] ?? -1];
   const element = timeline?.elements[misplaced - 1] ?? 0;
   const who = describeTransaction(transactions, versions.writer[element] ?? 0);
-  const [shown, missing] = [element, versions.ownBefore[element] ?? 0].map(words.element);
+  const [shown, missing] = [element, versions.ownBefore[element] ?? 0].map(explainer.element);
   report(context, 'incompatible-order', `but ${who} appended ${missing} before ${shown}`);
 }
 
 /** Finds a list that ends between two appends of another transaction. */
 function checkIntermediateRead(context: ReadContext): void {
-  const { history, words, each, transaction } = context;
+  const { history, explainer, each, transaction } = context;
   const { transactions, versions } = history;
   const last = findLastObserved(history, each);
   if (last === null || versions.isLast[last] === 1 || versions.writer[last] === transaction) return;
   const who = describeTransaction(transactions, versions.writer[last] ?? 0);
-  report(context, 'G1b', `but ${who} appended more after ${words.element(last)}`);
+  report(context, 'G1b', `but ${who} appended more after ${explainer.element(last)}`);
 }
 
 function report(context: ReadContext, anomaly: PlainAnomaly, but: string, element?: number): void {
-  const { history, words, anomalies, transaction, each } = context;
+  const { history, explainer, anomalies, transaction, each } = context;
   const describe = (): string => {
     const name = keyName(history.transactions, each);
     const who = describeTransaction(history.transactions, transaction);
-    return `${who} read ${name} as ${words.list(each)}, ${but}`;
+    return `${who} read ${name} as ${explainer.list(each)}, ${but}`;
   };
   anomalies.add(anomaly, [transaction], describe, element);
 }

@@ -24,7 +24,7 @@ interface Update {
  */
 export function checkLostUpdates(
   history: ListHistory,
-  words: ListExplainer,
+  explainer: ListExplainer,
   anomalies: Anomalies,
 ): void {
   const { transactions, versions } = history;
@@ -43,14 +43,16 @@ export function checkLostUpdates(
           describeTransaction(transactions, at),
         );
         const name = keyName(transactions, update.each);
-        return `${both.join(' and ')} both read ${name} as ${words.list(update.each)} and appended to it`;
+        return `${both.join(' and ')} both read ${name} as ${explainer.list(update.each)} and appended to it`;
       });
     }
     if (findInterveningAppend(history, update) !== null) single.push(update);
   }
   for (const update of single) {
     if (lost.has(update.transaction)) continue;
-    anomalies.add('G-cursor', [update.transaction], () => describeGCursor(history, words, update));
+    anomalies.add('G-cursor', [update.transaction], () =>
+      describeGCursor(history, explainer, update),
+    );
   }
 }
 
@@ -108,12 +110,12 @@ function findInterveningAppend(
   return null;
 }
 
-function describeGCursor(history: ListHistory, words: ListExplainer, update: Update): string {
+function describeGCursor(history: ListHistory, explainer: ListExplainer, update: Update): string {
   const { transactions, versions } = history;
   const other = findInterveningAppend(history, update) ?? 0;
   const name = keyName(transactions, update.each);
   const by = describeTransaction(transactions, versions.writer[other] ?? 0);
-  return `${describeTransaction(transactions, update.transaction)} read ${name} as ${words.list(update.each)} and appended ${words.element(update.element)}, but ${by} had appended ${words.element(other)} in between`;
+  return `${describeTransaction(transactions, update.transaction)} read ${name} as ${explainer.list(update.each)} and appended ${explainer.element(update.element)}, but ${by} had appended ${explainer.element(other)} in between`;
 }
 
 /**
@@ -121,7 +123,7 @@ function describeGCursor(history: ListHistory, words: ListExplainer, update: Upd
  */
 export function checkDirtyUpdates(
   history: ListHistory,
-  words: ListExplainer,
+  explainer: ListExplainer,
   anomalies: Anomalies,
 ): void {
   const { transactions, versions } = history;
@@ -137,7 +139,7 @@ export function checkDirtyUpdates(
       const before = versions.writer[bad] ?? 0;
       anomalies.add('dirty-update', [before, writer], () => {
         const who = describeTransaction(transactions, before);
-        return `${describeTransaction(transactions, writer)} appended ${words.element(good)} to ${formatKey(name)} after ${words.element(bad)}, but ${who}, which appended that, had failed`;
+        return `${describeTransaction(transactions, writer)} appended ${explainer.element(good)} to ${formatKey(name)} after ${explainer.element(bad)}, but ${who}, which appended that, had failed`;
       });
     }
   });

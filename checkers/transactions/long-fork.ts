@@ -136,7 +136,7 @@ function buildVerdict(groupReads: readonly GroupRead[], at: (event: OpEvent) => 
       );
       forks.add({
         severity: 0,
-        words:
+        message:
           `process ${one.event.process} saw the write of ${second} but not that of ${first} at ${at(one.event)}, and ` +
           `process ${other.event.process} saw the write of ${first} but not that of ${second} at ${at(other.event)}`,
         events: [one.event, other.event].sort((a, b) => a.index - b.index),

@@ -17,7 +17,7 @@ import type { Accesses } from './weak-order.ts';
  */
 export function checkListOtv(
   history: ListHistory,
-  words: ListExplainer,
+  explainer: ListExplainer,
   anomalies: Anomalies,
 ): void {
   const { transactions, versions } = history;
@@ -31,7 +31,7 @@ export function checkListOtv(
         anomalies.add('OTV', [gone, reader], () => {
           const [who, other] = [reader, gone].map((at) => describeTransaction(transactions, at));
           const name = keyName(transactions, each);
-          return `${who} saw a write of ${other}, and then read ${name} as ${words.list(each)}, which lacks another one`;
+          return `${who} saw a write of ${other}, and then read ${name} as ${explainer.list(each)}, which lacks another one`;
         });
       }
       const source = versions.writer[findLastObserved(history, each) ?? -1] ?? noTransaction;

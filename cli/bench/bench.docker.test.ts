@@ -7,20 +7,20 @@ import type { Bench } from '../../core/bench.ts';
 import { packageRoot } from '../../api/package-root.ts';
 
 const timeoutMs = 500_000;
-let folder = '';
+let directory = '';
 
-afterEach(() => rm(folder, { recursive: true, force: true }));
+afterEach(() => rm(directory, { recursive: true, force: true }));
 
-async function start(words: readonly string[]) {
-  folder = await mkdtemp(join(tmpdir(), 'dtest-bench-'));
+async function start(args: readonly string[]) {
+  directory = await mkdtemp(join(tmpdir(), 'dtest-bench-'));
   const script = join(packageRoot, 'bin/dtest.js');
-  const all = [script, 'bench', ...words, '--world', 'docker', '--seed', '1'];
-  const options = { cwd: folder, reject: false, timeout: timeoutMs } as const;
+  const all = [script, 'bench', ...args, '--world', 'docker', '--seed', '1'];
+  const options = { cwd: directory, reject: false, timeout: timeoutMs } as const;
   return { process: execa(process.execPath, all, options) };
 }
 
 async function savedBench(): Promise<Bench> {
-  const text = await readFile(join(folder, 'store/latest/bench.json'), 'utf8');
+  const text = await readFile(join(directory, 'store/latest/bench.json'), 'utf8');
   return JSON.parse(text) as Bench;
 }
 
@@ -32,8 +32,8 @@ async function containersOf(pid: number | undefined): Promise<readonly string[]>
 }
 
 it('measures the cost of a fault in containers, and removes all of them', async () => {
-  const words = ['raft', '--nemesis', 'partition:isolate-leader', '--concurrency', '8'];
-  const { process } = await start([...words, '--time', '6s', '--rounds', '1', '--keys', '50']);
+  const args = ['raft', '--nemesis', 'partition:isolate-leader', '--concurrency', '8'];
+  const { process } = await start([...args, '--time', '6s', '--rounds', '1', '--keys', '50']);
   const { stdout, exitCode } = await process;
   expect({ stdout, exitCode }).toMatchObject({ exitCode: 0 });
   const [round] = (await savedBench()).rounds;
@@ -48,8 +48,8 @@ it('measures the cost of a fault in containers, and removes all of them', async 
 });
 
 it('Ctrl-C removes all containers', async () => {
-  const words = ['raft', '--concurrency', '2', '--time', '2s', '--rounds', '20', '--keys', '10'];
-  const { process } = await start(words);
+  const args = ['raft', '--concurrency', '2', '--time', '2s', '--rounds', '20', '--keys', '10'];
+  const { process } = await start(args);
   let seen: readonly string[] = [];
   await new Promise<void>((resolve) => {
     process.stderr.on('data', (chunk: Buffer) => {

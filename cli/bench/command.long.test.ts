@@ -10,13 +10,13 @@ import { packageRoot } from '../../api/package-root.ts';
 const dtest = [process.execPath, join(packageRoot, 'bin/dtest.js')] as const;
 const timeoutMs = 500_000;
 
-let folder = '';
+let directory = '';
 
-afterEach(() => rm(folder, { recursive: true, force: true }));
+afterEach(() => rm(directory, { recursive: true, force: true }));
 
-async function start(words: readonly string[], programs: Readonly<Record<string, string>> = {}) {
-  folder = await mkdtemp(join(tmpdir(), 'dtest-bench-'));
-  const own = join(folder, 'programs');
+async function start(args: readonly string[], programs: Readonly<Record<string, string>> = {}) {
+  directory = await mkdtemp(join(tmpdir(), 'dtest-bench-'));
+  const own = join(directory, 'programs');
   await mkdir(own);
   for (const [name, text] of Object.entries(programs)) {
     await writeFile(join(own, name), text);
@@ -24,8 +24,8 @@ async function start(words: readonly string[], programs: Readonly<Record<string,
   }
   const [node, script] = dtest;
   return {
-    process: execa(node, [script, 'bench', ...words, '--seed', '1'], {
-      cwd: folder,
+    process: execa(node, [script, 'bench', ...args, '--seed', '1'], {
+      cwd: directory,
       reject: false,
       timeout: timeoutMs,
       env: { PATH: `${own}${delimiter}${process.env.PATH ?? ''}` },
@@ -37,7 +37,7 @@ async function start(words: readonly string[], programs: Readonly<Record<string,
 const hopeless = { 'redis-server': '#!/bin/sh\necho "out of luck" >&2\nexit 3\n' };
 
 async function savedBench(): Promise<Bench> {
-  const text = await readFile(join(folder, 'store/latest/bench.json'), 'utf8');
+  const text = await readFile(join(directory, 'store/latest/bench.json'), 'utf8');
   return JSON.parse(text) as Bench;
 }
 
@@ -60,12 +60,12 @@ it('the single-threaded null system rejects several threads before anything is c
   const { process } = await start(['null', '--threads', '4', ...once]);
   const { stderr, exitCode } = await process;
   expect([exitCode, stderr]).toEqual([254, expect.stringContaining('expected --threads 1')]);
-  expect(await readdir(folder)).toEqual(['programs']);
+  expect(await readdir(directory)).toEqual(['programs']);
 });
 
 it('two systems are interleaved, and every round is checked, counted and saved', async () => {
-  const words = ['raft', 'paxos', '--world', 'local', '--concurrency', '4', '--keys', '50'];
-  const { process } = await start([...words, ...short, '--rounds', '2']);
+  const args = ['raft', 'paxos', '--world', 'local', '--concurrency', '4', '--keys', '50'];
+  const { process } = await start([...args, ...short, '--rounds', '2']);
   const { stdout, exitCode } = await process;
   expect({ stdout, exitCode }).toMatchObject({ exitCode: 0 });
   const bench = await savedBench();
@@ -83,25 +83,25 @@ it('two systems are interleaved, and every round is checked, counted and saved',
     expect(inWindows).toBe(round.counts.ok);
   }
   const [node, script] = dtest;
-  const saved = (await readdir(join(folder, 'store/latest/rounds'))).map((name) =>
+  const saved = (await readdir(join(directory, 'store/latest/rounds'))).map((name) =>
     join('store/latest/rounds', name),
   );
-  const checked = await execa(node, [script, 'check', ...saved], { cwd: folder });
+  const checked = await execa(node, [script, 'check', ...saved], { cwd: directory });
   expect(checked.stdout.match(/^VALID/gm)).toHaveLength(4);
 });
 
 it('an incorrect store is detected during the benchmark', async () => {
-  const words = ['raft:reads=local', '--world', 'local', '--concurrency', '8', '--keys', '5'];
-  const { process } = await start([...words, ...once]);
+  const args = ['raft:reads=local', '--world', 'local', '--concurrency', '8', '--keys', '5'];
+  const { process } = await start([...args, ...once]);
   const { stdout, exitCode } = await process;
   expect({ stdout, exitCode }).toMatchObject({ exitCode: 1 });
   expect(stdout).toContain('invalid: not linearizable');
 });
 
 it('a cluster that does not start is reported, skipped after two rounds, and does not affect others', async () => {
-  const words = ['redis', 'loopback', '--world', 'local', '--concurrency', '2', '--keys', '10'];
+  const args = ['redis', 'loopback', '--world', 'local', '--concurrency', '2', '--keys', '10'];
   const flags = ['--rounds', '3', '--junit', 'junit.xml', '--markdown', 'result.md'];
-  const { process } = await start([...words, ...short, ...flags], hopeless);
+  const { process } = await start([...args, ...short, ...flags], hopeless);
   const { stdout, exitCode } = await process;
   expect(exitCode).toBe(255);
   const { rounds, failures } = await savedBench();
@@ -115,17 +115,17 @@ it('a cluster that does not start is reported, skipped after two rounds, and doe
   expect(stdout).toMatch(
     /✗ redis, 2 clients: 2 rounds could not be measured: expected n1 to start/u,
   );
-  const kept = (name: string): Promise<string> => readFile(join(folder, name), 'utf8');
+  const kept = (name: string): Promise<string> => readFile(join(directory, name), 'utf8');
   expect(await kept('junit.xml')).toContain('errors="1"');
   expect(await kept('result.md')).toMatch(/^## ❌ not all was measured: .*, 2 of them failed/u);
   expect(await kept('store/latest/bench-report.html')).toContain('✗ not measured');
-  expect(await readdir(join(folder, 'store/latest/rounds'))).toHaveLength(3);
-  expect(await readdir(join(folder, 'store/latest'))).not.toContain('progress.json');
+  expect(await readdir(join(directory, 'store/latest/rounds'))).toHaveLength(3);
+  expect(await readdir(join(directory, 'store/latest'))).not.toContain('progress.json');
 });
 
 it('a benchmark that can measure nothing stops with the reason', async () => {
-  const words = ['redis', '--world', 'local', '--concurrency', '1,2,4,8,16', ...short];
-  const { process } = await start(words, hopeless);
+  const args = ['redis', '--world', 'local', '--concurrency', '1,2,4,8,16', ...short];
+  const { process } = await start(args, hopeless);
   const { stderr, exitCode } = await process;
   expect(exitCode).toBe(255);
   expect(stderr).toContain('all of 5 rounds failed');
@@ -134,8 +134,8 @@ it('a benchmark that can measure nothing stops with the reason', async () => {
 });
 
 it('Ctrl-C keeps what was measured, and leaves no process behind', async () => {
-  const words = ['raft', '--world', 'local', '--concurrency', '2', '--keys', '10'];
-  const { process } = await start([...words, '--time', '1s', '--rounds', '20']);
+  const args = ['raft', '--world', 'local', '--concurrency', '2', '--keys', '10'];
+  const { process } = await start([...args, '--time', '1s', '--rounds', '20']);
   await new Promise<void>((resolve) => {
     process.stderr.on('data', (chunk: Buffer) => {
       if (chunk.toString().includes('round 3/')) resolve();
@@ -148,5 +148,5 @@ it('Ctrl-C keeps what was measured, and leaves no process behind', async () => {
   expect(rounds).toHaveLength(2);
   expect(stdout).toContain('ended early, after 2 rounds');
   const { stdout: all } = await execa('ps', ['-eo', 'args']);
-  expect(all.split('\n').filter((line) => line.includes(folder))).toEqual([]);
+  expect(all.split('\n').filter((line) => line.includes(directory))).toEqual([]);
 });

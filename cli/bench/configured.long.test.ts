@@ -5,14 +5,14 @@ import { afterAll, expect, it } from 'vitest';
 import type { Bench } from '../../core/bench.ts';
 import { inProcess } from '../testing/in-process.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'dtest-bench-configured-'));
+const directory = mkdtempSync(join(tmpdir(), 'dtest-bench-configured-'));
 afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /** Creates a project with this configuration, in a new directory because Node.js caches modules. */
 function project(config: string): string {
-  const own = mkdtempSync(join(folder, 'project-'));
+  const own = mkdtempSync(join(directory, 'project-'));
   writeFileSync(join(own, 'dtest.config.mjs'), `export default ${config};\n`);
   return own;
 }
@@ -20,8 +20,8 @@ function project(config: string): string {
 it('a benchmark takes its world and duration from the configuration, but not its load', async () => {
   const where = "system: 'null', world: 'sim', nodes: 2, time: '1s', seed: 7, store: 'kept'";
   const load = "quiet: true, concurrency: 3, nemesis: 'all', set: ['electionMs=300']";
-  const words = ['bench', '--concurrency', '2', '--rounds', '1', '--keys', '10'];
-  const { stdout, stderr } = await inProcess(project(`{ ${where}, ${load} }`), words);
+  const args = ['bench', '--concurrency', '2', '--rounds', '1', '--keys', '10'];
+  const { stdout, stderr } = await inProcess(project(`{ ${where}, ${load} }`), args);
   expect(stderr).toBe('');
   expect(stdout).toContain('saved      kept/bench-null/');
   expect(stdout).toContain('world      local (nothing else is needed)');
@@ -32,8 +32,8 @@ it('a benchmark takes its world and duration from the configuration, but not its
 
 it('flags override the configuration', async () => {
   const own = project("{ system: 'paxos', time: '1s', seed: 7 }");
-  const words = ['bench', 'null', '--seed', '8', '--concurrency', '1', '--rounds', '1', '--json'];
-  const { stdout } = await inProcess(own, words);
+  const args = ['bench', 'null', '--seed', '8', '--concurrency', '1', '--rounds', '1', '--json'];
+  const { stdout } = await inProcess(own, args);
   const { name, seed } = JSON.parse(stdout) as Bench;
   expect([name, seed]).toEqual(['bench-null', 8]);
 });

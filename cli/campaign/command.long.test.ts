@@ -21,18 +21,18 @@ const small =
   '--workloads register --nodes 3 --rate 50 --time 4s --nemesis-interval 1s --swarm off'.split(' ');
 
 describe('dtest campaign', () => {
-  let folder = '';
+  let directory = '';
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'dtest-campaign-'));
+    directory = mkdtempSync(join(tmpdir(), 'dtest-campaign-'));
   });
   afterAll(() => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
 
-  const dtest = (...words: readonly string[]) => inProcess(folder, words);
+  const dtest = (...args: readonly string[]) => inProcess(directory, args);
 
-  async function campaign(...words: readonly string[]) {
-    const { exitCode, stdout, stderr } = await dtest('campaign', '--json', ...words);
+  async function campaign(...args: readonly string[]) {
+    const { exitCode, stdout, stderr } = await dtest('campaign', '--json', ...args);
     expect(stdout, stderr).not.toBe('');
     const summary = JSON.parse(stdout) as CampaignSummary;
     expect(summary.exitCode).toBe(exitCode);
@@ -40,7 +40,7 @@ describe('dtest campaign', () => {
   }
 
   const textOf = (path: string, name: string): string =>
-    readFileSync(join(folder, path, name), 'utf8');
+    readFileSync(join(directory, path, name), 'utf8');
 
   /** Reads the results without the fields that may differ between equal campaigns. */
   function resultsOf({ path }: CampaignSummary): unknown[] {
@@ -52,7 +52,7 @@ describe('dtest campaign', () => {
   }
 
   it('finds no failure in a correct system, and is deterministic', async () => {
-    const words = [
+    const args = [
       ...small,
       '--nemesis',
       'kill;partition',
@@ -62,8 +62,8 @@ describe('dtest campaign', () => {
       'junit.xml',
     ];
     const [one, other] = [
-      await campaign(...words, '--workers', '2'),
-      await campaign(...words, '--workers', '1'),
+      await campaign(...args, '--workers', '2'),
+      await campaign(...args, '--workers', '1'),
     ];
     expect([one.valid, one.exitCode, one.done, one.total]).toEqual(['valid', 0, 6, 6]);
     expect(one.combinations.map(({ nemesis, done }) => [nemesis, done])).toEqual([
@@ -88,7 +88,7 @@ describe('dtest campaign', () => {
     const saved = group?.examples.filter(({ path }) => path !== null) ?? [];
     expect(saved).toHaveLength(2);
     for (const { path, reason } of saved) {
-      expect(existsSync(join(folder, path ?? '', 'report.html'))).toBe(true);
+      expect(existsSync(join(directory, path ?? '', 'report.html'))).toBe(true);
       expect(textOf(path ?? '', 'results.json')).toContain(JSON.stringify(reason));
       expect((await dtest('check', path ?? '')).exitCode).toBe(1);
     }
@@ -102,9 +102,9 @@ describe('dtest campaign', () => {
   });
 
   it('stops cleanly on Ctrl-C, and resumes', async () => {
-    const words = [...small, '--nemesis', 'kill', '--seeds', '1..12'];
-    const child = execa(process.execPath, [bin, 'campaign', ...words], {
-      cwd: folder,
+    const args = [...small, '--nemesis', 'kill', '--seeds', '1..12'];
+    const child = execa(process.execPath, [bin, 'campaign', ...args], {
+      cwd: directory,
       reject: false,
     });
     for await (const line of child.iterable({ from: 'stderr' })) {
@@ -118,21 +118,21 @@ describe('dtest campaign', () => {
     expect(before.trim().split('\n').length).toBeLessThan(12);
 
     // The state that a killed dtest leaves.
-    appendFileSync(join(folder, path, 'results.jsonl'), '{"combination":0,"se');
+    appendFileSync(join(directory, path, 'results.jsonl'), '{"combination":0,"se');
     const summary = await campaign('--resume', path, '--workers', '2');
     expect([summary.done, summary.endedEarly, summary.valid]).toEqual([12, null, 'valid']);
     expect(textOf(path, 'results.jsonl').startsWith(before)).toBe(true);
-    expect(resultsOf(summary)).toEqual(resultsOf(await campaign(...words)));
+    expect(resultsOf(summary)).toEqual(resultsOf(await campaign(...args)));
     const nothing = await campaign('--resume', path);
     expect([nothing.done, nothing.exitCode]).toEqual([12, 0]);
   });
 
   it('stops at the first failure, or at its time limit', async () => {
-    const words = [...small, '--seeds', '1..100000'];
-    const failed = await campaign(...words, '--reads', 'local', '--fail-fast', '--save', '0');
+    const args = [...small, '--seeds', '1..100000'];
+    const failed = await campaign(...args, '--reads', 'local', '--fail-fast', '--save', '0');
     expect([failed.exitCode, failed.done < 10]).toEqual([1, true]);
     expect(failed.endedEarly).toBe('ended at the first failure');
-    const late = await campaign(...words, '--nemesis', 'kill', '--time-limit', '100ms');
+    const late = await campaign(...args, '--nemesis', 'kill', '--time-limit', '100ms');
     expect([late.endedEarly, late.done < late.total]).toEqual(['the time limit ran out', true]);
   });
 
@@ -153,20 +153,20 @@ describe('dtest campaign', () => {
     [['--resume', 'latest', '--seeds', '1..3'], 'expected no --seeds with --resume'],
     [['--fail-fast', '--max-failures', '3'], 'cannot also be provided'],
     [['--junit', '.'], 'expected --junit to name a file'],
-  ])('rejects %j', async (words, message) => {
-    const { exitCode, stderr } = await dtest('campaign', ...words);
+  ])('rejects %j', async (args, message) => {
+    const { exitCode, stderr } = await dtest('campaign', ...args);
     expect([exitCode, stderr.includes(message)], stderr).toEqual([254, true]);
   });
 
   it('does not resume a campaign of another dtest version or other code', async () => {
     const { path } = await campaign(...small, '--nemesis', 'none', '--seeds', '1');
-    const file = join(folder, path, 'campaign.json');
+    const file = join(directory, path, 'campaign.json');
     const plan = JSON.parse(readFileSync(file, 'utf8')) as object;
     writeFileSync(file, JSON.stringify({ ...plan, dtest: '0.0.1' }));
     const older = await dtest('campaign', '--resume', path);
     expect([older.exitCode, older.stderr.includes('got one of 0.0.1')]).toEqual([254, true]);
     writeFileSync(file, JSON.stringify(plan));
-    const results = join(folder, path, 'results.jsonl');
+    const results = join(directory, path, 'results.jsonl');
     writeFileSync(results, readFileSync(results, 'utf8').replace(/"events":\d+/u, '"events":1'));
     const changed = await dtest('campaign', '--resume', path);
     expect([changed.exitCode, changed.stderr.includes('have changed since')]).toEqual([254, true]);

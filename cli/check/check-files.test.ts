@@ -10,16 +10,16 @@ import { checkFiles } from './check-files.ts';
 import { UsageError } from '../../api/failure.ts';
 import { checkFlagsFor, filesOf } from '../testing/check-flags-for.ts';
 
-let folder = '';
+let directory = '';
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'dtest-check-'));
+  directory = mkdtempSync(join(tmpdir(), 'dtest-check-'));
 });
 afterAll(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 function file(name: string, content: string | Uint8Array): string {
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(path, content);
   return path;
 }
@@ -69,7 +69,7 @@ describe('the input', () => {
   it.each(['history.jsonl', 'history.edn', 'history.txt', 'history.edn.gz'])(
     'may be a directory with a %s',
     async (name) => {
-      const run = join(folder, `run-${name}`);
+      const run = join(directory, `run-${name}`);
       mkdirSync(run);
       const content = name.includes('edn') ? ednOf(stale) : stale;
       writeFileSync(join(run, name), name.endsWith('gz') ? gzipSync(content) : content);
@@ -131,7 +131,7 @@ describe('the input', () => {
   );
 
   it('may include an unreadable file, and the others are still checked', async () => {
-    const paths = [file('good', valid), file('bad', 'what?\n'), join(folder, 'nowhere')];
+    const paths = [file('good', valid), file('bad', 'what?\n'), join(directory, 'nowhere')];
     const { text, exitCode, json } = await checkFiles(paths, checkFlagsFor({ quiet: true }));
     expect(text.split('\n').map((each) => each.split(' ')[0])).toEqual([
       'VALID',
@@ -229,7 +229,7 @@ describe('unreadable input', () => {
   });
 
   it('includes a directory without a history', async () => {
-    const empty = join(folder, 'without');
+    const empty = join(directory, 'without');
     mkdirSync(empty);
     await expect(checkFiles([empty], checkFlagsFor())).rejects.toThrow(
       `but ${empty} has no history.jsonl, history.edn, history.txt`,
@@ -244,7 +244,7 @@ describe('unreadable input', () => {
       'no read succeeded, so nothing shows the effect of the other operations',
     );
     expect(checked?.notes).toEqual([
-      `${join(folder, 'torn')}:4: the last line is truncated and was skipped`,
+      `${join(directory, 'torn')}:4: the last line is truncated and was skipped`,
     ]);
   });
 });
@@ -264,13 +264,13 @@ describe('choice of checker', () => {
   });
 
   it('streams if all checkers can, and otherwise adds a note', async () => {
-    const judged = async (checkers: readonly string[]) => {
+    const checkWith = async (checkers: readonly string[]) => {
       const flags = checkFlagsFor({ checkers, stream: true });
       return filesOf(await checkFiles([file('streamed', stale)], flags))[0];
     };
-    const both = await judged(['stats', 'linearizable']);
+    const both = await checkWith(['stats', 'linearizable']);
     expect([both?.verdict.valid, both?.notes]).toEqual(['invalid', []]);
-    const whole = await judged(['stats', 'monotonic']);
+    const whole = await checkWith(['stats', 'monotonic']);
     expect(whole?.notes).toEqual([
       'monotonic needs the whole history, so --stream kept all of it in memory',
     ]);
@@ -282,12 +282,12 @@ describe('choice of checker', () => {
       'init',
       read + line(0, 'invoke', 'write', 5) + line(0, 'ok', 'write', 5) + readOf(5),
     );
-    const judged = async (given: Parameters<typeof checkFlagsFor>[0]) =>
+    const checkWith = async (given: Parameters<typeof checkFlagsFor>[0]) =>
       filesOf(await checkFiles([path], checkFlagsFor(given)))[0]?.verdict.valid;
-    expect(await judged({ model: 'cas-register' })).toBe('invalid');
-    expect(await judged({ model: 'cas-register', options: { init: '88' } })).toBe('valid');
-    expect(await judged({ options: { init: '88' } })).toBe('valid');
-    expect(await judged({ model: 'stack' })).toBe('unknown');
+    expect(await checkWith({ model: 'cas-register' })).toBe('invalid');
+    expect(await checkWith({ model: 'cas-register', options: { init: '88' } })).toBe('valid');
+    expect(await checkWith({ options: { init: '88' } })).toBe('valid');
+    expect(await checkWith({ model: 'stack' })).toBe('unknown');
   });
 
   it('notes options that no checker accepts', async () => {
@@ -331,7 +331,7 @@ describe('choice of checker', () => {
 
   it('suggests next steps', async () => {
     const { text } = await checkFiles([file("it's", stale)], checkFlagsFor());
-    expect(text).toContain(`next: dtest check '${join(folder, "it'\\''s")}' --json shows all`);
+    expect(text).toContain(`next: dtest check '${join(directory, "it'\\''s")}' --json shows all`);
     expect(text).toContain('next: --model NAME and --init JSON choose another model');
   });
 

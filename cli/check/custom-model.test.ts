@@ -6,16 +6,16 @@ import { inProcess } from '../testing/in-process.ts';
 
 const root = join(import.meta.dirname, '../..');
 const examples = join(root, 'examples/models');
-let folder = '';
+let directory = '';
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'dtest-model-'));
+  directory = mkdtempSync(join(tmpdir(), 'dtest-model-'));
 });
 afterAll(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
-const check = (...words: readonly string[]) => inProcess(folder, ['check', ...words]);
+const check = (...args: readonly string[]) => inProcess(directory, ['check', ...args]);
 
 describe('dtest check --model FILE', () => {
   it.each([
@@ -45,7 +45,7 @@ describe('dtest check --model FILE', () => {
       'expected a model to have a name, got ""',
     ],
   ])('reports the problem with %s', async (name, text, message) => {
-    const path = join(folder, name);
+    const path = join(directory, name);
     if (text !== null) writeFileSync(path, text);
     const done = await check(join(examples, 'seats-good.jsonl'), '--model', path);
     expect(done.exitCode).toBe(254);

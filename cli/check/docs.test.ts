@@ -12,15 +12,15 @@ const blocks = (language: string): readonly string[] =>
     ([, text = '']) => text,
   );
 
-let folder = '';
+let directory = '';
 const origin = process.cwd();
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'dtest-docs-'));
-  process.chdir(folder);
+  directory = mkdtempSync(join(tmpdir(), 'dtest-docs-'));
+  process.chdir(directory);
 });
 afterAll(() => {
   process.chdir(origin);
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 /** Only the duration differs between runs. */
@@ -37,8 +37,8 @@ describe('docs/guides/check.md', () => {
   it('shows the output of dtest check for several files', async () => {
     writeFileSync('empty.jsonl', '');
     writeFileSync('prices.txt', 'a b c\n');
-    const words = ['empty.jsonl', 'history.jsonl', 'prices.txt'];
-    const { text } = await checkFiles(words, checkFlagsFor({ quiet: true }));
+    const args = ['empty.jsonl', 'history.jsonl', 'prices.txt'];
+    const { text } = await checkFiles(args, checkFlagsFor({ quiet: true }));
     const shown = blocks('console')[1] ?? '';
     expect(text).toBe(shown.slice(shown.indexOf('\n') + 1).trimEnd());
   });

@@ -23,10 +23,10 @@ it.each([
   ['JSON', [`${text}.jsonl`, '--json']],
   ['an error', [`missing ${text}`]],
   ['an unreadable file among several', [`missing ${text}`, `${text}.jsonl`]],
-])('%s shows controls and CI commands from a history or a file name as text', async (_, words) => {
+])('%s shows controls and CI commands from a history or a file name as text', async (_, args) => {
   vi.stubEnv('GITHUB_ACTIONS', 'true');
   vi.stubEnv('GITHUB_STEP_SUMMARY', '');
-  const { stdout, stderr } = await inProcess(directory, ['check', ...words]);
+  const { stdout, stderr } = await inProcess(directory, ['check', ...args]);
   const lines = `${stdout}${stderr}`.split('\n');
   const isAnnotation = (line: string): boolean => line.startsWith('::error file=');
   expect(lines.join('')).toContain('forged');

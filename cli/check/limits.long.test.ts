@@ -36,8 +36,8 @@ export default defineModel({
 });`,
 );
 
-const check = (words: readonly string[], input: PassThrough | string = '') =>
-  execa(process.execPath, [bin, 'check', '--json', ...words], { cwd, input, reject: false });
+const check = (args: readonly string[], input: PassThrough | string = '') =>
+  execa(process.execPath, [bin, 'check', '--json', ...args], { cwd, input, reject: false });
 
 const blocking = ['--model', './model.mjs'];
 
@@ -84,11 +84,11 @@ it.each(['SIGINT', 'SIGTERM'] as const)('%s stops a check that never yields', as
 describe.each([
   ['--export', ['--export', 'edn', '--output', 'out/history.edn']],
   ['--explain-input', ['--explain-input']],
-])('%s', (_, words) => {
+])('%s', (_, args) => {
   it('is stopped by the time limit and leaves no file', async () => {
     mkdirSync(join(cwd, 'out'), { recursive: true });
     const { stdout, exitCode } = await check(
-      ['-', ...words, '--timeout', '100ms'],
+      ['-', ...args, '--timeout', '100ms'],
       new PassThrough(),
     );
     expect([exitCode, stdout]).toEqual([2, expect.stringContaining('time limit of 100 ms')]);

@@ -25,8 +25,8 @@ it.each([
   [['valid.json', 'invalid.json'], 1],
   [['missing.json'], 254],
 ])('checks %j as the parser of flags does', async (files, exitCode) => {
-  const run = async (...words: readonly string[]) => {
-    const output = await inProcess(directory, ['check', ...words]);
+  const run = async (...args: readonly string[]) => {
+    const output = await inProcess(directory, ['check', ...args]);
     return { ...output, stdout: output.stdout.replaceAll(/[\d,]+ ms$/gm, 'TIME') };
   };
   const output = await run(...files);

@@ -7,8 +7,8 @@ import { escapeOutput } from '../../reports/markup/terminal.ts';
 import { wantsColor } from '../shared/color.ts';
 
 /** Whether a command line is `check` and file names. */
-export function isCheckWithoutFlags([command, ...words]: readonly string[]): boolean {
-  return command === 'check' && words.length > 0 && words.every((word) => /^[^-]/.test(word));
+export function isCheckWithoutFlags([command, ...args]: readonly string[]): boolean {
+  return command === 'check' && args.length > 0 && args.every((word) => /^[^-]/.test(word));
 }
 
 /** Runs `dtest check` with the default of every flag, and sets `process.exitCode`. */

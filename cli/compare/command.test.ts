@@ -5,25 +5,29 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { saveBench } from '../../benchmark/compare/command/testing/saved-samples.ts';
 import { inProcess } from '../testing/in-process.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'dtest-compare-cli-'));
+const directory = mkdtempSync(join(tmpdir(), 'dtest-compare-cli-'));
 afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 describe('dtest compare', () => {
-  const store = join(folder, 'store');
+  const store = join(directory, 'store');
   saveBench(store, 'bench-old', { seed: 1, rounds: 8 });
   saveBench(store, 'bench-slow', { seed: 2, rounds: 8, speeds: { raft: 0.7 } });
-  const words = ['compare', 'bench-old', 'bench-slow'];
+  const args = ['compare', 'bench-old', 'bench-slow'];
 
   it('reports a regression, and exits with code 3 if it fails a gate', async () => {
-    const { stdout, exitCode } = await inProcess(folder, [...words, '--fail-on', 'throughput<-5%']);
+    const { stdout, exitCode } = await inProcess(directory, [
+      ...args,
+      '--fail-on',
+      'throughput<-5%',
+    ]);
     expect([exitCode, stdout]).toEqual([3, expect.stringContaining('▼ worse')]);
-    expect((await inProcess(folder, words)).exitCode).toBe(0);
+    expect((await inProcess(directory, args)).exitCode).toBe(0);
   });
 
   it('prints nothing but the comparison as JSON', async () => {
-    const { stdout } = await inProcess(folder, [...words, '--json', '--figures', 'p50,p99']);
+    const { stdout } = await inProcess(directory, [...args, '--json', '--figures', 'p50,p99']);
     const comparison = JSON.parse(stdout) as { readonly rows: readonly { figure: string }[] };
     expect(new Set(comparison.rows.map(({ figure }) => figure))).toEqual(new Set(['p50', 'p99']));
     expect(comparison).not.toHaveProperty('sources');
@@ -31,9 +35,9 @@ describe('dtest compare', () => {
 
   it('writes Markdown, JUnit and a page', async () => {
     const files = ['--markdown', 'c.md', '--junit', 'c.xml', '--html', 'c.html'];
-    await inProcess(folder, [...words, ...files, '--fail-on', 'throughput<-5%']);
+    await inProcess(directory, [...args, ...files, '--fail-on', 'throughput<-5%']);
     const [markdown = '', junit = '', page = ''] = ['c.md', 'c.xml', 'c.html'].map((name) =>
-      readFileSync(join(folder, name), 'utf8'),
+      readFileSync(join(directory, name), 'utf8'),
     );
     expect(markdown).toMatch(/^## ❌ 1 gate missed/u);
     expect(junit).toContain('failures="1"');
@@ -47,7 +51,7 @@ describe('dtest compare', () => {
     [['--junit', '.'], 'expected --junit to name a file'],
     [['--fail-on', 'p99>'], '--fail-on: expected gates like'],
   ])('rejects %j', async (more, why) => {
-    const { exitCode, stderr } = await inProcess(folder, [...words, ...more]);
+    const { exitCode, stderr } = await inProcess(directory, [...args, ...more]);
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining(why)]);
   });
 });

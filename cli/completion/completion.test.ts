@@ -7,11 +7,11 @@ const scriptFor = async (shell: string): Promise<string> =>
   (await inProcess(import.meta.dirname, ['completion', shell])).stdout;
 
 /** Returns bash's completions for the last argument. */
-function offered(script: string, words: readonly string[]): readonly string[] {
-  const typed = words.map((word) => `'${word}'`).join(' ');
-  const ask = `COMP_WORDS=(${typed}); COMP_CWORD=${words.length - 1}; _dtest; printf '%s\n' "\${COMPREPLY[@]}"`;
-  const said = execFileSync('bash', ['--norc', '-c', `${script}\n${ask}`], { encoding: 'utf8' });
-  return said.trim().split('\n');
+function offered(script: string, args: readonly string[]): readonly string[] {
+  const typed = args.map((word) => `'${word}'`).join(' ');
+  const ask = `COMP_WORDS=(${typed}); COMP_CWORD=${args.length - 1}; _dtest; printf '%s\n' "\${COMPREPLY[@]}"`;
+  const output = execFileSync('bash', ['--norc', '-c', `${script}\n${ask}`], { encoding: 'utf8' });
+  return output.trim().split('\n');
 }
 
 it('bash completes commands, their flags, and the values of flags', async () => {

@@ -75,7 +75,7 @@ export default class Init extends BaseCommand {
     const isInteractive = process.stdin.isTTY && process.stdout.isTTY && !this.jsonEnabled();
     using terminal = isInteractive ? openTerminal() : undefined;
     const input = { start, setup, curl, manifest, nodes, template, hasEngine, ask: terminal?.ask };
-    const done = await init({ folder: process.cwd(), force, ...input });
+    const done = await init({ directory: process.cwd(), force, ...input });
     this.say(formatInitResult(done));
     return done;
   }

@@ -23,16 +23,16 @@ const edn = [
   .join('\n');
 
 describe('a history from another tool', () => {
-  let folder = '';
+  let directory = '';
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'dtest-drawn-'));
-    writeFileSync(join(folder, 'history.edn'), edn);
+    directory = mkdtempSync(join(tmpdir(), 'dtest-drawn-'));
+    writeFileSync(join(directory, 'history.edn'), edn);
   });
   afterAll(() => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
-  const dtest = (...words: readonly string[]): Promise<CommandOutput> => inProcess(folder, words);
-  const page = (name: string): string => readFileSync(join(folder, name), 'utf8');
+  const dtest = (...args: readonly string[]): Promise<CommandOutput> => inProcess(directory, args);
+  const page = (name: string): string => readFileSync(join(directory, name), 'utf8');
 
   it('gets a report next to it', async () => {
     const { stdout, exitCode } = await dtest('report', 'history.edn');
@@ -52,10 +52,10 @@ describe('a history from another tool', () => {
   });
 
   it('gets a report from dtest check --html, with the given checker options', async () => {
-    const words = ['check', 'history.edn', '--model', 'register', '--html', 'pages/own.html'];
-    expect((await dtest(...words)).exitCode).toBe(1);
+    const args = ['check', 'history.edn', '--model', 'register', '--html', 'pages/own.html'];
+    expect((await dtest(...args)).exitCode).toBe(1);
     expect(page('pages/own.html')).toContain('linearizable as register, 7 operations, jepsen-edn');
-    const { exitCode, stderr } = await dtest(...words, 'history.edn');
+    const { exitCode, stderr } = await dtest(...args, 'history.edn');
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining('one history to draw')]);
   });
 
@@ -72,8 +72,8 @@ describe('a history from another tool', () => {
     ['shrink', 1, 'from 4 operations to 3'],
   ])('is read by dtest %s with a mapping', async (command, code, text) => {
     const rows = ['1,put,/a,1,0,1', '1,put,/a,2,2,3', '1,put,/b,3,4,5', '2,get,/a,1,6,7'];
-    writeFileSync(join(folder, 'calls.csv'), ['client,op,path,value,t0,t9', ...rows].join('\n'));
-    writeFileSync(join(folder, 'mapping.json'), '{"fields": {"start": "t0", "end": "t9"}}');
+    writeFileSync(join(directory, 'calls.csv'), ['client,op,path,value,t0,t9', ...rows].join('\n'));
+    writeFileSync(join(directory, 'mapping.json'), '{"fields": {"start": "t0", "end": "t9"}}');
     const mapping = ['--mapping', 'mapping.json', '--map', 'key=path'];
     const { stdout, exitCode } = await dtest(command, ...mapping, 'calls.csv');
     expect([exitCode, stdout]).toEqual([code, expect.stringContaining(text)]);
@@ -82,7 +82,7 @@ describe('a history from another tool', () => {
   });
 
   it('is not shrunk if it is valid', async () => {
-    writeFileSync(join(folder, 'right.edn'), edn.split('\n').slice(0, 10).join('\n'));
+    writeFileSync(join(directory, 'right.edn'), edn.split('\n').slice(0, 10).join('\n'));
     const { stderr, exitCode } = await dtest('shrink', 'right.edn');
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining('right.edn is valid')]);
   });

@@ -5,12 +5,12 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { inProcess } from '../testing/in-process.ts';
 
 const protocol = join(import.meta.dirname, '../../examples/protocol/register.protocol.ts');
-let folder = '';
+let directory = '';
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'dtest-own-protocol-'));
+  directory = mkdtempSync(join(tmpdir(), 'dtest-own-protocol-'));
 });
 afterAll(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 interface Json {
@@ -21,17 +21,17 @@ interface Json {
   readonly combinations?: readonly { readonly system: string }[];
 }
 
-async function dtest(...words: readonly string[]): Promise<Json> {
-  const { stdout, stderr } = await inProcess(folder, [...words, '--json']);
+async function dtest(...args: readonly string[]): Promise<Json> {
+  const { stdout, stderr } = await inProcess(directory, [...args, '--json']);
   expect(stdout, stderr).not.toBe('');
   return JSON.parse(stdout) as Json;
 }
 
 it('a custom protocol is checked in the simulator, and a seed reproduces its bug', async () => {
   const cuts = ['--nemesis', 'partition', '--nemesis-interval', '200ms', '--rate', '300'];
-  const words = ['run', '--system', protocol, '-w', 'sim', '--keys', '1', '-t', '1s', ...cuts];
+  const args = ['run', '--system', protocol, '-w', 'sim', '--keys', '1', '-t', '1s', ...cuts];
   const run = (seed: number, readers: string): Promise<Json> =>
-    dtest(...words, '--seed', `${seed}`, '--set', `readers=${readers}`);
+    dtest(...args, '--seed', `${seed}`, '--set', `readers=${readers}`);
   let seed = 5;
   let trusting = await run(seed, 'trusting');
   while (trusting.valid === 'valid' && seed < 40) trusting = await run((seed += 1), 'trusting');
@@ -43,8 +43,8 @@ it('a custom protocol is checked in the simulator, and a seed reproduces its bug
 });
 
 it('the same file runs as local processes', async () => {
-  const words = ['--system', protocol, '-w', 'local', '-t', '3s', '--nemesis', 'none'];
-  const { valid, reason } = await dtest('run', ...words);
+  const args = ['--system', protocol, '-w', 'local', '-t', '3s', '--nemesis', 'none'];
+  const { valid, reason } = await dtest('run', ...args);
   expect(valid, reason).toBe('valid');
 });
 
@@ -75,9 +75,9 @@ it('a custom protocol runs in campaigns', async () => {
 const paxos = join(import.meta.dirname, '../../examples/protocol/paxos.protocol.ts');
 const briefly = ['--nodes', '1', '--time', '1s', '--rate', '30', '--nemesis', 'none'];
 
-function campaign(file: string, ...words: readonly string[]): Promise<Json> {
+function campaign(file: string, ...args: readonly string[]): Promise<Json> {
   const options = ['--workers', '1', '--save', '0'];
-  return dtest('campaign', '--systems', file, ...options, ...words);
+  return dtest('campaign', '--systems', file, ...options, ...args);
 }
 
 it.each([
@@ -92,14 +92,14 @@ it.each([
 });
 
 it('a real node receives what it sends to itself', async () => {
-  const words = ['--system', paxos, '-w', 'local', '--nodes', '1', '-c', '1', '--keys', '1'];
-  const { valid, reason } = await dtest('run', ...words, '--ops', '60', '--nemesis', 'none');
+  const args = ['--system', paxos, '-w', 'local', '--nodes', '1', '-c', '1', '--keys', '1'];
+  const { valid, reason } = await dtest('run', ...args, '--ops', '60', '--nemesis', 'none');
   expect(valid, reason).toBe('valid');
 });
 
 /** Saves a protocol with one node, whose workload `tally` adds to a number. `result` is the code of a result. */
 function saveTally(name: string, result: string): string {
-  const file = join(folder, `${name}.protocol.ts`);
+  const file = join(directory, `${name}.protocol.ts`);
   writeFileSync(
     file,
     `import { defineProtocol, defineWorkload } from 'dtest';
@@ -119,10 +119,12 @@ function saveTally(name: string, result: string): string {
 }
 
 it('a protocol has its own workload and log', async () => {
-  const words = ['--system', saveTally('tally', 'sums[key]'), '-w', 'sim', ...briefly];
-  const { valid, reason, path } = await dtest('run', ...words);
+  const args = ['--system', saveTally('tally', 'sums[key]'), '-w', 'sim', ...briefly];
+  const { valid, reason, path } = await dtest('run', ...args);
   expect(valid, reason).toBe('valid');
-  expect(readFileSync(resolve(folder, path, 'nodes/n1/node.log'), 'utf8')).toContain('add handled');
+  expect(readFileSync(resolve(directory, path, 'nodes/n1/node.log'), 'utf8')).toContain(
+    'add handled',
+  );
 });
 
 it('a failure that its seed does not repeat is not a violation', async () => {

@@ -5,12 +5,12 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { inProcess } from '../testing/in-process.ts';
 
 const system = join(import.meta.dirname, '../../examples/seats/seats.system.ts');
-let folder = '';
+let directory = '';
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'dtest-own-parts-'));
+  directory = mkdtempSync(join(tmpdir(), 'dtest-own-parts-'));
 });
 afterAll(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 interface Result {
@@ -21,13 +21,13 @@ interface Result {
   readonly faults: readonly { readonly fault: string; readonly bit: number }[];
 }
 
-async function json<Shape>(...words: readonly string[]): Promise<Shape> {
-  const { stdout, stderr } = await inProcess(folder, [...words, '--json']);
+async function json<Shape>(...args: readonly string[]): Promise<Shape> {
+  const { stdout, stderr } = await inProcess(directory, [...args, '--json']);
   expect(stdout, stderr).not.toBe('');
   return JSON.parse(stdout) as Shape;
 }
 
-const run = (...words: readonly string[]): Promise<Result> =>
+const run = (...args: readonly string[]): Promise<Result> =>
   json(
     'run',
     '--system',
@@ -42,7 +42,7 @@ const run = (...words: readonly string[]): Promise<Result> =>
     'rush',
     '--nemesis-interval',
     '1s',
-    ...words,
+    ...args,
   );
 
 it('a seat that is sold twice is detected by run, replay and check', async () => {

@@ -12,6 +12,6 @@ acceptance('docker', async (path) => {
     ['network', 'ls'],
     ['volume', 'ls'],
   ];
-  const found = await Promise.all(lists.map((words) => execa('docker', [...words, ...label])));
+  const found = await Promise.all(lists.map((args) => execa('docker', [...args, ...label])));
   return found.flatMap(({ stdout }) => stdout.split('\n').filter((line) => line !== ''));
 });

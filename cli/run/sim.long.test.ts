@@ -8,24 +8,24 @@ import type { Results } from '../../core/run.ts';
 const bin = join(import.meta.dirname, '../../bin/dtest.js');
 
 describe('dtest in the sim world', () => {
-  let folder = '';
+  let directory = '';
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'dtest-sim-'));
-    writeFileSync(join(folder, 'no-folder.txt'), '');
+    directory = mkdtempSync(join(tmpdir(), 'dtest-sim-'));
+    writeFileSync(join(directory, 'no-directory.txt'), '');
   });
   afterAll(() => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
 
   type Run = Results & { readonly path: string };
 
-  const run = (...words: readonly string[]): Promise<Run> =>
-    runAsSaid('--rate', '50', '-t', '20s', ...words);
+  const run = (...args: readonly string[]): Promise<Run> =>
+    runPrintedCommand('--rate', '50', '-t', '20s', ...args);
 
-  async function runAsSaid(...words: readonly string[]): Promise<Run> {
+  async function runPrintedCommand(...args: readonly string[]): Promise<Run> {
     const sim = ['run', 'register', '-w', 'sim', '--json'];
-    const { stdout, stderr } = await execa(process.execPath, [bin, ...sim, ...words], {
-      cwd: folder,
+    const { stdout, stderr } = await execa(process.execPath, [bin, ...sim, ...args], {
+      cwd: directory,
       reject: false,
     });
     expect(stdout, stderr).not.toBe('');
@@ -33,11 +33,11 @@ describe('dtest in the sim world', () => {
   }
 
   const textOf = (path: string, name: string): string =>
-    readFileSync(join(folder, path, name), 'utf8');
+    readFileSync(join(directory, path, name), 'utf8');
 
   it.each(['raft', 'paxos'])('%s is valid and deterministic', async (system) => {
-    const words = ['-s', system, '--seed', '42', '--nemesis', 'all'];
-    const [one, other] = [await run(...words), await run(...words)];
+    const args = ['-s', system, '--seed', '42', '--nemesis', 'all'];
+    const [one, other] = [await run(...args), await run(...args)];
     expect(one.valid, one.reason).toBe('valid');
     expect(one.faults.some(({ bit }) => bit > 0)).toBe(true);
     for (const name of ['history.jsonl', 'sightings.jsonl', 'nodes/n1/node.log']) {
@@ -47,9 +47,9 @@ describe('dtest in the sim world', () => {
   });
 
   it('--verify repeats the seed in addition to the saved run', async () => {
-    const words = ['run', 'register', '-w', 'sim', '--rate', '50', '-t', '5s', '--verify', '-q'];
-    const { stdout, exitCode } = await execa(process.execPath, [bin, ...words, '--seed', '3'], {
-      cwd: folder,
+    const args = ['run', 'register', '-w', 'sim', '--rate', '50', '-t', '5s', '--verify', '-q'];
+    const { stdout, exitCode } = await execa(process.execPath, [bin, ...args, '--seed', '3'], {
+      cwd: directory,
       reject: false,
     });
     expect(stdout).toMatch(/^verified {2}two runs had the same \d+ events and \d+ random draws$/m);
@@ -57,9 +57,9 @@ describe('dtest in the sim world', () => {
   });
 
   it('rejects --verify outside the simulator', async () => {
-    const words = ['run', 'register', '-w', 'local', '--verify'];
-    const { stderr, exitCode } = await execa(process.execPath, [bin, ...words], {
-      cwd: folder,
+    const args = ['run', 'register', '-w', 'local', '--verify'];
+    const { stderr, exitCode } = await execa(process.execPath, [bin, ...args], {
+      cwd: directory,
       reject: false,
     });
     expect(stderr).toContain('expected --world sim for --verify, got local');
@@ -70,25 +70,25 @@ describe('dtest in the sim world', () => {
     // Delayed messages to n3 arrive in order after the heal, too late for it to remain leader.
     const faults =
       'kill,disk:slow,disk:sync-error,flaky:slow,flaky:lag,membership:one,membership:minority,membership:swap,membership:torn';
-    const words =
+    const commandLine =
       '-n 3 --rate 17 -t 15s --timeout 10s --nemesis-interval 3750ms --set forward=off --set requestTimeoutMs=10000 --set snapshotEntries=1000 --set electionMs=150 --set maxBatch=4 --seed 102079';
-    const { valid, path } = await runAsSaid('--nemesis', faults, ...words.split(' '));
+    const { valid, path } = await runPrintedCommand('--nemesis', faults, ...commandLine.split(' '));
     const refused = textOf(path, 'history.jsonl').match(/knows no leader/gu) ?? [];
     expect([valid, refused.length > 12]).toEqual(['valid', true]);
   });
 
   it('reports an invalid run even if the report cannot be written', async () => {
-    const words = [...'run register -w sim --rate 50 -t 5s --seed 1 --reads local -q'.split(' ')];
+    const args = [...'run register -w sim --rate 50 -t 5s --seed 1 --reads local -q'.split(' ')];
     // Files of at most 80 KiB: the history fits, the page does not.
-    const limited = ['-c', 'ulimit -f 160; exec "$@"', 'sh', process.execPath, bin, ...words];
+    const limited = ['-c', 'ulimit -f 160; exec "$@"', 'sh', process.execPath, bin, ...args];
     const { stdout, stderr, exitCode } = await execa(
       'sh',
-      [...limited, '--junit', 'no-folder.txt/junit.xml'],
-      { cwd: folder, reject: false },
+      [...limited, '--junit', 'no-directory.txt/junit.xml'],
+      { cwd: directory, reject: false },
     );
     expect(stdout).toMatch(/^✗ INVALID {2}not linearizable/u);
     expect(stdout).toMatch(/report\.html could not be written: EFBIG/u);
-    expect(stderr).toContain('no-folder.txt/junit.xml could not be written');
+    expect(stderr).toContain('no-directory.txt/junit.xml could not be written');
     expect(exitCode).toBe(1);
   });
 
@@ -98,8 +98,8 @@ describe('dtest in the sim world', () => {
   });
 
   it('--fail-fast stops at the first violation', async () => {
-    const words = ['--reads', 'local', '--seed', '1'];
-    const [whole, cut] = [await run(...words), await run(...words, '--fail-fast')];
+    const args = ['--reads', 'local', '--seed', '1'];
+    const [whole, cut] = [await run(...args), await run(...args, '--fail-fast')];
     expect([whole.valid, cut.valid]).toEqual(['invalid', 'invalid']);
     expect(cut.stats.durationMs).toBeLessThan(whole.stats.durationMs / 2);
     expect(textOf(whole.path, 'history.jsonl')).toContain(

@@ -10,8 +10,8 @@ afterAll(() => {
   rmSync(store, { recursive: true, force: true });
 });
 
-function serve(...words: readonly string[]) {
-  const command = [join(root, 'bin/dtest.js'), 'serve', '--store', store, ...words];
+function serve(...args: readonly string[]) {
+  const command = [join(root, 'bin/dtest.js'), 'serve', '--store', store, ...args];
   return execa(process.execPath, command, { reject: false, timeout: 500_000 });
 }
 
@@ -63,10 +63,10 @@ describe('dtest serve', () => {
   });
 
   it('rejects a results directory that is a file', async () => {
-    const words = ['serve', '--port', '0', '--store', join(root, 'package.json')];
+    const args = ['serve', '--port', '0', '--store', join(root, 'package.json')];
     const { exitCode, stderr } = await execa(
       process.execPath,
-      [join(root, 'bin/dtest.js'), ...words],
+      [join(root, 'bin/dtest.js'), ...args],
       { reject: false, timeout: 500_000 },
     );
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining('to be a directory, got')]);

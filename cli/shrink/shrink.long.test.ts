@@ -15,21 +15,21 @@ interface Json {
 }
 
 describe('dtest replay and shrink in the sim world', () => {
-  let folder = '';
+  let directory = '';
   let right = '';
   let wrong = '';
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'dtest-shrink-'));
+    directory = mkdtempSync(join(tmpdir(), 'dtest-shrink-'));
     right = (await json(...sim)).path;
     wrong = (await json(...sim, '--nemesis', 'all', '--reads', 'local')).path;
   });
   afterAll(() => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
 
-  const dtest = (...words: readonly string[]) => inProcess(folder, words);
-  async function json(...words: readonly string[]): Promise<Json> {
-    const { stdout, stderr } = await dtest(...words, '--json');
+  const dtest = (...args: readonly string[]) => inProcess(directory, args);
+  async function json(...args: readonly string[]): Promise<Json> {
+    const { stdout, stderr } = await dtest(...args, '--json');
     expect(stdout, stderr).not.toBe('');
     return JSON.parse(stdout) as Json;
   }
@@ -38,7 +38,8 @@ describe('dtest replay and shrink in the sim world', () => {
   it('replays a run byte for byte', async () => {
     const { notes, runs } = await json('replay', right);
     expect(notes).toEqual(['the same history, byte for byte']);
-    const text = (run: string): string => readFileSync(join(folder, run, 'history.jsonl'), 'utf8');
+    const text = (run: string): string =>
+      readFileSync(join(directory, run, 'history.jsonl'), 'utf8');
     expect(text(runs[0]?.path ?? '')).toBe(text(right));
   });
 
@@ -51,7 +52,7 @@ describe('dtest replay and shrink in the sim world', () => {
     const { before, after, run } = await json('shrink', wrong, '--budget', '150');
     expect(before.operations).toBeGreaterThan(150);
     expect([after.operations <= 15, after.faults <= 3]).toEqual([true, true]);
-    expect(existsSync(join(folder, run.path, 'operations.jsonl'))).toBe(true);
+    expect(existsSync(join(directory, run.path, 'operations.jsonl'))).toBe(true);
     expect(run.command).toBe(`dtest replay ${run.path}`);
     const again = await dtest(...run.command.split(' ').slice(1));
     expect([again.exitCode, again.stdout]).toEqual([1, expect.stringContaining('byte for byte')]);

@@ -35,7 +35,7 @@ export function acceptance(
 
     const systems = world === 'local' ? ['raft', 'paxos'] : ['raft'];
     it.each(systems)('%s survives partitions, kills and pauses', async (system) => {
-      const { folder, run } = createWorkspace(home, world);
+      const { directory, run } = createWorkspace(home, world);
       // Other variants may cut only a link between followers, which can be idle for as long as the cut lasts.
       const faults = [
         '--nemesis',
@@ -49,44 +49,44 @@ export function acceptance(
         expect([fault, injected > 0, bit > 0]).toEqual([fault, true, true]);
       }
       for (const name of ['test.json', 'history.jsonl', 'results.json', 'report.html']) {
-        expect(existsSync(join(folder, json.path, name)), name).toBe(true);
+        expect(existsSync(join(directory, json.path, name)), name).toBe(true);
       }
-      expect(readFileSync(join(folder, json.path, 'nodes/n1/node.log'), 'utf8')).not.toBe('');
-      expect(await leftBehind(join(folder, json.path))).toEqual([]);
+      expect(readFileSync(join(directory, json.path, 'nodes/n1/node.log'), 'utf8')).not.toBe('');
+      expect(await leftBehind(join(directory, json.path))).toEqual([]);
     });
 
     it('leaves a kept cluster up where it says, until dtest clean', async () => {
-      const { folder, dtest, run } = createWorkspace(home, world);
-      const words = ['-n', '3', '-t', '2s', '--nemesis', 'none', '--keep'];
-      const { facts, path } = await run(...words);
+      const { directory, dtest, run } = createWorkspace(home, world);
+      const args = ['-n', '3', '-t', '2s', '--nemesis', 'none', '--keep'];
+      const { facts, path } = await run(...args);
       const health = await fetch(`http://${facts.kept?.n1?.http ?? ''}/healthz`);
       expect(await health.text()).toContain('ok');
       expect((await dtest('clean')).exitCode).toBe(0);
-      expect(await leftBehind(join(folder, path))).toEqual([]);
+      expect(await leftBehind(join(directory, path))).toEqual([]);
     });
 
     it('ends early, in order and with a verdict on Ctrl-C', async () => {
-      const { folder, dtest } = createWorkspace(home, world);
+      const { directory, dtest } = createWorkspace(home, world);
       const child = dtest('run', '-w', world, '-n', '3', ...longCalm);
       await waitUntilRunning(child.stderr);
-      await waitForSuccesses(join(folder, 'store/latest/history.jsonl'));
+      await waitForSuccesses(join(directory, 'store/latest/history.jsonl'));
       child.kill('SIGINT');
       const { exitCode, stdout } = await child;
       expect([exitCode, stdout.includes('VALID')]).toEqual([0, true]);
-      expect(await leftBehind(join(folder, 'store/latest'))).toEqual([]);
+      expect(await leftBehind(join(directory, 'store/latest'))).toEqual([]);
     });
 
     it('what a kill -9 leaves is found and removed, and its history can be checked', async () => {
-      const { folder, dtest } = createWorkspace(home, world);
+      const { directory, dtest } = createWorkspace(home, world);
       const child = dtest('run', '-w', world, '-n', '3', ...longCalm);
       await waitUntilRunning(child.stderr);
-      await waitForSuccesses(join(folder, 'store/latest/history.jsonl'));
+      await waitForSuccesses(join(directory, 'store/latest/history.jsonl'));
       child.kill('SIGKILL');
       await child;
       // Another test's kept cluster must not be removed.
       const clean = await dtest('clean', '--leave-kept');
       expect(clean.exitCode, clean.stderr).toBe(0);
-      expect(await leftBehind(join(folder, 'store/latest'))).toEqual([]);
+      expect(await leftBehind(join(directory, 'store/latest'))).toEqual([]);
       const report = await dtest('report', 'latest', '--json');
       const { valid, stats } = JSON.parse(report.stdout) as RunJson;
       expect([valid, stats.counts.ok > 0]).toEqual(['unknown', true]);
@@ -106,15 +106,15 @@ export function acceptance(
     );
 
     it('detects local reads in run, check and replay', async () => {
-      const { folder, dtest, run } = createWorkspace(home, world);
+      const { directory, dtest, run } = createWorkspace(home, world);
       // A healthy follower may keep up, but an isolated one cannot.
       const isolation = { fault: 'partition', nodes: ['n3'], at: '0s', for: '6s' };
-      writeFileSync(join(folder, 'faults.json'), JSON.stringify([isolation]));
-      const words = ['--reads', 'local', '-n', '3', '--rate', '200', '-t', '7s'];
-      const json = await run('register', ...words, '--nemesis-file', 'faults.json');
+      writeFileSync(join(directory, 'faults.json'), JSON.stringify([isolation]));
+      const args = ['--reads', 'local', '-n', '3', '--rate', '200', '-t', '7s'];
+      const json = await run('register', ...args, '--nemesis-file', 'faults.json');
       expect(json.valid).toBe('invalid');
       expect(json.exitCode).toBe(1);
-      expect(readFileSync(join(folder, json.path, 'report.html'), 'utf8')).toContain(
+      expect(readFileSync(join(directory, json.path, 'report.html'), 'utf8')).toContain(
         'cannot be linearized',
       );
       const again = await dtest('check', json.path);
@@ -127,32 +127,32 @@ export function acceptance(
       expect([replayed.exitCode, times]).toEqual([1, 2]);
       // Replays run in real time, so one may miss the anomaly.
       expect(failures).toBeGreaterThan(0);
-      expect(await leftBehind(join(folder, json.path))).toEqual([]);
+      expect(await leftBehind(join(directory, json.path))).toEqual([]);
     });
 
     it('ends at the first violation when asked, long before its time', async () => {
-      const { folder, run } = createWorkspace(home, world);
-      const words = ['--reads', 'local', '-n', '3', ...longCalm];
-      const { valid, stats, path } = await run('register', ...words, '--fail-fast');
+      const { directory, run } = createWorkspace(home, world);
+      const args = ['--reads', 'local', '-n', '3', ...longCalm];
+      const { valid, stats, path } = await run('register', ...args, '--fail-fast');
       expect([valid, stats.durationMs < longMs]).toEqual(['invalid', true]);
-      expect(await leftBehind(join(folder, path))).toEqual([]);
+      expect(await leftBehind(join(directory, path))).toEqual([]);
     });
   });
 }
 
 /** Creates a directory for one test, and functions that run `dtest` in it. */
 function createWorkspace(home: string, world: string) {
-  const folder = mkdtempSync(join(home, 'test-'));
-  const dtest = (...words: readonly string[]) =>
-    execa(process.execPath, [bin, ...words], { cwd: folder, reject: false });
-  const run = async (...words: readonly string[]) => {
-    const { exitCode, stdout, stderr } = await dtest('run', '-w', world, '--json', ...words);
+  const directory = mkdtempSync(join(home, 'test-'));
+  const dtest = (...args: readonly string[]) =>
+    execa(process.execPath, [bin, ...args], { cwd: directory, reject: false });
+  const run = async (...args: readonly string[]) => {
+    const { exitCode, stdout, stderr } = await dtest('run', '-w', world, '--json', ...args);
     expect(stdout, stderr).not.toBe('');
     const json = JSON.parse(stdout) as RunJson;
     expect(json.exitCode).toBe(exitCode);
     return json;
   };
-  return { folder, dtest, run };
+  return { directory, dtest, run };
 }
 
 /** Resolves once every kind of operation has succeeded; until then a run is inconclusive. */

@@ -19,13 +19,16 @@ const { runCommandLine } = createRequire(import.meta.url)(
  * Runs a command line in this process, which avoids the startup time of a subprocess. Calls must
  * not overlap.
  */
-export async function inProcess(folder: string, words: readonly string[]): Promise<CommandOutput> {
+export async function inProcess(
+  directory: string,
+  args: readonly string[],
+): Promise<CommandOutput> {
   const [from, exitCode] = [process.cwd(), process.exitCode];
   using captured = captureOutput();
-  process.chdir(folder);
+  process.chdir(directory);
   process.exitCode = 0;
   try {
-    await runCommandLine(words);
+    await runCommandLine(args);
     return { exitCode: process.exitCode, ...captured.texts() };
   } finally {
     process.exitCode = exitCode;

@@ -5,7 +5,7 @@ import { execa } from 'execa';
 /** An unprivileged user with a read-only home directory. */
 export interface OrdinaryUser {
   /** Runs a program as this user, with the Node.js that runs the test first on the path. */
-  run(command: string, words: readonly string[], options: UserRunOptions): Promise<Ended>;
+  run(command: string, args: readonly string[], options: UserRunOptions): Promise<Ended>;
   /** Transfers ownership of a file or directory to the user. */
   owns(path: string): Promise<void>;
   remove(): Promise<void>;
@@ -27,10 +27,10 @@ export interface Ended {
  * otherwise the current user. Creates its home, program and cache directories in the given
  * directory.
  */
-export async function ordinaryUser(folder: string): Promise<OrdinaryUser> {
+export async function ordinaryUser(directory: string): Promise<OrdinaryUser> {
   const [home = '', programs = '', cache = ''] = ['home', 'bin', 'cache'].map((name) => {
-    mkdirSync(join(folder, name));
-    return join(folder, name);
+    mkdirSync(join(directory, name));
+    return join(directory, name);
   });
   chmodSync(home, 0o555);
   // The user may not have access to the directory of this Node.js.
@@ -54,8 +54,8 @@ export async function ordinaryUser(folder: string): Promise<OrdinaryUser> {
   };
   return {
     owns,
-    run: async (command, words, { cwd, env }) => {
-      const [first = command, ...rest] = [...become, command, ...words];
+    run: async (command, args, { cwd, env }) => {
+      const [first = command, ...rest] = [...become, command, ...args];
       const ended = await execa(first, rest, { cwd, env: { ...own, ...env }, reject: false });
       return { exitCode: ended.exitCode ?? -1, stdout: ended.stdout, stderr: ended.stderr };
     },

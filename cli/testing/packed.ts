@@ -9,18 +9,18 @@ const root = join(import.meta.dirname, '../..');
  * Runs `npm pack` on the working tree and returns the path of the tarball, which is written to the
  * given directory.
  */
-export async function tarballIn(folder: string): Promise<string> {
-  const pack = ['pack', '--silent', '--pack-destination', folder];
+export async function tarballIn(directory: string): Promise<string> {
+  const pack = ['pack', '--silent', '--pack-destination', directory];
   const { stdout } = await execa('npm', pack, { cwd: root });
-  return join(folder, stdout);
+  return join(directory, stdout);
 }
 
 /**
  * Copies the working tree, including uncommitted changes, into a new Git repository under the given
  * directory and commits it. Returns the repository's path and `git+file:` URL.
  */
-export async function repositoryIn(folder: string): Promise<{ path: string; url: string }> {
-  const path = join(folder, 'dtest.git');
+export async function repositoryIn(directory: string): Promise<{ path: string; url: string }> {
+  const path = join(directory, 'dtest.git');
   const list = ['ls-files', '-z', '--cached', '--others', '--exclude-standard'];
   const { stdout } = await execa('git', list, { cwd: root });
   for (const file of stdout.split('\0')) {

@@ -38,7 +38,7 @@ export default class Try extends BaseCommand {
   async run(): Promise<unknown> {
     const { withConfigFile } = await import('../shared/config-file.ts');
     let configured: string | undefined;
-    const line = await withConfigFile((words) => this.parse(Try, [...words, ...this.argv]), {
+    const line = await withConfigFile((args) => this.parse(Try, [...args, ...this.argv]), {
       allowed: Object.keys(runFlags),
       takes: (name, value) => {
         if (name === 'system') configured = String(value);

@@ -213,14 +213,14 @@ const escapes: Readonly<Record<string, string>> = {
  * Splits an inline command. Quoting is as in redis-cli: `"…"` with escapes, `'…'` with `\'` only.
  */
 function splitInline(text: string, maxWords: number): string[] {
-  const words: string[] = [];
+  const args: string[] = [];
   let at = 0;
   for (;;) {
     while (at < text.length && isSpace(text, at)) at++;
-    if (at >= text.length) return words;
-    if (words.length >= maxWords) throw new RequestSyntaxError('too many words in inline request');
+    if (at >= text.length) return args;
+    if (args.length >= maxWords) throw new RequestSyntaxError('too many words in inline request');
     const word = readWord(text, at);
-    words.push(word.value);
+    args.push(word.value);
     at = word.end;
   }
 }

@@ -15,11 +15,11 @@ const docker = new Docker();
 describe('the images of dtest', () => {
   it('are built once and then reused silently', async () => {
     const first = await ensureImages(docker, { kind: 'bundled' }, () => undefined);
-    const said: string[] = [];
-    expect(await ensureImages(docker, { kind: 'bundled' }, (line) => said.push(line))).toEqual(
+    const lines: string[] = [];
+    expect(await ensureImages(docker, { kind: 'bundled' }, (line) => lines.push(line))).toEqual(
       first,
     );
-    expect(said).toEqual([]);
+    expect(lines).toEqual([]);
   });
 
   it('can serve as the user’s image without a registry', async () => {
@@ -33,17 +33,17 @@ describe('a public image', () => {
   it('is pulled if it is missing, and then reused', async () => {
     await using registry = await startRegistry();
     const spec = { kind: 'registry', reference: registry.reference } as const;
-    const said: string[] = [];
-    const { system } = await ensureImages(docker, spec, (line) => said.push(line));
+    const lines: string[] = [];
+    const { system } = await ensureImages(docker, spec, (line) => lines.push(line));
     try {
-      expect(said[0]).toBe(`pulling image ${registry.reference} …`);
+      expect(lines[0]).toBe(`pulling image ${registry.reference} …`);
       expect(system).toEqual({
         reference: registry.reference,
         id: await imageId(docker, registry.reference),
       });
-      said.length = 0;
-      expect((await ensureImages(docker, spec, (line) => said.push(line))).system).toEqual(system);
-      expect(said).toEqual([]);
+      lines.length = 0;
+      expect((await ensureImages(docker, spec, (line) => lines.push(line))).system).toEqual(system);
+      expect(lines).toEqual([]);
     } finally {
       await docker.getImage(registry.reference).remove();
     }
@@ -60,11 +60,11 @@ describe('a public image', () => {
     await using registry = await startRegistry();
     const reference = registry.reference.replace('image:1', 'other:1');
     const spec = { kind: 'registry', reference, packages: ['redis-server'] } as const;
-    const said: string[] = [];
-    const { system } = await ensureImages(docker, spec, (line) => said.push(line));
+    const lines: string[] = [];
+    const { system } = await ensureImages(docker, spec, (line) => lines.push(line));
     expect(system.reference).toMatch(/^dtest\/redis-server:/);
     expect(system.fallback).toContain(`instead of ${reference}, because `);
-    expect(said).toContain(system.fallback);
+    expect(lines).toContain(system.fallback);
   });
 
   it('fails quickly if the registry hangs', async () => {

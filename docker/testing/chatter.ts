@@ -80,12 +80,12 @@ const answerTimeoutMs = 30_000;
 export async function askChatter(node: Node): Promise<ChatterStatus> {
   const { host, port } = node.addresses.client ?? { host: '', port: 0 };
   const text = await new Promise<string>((resolve, reject) => {
-    let said = '';
+    let output = '';
     const socket = connect({ host, port })
       .setTimeout(answerTimeoutMs, () => socket.destroy(new Error(`${node.id} says nothing`)))
-      .on('data', (chunk) => (said += chunk.toString()))
+      .on('data', (chunk) => (output += chunk.toString()))
       .on('error', reject)
-      .on('end', () => resolve(said));
+      .on('end', () => resolve(output));
   });
   return JSON.parse(text) as ChatterStatus;
 }

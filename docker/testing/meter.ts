@@ -91,11 +91,11 @@ export const meter: System = {
 export async function askMeter<Answer>(node: Node, verb: string, request = {}): Promise<Answer> {
   const { host, port } = node.addresses.client ?? { host: '', port: 0 };
   const text = await new Promise<string>((resolve, reject) => {
-    let said = '';
+    let output = '';
     createConnection({ host, port })
-      .on('data', (chunk) => (said += chunk.toString()))
+      .on('data', (chunk) => (output += chunk.toString()))
       .on('error', reject)
-      .on('end', () => resolve(said))
+      .on('end', () => resolve(output))
       .end(JSON.stringify([verb, request]));
   });
   return JSON.parse(text) as Answer;

@@ -7,12 +7,12 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { testContext } from '../../worlds/kubernetes/testing/cluster.ts';
 
 const program = join(import.meta.dirname, '../../bin/dtest.js');
-const folder = mkdtempSync(join(tmpdir(), 'dtest-pairkv-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'dtest-pairkv-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 async function runDtest(
   args: readonly string[],
-  cwd = folder,
+  cwd = directory,
 ): Promise<{ exitCode: number | undefined; output: string }> {
   const options = { cwd, all: true, reject: false } as const;
   const { exitCode, all } = await execa(process.execPath, [program, ...args], options);
@@ -45,7 +45,7 @@ describe.concurrent('the Kubernetes example', () => {
 
   it('gets a system file from dtest init, which finds the value that scales the chart', async () => {
     // Elsewhere, the runs would load the configuration file that it writes.
-    const project = join(folder, 'project');
+    const project = join(directory, 'project');
     await cp(join(import.meta.dirname, 'chart'), join(project, 'charts/kv'), { recursive: true });
     expect((await runDtest(['init'], project)).output).toContain(
       'try --world kubernetes --context NAME',

@@ -47,11 +47,11 @@ export function testServerFaults(world: World): void {
     await clock.setClockRate(1);
     expect(await aheadMs()).toBeGreaterThan(3_600_000);
 
-    await storage.trouble({ ...healthyDisk, full: true });
+    await storage.setDiskFault({ ...healthyDisk, full: true });
     expect(await write()).toBe(false);
     await eventually('its end', async () => !(await node.isRunning()));
     await eventually('its reason', async () => (await node.logs()).includes('ENOSPC'));
-    await storage.trouble(healthyDisk);
+    await storage.setDiskFault(healthyDisk);
     await node.start();
     await eventually('a write', write);
   });

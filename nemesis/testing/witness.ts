@@ -82,8 +82,8 @@ export const witness: System = {
 export async function ask({ addresses }: Node, ...words: readonly unknown[]): Promise<unknown> {
   const socket = connect(addresses.client!);
   socket.write(JSON.stringify(words));
-  const said = await text(socket).catch(() => '');
-  return said === '' ? 'no answer' : JSON.parse(said);
+  const output = await text(socket).catch(() => '');
+  return output === '' ? 'no answer' : JSON.parse(output);
 }
 
 /**

@@ -11,8 +11,8 @@ import { buildBenchCharts } from './charts.ts';
 import { renderBenchPage } from './page.ts';
 
 const path = findBrowser();
-const folder = mkdtempSync(join(tmpdir(), 'dtest-bench-report-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'dtest-bench-report-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 describe.skipIf(path === undefined)(
   'bench-report.html in a browser (skipped without Chromium)',
@@ -25,7 +25,7 @@ describe.skipIf(path === undefined)(
       const bench = sampleBench({ clients: [4, 64, 256], faults: [null, 'kill'] });
       const saved = { bench, path: 'x', label: 'x' };
       const comparison = compareBenches([saved], { gates: [], metrics: [] });
-      const file = join(folder, 'bench-report.html');
+      const file = join(directory, 'bench-report.html');
       const page = { bench, drawn: buildBenchCharts(bench), comparison, path: 'store/bench/x' };
       writeFileSync(file, await renderBenchPage(page));
       address = pathToFileURL(file).href;

@@ -9,21 +9,21 @@ import { sampleRun } from '../testing/sample-run.ts';
 import { buildRunCharts } from './all.ts';
 import { pictureSize, renderPng } from './png.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'dtest-png-'));
-const nowhere = join(folder, 'fonts.conf');
+const directory = mkdtempSync(join(tmpdir(), 'dtest-png-'));
+const nowhere = join(directory, 'fonts.conf');
 
 beforeAll(() => {
-  const cache = join(folder, 'cache');
+  const cache = join(directory, 'cache');
   writeFileSync(
     nowhere,
     `<?xml version="1.0"?><fontconfig><cachedir>${cache}</cachedir></fontconfig>`,
   );
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Renders in a child process without system fonts, with or without the title. */
 async function renderWithoutSystemFonts(title: string): Promise<Uint8Array> {
-  const file = join(folder, `${title === '' ? 'bare' : 'titled'}.png`);
+  const file = join(directory, `${title === '' ? 'bare' : 'titled'}.png`);
   const here = import.meta.dirname;
   const program = `
     import { writeFileSync } from 'node:fs';
@@ -38,7 +38,7 @@ async function renderWithoutSystemFonts(title: string): Promise<Uint8Array> {
   `;
   const { stdout } = await execa(process.execPath, ['--input-type=module', '--eval', program], {
     cwd: here,
-    env: { DISABLE_SYSTEM_FONTS_LOAD: '1', FONTCONFIG_FILE: nowhere, FONTCONFIG_PATH: folder },
+    env: { DISABLE_SYSTEM_FONTS_LOAD: '1', FONTCONFIG_FILE: nowhere, FONTCONFIG_PATH: directory },
     timeout: 500_000,
   });
   expect(stdout, 'system fonts found').toBe('0');

@@ -8,15 +8,15 @@ function join(modules: Readonly<Record<string, string>>): string {
 }
 
 /** Runs the joined modules and returns their output, in order. */
-function saidBy(modules: Readonly<Record<string, string>>): readonly string[] {
-  const said: string[] = [];
-  runInNewContext(join(modules), { say: (text: string) => said.push(text) });
-  return said;
+function getOutput(modules: Readonly<Record<string, string>>): readonly string[] {
+  const lines: string[] = [];
+  runInNewContext(join(modules), { say: (text: string) => lines.push(text) });
+  return lines;
 }
 
 describe('joined modules', () => {
   it('run once each, after their imports, in separate scopes', () => {
-    const said = saidBy({
+    const lines = getOutput({
       'main.js': `
 import { name as nameOfA } from './a.js';
 import {
@@ -33,12 +33,12 @@ say('b is read');
 export const name = () => 'b' + mark;`,
       'c.js': "export const mark = '!';",
     });
-    expect(said).toEqual(['b is read', 'a with b!', 'b!']);
+    expect(lines).toEqual(['b is read', 'a with b!', 'b!']);
   });
 
   it('may export nothing', () => {
     const types = "import {} from './types.js';\nsay('done');";
-    expect(saidBy({ 'main.js': types, 'types.js': 'export {};' })).toEqual(['done']);
+    expect(getOutput({ 'main.js': types, 'types.js': 'export {};' })).toEqual(['done']);
   });
 
   it.each([

@@ -16,12 +16,12 @@ const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
 const path = findBrowser();
 if (path === undefined) throw new Error('expected Chromium in PATH, found none; install chromium');
-const folder = mkdtempSync(join(tmpdir(), 'dtest-opening-'));
+const directory = mkdtempSync(join(tmpdir(), 'dtest-opening-'));
 const browser = await launchBrowser(path);
 try {
   const begunMs = performance.now();
   const [artifact] = await html.render(sampleRun({ ops, seconds: ops / 5000 }));
-  const file = join(folder, 'report.html');
+  const file = join(directory, 'report.html');
   writeFileSync(file, artifact?.content ?? '');
   const megabytes = (artifact?.content.length ?? 0) / 1e6;
   say(
@@ -41,5 +41,5 @@ try {
   }
 } finally {
   await browser.close();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 }

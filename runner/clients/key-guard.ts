@@ -20,10 +20,10 @@ export function createKeyGuard(firstKey: number, isUnused = isEmpty): GuardedSen
       // All clients of a key share one read: a second read might find what the first client wrote.
       const check = checks.get(key) ?? checkKeyIsFree(client, key, isUnused);
       checks.set(key, check);
-      const obstacle = await check;
-      if (obstacle === null) continue;
-      if (isUndecided(obstacle) && checks.get(key) === check) checks.delete(key);
-      return obstacle;
+      const refusal = await check;
+      if (refusal === null) continue;
+      if (isUndecided(refusal) && checks.get(key) === check) checks.delete(key);
+      return refusal;
     }
     return client.invoke(op);
   };
@@ -57,6 +57,6 @@ async function checkKeyIsFree(
 }
 
 /** Whether the next client may repeat the read: nothing has been sent to the key yet. */
-function isUndecided(obstacle: Outcome): boolean {
-  return obstacle.phase === 'fail' && obstacle.reason === 'unreachable';
+function isUndecided(refusal: Outcome): boolean {
+  return refusal.phase === 'fail' && refusal.reason === 'unreachable';
 }

@@ -21,10 +21,10 @@ export function withAdministration(cluster: Cluster, system: System, clock: Cloc
         const node = await chooseNode(cluster, system, attempt);
         const leftMs = Math.max(1, Math.ceil((endNs - clock.nowNs()) / 1e6));
         const timeoutMs = Math.min(leftMs, attemptMs);
-        const { kind, said } = await administer(node, request, { timeoutMs });
+        const { kind, response } = await administer(node, request, { timeoutMs });
         isRefused &&= kind === 'refused';
-        if (kind === 'done') return { done: true, isRefused, said };
-        if (clock.nowNs() + pauseMs * 1e6 >= endNs) return { done: false, isRefused, said };
+        if (kind === 'done') return { done: true, isRefused, response };
+        if (clock.nowNs() + pauseMs * 1e6 >= endNs) return { done: false, isRefused, response };
         await clock.sleep(pauseMs);
       }
     },

@@ -50,7 +50,7 @@ export function chooseFault(
   const scopes = listFaultScopes(planned, nemesis, {
     nodes: cluster.nodes.map((node) => node.id),
     roles: traits?.roles,
-    afflicted: listAffectedNodes(busy),
+    faulted: listAffectedNodes(busy),
     observer,
   });
   const { nodes: named } = planned;
@@ -80,9 +80,13 @@ export function chooseFault(
  */
 function reuseRecordedFault({ fault }: PlannedFault, scopes: readonly FaultScope[]): Fault | null {
   if (fault === undefined) return null;
-  const canSpareTargets = ({ nodes, afflicted, maxAfflicted }: FaultScope): boolean => {
+  const canSpareTargets = ({
+    nodes,
+    afflicted: faulted,
+    maxAfflicted: maxFaulted,
+  }: FaultScope): boolean => {
     const targets = fault.targets.filter((node) => nodes.includes(node));
-    return afflicted.size === 0 || new Set([...afflicted, ...targets]).size <= maxAfflicted;
+    return faulted.size === 0 || new Set([...faulted, ...targets]).size <= maxFaulted;
   };
   return scopes.every(canSpareTargets) ? fault : null;
 }

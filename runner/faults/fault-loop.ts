@@ -439,6 +439,6 @@ function isTooEarlyForOutage(
 /** Counts the messages that cuts and impairments have affected so far, if the network can. */
 async function countAffectedMessages({ network }: Cluster): Promise<JsonObject> {
   const dropped = await network.dropped();
-  if (!isImpairable(network) || network.flawed === undefined) return { dropped };
-  return { dropped, flawed: { ...(await network.flawed()) } };
+  if (!isImpairable(network) || network.countImpairments === undefined) return { dropped };
+  return { dropped, flawed: { ...(await network.countImpairments()) } };
 }

@@ -19,7 +19,7 @@ export type FaultScope = Pick<
 export interface ScopeOptions {
   readonly nodes: readonly NodeId[];
   readonly roles: readonly Role[] | undefined;
-  readonly afflicted: ReadonlySet<NodeId>;
+  readonly faulted: ReadonlySet<NodeId>;
   readonly observer: Observer;
 }
 
@@ -73,9 +73,9 @@ function createScope(
 ): FaultScope {
   const { nodes } = role;
   const { observer } = options;
-  const afflicted = new Set(nodes.filter((node) => options.afflicted.has(node)));
+  const faulted = new Set(nodes.filter((node) => options.faulted.has(node)));
   const leaders = observer.leaders().filter((node) => nodes.includes(node));
-  const healthyLeaders = leaders.filter((node) => !afflicted.has(node));
+  const healthyLeaders = leaders.filter((node) => !faulted.has(node));
   const isSharded = observer.countShards(nodes) > 1;
   return {
     nodes,
@@ -86,7 +86,7 @@ function createScope(
         ? rngOf(draw, 'shard').pick(healthyLeaders)
         : (healthyLeaders[0] ?? leaders[0]),
     leaders,
-    afflicted,
-    maxAfflicted: countMaxAffected(role, { affected: afflicted.size, isSharded }),
+    afflicted: faulted,
+    maxAfflicted: countMaxAffected(role, { affected: faulted.size, isSharded }),
   };
 }

@@ -30,7 +30,7 @@ export interface FaultWindow {
   /**
    * The numbers of messages that link impairments affected; null if the world cannot count them.
    */
-  readonly flawed: ImpairmentCounts | null;
+  readonly impaired: ImpairmentCounts | null;
   /** The counters that the fault itself reported; null if it has none. */
   readonly tally: Tally | null;
   /** Whether a custom fault reported its own effect, which dtest may have no other way to see. */
@@ -85,7 +85,7 @@ function createWindow(events: readonly FaultEvent[]): FaultWindow {
     failover: readSeen(over).failover,
     endNs: over === undefined ? Infinity : over.timeNs + aftermathNs,
     dropped: droppedBetween(active, of('end')),
-    flawed: countImpairedBetween(active, of('end')),
+    impaired: countImpairedBetween(active, of('end')),
     tally: sumCounters(events),
     reportsEffect: hasEffect(active?.value ?? null),
   };
@@ -119,8 +119,8 @@ function countImpairedBetween(
 }
 
 function readImpaired(value: Json): ImpairmentCounts | null {
-  const { flawed } = (value ?? {}) as { readonly flawed?: ImpairmentCounts };
-  return flawed ?? null;
+  const { flawed: impaired } = (value ?? {}) as { readonly flawed?: ImpairmentCounts };
+  return impaired ?? null;
 }
 
 function sumCounters(events: readonly FaultEvent[]): Tally | null {

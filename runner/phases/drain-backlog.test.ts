@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { simulate } from '../../api/run/simulate.ts';
 import { createPlanner } from '../../campaign/combinations.ts';
-import { createSearchPlanner } from '../../scripts/bugs/hunt.ts';
+import { createSearchPlanner } from '../../scripts/bugs/search.ts';
 
 it('a cluster that retrying clients have overloaded gets the time to recover', async () => {
   const words = [

@@ -23,7 +23,7 @@ function hastyClock(): Clock {
   };
 }
 
-async function obstacle(
+async function problem(
   node: Node,
   told: Pick<SystemDefinition<unknown>, 'ready' | 'leader'> = {},
 ): Promise<unknown> {
@@ -39,8 +39,8 @@ it('nodes that never become ready are reported with the last error of the readin
   await using server = await oddServer();
   const wanted = 'expected every node to be ready within 60 s of the start, got: n1, n2: ';
   const read = 'cannot be read: GET /say/500?broken: 500 broken';
-  expect(await obstacle(server.node)).toMatchObject({ message: `${wanted}${read}` });
-  const ready = await obstacle(server.node, { ready: 'GET /say/503?early' });
+  expect(await problem(server.node)).toMatchObject({ message: `${wanted}${read}` });
+  const ready = await problem(server.node, { ready: 'GET /say/503?early' });
   expect(ready).toMatchObject({ message: `${wanted}GET /say/503?early: 503 early` });
 });
 
@@ -50,14 +50,14 @@ it('the error names the address if nothing listens on it', async () => {
   const socket = connect(server.node.addresses.port?.port ?? 0, '127.0.0.1');
   await once(socket, 'connect');
   const { localPort = 0 } = socket;
-  const error = await obstacle(nodeAt(localPort));
+  const error = await problem(nodeAt(localPort));
   socket.destroy();
   expect(String(error)).toContain(`n1, n2: no connection to 127.0.0.1:${localPort}`);
 });
 
 it('a missing leader is reported only if the system reports leaders', async () => {
   await using server = await oddServer();
-  const error = await obstacle(server.node, { leader: 'GET /say/200?{"leader":null} -> leader' });
+  const error = await problem(server.node, { leader: 'GET /say/200?{"leader":null} -> leader' });
   expect(String(error)).toContain('to follow one leader within 60 s');
 });
 

@@ -23,7 +23,7 @@ export class SeveralLeaders extends NotReady {}
 /** A listener that also learns why the start is not over yet. */
 export interface ReadinessListener extends RunListener {
   /** Called after each poll with what is missing, and with the nodes that do not serve yet. */
-  readonly onUnready?: (obstacle: string, nodes: readonly NodeId[]) => void;
+  readonly onUnready?: (problem: string, nodes: readonly NodeId[]) => void;
 }
 
 const interruptedMessage = 'ended by the user before clients began; there is nothing to check';
@@ -62,8 +62,11 @@ export async function waitForReadiness(
       hasLeader && reportsRoles(statusSample)
         ? `follow one leader${isSharded(statusSample) ? ' per shard' : ''}`
         : 'be ready';
-    const said = describeUnreadyNodes(statusSample, observer, hasLeader);
-    onUnready?.(`waiting for every node to ${wanted}; ${said}`, listUnavailableNodes(statusSample));
+    const output = describeUnreadyNodes(statusSample, observer, hasLeader);
+    onUnready?.(
+      `waiting for every node to ${wanted}; ${output}`,
+      listUnavailableNodes(statusSample),
+    );
     if (nowNs() > readyDeadlineMs * 1e6) {
       const seconds = readyDeadlineMs / 1000;
       const leaders = Object.values(statusSample.statuses).filter(
@@ -71,7 +74,7 @@ export async function waitForReadiness(
       );
       const Failure = leaders.length > 1 ? SeveralLeaders : NotReady;
       throw new Failure(
-        `expected every node to ${wanted} within ${seconds} s of the start, got: ${said}`,
+        `expected every node to ${wanted} within ${seconds} s of the start, got: ${output}`,
       );
     }
     await clock.sleep(pollIntervalMs);
@@ -146,10 +149,10 @@ function reportsRoles({ statuses }: StatusSample): boolean {
  * this text.
  */
 function formatSample({ statuses }: StatusSample, hasLeader: boolean): string {
-  const said = Object.entries(statuses).map(
+  const lines = Object.entries(statuses).map(
     ([id, status]) => `${id}: ${status === null ? 'no answer' : formatStatus(status, hasLeader)}`,
   );
-  return said.join('; ');
+  return lines.join('; ');
 }
 
 /**
@@ -163,17 +166,17 @@ function describeUnreadyNodes(
 ): string {
   const nodesBy = new Map<string, NodeId[]>();
   for (const [id, status] of Object.entries(statuses)) {
-    const said = status === null ? messageOf(silence(id)) : formatStatus(status, hasLeader);
-    nodesBy.set(said, [...(nodesBy.get(said) ?? []), id]);
+    const output = status === null ? messageOf(silence(id)) : formatStatus(status, hasLeader);
+    nodesBy.set(output, [...(nodesBy.get(output) ?? []), id]);
   }
-  return [...nodesBy].map(([said, nodes]) => `${nodes.join(', ')}: ${said}`).join('; ');
+  return [...nodesBy].map(([output, nodes]) => `${nodes.join(', ')}: ${output}`).join('; ');
 }
 
 function formatStatus(
-  { role, term, leader = 'none', obstacle, shards }: NodeStatus,
+  { role, term, leader = 'none', obstacle: problem, shards }: NodeStatus,
   hasLeader: boolean,
 ): string {
-  if (obstacle !== undefined) return obstacle;
+  if (problem !== undefined) return problem;
   if (shards !== undefined) {
     const views = Object.entries(shards).map(
       ([name, shard]) => `${shard.leader ?? 'no known node'} leads ${name}`,

@@ -3,7 +3,7 @@ import { nodeAt } from '../../systems/custom/testing/odd-server.ts';
 import { createSimulation } from '../../worlds/simulator/virtual-time.ts';
 import { monitorStart } from './start-monitor.ts';
 
-it('a slow start shows its obstacle and the last log lines of the suspects, until it is over', async () => {
+it('a slow start shows its problem and the last log lines of the suspects, until it is over', async () => {
   const time = createSimulation();
   const { clock } = time;
   const logs = (): Promise<string> => Promise.resolve('a\nb\nc\nd\n\n');

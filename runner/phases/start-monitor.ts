@@ -5,8 +5,8 @@ import { maskSecrets } from '../../core/secrets/mask.ts';
 
 /** Tells the user what a slow start is waiting for. Dispose of it when the cluster is ready. */
 export interface StartMonitor extends Disposable {
-  /** Records the current obstacle, and the nodes whose logs may explain it. Default: all nodes. */
-  readonly update: (obstacle: string, suspects?: readonly NodeId[]) => void;
+  /** Records the current problem, and the nodes whose logs may explain it. Default: all nodes. */
+  readonly update: (problem: string, suspects?: readonly NodeId[]) => void;
 }
 
 const firstNoteMs = 5000;
@@ -15,19 +15,19 @@ const maxNodes = 3;
 const maxLogLines = 3;
 const maxLineLength = 300;
 
-/** Starts to report the obstacle and the nodes' last log lines, at intervals. */
+/** Starts to report the problem and the nodes' last log lines, at intervals. */
 export function monitorStart(
   nodes: readonly Node[],
   clock: Pick<Clock, 'after'>,
   onNote: ((line: string) => void) | undefined,
 ): StartMonitor {
-  let obstacle = 'waiting for the nodes';
+  let problem = 'waiting for the nodes';
   let suspects = nodes;
   let isEnded = false;
   let cancel = (): void => undefined;
 
   const report = async (elapsedMs: number): Promise<void> => {
-    const heading = `still starting after ${elapsedMs / 1000} s: ${obstacle}`;
+    const heading = `still starting after ${elapsedMs / 1000} s: ${problem}`;
     const tails = await Promise.all(suspects.slice(0, maxNodes).map(readLogTail));
     if (isEnded) return;
     for (const line of [heading, ...tails.flat()]) onNote?.(line);
@@ -37,7 +37,7 @@ export function monitorStart(
 
   return {
     update(text, ids = []) {
-      obstacle = text;
+      problem = text;
       suspects = ids.length === 0 ? nodes : nodes.filter(({ id }) => ids.includes(id));
     },
     [Symbol.dispose]() {

@@ -111,8 +111,10 @@ function listObservedValues({ invoke, complete }: Operation): readonly string[] 
   if (lockOps.has(op)) return [];
   const asked = op === 'read' ? [] : valuesIn(invoke);
   if (op === 'cas') return named(invoke, asked.slice(0, 1));
-  const said = complete?.phase === 'ok' ? valuesIn(complete) : [];
-  const needed = blind.has(op) ? said.filter((each) => !asked.includes(each)) : [...asked, ...said];
+  const lines = complete?.phase === 'ok' ? valuesIn(complete) : [];
+  const needed = blind.has(op)
+    ? lines.filter((each) => !asked.includes(each))
+    : [...asked, ...lines];
   return named(invoke, needed);
 }
 

@@ -45,9 +45,9 @@ it('distinguishes invariants and anomalies', () => {
 });
 
 it('omits parenthesized details', () => {
-  const said = 'after 30 s there was no common leader';
-  expect(getFailureSignature(verdict('liveness', `${said} (n1: leader, term 3)`))).toBe(
-    getFailureSignature(verdict('liveness', `${said} (n2: no answer)`)),
+  const output = 'after 30 s there was no common leader';
+  expect(getFailureSignature(verdict('liveness', `${output} (n1: leader, term 3)`))).toBe(
+    getFailureSignature(verdict('liveness', `${output} (n2: no answer)`)),
   );
 });
 

@@ -16,7 +16,7 @@ const partition: FaultWindow = {
   healNs: 15 * second,
   endNs: 16 * second,
   dropped: 1,
-  flawed: null,
+  impaired: null,
   tally: null,
   reportsEffect: false,
 };

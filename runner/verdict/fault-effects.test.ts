@@ -130,7 +130,7 @@ describe('the effect of faults', () => {
   });
 
   it('counts link impairments as effective only if they affected messages, and reports how many', () => {
-    const flawed = (delayed: number): HistoryEvent[] =>
+    const impair = (delayed: number): HistoryEvent[] =>
       partitionEvents.map((event) => {
         const counts = { active: { delayed: 100 }, end: { delayed: 100 + delayed } };
         const { phase } = event;
@@ -138,7 +138,7 @@ describe('the effect of faults', () => {
         return { ...event, fault: 'congestion', value };
       });
     const effectOf = (delayed: number) =>
-      faultEffects(historyOf([...reads(), ...flawed(delayed)]), [], ['congestion'])[0];
+      faultEffects(historyOf([...reads(), ...impair(delayed)]), [], ['congestion'])[0];
     expect(effectOf(0)).toMatchObject({ injected: 1, bit: 0 });
     expect(effectOf(7)).toMatchObject({ injected: 1, bit: 1, effects: { delayed: 7 } });
   });

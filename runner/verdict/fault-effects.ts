@@ -94,7 +94,7 @@ const linkImpairments = new Set(['flaky', 'congestion', 'reset']);
 
 /** Prefers counts taken where the fault acts. Symptoms that clients see are the last resort. */
 function assessFault(window: FaultWindow, run: RunRecord): Finding {
-  const { fault, hasData, tally, dropped, flawed } = window;
+  const { fault, hasData, tally, dropped, impaired } = window;
   if (hasData === false) {
     return "the node's volume held no data. Store the data in `dataDir`, or in a named volume of the Compose service";
   }
@@ -114,7 +114,7 @@ function assessFault(window: FaultWindow, run: RunRecord): Finding {
     const isShared = findOverlapping(window, run).some((other) => other.fault === 'partition');
     return dropped > 0 && (!isShared || haveTargetsSuffered(window, run));
   }
-  if (linkImpairments.has(fault) && flawed !== null) return hasPositiveCount(flawed);
+  if (linkImpairments.has(fault) && impaired !== null) return hasPositiveCount(impaired);
   if (window.reportsEffect) return true;
   if (run.isSimulated) return hasPositiveCount(measureChanges(window, run));
   const own = keepOwnEvidence(window, run);
@@ -317,7 +317,7 @@ function measureChanges(
   return {
     ...measureSymptoms(window, run),
     dropped: window.dropped ?? 0,
-    ...(linkImpairments.has(window.fault) ? window.flawed : {}),
+    ...(linkImpairments.has(window.fault) ? window.impaired : {}),
     ...window.tally,
   };
 }

@@ -87,7 +87,7 @@ function listPeriods(plan: Plan, execution: Execution): Period[] {
   const operations = operationsOf(history);
   const active = new Map<number, FaultEvent>();
   const periods: Period[] = [];
-  const firstTrouble = [...history.events()].find(
+  const firstProblem = [...history.events()].find(
     (each) => isFaultEvent(each) || each.phase === 'info',
   );
   let fromNs = 0;
@@ -101,7 +101,7 @@ function listPeriods(plan: Plan, execution: Execution): Period[] {
         statusSamples: statusSamples.filter(isIn),
       };
       const owesAnswers =
-        firstTrouble?.phase !== 'info' && faults.every(({ fault }) => deaths.has(fault));
+        firstProblem?.phase !== 'info' && faults.every(({ fault }) => deaths.has(fault));
       periods.push({ fromNs, toNs, faults: faults.map(summaryOf), owesAnswers, ...seen });
     }
     fromNs = toNs;

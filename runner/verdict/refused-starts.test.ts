@@ -19,7 +19,7 @@ function refuses(startS: number): Lifetime {
 
 function fault(kind: string, targets: readonly string[], fromS: number, toS: number): FaultWindow {
   const [beginNs, healNs] = [fromS * second, toS * second];
-  const counts = { dropped: null, flawed: null, tally: null, reportsEffect: false };
+  const counts = { dropped: null, impaired: null, tally: null, reportsEffect: false };
   return {
     fault: kind,
     targets,

@@ -9,7 +9,7 @@ import {
   listControlSearches,
   listSearches,
   withDefaultArguments,
-} from './hunt.ts';
+} from './search.ts';
 import { runSearches } from './run-searches.ts';
 import { renderBugsPage } from './table.ts';
 import { openResultJournal } from '../perf/journal.ts';
@@ -47,23 +47,23 @@ const runAll = (
   runSearches(some, {
     bounds,
     workers,
-    earlier: (hunt) => journal.get(hunt),
+    earlier: (search) => journal.get(search),
     onResult(result) {
-      if (result.seeds === (journal.get(result.hunt)?.seeds ?? 0)) return;
-      journal.note(result.hunt, result);
+      if (result.seeds === (journal.get(result.search)?.seeds ?? 0)) return;
+      journal.note(result.search, result);
       printResult(result);
     },
   });
 
 const { seeds, seconds, sample } = flags;
-const hunts = listSearches(new RegExp(only));
+const searches = listSearches(new RegExp(only));
 const bounds: SearchLimits = { seeds, seconds, sample };
-const targeted = await runAll(hunts, bounds);
+const targeted = await runAll(searches, bounds);
 const blackBoxLimits: SearchLimits = { seeds, seconds: flags.dark, sample: 1 };
 const blackBox = await runAll(listBlackBoxSearches(targeted), blackBoxLimits);
-const byDefault = await runAll(hunts.map(withDefaultArguments), { ...bounds, sample: 1 });
+const byDefault = await runAll(searches.map(withDefaultArguments), { ...bounds, sample: 1 });
 const correct: SearchLimits = { seeds: flags.correct, seconds: Infinity, sample: flags.correct };
-const controls = await runAll(listControlSearches(hunts), correct);
+const controls = await runAll(listControlSearches(searches), correct);
 if (only === '') {
   const page = renderBugsPage(
     { bags: targeted, byDefault, dark: blackBox, controls },
@@ -80,15 +80,15 @@ function isClean({ invalid, broken }: SearchResult): boolean {
 }
 
 function printResult(result: SearchResult): void {
-  const { hunt, seeds, invalid, unknown, broken, breakdown, seconds, first } = result;
-  const isBlind = hunt.isBlind === true;
-  const isAsWanted = hunt.bug === null ? isClean(result) : isBlind || first !== null;
+  const { search, seeds, invalid, unknown, broken, breakdown, seconds, first } = result;
+  const isBlind = search.isBlind === true;
+  const isAsWanted = search.bug === null ? isClean(result) : isBlind || first !== null;
   const about = `${String(invalid)} invalid and ${String(unknown)} unknown of ${String(seeds)} seeds in ${seconds.toFixed(1)} s`;
   const why = first === null ? '' : `; seed ${String(first.seed)}: ${first.reason.slice(0, 200)}`;
   const errors = breakdown === null ? '' : `; ${String(broken)} broke down, ${breakdown}`;
-  const sight = `${isBlind ? ', blind' : ''}${hunt.words.includes('--swarm') ? ', by default' : ''}`;
-  const what = `${hunt.bug ?? `nothing: ${hunt.words.join(' ')}`}${sight}`;
+  const sight = `${isBlind ? ', blind' : ''}${search.words.includes('--swarm') ? ', by default' : ''}`;
+  const what = `${search.bug ?? `nothing: ${search.words.join(' ')}`}${sight}`;
   process.stdout.write(
-    `${isAsWanted ? '✓' : '✗'} ${hunt.system} ${what}: ${about}${why}${errors}\n`,
+    `${isAsWanted ? '✓' : '✗'} ${search.system} ${what}: ${about}${why}${errors}\n`,
   );
 }

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { entryUrl } from '../../core/entry-point.ts';
-import type { SearchResult, SearchLimits, BugSearch } from './hunt.ts';
+import type { SearchResult, SearchLimits, BugSearch } from './search.ts';
 import type { SearchTask, SearchResponse } from './thread.ts';
 
 export interface RunSearchesOptions {
@@ -9,7 +9,7 @@ export interface RunSearchesOptions {
   readonly workers: number;
   readonly onResult: (bag: SearchResult) => void;
   /** Returns the earlier result of a search, from which it continues. */
-  readonly earlier: (hunt: BugSearch) => SearchResult | undefined;
+  readonly earlier: (search: BugSearch) => SearchResult | undefined;
 }
 
 /**
@@ -17,21 +17,21 @@ export interface RunSearchesOptions {
  * input order. Rejects with the name of a search that throws.
  */
 export async function runSearches(
-  hunts: readonly BugSearch[],
+  searches: readonly BugSearch[],
   { bounds, workers, onResult, earlier }: RunSearchesOptions,
 ): Promise<readonly SearchResult[]> {
   const results = new Map<BugSearch, SearchResult>();
-  const left = hunts.values();
+  const left = searches.values();
   const runWorker = async (): Promise<void> => {
     const worker = new Worker(entryUrl('scripts/bugs/thread.ts'));
     try {
-      for (const hunt of left) {
-        worker.postMessage({ hunt, bounds, earlier: earlier(hunt) } satisfies SearchTask);
+      for (const search of left) {
+        worker.postMessage({ search, bounds, earlier: earlier(search) } satisfies SearchTask);
         const [answer] = (await once(worker, 'message')) as [SearchResponse];
         if (answer.kind === 'error') {
-          throw new Error(`the hunt for ${hunt.bug ?? 'nothing'} broke down: ${answer.stack}`);
+          throw new Error(`the search for ${search.bug ?? 'nothing'} failed: ${answer.stack}`);
         }
-        results.set(hunt, answer.bag);
+        results.set(search, answer.bag);
         onResult(answer.bag);
       }
     } finally {
@@ -39,5 +39,5 @@ export async function runSearches(
     }
   };
   await Promise.all(Array.from({ length: workers }, runWorker));
-  return hunts.flatMap((hunt) => results.get(hunt) ?? []);
+  return searches.flatMap((search) => results.get(search) ?? []);
 }

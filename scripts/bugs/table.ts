@@ -1,5 +1,5 @@
 import { cpus } from 'node:os';
-import { type SearchResult, type SearchLimits, findBug } from './hunt.ts';
+import { type SearchResult, type SearchLimits, findBug } from './search.ts';
 
 export interface PageResults {
   readonly bags: readonly SearchResult[];
@@ -51,28 +51,28 @@ export function renderBugsPage(
     '## Externally visible with other arguments',
     table(
       ['system', 'bug', 'command'],
-      dark.flatMap(({ hunt, first }) =>
-        first === null || findBug(hunt)?.huntFromOutside === undefined
+      dark.flatMap(({ search, first }) =>
+        first === null || findBug(search)?.blackBoxReproArgs === undefined
           ? []
-          : [[hunt.system, hunt.bug ?? '', `\`${first.command}\``]],
+          : [[search.system, search.bug ?? '', `\`${first.command}\``]],
       ),
     ),
     '## Not externally visible within the limit',
     table(
       ['system', 'bug', 'why clients saw nothing'],
-      hidden.map(({ hunt }) => [
-        hunt.system,
-        hunt.bug ?? '',
-        findBug(hunt)?.whyHidden ?? 'No seed within the limit showed it; a longer search may.',
+      hidden.map(({ search }) => [
+        search.system,
+        search.bug ?? '',
+        findBug(search)?.whyHidden ?? 'No seed within the limit showed it; a longer search may.',
       ]),
     ),
     '## Control runs',
     'Without a planted bug, the same arguments must never produce an invalid run. A run is *unknown* if its faults had no effect.',
     table(
       ['system', 'arguments', 'seeds', 'invalid', 'unknown'],
-      controls.map(({ hunt, seeds: tried, invalid, unknown }) => [
-        hunt.system,
-        `\`${hunt.words.join(' ')}\``,
+      controls.map(({ search, seeds: tried, invalid, unknown }) => [
+        search.system,
+        `\`${search.words.join(' ')}\``,
         String(tried),
         invalid === 0 ? '0' : `**${String(invalid)}**`,
         String(unknown),
@@ -83,8 +83,8 @@ export function renderBugsPage(
     .concat('\n');
 }
 
-function nameOf({ hunt }: SearchResult): string {
-  return `${hunt.system} ${hunt.bug ?? ''}`;
+function nameOf({ search }: SearchResult): string {
+  return `${search.system} ${search.bug ?? ''}`;
 }
 
 function formatBlackBoxResult({ first, seeds }: SearchResult): string {
@@ -112,11 +112,11 @@ function formatRow(
   byDefault: SearchResult | undefined,
   dark: SearchResult | undefined,
 ): readonly string[] {
-  const { hunt, first } = targeted;
-  const bug = findBug(hunt);
+  const { search, first } = targeted;
+  const bug = findBug(search);
   const about = [
-    hunt.system,
-    hunt.bug ?? '',
+    search.system,
+    search.bug ?? '',
     bug?.summary ?? '',
     bug?.source ?? '',
     bug?.anomaly ?? '',

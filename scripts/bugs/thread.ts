@@ -1,9 +1,9 @@
 import { parentPort } from 'node:worker_threads';
-import { type SearchResult, type SearchLimits, type BugSearch, runSearch } from './hunt.ts';
+import { type SearchResult, type SearchLimits, type BugSearch, runSearch } from './search.ts';
 
 /** A task for a worker thread, which handles one at a time. */
 export interface SearchTask {
-  readonly hunt: BugSearch;
+  readonly search: BugSearch;
   readonly bounds: SearchLimits;
   readonly earlier: SearchResult | undefined;
 }
@@ -12,8 +12,8 @@ export type SearchResponse =
   | { readonly kind: 'bag'; readonly bag: SearchResult }
   | { readonly kind: 'error'; readonly stack: string };
 
-parentPort?.on('message', ({ hunt, bounds, earlier }: SearchTask) => {
-  runSearch(hunt, bounds, earlier).then(
+parentPort?.on('message', ({ search, bounds, earlier }: SearchTask) => {
+  runSearch(search, bounds, earlier).then(
     (bag) => post({ kind: 'bag', bag }),
     (error: unknown) =>
       post({ kind: 'error', stack: error instanceof Error ? (error.stack ?? '') : String(error) }),

@@ -20,7 +20,7 @@ export const clientBugs: readonly ClientBug[] = [
     summary: 'A retried write gets a new sequence number.',
     source: 'jepsen.io, jetcd 0.8.2; fluree/db#1839',
     anomaly: 'a write takes effect twice',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 3 --rate 100 --time 10s --read-ratio 0.3 --set sessions=on --nemesis partition,kill:leader,pause:leader --nemesis-interval 1s',
     ),
     plant: wrapConnection(renumberRetries),
@@ -30,7 +30,7 @@ export const clientBugs: readonly ClientBug[] = [
     summary: 'A write that times out is reported as failed.',
     source: 'jepsen-io/jepsen#596; aphyr.com/posts/282',
     anomaly: 'a write that failed is read',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 3 --rate 100 --time 10s --timeout 500ms --nemesis partition:isolate-leader,pause:leader --nemesis-interval 1s',
     ),
     plant: wrapInvoke(async (client, op) => {
@@ -44,7 +44,7 @@ export const clientBugs: readonly ClientBug[] = [
       'A connection is reused after a timeout, so the late reply is matched to the next request.',
     source: 'redis/redis-py#2624, redis/redis-py#2632',
     anomaly: 'an impossible value is read',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 3 --rate 100 --time 10s --timeout 200ms --read-ratio 0.9 --nemesis pause --nemesis-interval 1s',
     ),
     plant: wrapConnection(carelessConnection),
@@ -54,7 +54,7 @@ export const clientBugs: readonly ClientBug[] = [
     summary: 'The steps of a transaction are sent as separate commands.',
     source: 'valkey-io/valkey-glide-ruby#314',
     anomaly: 'money appears or vanishes',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'bank -n 3 --rate 100 --time 10s --nemesis partition,kill --nemesis-interval 1s',
     ),
     plant: wrapConnection(splitTransactions),
@@ -64,7 +64,7 @@ export const clientBugs: readonly ClientBug[] = [
     summary: 'A transaction that times out is retried as a new transaction.',
     source: 'jepsen.io, MongoDB 4.2.6; SERVER-48307',
     anomaly: 'a transaction takes effect twice',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'txn-list-append -n 3 --rate 100 --time 10s --timeout 500ms --nemesis partition,kill:leader,pause:leader --nemesis-interval 1s',
     ),
     plant: wrapInvoke(async (client, op) => {
@@ -96,10 +96,8 @@ function wrapConnection(
 /** Gives every attempt a new sequence number, across all connections of a client. */
 function renumberRetries(): (connection: RespConnection) => RespConnection {
   let attempts = 0;
-  const renumbered = (words: RespCommand): RespCommand =>
-    words[0] === 'SESSION' && words[1] === 'USE'
-      ? [...words.slice(0, 3), String(++attempts)]
-      : words;
+  const renumbered = (args: RespCommand): RespCommand =>
+    args[0] === 'SESSION' && args[1] === 'USE' ? [...args.slice(0, 3), String(++attempts)] : args;
   return (connection) => ({
     isOpen: () => connection.isOpen(),
     ask: (commands, timeoutMs) => connection.ask(commands.map(renumbered), timeoutMs),

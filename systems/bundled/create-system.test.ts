@@ -17,9 +17,9 @@ describe('a bundled system', () => {
       host: '127.0.0.1',
     };
     const { raft } = systems;
-    const words = raft!.launch.command(place, { reads: 'lease' });
-    expect([words[0], words.at(-2)]).toEqual(['/bin/node', '/package/bundled/server/main.ts']);
-    expect(JSON.parse(words.at(-1) ?? '')).toEqual({
+    const args = raft!.launch.command(place, { reads: 'lease' });
+    expect([args[0], args.at(-2)]).toEqual(['/bin/node', '/package/bundled/server/main.ts']);
+    expect(JSON.parse(args.at(-1) ?? '')).toEqual({
       protocol: 'raft',
       place,
       settings: { reads: 'lease' },

@@ -34,7 +34,7 @@ const retryIntervalMs = 250;
 
 /** The state of the hook for one start of a node. */
 interface Progress {
-  obstacle: string | null;
+  problem: string | null;
   /** Infinity during an attempt, and after one has succeeded. */
   nextAttemptMs: number;
 }
@@ -59,8 +59,8 @@ export function createStartHooks(
     const role = roles[target.role ?? ''];
     const hook = role?.afterStart ?? afterStart;
     if (hook === undefined) return;
-    const obstacle = role?.listens === false ? null : await probeNode(node, target, signal);
-    if (obstacle !== null) throw new Error(`no connection to ${target.address}: ${obstacle}`);
+    const problem = role?.listens === false ? null : await probeNode(node, target, signal);
+    if (problem !== null) throw new Error(`no connection to ${target.address}: ${problem}`);
     const nodes = listCluster(node).map((each) => createTarget(each, signal));
     await runGuarded(signal, () => hook(target, nodes)).result;
   };
@@ -71,9 +71,9 @@ export function createStartHooks(
     progress.nextAttemptMs = Infinity;
     try {
       await attempt(node, start, cancellation.signal);
-      progress.obstacle = null;
+      progress.problem = null;
     } catch (error) {
-      progress.obstacle = `\`afterStart\` has not succeeded: ${formatError(error)}`;
+      progress.problem = `\`afterStart\` has not succeeded: ${formatError(error)}`;
       progress.nextAttemptMs = performance.now() + retryIntervalMs;
     } finally {
       if (attempts.get(node) === cancellation) attempts.delete(node);
@@ -85,16 +85,16 @@ export function createStartHooks(
       const start = node.getStart?.();
       if (start === undefined) return null;
       const progress = progressByStart.get(start) ?? {
-        obstacle: '`afterStart` is running',
+        problem: '`afterStart` is running',
         nextAttemptMs: 0,
       };
       progressByStart.set(start, progress);
       if (performance.now() >= progress.nextAttemptMs) void begin(node, start, progress);
-      return progress.obstacle;
+      return progress.problem;
     },
     adopt(nodes) {
       for (const start of nodes.flatMap((node) => node.getStart?.() ?? []))
-        progressByStart.set(start, { obstacle: null, nextAttemptMs: Infinity });
+        progressByStart.set(start, { problem: null, nextAttemptMs: Infinity });
     },
     close() {
       for (const cancellation of attempts.values()) cancellation.abort(new Error('the run ended'));

@@ -21,7 +21,7 @@ export function toOperationNames(own: readonly string[]): readonly OpName[] {
  */
 export interface ClientCall {
   readonly name: string;
-  readonly words: Readonly<Record<string, Json>>;
+  readonly variables: Readonly<Record<string, Json>>;
 }
 
 /** Returns an operation's key as a string, or `default` if it has none. */
@@ -36,11 +36,11 @@ export function toClientCall(operation: Op): ClientCall {
   const words = { key: getKey(operation) };
   if (op === 'cas') {
     const [from = null, to = null] = value as readonly Json[];
-    return { name, words: { ...words, from, to } };
+    return { name, variables: { ...words, from, to } };
   }
-  if (op === 'release') return { name, words: { ...words, token: value } };
+  if (op === 'release') return { name, variables: { ...words, token: value } };
   if (op === 'acquire' || op === 'guarded-write' || op === 'renew-lease') {
-    return { name, words: { ...words, ...(value as Readonly<Record<string, Json>>) } };
+    return { name, variables: { ...words, ...(value as Readonly<Record<string, Json>>) } };
   }
-  return { name, words: value === null || name === 'increment' ? words : { ...words, value } };
+  return { name, variables: value === null || name === 'increment' ? words : { ...words, value } };
 }

@@ -28,7 +28,7 @@ import { checkTls, createTlsLoader } from './tls.ts';
 
 export interface Origin {
   /** The working directory of commands, and the base of relative paths. */
-  readonly folder: string;
+  readonly directory: string;
   /** The file that exports the definition. Undefined if the definition was passed as a value. */
   readonly file?: SourceFile;
 }
@@ -40,7 +40,7 @@ export function createCustomSystem(
   composed: ComposeProject | null,
 ): System {
   const resolved = applyCommands(resolveAliases(declared, fieldAliases.system));
-  const folder = resolve(origin.folder, resolved.cwd ?? '.');
+  const cwd = resolve(origin.directory, resolved.cwd ?? '.');
   const names = createNodeNames();
   const places = listExistingNodes(resolved.addresses ?? []);
   names.learn(places.map(({ id, name }) => ({ id, address: name, hasUnknownPorts: name !== id })));
@@ -50,17 +50,17 @@ export function createCustomSystem(
       : [...(composed?.nodes ?? [])].map(([id, { name }]) => [id, name]),
   );
   const roles = assignRoles(resolved, declaredNames);
-  const getTls = createTlsLoader(findTlsOptions(resolved), origin.folder);
+  const getTls = createTlsLoader(findTlsOptions(resolved), origin.directory);
   const directory = createDirectory({ names, declaredNames, roles, getTls });
   const definition = applyRoles(resolved, directory);
   const { name, summary, nodes = 3, workloads = [], nemeses = [], checkerOptions } = definition;
   const given =
     declaredNames.size > 0 ? declaredNames.size : roles?.flatMap((role) => role.nodes).length;
-  const clients = createClients(definition, folder);
+  const clients = createClients(definition, cwd);
   const existing = createExistingCluster(definition, directory);
-  const kubernetes = createKubernetesDeployment(definition, { folder, directory, names, roles });
-  const launch = discoverInLaunch(createLaunch(definition, composed, { folder, names }));
-  const driver = createDriver(definition, { clients, directory, names, folder });
+  const kubernetes = createKubernetesDeployment(definition, { cwd, directory, names, roles });
+  const launch = discoverInLaunch(createLaunch(definition, composed, { cwd, names }));
+  const driver = createDriver(definition, { clients, directory, names, cwd });
   for (const nemesis of nemeses) assertNemesis(nemesis);
   const faults = [...nemeses, ...createAdministrativeFaults(definition)];
   return {
@@ -100,12 +100,12 @@ export function createCustomSystem(
         checkOpenItems(origin.file) ??
         checkNodeCount(roles, ids.length) ??
         checkTls(getTls) ??
-        clients.obstacle?.() ??
+        clients.whyUnavailable?.() ??
         null,
     },
     launch: {
       ...launch,
-      databases: listDatabases(definition, roles, folder),
+      databases: listDatabases(definition, roles, cwd),
       getImage: (id) => findDatabaseImage(definition, roles, id),
       // Every world asks for a node's environment, including those in which an image starts itself.
       environment(config, settings) {
@@ -161,7 +161,7 @@ function findUnsupportedReason(
 function createLaunch(
   definition: SystemDefinition<unknown>,
   composed: ComposeProject | null,
-  { folder, names }: { readonly folder: string; readonly names: NodeNames },
+  { cwd, names }: { readonly cwd: string; readonly names: NodeNames },
 ): Launch {
   const [first] = composed?.nodes.values() ?? [];
   const { command = '', env = {}, files = {}, logs, nodePorts, startIntervalMs } = definition;
@@ -179,8 +179,8 @@ function createLaunch(
     // Nodes that dial known ports would bypass link proxies.
     ...(nodePorts === undefined ? {} : { nodePorts, fixedPorts: false, sharesAddresses: true }),
     ...(composed === null ? {} : createComposeLaunch(definition, composed, names)),
-    folder,
-    ...(definition.commands === undefined ? {} : { copiesFolder: true }),
+    cwd,
+    ...(definition.commands === undefined ? {} : { copiesDirectory: true }),
     ...(startIntervalMs === undefined ? {} : { startIntervalMs }),
     ...(logs === undefined ? {} : { logs }),
     command: (...place) =>

@@ -11,11 +11,11 @@ import type { RoleEndpoint, StartingNode } from './peer.ts';
 const startDeadlineMs = 120_000;
 const pollIntervalMs = 25;
 
-/** Converts the roles that `postgres()` and `redis()` define. `folder` is the base of their paths. */
+/** Converts the roles that `postgres()` and `redis()` define. `directory` is the base of their paths. */
 export function listDatabases(
   { roles: definitions = {} }: SystemDefinition<unknown>,
   roles: readonly Role[] = [],
-  folder: string,
+  directory: string,
 ): readonly Database[] {
   return Object.entries(definitions).flatMap(([role, { database }]): Database[] => {
     if (database === undefined) return [];
@@ -35,7 +35,7 @@ export function listDatabases(
         }
         await sleep(pollIntervalMs);
       }
-      await database.setUp(url, folder).catch((cause: unknown) => {
+      await database.setUp(url, directory).catch((cause: unknown) => {
         const problem = `expected the setup of ${role} to succeed, but: ${messageOf(cause)}`;
         throw new Error(problem, { cause });
       });

@@ -257,7 +257,7 @@ export interface DatabaseEngine extends Pick<
   readonly image: ImageSpec;
   /** Rejects unless the server answers. */
   ping(url: string): Promise<void>;
-  setUp(url: string, folder: string): Promise<void>;
+  setUp(url: string, directory: string): Promise<void>;
 }
 
 /** The services of a Compose file that are the nodes. */

@@ -27,7 +27,7 @@ interface DriverParts {
   readonly directory: Directory;
   readonly names: NodeNames;
   /** The working directory of commands. */
-  readonly folder: string;
+  readonly cwd: string;
 }
 
 const readyMs = 1000;
@@ -35,7 +35,7 @@ const readyMs = 1000;
 /** Creates the client side of a custom system: its operations, status queries and setup. */
 export function createDriver(
   definition: SystemDefinition<unknown>,
-  { clients, directory, names, folder }: DriverParts,
+  { clients, directory, names, cwd }: DriverParts,
 ): Driver & NodeKnowledge {
   const headers = findHttpClient(definition)?.options.headers ?? {};
   const createTarget = createTargetFactory(directory, headers);
@@ -76,7 +76,7 @@ export function createDriver(
       directory.learnCluster(nodes);
       await runSetup(definition, nodes, {
         ...options,
-        folder,
+        directory: cwd,
         createTarget: createSetupTarget,
         pollStartHook: startHooks.poll,
         assertReady,
@@ -122,13 +122,13 @@ interface Clients {
   /** Absent if dtest cannot tell which operations use their key. */
   readonly keyUse?: KeyUse;
   /** Why no operation can succeed, whatever the nodes do, or null. */
-  obstacle?(): string | null;
+  whyUnavailable?(): string | null;
   connect(options: ClientOptions): ReturnType<Driver['connect']>;
   close(): void;
 }
 
 /** Creates the source of connections for the definition's kind of client. */
-export function createClients({ client }: SystemDefinition<unknown>, folder: string): Clients {
+export function createClients({ client }: SystemDefinition<unknown>, cwd: string): Clients {
   const noop = (): void => undefined;
   if (!('kind' in client)) {
     const keyUse = new KeyUse();
@@ -140,9 +140,9 @@ export function createClients({ client }: SystemDefinition<unknown>, folder: str
     };
   }
   if (client.kind === 'grpc') {
-    const connector = createGrpcConnector(client, folder);
+    const connector = createGrpcConnector(client, cwd);
     return {
-      obstacle: connector.obstacle,
+      whyUnavailable: connector.whyUnavailable,
       operations: toOperationNames(Object.keys(client.calls)),
       keyUse: KeyUse.ofRequests(client.calls),
       connect: (options) => Promise.resolve(connector.connect(options)),
@@ -161,10 +161,10 @@ export function createClients({ client }: SystemDefinition<unknown>, folder: str
     return {
       operations: toOperationNames(Object.keys(client.requests)),
       keyUse: KeyUse.ofRequests(client.requests),
-      connect: (options) => Promise.resolve(createTextClient(client, options, folder)),
+      connect: (options) => Promise.resolve(createTextClient(client, options, cwd)),
       close: noop,
     };
   }
-  const pool = createProgramPool(client, folder);
+  const pool = createProgramPool(client, cwd);
   return { operations: toOperationNames(client.operations), ...pool };
 }

@@ -57,18 +57,18 @@ export function createFunctionClient(
   };
   return {
     async invoke(op) {
-      const { name, words } = toClientCall(op);
+      const { name, variables } = toClientCall(op);
       const own = (operations as Readonly<Record<string, OperationFunction | undefined>>)[name];
       const work = own ?? createTransactionFunction(operations, op);
       if (work === undefined) return failOutcome('refused', `the client has no function ${name}`);
       using deadline = createDeadline(options.clock, options.timeoutMs);
       const { signal } = deadline;
-      const obstacle = await connect(state, signal);
-      if (obstacle !== null) return failOutcome('unreachable', obstacle);
+      const unsupportedReason = await connect(state, signal);
+      if (unsupportedReason !== null) return failOutcome('unreachable', unsupportedReason);
       const { record, attachTo } = createExchangeRecorder();
       const connection = state.connection?.opened;
       const target = { ...createOpenTarget(options, signal), connection, record };
-      const given = { ...(decodeArguments(operations, words) as object), key: words.key };
+      const given = { ...(decodeArguments(operations, variables) as object), key: variables.key };
       state.current = runGuarded(signal, () =>
         keyUse.observe(op.op, given, (args) => work.call(operations, args, target)),
       );
@@ -107,8 +107,8 @@ async function connect(state: ClientState, signal: AbortSignal): Promise<string 
   const { node } = options;
   if (state.connection?.isBroken === true) void disconnect(state);
   if (!state.isReachable && options.asksAllNodes !== true) {
-    const obstacle = await probeConnection(node, signal);
-    if (obstacle !== null) return obstacle;
+    const unsupportedReason = await probeConnection(node, signal);
+    if (unsupportedReason !== null) return unsupportedReason;
     state.isReachable = true;
   }
   if (state.connection !== null) return null;

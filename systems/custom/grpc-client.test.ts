@@ -12,7 +12,7 @@ import { toPeer } from './nodes.ts';
 import { systemClock } from './system-clock.ts';
 import { nodeAt } from './testing/odd-server.ts';
 
-const folder = import.meta.dirname;
+const directory = import.meta.dirname;
 const load = createRequire(import.meta.url);
 
 interface Call {
@@ -87,7 +87,7 @@ let server: Server;
 let port = 0;
 beforeAll(async () => {
   const definition = library.loadPackageDefinition(
-    loader.loadSync(join(folder, 'testing/kv.proto')),
+    loader.loadSync(join(directory, 'testing/kv.proto')),
   );
   server = new library.Server();
   server.addService(definition.kv.v1.Store.service, handlers);
@@ -115,7 +115,7 @@ async function outcomeOf(
   const { id, addresses } = nodeAt(port);
   const timeoutMs = op.key === 'hold' ? 500 : 20_000;
   const node = toPeer(id, addresses);
-  await using client = createGrpcConnector(asked, folder).connect({
+  await using client = createGrpcConnector(asked, directory).connect({
     node,
     timeoutMs,
     clock: systemClock,
@@ -136,7 +136,7 @@ it('a gRPC service is called with one declared request per operation', async () 
 it('every client has its own connection', async () => {
   const connector = createGrpcConnector(
     grpc(calls, { proto: 'testing/kv.proto', service: 'kv.v1.Store' }),
-    folder,
+    directory,
   );
   const options = {
     node: toPeer('n1', nodeAt(port).addresses),
@@ -223,7 +223,7 @@ it('a connection lost after the request is indeterminate, even with notDone UNAV
   await once(proxy, 'listening');
   const { id, addresses } = nodeAt((proxy.address() as AddressInfo).port);
   const options = { proto: 'testing/kv.proto', service: 'kv.v1.Store', notDone: ['UNAVAILABLE'] };
-  await using client = createGrpcConnector(grpc(calls, options), folder).connect({
+  await using client = createGrpcConnector(grpc(calls, options), directory).connect({
     node: toPeer(id, addresses),
     timeoutMs: 20_000,
     clock: systemClock,
@@ -241,20 +241,20 @@ it('a malformed call is rejected', () => {
 });
 
 describe('validation against the proto file before the run', () => {
-  const obstacle = (
+  const whyUnavailable = (
     changed: Partial<typeof calls>,
     options: Partial<Parameters<typeof grpc>[1]> = {},
   ): string | null => {
     const all = { proto: 'testing/kv.proto', service: 'kv.v1.Store', ...options };
-    return createGrpcConnector(grpc({ ...calls, ...changed }, all), folder).obstacle();
+    return createGrpcConnector(grpc({ ...calls, ...changed }, all), directory).whyUnavailable();
   };
 
   it('accepts valid calls', () => {
-    expect(obstacle({})).toBeNull();
-    expect(obstacle({ read: 'get {"key": "{key}"} -> value?' })).toBeNull();
+    expect(whyUnavailable({})).toBeNull();
+    expect(whyUnavailable({ read: 'get {"key": "{key}"} -> value?' })).toBeNull();
     const nested =
       'Describe {"entry": {"key": "{key}"}, "labels": {"any": "name"}} -> entry.value?';
-    expect(obstacle({ read: nested })).toBeNull();
+    expect(whyUnavailable({ read: nested })).toBeNull();
   });
 
   it.each([
@@ -266,7 +266,7 @@ describe('validation against the proto file before the run', () => {
     [{ read: 'Describe {"entry": {"ky": "{key}"}}' }, {}, /fields of Entry .*"key"\?/],
     [{ read: 'Get {"key": {key}' }, {}, /request of read as JSON/],
   ])('%j %j', (changed, options, message) => {
-    expect(obstacle(changed, options)).toMatch(message);
+    expect(whyUnavailable(changed, options)).toMatch(message);
   });
 });
 
@@ -292,7 +292,7 @@ it.each([
   const node = toPeer('n1', nodeAt((raw.address() as AddressInfo).port).addresses);
   const asked = grpc(calls, { proto: 'testing/kv.proto', service: 'kv.v1.Store' });
   const options = { node, timeoutMs: 20_000, clock: systemClock };
-  await using client = createGrpcConnector(asked, folder).connect(options);
+  await using client = createGrpcConnector(asked, directory).connect(options);
   const outcome = await client.invoke(op('write', 'k', 1));
   expect(outcome.phase).toBe(phase);
   expect(outcome).not.toMatchObject({ reason: 'timeout' });

@@ -28,7 +28,7 @@ import { toClientCall } from './client-call.ts';
 export interface GrpcConnector {
   connect(options: ClientOptions): Client;
   /** Why no call can succeed according to the proto file, or null. */
-  readonly obstacle: () => string | null;
+  readonly whyUnavailable: () => string | null;
 }
 
 interface LoadedClient extends GrpcClient {
@@ -39,11 +39,11 @@ interface LoadedClient extends GrpcClient {
  * Creates the factory of a system's gRPC clients. The libraries and the proto file are loaded on
  * first use.
  */
-export function createGrpcConnector(client: GrpcClient, folder: string): GrpcConnector {
+export function createGrpcConnector(client: GrpcClient, directory: string): GrpcConnector {
   let loaded: LoadedClient | undefined;
   const load = (): LoadedClient => {
     if (loaded !== undefined) return loaded;
-    const service = loadService(client.options, folder);
+    const service = loadService(client.options, directory);
     checkCalls(client, service);
     discoverInHeaders(client.options.metadata);
     loaded = { ...client, service };
@@ -51,7 +51,7 @@ export function createGrpcConnector(client: GrpcClient, folder: string): GrpcCon
   };
   return {
     connect: (options) => connect(load(), options),
-    obstacle() {
+    whyUnavailable() {
       try {
         load();
         return null;
@@ -75,23 +75,23 @@ function connect(
   };
   return {
     async invoke(op) {
-      const { name, words } = toClientCall(op);
+      const { name, variables } = toClientCall(op);
       const call = calls[name];
       if (call === undefined) return failOutcome('refused', `the client has no call for ${name}`);
       using deadline = createDeadline(clock, timeoutMs);
       const { signal } = deadline;
       const method = call.path.slice(1);
-      const { body = '{}' } = renderRequest(call, words);
+      const { body = '{}' } = renderRequest(call, variables);
       const request = `${method} ${body}`;
       if (stub === null) {
         // The library reports UNAVAILABLE whether or not it sent the request, so probe first.
-        const obstacle = await probeConnection(
+        const unsupportedReason = await probeConnection(
           node,
           signal,
           tls && { ...tls.optionsFor(node), ALPNProtocols: ['h2'] },
         );
-        if (obstacle !== null) {
-          return attachExchange(failOutcome('unreachable', obstacle), { request });
+        if (unsupportedReason !== null) {
+          return attachExchange(failOutcome('unreachable', unsupportedReason), { request });
         }
         stub = createStub(service, node, tls);
       }

@@ -19,14 +19,14 @@ export interface Libraries {
 const names = ['@grpc/grpc-js', '@grpc/proto-loader'];
 
 /** Loads the gRPC libraries from the user's project. Throws if any is missing. */
-export function loadLibraries(folder: string): Libraries {
-  const missing = findMissingLibraries(folder);
+export function loadLibraries(directory: string): Libraries {
+  const missing = findMissingLibraries(directory);
   if (missing.length > 0) {
     throw new Error(
       `expected ${names.join(' and ')} in your project, for a gRPC client; npm install --save-dev ${missing.join(' ')}`,
     );
   }
-  const load = createLoader(folder);
+  const load = createLoader(directory);
   return {
     grpc: load('@grpc/grpc-js') as Libraries['grpc'],
     loader: load('@grpc/proto-loader') as Libraries['loader'],
@@ -35,10 +35,10 @@ export function loadLibraries(folder: string): Libraries {
 
 /** Lists the libraries, by default those for gRPC, that are not installed in the user's project. */
 export function findMissingLibraries(
-  folder: string,
+  directory: string,
   libraries: readonly string[] = names,
 ): readonly string[] {
-  const load = createLoader(folder);
+  const load = createLoader(directory);
   return libraries.filter((name) => {
     try {
       load.resolve(name);
@@ -49,6 +49,6 @@ export function findMissingLibraries(
   });
 }
 
-function createLoader(folder: string): NodeJS.Require {
-  return createRequire(resolve(folder, 'package.json'));
+function createLoader(directory: string): NodeJS.Require {
+  return createRequire(resolve(directory, 'package.json'));
 }

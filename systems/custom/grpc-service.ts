@@ -65,13 +65,13 @@ const asJson = { keepCase: true, enums: String, defaults: true, oneofs: true };
 /**
  * Loads the service from its proto file. Throws if a library, the file or the service is missing.
  */
-export function loadService({ proto, service }: GrpcOptions, folder: string): GrpcService {
-  const libraries = loadLibraries(folder);
+export function loadService({ proto, service }: GrpcOptions, directory: string): GrpcService {
+  const libraries = loadLibraries(directory);
   const { grpc, loader } = libraries;
-  const path = resolve(folder, proto);
+  const path = resolve(directory, proto);
   // As is usual with protoc, imports are resolved against the file's directory and the project
   // directory.
-  const includeDirs = [dirname(path), folder];
+  const includeDirs = [dirname(path), directory];
   let described: GrpcService['described'];
   try {
     described = loader.loadSync(path, { ...asJson, includeDirs }) as GrpcService['described'];

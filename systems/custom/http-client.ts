@@ -34,7 +34,7 @@ export function createHttpClient(
   const agent = createAgent(transport, 1);
   return {
     async invoke(op) {
-      const { name, words } = toClientCall(op);
+      const { name, variables } = toClientCall(op);
       const request = client.requests[name];
       if (request === undefined) {
         return failOutcome('refused', `the client has no request for ${name}`);
@@ -42,10 +42,10 @@ export function createHttpClient(
       using deadline = createDeadline(clock, timeoutMs);
       const { method } = request;
       const unique = createUniqueNumber();
-      const { path, body } = renderRequest(request, { ...words, unique });
+      const { path, body } = renderRequest(request, { ...variables, unique });
       let headers: Exchange['headers'];
       try {
-        const outgoing = { method, url: `${node.url}${path}`, body, args: words };
+        const outgoing = { method, url: `${node.url}${path}`, body, args: variables };
         const common = resolveHeaders(client.options.headers, outgoing);
         const own = resolveHeaders(client.operationHeaders[name], outgoing);
         headers = substituteUnique({ ...common, ...own }, unique);
@@ -151,7 +151,7 @@ function createPing({
   const isOutside = redirects.length > 0 && redirects.at(-1)?.node === undefined;
   // RFC 9110, 9.3.7.
   if (read === undefined || isOutside) return { method: 'OPTIONS', path: '*', body: undefined };
-  const words = { ...toClientCall(op).words, unique: createUniqueNumber() };
+  const words = { ...toClientCall(op).variables, unique: createUniqueNumber() };
   return { method: read.method, ...renderRequest(read, words) };
 }
 

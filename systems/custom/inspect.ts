@@ -54,8 +54,8 @@ export function createInspector({
   const probeRead = createReadProbe(reader, definition.commands !== undefined);
   const askElector = createElectorQuery();
   const assertReadyAt = async (node: Node, target: QueryTarget): Promise<void> => {
-    const obstacle = pollStartHook(node);
-    if (obstacle !== null) throw new Error(obstacle);
+    const problem = pollStartHook(node);
+    if (problem !== null) throw new Error(problem);
     const { isReady } = roles.get(target.role ?? '')?.queries ?? commonQueries;
     if (isReady !== null) await runGuarded(target.signal, () => isReady(target)).result;
   };
@@ -80,8 +80,8 @@ export function createInspector({
       }
     }
     if (isReady === null) {
-      const obstacle = await probeNode(node, target, signal);
-      if (obstacle !== null) throw new Error(`no connection to ${target.address}: ${obstacle}`);
+      const problem = await probeNode(node, target, signal);
+      if (problem !== null) throw new Error(`no connection to ${target.address}: ${problem}`);
       const readError = role?.clients === false ? null : await probeRead(node);
       if (readError !== null) {
         return { id: node.id, role: 'other', term: 0, obstacle: `cannot be read: ${readError}` };
@@ -169,7 +169,7 @@ const maxRefusalMs = 2000;
 const maxFailureMs = 6000;
 
 interface ProbeResult {
-  obstacle: string | null;
+  problem: string | null;
   readonly probedMs: number;
   /** When it began to refuse reads, if it does. */
   refusedMs?: number;
@@ -189,19 +189,19 @@ function createReadProbe(
     if (reader === null) return null;
     const before = known.get(node);
     const nowMs = performance.now();
-    if (before?.obstacle === null) return null;
-    if (before !== undefined && nowMs - before.probedMs < readEveryMs) return before.obstacle;
-    const now: ProbeResult = { obstacle: before?.obstacle ?? 'no response yet', probedMs: nowMs };
+    if (before?.problem === null) return null;
+    if (before !== undefined && nowMs - before.probedMs < readEveryMs) return before.problem;
+    const now: ProbeResult = { problem: before?.problem ?? 'no response yet', probedMs: nowMs };
     known.set(node, now);
     await using client = await reader(node);
     const outcome = await client.invoke({ op: 'read', key: 'dtest-ready', value: null });
     // Waiting cannot supply a missing condition. The operations of the run report it.
-    now.obstacle = outcome.phase === 'ok' || needsCondition(outcome) ? null : outcome.error;
+    now.problem = outcome.phase === 'ok' || needsCondition(outcome) ? null : outcome.error;
     const isRefusal = isLastingRefusal(outcome);
     if (isRefusal || isLocalProcess) now.refusedMs = before?.refusedMs ?? nowMs;
     if (nowMs - (now.refusedMs ?? nowMs) >= (isRefusal ? maxRefusalMs : maxFailureMs))
-      now.obstacle = null;
-    return now.obstacle;
+      now.problem = null;
+    return now.problem;
   };
 }
 

@@ -7,23 +7,23 @@ import { renderManifest } from './kubernetes.ts';
 import { createSystemFromDefinition } from './load.ts';
 
 const values = { namespace: 'run-1', nodes: 5, settings: { mode: 'fast lane' } };
-let folder = '';
+let directory = '';
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'dtest-manifest-'));
-  await mkdir(join(folder, 'k8s'));
-  await mkdir(join(folder, 'chart'));
-  await writeFile(join(folder, 'k8s/a.yaml'), 'a: {namespace} {nodes} {mode}');
-  await writeFile(join(folder, 'k8s/b.yml'), 'b: ${mode} {{mode}} {other}');
-  await writeFile(join(folder, 'k8s/README.md'), 'not a manifest');
-  await writeFile(join(folder, 'chart/Chart.yaml'), 'name: db');
+  directory = await mkdtemp(join(tmpdir(), 'dtest-manifest-'));
+  await mkdir(join(directory, 'k8s'));
+  await mkdir(join(directory, 'chart'));
+  await writeFile(join(directory, 'k8s/a.yaml'), 'a: {namespace} {nodes} {mode}');
+  await writeFile(join(directory, 'k8s/b.yml'), 'b: ${mode} {{mode}} {other}');
+  await writeFile(join(directory, 'k8s/README.md'), 'not a manifest');
+  await writeFile(join(directory, 'chart/Chart.yaml'), 'name: db');
 });
-afterAll(() => rm(folder, { recursive: true }));
+afterAll(() => rm(directory, { recursive: true }));
 
 it.each([['k8s'], [['k8s/a.yaml', 'k8s/b.yml']]])(
   'the placeholders of %j are replaced, but not shell variables or templates',
   async (manifest) => {
-    expect(await renderManifest(manifest, folder, values)).toBe(
+    expect(await renderManifest(manifest, directory, values)).toBe(
       'a: run-1 5 fast lane\n---\nb: ${mode} {{mode}} {other}',
     );
   },
@@ -31,7 +31,7 @@ it.each([['k8s'], [['k8s/a.yaml', 'k8s/b.yml']]])(
 
 it("a value stays one argument of a command, and the command's output is unchanged", async () => {
   const command = `printf '%s|%s|%s%s' {mode} k8s/a.yaml { nodes}`;
-  expect(await renderManifest(command, folder, values)).toBe('fast lane|k8s/a.yaml|{nodes}');
+  expect(await renderManifest(command, directory, values)).toBe('fast lane|k8s/a.yaml|{nodes}');
 });
 
 it.each([
@@ -39,7 +39,7 @@ it.each([
   ['chart', 'set `kubernetes.manifest` to a command'],
   [`sh -c 'echo no such value >&2; exit 1'`, 'but it failed: no such value'],
 ])('the manifest %s is refused', async (manifest, message) => {
-  await expect(renderManifest(manifest, folder, values)).rejects.toThrow(message);
+  await expect(renderManifest(manifest, directory, values)).rejects.toThrow(message);
 });
 
 it.each([

@@ -18,7 +18,7 @@ import type { NodeNames } from './node-names.ts';
 
 interface DeploymentContext {
   /** The base of relative paths, and the working directory of a command. */
-  readonly folder: string;
+  readonly cwd: string;
   readonly directory: Directory;
   readonly names: NodeNames;
   readonly roles: readonly Role[] | undefined;
@@ -31,7 +31,7 @@ const maxManifestBytes = 64 << 20;
 /** Converts the definition's `kubernetes` field. Returns undefined if it has none. */
 export function createKubernetesDeployment(
   { kubernetes, port, nodes = 3 }: SystemDefinition<unknown>,
-  { folder, directory, names, roles }: DeploymentContext,
+  { cwd, directory, names, roles }: DeploymentContext,
 ): KubernetesDeployment | undefined {
   if (kubernetes === undefined) return undefined;
   validate(kubernetes);
@@ -51,7 +51,7 @@ export function createKubernetesDeployment(
     workloads,
     entry: kubernetes.entry === undefined ? undefined : parseService(kubernetes.entry),
     hasDeclaredPorts: port !== undefined,
-    render: (values) => renderManifest(kubernetes.manifest, folder, values),
+    render: (values) => renderManifest(kubernetes.manifest, cwd, values),
     learnPod: (pod) => directory.learnPod(pod),
   };
 }
@@ -129,13 +129,13 @@ function parseService(text: unknown): string {
 /** Returns the text of a manifest's files or the output of its command, with placeholders replaced. */
 export async function renderManifest(
   manifest: KubernetesNodes['manifest'],
-  folder: string,
+  cwd: string,
   values: ManifestValues,
 ): Promise<string> {
   const fill = (text: string): string => replacePlaceholders(text, values);
   const words = parseCommand(manifest).map(fill);
-  const files = await Promise.all(words.map((word) => listFiles(resolve(folder, word))));
-  if (files.includes(null)) return runCommand(words, folder);
+  const files = await Promise.all(words.map((word) => listFiles(resolve(cwd, word))));
+  if (files.includes(null)) return runCommand(words, cwd);
   const texts = await Promise.all(files.flatMap((each) => each ?? []).map(readManifestFile));
   return texts.map(fill).join('\n---\n');
 }

@@ -17,20 +17,23 @@ export async function loadSystem(path: string): Promise<System> {
       'expected a default export made by defineSystem, such as export default defineSystem({ name, command, client })',
     );
   }
-  return buildSystem(defineSystem(exported), { folder: dirname(path), file: hashSourceFile(path) });
+  return buildSystem(defineSystem(exported), {
+    directory: dirname(path),
+    file: hashSourceFile(path),
+  });
 }
 
 /** Creates a system from a definition passed through the API. */
 export function createSystemFromDefinition(definition: SystemDefinition<unknown>): Promise<System> {
-  return buildSystem(defineSystem(definition), { folder: process.cwd() });
+  return buildSystem(defineSystem(definition), { directory: process.cwd() });
 }
 
 /** Imports the YAML parser only if the definition uses Compose. */
 async function buildSystem(definition: SystemDefinition<unknown>, origin: Origin): Promise<System> {
-  discoverInDefinition(definition, [origin.folder, process.cwd(), origin.file?.path ?? '']);
+  discoverInDefinition(definition, [origin.directory, process.cwd(), origin.file?.path ?? '']);
   if (definition.compose === undefined) return createCustomSystem(definition, origin, null);
   const { loadComposeProject } = await import('./compose/project.ts');
-  const composed = loadComposeProject(definition.compose, origin.folder);
+  const composed = loadComposeProject(definition.compose, origin.directory);
   discoverInCompose(composed);
   return createCustomSystem(definition, origin, composed);
 }

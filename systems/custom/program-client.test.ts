@@ -7,9 +7,9 @@ import { systemClock } from './system-clock.ts';
 import { createManualClock } from './testing/manual-clock.ts';
 import { nodeAt } from './testing/odd-server.ts';
 
-const folder = import.meta.dirname;
+const directory = import.meta.dirname;
 const odd = program([process.execPath, 'testing/odd-client.ts']);
-const pool = createProgramPool(odd, folder);
+const pool = createProgramPool(odd, directory);
 afterAll(() => pool.close());
 
 const { id, addresses } = nodeAt(1);
@@ -51,7 +51,7 @@ describe('a client program', () => {
 
   it('is reused if it has no pending request, and is killed otherwise', async () => {
     const clock = createManualClock();
-    const own = createProgramPool(odd, folder);
+    const own = createProgramPool(odd, directory);
     const pidOf = async (isHeld = false): Promise<unknown> => {
       await using client = await own.connect({ ...options, clock });
       const outcome = await client.invoke(read('echo'));
@@ -70,7 +70,7 @@ describe('a client program', () => {
     [['no-such-program'], /no-such-program could not be started: .*ENOENT/],
     [[process.execPath, '-e', 'console.error("no library"); process.exit(2)'], /\(2\).*no library/],
   ])('that cannot start reports why: %j', async (command, words) => {
-    await expect(createProgramPool(program(command), folder).connect(options)).rejects.toThrow(
+    await expect(createProgramPool(program(command), directory).connect(options)).rejects.toThrow(
       words,
     );
   });

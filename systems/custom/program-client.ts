@@ -29,12 +29,12 @@ export interface ProgramPool {
 const openTimeoutMs = 30_000;
 
 /** Creates a pool that reuses the subprocesses of a client program. */
-export function createProgramPool({ command }: ProgramClient, folder: string): ProgramPool {
+export function createProgramPool({ command }: ProgramClient, directory: string): ProgramPool {
   const free: Subprocess[] = [];
   const codec = createJsonCodec();
   return {
     async connect({ node, timeoutMs, clock }) {
-      const subprocess = free.pop() ?? startSubprocess({ command, folder, clock, codec });
+      const subprocess = free.pop() ?? startSubprocess({ command, directory, clock, codec });
       const { id, host, port, ports, address, url } = node;
       const opening = { op: 'open', node: id, host, port, ports, address, url, timeoutMs };
       const opened = await subprocess.ask(opening, openTimeoutMs);
@@ -47,8 +47,8 @@ export function createProgramPool({ command }: ProgramClient, folder: string): P
       }
       return {
         async invoke(op) {
-          const { name, words } = toClientCall(op);
-          const reply = await subprocess.ask({ op: name, ...words }, timeoutMs);
+          const { name, variables } = toClientCall(op);
+          const reply = await subprocess.ask({ op: name, ...variables }, timeoutMs);
           return attachExchange(classifyReply(op, reply), {
             request: reply.request,
             ...(reply.kind === 'answer' ? { response: reply.response } : {}),

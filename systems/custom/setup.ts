@@ -24,7 +24,7 @@ const retryIntervalMs = 500;
 
 interface SetupContext extends SetupOptions {
   /** The working directory of commands. */
-  readonly folder: string;
+  readonly directory: string;
   readonly createTarget: (node: Node, signal: AbortSignal) => SetupTarget;
   /** Advances a node's `afterStart`, which may depend on `setup`, or the reverse. */
   readonly pollStartHook: (node: Node) => unknown;
@@ -44,7 +44,7 @@ export async function runSetup(
   context: SetupContext,
 ): Promise<void> {
   if (setup === undefined) return;
-  const { folder, signal: interruption, onProgress, pollStartHook } = context;
+  const { directory, signal: interruption, onProgress, pollStartHook } = context;
   using deadline = createDeadline(systemClock, deadlineMs);
   const signal = AbortSignal.any([deadline.signal, ...(interruption ? [interruption] : [])]);
   using _polling = setInterval(() => nodes.forEach(pollStartHook), pollIntervalMs);
@@ -66,7 +66,7 @@ export async function runSetup(
     await waitBrieflyUntilReady(nodes, signal, context);
     onProgress?.('running `setup`');
     if (typeof setup === 'function') await callUntilSuccess(setup, nodes, signal, context);
-    else for (const line of setup) await runUntilSuccess(line, folder, signal);
+    else for (const line of setup) await runUntilSuccess(line, directory, signal);
   } catch (error) {
     throw new Error(`expected the setup of ${name} to succeed, but: ${formatError(error)}`, {
       cause: error,
@@ -83,9 +83,9 @@ async function waitBrieflyUntilReady(
   const endMs = performance.now() + readyGraceMs;
   for (const node of nodes) {
     while (performance.now() < endMs) {
-      const obstacle = await assertReady(node).then(() => null, formatError);
-      if (obstacle === null) break;
-      onProgress?.(`waiting until ${node.id} is ready for \`setup\`: ${obstacle}`);
+      const problem = await assertReady(node).then(() => null, formatError);
+      if (problem === null) break;
+      onProgress?.(`waiting until ${node.id} is ready for \`setup\`: ${problem}`);
       await sleep(pollIntervalMs);
       signal.throwIfAborted();
     }
@@ -125,12 +125,16 @@ async function callUntilSuccess(
 }
 
 /** A node that listens may not lead yet, and `curl` exits with 0 after a refusal. */
-async function runUntilSuccess(line: string, folder: string, signal: AbortSignal): Promise<void> {
+async function runUntilSuccess(
+  line: string,
+  directory: string,
+  signal: AbortSignal,
+): Promise<void> {
   using deadline = createDeadline(systemClock, commandDeadlineMs);
   const either = AbortSignal.any([signal, deadline.signal]);
   let problem = `did not exit within ${commandDeadlineMs / 1000} s`;
   while (!either.aborted) {
-    const { code, stdout, stderr } = await runShellCommand(line, folder, either);
+    const { code, stdout, stderr } = await runShellCommand(line, directory, either);
     if (code === 0 && !isNotLeaderText(stdout + stderr)) return;
     if (code !== null) problem = `exited with code ${code}, and printed: ${stdout}${stderr}`;
     await sleep(retryIntervalMs);
@@ -146,10 +150,10 @@ async function waitUntilListening(
   for (const node of nodes) {
     const target = createTarget(node, signal);
     for (;;) {
-      const obstacle = await probeNode(node, target, signal);
-      if (obstacle === null) break;
+      const problem = await probeNode(node, target, signal);
+      if (problem === null) break;
       if (signal.aborted)
-        throw new Error(`${node.id} did not listen on ${target.address}: ${obstacle}`);
+        throw new Error(`${node.id} did not listen on ${target.address}: ${problem}`);
       await assertRunning(node);
       onProgress?.(`waiting until ${node.id} listens on ${target.address}`);
       await sleep(pollIntervalMs);

@@ -21,12 +21,12 @@ export function quoteWord(word: string): string {
  */
 export function runShellCommand(
   line: string,
-  folder: string,
+  directory: string,
   signal: AbortSignal,
 ): Promise<ShellResult> {
   return new Promise((resolve, reject) => {
     const child = spawn('bash', ['-c', line], {
-      cwd: folder,
+      cwd: directory,
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
     });

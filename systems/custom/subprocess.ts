@@ -26,15 +26,20 @@ export type Reply = RequestResult & { readonly request: string };
 export interface SubprocessOptions {
   readonly command: readonly string[];
   /** The working directory. */
-  readonly folder: string;
+  readonly directory: string;
   readonly clock: Pick<Clock, 'after'>;
   readonly codec: JsonCodec;
 }
 
 /** Starts a client program that exchanges requests and replies as JSON lines. */
-export function startSubprocess({ command, folder, clock, codec }: SubprocessOptions): Subprocess {
+export function startSubprocess({
+  command,
+  directory,
+  clock,
+  codec,
+}: SubprocessOptions): Subprocess {
   const [file = ''] = command;
-  const child = spawnDetached(command, folder);
+  const child = spawnDetached(command, directory);
   const waiting = new Map<number, (ending: RequestResult) => void>();
   let count = 0;
   const lastLines: string[] = [];
@@ -42,8 +47,8 @@ export function startSubprocess({ command, folder, clock, codec }: SubprocessOpt
 
   const failPending = (why: string): void => {
     const words = findErrorLine(lastLines);
-    const said = words === undefined ? '' : `; it said: ${words}`;
-    gone ??= { kind: 'gone', why: `${why}${said}` };
+    const output = words === undefined ? '' : `; it said: ${words}`;
+    gone ??= { kind: 'gone', why: `${why}${output}` };
     for (const resolve of waiting.values()) resolve(gone);
     waiting.clear();
   };
@@ -97,10 +102,10 @@ export function startSubprocess({ command, folder, clock, codec }: SubprocessOpt
 
 function spawnDetached(
   [file = '', ...words]: readonly string[],
-  folder: string,
+  directory: string,
 ): ChildProcessWithoutNullStreams {
   return spawn(file, words, {
-    cwd: folder,
+    cwd: directory,
     stdio: 'pipe',
     // A separate process group lets dtest kill its children too, and keeps Ctrl-C from reaching it.
     detached: true,

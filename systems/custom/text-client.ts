@@ -33,25 +33,30 @@ const redirect = /^(?:ERR )?(?:MOVED(?: \d+)?|TRY) (\S*):(\d+)$/;
 const valueLabel = /^(?:OK|VALUE):? (?=\S+\s*$)/i;
 const placeholder = /(?<!\$)\{(\w+)\}/g;
 
-/** Creates a `tcp`, `resp` or `shell` client of one node. `folder` is where commands run. */
+/** Creates a `tcp`, `resp` or `shell` client of one node. `directory` is where commands run. */
 export function createTextClient(
   client: TextClient,
   options: ClientOptions,
-  folder: string,
+  directory: string,
 ): Client {
   const { node, timeoutMs, clock } = options;
   const greeting: Greeting = {};
   const connections = createRespConnections();
   return {
     async invoke(op) {
-      const { name, words } = toClientCall(op);
+      const { name, variables } = toClientCall(op);
       const request = client.requests[name];
       if (request === undefined) {
         return failOutcome('refused', `the client has no request for ${name}`);
       }
       using deadline = createDeadline(clock, timeoutMs);
       const { signal } = deadline;
-      const values = { ...words, host: node.host, port: node.port, unique: createUniqueNumber() };
+      const values = {
+        ...variables,
+        host: node.host,
+        port: node.port,
+        unique: createUniqueNumber(),
+      };
       const unsafe = client.protocol === 'shell' ? findUnsafeValue(request, values) : undefined;
       if (unsafe !== undefined) {
         return failOutcome('refused', `expected a number or a word for the shell, got ${unsafe}`);
@@ -64,7 +69,7 @@ export function createTextClient(
       }
       const reply =
         client.protocol === 'shell'
-          ? await runClient(text, folder, signal)
+          ? await runClient(text, directory, signal)
           : await exchangeLine(sent, node, greeting);
       const response = reply.kind === 'answer' ? { response: formatResponse(reply) } : {};
       return attachExchange(classifyReply(reply, sent), { request: text, ...response });

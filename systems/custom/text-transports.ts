@@ -201,11 +201,11 @@ function formatReply(reply: RespReply): string {
 /** Runs the service's own client. Its text is its standard output, followed by its standard error. */
 export async function runClient(
   line: string,
-  folder: string,
+  directory: string,
   signal: AbortSignal,
 ): Promise<TextReply> {
   try {
-    const { code, stdout, stderr } = await runShellCommand(line, folder, signal);
+    const { code, stdout, stderr } = await runShellCommand(line, directory, signal);
     if (signal.aborted) return { kind: 'late', error: signal.reason };
     if (code === null) {
       return { kind: 'lost', error: `the command was killed after printing: ${stdout}${stderr}` };

@@ -11,12 +11,12 @@ import { http } from './http-requests.ts';
 import { attachSystem } from './testing/attached-system.ts';
 import { oddServer } from './testing/odd-server.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'dtest-tls-'));
+const directory = mkdtempSync(join(tmpdir(), 'dtest-tls-'));
 
 /** Creates a self-signed certificate for a name. */
 function createIdentity(name: string): { readonly cert: string; readonly key: string } {
-  const cert = join(folder, `${name}.crt`);
-  const key = join(folder, `${name}.key`);
+  const cert = join(directory, `${name}.crt`);
+  const key = join(directory, `${name}.key`);
   const options = `-x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=${name} -addext subjectAltName=DNS:${name}`;
   execFileSync('openssl', ['req', ...options.split(' '), '-out', cert, '-keyout', key], {
     stdio: 'pipe',
@@ -60,7 +60,7 @@ beforeAll(async () => {
 
 afterAll(() => {
   server.close();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const clients = {

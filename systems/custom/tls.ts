@@ -25,11 +25,11 @@ type PemField = (typeof pemFields)[number];
  */
 export function createTlsLoader(
   options: TlsOptions | undefined,
-  folder: string,
+  directory: string,
 ): (() => Tls) | undefined {
   if (options === undefined) return undefined;
   let tls: Tls | undefined;
-  return () => (tls ??= loadTls(options, folder));
+  return () => (tls ??= loadTls(options, directory));
 }
 
 /** Returns why the certificates cannot be loaded, or null if they can. */
@@ -42,7 +42,7 @@ export function checkTls(getTls: (() => Tls) | undefined): string | null {
   }
 }
 
-function loadTls(options: TlsOptions, folder: string): Tls {
+function loadTls(options: TlsOptions, directory: string): Tls {
   assertKnown(Object.keys(options), [...pemFields, 'serverName'], 'fields of `tls`');
   if ((options.cert === undefined) !== (options.key === undefined)) {
     throw new Error('expected `tls` to have both `cert` and `key`, or neither; got only one');
@@ -50,7 +50,7 @@ function loadTls(options: TlsOptions, folder: string): Tls {
   const pem: Partial<Record<PemField, Buffer>> = {};
   for (const field of pemFields) {
     const source = options[field];
-    if (source !== undefined) pem[field] = readPem(field, source, folder);
+    if (source !== undefined) pem[field] = readPem(field, source, directory);
   }
   const secureContext = createContext(pem);
   const { serverName } = options;
@@ -74,10 +74,10 @@ function loadTls(options: TlsOptions, folder: string): Tls {
 
 const pemHeader = '-----BEGIN ';
 
-function readPem(field: PemField, source: string, folder: string): Buffer {
+function readPem(field: PemField, source: string, directory: string): Buffer {
   if (source.includes(pemHeader)) return Buffer.from(source);
   const expected = `expected \`tls.${field}\` to be PEM text or the path of a PEM file`;
-  const path = resolve(folder, source);
+  const path = resolve(directory, source);
   let content: Buffer;
   try {
     content = readFileSync(path);

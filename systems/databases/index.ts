@@ -56,7 +56,7 @@ const librariesBySystem: Readonly<Record<string, string>> = {
 export const databases: Readonly<Record<string, System>> = Object.fromEntries(
   definitions.map((definition) => {
     // Every run starts with empty data directories, so there are no old keys to check for.
-    const defined = createCustomSystem(definition, { folder: '.' }, null);
+    const defined = createCustomSystem(definition, { directory: '.' }, null);
     const system = {
       ...defined,
       traits: {

@@ -30,9 +30,9 @@ export function defineProcedure({ name, summary, needsLeader, inject, heal }: Pr
     variants: [needsLeader ? 'leader' : 'one'],
     unsupportedReason: ({ nodes }) =>
       nodes.length > 1 ? null : 'it needs several nodes; try --nodes 3',
-    choose(variant, { nodes, leader, afflicted, rng }) {
+    choose(variant, { nodes, leader, afflicted: faulted, rng }) {
       const target = needsLeader ? leader : rng.pick(nodes);
-      if (target === undefined || afflicted.size > 0) return null;
+      if (target === undefined || faulted.size > 0) return null;
       const fault = { kind: name, variant, targets: [target], alone: true, data: {} };
       return { ...fault, summary: `${name} of ${target}` };
     },

@@ -7,6 +7,6 @@ export const redlockBugs: readonly Bug[] = [
     source:
       'redis.io, Distributed Locks with Redis; nexspence/nexspence#223, kent8192/reinhardt-web#2714',
     anomaly: 'two clients hold a lock at once',
-    hunt: splitArguments('lock --nemesis none --time 8s --set fencing=yes'),
+    reproArgs: splitArguments('lock --nemesis none --time 8s --set fencing=yes'),
   },
 ];

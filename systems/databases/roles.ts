@@ -98,12 +98,12 @@ function createRole(options: DatabaseOptions, product: Product): RoleDefinition 
     formatUrl: (at) => replaceAddress(url ?? product.defaultUrl, at),
     checkInstalled: () => (url === undefined ? checkInstalled(product) : null),
     ping: (at) => run(at, protocol === 'redis' ? 'PING' : 'SELECT 1'),
-    async setUp(at, folder) {
+    async setUp(at, directory) {
       if (typeof setup !== 'string') {
         await setup?.({ url: at });
         return;
       }
-      const script = await readFile(resolve(folder, setup), 'utf8');
+      const script = await readFile(resolve(directory, setup), 'utf8');
       // pg_dump frames its output with these commands of psql.
       await run(at, script.replaceAll(/^\uFEFF|^\\(?:un)?restrict \w+\r?$/gm, ''));
     },

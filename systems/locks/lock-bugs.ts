@@ -6,7 +6,7 @@ export interface LockBug extends Bug {
   readonly rules: LockRules;
 }
 
-const hunt = splitArguments(
+const reproArgs = splitArguments(
   'lock -n 3 --time 10s --nemesis partition,kill:leader --nemesis-interval 1s',
 );
 
@@ -17,7 +17,7 @@ export const lockBugs: readonly LockBug[] = [
     source:
       'redis.io, Distributed Locks with Redis; nexspence/nexspence#223, kent8192/reinhardt-web#2714',
     anomaly: 'two clients hold a lock at once',
-    hunt,
+    reproArgs,
     rules: {
       ...lockRules,
       async expectedRecord(client, key, token) {
@@ -34,7 +34,7 @@ export const lockBugs: readonly LockBug[] = [
       'The lease is timed from when the lock was first seen held, not from when the current holder acquired it.',
     source: 'etcd-io/etcd#11456',
     anomaly: 'two clients hold a lock at once',
-    hunt,
+    reproArgs,
     rules: { ...lockRules, restartsLease: () => false },
   },
   {
@@ -42,7 +42,7 @@ export const lockBugs: readonly LockBug[] = [
     summary: 'Each client expires a lease by its local clock, without recording that in the log.',
     source: "Ongaro's dissertation, §6.3",
     anomaly: 'two clients hold a lock at once',
-    hunt,
+    reproArgs,
     rules: {
       ...lockRules,
       takeOver: (_client, _key, value) => Promise.resolve({ phase: 'ok', value }),
@@ -53,7 +53,7 @@ export const lockBugs: readonly LockBug[] = [
     summary: 'An expired lease is revoked even if the lock has since passed to a new holder.',
     source: 'etcd-io/etcd#15247',
     anomaly: 'two clients hold a lock at once',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'lock -n 3 --time 10s --keys 1 --rate 200 --nemesis flaky:slow,pause --nemesis-interval 1s',
     ),
     rules: {
@@ -66,7 +66,7 @@ export const lockBugs: readonly LockBug[] = [
     summary: 'A lock never expires, even if its holder has crashed.',
     source: 'redis.io, Distributed Locks with Redis; apache/accumulo#1086, zk-ruby/zk#54',
     anomaly: 'a lock is lost with its holder',
-    hunt,
+    reproArgs,
     rules: { ...lockRules, isExpired: () => false },
   },
   {
@@ -74,7 +74,7 @@ export const lockBugs: readonly LockBug[] = [
     summary: 'A release resets the token counter, so fencing tokens are reused.',
     source: 'Kleppmann, How to do distributed locking (2016)',
     anomaly: 'a later holder has a token that is not greater',
-    hunt,
+    reproArgs,
     rules: { ...lockRules, freedBy: () => lockRules.freedBy(1) },
   },
   {
@@ -82,7 +82,7 @@ export const lockBugs: readonly LockBug[] = [
     summary: 'The protected resource accepts writes with stale fencing tokens.',
     source: 'Kleppmann, How to do distributed locking (2016); HBASE-2238',
     anomaly: 'a holder that was away for too long writes after the next one',
-    hunt,
+    reproArgs,
     rules: { ...lockRules, mayWrite: () => true },
   },
 ];

@@ -65,7 +65,7 @@ export function createMaelstromSystem(name: string): System {
       ports: [],
       image: { kind: 'packages', packages: [] },
       command: () => command,
-      folder: process.cwd(),
+      cwd: process.cwd(),
       ...(program.includes('/') ? {} : { program: { name: program, remedy } }),
       exchange: routers.create,
     },

@@ -12,14 +12,14 @@ export async function administer(
     const connection = await open(timeoutMs);
     const answer = await connection.ask([toCommand(request)], timeoutMs);
     connection.close();
-    if (answer.kind === 'lost') return { kind: 'unknown', said: answer.error };
+    if (answer.kind === 'lost') return { kind: 'unknown', response: answer.error };
     const [reply] = answer.replies;
-    if (reply?.kind === 'status') return { kind: 'done', said: reply.text };
-    if (reply?.kind !== 'error') return { kind: 'unknown', said: JSON.stringify(reply) };
+    if (reply?.kind === 'status') return { kind: 'done', response: reply.text };
+    if (reply?.kind !== 'error') return { kind: 'unknown', response: JSON.stringify(reply) };
     const isRefusal = refusals.test(reply.text);
-    return { kind: isRefusal ? 'refused' : 'unknown', said: reply.text };
+    return { kind: isRefusal ? 'refused' : 'unknown', response: reply.text };
   } catch (error) {
-    return { kind: 'refused', said: (error as Error).message };
+    return { kind: 'refused', response: (error as Error).message };
   }
 }
 

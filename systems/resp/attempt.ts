@@ -27,7 +27,7 @@ export async function attempt(
   untilMs: number,
   before: readonly RespCommand[] = [],
 ): Promise<AttemptResult> {
-  const commands = [...before, ...(operation.before ?? []), operation.words];
+  const commands = [...before, ...(operation.before ?? []), operation.args];
   const sent = await wire.ask(commands, untilMs);
   if (sent.kind === 'unsent') return { ...sent, kind: 'refused', reason: 'unreachable' };
   if (sent.kind === 'lost') return { ...sent, kind: 'doubt' };

@@ -40,13 +40,13 @@ async function once(op: Op, reply: Step): Promise<{ outcome: Outcome; sent: stri
   return { outcome, sent: script.requests.join('') };
 }
 
-const wire = (...words: string[]): string =>
-  `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
+const wire = (...args: string[]): string =>
+  `*${args.length}\r\n${args.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
 
 /** A transaction with these steps, and the server's replies before that to EXEC. */
 const whole = (...steps: string[]): string =>
   [['MULTI'], ...steps.map((step) => step.split(' ')), ['EXEC']]
-    .map((words) => wire(...words))
+    .map((args) => wire(...args))
     .join('');
 const queued = (steps: number): string => `+OK\r\n${'+QUEUED\r\n'.repeat(steps)}`;
 
@@ -303,8 +303,8 @@ describe('a client', () => {
 
 describe('a client with sessions', () => {
   const opened = ':7\r\n';
-  const used = (sequence: number, ...words: string[]): string =>
-    wire('SESSION', 'USE', '7', String(sequence)) + wire(...words);
+  const used = (sequence: number, ...args: string[]): string =>
+    wire('SESSION', 'USE', '7', String(sequence)) + wire(...args);
   const reset = (socket: Socket): void => void socket.resetAndDestroy();
 
   it('opens a session once, and numbers its writes', async () => {

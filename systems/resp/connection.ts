@@ -80,8 +80,8 @@ function sendCommands(
   });
 }
 
-function encodeCommand(words: RespCommand): string {
-  return `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
+function encodeCommand(args: RespCommand): string {
+  return `*${args.length}\r\n${args.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
 }
 
 function onData(state: ConnectionState, chunk: Uint8Array): void {

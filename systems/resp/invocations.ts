@@ -7,7 +7,7 @@ import type { RespOperation } from './operations.ts';
 export function toInvocation(operation: Op): RespOperation {
   const { op, key = null, value } = operation;
   return {
-    words: ['INVOKE', encodeValue({ op, key, value })],
+    args: ['INVOKE', encodeValue({ op, key, value })],
     isRead: op === 'read',
     interpret(reply) {
       if (reply.kind !== 'bulk' || reply.value === null) return undefined;

@@ -4,13 +4,13 @@ import type { RespReply } from '../../core/wire/resp-reply.ts';
 import { type RespOperation, classifyReply, toOutcome } from './operations.ts';
 
 const reading: RespOperation = {
-  words: [],
+  args: [],
   isRead: true,
   interpret: (reply) => (reply.kind === 'bulk' ? { phase: 'ok', value: reply.value } : undefined),
 };
 
 const writing: RespOperation = {
-  words: [],
+  args: [],
   isRead: false,
   interpret: (reply) =>
     reply.kind === 'status' && reply.text === 'OK' ? { phase: 'ok', value: null } : undefined,

@@ -7,7 +7,7 @@ import { encodeAppended, encodeValue, encodeKey, decodeStoredValue } from '../js
 
 /** The RESP command for an operation, and the interpretation of its reply. */
 export interface RespOperation {
-  readonly words: RespCommand;
+  readonly args: RespCommand;
   /** Preceding commands that get a status reply, such as those of a transaction before EXEC. */
   readonly before?: readonly RespCommand[];
   /** Whether the operation never changes the store. */
@@ -32,7 +32,7 @@ export function respOperation({ op, key = 'default', value }: Op): RespOperation
   switch (op) {
     case 'get':
     case 'read':
-      return { words: ['GET', name], isRead: true, interpret: readValue };
+      return { args: ['GET', name], isRead: true, interpret: readValue };
     case 'put':
     case 'write':
       return writeOperation(['SET', name, encodeValue(value)], okIfStatus(value));
@@ -54,9 +54,9 @@ export function respOperation({ op, key = 'default', value }: Op): RespOperation
     case 'delete':
       return writeOperation(['DEL', name], okIfInteger(value));
     case 'locate':
-      return { words: ['LOOKUP', name], isRead: true, interpret: parseLocation };
+      return { args: ['LOOKUP', name], isRead: true, interpret: parseLocation };
     case 'lookup':
-      return { words: ['LOOKUP', name], isRead: true, interpret: parseOwner };
+      return { args: ['LOOKUP', name], isRead: true, interpret: parseOwner };
     default:
       return undefined;
   }
@@ -67,10 +67,10 @@ function isPair(value: Json): value is readonly [Json, Json] {
 }
 
 function writeOperation(
-  words: readonly string[],
+  args: readonly string[],
   interpret: (reply: RespReply) => Outcome | undefined,
 ): RespOperation {
-  return { words, isRead: false, interpret };
+  return { args, isRead: false, interpret };
 }
 
 function readValue(reply: RespReply): Outcome | undefined {

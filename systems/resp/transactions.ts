@@ -69,8 +69,8 @@ function transaction(parts: readonly MicroOp[]): RespOperation {
   };
 }
 
-function multiExec(steps: readonly RespCommand[]): Pick<RespOperation, 'before' | 'words'> {
-  return { before: [['MULTI'], ...steps], words: ['EXEC'] };
+function multiExec(steps: readonly RespCommand[]): Pick<RespOperation, 'before' | 'args'> {
+  return { before: [['MULTI'], ...steps], args: ['EXEC'] };
 }
 
 function toCommand([does, key, value]: MicroOp): RespCommand {

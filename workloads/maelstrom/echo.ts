@@ -28,7 +28,7 @@ const echoChecker: Checker = {
       if (sameData(event.value, invoke.value)) continue;
       changed.add({
         severity: 0,
-        words: `process ${event.process} sent ${formatValue(invoke.value)} and got ${formatValue(event.value)} at ${at(event)}`,
+        message: `process ${event.process} sent ${formatValue(invoke.value)} and got ${formatValue(event.value)} at ${at(event)}`,
         events: [event],
         evidence: {
           index: event.index,

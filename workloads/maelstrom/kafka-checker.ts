@@ -92,14 +92,14 @@ function learn(findings: Findings, event: OpEvent, key: string, [offset, message
   if (there !== undefined && valueKey(there) !== valueKey(message)) {
     findings.changed.add({
       severity: 0,
-      words: `offset ${offset} of ${key} held ${formatValue(there)}, and ${formatValue(message)} at ${findings.at(event)}`,
+      message: `offset ${offset} of ${key} held ${formatValue(there)}, and ${formatValue(message)} at ${findings.at(event)}`,
       events: [event],
       evidence: { key, offset, index: event.index },
     });
   } else if (place !== undefined && place !== offset) {
     findings.twice.add({
       severity: 0,
-      words: `message ${formatValue(message)}, sent once to ${key}, stands at offsets ${place} and ${offset}`,
+      message: `message ${formatValue(message)}, sent once to ${key}, stands at offsets ${place} and ${offset}`,
       events: [event],
       evidence: { key, offsets: [place, offset], index: event.index },
     });
@@ -143,7 +143,7 @@ function checkPoll(findings: Findings, poll: Poll, known: readonly number[]): vo
   if (offsets.some((offset, at) => offset < (at === 0 ? from : (offsets[at - 1] ?? 0) + 1))) {
     findings.disordered.add({
       severity: 0,
-      words: `${about} and got offsets ${formatValue(offsets)}`,
+      message: `${about} and got offsets ${formatValue(offsets)}`,
       events: [event],
       evidence: { key, index: event.index },
     });
@@ -157,7 +157,7 @@ function checkPoll(findings: Findings, poll: Poll, known: readonly number[]): vo
   const missing = known.slice(first, end).filter((offset) => !returned.has(offset));
   findings.skipped.add({
     severity: missing.length,
-    words: `${about} and got messages up to offset ${last}, but not ${missing.slice(0, 5).join(', ')}, where there is one`,
+    message: `${about} and got messages up to offset ${last}, but not ${missing.slice(0, 5).join(', ')}, where there is one`,
     events: [event],
     evidence: { key, missing: missing.slice(0, 16), index: event.index },
   });
@@ -191,7 +191,7 @@ function checkCommitted(findings: Findings, operations: readonly Operation[]): v
       if (typeof offset !== 'number' || offset <= Math.max(0, limit)) continue;
       findings.overcommitted.add({
         severity: offset - limit,
-        words: `offset ${offset} of ${key} was told as committed at ${findings.at(event)}, but clients committed ${limit < 0 ? 'none' : `no more than ${limit}`}`,
+        message: `offset ${offset} of ${key} was told as committed at ${findings.at(event)}, but clients committed ${limit < 0 ? 'none' : `no more than ${limit}`}`,
         events: [event],
         evidence: { key, offset, limit, index: event.index },
       });

@@ -162,7 +162,7 @@ async function deploy(start: StartContext): Promise<Omit<Cluster, typeof Symbol.
     world: 'kubernetes',
     nodes: await Promise.all(watched.map(createNode)),
     network,
-    ...findObstacles(start),
+    ...findRestrictions(start),
     ...(entry === undefined || entryPorts === undefined
       ? {}
       : {
@@ -264,14 +264,14 @@ async function findPodAddresses({
   return Object.fromEntries(ports.map(({ name, port }) => [name, { host, port }]));
 }
 
-function findObstacles({
+function findRestrictions({
   run,
   deployment,
 }: StartContext): Pick<Cluster, 'restartObstacle' | 'deletionObstacle'> {
   if (run.directClients === true) {
-    const obstacle =
+    const unsupportedReason =
       'it replaces a pod, and the clients of a benchmark cannot follow the pod to its new address';
-    return { restartObstacle: obstacle, deletionObstacle: obstacle };
+    return { restartObstacle: unsupportedReason, deletionObstacle: unsupportedReason };
   }
   const fragile = deployment.manifest.workloads.find(
     (workload) => losesDataWithPod(workload) && workload.role?.hasFaults !== false,

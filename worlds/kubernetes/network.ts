@@ -59,7 +59,7 @@ export function createPodNetwork({ signal }: Pick<Lifecycle, 'signal'>): PodNetw
     cutClients: (nodes) => onCurrentPods(() => network.cutClients(nodes)),
     dropped: () => onCurrentPods(() => network.dropped()),
     traffic: () => onCurrentPods(async () => (await network.traffic?.()) ?? []),
-    flawed: () => onCurrentPods(async () => (await network.flawed?.()) ?? {}),
+    countImpairments: () => onCurrentPods(async () => (await network.countImpairments?.()) ?? {}),
     mechanism: () => onCurrentPods(() => network.mechanism()),
     impairmentMechanisms: () => onCurrentPods(() => network.impairmentMechanisms()),
   };

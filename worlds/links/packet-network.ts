@@ -130,7 +130,7 @@ export function createPacketNetwork(
       return serialize(() => countDropped(mechanism));
     },
     traffic: () => serialize(async () => traffic.update(await choose(), wanted.cut)),
-    flawed: () => serialize(() => impairments.counts()),
+    countImpairments: () => serialize(() => impairments.counts()),
     mechanism: async () => (await choose()).name,
     impairmentMechanisms: () => impairments.mechanisms(),
     close: () => {

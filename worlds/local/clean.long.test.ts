@@ -158,7 +158,7 @@ describe('clean', () => {
     const strange = join(stage.workDir, 'strange');
     const marked = join(stage.workDir, 'marked');
     const link = join(stage.workDir, 'link');
-    for (const folder of [strange, marked]) await mkdir(folder);
+    for (const directory of [strange, marked]) await mkdir(directory);
     await writeFile(join(marked, '.dtest-run'), 'some mark');
     await symlink(marked, link);
     await mkdir(join(stage.stateDir, 'runs'), { recursive: true });

@@ -66,9 +66,11 @@ async function killGroup({ group }: ProcessEntry): Promise<void> {
 async function removeDirectories({ runId, mark, folders, workDir }: RunRecord): Promise<string[]> {
   const lines: string[] = [];
   for (const group of await removeThrottles(mark)) lines.push(`removed ${group} of run ${runId}`);
-  for (const folder of folders) {
-    if (unmountVolume(folder)) lines.push(`unmounted the volume in ${folder} of run ${runId}`);
-    if (await removeMarkedDirectory(folder, mark)) lines.push(`removed ${folder} of run ${runId}`);
+  for (const directory of folders) {
+    if (unmountVolume(directory))
+      lines.push(`unmounted the volume in ${directory} of run ${runId}`);
+    if (await removeMarkedDirectory(directory, mark))
+      lines.push(`removed ${directory} of run ${runId}`);
   }
   // The caller's work directory is removed only if it is empty.
   await rmdir(workDir).catch(() => undefined);

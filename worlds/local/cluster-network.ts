@@ -20,7 +20,7 @@ export interface ClusterNetwork extends AsyncDisposable {
    * Returns why the started nodes need proxies in place of this network, as a clause, or null.
    * Absent if they cannot have proxies.
    */
-  findObstacle?(nodes: readonly Pick<Node, 'id' | 'logs'>[]): Promise<string | null>;
+  findProblem?(nodes: readonly Pick<Node, 'id' | 'logs'>[]): Promise<string | null>;
   /** Leaves running what a kept cluster needs, and releases the rest. */
   abandon(): Promise<void>;
 }
@@ -40,7 +40,7 @@ export interface NetworkContext {
   readonly options: WorldOptions;
   readonly mark: string;
   /** A directory for the logs of helper processes. It exists unless the network is direct. */
-  readonly folder: string;
+  readonly directory: string;
   readonly runFile: RunFile;
   /** A free port on the host's loopback for each port of each node. */
   readonly reserved: PortsByNode;

@@ -63,7 +63,9 @@ async function attemptStart(
   const reserved = assignPorts(ids, system.launch.ports, numbers);
   const record = createInitialRecord(options, mark);
   const runFile = undo.use(await createRunFile(stateDir, record));
-  undo.defer(() => settleAll(record.folders.map((folder) => removeMarkedDirectory(folder, mark))));
+  undo.defer(() =>
+    settleAll(record.folders.map((directory) => removeMarkedDirectory(directory, mark))),
+  );
   await createNodeDirectories(options, mark);
   const data = await openAllData(options, mark, undo);
 
@@ -73,14 +75,14 @@ async function attemptStart(
     seed: options.seed ?? 0,
     onInvariantViolation: (brokenInvariant) => options.onInvariantViolation?.(brokenInvariant),
   });
-  const folder = join(workDir, proxiesDirectory);
+  const directory = join(workDir, proxiesDirectory);
   const mode: NetworkMode =
     fallbackReason === undefined
       ? chooseNetworkMode(options, reserved)
       : { kind: 'proxies', fallback: { reason: fallbackReason } };
   const warning = mode.kind === 'namespaces' ? undefined : mode.warning;
   if (warning !== undefined) options.onProgress?.(warning);
-  const context = { options, mark, folder, runFile, reserved };
+  const context = { options, mark, directory, runFile, reserved };
   const links = undo.use(await startNetwork(context, mode));
   const statements = undo.use(await startStatements(context, links));
 
@@ -124,11 +126,11 @@ async function attemptStart(
 }
 
 async function createNodeDirectories(options: WorldOptions, mark: string): Promise<void> {
-  const { copiesFolder, folder: source = '.' } = options.system.launch;
-  for (const folder of options.nodes.map((id) => join(options.workDir, id))) {
-    await createMarkedDirectory(folder, mark);
-    await mkdir(dataDirOf(folder));
-    if (copiesFolder === true) await createWorkingCopy(source, getWorkingCopy(folder));
+  const { copiesDirectory, cwd: source = '.' } = options.system.launch;
+  for (const directory of options.nodes.map((id) => join(options.workDir, id))) {
+    await createMarkedDirectory(directory, mark);
+    await mkdir(dataDirOf(directory));
+    if (copiesDirectory === true) await createWorkingCopy(source, getWorkingCopy(directory));
   }
 }
 
@@ -156,15 +158,15 @@ async function startNodes(
       ? settleAll(nodes.map((node) => node.start()))
       : startInOrder(nodes, startIntervalMs, signal);
   await Promise.allSettled([started]);
-  const obstacle = (await links.findObstacle?.(nodes)) ?? null;
-  if (obstacle === null) return started;
+  const unsupportedReason = (await links.findProblem?.(nodes)) ?? null;
+  if (unsupportedReason === null) return started;
   // A launcher passes SIGTERM on to a server that SIGKILL would not reach.
   await settleAll(nodes.map((node) => node.stop()));
-  throw new ProxiesNeeded(obstacle);
+  throw new ProxiesNeeded(unsupportedReason);
 }
 
 async function startNetwork(context: NetworkContext, mode: NetworkMode): Promise<ClusterNetwork> {
-  if (mode.kind !== 'direct') await createMarkedDirectory(context.folder, context.mark);
+  if (mode.kind !== 'direct') await createMarkedDirectory(context.directory, context.mark);
   switch (mode.kind) {
     case 'direct':
       return openDirectNetwork(context);
@@ -190,14 +192,16 @@ async function openAllData(
   undo: AsyncDisposableStack,
 ): Promise<readonly DataAccess[]> {
   if (!needsStorage(options)) return [];
-  const folders = options.nodes.map((id) => join(options.workDir, id));
+  const directories = options.nodes.map((id) => join(options.workDir, id));
   const unmount = (): void => {
-    for (const folder of folders) unmountVolume(folder);
+    for (const directory of directories) unmountVolume(directory);
   };
   if (!options.keep) undo.defer(atExit(unmount));
   undo.defer(unmount);
   undo.defer(() => settleAll([removeThrottles(mark)]));
-  return Promise.all(folders.map((folder) => openData(folder, mark, explainNoVolumes(options))));
+  return Promise.all(
+    directories.map((directory) => openData(directory, mark, explainNoVolumes(options))),
+  );
 }
 
 /** Not a valid node name, so it cannot collide with one. */
@@ -205,14 +209,14 @@ const proxiesDirectory = '.proxies';
 
 function createInitialRecord(options: WorldOptions, mark: string): RunRecord {
   const { runId, owner, keep, workDir, nodes } = options;
-  const folders = [...nodes, proxiesDirectory];
+  const directories = [...nodes, proxiesDirectory];
   return {
     runId,
     owner,
     keep,
     mark,
     workDir,
-    folders: folders.map((name) => join(workDir, name)),
+    folders: directories.map((name) => join(workDir, name)),
     processes: {},
   };
 }

@@ -40,8 +40,8 @@ export interface NodeContext {
 /** Creates a node with the controls that the planned faults need, without starting it. */
 export function createNode(id: NodeId, context: NodeContext): LocalNode {
   const { options, mark, data } = context;
-  const folder = join(options.workDir, id);
-  const base = createBaseNode(id, folder, context);
+  const root = join(options.workDir, id);
+  const base = createBaseNode(id, root, context);
   const node = context.statements?.attach(base) ?? base;
   const { pids, isAwake } = node;
   const tryLimits = async (): Promise<void> => tryProcessLimits(await pids());
@@ -50,31 +50,27 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
     limitCpu: createDutyCycle(node),
     ...(isLinux() ? { limit: createProcessLimiter(pids), ...createCpuControl(node) } : {}),
   };
-  const place = configFor(id, folder, context);
+  const place = configFor(id, root, context);
   const createdMs = Date.now();
   const listWritten = async (): Promise<readonly string[]> =>
-    options.system.launch.copiesFolder === true
-      ? listWrittenFiles(getWorkingCopy(folder), createdMs)
+    options.system.launch.copiesDirectory === true
+      ? listWrittenFiles(getWorkingCopy(root), createdMs)
       : [];
   const storesData = async (): Promise<boolean> =>
-    includesData(
-      [...(await listFiles(dataDirOf(folder))), ...(await listWritten())],
-      options,
-      place,
-    );
+    includesData([...(await listFiles(dataDirOf(root))), ...(await listWritten())], options, place);
   const exportData: DataExport['exportData'] = async (directory, maxBytes) => {
-    const stored = (await listFiles(dataDirOf(folder))).map(
-      (path) => [join(dataDirOf(folder), path), join(directory, path)] as const,
+    const stored = (await listFiles(dataDirOf(root))).map(
+      (path) => [join(dataDirOf(root), path), join(directory, path)] as const,
     );
     const written = (await listWritten()).map(
-      (path) => [join(getWorkingCopy(folder), path), join(directory, 'cwd', path)] as const,
+      (path) => [join(getWorkingCopy(root), path), join(directory, 'cwd', path)] as const,
     );
     await moveFiles([...stored, ...written], maxBytes);
   };
   const exec = (command: readonly string[], signal: AbortSignal): Promise<string> => {
     const { launch } = options.system;
     const enter = context.links.namespaces?.get(id)?.enter ?? [];
-    const cwd = launch.copiesFolder === true ? getWorkingCopy(folder) : (launch.folder ?? folder);
+    const cwd = launch.copiesDirectory === true ? getWorkingCopy(root) : (launch.cwd ?? root);
     const env = { ...launch.environment?.(place, options.settings), ...markedEnvironment(mark) };
     return runCommand([...enter, ...command], { cwd, env, signal });
   };
@@ -83,15 +79,15 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
     isLinux: isLinux(),
     pids,
     async survey() {
-      const folders = (await pids()).map((pid) => procPath(pid));
-      return (await execa('sh', ['-c', faketimeSurvey, 'sh', ...folders])).stdout;
+      const directories = (await pids()).map((pid) => procPath(pid));
+      return (await execa('sh', ['-c', faketimeSurvey, 'sh', ...directories])).stdout;
     },
     data,
     place,
     isAwake,
     throttle: createLocalThrottle(mark, id, pids),
     async put(name, content) {
-      const path = join(folder, name);
+      const path = join(root, name);
       await writeFile(`${path}.draft`, content);
       await rename(`${path}.draft`, path);
     },
@@ -100,7 +96,7 @@ export function createNode(id: NodeId, context: NodeContext): LocalNode {
 
 function configFor(
   id: NodeId,
-  folder: string,
+  directory: string,
   { options, links: { listens, dial }, statements }: NodeContext,
 ): NodeConfig {
   const config = createNodeConfig({
@@ -109,17 +105,17 @@ function configFor(
     nodes: options.nodes,
     listens,
     dial,
-    folder,
+    directory,
   });
   return statements?.redirectNode(config) ?? config;
 }
 
-function createBaseNode(id: NodeId, folder: string, context: NodeContext): LocalNode {
+function createBaseNode(id: NodeId, directory: string, context: NodeContext): LocalNode {
   const { options, mark, links, runFile, exchange } = context;
   const namespace = links.namespaces?.get(id);
   const { upgrade } = options;
   const { launch } = options.system;
-  const place = configFor(id, folder, context);
+  const place = configFor(id, directory, context);
   const programWith =
     (settings: Settings) =>
     (start: StartKind): Program => {
@@ -128,7 +124,7 @@ function createBaseNode(id: NodeId, folder: string, context: NodeContext): Local
         command: [...(namespace?.enter ?? []), ...launch.command(config, settings)],
         environment: {
           ...launch.environment?.(config, settings),
-          ...faultEnvironment(options, folder, canSetWallClocks),
+          ...faultEnvironment(options, directory, canSetWallClocks),
           ...markedEnvironment(mark),
         },
         files: launch.files?.(config, settings) ?? {},
@@ -139,9 +135,9 @@ function createBaseNode(id: NodeId, folder: string, context: NodeContext): Local
   const forClients = opened.filter(({ reachedBy }) => reachedBy !== 'peers');
   return createLocalNode({
     id,
-    folder,
-    ...(launch.folder === undefined ? {} : { startIn: launch.folder }),
-    ...(launch.copiesFolder === true ? { startIn: getWorkingCopy(folder) } : {}),
+    directory,
+    ...(launch.cwd === undefined ? {} : { startIn: launch.cwd }),
+    ...(launch.copiesDirectory === true ? { startIn: getWorkingCopy(directory) } : {}),
     ...(launch.logs === undefined ? {} : { fileLogs: launch.logs }),
     getProgram: programWith(options.settings),
     ...(upgrade && {
@@ -151,7 +147,7 @@ function createBaseNode(id: NodeId, folder: string, context: NodeContext): Local
     listens: namespace === undefined ? Object.values(place.listen) : [],
     awaited: Object.values(selectPorts(namespace?.addresses ?? place.listen, forClients)),
     // A server that was only ever called by hand may not survive a connection without a request.
-    avoidsConnections: launch.copiesFolder === true,
+    avoidsConnections: launch.copiesDirectory === true,
     refreshPorts: namespace?.refresh,
     exchange,
     onSpawn: (process) => runFile.add(id, process),

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isLinux } from '../../core/platform.ts';
 import { faketimeLibrary } from './faketime.ts';
-import type { NamespaceObstacle } from './namespaces/support.ts';
+import type { NamespaceProblem } from './namespaces/support.ts';
 import { findNamespaceSupport } from './network-mode.ts';
 import { explainNoVolumes } from './storage/disk-tool.ts';
 import { openData, unmountVolume } from './storage/volume.ts';
@@ -17,21 +17,21 @@ type MechanismSupport = Readonly<Record<string, string | null>>;
 /** Probes which link, disk and clock faults work on local processes. */
 export async function inspectLocal(): Promise<{
   /** Why nodes cannot have network namespaces, or null if they can. */
-  readonly namespaces: NamespaceObstacle | null;
+  readonly namespaces: NamespaceProblem | null;
   readonly disks: MechanismSupport;
   readonly clocks: MechanismSupport;
 }> {
-  const folder = await mkdtemp(join(tmpdir(), 'dtest-doctor-'));
+  const directory = await mkdtemp(join(tmpdir(), 'dtest-doctor-'));
   const { noVolume } = await openData(
-    folder,
+    directory,
     randomUUID(),
     explainNoVolumes({ changed: ['disk'] }),
   );
-  unmountVolume(folder);
-  await rm(folder, { recursive: true });
+  unmountVolume(directory);
+  await rm(directory, { recursive: true });
   const hasLibrary = globSync(faketimeLibrary.replace('$LIB', '{lib,lib64,lib/*}')).length > 0;
   return {
-    namespaces: findNamespaceSupport().obstacle ?? null,
+    namespaces: findNamespaceSupport().problem ?? null,
     disks: { 'a loop device': noVolume },
     clocks: {
       vDSO: canSetWallClocks ? null : 'needs Linux on x86-64',

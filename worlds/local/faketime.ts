@@ -16,10 +16,10 @@ export function usesFaketime(canPatch: boolean): boolean {
 }
 
 /** Returns the environment variables that preload libfaketime into a process. */
-export function faketimeEnvironment(folder: string): Record<string, string> {
+export function faketimeEnvironment(directory: string): Record<string, string> {
   return {
     LD_PRELOAD: faketimeLibrary,
-    FAKETIME_TIMESTAMP_FILE: `${folder}/${faketimeFile}`,
+    FAKETIME_TIMESTAMP_FILE: `${directory}/${faketimeFile}`,
     FAKETIME_NO_CACHE: '1',
     // Otherwise timers would stall for as long as the clock was set back.
     FAKETIME_DONT_FAKE_MONOTONIC: '1',

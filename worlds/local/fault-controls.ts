@@ -36,17 +36,17 @@ export interface NodeAccess extends FaketimeAccess {
 const controlFile = 'dtest-faults.json';
 
 /**
- * Returns the environment variables that the planned faults need. `folder` is a path outside the
+ * Returns the environment variables that the planned faults need. `directory` is a path outside the
  * data directory, as the node sees it.
  */
 export function faultEnvironment(
   options: WorldOptions,
-  folder: string,
+  directory: string,
   canPatch: boolean,
 ): Record<string, string> {
   return {
-    ...(controlsHost(options) ? { [hostFaultsVariable]: `${folder}/${controlFile}` } : {}),
-    ...(needsFaketime(options, canPatch) ? faketimeEnvironment(folder) : {}),
+    ...(controlsHost(options) ? { [hostFaultsVariable]: `${directory}/${controlFile}` } : {}),
+    ...(needsFaketime(options, canPatch) ? faketimeEnvironment(directory) : {}),
   };
 }
 

@@ -3,10 +3,13 @@ import { resolve } from 'node:path';
 import { readLogEnd } from './log-file.ts';
 
 /** Reads the tails of a node's log files, each under a header as `tail` prints it. */
-export async function readFileLogs(folder: string, patterns: readonly string[]): Promise<string> {
+export async function readFileLogs(
+  directory: string,
+  patterns: readonly string[],
+): Promise<string> {
   const texts: string[] = [];
-  for await (const path of glob(patterns, { cwd: folder })) {
-    texts.push(`==> ${path} <==\n${await readLogEnd(resolve(folder, path))}`);
+  for await (const path of glob(patterns, { cwd: directory })) {
+    texts.push(`==> ${path} <==\n${await readLogEnd(resolve(directory, path))}`);
   }
   return texts.join('\n');
 }

@@ -107,8 +107,8 @@ async function measureLinks(): Promise<void> {
   const server = spawn(process.execPath, [program], { stdio: ['pipe', 'pipe', 'inherit'] });
   const [port] = (await once(createInterface({ input: server.stdout }), 'line')) as [string];
   const direct: Address = { host: '127.0.0.1', port: Number(port) };
-  const folder = await mkdtemp(join(tmpdir(), 'dtest-bench-'));
-  await using proxies = await startProxies({ mark: 'bench', keep: false, folder });
+  const directory = await mkdtemp(join(tmpdir(), 'dtest-bench-'));
+  await using proxies = await startProxies({ mark: 'bench', keep: false, directory });
   const [route] = await proxies.open([
     { link: { from: 'a', to: 'b' }, ports: { peer: direct } },
     { link: { from: 'b', to: 'a' }, ports: {} },
@@ -125,7 +125,7 @@ async function measureLinks(): Promise<void> {
     }
   }
   server.stdin.end();
-  await rm(folder, { recursive: true, force: true });
+  await rm(directory, { recursive: true, force: true });
 }
 
 for (let round = 0; round < rounds; round++) {

@@ -12,8 +12,8 @@ import type { NodeId } from '../../core/node-id.ts';
 import type { System } from '../../core/system.ts';
 import { createSerializer } from '../links/serializer.ts';
 import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';
-import type { NamespaceObstacle } from './namespaces/support.ts';
-import { adviseOnObstacle } from './network-mode.ts';
+import type { NamespaceProblem } from './namespaces/support.ts';
+import { adviseOnProblem } from './network-mode.ts';
 import { clientsEndpoint, listClientRoutes, listPeerRoutes } from './node-config.ts';
 import { type Proxies, startProxies } from './proxies.ts';
 
@@ -22,16 +22,16 @@ import { type Proxies, startProxies } from './proxies.ts';
  * if they should have.
  */
 export async function startProxiedNetwork(
-  { options, mark, folder, runFile, reserved }: NetworkContext,
-  fallback: NamespaceObstacle | undefined,
+  { options, mark, directory, runFile, reserved }: NetworkContext,
+  fallback: NamespaceProblem | undefined,
 ): Promise<ClusterNetwork> {
   const { nodes, keep, system, clientFaults } = options;
   await using undo = new AsyncDisposableStack();
-  const proxies = undo.use(await startProxies({ mark, keep, folder }));
+  const proxies = undo.use(await startProxies({ mark, keep, directory }));
   options.onProgress?.('opening a proxy for every link');
   const fallbackFacts = fallback && {
     networkFallback: fallback.reason,
-    networkRemedy: adviseOnObstacle(system, fallback),
+    networkRemedy: adviseOnProblem(system, fallback),
   };
   if (fallback !== undefined) options.onProgress?.(describeFallback(system, fallback));
   await runFile.add('proxies', proxies.process);
@@ -57,10 +57,10 @@ export async function startProxiedNetwork(
   };
 }
 
-function describeFallback(system: System, obstacle: NamespaceObstacle): string {
+function describeFallback(system: System, problem: NamespaceProblem): string {
   return (
-    `links go through TCP proxies, because ${obstacle.reason}. Faults miss UDP and addresses that nodes ` +
-    `advertise to each other; if the nodes use either, ${adviseOnObstacle(system, obstacle)}`
+    `links go through TCP proxies, because ${problem.reason}. Faults miss UDP and addresses that nodes ` +
+    `advertise to each other; if the nodes use either, ${adviseOnProblem(system, problem)}`
   );
 }
 
@@ -119,7 +119,7 @@ function createProxiedNetwork(
       (await proxies.traffic()).filter(
         ({ from, to }) => from !== clientsEndpoint && to !== clientsEndpoint,
       ),
-    flawed: async () => {
+    countImpairments: async () => {
       const { delayed, resets } = await proxies.count();
       return { delayed, resets };
     },

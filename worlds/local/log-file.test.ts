@@ -4,22 +4,22 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { lastLines, logLimitBytes, readLogEnd } from './log-file.ts';
 
-let folder: string;
+let directory: string;
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'dtest-log-test-'));
+  directory = await mkdtemp(join(tmpdir(), 'dtest-log-test-'));
 });
-afterAll(() => rm(folder, { recursive: true, force: true }));
+afterAll(() => rm(directory, { recursive: true, force: true }));
 
 describe('the tail of a log', () => {
   it('is the whole of a short log', async () => {
-    const path = join(folder, 'short');
+    const path = join(directory, 'short');
     await appendFile(path, 'first\nlast');
     expect(await readLogEnd(path)).toBe('first\nlast');
     expect(await readLogEnd(path, 6)).toBe('last');
   });
 
   it('is at most 1 MiB of a long log, starting at a line boundary', async () => {
-    const path = join(folder, 'long');
+    const path = join(directory, 'long');
     await appendFile(path, '0123456789abcde\n'.repeat(200_000));
     const end = await readLogEnd(path);
     expect(end.length).toBeLessThanOrEqual(logLimitBytes);
@@ -28,7 +28,7 @@ describe('the tail of a log', () => {
   });
 
   it('is empty if there is no log', async () => {
-    expect(await readLogEnd(join(folder, 'none'))).toBe('');
+    expect(await readLogEnd(join(directory, 'none'))).toBe('');
   });
 
   it('gives its last lines', () => {

@@ -3,7 +3,7 @@ import type { Launch, System, WorldOptions } from '../../core/system.ts';
 import { findLauncher } from './launchers.ts';
 import type { Addressing } from './namespaces/layout.ts';
 import {
-  type NamespaceObstacle,
+  type NamespaceProblem,
   type NamespaceSupport,
   type NamespaceTools,
   detectNamespaces,
@@ -20,7 +20,7 @@ export type NetworkMode =
   | {
       readonly kind: 'proxies';
       /** Why the system does not get the namespaces that it should have. */
-      readonly fallback?: NamespaceObstacle;
+      readonly fallback?: NamespaceProblem;
       readonly warning?: string;
     }
   | {
@@ -34,7 +34,7 @@ const variable = 'DTEST_LOCAL_NETWORK';
 /** Returns whether network namespaces work on this machine and the user has not turned them off. */
 export function findNamespaceSupport(): NamespaceSupport {
   return readPreference() === 'proxies'
-    ? { obstacle: { reason: `${variable} is "proxies"`, remedy: `unset ${variable}` } }
+    ? { problem: { reason: `${variable} is "proxies"`, remedy: `unset ${variable}` } }
     : detectNamespaces();
 }
 
@@ -42,7 +42,7 @@ export function findNamespaceSupport(): NamespaceSupport {
  * Says how the nodes of a system can get a network of their own, as an imperative clause. It names
  * Docker only if the system can run there.
  */
-export function adviseOnObstacle({ constraints }: System, { remedy }: NamespaceObstacle): string {
+export function adviseOnProblem({ constraints }: System, { remedy }: NamespaceProblem): string {
   const runsInDocker = (constraints?.checkWorld?.('docker') ?? null) === null;
   if (remedy !== undefined) return runsInDocker ? `${remedy}, or use --world docker` : remedy;
   return runsInDocker ? 'use --world docker' : 'give the system an `image` for --world docker';
@@ -73,13 +73,13 @@ export function chooseNetworkMode(options: WorldOptions, reserved: PortsByNode):
   const hasFixedPorts =
     launch.fixedPorts === 'auto' ? !start.passesPort : launch.fixedPorts === true;
   if (!hasFixedPorts && !options.linkFaults) return { kind: 'direct' };
-  const { tools, obstacle } = findObstacle(options, start.command) ?? findNamespaceSupport();
+  const { tools, problem } = findProblem(options, start.command) ?? findNamespaceSupport();
   if (tools !== undefined) {
     return { kind: 'namespaces', tools, addressing: hasFixedPorts ? 'per-node' : 'loopback' };
   }
   const explain = (need: string): string =>
-    `expected a network namespace for each node, because the nodes of ${name} ${need}, but ${obstacle.reason}; ` +
-    adviseOnObstacle(options.system, obstacle);
+    `expected a network namespace for each node, because the nodes of ${name} ${need}, but ${problem.reason}; ` +
+    adviseOnProblem(options.system, problem);
   if (launch.fixedPorts === true) throw new Error(explain('listen on fixed ports'));
   // Fixed ports that are only inferred do not justify a refusal.
   const need = 'are given no port and so probably listen on a fixed one';
@@ -90,7 +90,7 @@ export function chooseNetworkMode(options: WorldOptions, reserved: PortsByNode):
   if (launch.sharesAddresses === true) {
     throw new Error(`${explain('advertise their addresses')}, or choose faults that spare links`);
   }
-  return { kind: 'proxies', fallback: obstacle, ...warning };
+  return { kind: 'proxies', fallback: problem, ...warning };
 }
 
 function readPreference(): string {
@@ -105,26 +105,26 @@ function prefersNamespaces(launch: Launch): boolean {
   return launch.exchange === undefined && (mayBypassProxies || readPreference() === 'namespaces');
 }
 
-function findObstacle(
+function findProblem(
   { needsStreams, system, workDir }: WorldOptions,
   command: string,
 ): NamespaceSupport | null {
   if (needsStreams === true) {
     const reason = 'the fault congestion:drip needs proxies';
-    return { obstacle: { reason, remedy: 'leave out congestion:drip' } };
+    return { problem: { reason, remedy: 'leave out congestion:drip' } };
   }
-  const launcher = findLauncher(command, system.launch.folder ?? workDir);
+  const launcher = findLauncher(command, system.launch.cwd ?? workDir);
   if (launcher === undefined || readPreference() === 'namespaces') return null;
   const reason = `${launcher} would start the nodes outside their network namespaces`;
-  return { obstacle: { reason, remedy: `start the nodes without ${launcher}` } };
+  return { problem: { reason, remedy: `start the nodes without ${launcher}` } };
 }
 
 /** Finds out how the first node would be started, and whether it would learn its reserved port. */
 function describeStart(options: WorldOptions, listens: PortsByNode) {
   const { runId, nodes, system, settings, workDir } = options;
   const [id = ''] = nodes;
-  const folder = join(workDir, id);
-  const config = createNodeConfig({ cluster: runId, id, nodes, listens, dial: [], folder });
+  const directory = join(workDir, id);
+  const config = createNodeConfig({ cluster: runId, id, nodes, listens, dial: [], directory });
   const command = system.launch.command(config, settings).join(' ');
   const texts = [
     command,

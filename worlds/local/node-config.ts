@@ -73,7 +73,7 @@ export interface NodeConfigOptions {
   readonly listens: PortsByNode;
   /** The proxy addresses to use instead of the peers' own, for links that have proxies. */
   readonly dial: readonly Route[];
-  readonly folder: string;
+  readonly directory: string;
 }
 
 /** Returns a node's addresses for clients, through its client proxies if it has any. */
@@ -106,7 +106,7 @@ export function createNodeConfig({
   nodes,
   listens,
   dial,
-  folder,
+  directory,
 }: NodeConfigOptions): NodeConfig {
   const peers = nodes
     .filter((other) => other !== id)
@@ -118,9 +118,9 @@ export function createNodeConfig({
     host: Object.values(listens[id] ?? {})[0]?.host ?? loopback,
     listen: listens[id] ?? {},
     peers: Object.fromEntries(peers),
-    dataDir: dataDirOf(folder),
+    dataDir: dataDirOf(directory),
     dataDirs: Object.fromEntries(
-      nodes.map((each) => [each, dataDirOf(join(dirname(folder), each))]),
+      nodes.map((each) => [each, dataDirOf(join(dirname(directory), each))]),
     ),
     packageRoot: join(import.meta.dirname, '../..'),
     nodeBinary: process.execPath,
@@ -128,6 +128,6 @@ export function createNodeConfig({
 }
 
 /** Returns the data directory within a node's directory. */
-export function dataDirOf(folder: string): string {
-  return join(folder, 'data');
+export function dataDirOf(directory: string): string {
+  return join(directory, 'data');
 }

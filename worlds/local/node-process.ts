@@ -30,7 +30,7 @@ export interface NodeProcess {
 
 export interface NodeProcessOptions {
   readonly command: readonly string[];
-  readonly folder: string;
+  readonly directory: string;
   readonly environment: Readonly<Record<string, string>>;
   readonly logPath: string;
   /**
@@ -48,7 +48,7 @@ const killDeadlineMs = 15_000;
  */
 export function spawnNodeProcess({
   command,
-  folder,
+  directory,
   environment,
   logPath,
   usesStdio = false,
@@ -58,7 +58,7 @@ export function spawnNodeProcess({
   // Execa passes any file descriptor to the child, but its types allow only those up to 9.
   const output = log as 3;
   const child = execa(file, parameters, {
-    cwd: folder,
+    cwd: directory,
     env: environment,
     detached: true,
     cleanup: false,

@@ -26,8 +26,8 @@ export interface Program {
 export interface LocalNodeOptions {
   readonly id: NodeId;
   /** The node's directory, which must exist. */
-  readonly folder: string;
-  /** The working directory of the process. Default: `folder`. */
+  readonly directory: string;
+  /** The working directory of the process. Default: `directory`. */
   readonly startIn?: string;
   /**
    * Log files to collect, as paths or patterns. Relative ones are resolved against the data
@@ -105,17 +105,23 @@ async function startWithRetries(
   records: NodeRecords,
 ): Promise<void> {
   const { logPath, incarnations } = records;
-  const { id, folder, startIn = folder, listens, exchange } = options;
+  const { id, directory, startIn = directory, listens, exchange } = options;
   const kind = incarnations.getNextKind();
   const { command, environment, files } = options.getProgram(kind);
-  await writeFiles(dataDirOf(folder), files);
+  await writeFiles(dataDirOf(directory), files);
   for (let attempt = 1; ; attempt++) {
     await options.refreshPorts?.();
     await waitUntilFree(listens, id);
     const logStart = await fileSize(logPath);
     assertNotKilled(activation, id);
     const usesStdio = exchange !== undefined;
-    const child = spawnNodeProcess({ command, folder: startIn, environment, logPath, usesStdio });
+    const child = spawnNodeProcess({
+      command,
+      directory: startIn,
+      environment,
+      logPath,
+      usesStdio,
+    });
     activation.child = child;
     void recordLifetime(child, options, { ...records, logStart, kind });
     const member = child.lines === null ? undefined : exchange?.admit(id, child.lines);
@@ -137,11 +143,11 @@ async function startWithRetries(
 
 /** Reads what one process printed, or else the node's log files. */
 async function readOwnLog(
-  { folder, fileLogs = [] }: LocalNodeOptions,
+  { directory, fileLogs = [] }: LocalNodeOptions,
   logPath: string,
   logStart: number,
 ): Promise<string> {
-  return (await readLogEnd(logPath, logStart)) || readFileLogs(dataDirOf(folder), fileLogs);
+  return (await readLogEnd(logPath, logStart)) || readFileLogs(dataDirOf(directory), fileLogs);
 }
 
 interface SpawnRecords extends NodeRecords {
@@ -199,7 +205,7 @@ async function waitForStart(
     const started =
       member === undefined
         ? listens().then(() => 'started')
-        : member.ready.then((obstacle) => obstacle ?? 'started');
+        : member.ready.then((problem) => problem ?? 'started');
     return await Promise.race([child.ended, started]);
   } catch (error) {
     await child.kill();
@@ -209,9 +215,12 @@ async function waitForStart(
   }
 }
 
-async function writeFiles(folder: string, files: Readonly<Record<string, string>>): Promise<void> {
+async function writeFiles(
+  directory: string,
+  files: Readonly<Record<string, string>>,
+): Promise<void> {
   for (const [name, content] of Object.entries(files)) {
-    const path = join(folder, name);
+    const path = join(directory, name);
     await mkdir(dirname(path), { recursive: true });
     await writeFile(path, content);
   }

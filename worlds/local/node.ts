@@ -26,7 +26,7 @@ interface SignalControls extends Pausable {
 
 export function createLocalNode(options: LocalNodeOptions): LocalNode {
   const { id, addresses, exchange, getProgram, getUpgradedProgram } = options;
-  const logPath = join(options.folder, 'node.log');
+  const logPath = join(options.directory, 'node.log');
   const records = { logPath, incarnations: createIncarnationLog() };
   let activation: Activation | undefined;
   let isUpgraded = false;
@@ -67,7 +67,7 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
       return identity !== undefined && identity !== null && (await isAlive(identity));
     },
     logs: async () => {
-      const written = await readFileLogs(dataDirOf(options.folder), options.fileLogs ?? []);
+      const written = await readFileLogs(dataDirOf(options.directory), options.fileLogs ?? []);
       return [await readLogEnd(logPath), written].filter((text) => text !== '').join('\n');
     },
     ...(options.avoidsConnections === true && {

@@ -23,17 +23,17 @@ export interface ProxiesOptions {
   /** Whether the proxies outlive this process. */
   readonly keep: boolean;
   /** An existing directory for their log. */
-  readonly folder: string;
+  readonly directory: string;
 }
 
 /** Starts the process that runs the network proxies of a run. */
-export async function startProxies({ mark, keep, folder }: ProxiesOptions): Promise<Proxies> {
+export async function startProxies({ mark, keep, directory }: ProxiesOptions): Promise<Proxies> {
   const helper = await startHelperProcess<ProxyRequest>({
     name: 'proxies',
     entry: entryUrl('worlds/local/proxy/main.ts'),
     mark,
     keep,
-    logPath: join(folder, 'proxies.log'),
+    logPath: join(directory, 'proxies.log'),
   });
   const send = async <Kind extends ProxyRequest['kind']>(
     request: ProxyRequest & { readonly kind: Kind },

@@ -24,8 +24,10 @@ export async function assertSupported({ system, keep, statements }: WorldOptions
 
 async function assertProgramInstalled({ name, launch: { program } }: System): Promise<void> {
   if (program === undefined) return;
-  const folders = (process.env.PATH ?? '').split(delimiter).filter((folder) => folder !== '');
-  for (const folder of folders) if (await isProgram(join(folder, program.name))) return;
+  const directories = (process.env.PATH ?? '')
+    .split(delimiter)
+    .filter((directory) => directory !== '');
+  for (const directory of directories) if (await isProgram(join(directory, program.name))) return;
   throw new Error(
     `expected the program ${program.name} of ${name} on PATH, but it was not found. ${program.remedy}`,
   );

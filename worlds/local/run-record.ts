@@ -66,9 +66,9 @@ export type FoundRun =
 
 /** Reads the records of local runs from the state directory. */
 export async function findRuns(stateDir: string): Promise<readonly FoundRun[]> {
-  const folder = await ensureStateDirectory(stateDir, 'runs');
-  const names = (await readdir(folder)).filter((name) => name.endsWith('.json'));
-  return Promise.all(names.sort().map((name) => readRun(join(folder, name))));
+  const directory = await ensureStateDirectory(stateDir, 'runs');
+  const names = (await readdir(directory)).filter((name) => name.endsWith('.json'));
+  return Promise.all(names.sort().map((name) => readRun(join(directory, name))));
 }
 
 async function readRun(path: string): Promise<FoundRun> {
@@ -91,7 +91,7 @@ function isRunRecord(value: unknown): value is RunRecord {
     hasStrings &&
     typeof keep === 'boolean' &&
     Array.isArray(folders) &&
-    folders.every((folder) => typeof folder === 'string') &&
+    folders.every((directory) => typeof directory === 'string') &&
     isObject(processes) &&
     Object.values(processes).every(isRecordedProcess)
   );

@@ -15,7 +15,7 @@ import { rngOf } from '../../core/rng.ts';
  */
 export interface ServerControl {
   readonly clock: ClockControl;
-  readonly setDiskFault: (trouble: DiskFault) => Promise<Tally>;
+  readonly setDiskFault: (diskFault: DiskFault) => Promise<Tally>;
   /**
    * Crashes the node during its next sync, or kills it if there is none. Resolves with the number
    * of torn writes.

@@ -21,7 +21,7 @@ export async function ensureStateDirectory(stateDir: string, name: string): Prom
         'remove it, or set TMPDIR to a directory that you own',
     );
   }
-  const folder = join(stateDir, name);
-  await mkdir(folder, { recursive: true, mode: 0o700 });
-  return folder;
+  const directory = join(stateDir, name);
+  await mkdir(directory, { recursive: true, mode: 0o700 });
+  return directory;
 }

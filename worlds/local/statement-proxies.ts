@@ -117,7 +117,7 @@ function listCalleeAddresses(
 
 /** Starts a relay in the namespace of each caller that has one. */
 async function startRelays(
-  { mark, folder, runFile }: NetworkContext,
+  { mark, directory, runFile }: NetworkContext,
   { namespaces }: ClusterNetwork,
   routes: readonly StatementRoute[],
   undo: AsyncDisposableStack,
@@ -133,7 +133,7 @@ async function startRelays(
         prefix: enter,
         mark,
         keep: false,
-        logPath: join(folder, `${id}.log`),
+        logPath: join(directory, `${id}.log`),
       }),
     );
     await runFile.add(`${id} relay`, relay.process);

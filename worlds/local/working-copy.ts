@@ -14,8 +14,8 @@ const linkedDirectories = /^(?:node_modules|vendor|third_party|target|_deps|CMak
 const libraries = /\.(?:jar|so|dylib|a|o|tgz)$/;
 
 /** Returns the working directory of a node that runs in a copy. */
-export function getWorkingCopy(nodeFolder: string): string {
-  return join(nodeFolder, 'work');
+export function getWorkingCopy(nodeDirectory: string): string {
+  return join(nodeDirectory, 'work');
 }
 
 /**

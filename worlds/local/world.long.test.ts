@@ -37,9 +37,9 @@ function portsOf(cluster: Cluster): number[] {
 }
 
 /** The processes whose command line contains the directory. */
-async function processesUnder(folder: string): Promise<string[]> {
+async function processesUnder(directory: string): Promise<string[]> {
   const { stdout } = await promisify(execFile)('ps', ['-ax', '-o', 'args=']);
-  return stdout.split('\n').filter((line) => line.includes(folder));
+  return stdout.split('\n').filter((line) => line.includes(directory));
 }
 
 function starting(command: System['launch']['command']): System {
@@ -113,7 +113,7 @@ describe('a failed start', () => {
   });
 
   it.each([
-    { names: 'leave the folder', options: { nodes: ['n1', '../n2'] }, message: '"../n2"' },
+    { names: 'leave the directory', options: { nodes: ['n1', '../n2'] }, message: '"../n2"' },
     { names: 'are taken twice', options: { nodes: ['n1', 'n1'] }, message: 'different names' },
     { names: 'hide the record', options: { runId: '../../x' }, message: '"../../x"' },
   ])('because names $names touches nothing', async ({ options, message }) => {

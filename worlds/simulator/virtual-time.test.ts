@@ -35,7 +35,7 @@ describe('virtual time', () => {
 
   it.each([
     ['that stirs', { isStirring: true }, 10],
-    ['of a simulation that believes none', { isStirring: false, isWary: true }, 10],
+    ['of a simulation that believes none', { isStirring: false, isUnoptimized: true }, 10],
     ['that only says so, when the next one has been', { isStirring: false }, 20],
   ])('lets promises run after a quiet event %s', async (_, { isStirring, ...options }, atNs) => {
     const time = createSimulation(options);

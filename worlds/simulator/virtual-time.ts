@@ -14,7 +14,7 @@ export interface Simulation extends VirtualTime {
   /** An optional observer of everything that happens. */
   readonly trace: Trace | undefined;
   /** See `SimulationOptions`. */
-  readonly isWary: boolean;
+  readonly isUnoptimized: boolean;
   /** Runs the action after the delay. */
   after(delayNs: number, act: () => void): void;
   /** Runs the action after the delay. Returns a function that cancels it. */
@@ -37,7 +37,7 @@ export interface SimulationOptions {
    * Drains promises after quiet events too, and copies immutable messages too. The run is slower and
    * must be identical; otherwise an event is wrongly marked as quiet, or a message is mutated.
    */
-  readonly isWary?: boolean;
+  readonly isUnoptimized?: boolean;
 }
 
 /** Yield to Node.js after this many consecutive quiet events. */
@@ -50,7 +50,10 @@ const maxQuietEvents = 64;
 const maxPendingEvents = 1_000_000;
 
 /** Creates a deterministic discrete-event simulation with a virtual clock. */
-export function createSimulation({ trace, isWary = false }: SimulationOptions = {}): Simulation {
+export function createSimulation({
+  trace,
+  isUnoptimized = false,
+}: SimulationOptions = {}): Simulation {
   const queue = createEventQueue();
   const ready = createActionQueue();
   let nowNs = 0;
@@ -81,7 +84,7 @@ export function createSimulation({ trace, isWary = false }: SimulationOptions = 
       throw new Error('the simulation cannot go on: it waits for something outside virtual time');
     }
     nowNs = event.timeNs;
-    hasPendingPromises = isWary || !event.isQuiet;
+    hasPendingPromises = isUnoptimized || !event.isQuiet;
     events++;
     trace?.event(events, nowNs);
     event.act();
@@ -96,7 +99,7 @@ export function createSimulation({ trace, isWary = false }: SimulationOptions = 
     nowNs: () => nowNs,
     events: () => events,
     trace,
-    isWary,
+    isUnoptimized,
     after,
     timer,
     quietly: createScheduler(true),

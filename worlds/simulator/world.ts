@@ -70,7 +70,9 @@ async function start(
   const network = createLinks(time, conditions.network, rng.split('links'));
   const machines = new Map<NodeId, Machine>();
   const canShare =
-    system.simulation?.hasImmutableMessages === true && !time.isWary && seed % seedsPerCopy !== 0;
+    system.simulation?.hasImmutableMessages === true &&
+    !time.isUnoptimized &&
+    seed % seedsPerCopy !== 0;
   const codec = canShare ? sharingCodec : createCopyingCodec();
   const behavior = watchBehavior(system.simulation?.behaviorInvariants ?? []);
   const invariantWatch = createInvariantWatch(time, behavior, options);

@@ -18,8 +18,10 @@ export const balancerBugs: readonly BalancerBug[] = [
     summary: 'Failed health checks do not remove a backend from the pool.',
     source: 'TykTechnologies/tyk#825',
     anomaly: 'requests go to a dead backend for as long as it is dead',
-    hunt: splitArguments('set -n 3 --rate 100 --time 10s --nemesis kill:one --nemesis-interval 2s'),
-    huntFromOutside: splitArguments(
+    reproArgs: splitArguments(
+      'set -n 3 --rate 100 --time 10s --nemesis kill:one --nemesis-interval 2s',
+    ),
+    blackBoxReproArgs: splitArguments(
       'set -n 3 --rate 20 --time 30s --read-ratio 0 --set policy=round-robin --mode liveness --nemesis kill:one',
     ),
     plant: afterEachStep(({ pool }) => {
@@ -31,7 +33,7 @@ export const balancerBugs: readonly BalancerBug[] = [
     summary: 'An unanswered request is retried on another backend.',
     source: 'openresty/openresty#190 (nginx before 1.9.13)',
     anomaly: 'a request takes effect twice',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'set -n 3 --rate 100 --time 10s --nemesis pause:one --nemesis-interval 1s',
     ),
     plant: afterEachStep(({ operations, homes }) => {
@@ -47,10 +49,10 @@ export const balancerBugs: readonly BalancerBug[] = [
     summary: 'When all health checks fail, every request is rejected.',
     source: 'k3s-io/k3s#10240',
     anomaly: 'an outage although all backends are alive',
-    huntFromOutside: splitArguments(
+    blackBoxReproArgs: splitArguments(
       'set -n 3 --rate 50 --time 3s --nemesis disk:slow --nemesis-interval 1s --set checkMs=20 --set fall=1 --set rise=5000',
     ),
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'set -n 3 --rate 100 --time 10s --nemesis disk:slow --nemesis-interval 1s --set checkMs=20 --set fall=1',
     ),
     plant: rejectWhenAllUnhealthy,
@@ -60,7 +62,7 @@ export const balancerBugs: readonly BalancerBug[] = [
     summary: 'A sticky key moves to another backend when checks fail, and moves back later.',
     source: 'open-craft/opencraft#266',
     anomaly: 'values added to a key are missing',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'set -n 3 --rate 100 --time 10s --nemesis pause:one,partition:isolate-one --nemesis-interval 1s --set policy=hash',
     ),
     plant: afterEachStep((state) => {

@@ -21,14 +21,14 @@ const durableAcknowledgements: BehaviorInvariant<QuorumMessage> = {
           for (const [key, cell] of listCells(write)) if (cell !== null) disk.raise(key, cell);
           return null;
         },
-        received(_, { said }) {
-          for (const item of said) {
+        received(_, { said: items }) {
+          for (const item of items) {
             if (item.kind === 'store') requests.set(`${item.life} ${item.id}`, item);
           }
           return null;
         },
-        sent(_, { said }) {
-          for (const { kind, life, id } of said) {
+        sent(_, { said: items }) {
+          for (const { kind, life, id } of items) {
             const request = kind === 'stored' ? requests.get(`${life} ${id}`) : undefined;
             if (request === undefined || disk.covers(request.key, request.cell)) continue;
             return `${self} acknowledged version ${request.cell.count} of key ${request.key}, which is not on its disk`;
@@ -67,8 +67,8 @@ const repliesFromQuorum: BehaviorInvariant<QuorumMessage> = {
           for (const [key, cell] of listCells(write)) if (cell !== null) raise(self, key, cell);
           return null;
         },
-        sent(_, { said }) {
-          for (const item of said) {
+        sent(_, { said: items }) {
+          for (const item of items) {
             if (item.kind !== 'store') continue;
             stores.set(item.id, item);
             // A version that a newer one overtook may be read without reaching any disk.
@@ -76,8 +76,8 @@ const repliesFromQuorum: BehaviorInvariant<QuorumMessage> = {
           }
           return null;
         },
-        received(from, { said }) {
-          for (const { kind, life, id } of said) {
+        received(from, { said: items }) {
+          for (const { kind, life, id } of items) {
             const store = kind === 'stored' ? stores.get(id) : undefined;
             if (store?.life === life) raise(from, store.key, store.cell);
           }

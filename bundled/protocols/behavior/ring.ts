@@ -29,8 +29,8 @@ const durableHandovers: BehaviorInvariant<RingMessage> = {
           }
           return null;
         },
-        sent(_, { said }) {
-          for (const item of said) {
+        sent(_, { said: items }) {
+          for (const item of items) {
             const violation = checkItem(self, slots, item);
             if (violation !== null) return violation;
           }

@@ -17,16 +17,16 @@ const all: readonly BatchItem[] = [
 ];
 
 describe('isMessage', () => {
-  it.each(all)('accepts $kind', (said) => {
-    expect(isQuorumMessage({ said: [said] })).toBe(true);
+  it.each(all)('accepts $kind', (item) => {
+    expect(isQuorumMessage({ said: [item] })).toBe(true);
   });
 
-  it.each(all)('rejects $kind if a field is missing or has the wrong type or range', (said) => {
-    for (const field of Object.keys(said)) {
-      const { [field as 'kind']: _, ...rest } = said;
+  it.each(all)('rejects $kind if a field is missing or has the wrong type or range', (item) => {
+    for (const field of Object.keys(item)) {
+      const { [field as 'kind']: _, ...rest } = item;
       expect(isQuorumMessage({ said: [rest] })).toBe(false);
       for (const wrong of [undefined, null, -1, 1.5, NaN, 2 ** 60, {}]) {
-        expect(isQuorumMessage({ said: [{ ...said, [field]: wrong }] })).toBe(false);
+        expect(isQuorumMessage({ said: [{ ...item, [field]: wrong }] })).toBe(false);
       }
     }
   });
@@ -35,8 +35,8 @@ describe('isMessage', () => {
     ['a cell without a writer', { ...all[1], cell: { count: 1, value: 'x' } }],
     ['a counter out of range', { ...all[1], cell: { ...cell, count: 2 ** 52 } }],
     ['an inherited name for a kind', { ...named, kind: 'toString' }],
-  ])('rejects %s', (_, said) => {
-    expect(isQuorumMessage({ said: [said] })).toBe(false);
+  ])('rejects %s', (_, item) => {
+    expect(isQuorumMessage({ said: [item] })).toBe(false);
   });
 
   it('rejects any other value', () => {
@@ -45,7 +45,7 @@ describe('isMessage', () => {
 });
 
 const key = fc.constantFrom('k', 'l');
-const anySaid = fc.record({
+const anyItem = fc.record({
   kind: fc.constantFrom(...all.map(({ kind }) => kind)),
   // Often the node's own incarnation, so that responses match an operation.
   life: fc.constantFrom('mine', 'mine', 'n2/a'),
@@ -68,7 +68,7 @@ const anyRequest: fc.Arbitrary<Request> = fc.oneof(
 describe('any value that isMessage accepts', () => {
   it('is handled by step without throwing, and no request gets two replies', () => {
     const input = fc.oneof(
-      { weight: 5, arbitrary: anySaid },
+      { weight: 5, arbitrary: anyItem },
       { weight: 2, arbitrary: anyRequest },
       { weight: 2, arbitrary: fc.constantFrom('tick', 'persisted' as const) },
     );
@@ -90,8 +90,8 @@ describe('any value that isMessage accepts', () => {
         else if (each === 'persisted') step({ kind: each, number: state.persists });
         else if ('op' in each) step({ kind: 'request', id: id++, request: each });
         else {
-          const said = { ...each, life: each.life === 'mine' ? state.life : each.life };
-          const message: unknown = { said: [said] };
+          const item = { ...each, life: each.life === 'mine' ? state.life : each.life };
+          const message: unknown = { said: [item] };
           expect(quorum.isMessage(message)).toBe(true);
           if (quorum.isMessage(message)) step({ kind: 'message', from: 'n2', message });
         }

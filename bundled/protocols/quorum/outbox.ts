@@ -5,19 +5,19 @@ import { createSnapshot } from './records.ts';
 import type { QuorumState, StepContext } from './state.ts';
 
 /** Queues a message that does not depend on this node's disk. It is sent at the next flush. */
-export function enqueue({ outbox }: QuorumState, to: NodeId, said: BatchItem): void {
-  add(outbox.atOnce, to, said);
+export function enqueue({ outbox }: QuorumState, to: NodeId, item: BatchItem): void {
+  add(outbox.atOnce, to, item);
 }
 
 /** Queues a message that is sent once the pending writes are durable. */
-export function enqueueAfterSync({ outbox }: QuorumState, to: NodeId, said: BatchItem): void {
-  add(outbox.afterDisk, to, said);
+export function enqueueAfterSync({ outbox }: QuorumState, to: NodeId, item: BatchItem): void {
+  add(outbox.afterDisk, to, item);
 }
 
-function add(queues: Map<NodeId, BatchItem[]>, to: NodeId, said: BatchItem): void {
+function add(queues: Map<NodeId, BatchItem[]>, to: NodeId, item: BatchItem): void {
   const waiting = queues.get(to);
-  if (waiting === undefined) queues.set(to, [said]);
-  else waiting.push(said);
+  if (waiting === undefined) queues.set(to, [item]);
+  else waiting.push(item);
 }
 
 /** Returns whether any records or messages are buffered. */
@@ -38,8 +38,8 @@ export function flush(context: StepContext): void {
 
 function send({ effects }: StepContext, queues: Map<NodeId, BatchItem[]>, early: boolean): void {
   for (const [to, all] of queues) {
-    for (const said of splitIntoBundles(all, sizeOf)) {
-      effects.push({ kind: 'send', to, message: { said }, early });
+    for (const items of splitIntoBundles(all, sizeOf)) {
+      effects.push({ kind: 'send', to, message: { said: items }, early });
     }
   }
   queues.clear();
@@ -74,7 +74,7 @@ function isSnapshotDue({ sinceSnapshot, settings, held, heldBytes }: QuorumState
 }
 
 /** Estimates a message's size from its key and value. */
-function sizeOf(said: BatchItem): number {
-  const key = 'key' in said ? said.key.length : 0;
-  return key + ('cell' in said ? (said.cell.value?.length ?? 0) : 0);
+function sizeOf(item: BatchItem): number {
+  const key = 'key' in item ? item.key.length : 0;
+  return key + ('cell' in item ? (item.cell.value?.length ?? 0) : 0);
 }

@@ -88,7 +88,7 @@ function handleInput(context: StepContext, input: Input<QuorumMessage>): void {
       return;
     case 'message':
       if (state.others.includes(input.from)) {
-        for (const said of input.message.said) handleMessage(context, input.from, said);
+        for (const item of input.message.said) handleMessage(context, input.from, item);
       }
       return;
     case 'persisted':
@@ -100,20 +100,20 @@ function handleInput(context: StepContext, input: Input<QuorumMessage>): void {
   }
 }
 
-function handleMessage(context: StepContext, from: NodeId, said: BatchItem): void {
+function handleMessage(context: StepContext, from: NodeId, item: BatchItem): void {
   const { state } = context;
-  if (said.kind === 'ask') handleQuery(state, from, said);
-  else if (said.kind === 'store') handleStore(state, from, said);
-  else if (said.life === state.life) handleResponse(context, from, said);
+  if (item.kind === 'ask') handleQuery(state, from, item);
+  else if (item.kind === 'store') handleStore(state, from, item);
+  else if (item.life === state.life) handleResponse(context, from, item);
 }
 
 function handleResponse(
   context: StepContext,
   from: NodeId,
-  said: QueryResponse | StoreResponse,
+  item: QueryResponse | StoreResponse,
 ): void {
-  const operation = context.state.operations.get(said.id);
+  const operation = context.state.operations.get(item.id);
   if (operation === undefined) return;
-  if (said.kind === 'told') handleQueryResponse(context, operation, from, said);
+  if (item.kind === 'told') handleQueryResponse(context, operation, from, item);
   else handleStoreResponse(context, operation, from);
 }

@@ -79,9 +79,9 @@ const fields: Fields<BatchItem['kind']> = {
 /** Checks that an untrusted value has the structure and types of a message. */
 export function isRingMessage(value: unknown): value is RingMessage {
   if (!isObject(value) || !isNatural(value.life) || !isNatural(value.floor)) return false;
-  const { roster, said } = value;
+  const { roster, said: items } = value;
   return (
-    isMembership(roster) && Array.isArray(said) && said.every((each) => hasFields(each, fields))
+    isMembership(roster) && Array.isArray(items) && items.every((each) => hasFields(each, fields))
   );
 }
 

@@ -11,10 +11,10 @@ import type { RingRecord, RingState } from './state.ts';
  * Queues items to send to a node at the next flush. Without items, it queues an empty message that
  * serves as a heartbeat.
  */
-export function enqueue({ outbox }: RingState, to: NodeId, ...said: BatchItem[]): void {
+export function enqueue({ outbox }: RingState, to: NodeId, ...items: BatchItem[]): void {
   const waiting = outbox.get(to);
-  if (waiting === undefined) outbox.set(to, said);
-  else waiting.push(...said);
+  if (waiting === undefined) outbox.set(to, items);
+  else waiting.push(...items);
 }
 
 /** Returns whether any records, messages or replies are buffered. */
@@ -31,8 +31,8 @@ export function flush(state: RingState): Effect<RingMessage>[] {
   const effects = state.unwritten.length === 0 ? [] : [write(state)];
   const [floor = state.numbers + 1] = calls.keys();
   for (const [to, all] of outbox) {
-    for (const said of splitIntoBundles(all, sizeOf)) {
-      effects.push({ kind: 'send', to, message: { life, floor, roster, said } });
+    for (const items of splitIntoBundles(all, sizeOf)) {
+      effects.push({ kind: 'send', to, message: { life, floor, roster, said: items } });
     }
   }
   for (const { id, reply } of state.replies) effects.push({ kind: 'reply', id, reply });

@@ -85,8 +85,8 @@ describe('the consistent hashing store', () => {
     [{ kind: 'handover', slot: 1, epoch: 1 }, false],
     [{ kind: 'forward', life: 1, number: 1, request: { op: 'txn', steps: [] } }, false],
     [{ kind: 'answer', life: 1, number: 1, reply: 'ok' }, false],
-  ])('validates the batch item %j as %s', (said, isMessage) => {
+  ])('validates the batch item %j as %s', (item, isMessage) => {
     const roster = { version: 0, by: '', members: ['n1'] };
-    expect(ring.isMessage({ life: 1, floor: 0, roster, said: [said] })).toBe(isMessage);
+    expect(ring.isMessage({ life: 1, floor: 0, roster, said: [item] })).toBe(isMessage);
   });
 });

@@ -112,7 +112,7 @@ function handleClusterRequest(context: StepContext, request: Request): Reply {
 function handleMessage(
   context: StepContext,
   from: NodeId,
-  { life, floor, roster, said }: RingMessage,
+  { life, floor, roster, said: items }: RingMessage,
 ): void {
   const { state, nowMs } = context;
   const peer = state.peers.get(from);
@@ -127,7 +127,7 @@ function handleMessage(
   peer.floor = Math.max(peer.floor, floor);
   peer.heardMs = nowMs;
   adoptMembership(context, roster);
-  for (const each of said) {
+  for (const each of items) {
     if (each.kind === 'forward') serveForward(state, from, each);
     else if (each.kind === 'answer') handleForwardResponse(context, each);
     else if (each.kind === 'handover') acceptHandover(context, from, each);

@@ -111,8 +111,8 @@ describe('two-phase commit over three shards', () => {
           const values: unknown[] = [];
           for (const [which, { stepIndexes }] of parts.entries()) {
             const answer = answers[which];
-            const [, ...said] = answer?.kind === 'ok' ? (answer.value as readonly unknown[]) : [];
-            for (const [nth, place] of stepIndexes.entries()) values[place] = said[nth];
+            const [, ...output] = answer?.kind === 'ok' ? (answer.value as readonly unknown[]) : [];
+            for (const [nth, place] of stepIndexes.entries()) values[place] = output[nth];
           }
           if (expected.kind === 'ok') expect(values).toEqual(expected.value);
           for (const each of shards) each.told([id, isAgreed ? 'commit' : 'abort']);

@@ -30,7 +30,7 @@ export function startOperation(context: StepContext, id: number, request: Reques
     versions: [],
     failures: 0,
     overtaken: 0,
-    obstacle: 'no-quorum',
+    retryReason: 'no-quorum',
     look: null,
     attempt: null,
     retryAtMs: Infinity,
@@ -143,13 +143,13 @@ function executeParts(
 export function scheduleRetry(
   context: StepContext,
   operation: Operation,
-  obstacle: RetryReason,
+  reason: RetryReason,
 ): void {
   const { state, nowMs } = context;
   operation.failures += 1;
   operation.look = null;
-  operation.obstacle = obstacle;
-  if (obstacle === 'locked') state.counters.conflicts += 1;
+  operation.retryReason = reason;
+  if (reason === 'locked') state.counters.conflicts += 1;
   const jitter = hashOf(`${state.life}/${++state.numbers}`) / 2 ** 53;
   operation.retryAtMs = nowMs + 1 + jitter * Math.min(4 * 2 ** operation.failures, maxBackoffMs);
   scheduleTickBy(context, operation.retryAtMs);

@@ -38,11 +38,11 @@ export interface Operation {
   readonly request: Request;
   readonly steps: readonly Step[];
   readonly deadlineMs: number;
-  /** Number of failed attempts. `obstacle` is the reason for the last one. */
+  /** Number of failed attempts. `retryReason` is the reason for the last one. */
   failures: number;
   /** Number of snapshot reads invalidated by concurrent writes. */
   overtaken: number;
-  obstacle: RetryReason;
+  retryReason: RetryReason;
   /** The result of each step, as far as known. */
   readonly values: Value[];
   /** The version of each step's key in the snapshot read. Empty if there was none. */

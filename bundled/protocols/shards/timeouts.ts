@@ -43,8 +43,8 @@ function timeOutCall(context: StepContext, id: number, pending: PendingCall): vo
   context.state.calls.set(id, { ...pending, call: late, dueMs: Infinity });
 }
 
-function timeoutReply({ look, attempt: under, retryAtMs, request, obstacle }: Operation): Reply {
-  if (retryAtMs < Infinity) return { kind: 'refused', reason: obstacle };
+function timeoutReply({ look, attempt: under, retryAtMs, request, retryReason }: Operation): Reply {
+  if (retryAtMs < Infinity) return { kind: 'refused', reason: retryReason };
   if (look !== null || under?.isDeciding === false) return { kind: 'refused', reason: 'no-quorum' };
   const reason = `no shard said in time what became of the ${request.op}`;
   return { kind: 'unknown', reason };

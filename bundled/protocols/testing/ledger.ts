@@ -103,8 +103,8 @@ function checkProposal(state: LedgerState, key: string): void {
   if (proposal === undefined || index === undefined) return;
   proposal.applied = true;
   if (proposal.phase !== 'rejected' && (proposal.index ?? index) === index) return;
-  const said = proposal.phase === 'rejected' ? 'rejected' : `proposed at ${proposal.index ?? 0}`;
-  throw new InvariantViolation('fate of proposals', `${key} was ${said}, applied at ${index}`);
+  const output = proposal.phase === 'rejected' ? 'rejected' : `proposed at ${proposal.index ?? 0}`;
+  throw new InvariantViolation('fate of proposals', `${key} was ${output}, applied at ${index}`);
 }
 
 function assertInOrder(node: NodeId, holds: boolean, detail: string): void {

@@ -184,7 +184,7 @@ function createCallbacks<State, Message>(
   id: NodeId,
 ): HostCallbacks<Message> {
   const { text, mail } = cluster;
-  const say = (said: string): void => void cluster.lines.push(`  ${id} ${said}`);
+  const say = (output: string): void => void cluster.lines.push(`  ${id} ${output}`);
   return {
     nowMs: () => cluster.nowMs,
     send(to, message) {

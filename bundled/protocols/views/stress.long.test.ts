@@ -34,7 +34,7 @@ const variants: readonly Variant[] = [
   {
     title: 'a chain with reads on every node',
     consensus: chain,
-    // Bugs that concern single keys need a store on top. `hunt.long.test.ts` detects them.
+    // Bugs that concern single keys need a store on top. `search.long.test.ts` detects them.
     bugs: [],
     own: { queries: 'any' },
   },

@@ -22,7 +22,7 @@ async function contentOf(disk: Disk, name: string, fromOffset?: number): Promise
 
 describe('the operating system’s disk', () => {
   it('creates its directory, and keeps content across renames', async () => {
-    const disk = await openOsDisk(join(root, 'some/new/folder'));
+    const disk = await openOsDisk(join(root, 'some/new/directory'));
     const file = await disk.create('a');
     await file.append(Buffer.from('hello '));
     await file.append(Buffer.from('world'));

@@ -120,7 +120,7 @@ async function chooseStart(
 ): Promise<StartSteps | Launch> {
   const { project, examples, notes } = context;
   const { start = [], manifest, nodes, ask } = context.input;
-  if (start.length > 0) return parseStartSteps(start, '--start', project.folder);
+  if (start.length > 0) return parseStartSteps(start, '--start', project.directory);
   if (manifest !== undefined)
     return generateKubernetesLaunch(await readGivenSource(project, manifest), examples, nodes);
   const found = await findStart(context, called);
@@ -130,7 +130,7 @@ async function chooseStart(
       ? [...found.group, ...found.setup].map(({ source, from }) => `${source}   # ${from}`)
       : [...found.found, ...found.guessed, ...found.open.filter((each) => each === missingEngine)];
   const answer = await askForStart(ask, shown, (lines) =>
-    parseStartSteps(lines, answerLocation, project.folder),
+    parseStartSteps(lines, answerLocation, project.directory),
   );
   if (answer !== undefined) notes.length = 0;
   return answer ?? found;
@@ -238,7 +238,7 @@ async function generateStart(
   const answer =
     guess.isStated || ask === undefined ? undefined : await askForPorts(ask, guess.ports);
   const nodePorts = answer === undefined ? guess : { ports: answer, isStated: true };
-  return generateLiteralLaunch({ folder: project.folder, group, setup, nodePorts, called });
+  return generateLiteralLaunch({ directory: project.directory, group, setup, nodePorts, called });
 }
 
 function describeAlternatives(groups: readonly StartGroup[]): readonly string[] {
@@ -270,5 +270,5 @@ function generateOtherClient(
   const grpc = inferGrpcCalls(parseServices(project.protos));
   return grpc === null || grpc.service.methods.length === 0
     ? generateUnknownClient([...examples, ...described])
-    : generateGrpcClient(grpc, project.folder, directory);
+    : generateGrpcClient(grpc, project.directory, directory);
 }

@@ -63,10 +63,10 @@ export function generateHttpClient({
  */
 export function generateGrpcClient(
   { service, calls }: GuessedCalls,
-  folder: string,
+  path: string,
   directory: string,
 ): ClientSection {
-  const missing = findMissingLibraries(folder);
+  const missing = findMissingLibraries(path);
   const lines =
     calls.length > 0
       ? calls.map((call) => formatRequest(call, 'Guessed from'))

@@ -40,10 +40,10 @@ describe('dtest init derives requests from curl commands', () => {
       'POST /kv/{key} value={value}',
     ],
   ])('%s', async (examples, read, write) => {
-    const { text, folder, system } = await initProject({ 'README.md': fence(examples) });
+    const { text, directory, system } = await initProject({ 'README.md': fence(examples) });
     expect(text).toContain(`read: '${read}', // `);
     expect(text).toContain(`write: '${write}', // From README.md:`);
-    await loadSystem(join(folder, system));
+    await loadSystem(join(directory, system));
   });
 
   it('with the key in a list', async () => {
@@ -162,12 +162,12 @@ describe('dtest init reads a Compose file', () => {
       "nodes: ['pg1', 'pg2', 'store'] }",
     ],
   ])('and writes the roles of %s', async (_, services, expected, code) => {
-    const { text, folder, system } = await initProject({
+    const { text, directory, system } = await initProject({
       Dockerfile: 'FROM scratch',
       'compose.yaml': `services:\n  ${services.join('\n  ')}`,
       'README.md': fence('curl -X PUT localhost:9000/kv/a -d 5', 'curl localhost:9000/kv/a'),
     });
-    const { roles = [] } = (await loadSystem(join(folder, system))).traits ?? {};
+    const { roles = [] } = (await loadSystem(join(directory, system))).traits ?? {};
     expect(formatRoles(roles)).toBe(expected);
     expect(roles.filter(({ hasClients }) => hasClients)).toEqual([roles[0]]);
     expect(text).toContain(code);
@@ -240,12 +240,12 @@ it('reports a gRPC service whose calls it cannot infer, and missing libraries', 
   const files = {
     'a.proto': 'service Odd { rpc Do(A) returns (A); }\nmessage A { string b = 1; }',
   };
-  const { text, open, folder, system } = await initProject(files);
+  const { text, open, directory, system } = await initProject(files);
   expect(text).toContain("{ proto: 'a.proto', service: 'Odd' }");
   expect(open.join()).toMatch(
     /which calls read and write a value.* there are Do \(b\)\. .*npm install --save-dev @grpc\/grpc-js/,
   );
-  expect((await loadSystem(join(folder, system))).driver.operations).toEqual(['read', 'write']);
+  expect((await loadSystem(join(directory, system))).driver.operations).toEqual(['read', 'write']);
 });
 
 describe('dtest init inspects nested gRPC messages', () => {
@@ -287,16 +287,16 @@ it('writes files that a CommonJS package can load', async () => {
 });
 
 it('overwrites nothing without --force', async () => {
-  const { folder, system } = await initProject({ 'dtest.config.ts': 'export default {};' });
-  expect(readFileSync(join(folder, 'dtest.config.ts'), 'utf8')).toBe('export default {};');
-  writeFileSync(join(folder, system), 'mine');
-  await expect(init({ folder, force: false })).rejects.toThrow('overwrite it with --force');
-  expect(readFileSync(join(folder, system), 'utf8')).toBe('mine');
+  const { directory, system } = await initProject({ 'dtest.config.ts': 'export default {};' });
+  expect(readFileSync(join(directory, 'dtest.config.ts'), 'utf8')).toBe('export default {};');
+  writeFileSync(join(directory, system), 'mine');
+  await expect(init({ directory, force: false })).rejects.toThrow('overwrite it with --force');
+  expect(readFileSync(join(directory, system), 'utf8')).toBe('mine');
 });
 
 it('detects that the configuration already names the system', async () => {
-  const { folder } = await initProject({});
-  expect(await init({ folder, force: true })).toMatchObject({ isConfigured: true });
+  const { directory } = await initProject({});
+  expect(await init({ directory, force: true })).toMatchObject({ isConfigured: true });
   const other = await initProject({ 'dtest.config.ts': 'export default {};' });
   expect(other.isConfigured).toBe(false);
 });

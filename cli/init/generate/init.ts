@@ -9,7 +9,7 @@ import { generateSystemFile } from './system-file.ts';
 
 export interface InitOptions extends UserInput {
   /** The directory of the service. */
-  readonly folder: string;
+  readonly directory: string;
   /** Whether to overwrite an existing system file. */
   readonly force: boolean;
 }
@@ -33,25 +33,25 @@ export interface InitResult {
 }
 
 /** Analyses the service in a directory and generates its system file and `dtest.config.ts`. */
-export async function init({ folder, force, ...input }: InitOptions): Promise<InitResult> {
-  const project = readProject(folder);
+export async function init({ directory, force, ...input }: InitOptions): Promise<InitResult> {
+  const project = readProject(directory);
   // A package without `"type": "module"` would load a .ts file as CommonJS.
   const { manifest } = project;
   const extension = manifest !== undefined && manifest.type !== 'module' ? 'mts' : 'ts';
   const system = `dtest.system.${extension}`;
   const config = `dtest.config.${extension}`;
-  if (!force && existsSync(join(folder, system))) {
+  if (!force && existsSync(join(directory, system))) {
     throw new UsageError(
       `expected no ${system}, found one; test it with dtest try, or overwrite it with --force`,
     );
   }
   const { launch, client, notes } = await analyzeProject(project, input);
-  await writeFile(join(folder, system), generateSystemFile(project, launch, client));
+  await writeFile(join(directory, system), generateSystemFile(project, launch, client));
   const existing = ['ts', 'mts', 'js', 'mjs', 'cjs', 'json']
-    .map((each) => join(folder, `dtest.config.${each}`))
+    .map((each) => join(directory, `dtest.config.${each}`))
     .find((path) => existsSync(path) && !(force && isGeneratedConfig(path, config)));
   if (existing === undefined)
-    await writeFile(join(folder, config), generateConfigFile(system, client));
+    await writeFile(join(directory, config), generateConfigFile(system, client));
   return {
     written: existing === undefined ? [system, config] : [system],
     system,

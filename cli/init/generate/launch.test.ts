@@ -23,13 +23,13 @@ const programs = Object.fromEntries(
  * ports 21 and 22, and the directory /d2.
  */
 async function listCommandLines({
-  folder,
+  directory,
   system,
 }: {
-  readonly folder: string;
+  readonly directory: string;
   readonly system: string;
 }): Promise<readonly string[]> {
-  const path = join(folder, system);
+  const path = join(directory, system);
   await loadSystem(path);
   const source = readFileSync(path, 'utf8')
     .replace(/^import.*/, '')

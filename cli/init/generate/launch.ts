@@ -73,10 +73,10 @@ export function generateLaunch(sources: LaunchSources): GeneralLaunch {
   const { project, group } = sources;
   const from = formatLocations(group);
   const program = group[0]?.program ?? [];
-  const directories = [...new Set(group.map((each) => findDirectory(project.folder, each)))];
+  const directories = [...new Set(group.map((each) => findDirectory(project.directory, each)))];
   const [directory = '.'] = directories;
-  const folder = resolve(project.folder, directory);
-  const commands = generalizeCommands(sources, folder);
+  const path = resolve(project.directory, directory);
+  const commands = generalizeCommands(sources, path);
   const { layout, settings, file } = commands;
   const { size, join, keepsPorts } = generateMembership(commands, sources);
   const hasPort =
@@ -114,7 +114,7 @@ export function generateLaunch(sources: LaunchSources): GeneralLaunch {
       ...(join?.guessed ?? []),
     ],
     open: [
-      ...checkProgram(program, folder),
+      ...checkProgram(program, path),
       ...(directories.length > 1
         ? [
             `the nodes start in different directories (${directories.join(', ')}), but \`cwd\` is the same for all`,
@@ -182,11 +182,11 @@ function countListed({ file, settings }: GeneralCommands): number {
 
 function generalizeCommands(
   { group: stated, examples, called }: LaunchSources,
-  folder: string,
+  directory: string,
 ): GeneralCommands {
-  const group = addNumberedFiles(folder, stated);
+  const group = addNumberedFiles(directory, stated);
   const columns = listColumns(group);
-  const config = findConfig(folder, columns);
+  const config = findConfig(directory, columns);
   const layout = findLayout(
     columns,
     called.length > 0 ? called : examples.flatMap(({ port }) => port ?? []),
@@ -378,10 +378,10 @@ function generateSize(
 }
 
 /** Lists the files of a program that do not exist. */
-export function checkProgram(program: readonly string[], folder: string): readonly string[] {
+export function checkProgram(program: readonly string[], directory: string): readonly string[] {
   return program
     .filter((word, at) => (at === 0 ? word.includes('/') : /\.(?:py|[cm]?js|jar)$/.test(word)))
-    .filter((path) => !/[$~*]/.test(path) && !existsSync(resolve(folder, path)))
+    .filter((path) => !/[$~*]/.test(path) && !existsSync(resolve(directory, path)))
     .map((path) => `${path} does not exist: build it, or correct its path`);
 }
 

@@ -13,7 +13,7 @@ import { type Launch, checkProgram, formatLocations } from './launch.ts';
 import type { NodePorts } from './node-ports.ts';
 
 export interface LiteralSources extends StartSteps {
-  readonly folder: string;
+  readonly directory: string;
   readonly nodePorts: NodePorts;
   /** The ports to which the examples connect. */
   readonly called: readonly number[];
@@ -30,12 +30,12 @@ const loneCommand =
 
 /** Generates `commands`, `nodePorts`, and what is needed to form the cluster. */
 export function generateLiteralLaunch(sources: LiteralSources): Launch {
-  const { folder, group, setup, nodePorts } = sources;
+  const { directory, group, setup, nodePorts } = sources;
   const from = formatLocations(group);
   const ports = nodePorts.ports.join(', ');
   const isScript = group.length === 1 && /\.sh\b|^make /.test(group[0]?.source ?? '');
   const commands = group.map((command) => ({
-    code: `${quote(formatCommand(command, group, folder) + (isScript ? keepRunning : ''))},`,
+    code: `${quote(formatCommand(command, group, directory) + (isScript ? keepRunning : ''))},`,
     origin: `From ${command.from}.`,
   }));
   const steps = setup.map(({ text, from: where }) => ({
@@ -47,7 +47,7 @@ export function generateLiteralLaunch(sources: LiteralSources): Launch {
     origin: 'Guessed: the first node must be up before the others join it.',
   };
   const missing = group.flatMap((command) =>
-    checkProgram(command.program, resolve(folder, findDirectory(folder, command))),
+    checkProgram(command.program, resolve(directory, findDirectory(directory, command))),
   );
   return {
     lines: [
@@ -118,9 +118,9 @@ function formatRoles({ group, nodePorts, called }: LiteralSources): readonly Lin
   ];
 }
 
-function formatCommand(command: StartCommand, group: StartGroup, folder: string): string {
-  const directory = findDirectory(folder, command);
-  const workingDirectory = resolve(folder, directory);
+function formatCommand(command: StartCommand, group: StartGroup, root: string): string {
+  const directory = findDirectory(root, command);
+  const workingDirectory = resolve(root, directory);
   const source = listDataPaths(command, group, workingDirectory).reduce(
     replacePath,
     command.source,
@@ -133,7 +133,7 @@ function formatCommand(command: StartCommand, group: StartGroup, folder: string)
   // The node runs in a copy of the project, which has no neighbors.
   line = line.replaceAll(/(?<=^|[ =])\.\.\/[\w./-]+/g, (path) => {
     const target = resolve(workingDirectory, path);
-    return relative(folder, target).startsWith('..') ? quoteWord(target) : path;
+    return relative(root, target).startsWith('..') ? quoteWord(target) : path;
   });
   return directory === '.' ? line : `cd ${quoteWord(directory)} && ${line}`;
 }

@@ -21,7 +21,7 @@ async function connectGenerated(
   reply: string,
   requests: string[] = [],
 ): Promise<Client> {
-  const { folder, system } = await initProject({ 'README.md': `\`\`\`\n${examples}\n\`\`\`` });
+  const { directory, system } = await initProject({ 'README.md': `\`\`\`\n${examples}\n\`\`\`` });
   const server = createServer((socket) => {
     socket.on('error', () => undefined);
     socket.on('data', (data) => {
@@ -33,7 +33,7 @@ async function connectGenerated(
   onTestFinished(() => void server.close());
   const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
   const node = { id: 'n1', addresses: { port: address } } as unknown as Node;
-  const { driver } = await loadSystem(join(folder, system));
+  const { driver } = await loadSystem(join(directory, system));
   return driver.connect(node, { settings: {}, timeoutMs: 10_000, clock: realClock });
 }
 
@@ -236,9 +236,9 @@ it.each([
     "echo 'get {key}' | ./cli -p {port}",
   ],
 ])('derives the client from %j', async (curl, kind, write, read) => {
-  const { text, folder, system } = await initProject({}, { curl });
+  const { text, directory, system } = await initProject({}, { curl });
   expect(text).toContain(`client: ${kind}(`);
   expect(text).toContain(`write: ${quote(write)},`);
   expect(text).toContain(`read: ${quote(read)},`);
-  await loadSystem(join(folder, system));
+  await loadSystem(join(directory, system));
 });

@@ -25,13 +25,13 @@ export interface ComposeSearch {
 }
 
 /** Finds the first Compose file in which several services run the same program, or one uses another. */
-export function findComposeCluster({ folder, composeFiles }: Project): ComposeSearch {
+export function findComposeCluster({ directory: path, composeFiles }: Project): ComposeSearch {
   const problems: string[] = [];
   for (const { path: file } of composeFiles) {
     try {
       const directory = dirname(file);
-      const files = findComposeFiles(join(folder, directory)).map((name) => join(directory, name));
-      const { services } = readCompose(files.map((each) => join(folder, each)));
+      const files = findComposeFiles(join(path, directory)).map((name) => join(directory, name));
+      const { services } = readCompose(files.map((each) => join(path, each)));
       const groups = [...Map.groupBy(services, identifyProgram).values()].sort(
         (one, other) => countNodes(other) - countNodes(one),
       );

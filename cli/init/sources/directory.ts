@@ -18,32 +18,32 @@ const manifests: Readonly<Record<string, string>> = {
  * the reader is back at the root, so the files that the command names decide between the
  * directories that it has entered. Without such a file, only a `cd` in the same code block counts.
  */
-export function findDirectory(folder: string, { program, changes }: StartCommand): string {
+export function findDirectory(root: string, { program, changes }: StartCommand): string {
   const visited = ['.'];
   let inBlock = '.';
   for (const { target, isInBlock } of changes) {
-    const entered = enterDirectory(folder, visited.at(-1) ?? '.', target);
+    const entered = enterDirectory(root, visited.at(-1) ?? '.', target);
     if (entered === undefined) continue;
     visited.push(entered);
     if (isInBlock) inBlock = entered;
   }
   const needed = listNeededPaths(program);
   const hasFiles = (directory: string): boolean =>
-    needed.some((path) => existsSync(join(folder, directory, path)));
+    needed.some((path) => existsSync(join(root, directory, path)));
   return [inBlock, '.', ...visited.toReversed()].find(hasFiles) ?? inBlock;
 }
 
 /** `cd` may also start from the root, or from the directory into which the project was cloned. */
-function enterDirectory(folder: string, current: string, target: string): string | undefined {
+function enterDirectory(directory: string, current: string, target: string): string | undefined {
   const paths = isAbsolute(target)
-    ? [join(relative(folder, target))]
+    ? [join(relative(directory, target))]
     : [join(current, target), join(target), join(target.replace(/^[^/]*\/?/, ''))];
   return paths
     .map((path) => path.replace(/\/$/, ''))
     .find(
       (path) =>
         !path.startsWith('..') &&
-        statSync(join(folder, path), { throwIfNoEntry: false })?.isDirectory() === true,
+        statSync(join(directory, path), { throwIfNoEntry: false })?.isDirectory() === true,
     );
 }
 

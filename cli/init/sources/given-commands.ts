@@ -31,7 +31,7 @@ export function isGiven(from: string): boolean {
 export function parseStartSteps(
   lines: readonly string[],
   from: string,
-  folder: string,
+  directory: string,
 ): StartSteps {
   const commands = listGivenCommands(lines, from)
     .map(keepInput)
@@ -44,7 +44,7 @@ export function parseStartSteps(
   if (first === undefined) {
     throw new UsageError(`expected ${from} to start a node, got "${lines.join('", "')}"`);
   }
-  const scripted = second === undefined ? readScript(first, folder) : undefined;
+  const scripted = second === undefined ? readScript(first, directory) : undefined;
   return { group: scripted ?? nodes.map(parseStartCommand), setup };
 }
 
@@ -78,10 +78,10 @@ export function isJoinRequest({ words }: ShellCommand): boolean {
   return segments.slice(1).some((word) => joinVerb.test(word));
 }
 
-function readScript({ words }: ShellCommand, folder: string): StartGroup | undefined {
+function readScript({ words }: ShellCommand, directory: string): StartGroup | undefined {
   const path = words.find((word) => word.endsWith('.sh'));
   if (path === undefined) return undefined;
-  const file = resolve(folder, path);
+  const file = resolve(directory, path);
   if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return undefined;
   return findScriptGroup({ path, text: readFileSync(file, 'utf8') });
 }

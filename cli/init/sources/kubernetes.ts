@@ -53,7 +53,7 @@ export async function findKubernetesSource(project: Project): Promise<Kubernetes
   let fallback: KubernetesSource | null = null;
   for (const path of listCandidates(project).slice(0, maxCandidates)) {
     try {
-      const source = await readSource(project.folder, path);
+      const source = await readSource(project.directory, path);
       if (hasState(source)) return { source, problems };
       fallback ??= source;
     } catch (error) {
@@ -77,11 +77,11 @@ function hasState({ entry, roles }: KubernetesSource): boolean {
 
 /** Reads the chart, directory or file that `--manifest` names. */
 export async function readGivenSource(
-  { folder }: Project,
+  { directory }: Project,
   path: string,
 ): Promise<KubernetesSource> {
   try {
-    return await readSource(folder, relative(folder, resolve(folder, path)) || '.');
+    return await readSource(directory, relative(directory, resolve(directory, path)) || '.');
   } catch (error) {
     throw new UsageError(
       `expected --manifest to name a Helm chart, a kustomization or manifests with a StatefulSet or a Deployment, got ${path}: ${messageOf(error)}`,
@@ -89,14 +89,14 @@ export async function readGivenSource(
   }
 }
 
-function listCandidates({ folder, paths }: Project): readonly string[] {
+function listCandidates({ directory, paths }: Project): readonly string[] {
   const charts = paths.filter((path) => basename(path) === 'Chart.yaml').map(dirname);
   const isInChart = (path: string): boolean =>
     charts.some((chart) => chart !== path && !relative(chart, path).startsWith('..'));
   const files = paths.filter((path) => yamlFile.test(path) && !isInChart(path));
   const withWorkload = ['StatefulSet', 'Deployment'].flatMap((kind) =>
     files.filter((path) =>
-      new RegExp(`^\\s*kind:\\s*["']?${kind}\\b`, 'm').test(readText(folder, path)),
+      new RegExp(`^\\s*kind:\\s*["']?${kind}\\b`, 'm').test(readText(directory, path)),
     ),
   );
   return [
@@ -104,48 +104,50 @@ function listCandidates({ folder, paths }: Project): readonly string[] {
   ];
 }
 
-async function readSource(folder: string, path: string): Promise<KubernetesSource> {
-  const has = (name: string): boolean => existsSync(join(folder, path, name));
+async function readSource(directory: string, path: string): Promise<KubernetesSource> {
+  const has = (name: string): boolean => existsSync(join(directory, path, name));
   if (!has('.')) throw new Error('it does not exist');
-  if (has('Chart.yaml')) return readChart(folder, path);
+  if (has('Chart.yaml')) return readChart(directory, path);
   if (kustomizationFiles.some(has)) {
     const command = ['kubectl', 'kustomize', toArgument(path)];
-    return createSource(path, { command }, await render(folder, command));
+    return createSource(path, { command }, await render(directory, command));
   }
-  const files = statSync(join(folder, path)).isDirectory() ? listManifests(folder, path) : [path];
-  const objects = files.flatMap((file) => parseManifest(readText(folder, file)));
+  const files = statSync(join(directory, path)).isDirectory()
+    ? listManifests(directory, path)
+    : [path];
+  const objects = files.flatMap((file) => parseManifest(readText(directory, file)));
   return createSource(path, { files }, objects);
 }
 
 /** Skips other YAML files, such as a Compose file beside the manifests. */
-function listManifests(folder: string, directory: string): string[] {
-  return readdirSync(join(folder, directory))
+function listManifests(path: string, directory: string): string[] {
+  return readdirSync(join(path, directory))
     .filter((name) => yamlFile.test(name))
     .sort()
     .map((name) => join(directory, name))
     .filter(
       (file) =>
-        /^apiVersion:/m.test(readText(folder, file)) &&
-        /^metadata:|^items:/m.test(readText(folder, file)),
+        /^apiVersion:/m.test(readText(path, file)) &&
+        /^metadata:|^items:/m.test(readText(path, file)),
     );
 }
 
-async function readChart(folder: string, path: string): Promise<KubernetesSource> {
-  const { name } = parse(readText(folder, join(path, 'Chart.yaml'))) as { name?: unknown };
+async function readChart(directory: string, path: string): Promise<KubernetesSource> {
+  const { name } = parse(readText(directory, join(path, 'Chart.yaml'))) as { name?: unknown };
   const release = String(name)
     .toLowerCase()
     .replaceAll(/[^a-z\d]+/g, '-');
   const command = ['helm', 'template', release, toArgument(path), '-n', '{namespace}'];
-  const source = createSource(path, { command }, await render(folder, command));
+  const source = createSource(path, { command }, await render(directory, command));
   if (source.roles.length > 0) return source;
   const values = join(path, 'values.yaml');
-  const keys = existsSync(join(folder, values))
-    ? listReplicaKeys(parse(readText(folder, values)))
+  const keys = existsSync(join(directory, values))
+    ? listReplicaKeys(parse(readText(directory, values)))
     : [];
   // An odd number stays odd, which some charts require.
   const replicas = source.entry.replicas + 2;
   for (const key of keys.slice(0, maxCandidates)) {
-    const objects = await render(folder, [...command, '--set', `${key}=${replicas}`]).catch(
+    const objects = await render(directory, [...command, '--set', `${key}=${replicas}`]).catch(
       () => [],
     );
     const scaled = listWorkloadFacts(objects).find(
@@ -172,13 +174,13 @@ function listReplicaKeys(values: unknown): readonly string[] {
 
 /** Runs helm or kustomize, neither of which contacts a cluster. */
 async function render(
-  folder: string,
+  directory: string,
   [program = '', ...args]: readonly string[],
 ): Promise<KubernetesObject[]> {
   const result = await execa(
     program,
     args.map((word) => (word === '{namespace}' ? sampleNamespace : word)),
-    { cwd: folder, timeout: renderTimeoutMs, reject: false },
+    { cwd: directory, timeout: renderTimeoutMs, reject: false },
   );
   if (result.code === 'ENOENT') throw new Error(`${program} is not on the PATH; install it`);
   if (result.failed) throw new Error(result.stderr.trim() || result.shortMessage);
@@ -204,6 +206,6 @@ function toArgument(path: string): string {
   return path.startsWith('.') ? path : `./${path}`;
 }
 
-function readText(folder: string, path: string): string {
-  return readFileSync(join(folder, path), 'utf8');
+function readText(directory: string, path: string): string {
+  return readFileSync(join(directory, path), 'utf8');
 }

@@ -3,7 +3,7 @@ import { basename, join, relative } from 'node:path';
 
 /** The files that describe a service. `dtest init` does not read source code. */
 export interface Project {
-  readonly folder: string;
+  readonly directory: string;
   /** The name of the service. */
   readonly name: string;
   /** Every file, relative to the directory, those nearest to the root first. */
@@ -50,17 +50,17 @@ const patterns = {
 };
 
 /** Reads the files that describe the service in a directory. */
-export function readProject(folder: string): Project {
-  const paths = listFiles(folder);
+export function readProject(directory: string): Project {
+  const paths = listFiles(directory);
   const read = (pattern: RegExp): readonly SourceFile[] =>
     paths
-      .filter((path) => pattern.test(path) && statSync(join(folder, path)).size <= maxBytes)
+      .filter((path) => pattern.test(path) && statSync(join(directory, path)).size <= maxBytes)
       .slice(0, maxFiles)
-      .map((path) => ({ path, text: readFileSync(join(folder, path), 'utf8') }));
-  const manifest = readManifest(folder);
+      .map((path) => ({ path, text: readFileSync(join(directory, path), 'utf8') }));
+  const manifest = readManifest(directory);
   return {
-    folder,
-    name: toSystemName(manifest?.name ?? basename(folder)),
+    directory,
+    name: toSystemName(manifest?.name ?? basename(directory)),
     paths,
     documents: [...read(patterns.readme), ...read(patterns.script)],
     procfile: read(patterns.procfile)[0],
@@ -73,15 +73,15 @@ export function readProject(folder: string): Project {
 }
 
 /** Lists relative paths in breadth-first order. */
-function listFiles(folder: string): readonly string[] {
+function listFiles(directory: string): readonly string[] {
   const paths: string[] = [];
-  let level = [folder];
+  let level = [directory];
   for (let depth = 0; depth < maxDepth; depth++) {
     const entries = level.flatMap((each) => readdirSync(each, { withFileTypes: true }));
     level = [];
     for (const entry of entries) {
       const path = join(entry.parentPath, entry.name);
-      if (entry.isFile()) paths.push(relative(folder, path));
+      if (entry.isFile()) paths.push(relative(directory, path));
       else if (entry.isDirectory() && !ignoredDirectories.test(entry.name)) level.push(path);
     }
   }
@@ -97,8 +97,8 @@ function toSystemName(text: string): string {
   return name === '' ? 'my-system' : name;
 }
 
-function readManifest(folder: string): Manifest | undefined {
-  const path = join(folder, 'package.json');
+function readManifest(directory: string): Manifest | undefined {
+  const path = join(directory, 'package.json');
   if (!existsSync(path)) return undefined;
   try {
     const value: unknown = JSON.parse(readFileSync(path, 'utf8'));

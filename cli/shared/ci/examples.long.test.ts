@@ -64,10 +64,10 @@ interface Job {
 
 /** A project that has dtest among its dependencies, with a commit and a change on top of it. */
 async function project(name: string): Promise<string> {
-  const folder = join(home, name);
+  const directory = join(home, name);
   const write = (path: string, text: string, mode = 0o644): void => {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), text, { mode });
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), text, { mode });
   };
   const manifest = {
     name,
@@ -85,7 +85,7 @@ async function project(name: string): Promise<string> {
   write('server.js', readFileSync(join(root, 'examples/key-value/server.js'), 'utf8'));
   write('dtest.system.ts', systemFile);
   write('.gitignore', 'node_modules\nstore\n');
-  const run = execa({ cwd: folder });
+  const run = execa({ cwd: directory });
   await run`npm install --package-lock-only --offline`;
   await run`git init --quiet`;
   await run`git add --all`;
@@ -93,7 +93,7 @@ async function project(name: string): Promise<string> {
     const author = ['-c', 'user.name=dtest', '-c', 'user.email=dtest@localhost'];
     await run`git ${author} commit --quiet --allow-empty --message ${message}`;
   }
-  return folder;
+  return directory;
 }
 
 /**
@@ -101,14 +101,14 @@ async function project(name: string): Promise<string> {
  * programs that would change this machine.
  */
 function createFakePrograms(): string {
-  const folder = join(home, 'programs');
-  mkdirSync(folder, { recursive: true });
+  const directory = join(home, 'programs');
+  mkdirSync(directory, { recursive: true });
   const says = 'GraphQL: Resource not accessible by integration (addComment)';
   const script = `#!/bin/sh\necho '${says}' >&2\nexit 1\n`;
-  writeFileSync(join(folder, 'gh'), script, { mode: 0o755 });
+  writeFileSync(join(directory, 'gh'), script, { mode: 0o755 });
   for (const name of ['sudo', 'apt-get'])
-    writeFileSync(join(folder, name), '#!/bin/sh\n', { mode: 0o755 });
-  return folder;
+    writeFileSync(join(directory, name), '#!/bin/sh\n', { mode: 0o755 });
+  return directory;
 }
 
 async function shell(
@@ -162,18 +162,18 @@ describe.concurrent('workflows for GitHub', () => {
         : {}),
     };
     const steps = Object.values(workflow.jobs ?? {}).flatMap((job) => job.steps);
-    const said: string[] = [];
+    const lines: string[] = [];
     for (const script of steps.flatMap(({ run }) => run ?? [])) {
       const { exitCode, output } = await shell(script, { cwd, env });
       expect([script, exitCode, output.slice(-2000)]).toEqual([script, 0, expect.any(String)]);
-      said.push(output);
+      lines.push(output);
     }
     expect(readFileSync(summary, 'utf8')).toMatch(/^## ✅/mu);
     expect(existsSync(join(cwd, 'junit.xml'))).toBe(true);
     expect(existsSync(join(cwd, 'summary.md'))).toBe(true);
     if (name === 'performance.yml') {
       expect(readFileSync(join(cwd, 'summary.md'), 'utf8')).toContain('throughput&#60;-99%');
-      expect(said.at(-1)).toContain('::notice title=dtest::No comment');
+      expect(lines.at(-1)).toContain('::notice title=dtest::No comment');
     }
   });
 });

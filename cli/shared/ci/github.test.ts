@@ -12,9 +12,9 @@ import {
   publishToGitHub,
 } from './github.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'dtest-github-'));
+const directory = mkdtempSync(join(tmpdir(), 'dtest-github-'));
 afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 describe('an annotation', () => {
@@ -53,7 +53,7 @@ describe('inside a GitHub workflow', () => {
   }));
 
   it('at most ten annotations per level are printed, and the summary is appended', async () => {
-    const path = join(folder, 'summary.md');
+    const path = join(directory, 'summary.md');
     writeFileSync(path, 'before\n');
     const lines: string[] = [];
     const environment = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: path };
@@ -66,7 +66,10 @@ describe('inside a GitHub workflow', () => {
 
   it('a summary that cannot be written is a warning and no failure', async () => {
     const lines: string[] = [];
-    const environment = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: join(folder, 'no', 'such') };
+    const environment = {
+      GITHUB_ACTIONS: 'true',
+      GITHUB_STEP_SUMMARY: join(directory, 'no', 'such'),
+    };
     await publishToGitHub({ notices: [], summary: 'x' }, environment, (line) => lines.push(line));
     expect(lines.join()).toMatch(/^::warning title=dtest::no step summary/u);
   });

@@ -19,9 +19,9 @@ import { sampleBench } from '../../../benchmark/compare/testing/sample-bench.ts'
 import type { Bench } from '../../../core/bench.ts';
 
 const root = join(import.meta.dirname, '../../..');
-const folder = mkdtempSync(join(tmpdir(), 'dtest-schema-'));
+const directory = mkdtempSync(join(tmpdir(), 'dtest-schema-'));
 afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /**
@@ -56,15 +56,15 @@ function expectFits(name: string, value: unknown): void {
   expect(validate.errors ?? []).toEqual([]);
 }
 
-async function dtest(words: readonly string[]): Promise<unknown> {
+async function dtest(args: readonly string[]): Promise<unknown> {
   const { stdout } = await execa(
     process.execPath,
-    [join(root, 'bin/dtest.js'), ...words, '--json'],
+    [join(root, 'bin/dtest.js'), ...args, '--json'],
     {
-      cwd: folder,
+      cwd: directory,
       reject: false,
       timeout: 500_000,
-      env: { PATH: `${join(folder, 'programs')}${delimiter}${process.env.PATH ?? ''}` },
+      env: { PATH: `${join(directory, 'programs')}${delimiter}${process.env.PATH ?? ''}` },
     },
   );
   return JSON.parse(stdout);
@@ -74,23 +74,23 @@ const simulated = ['--world', 'sim', '--nodes', '3', '--time', '5s', '--threshol
 
 describe('output matches the published schemas', () => {
   it('valid and invalid runs, and their directories', async () => {
-    const words = ['run', 'register', ...simulated];
+    const args = ['run', 'register', ...simulated];
     for (const more of [
       ['--nemesis', 'kill', '--seed', '1'],
       ['--reads', 'local', '--seed', '7'],
     ]) {
-      const run = await dtest([...words, ...more]);
+      const run = await dtest([...args, ...more]);
       expectFits('run.json', run);
       const { path } = run as { readonly path: string };
       expectFits(
         'results.json',
-        JSON.parse(readFileSync(join(folder, path, 'results.json'), 'utf8')),
+        JSON.parse(readFileSync(join(directory, path, 'results.json'), 'utf8')),
       );
     }
   });
 
   it('comparisons of runs', async () => {
-    const [one = '', two = ''] = readdirSync(join(folder, 'store/register-raft')).sort();
+    const [one = '', two = ''] = readdirSync(join(directory, 'store/register-raft')).sort();
     const paths = [one, two].map((each) => `store/register-raft/${each}`);
     const comparison = await dtest(['compare', ...paths, '--fail-on', 'throughput<-5%']);
     expectFits('compare.json', comparison);
@@ -99,22 +99,22 @@ describe('output matches the published schemas', () => {
   const measured = ['--world', 'local', '--time', '1s', '--rounds', '1', '--keys', '20'];
 
   it('a benchmark with a fault, and its directory', async () => {
-    const words = ['bench', 'raft', '--concurrency', '4', '--nemesis', 'kill:leader', ...measured];
-    const { path } = (await dtest(words)) as { readonly path: string };
-    const saved = JSON.parse(readFileSync(join(folder, path, 'bench.json'), 'utf8')) as Bench;
+    const args = ['bench', 'raft', '--concurrency', '4', '--nemesis', 'kill:leader', ...measured];
+    const { path } = (await dtest(args)) as { readonly path: string };
+    const saved = JSON.parse(readFileSync(join(directory, path, 'bench.json'), 'utf8')) as Bench;
     expectFits('bench.json', saved);
     expect(saved.rounds[0]?.faults).toHaveLength(1);
     expect(saved.rounds[0]?.costs).not.toBeNull();
   });
 
   it('a benchmark with a search, and with a system that does not start', async () => {
-    mkdirSync(join(folder, 'programs'));
-    const broken = join(folder, 'programs/redis-server');
+    mkdirSync(join(directory, 'programs'));
+    const broken = join(directory, 'programs/redis-server');
     writeFileSync(broken, '#!/bin/sh\nexit 3\n');
     chmodSync(broken, 0o755);
-    const words = ['bench', 'null', 'redis', '--slo', 'p99<0.001us', '--rate', '2', ...measured];
-    const { path } = (await dtest(words)) as { readonly path: string };
-    const saved = JSON.parse(readFileSync(join(folder, path, 'bench.json'), 'utf8')) as Bench;
+    const args = ['bench', 'null', 'redis', '--slo', 'p99<0.001us', '--rate', '2', ...measured];
+    const { path } = (await dtest(args)) as { readonly path: string };
+    const saved = JSON.parse(readFileSync(join(directory, path, 'bench.json'), 'utf8')) as Bench;
     expectFits('bench.json', saved);
     expect(saved.objectives).toMatchObject([{ subject: 'null', rate: null, tried: { length: 4 } }]);
     expect(saved.failures).toHaveLength(2);
@@ -134,7 +134,7 @@ describe('output matches the published schemas', () => {
   });
 
   it('checks of valid, invalid and unreadable files', async () => {
-    writeFileSync(join(folder, 'nonsense.jsonl'), 'no history\n');
+    writeFileSync(join(directory, 'nonsense.jsonl'), 'no history\n');
     const examples = join(root, 'examples/models');
     const files = ['seats-good.jsonl', 'seats-booked-twice.jsonl'].map((each) =>
       join(examples, each),

@@ -29,13 +29,13 @@ export async function requestUntilDone(
   for (;;) {
     const sending = sendToLeader(context, request);
     const wasIdle = await wasMostlyIdle(context, sending);
-    const { kind, said } = await sending;
+    const { kind, response } = await sending;
     if (kind === 'done' || context.stopConditions.signal.aborted) {
       return { failure: null, lostResponse };
     }
-    if (kind === 'unknown' && wasIdle) lostResponse = said;
+    if (kind === 'unknown' && wasIdle) lostResponse = response;
     if (clock.nowNs() >= endNs) {
-      const failure = `no node acknowledged it within ${changeDeadlineMs / 1000} s (last error of ${said})`;
+      const failure = `no node acknowledged it within ${changeDeadlineMs / 1000} s (last error of ${response})`;
       return { failure, lostResponse };
     }
     await clock.sleep(pollIntervalMs);
@@ -51,7 +51,7 @@ export async function sendToLeader(
   const node = cluster.nodes.find(({ id }) => id === leader) ?? rng.pick(members);
   const result = await system.driver.administer?.(node, request, { timeoutMs: probeTimeoutMs });
   if (result === undefined) throw new Error(`expected ${system.name} to support ${request.op}`);
-  return { ...result, said: `${node.id}: ${result.said}` };
+  return { ...result, response: `${node.id}: ${result.response}` };
 }
 
 /** Waits for a response, and resolves with whether no node applied anything for most of that time. */

@@ -65,10 +65,10 @@ async function waitForGossip({ test, observer }: CheckContext): Promise<void> {
 async function findUnknownMember(context: CheckContext): Promise<string | null> {
   const nodes = [...context.members.map(({ id }) => id), `n${context.cluster.nodes.length + 1}`];
   for (let attempt = 1; ; attempt++) {
-    const { kind, said } = await sendToLeader(context, { op: 'members', nodes });
+    const { kind, response } = await sendToLeader(context, { op: 'members', nodes });
     if (kind === 'refused' || context.stopConditions.signal.aborted) return null;
     if (kind === 'done' || attempt === maxRejectionAttempts) {
-      return `a request to add a node that does not exist was not rejected (${said})`;
+      return `a request to add a node that does not exist was not rejected (${response})`;
     }
   }
 }

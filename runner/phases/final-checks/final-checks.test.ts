@@ -84,7 +84,9 @@ function withProtocol(wrap: (protocol: AnyProtocol) => AnyProtocol) {
   };
 }
 
-const acknowledgesOnly = administering(() => () => Promise.resolve({ kind: 'done', said: 'OK' }));
+const acknowledgesOnly = administering(
+  () => () => Promise.resolve({ kind: 'done', response: 'OK' }),
+);
 
 describe('on the healed cluster', () => {
   it('a node that never responds makes the run invalid', () =>
@@ -166,7 +168,9 @@ describe('administrative requests', () => {
         nemesis: 'membership:one',
         change: administering((administer) => async (...request) => {
           const result = await administer(...request);
-          return result.said.startsWith('IMPOSSIBLE') ? { kind: 'done', said: 'OK' } : result;
+          return result.response.startsWith('IMPOSSIBLE')
+            ? { kind: 'done', response: 'OK' }
+            : result;
         }),
       },
       /^a request to add a node that does not exist was not rejected/,

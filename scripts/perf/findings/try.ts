@@ -25,8 +25,8 @@ export interface TrialResult {
 }
 
 /** Creates the plan for these `dtest run` arguments. The default world is `local`. */
-export function planTrial(words: string) {
-  const [workload = '', ...rest] = words.split(' ');
+export function planTrial(commandLine: string) {
+  const [workload = '', ...rest] = commandLine.split(' ');
   const options = parseArguments(runOptions, rest);
   const parts = getBundledParts(workload, options.system);
   return {
@@ -36,8 +36,8 @@ export function planTrial(words: string) {
 }
 
 /** Runs a test like `dtest run`, but without reports, which take longer than a short run. */
-export async function runTrial(words: string, expected: Validity): Promise<TrialResult> {
-  const { plan, parts } = planTrial(words);
+export async function runTrial(commandLine: string, expected: Validity): Promise<TrialResult> {
+  const { plan, parts } = planTrial(commandLine);
   const { world } = await chooseWorld(plan.world, parts.system);
   const store = await mkdtemp(join(tmpdir(), 'dtest-finding-'));
   const directory = await createRunDirectory(store, `${plan.system}-${plan.seed}`, new Date());

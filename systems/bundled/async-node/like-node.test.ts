@@ -201,12 +201,12 @@ describe('the modules and globals of a simulated node', () => {
     },
     stream: async ({ importStream }) => {
       const { Readable, Transform, Writable, pipeline } = (await importStream()).default;
-      const run = (words: string[]) =>
+      const run = (args: string[]) =>
         new Promise((resolve) => {
           const seen: string[] = [];
           const source = new Readable({
             objectMode: true,
-            read: () => source.push(words.shift() ?? null),
+            read: () => source.push(args.shift() ?? null),
           });
           const shout = new Transform({
             objectMode: true,

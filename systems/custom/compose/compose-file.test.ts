@@ -53,20 +53,20 @@ services:
 `,
 };
 
-let folder = '';
+let directory = '';
 beforeEach(() => {
-  folder = realpathSync(mkdtempSync(join(tmpdir(), 'dtest-compose-')));
+  directory = realpathSync(mkdtempSync(join(tmpdir(), 'dtest-compose-')));
 });
 afterEach(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 function writeProject(encode: (text: string) => string): readonly string[] {
   for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), encode(text));
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), encode(text));
   }
-  return findComposeFiles(folder).map((name) => join(folder, name));
+  return findComposeFiles(directory).map((name) => join(directory, name));
 }
 
 describe.each([
@@ -81,7 +81,7 @@ describe.each([
     expect(warnings).toEqual(['the Compose key `secrets.unborn` of ledger is not applied']);
     expect(cache?.container).toMatchObject({
       image: 'memo:3',
-      mounts: [{ source: join(folder, 'extra/seed') }],
+      mounts: [{ source: join(directory, 'extra/seed') }],
     });
     expect(ledger?.ports).toEqual([7000, 7001]);
     expect(ledger?.container.environment).toEqual({
@@ -95,16 +95,20 @@ describe.each([
     });
     expect(ledger?.container).toMatchObject({
       image: 'bank-ledger',
-      build: { context: join(folder, 'base/source'), args: { ZONE: 'north' }, target: 'release' },
+      build: {
+        context: join(directory, 'base/source'),
+        args: { ZONE: 'north' },
+        target: 'release',
+      },
       command: ['sh', '-c', 'echo "a b" && run $HOME', 'c d', '$(e f)'],
       aliases: ['books', 'ledger', 'ledger.internal', 'the-ledger'],
       dependsOn: [{ service: 'cache', condition: 'healthy' }],
       healthCheck: { test: ['CMD-SHELL', 'true'], startPeriodMs: 90_000 },
       tmpfs: ['/fast'],
       mounts: [
-        { source: join(folder, 'other'), target: '/conf', readOnly: true },
+        { source: join(directory, 'other'), target: '/conf', readOnly: true },
         { name: 'journal', target: '/data' },
-        { source: join(folder, 'ledger.env'), target: '/run/secrets/token', readOnly: true },
+        { source: join(directory, 'ledger.env'), target: '/run/secrets/token', readOnly: true },
       ],
     });
   });

@@ -36,9 +36,9 @@ export interface Service {
 const defaultNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 
 /** Returns the names of the files that `docker compose up` would read in a directory. */
-export function findComposeFiles(folder: string): readonly string[] {
+export function findComposeFiles(directory: string): readonly string[] {
   const findFirst = (names: readonly string[]): string | undefined =>
-    names.find((name) => existsSync(join(folder, name)));
+    names.find((name) => existsSync(join(directory, name)));
   const base = findFirst(defaultNames);
   if (base === undefined) return [];
   const override = findFirst(defaultNames.map((name) => name.replace('.', '.override.')));
@@ -57,8 +57,8 @@ export function readCompose(
 ): ComposeContents {
   const [path] = paths;
   if (path === undefined) throw new Error('expected at least one Compose file, got none');
-  const folder = dirname(path);
-  const variables = readProjectVariables(folder, process.env);
+  const directory = dirname(path);
+  const variables = readProjectVariables(directory, process.env);
   const { model, warnings } = loadModel(paths, variables, reader);
   const names = Object.keys(model.services).sort(
     new Intl.Collator('en', { numeric: true }).compare,
@@ -73,7 +73,7 @@ export function readCompose(
     );
   }
   const enabled = selectEnabled(model.services, requested, variables.COMPOSE_PROFILES ?? '');
-  const project = { model, folder, variables, enabled };
+  const project = { model, directory, variables, enabled };
   const services = names
     .filter((name) => enabled.has(name))
     .map((name) => withLocation(`${path}: service "${name}"`, () => createService(name, project)));

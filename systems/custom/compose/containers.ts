@@ -19,7 +19,7 @@ import { inheritVariables, resolveEnvironment } from './resolve.ts';
 export interface ProjectContext {
   readonly model: ComposeModel;
   /** The directory of the first Compose file. */
-  readonly folder: string;
+  readonly directory: string;
   readonly variables: Variables;
   /** The names of the services that are started. */
   readonly enabled: ReadonlySet<string>;
@@ -31,7 +31,7 @@ export function createContainer(
   service: ServiceModel,
   project: ProjectContext,
 ): Container {
-  const { image, build, command, entrypoint, user, working_dir: folder, hostname } = service;
+  const { image, build, command, entrypoint, user, working_dir: directory, hostname } = service;
   if (image === undefined && build === undefined) {
     throw new Error('expected `image` or `build`, got neither');
   }
@@ -51,12 +51,12 @@ export function createContainer(
     ...(entrypoint == null ? {} : { entrypoint }),
     ...(command == null ? {} : { command }),
     ...(user === undefined ? {} : { user: String(user) }),
-    ...(folder === undefined ? {} : { folder }),
+    ...(directory === undefined ? {} : { cwd: directory }),
     ...(hostname === undefined ? {} : { hostname }),
     ...(healthCheck === undefined ? {} : { healthCheck }),
     ...(stopSignal === undefined ? {} : { stopSignal }),
     mounts: [
-      ...volumes.flatMap((volume) => parseMount(volume, project.folder) ?? []),
+      ...volumes.flatMap((volume) => parseMount(volume, project.directory) ?? []),
       ...listFileMounts(service, project.model),
     ],
     tmpfs: [
@@ -83,13 +83,13 @@ function parseBuild(build: BuildModel, service: ServiceModel, variables: Variabl
   };
 }
 
-function parseMount(volume: VolumeModel, projectFolder: string): Mount | null {
+function parseMount(volume: VolumeModel, projectDirectory: string): Mount | null {
   const { type, source = '', target, bind } = volume;
   const readOnly = parseBoolean(volume.read_only);
   if (type === 'volume') return { kind: 'volume', name: source || null, target, readOnly };
   if (type !== 'bind' || isEngineSocket(volume)) return null;
   const options = [bind?.selinux, bind?.propagation].filter((option) => option !== undefined);
-  const containsProject = containsPath(source, projectFolder);
+  const containsProject = containsPath(source, projectDirectory);
   return { kind: 'bind', source, target, readOnly, options, containsProject };
 }
 

@@ -11,17 +11,17 @@ import {
 } from './model.ts';
 import { splitShellWords } from './shell-words.ts';
 
-type Normalizer = (value: unknown, folder: string) => unknown;
+type Normalizer = (value: unknown, directory: string) => unknown;
 
 const normalizers: Readonly<Record<string, Normalizer>> = {
   build: normalizeBuild,
   command: normalizeCommand,
   entrypoint: normalizeCommand,
   environment: normalizeVariables,
-  env_file: (value, folder) =>
+  env_file: (value, directory) =>
     [value].flat().map((entry) => {
       const long = isMapping(entry) ? entry : { path: entry };
-      return { ...long, path: resolvePath(folder, toText(long.path)) };
+      return { ...long, path: resolvePath(directory, toText(long.path)) };
     }),
   depends_on: (value) =>
     mapValues(toNamedMapping(value), (dependency) => ({
@@ -31,7 +31,7 @@ const normalizers: Readonly<Record<string, Normalizer>> = {
   networks: toNamedMapping,
   ports: (value) =>
     toList(value).flatMap<unknown>((port) => (isMapping(port) ? port : parsePorts(toText(port)))),
-  volumes: (value, folder) => toList(value).map((entry) => normalizeVolume(entry, folder)),
+  volumes: (value, directory) => toList(value).map((entry) => normalizeVolume(entry, directory)),
   secrets: normalizeFileReferences,
   configs: normalizeFileReferences,
   healthcheck: (value) => {
@@ -58,10 +58,10 @@ const normalizers: Readonly<Record<string, Normalizer>> = {
   cap_add: toTexts,
 };
 
-/** Converts a service to the long syntax, and resolves its paths against `folder`. */
+/** Converts a service to the long syntax, and resolves its paths against `directory`. */
 export function normalizeService(
   service: unknown,
-  folder: string,
+  directory: string,
   locate: (keys: readonly string[]) => string,
 ): ServiceModel {
   const keys = withLocation(locate([]), () => toMapping(service ?? {}));
@@ -69,13 +69,13 @@ export function normalizeService(
     const normalize = Object.hasOwn(normalizers, key) ? normalizers[key] : undefined;
     if (normalize === undefined) return value;
     if (value === null) return normalize === normalizeCommand ? null : undefined;
-    return withLocation(`${locate([key])}: ${key}`, () => normalize(value, folder));
+    return withLocation(`${locate([key])}: ${key}`, () => normalize(value, directory));
   });
 }
 
 /** Resolves a path of a Compose file, which may start with `~`. */
-export function resolvePath(folder: string, path: string): string {
-  return resolve(folder, path.replace(/^~(?=\/|$)/, getHomeDirectory()));
+export function resolvePath(directory: string, path: string): string {
+  return resolve(directory, path.replace(/^~(?=\/|$)/, getHomeDirectory()));
 }
 
 /** Returns a value that must be a mapping, or throws. */
@@ -118,10 +118,10 @@ function normalizeVariables(value: unknown): Readonly<Record<string, string | nu
   );
 }
 
-function normalizeBuild(value: unknown, folder: string): Mapping {
+function normalizeBuild(value: unknown, directory: string): Mapping {
   const { context, args, ...rest } = isMapping(value) ? value : ({ context: value } as Mapping);
   const resolveContext = (path: string): string =>
-    /^(?:\w+:\/\/|git@|github\.com\/)/.test(path) ? path : resolvePath(folder, path);
+    /^(?:\w+:\/\/|git@|github\.com\/)/.test(path) ? path : resolvePath(directory, path);
   return {
     ...rest,
     ...(context === undefined ? {} : { context: resolveContext(toText(context)) }),
@@ -151,7 +151,7 @@ function parsePorts(text: string): readonly PortModel[] {
   }));
 }
 
-function normalizeVolume(entry: unknown, folder: string): VolumeModel {
+function normalizeVolume(entry: unknown, directory: string): VolumeModel {
   const long = (isMapping(entry) ? entry : parseVolume(toText(entry))) as Partial<VolumeModel>;
   const { type = 'volume', source = '', target = '' } = long;
   if (target === '' || (type === 'bind' && source === '')) {
@@ -161,7 +161,7 @@ function normalizeVolume(entry: unknown, folder: string): VolumeModel {
     ...long,
     type,
     target: posix.resolve('/', target),
-    ...(type === 'bind' ? { source: resolvePath(folder, source) } : {}),
+    ...(type === 'bind' ? { source: resolvePath(directory, source) } : {}),
   };
 }
 

@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { loadComposeProject } from './project.ts';
 
-let folder = '';
+let directory = '';
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'dtest-compose-'));
+  directory = mkdtempSync(join(tmpdir(), 'dtest-compose-'));
 });
 afterEach(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const file = 'docker-compose.yml';
-const write = (text: string): void => writeFileSync(join(folder, file), text);
+const write = (text: string): void => writeFileSync(join(directory, file), text);
 
 const whole = `
 x-node: &node
@@ -39,7 +39,10 @@ volumes: { data: }
 describe('a Compose file', () => {
   it('defines the nodes and their companion services', () => {
     write(whole);
-    const { port, nodes, companions } = loadComposeProject({ file, nodes: ['kv2', 'kv1'] }, folder);
+    const { port, nodes, companions } = loadComposeProject(
+      { file, nodes: ['kv2', 'kv1'] },
+      directory,
+    );
     expect(port).toBe(8080);
     expect([...nodes].map(([id, { name }]) => [id, name])).toEqual([
       ['n1', 'kv2'],
@@ -50,7 +53,7 @@ describe('a Compose file', () => {
       command: ['node', 'server.js', '--fast'],
       environment: { NODE_ID: 'kv1', SIZE: '5' },
       mounts: [
-        { kind: 'bind', source: `${folder}/app.yml`, target: '/etc/app.yml', readOnly: true },
+        { kind: 'bind', source: `${directory}/app.yml`, target: '/etc/app.yml', readOnly: true },
         { kind: 'volume', name: 'data', target: '/data', readOnly: false },
       ],
     });
@@ -71,7 +74,7 @@ services:
 `);
     const { nodes, companions } = loadComposeProject(
       { file, nodes: ['store', 'gate', 'audit'] },
-      folder,
+      directory,
     );
     expect([...nodes.values()]).toMatchObject([
       { name: 'store-1', image: 'shop-store', port: 7001, aliases: ['store', 'shop-store-1'] },
@@ -96,8 +99,8 @@ services:
     deploy: { resources: { limits: { memory: 1g } } }
     volumes: ['/var/run/docker.sock:/engine:ro', '/run:/host-run:ro']
 `);
-    writeFileSync(join(folder, 'docker-compose.override.yml'), 'services: {}');
-    const { nodes, warnings } = loadComposeProject({ file, nodes: ['a'] }, folder);
+    writeFileSync(join(directory, 'docker-compose.override.yml'), 'services: {}');
+    const { nodes, warnings } = loadComposeProject({ file, nodes: ['a'] }, directory);
     expect(nodes.get('n1')).toMatchObject({
       capabilities: ['IPC_LOCK'],
       mounts: [{ source: '/run' }],
@@ -127,8 +130,8 @@ services:
     ['a node has a profile', ['app', 'replica'], '', ['arbiter', 'vault']],
   ])('starts only the enabled services when %s', (_, nodes, profiles, expected) => {
     write(withProfiles);
-    writeFileSync(join(folder, '.env'), `COMPOSE_PROFILES=${profiles}`);
-    const { companions } = loadComposeProject({ file, nodes }, folder);
+    writeFileSync(join(directory, '.env'), `COMPOSE_PROFILES=${profiles}`);
+    const { companions } = loadComposeProject({ file, nodes }, directory);
     expect(companions.map(({ name }) => name)).toEqual(expected);
   });
 
@@ -144,7 +147,7 @@ services:
   ])('parses the mount %s', (text, expected) => {
     write(`services: { a: { image: a, volumes: [${text}] } }`);
     expect(
-      loadComposeProject({ file, nodes: ['a'] }, folder).nodes.get('n1')?.mounts,
+      loadComposeProject({ file, nodes: ['a'] }, directory).nodes.get('n1')?.mounts,
     ).toMatchObject([expected]);
   });
 
@@ -176,6 +179,6 @@ services:
     ],
   ])('is rejected if it %s', (_, text, nodes, words) => {
     write(text);
-    expect(() => loadComposeProject({ file, nodes }, folder)).toThrow(words);
+    expect(() => loadComposeProject({ file, nodes }, directory)).toThrow(words);
   });
 });

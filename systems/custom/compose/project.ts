@@ -22,9 +22,9 @@ interface ComposeNode extends Companion {
   readonly configuredPort: number | undefined;
 }
 
-/** Reads the Compose files of a system definition, whose paths are relative to `folder`. */
-export function loadComposeProject(compose: ComposeNodes, folder: string): ComposeProject {
-  const paths = [compose.file].flat().map((file) => resolve(folder, file));
+/** Reads the Compose files of a system definition, whose paths are relative to `directory`. */
+export function loadComposeProject(compose: ComposeNodes, directory: string): ComposeProject {
+  const paths = [compose.file].flat().map((file) => resolve(directory, file));
   const { name: project, services, warnings } = readCompose(paths, compose.nodes);
   expectNoCycle(services);
   const { ports = {} } = compose;

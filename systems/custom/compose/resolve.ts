@@ -17,7 +17,7 @@ import { normalizeService, resolvePath, toMapping, toText } from './normalize.ts
 
 interface Scope {
   /** The base of relative paths. */
-  readonly folder: string;
+  readonly directory: string;
   readonly variables: Variables;
   readonly onUnset: (name: string) => void;
   /** The files and services that are being resolved, for detecting cycles. */
@@ -25,8 +25,8 @@ interface Scope {
 }
 
 /** Returns the variables of a project: those of its `.env` file, overridden by `outer`. */
-export function readProjectVariables(folder: string, outer: Variables): Variables {
-  const path = join(folder, '.env');
+export function readProjectVariables(directory: string, outer: Variables): Variables {
+  const path = join(directory, '.env');
   // A directory of that name is usually a Python environment.
   const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() === true;
   return isFile ? { ...readEnvFile(path, outer), ...outer } : outer;
@@ -41,17 +41,17 @@ export function resolveModel(
   variables: Variables,
   onUnset: (name: string) => void,
 ): ComposeModel {
-  const folder = dirname(paths[0] ?? '.');
+  const directory = dirname(paths[0] ?? '.');
   const provisional = { COMPOSE_PROJECT_NAME: '', ...variables };
   const names = paths.map((path) => readDocument(path, provisional, () => undefined).content.name);
   const name = toText(
-    [basename(folder), ...names, variables.COMPOSE_PROJECT_NAME].findLast(Boolean) ?? '',
+    [basename(directory), ...names, variables.COMPOSE_PROJECT_NAME].findLast(Boolean) ?? '',
   )
     .toLowerCase()
     .replaceAll(/[^a-z0-9_-]/g, '')
     .replace(/^[_-]+/, '');
   const merged = mergeFiles(paths, {
-    folder,
+    directory,
     variables: { ...variables, COMPOSE_PROJECT_NAME: name },
     onUnset,
     ancestors: [],
@@ -71,7 +71,7 @@ function mergeFiles(paths: readonly string[], outer: Scope): Mapping {
     const resolveFiles = (section: string): Mapping =>
       mapValues(readSection(document, section), (definition) =>
         isMapping(definition) && typeof definition.file === 'string'
-          ? { ...definition, file: resolvePath(scope.folder, definition.file) }
+          ? { ...definition, file: resolvePath(scope.directory, definition.file) }
           : definition,
       );
     merged = mergeMappings(omitPaths(merged, document.discarded), {
@@ -89,7 +89,7 @@ function mergeFiles(paths: readonly string[], outer: Scope): Mapping {
   const withContexts = mapValues(services, (service) =>
     service.build === undefined
       ? service
-      : { ...service, build: { context: outer.folder, ...service.build } },
+      : { ...service, build: { context: outer.directory, ...service.build } },
   );
   return { ...merged, services: withContexts };
 }
@@ -113,17 +113,17 @@ function enter(scope: Scope, step: string): Scope {
 function include(entry: unknown, scope: Scope): Mapping {
   const long: Mapping = isMapping(entry) ? entry : { path: entry };
   const resolveAll = (value: unknown): readonly string[] =>
-    [value ?? []].flat().map((path) => resolvePath(scope.folder, toText(path)));
+    [value ?? []].flat().map((path) => resolvePath(scope.directory, toText(path)));
   const paths = resolveAll(long.path);
   const [first] = paths;
   if (first === undefined) throw new Error('expected a `path` in `include`, got none');
-  const [folder = dirname(first)] = resolveAll(long.project_directory);
+  const [directory = dirname(first)] = resolveAll(long.project_directory);
   const envFiles = resolveAll(long.env_file);
   const defaults = envFiles.reduce<Variables>(
     (earlier, path) => ({ ...earlier, ...readEnvFile(path, { ...earlier, ...scope.variables }) }),
-    envFiles.length === 0 ? readProjectVariables(folder, scope.variables) : {},
+    envFiles.length === 0 ? readProjectVariables(directory, scope.variables) : {},
   );
-  return mergeFiles(paths, { ...scope, folder, variables: { ...defaults, ...scope.variables } });
+  return mergeFiles(paths, { ...scope, directory, variables: { ...defaults, ...scope.variables } });
 }
 
 function resolveService(document: ComposeDocument, name: string, outer: Scope): Mapping {
@@ -133,14 +133,14 @@ function resolveService(document: ComposeDocument, name: string, outer: Scope): 
   if (declared === undefined) {
     throw new Error(`expected the service "${name}" in ${document.locate([])}, found none`);
   }
-  const { extends: parent, ...own } = normalizeService(declared, scope.folder, locate);
+  const { extends: parent, ...own } = normalizeService(declared, scope.directory, locate);
   if (parent == null) return own;
   const base = withLocation(locate(['extends']), () => {
     const { service, file }: Mapping = isMapping(parent) ? parent : { service: parent };
     if (file === undefined) return resolveService(document, toText(service), scope);
-    const path = resolvePath(scope.folder, toText(file));
+    const path = resolvePath(scope.directory, toText(file));
     const other = readDocument(path, scope.variables, scope.onUnset);
-    return resolveService(other, toText(service), { ...scope, folder: dirname(path) });
+    return resolveService(other, toText(service), { ...scope, directory: dirname(path) });
   });
   const discarded = document.discarded
     .filter(([section, service]) => section === 'services' && service === name)

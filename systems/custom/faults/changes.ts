@@ -97,6 +97,6 @@ export class Changes {
 }
 
 async function countImpaired(network: Network): Promise<number | null> {
-  const counts = await network.flawed?.();
+  const counts = await network.countImpairments?.();
   return counts === undefined ? null : Object.values(counts).reduce((sum, each) => sum + each, 0);
 }

@@ -16,9 +16,9 @@ async function answerTo({ op, key, ...asked }: Request): Promise<object> {
   const body =
     op === 'read' ? {} : { body: JSON.stringify(op === 'cas' ? { from, to } : { value }) };
   const answer = await fetch(path, { method, ...body });
-  const said = (await answer.json()) as { readonly value?: unknown };
-  if (answer.ok) return { ok: said.value ?? null };
-  return answer.status === 409 ? { notDone: said } : { unknown: said };
+  const output = (await answer.json()) as { readonly value?: unknown };
+  if (answer.ok) return { ok: output.value ?? null };
+  return answer.status === 409 ? { notDone: output } : { unknown: output };
 }
 
 for await (const line of createInterface({ input: process.stdin })) {

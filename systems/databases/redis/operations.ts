@@ -19,20 +19,20 @@ export function redisOperation(op: Op): RespOperation | undefined {
   if (op.op === 'transfer' && isTransfer(value)) {
     const from = encodeKey(value.from);
     const to = encodeKey(value.to);
-    const words = ['EVAL', transfer, '2', from, to, String(value.amount)];
-    return script(op, words, 'the balance is too low');
+    const args = ['EVAL', transfer, '2', from, to, String(value.amount)];
+    return script(op, args, 'the balance is too low');
   }
   const operation = respOperation(op) ?? transactionOperation(op);
-  const [command, key = '', from = '', to = ''] = operation?.words ?? [];
+  const [command, key = '', from = '', to = ''] = operation?.args ?? [];
   if (operation === undefined || command !== 'CAS') return operation;
-  const words = ['EVAL', compareAndSet, '1', key, from, to];
-  return script(op, words, 'the value is not the expected one');
+  const args = ['EVAL', compareAndSet, '1', key, from, to];
+  return script(op, args, 'the value is not the expected one');
 }
 
 /** `refusal` is the error to report if the script returns 0. */
-function script({ value }: Op, words: readonly string[], refusal: string): RespOperation {
+function script({ value }: Op, args: readonly string[], refusal: string): RespOperation {
   return {
-    words,
+    args,
     isRead: false,
     interpret(reply) {
       if (reply.kind !== 'integer') return undefined;

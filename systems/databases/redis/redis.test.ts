@@ -4,8 +4,8 @@ import { parseInfo } from './inspect.ts';
 
 describe('an operation on Redis', () => {
   it('uses the same command as the bundled stores if Redis has it', () => {
-    expect(redisOperation({ op: 'write', key: 'k', value: 1 })?.words).toEqual(['SET', 'k', '1']);
-    expect(redisOperation({ op: 'cas', key: 'k', value: [null, 1] })?.words).toEqual([
+    expect(redisOperation({ op: 'write', key: 'k', value: 1 })?.args).toEqual(['SET', 'k', '1']);
+    expect(redisOperation({ op: 'cas', key: 'k', value: [null, 1] })?.args).toEqual([
       'SETNX',
       'k',
       '1',
@@ -16,7 +16,7 @@ describe('an operation on Redis', () => {
   it('transfers money with a script, and only if the balance is sufficient', () => {
     const value = { from: 'a', to: 'b', amount: 5 };
     const moved = redisOperation({ op: 'transfer', value });
-    expect(moved?.words.slice(2)).toEqual(['2', 'a', 'b', '5']);
+    expect(moved?.args.slice(2)).toEqual(['2', 'a', 'b', '5']);
     expect(moved?.interpret({ kind: 'integer', value: 1 })).toEqual({ phase: 'ok', value });
     expect(moved?.interpret({ kind: 'integer', value: 0 })?.phase).toBe('fail');
     expect(redisOperation({ op: 'transfer', value: { from: 'a' } })).toBeUndefined();
@@ -24,7 +24,7 @@ describe('an operation on Redis', () => {
 
   it('implements compare-and-set with a script', () => {
     const cas = redisOperation({ op: 'cas', key: 'k', value: [1, 2] });
-    expect(cas?.words).toEqual(['EVAL', expect.stringContaining('GET'), '1', 'k', '1', '2']);
+    expect(cas?.args).toEqual(['EVAL', expect.stringContaining('GET'), '1', 'k', '1', '2']);
     expect(cas?.interpret({ kind: 'integer', value: 1 })).toEqual({ phase: 'ok', value: [1, 2] });
     expect(cas?.interpret({ kind: 'integer', value: 0 })).toMatchObject({
       phase: 'fail',

@@ -1,6 +1,6 @@
 import { type Bug, splitArguments } from '../../../core/bug.ts';
 
-const hunt = splitArguments('lock --nemesis none --time 8s');
+const reproArgs = splitArguments('lock --nemesis none --time 8s');
 
 export const zookeeperBugs: readonly Bug[] = [
   {
@@ -8,7 +8,7 @@ export const zookeeperBugs: readonly Bug[] = [
     summary: 'Waiters are ordered by node name instead of by sequence number.',
     source: 'ZooKeeper Recipes and Solutions, Locks',
     anomaly: 'two clients hold a lock at once',
-    hunt,
+    reproArgs,
   },
   {
     name: 'zookeeper-lock-no-second-look',
@@ -16,7 +16,7 @@ export const zookeeperBugs: readonly Bug[] = [
       'A waiter takes the lock when its predecessor leaves the queue, without checking that it is now first.',
     source: 'ZooKeeper Recipes and Solutions, Locks',
     anomaly: 'two clients hold a lock at once',
-    hunt,
+    reproArgs,
   },
   {
     name: 'zookeeper-lock-old-ephemeral',
@@ -24,6 +24,6 @@ export const zookeeperBugs: readonly Bug[] = [
       'A client with a new session reuses the ephemeral node of its previous session, which is about to expire.',
     source: 'CURATOR-604',
     anomaly: 'two clients hold a lock at once',
-    hunt,
+    reproArgs,
   },
 ];

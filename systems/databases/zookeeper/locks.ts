@@ -14,12 +14,12 @@ import type { Session } from './session.ts';
 export const locks: Pick<Operations<ZooKeeper>, 'acquire' | 'release' | 'guardedWrite'> = {
   async acquire({ key, leaseMs }, { connection, settings }) {
     const session = await connection.lease(leaseMs);
-    const folder = `/lock-${key}`;
+    const directory = `/lock-${key}`;
     try {
-      const path = connection.staleQueueNodes.get(key) ?? (await joinQueue(session, folder));
+      const path = connection.staleQueueNodes.get(key) ?? (await joinQueue(session, directory));
       connection.staleQueueNodes.delete(key);
       if (
-        await waitUntilFirst(session, path, { folder, withinMs: leaseMs / 2, bug: settings.bug })
+        await waitUntilFirst(session, path, { directory, withinMs: leaseMs / 2, bug: settings.bug })
       ) {
         const token = sequenceNumber(path) + 1;
         connection.held.set(key, { token, path, session });
@@ -62,31 +62,31 @@ export const locks: Pick<Operations<ZooKeeper>, 'acquire' | 'release' | 'guarded
   },
 };
 
-async function joinQueue(session: Session, folder: string): Promise<string> {
-  const path = `${folder}/${randomUUID()}-`;
+async function joinQueue(session: Session, directory: string): Promise<string> {
+  const path = `${directory}/${randomUUID()}-`;
   const made: string[] = [];
   const make = async (): Promise<void> =>
     void made.push(await session.create(path, '', 'numbered'));
   if (!(await succeedsUnless('noNode', make()))) {
-    await succeedsUnless('nodeExists', session.create(folder, ''));
+    await succeedsUnless('nodeExists', session.create(directory, ''));
     await make();
   }
   return made[0] ?? '';
 }
 
 interface Queue {
-  readonly folder: string;
+  readonly directory: string;
   readonly withinMs: number;
   readonly bug: string | undefined;
 }
 
 /** Waits until this znode is first in the queue. Returns false on timeout. */
 async function waitUntilFirst(session: Session, path: string, queue: Queue): Promise<boolean> {
-  const { folder, withinMs, bug } = queue;
+  const { directory, withinMs, bug } = queue;
   const deadlineMs = performance.now() + withinMs;
   const orderOf = bug === 'zookeeper-lock-name-order' ? (name: string) => name : sequenceNumber;
   for (;;) {
-    const names = (await session.childrenOf(folder)).map((name) => `${folder}/${name}`);
+    const names = (await session.childrenOf(directory)).map((name) => `${directory}/${name}`);
     const own = orderOf(path);
     const before = names.filter((name) => orderOf(name) < own);
     const last = before.reduce((one, other) => (orderOf(one) > orderOf(other) ? one : other), '');

@@ -127,7 +127,7 @@ describe.skipIf(detectNamespaces().tools === undefined)('nodes in network namesp
     if (!isImpairable(network)) throw new Error('expected impairments');
     await network.impair([{ from: 'n1', to: 'n2', loss: 1, duplication: 0, slowMs: 0 }]);
     await send(n1, n2, 'lost');
-    await eventually('a lost packet', async () => (await network.flawed?.())?.lost === 1);
+    await eventually('a lost packet', async () => (await network.countImpairments?.())?.lost === 1);
     await network.impair([{ from: 'n1', to: 'n2', loss: 0, duplication: 1, slowMs: 0 }]);
     await send(n1, n2, 'twice');
     await waitForDatagram(n2, 'twice,twice');

@@ -18,7 +18,7 @@ import {
   buildNodeScript,
   chooseSubnet,
 } from './layout.ts';
-import { findNamespaceObstacle } from './obstacles.ts';
+import { findNamespaceProblem } from './problems.ts';
 import { type PortSync, type SyncedNode, startPortSync } from './port-sync.ts';
 import { startRelays } from './relays.ts';
 import { type NamespaceTools, createUnshareCommand, createUserCommand } from './support.ts';
@@ -30,7 +30,7 @@ export async function startNamespaces(
   tools: NamespaceTools,
   addressing: Addressing,
 ): Promise<ClusterNetwork> {
-  const { options, mark, folder, runFile, reserved } = context;
+  const { options, mark, directory, runFile, reserved } = context;
   options.onProgress?.('creating a network namespace for every node');
   await using undo = new AsyncDisposableStack();
   const subnet = chooseSubnet(options.nodes);
@@ -44,7 +44,7 @@ export async function startNamespaces(
   const hub = await hold(createUnshareCommand(tools), 'the network namespace of the hub');
   const enterHub = createEnterCommand(tools, hub);
   const relays = undo.use(
-    await startRelays({ mark, keep: options.keep, folder, enterHub, runFile }),
+    await startRelays({ mark, keep: options.keep, directory, enterHub, runFile }),
   );
   const host = await hold([], 'the network namespace of the host');
   const nodes = await settleAll(
@@ -92,7 +92,7 @@ export async function startNamespaces(
       ]),
     ),
     ...(canFallBackToProxies(options.system, addressing) && {
-      findObstacle: (started) => inspectStart(nodes, started, sync),
+      findProblem: (started) => inspectStart(nodes, started, sync),
     }),
     async abandon() {
       await sync.refresh();
@@ -169,7 +169,7 @@ async function inspectStart(
     listeners: sync.getListeners(node.id),
     log: (await started.find(({ id }) => id === node.id)?.logs()) ?? '',
   }));
-  return findNamespaceObstacle(await Promise.all(described), sync.getListeners());
+  return findNamespaceProblem(await Promise.all(described), sync.getListeners());
 }
 
 /** Makes link changes fail after forwarding has failed, so that the run ends with the real cause. */

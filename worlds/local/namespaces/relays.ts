@@ -26,7 +26,7 @@ export interface Relays extends AsyncDisposable {
 
 export interface RelayOptions extends Pick<HelperOptions, 'mark' | 'keep'> {
   /** An existing directory for their logs. */
-  readonly folder: string;
+  readonly directory: string;
   /** The command prefix that enters the hub. */
   readonly enterHub: readonly string[];
   readonly runFile: RunFile;
@@ -34,11 +34,11 @@ export interface RelayOptions extends Pick<HelperOptions, 'mark' | 'keep'> {
 
 /** Starts both relays. The caller must not call their methods concurrently. */
 export async function startRelays(options: RelayOptions): Promise<Relays> {
-  const { mark, keep, folder, enterHub, runFile } = options;
+  const { mark, keep, directory, enterHub, runFile } = options;
   await using undo = new AsyncDisposableStack();
   const start = async (name: string, prefix: readonly string[]) => {
     const entry = entryUrl('worlds/local/namespaces/relay-main.ts');
-    const logPath = join(folder, `${name}.log`);
+    const logPath = join(directory, `${name}.log`);
     const helper = undo.use(
       await startHelperProcess<RelayRequest>({
         name: 'relays',

@@ -5,7 +5,7 @@ import { isLinux } from '../../../core/platform.ts';
 import { detectNamespaces } from './support.ts';
 
 const module = JSON.stringify(join(import.meta.dirname, 'support.ts'));
-const printReason = ['-p', `require(${module}).detectNamespaces().obstacle.reason`];
+const printReason = ['-p', `require(${module}).detectNamespaces().problem.reason`];
 
 it.skipIf(detectNamespaces().tools === undefined)(
   'a user who may not create namespaces gets the reason',

@@ -23,20 +23,20 @@ export interface NamespaceTools {
 }
 
 /** Why nodes cannot have network namespaces. */
-export interface NamespaceObstacle {
+export interface NamespaceProblem {
   /** A clause. */
   readonly reason: string;
-  /** How to remove the obstacle, as an imperative clause. Absent if dtest knows no way. */
+  /** How to remove the problem, as an imperative clause. Absent if dtest knows no way. */
   readonly remedy?: string;
   /** A command line for the remedy that is too long for a message. `dtest doctor` prints it. */
   readonly command?: string;
 }
 
 export type NamespaceSupport =
-  | { readonly tools: NamespaceTools; readonly obstacle?: undefined }
-  | { readonly tools?: undefined; readonly obstacle: NamespaceObstacle };
+  | { readonly tools: NamespaceTools; readonly problem?: undefined }
+  | { readonly tools?: undefined; readonly problem: NamespaceProblem };
 
-const notLinux: NamespaceObstacle = {
+const notLinux: NamespaceProblem = {
   reason: 'network namespaces need Linux',
   remedy: 'run dtest in a Linux container (`dtest doctor` prints the command)',
   command: [
@@ -76,9 +76,9 @@ let cached: NamespaceSupport | undefined;
  * because planning depends on it, and runs once per process.
  */
 export function detectNamespaces(): NamespaceSupport {
-  if (!isLinux()) return { obstacle: notLinux };
+  if (!isLinux()) return { problem: notLinux };
   const emulatedError = getEmulatedNamespaceError();
-  if (emulatedError !== undefined) return { obstacle: describeDenial(emulatedError) };
+  if (emulatedError !== undefined) return { problem: describeDenial(emulatedError) };
   cached ??= probeNamespaces();
   return cached;
 }
@@ -112,7 +112,7 @@ function probeNamespaces(): NamespaceSupport {
   if (missing.length > 0) {
     const reason = `network namespaces need ${missing.join(', ')}`;
     const remedy = 'install the packages util-linux, iproute2, iptables, bash and perl';
-    return { obstacle: { reason, remedy } };
+    return { problem: { reason, remedy } };
   }
   const tools = {
     unshare: paths.get('unshare') ?? '',
@@ -133,10 +133,10 @@ function probeNamespaces(): NamespaceSupport {
   );
   if (result.status === 0) return { tools: { ...tools, iptables: result.stdout.trim() } };
   const detail = result.error?.message ?? result.stderr.trim().split('\n')[0] ?? '';
-  return { obstacle: describeDenial(detail) };
+  return { problem: describeDenial(detail) };
 }
 
-function describeDenial(detail: string): NamespaceObstacle {
+function describeDenial(detail: string): NamespaceProblem {
   const allow = `\`sudo sysctl -w ${appArmorSysctl}=0\``;
   return {
     reason: `this user cannot set up network namespaces (${detail})`,

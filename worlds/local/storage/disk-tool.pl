@@ -23,8 +23,8 @@ sub store {
 }
 
 sub entries {
-  opendir my $folder, $_[0] or die "$_[0]: $!\n";
-  map { "$_[0]/$_" } sort grep { !/\A\.\.?\z/ } readdir $folder;
+  opendir my $directory, $_[0] or die "$_[0]: $!\n";
+  map { "$_[0]/$_" } sort grep { !/\A\.\.?\z/ } readdir $directory;
 }
 
 # Links are left out: they may lead anywhere.

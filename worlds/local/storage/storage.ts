@@ -21,7 +21,7 @@ export function createStorage(node: Node, options: StorageOptions): Storage {
   const { tool, noVolume, host } = options;
   let damaged: string | undefined;
   return {
-    obstacle:
+    unsupportedReason:
       noVolume === null || host !== undefined
         ? null
         : `each node needs a dedicated volume, but ${noVolume}; \`dtest doctor\` shows which worlds support volumes`,
@@ -33,7 +33,7 @@ export function createStorage(node: Node, options: StorageOptions): Storage {
       const [lostSectors = 0, torn = 0] = output.split(' ').map(Number);
       return { lostSectors, tornFiles: torn + tornByHost };
     },
-    trouble: host?.setDiskFault ?? createVolumeFaultSetter(node, options),
+    setDiskFault: host?.setDiskFault ?? createVolumeFaultSetter(node, options),
     async damage({ kind, amount, seed, file }) {
       damaged = undefined;
       const output = await tool(
@@ -65,7 +65,7 @@ export function createStorage(node: Node, options: StorageOptions): Storage {
 function createVolumeFaultSetter(
   node: Node,
   { tool, throttle }: StorageOptions,
-): Storage['trouble'] {
+): Storage['setDiskFault'] {
   let current = healthyDisk;
   const end = async ({ slowMs, full, readOnly, failingSyncs }: DiskFault): Promise<void> => {
     if (slowMs > 0) await throttle(await tool('device'), null);
@@ -75,13 +75,14 @@ function createVolumeFaultSetter(
     await node.kill();
     await tool('remount');
   };
-  return async (trouble) => {
+  return async (diskFault) => {
     await end(current);
-    current = trouble;
-    if (trouble.slowMs > 0) await throttle(await tool('device'), Math.ceil(1000 / trouble.slowMs));
-    if (trouble.full) await tool('fill');
-    if (trouble.readOnly === true) await tool('read-only');
-    if (trouble.failingSyncs > 0) await tool('fail');
+    current = diskFault;
+    if (diskFault.slowMs > 0)
+      await throttle(await tool('device'), Math.ceil(1000 / diskFault.slowMs));
+    if (diskFault.full) await tool('fill');
+    if (diskFault.readOnly === true) await tool('read-only');
+    if (diskFault.failingSyncs > 0) await tool('fail');
     return {};
   };
 }

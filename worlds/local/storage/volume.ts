@@ -13,14 +13,14 @@ const toolTimeoutMs = 120_000;
  * Opens a node's data for disk faults, on a dedicated file system if that is wanted and possible.
  */
 export async function openData(
-  folder: string,
+  directory: string,
   mark: string,
   unwanted: string | null,
 ): Promise<DataAccess> {
   const tool: DiskTool = async (...args) => {
     // The tool carries the run's mark and leads a group, so that `clean` can kill it before it
     // mounts anything.
-    const result = await execa('perl', [diskToolPath, folder, ...args.map(String)], {
+    const result = await execa('perl', [diskToolPath, directory, ...args.map(String)], {
       env: markedEnvironment(mark),
       detached: true,
       reject: false,
@@ -31,17 +31,20 @@ export async function openData(
     return result.stdout;
   };
   const canMount = isLinux() && isRootUser();
-  const obstacle = unwanted ?? (canMount ? null : 'only root on Linux can mount one');
-  return { tool, noVolume: obstacle ?? (await tool('create').then(() => null, messageOf)) };
+  const unsupportedReason = unwanted ?? (canMount ? null : 'only root on Linux can mount one');
+  return {
+    tool,
+    noVolume: unsupportedReason ?? (await tool('create').then(() => null, messageOf)),
+  };
 }
 
 /**
  * Unmounts the volume in a node's directory, and returns whether there was one. It is synchronous,
  * so that it can run at exit.
  */
-export function unmountVolume(folder: string): boolean {
-  if (!isLinux() || !existsSync(folder)) return false;
-  const path = dataDirOf(realpathSync(folder));
+export function unmountVolume(directory: string): boolean {
+  if (!isLinux() || !existsSync(directory)) return false;
+  const path = dataDirOf(realpathSync(directory));
   if (!isVolume(path)) return false;
   const { stderr } = spawnSync('umount', ['--lazy', path], { encoding: 'utf8' });
   if (isVolume(path)) throw new Error(`expected ${path} to be unmounted, got: ${stderr}`);

@@ -17,7 +17,7 @@ export async function startProxiedCluster(
   options: Partial<WorldOptions> = {},
 ): Promise<ProxiedCluster> {
   const definition = defineSystem({ name: 'proxied', roles });
-  const system = createCustomSystem(definition, { folder: import.meta.dirname }, null);
+  const system = createCustomSystem(definition, { directory: import.meta.dirname }, null);
   await using undo = new AsyncDisposableStack();
   const root = await mkdtemp(join(tmpdir(), 'dtest-statements-'));
   undo.defer(() => rm(root, { recursive: true, force: true }));

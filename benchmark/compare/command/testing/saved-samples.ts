@@ -48,8 +48,8 @@ export function saveRun(
     .sort((one, other) => one.timeNs - other.timeNs)
     .map((event, index) => ({ ...event, index }));
   const stats = computeRunStats(historyOf(history), 12_000 * 1e6);
-  const folder = join(store, name);
-  mkdirSync(folder, { recursive: true });
+  const directory = join(store, name);
+  mkdirSync(directory, { recursive: true });
   const plan = {
     workload: 'register',
     system,
@@ -61,9 +61,9 @@ export function saveRun(
   };
   const test = { schema: 1, name: 'register-raft', startedAt: '2026-01-31T12:00:00.000Z' };
   const lines = history.map((event) => `${JSON.stringify(event)}\n`).join('');
-  writeFileSync(join(folder, 'history.jsonl'), lines);
+  writeFileSync(join(directory, 'history.jsonl'), lines);
   writeFileSync(
-    join(folder, 'test.json'),
+    join(directory, 'test.json'),
     JSON.stringify({ ...test, command: 'dtest run', plan, facts: {} }),
   );
   const results = {
@@ -75,7 +75,7 @@ export function saveRun(
     thresholds: [],
   };
   writeFileSync(
-    join(folder, 'results.json'),
+    join(directory, 'results.json'),
     JSON.stringify({ schema: 1, ...results, exitCode: 0 }),
   );
   return name;

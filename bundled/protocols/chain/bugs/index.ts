@@ -22,7 +22,7 @@ export const chainBugs: readonly ViewBug[] = [
     summary: 'The head replies before the write has reached the tail.',
     source: 'van Renesse and Schneider 2004 (why the tail replies)',
     anomaly: 'an acknowledged write is lost',
-    hunt: splitArguments(brokenChains),
+    reproArgs: splitArguments(brokenChains),
     plant: mutateViews({
       before(state, input) {
         const { disk, decidedIndex } = state;
@@ -37,7 +37,7 @@ export const chainBugs: readonly ViewBug[] = [
       'When a node is removed, its predecessor does not resend the entries that were in flight.',
     source: 'van Renesse and Schneider 2004 (failure of other servers)',
     anomaly: 'nodes differ, and an acknowledged write is lost',
-    hunt: splitArguments(brokenChains),
+    reproArgs: splitArguments(brokenChains),
     plant: mutateViews({
       before(state, input) {
         if (input.kind !== 'message' || input.message.kind !== 'feed') return input;
@@ -58,7 +58,7 @@ export const chainBugs: readonly ViewBug[] = [
     summary: 'The tail serves reads without confirming that it is still the tail.',
     source: 'van Renesse and Schneider 2004 (servers are fail-stop there)',
     anomaly: 'stale read',
-    hunt: splitArguments(isolatedNodes),
+    reproArgs: splitArguments(isolatedNodes),
     plant: mutateViews({
       before(state, input) {
         const { reading, view } = state;
@@ -72,7 +72,7 @@ export const chainBugs: readonly ViewBug[] = [
     summary: 'A node serves reads from its applied state even if a newer write is in flight.',
     source: 'Terrace and Freedman 2009 (why dirty objects need the tail)',
     anomaly: 'stale read',
-    hunt: splitArguments(`${isolatedNodes} --set queries=any`),
+    reproArgs: splitArguments(`${isolatedNodes} --set queries=any`),
     plant: mutateViews({
       // No command writes this key, so it is always clean.
       before: (_, input) => (input.kind === 'read' ? { ...input, key: '\u{10ffff}' } : input),
@@ -84,7 +84,7 @@ export const chainBugs: readonly ViewBug[] = [
       'A node serves reads of clean objects although it may have been removed from the chain.',
     source: 'Terrace and Freedman 2009 (membership is left to another service)',
     anomaly: 'stale read',
-    hunt: splitArguments(`${isolatedNodes} --set queries=any`),
+    reproArgs: splitArguments(`${isolatedNodes} --set queries=any`),
     plant: mutateViews({
       before(state, input) {
         state.reading.leaseUntilMs = Infinity;

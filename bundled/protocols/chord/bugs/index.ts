@@ -25,7 +25,7 @@ export const chordBugs: readonly PlantedBug[] = [
     summary: 'A node has no successor list, and is isolated when its successor fails.',
     source: 'bushidocodes/chord-grpc#156',
     anomaly: 'the ring splits permanently',
-    hunt: dyingNeighbours,
+    reproArgs: dyingNeighbours,
     plant: (base) => ({
       ...base,
       init(options) {
@@ -42,7 +42,7 @@ export const chordBugs: readonly PlantedBug[] = [
     anomaly: 'lookups end at dead nodes',
     whyHidden:
       'Lookups that end at the dead node are only slower, and the node drops it again. Every response can still be correct.',
-    hunt: dyingNodes,
+    reproArgs: dyingNodes,
     plant: (base) => ({
       ...base,
       step(state, input, nowMs) {
@@ -56,7 +56,7 @@ export const chordBugs: readonly PlantedBug[] = [
     summary: 'Keys are not transferred when nodes join or leave.',
     source: 'bushidocodes/chord-grpc#81',
     anomaly: 'an acknowledged key is not found',
-    hunt: dyingNodes,
+    reproArgs: dyingNodes,
     protocol: () => withoutHandover(createDht(chord)),
   },
 ];

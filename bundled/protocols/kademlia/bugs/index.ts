@@ -18,7 +18,7 @@ export const kademliaBugs: readonly PlantedBug[] = [
       'FIND_NODE returns the nodes closest to the responder instead of those closest to the key.',
     source: 'ChainSafe/discv5#87',
     anomaly: 'put and get reach different nodes',
-    hunt: splitArguments('dht -n 200 --rate 50 --time 2s --nemesis none'),
+    reproArgs: splitArguments('dht -n 200 --rate 50 --time 2s --nemesis none'),
     protocol: () => createDht(returningOwnNeighbours(kademlia)),
   },
   {
@@ -26,7 +26,7 @@ export const kademliaBugs: readonly PlantedBug[] = [
     summary: 'A lookup stops when a response has no closer node, without querying the k closest.',
     source: 'openethereum/parity-ethereum#8757; Maymounkov and Mazières 2002, §2.3',
     anomaly: 'put and get reach different nodes',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'dht -n 60 --rate 100 --time 3s --set k=3 --nemesis kill:one --nemesis-interval 500ms',
     ),
     protocol: () => createDht(stoppingEarly(kademlia)),
@@ -36,7 +36,7 @@ export const kademliaBugs: readonly PlantedBug[] = [
     summary: 'A node prefers its cached copy to newer versions.',
     source: 'kadtools/kad-webrtc#10',
     anomaly: 'permanent stale read',
-    hunt: splitArguments('dht -n 5 --rate 50 --time 3s --nemesis none'),
+    reproArgs: splitArguments('dht -n 5 --rate 50 --time 3s --nemesis none'),
     protocol: () => preferringOwnCopy(createDht(kademlia)),
   },
   {
@@ -44,7 +44,7 @@ export const kademliaBugs: readonly PlantedBug[] = [
     summary: 'Keys are not transferred when nodes join or leave.',
     source: 'Maymounkov and Mazières 2002, §2.5, which has them stored again',
     anomaly: 'an acknowledged key is not found',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'dht -n 10 --rate 50 --time 10s --nemesis kill:minority --nemesis-interval 1500ms',
     ),
     protocol: () => withoutHandover(createDht(kademlia)),

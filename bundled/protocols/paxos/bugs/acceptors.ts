@@ -26,8 +26,8 @@ export const acceptorBugs: readonly PaxosBug[] = [
     summary: 'A promise is sent before it is durable.',
     source: 'palantir/atlasdb#1508',
     anomaly: 'two values are chosen for a slot',
-    hunt: slowDisks,
-    huntFromOutside: returningLeaders,
+    reproArgs: slowDisks,
+    blackBoxReproArgs: returningLeaders,
     plant: mutatePaxos((base, ...turn) => sendBeforeSync(base.step(...turn), 'promise')),
   },
   {
@@ -36,7 +36,7 @@ export const acceptorBugs: readonly PaxosBug[] = [
     source: 'Paxos Made Simple §2.5',
     anomaly: 'an acknowledged write is lost',
     whyHidden: 'It is externally visible, but rarely: first at seed 53.',
-    hunt: slowDisks,
+    reproArgs: slowDisks,
     plant: mutatePaxos((base, ...turn) => sendBeforeSync(base.step(...turn), 'accepted')),
   },
   {
@@ -44,8 +44,8 @@ export const acceptorBugs: readonly PaxosBug[] = [
     summary: 'Promises are not read back after a restart, so old ballots are used again.',
     source: 'Tencent/phxpaxos#145',
     anomaly: 'one ballot has two values',
-    hunt: slowDisks,
-    huntFromOutside: returningLeaders,
+    reproArgs: slowDisks,
+    blackBoxReproArgs: returningLeaders,
     plant: (base) => ({
       ...base,
       init(options) {
@@ -60,7 +60,7 @@ export const acceptorBugs: readonly PaxosBug[] = [
     summary: 'A restarted acceptor has lost its promises and accepted values, but still votes.',
     source: 'palantir/atlasdb#1504, palantir/atlasdb#1508; Paxos Made Live §5.1',
     anomaly: 'two values are chosen for a slot',
-    hunt: suspectedLeaders,
+    reproArgs: suspectedLeaders,
     plant: (base) => ({
       ...base,
       init: (options) => base.init({ ...options, durable: { ...options.durable, records: [] } }),
@@ -71,8 +71,8 @@ export const acceptorBugs: readonly PaxosBug[] = [
     summary: 'Acceptors accept any ballot.',
     source: 'Paxos Made Simple §2.2, P1a',
     anomaly: 'two values are chosen for a slot',
-    hunt: suspectedLeaders,
-    huntFromOutside: competingWriters,
+    reproArgs: suspectedLeaders,
+    blackBoxReproArgs: competingWriters,
     plant: mutatePaxos((base, state, input, nowMs) => {
       const { promised } = state;
       const ballot = receivedMessage(input, 'accept')?.ballot ?? promised;
@@ -87,8 +87,8 @@ export const acceptorBugs: readonly PaxosBug[] = [
     summary: 'Accepting ballot b does not raise the promise to b.',
     source: 'apache/cassandra#1327; brooker.co.za, 2021-11-16',
     anomaly: 'two values are chosen for a slot',
-    hunt: suspectedLeaders,
-    huntFromOutside: bareMajorities,
+    reproArgs: suspectedLeaders,
+    blackBoxReproArgs: bareMajorities,
     plant: mutatePaxos((base, state, input, nowMs) => {
       const { promised } = state;
       const effects = base.step(state, input, nowMs);
@@ -103,7 +103,7 @@ export const acceptorBugs: readonly PaxosBug[] = [
       'An acceptor grants a probe while it is still sending a multi-page promise to another candidate.',
     source: 'Paxos Made Simple §2.4; found by a campaign of dtest, seed 308506',
     anomaly: 'candidates preempt each other forever',
-    hunt: longTails,
+    reproArgs: longTails,
     plant: mutatePaxos((base, state, input, nowMs) => {
       state.told = { from: 0, atMs: -Infinity };
       return base.step(state, input, nowMs);
@@ -115,7 +115,7 @@ export const acceptorBugs: readonly PaxosBug[] = [
       'One variable holds the promised and the accepted ballot: a promise overwrites what was there.',
     source: 'arXiv 1906.10917 (EPaxos erratum)',
     anomaly: 'the wrong value wins phase 1',
-    hunt: leaderChurn,
+    reproArgs: leaderChurn,
     plant: mutatePaxos((base, state, input, nowMs) =>
       base.step(state, input, nowMs).map((effect) =>
         mutateSent(effect, 'promise', ({ reports }) => ({
@@ -132,7 +132,7 @@ export const acceptorBugs: readonly PaxosBug[] = [
     summary: 'Below its snapshot an acceptor answers prepare with "nothing accepted".',
     source: 'Made Moderately Complex §4',
     anomaly: 'a decided slot is decided again',
-    hunt: compactedLogs,
+    reproArgs: compactedLogs,
     plant: mutatePaxos((base, state, input, nowMs) => {
       const asked = receivedMessage(input, 'prepare')?.from ?? Infinity;
       const from = state.log.base + 1;

@@ -18,7 +18,7 @@ export const learnerBugs: readonly PaxosBug[] = [
     summary: 'A replica executes slot s+1 while s is undecided for it.',
     source: 'Paxos Made Simple §3',
     anomaly: 'replicas diverge',
-    hunt: suspectedLeaders,
+    reproArgs: suspectedLeaders,
     plant: mutatePaxos((base, state, input, nowMs) => {
       const message = receivedMessage(input, 'heartbeat');
       if (message !== undefined) fillGaps(state, message);
@@ -30,7 +30,7 @@ export const learnerBugs: readonly PaxosBug[] = [
     summary: 'What was accepted in any ballot counts as chosen as soon as its slot is.',
     source: 'Paxos Made Simple §2.3',
     anomaly: 'replicas diverge',
-    hunt: suspectedLeaders,
+    reproArgs: suspectedLeaders,
     plant: mutatePaxos((base, state, input, nowMs) => {
       const message = receivedMessage(input, 'heartbeat');
       if (message !== undefined) trustOldBallots(state, message);
@@ -42,7 +42,7 @@ export const learnerBugs: readonly PaxosBug[] = [
     summary: 'The leader answers reads without a lease or a quorum.',
     source: 'Paxos Made Live §5.2',
     anomaly: 'stale read',
-    hunt: isolatedLeaders,
+    reproArgs: isolatedLeaders,
     plant: mutatePaxos((base, state, input, nowMs) =>
       input.kind === 'read' && state.role.kind === 'leading'
         ? [{ kind: 'readable', id: input.id, index: state.chosen }]
@@ -54,7 +54,7 @@ export const learnerBugs: readonly PaxosBug[] = [
     summary: 'A new leader answers reads before what phase 1 recovered is chosen.',
     source: "Ongaro's dissertation §6.4",
     anomaly: 'stale read',
-    hunt: lostLeaders,
+    reproArgs: lostLeaders,
     plant: mutatePaxos((base, state, input, nowMs) => {
       if (state.role.kind === 'leading') Object.assign(state.role, { barrier: 0 });
       return base.step(state, input, nowMs);
@@ -65,7 +65,7 @@ export const learnerBugs: readonly PaxosBug[] = [
     summary: "Acceptors promise a new leader before the old one's lease has run out.",
     source: 'Paxos Made Live §5.2; sofastack/sofa-jraft#25',
     anomaly: 'stale read',
-    hunt: bridgedPartitions,
+    reproArgs: bridgedPartitions,
     plant: mutatePaxos((base, state, input, nowMs) => {
       state.grantedUntilMs = -Infinity;
       if (receivedMessage(input, 'probe') !== undefined) state.heardMs = -Infinity;
@@ -77,7 +77,7 @@ export const learnerBugs: readonly PaxosBug[] = [
     summary: 'The lease starts when responses arrive instead of when the heartbeat is sent.',
     source: "Ongaro's dissertation §6.4.1",
     anomaly: 'stale read',
-    hunt: laggingLeaders,
+    reproArgs: laggingLeaders,
     plant: mutatePaxos((base, state, input, nowMs) => {
       const { role } = state;
       const before = role.kind === 'leading' ? role.confirmed : 0;

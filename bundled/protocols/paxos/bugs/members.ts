@@ -33,7 +33,7 @@ export const memberBugs: readonly PaxosBug[] = [
     source: 'Reconfiguring a State Machine (Lamport, Malkhi, Zhou 2010) §3.1',
     anomaly: 'two disjoint quorums decide the same slot',
     whyHidden: 'It is externally visible, but rarely: first at seed 107.',
-    hunt: swappedMembers,
+    reproArgs: swappedMembers,
     plant: mutatePaxos((base, state, input, nowMs) => {
       activateImmediately(state);
       const effects = base.step(state, adjustSnapshotMembers(state, input), nowMs);
@@ -47,8 +47,8 @@ export const memberBugs: readonly PaxosBug[] = [
       'Phase 1 contacts only the new members, although the old configuration still has open slots.',
     source: 'Paxos Made Simple §3; Reconfiguring a State Machine §3.1',
     anomaly: 'an acknowledged write is lost',
-    hunt: swappedMembers,
-    huntFromOutside: slowChanges,
+    reproArgs: swappedMembers,
+    blackBoxReproArgs: slowChanges,
     plant: mutatePaxos((base, state, input, nowMs) => {
       skipOldQuorum(state, input);
       return base.step(state, input, nowMs);
@@ -59,8 +59,8 @@ export const memberBugs: readonly PaxosBug[] = [
     summary: 'A leader proposes to new members without running phase 1 with them.',
     source: 'Reconfiguring a State Machine §3.1',
     anomaly: 'two values are chosen for a slot',
-    hunt: swappedMembers,
-    huntFromOutside: suddenChanges,
+    reproArgs: swappedMembers,
+    blackBoxReproArgs: suddenChanges,
     plant: mutatePaxos((base, state, input, nowMs) => {
       const { role } = state;
       if (role.kind === 'leading') {
@@ -75,7 +75,7 @@ export const memberBugs: readonly PaxosBug[] = [
     summary: 'Snapshots omit the membership, so the receiver keeps its old configuration.',
     source: 'Paxos Made Live §5.5',
     anomaly: 'two disjoint quorums decide the same slot',
-    hunt: swappedMembers,
+    reproArgs: swappedMembers,
     plant: mutatePaxos((base, state, input, nowMs) => {
       const kept = mutateReceived(input, 'snapshot', ({ index }) => ({
         members: listSnapshotConfigurations(state, index),
@@ -88,7 +88,7 @@ export const memberBugs: readonly PaxosBug[] = [
     summary: 'A restarted node reverts to the initial configuration.',
     source: 'Paxos Made Live §5.5',
     anomaly: 'two disjoint quorums decide the same slot',
-    hunt: swappedMembers,
+    reproArgs: swappedMembers,
     plant: (base) => ({
       ...base,
       init(options) {

@@ -10,7 +10,7 @@ export const proposerBugs: readonly PaxosBug[] = [
     summary: 'After phase 1 the leader proposes its own values though others were reported.',
     source: 'Paxos Made Simple §2.2',
     anomaly: 'an acknowledged write is lost',
-    hunt: lostLeaders,
+    reproArgs: lostLeaders,
     plant: mutatePaxos((base, state, input, nowMs) =>
       base.step(
         state,
@@ -24,7 +24,7 @@ export const proposerBugs: readonly PaxosBug[] = [
     summary: "Phase 1 goes only up to the new leader's own last slot.",
     source: 'trex-paxos/trex#13',
     anomaly: 'acknowledged writes are overwritten',
-    hunt: lostLeaders,
+    reproArgs: lostLeaders,
     plant: mutatePaxos((base, state, input, nowMs) => {
       const last = lastSlot(state.log);
       const mutated = mutateReceived(input, 'promise', ({ reports }) => ({
@@ -38,7 +38,7 @@ export const proposerBugs: readonly PaxosBug[] = [
     summary: 'Promises of an earlier ballot count for the current one.',
     source: 'luohaha/MyPaxos#18',
     anomaly: 'two values are chosen for a slot',
-    hunt: lateResponses,
+    reproArgs: lateResponses,
     plant: mutatePaxos((base, state, input, nowMs) => {
       const { role } = state;
       if (role.kind !== 'preparing' || input.kind !== 'message') {
@@ -56,7 +56,7 @@ export const proposerBugs: readonly PaxosBug[] = [
     summary: 'Phase 1 and phase 2 quorums need not intersect.',
     source: 'Flexible Paxos (Howard et al. 2016)',
     anomaly: 'an acknowledged write is lost',
-    hunt: lostLeaders,
+    reproArgs: lostLeaders,
     plant: mutatePaxos((base, state, input, nowMs) => {
       for (const each of state.configurations) {
         const { length } = each.members;
@@ -73,7 +73,7 @@ export const proposerBugs: readonly PaxosBug[] = [
       'A rejected proposer immediately retries with a higher ballot, even if there is a leader.',
     source: 'Paxos Made Simple §2.4',
     anomaly: 'no progress',
-    hunt: duels,
+    reproArgs: duels,
     plant: mutatePaxos((base, state, input, nowMs) => {
       const granted = grantProbe(state, input);
       if (granted !== null) return granted;

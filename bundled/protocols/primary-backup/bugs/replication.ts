@@ -11,7 +11,7 @@ export const replicationBugs: readonly ViewBug[] = [
     summary: 'The primary replies before its backups have the write.',
     source: 'redis.io, Basic replication',
     anomaly: 'an acknowledged write is lost',
-    hunt: lostPrimaries,
+    reproArgs: lostPrimaries,
     plant: mutateViews({
       before(state, input) {
         if (isPrimary(state)) assumeReplicated(state, state.disk.durableIndex);
@@ -24,7 +24,7 @@ export const replicationBugs: readonly ViewBug[] = [
     summary: 'If a backup is slow, the primary silently falls back to asynchronous replication.',
     source: 'MySQL, semisynchronous replication after its time-out',
     anomaly: 'an acknowledged write is lost',
-    hunt: isolatedPrimaries,
+    reproArgs: isolatedPrimaries,
     plant: mutateViews({
       before(state, input, nowMs) {
         const { downstream, settings } = state;
@@ -41,7 +41,7 @@ export const replicationBugs: readonly ViewBug[] = [
       'A restarted backup truncates its log to its commit index before contacting the primary.',
     source: 'apache/kafka#2743',
     anomaly: 'an acknowledged write is lost',
-    hunt: lateBackups,
+    reproArgs: lateBackups,
     plant: mutateViews({
       init(state) {
         state.log.entries.length = state.commitIndex - state.log.baseIndex;

@@ -11,7 +11,7 @@ export const viewBugs: readonly ViewBug[] = [
     summary: 'Backups accept writes from any view, even from a deposed primary.',
     source: 'Oki and Liskov 1988 (why messages name their view)',
     anomaly: 'an acknowledged write is lost',
-    hunt: latePrimaries,
+    reproArgs: latePrimaries,
     plant: mutateViews({
       after(state, effects, input) {
         const feed = input.kind === 'message' && input.message.kind === 'feed' && input.message;
@@ -33,7 +33,7 @@ export const viewBugs: readonly ViewBug[] = [
       'A backup that loses contact with the primary promotes itself, bypassing the view service.',
     source: 'MIT 6.824, lab 2 of 2013 (why there is a view service)',
     anomaly: 'two primaries accept writes at once',
-    hunt: isolatedPrimaries,
+    reproArgs: isolatedPrimaries,
     plant: selfPromoting(),
   },
   {
@@ -41,7 +41,7 @@ export const viewBugs: readonly ViewBug[] = [
     summary: 'The primary serves reads without confirming that it is still the primary.',
     source: 'aphyr.com, Jepsen: MongoDB stale reads',
     anomaly: 'stale read',
-    hunt: isolatedPrimaries,
+    reproArgs: isolatedPrimaries,
     plant: mutateViews({
       before(state, input) {
         const { reading, view } = state;
@@ -55,7 +55,7 @@ export const viewBugs: readonly ViewBug[] = [
     summary: 'A backup that has just joined counts as caught up, and may be the next primary.',
     source: 'Oki and Liskov 1988 (why a view begins with the state)',
     anomaly: 'an acknowledged write is lost',
-    hunt: lateBackups,
+    reproArgs: lateBackups,
     plant: mutateViews({
       before(state, input) {
         if (isPrimary(state)) Object.assign(state, { floorIndex: 0, ownFloorIndex: 0 });

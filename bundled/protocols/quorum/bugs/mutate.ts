@@ -36,7 +36,7 @@ export function mutate({ init, before, after }: Mutation): QuorumBug['plant'] {
 
 /** Creates a hook that rewrites every incoming message. */
 export function mapIncoming(
-  change: (said: BatchItem, state: QuorumState, nowMs: number) => BatchItem,
+  change: (item: BatchItem, state: QuorumState, nowMs: number) => BatchItem,
 ): (state: QuorumState, input: QuorumInput, nowMs: number) => QuorumInput {
   return (state, input, nowMs) =>
     input.kind === 'message'
@@ -49,7 +49,7 @@ export function mapIncoming(
 
 /** Creates a hook that rewrites every outgoing message. */
 export function mapOutgoing(
-  change: (said: BatchItem) => BatchItem,
+  change: (item: BatchItem) => BatchItem,
 ): (state: QuorumState, effects: QuorumEffect[]) => QuorumEffect[] {
   return (_, effects) =>
     effects.map((effect) =>

@@ -11,7 +11,7 @@ export const readBugs: readonly QuorumBug[] = [
     summary: 'Reads return the newest value they see without writing it back.',
     source: 'Attiya, Bar-Noy and Dolev 1995 (why readers write)',
     anomaly: 'a read returns the new value, and a later read the previous one',
-    hunt: laggingNodes,
+    reproArgs: laggingNodes,
     plant: mutate({ before: skipWriteBack }),
   },
   {
@@ -19,7 +19,7 @@ export const readBugs: readonly QuorumBug[] = [
     summary: 'A cas is a read, and then a write if the value was the expected one.',
     source: 'Herlihy 1991 (registers cannot agree on anything)',
     anomaly: 'two cas from one value are both ok',
-    hunt: ['register', ...laggingNodes.slice(1)],
+    reproArgs: ['register', ...laggingNodes.slice(1)],
     operations: ['cas'],
     plant: withCas,
   },
@@ -33,8 +33,8 @@ function skipWriteBack(state: QuorumState, input: QuorumInput, nowMs: number): Q
   return markAllSettled(state, input, nowMs);
 }
 
-const markAllSettled = mapIncoming((said) =>
-  said.kind === 'told' ? { ...said, isSettled: true } : said,
+const markAllSettled = mapIncoming((item) =>
+  item.kind === 'told' ? { ...item, isSettled: true } : item,
 );
 
 type Cas = Extract<Request, { readonly op: 'cas' }>;

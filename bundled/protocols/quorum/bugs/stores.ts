@@ -9,11 +9,11 @@ export const storeBugs: readonly QuorumBug[] = [
     summary: 'Replicas store every value without comparing timestamps.',
     source: 'Attiya, Bar-Noy and Dolev 1995 (why nodes compare)',
     anomaly: 'an overwritten value reappears',
-    hunt: laggingNodes,
+    reproArgs: laggingNodes,
     plant: mutate({
-      before: mapIncoming((said, state) => {
-        if (said.kind === 'store') state.held.delete(said.key);
-        return said;
+      before: mapIncoming((item, state) => {
+        if (item.kind === 'store') state.held.delete(item.key);
+        return item;
       }),
     }),
   },
@@ -22,7 +22,7 @@ export const storeBugs: readonly QuorumBug[] = [
     summary: 'A restarted node has lost all its data but still responds.',
     source: 'Attiya, Bar-Noy and Dolev 1995 (nodes that stop do not come back)',
     anomaly: 'an acknowledged write is lost',
-    hunt: failingPower,
+    reproArgs: failingPower,
     plant: mutate({ init: (options) => ({ ...options, durable: { records: [] } }) }),
   },
   {
@@ -30,7 +30,7 @@ export const storeBugs: readonly QuorumBug[] = [
     summary: 'Replicas acknowledge a value before it is durable.',
     source: 'tikv/tikv#994; jepsen.io, NATS 2.12.1',
     anomaly: 'an acknowledged write is lost',
-    hunt: slowDisks,
+    reproArgs: slowDisks,
     plant: mutate({
       after: (_, effects) =>
         effects.map((effect) => (effect.kind === 'send' ? { ...effect, early: true } : effect)),
@@ -41,7 +41,7 @@ export const storeBugs: readonly QuorumBug[] = [
     summary: 'A replica removes a deleted key without keeping a tombstone.',
     source: 'Apache Cassandra documentation, Tombstones',
     anomaly: 'a deleted value reappears',
-    hunt: missedDeletions,
+    reproArgs: missedDeletions,
     plant: mutate({
       after(state, effects) {
         forgetDeleted(state);

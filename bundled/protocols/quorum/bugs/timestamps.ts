@@ -10,7 +10,7 @@ export const stampBugs: readonly QuorumBug[] = [
     summary: 'Writers use a local counter instead of querying a quorum for the highest timestamp.',
     source: 'Lynch and Shvartsman 1997 (why writers ask first)',
     anomaly: 'an acknowledged write is never seen',
-    hunt: quietWriters,
+    reproArgs: quietWriters,
     plant: stampedAfter((state) => state.lastCount),
   },
   {
@@ -18,7 +18,7 @@ export const stampBugs: readonly QuorumBug[] = [
     summary: 'Writes are ordered by the wall clock of their coordinator (last write wins).',
     source: 'how stores with last-write-wins order what they hold',
     anomaly: 'an acknowledged write is lost',
-    hunt: wrongClocks,
+    reproArgs: wrongClocks,
     // Real nodes on one machine share a clock, so this needs a clock fault.
     plant: stampedAfter((_, nowMs) => Math.floor(1000 * nowMs)),
   },
@@ -27,10 +27,10 @@ export const stampBugs: readonly QuorumBug[] = [
     summary: 'Timestamps omit the writer id, so two writes can have the same one.',
     source: 'Lynch and Shvartsman 1997 (why stamps name the writer)',
     anomaly: 'replicas diverge permanently, and reads alternate',
-    hunt: laggingNodes,
+    reproArgs: laggingNodes,
     plant: mutate({
-      after: mapOutgoing((said) =>
-        'cell' in said ? { ...said, cell: { ...said.cell, writer: '' } } : said,
+      after: mapOutgoing((item) =>
+        'cell' in item ? { ...item, cell: { ...item.cell, writer: '' } } : item,
       ),
     }),
   },
@@ -40,9 +40,9 @@ export const stampBugs: readonly QuorumBug[] = [
 function stampedAfter(countOf: (state: QuorumState, nowMs: number) => number): QuorumBug['plant'] {
   return mutate({
     before(state, input, nowMs) {
-      const forget = mapIncoming((said) => {
-        const isWrite = state.operations.get(said.id)?.write !== undefined;
-        return said.kind === 'told' && isWrite ? { ...said, cell: emptyCell } : said;
+      const forget = mapIncoming((item) => {
+        const isWrite = state.operations.get(item.id)?.write !== undefined;
+        return item.kind === 'told' && isWrite ? { ...item, cell: emptyCell } : item;
       });
       for (const operation of state.operations.values()) {
         if (operation.write === undefined || operation.phase === 'storing') continue;

@@ -22,7 +22,7 @@ export const logBugs: readonly RaftBug[] = [
     source: 'Raft §5.4.2, figure 8; logcabin/logcabin#44',
     anomaly: 'a write is read and then lost',
     whyHidden: 'It is externally visible, but rarely: first at seed 36.',
-    hunt: leaderChurn,
+    reproArgs: leaderChurn,
     plant: mutateRaft({ after: commitAnyTerm }),
   },
   {
@@ -30,7 +30,7 @@ export const logBugs: readonly RaftBug[] = [
     summary: 'A follower commits up to the end of its log instead of the last matched entry.',
     source: 'Raft §5.3; atomix/copycat#265, databendlabs/databend#3914',
     anomaly: 'a replica applies an entry that no majority has',
-    hunt: leaderChurn,
+    reproArgs: leaderChurn,
     plant: mutateRaft({ after: commitPastMatch }),
   },
   {
@@ -39,7 +39,7 @@ export const logBugs: readonly RaftBug[] = [
       'A follower acknowledges its whole log instead of the entries received, and requests everything after its commit index.',
     source: 'arXiv 2406.17455 (CCF)',
     anomaly: 'an entry is committed that no majority has',
-    hunt: leaderChurn,
+    reproArgs: leaderChurn,
     plant: mutateRaft({
       after: onSend((message, { log, commitIndex }) => {
         if (message.kind === 'append-reply') return { ...message, matchIndex: lastIndexOf(log) };
@@ -56,7 +56,7 @@ export const logBugs: readonly RaftBug[] = [
     summary: 'A follower appends entries without the consistency check.',
     source: 'Raft §5.3; oxia-db/oxia#1239',
     anomaly: 'an acknowledged write is lost, and replicas diverge',
-    hunt: lostLeaders,
+    reproArgs: lostLeaders,
     plant: mutateRaft({ before: onMessage(withoutGap) }),
   },
   {
@@ -64,7 +64,7 @@ export const logBugs: readonly RaftBug[] = [
     summary: "A follower truncates its log after a message's entries, even if they match.",
     source: 'Raft §5.3; ktoso/akka-raft#66, willemt/raft#37, databendlabs/databend#3914',
     anomaly: 'an acknowledged write is lost',
-    hunt: smallBatches,
+    reproArgs: smallBatches,
     plant: mutateRaft({ before: onMessage(truncateAlways) }),
   },
   {
@@ -72,7 +72,7 @@ export const logBugs: readonly RaftBug[] = [
     summary: 'Followers acknowledge entries before they are durable.',
     source: 'Raft §5.3; tikv/tikv#994',
     anomaly: 'an acknowledged write is lost',
-    hunt: unsyncedSends,
+    reproArgs: unsyncedSends,
     plant: mutateRaft({ after: sendBeforeSync((message) => message.kind === 'append-reply') }),
   },
   {
@@ -80,7 +80,7 @@ export const logBugs: readonly RaftBug[] = [
     summary: 'The leader counts itself before its own disk has the entry.',
     source: "Ongaro's dissertation §10.2.1",
     anomaly: 'an acknowledged write is lost',
-    hunt: unsyncedSends,
+    reproArgs: unsyncedSends,
     plant: mutateRaft({
       before(state, input) {
         state.disk.durableIndex = lastIndexOf(state.log);

@@ -23,7 +23,7 @@ export const memberBugs: readonly RaftBug[] = [
     summary: 'Any number of members change in one step, without a joint phase.',
     source: 'Raft §6, figure 10',
     anomaly: 'two disjoint majorities',
-    hunt: partitionedChange,
+    reproArgs: partitionedChange,
     plant: mutateRaft(withQuorums(({ log }) => newQuorumOnly(log))),
   },
   {
@@ -32,7 +32,7 @@ export const memberBugs: readonly RaftBug[] = [
       'The joint phase requires a majority of the union instead of a majority of each configuration.',
     source: 'Raft §6; arXiv 2406.17455 (CCF)',
     anomaly: 'two disjoint majorities',
-    hunt: partitionedChange,
+    reproArgs: partitionedChange,
     plant: mutateRaft(
       withQuorums(({ log }) => [majorityOf(votersOf(activeConfiguration(log).configuration))]),
     ),
@@ -42,7 +42,7 @@ export const memberBugs: readonly RaftBug[] = [
     summary: 'Learners that are still catching up count towards the majority.',
     source: "Ongaro's dissertation §4.2.1; Mininglamp-OSS/octo-im#43",
     anomaly: 'an acknowledged write is lost',
-    hunt: partitionedChange,
+    reproArgs: partitionedChange,
     plant: mutateRaft(withQuorums(withLearners)),
   },
   {
@@ -50,7 +50,7 @@ export const memberBugs: readonly RaftBug[] = [
     summary: 'A second single-server change begins while the first is not yet committed.',
     source: "Ongaro's dissertation §4.1; redpanda-data/redpanda#17675",
     anomaly: 'two disjoint majorities',
-    hunt: partitionedChange,
+    reproArgs: partitionedChange,
     plant: mutateRaft(singleServerChanges({ before: forgetPending })),
   },
   {
@@ -59,8 +59,8 @@ export const memberBugs: readonly RaftBug[] = [
     source:
       'Ongaro 2015 (raft-dev, bug in single-server membership changes); atomix/copycat#23, baidu/braft#182, databendlabs/openraft#2051',
     anomaly: 'two disjoint majorities',
-    hunt: frequentChanges,
-    huntFromOutside: competingChanges,
+    reproArgs: frequentChanges,
+    blackBoxReproArgs: competingChanges,
     plant: mutateRaft(singleServerChanges({ before: skipNoOp })),
   },
 ];

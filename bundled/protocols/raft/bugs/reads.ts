@@ -12,7 +12,7 @@ export const readBugs: readonly RaftBug[] = [
     summary: 'The leader answers reads from its own state: no log, ReadIndex or lease.',
     source: 'Raft §8; etcd 0.4.1 (jepsen.io, etcd 3.4.3); hashicorp/consul#54',
     anomaly: 'stale read',
-    hunt: isolatedLeaders,
+    reproArgs: isolatedLeaders,
     plant: mutateRaft({
       after: (state, effects) => [...effects, ...releaseReads(state, Infinity)],
     }),
@@ -22,7 +22,7 @@ export const readBugs: readonly RaftBug[] = [
     summary: 'Any node answers reads from what it has applied.',
     source: "jepsen-io/etcd README (etcd's serializable reads)",
     anomaly: 'stale read',
-    hunt: splitArguments('register -n 3 --rate 100 --time 5s --nemesis none'),
+    reproArgs: splitArguments('register -n 3 --rate 100 --time 5s --nemesis none'),
     plant: (base) => ({
       ...base,
       step: (state, input, nowMs) =>
@@ -36,7 +36,7 @@ export const readBugs: readonly RaftBug[] = [
     summary: 'Reads are answered before the leader has committed an entry of its term.',
     source: "Ongaro's dissertation §6.4; etcd-io/etcd#7331, tikv/tikv#6340, RedisLabs/redisraft#22",
     anomaly: 'stale read',
-    hunt: lostLeaders,
+    reproArgs: lostLeaders,
     plant: mutateRaft({
       after: (state, effects) => [
         ...effects,
@@ -50,7 +50,7 @@ export const readBugs: readonly RaftBug[] = [
       'Heartbeats carry no round number, so a late response confirms reads that arrived after the heartbeat.',
     source: 'etcd-io/etcd#20418, etcd-io/etcd#21399, etcd-io/raft#397',
     anomaly: 'stale read',
-    hunt: laggingLeaders,
+    reproArgs: laggingLeaders,
     plant: mutateRaft({
       before: onMessage((message, { leading }) =>
         message.kind === 'heartbeat-reply' && leading !== undefined
@@ -64,7 +64,7 @@ export const readBugs: readonly RaftBug[] = [
     summary: 'The lease starts when responses arrive instead of when heartbeats are sent.',
     source: "Ongaro's dissertation §6.4.1; sofastack/sofa-jraft#25, sofastack/sofa-jraft#34",
     anomaly: 'stale read',
-    hunt: [...laggingLeaders, '--reads', 'lease'],
+    reproArgs: [...laggingLeaders, '--reads', 'lease'],
     plant: mutateRaft({
       before(state, input, nowMs) {
         const { leading } = state;
@@ -79,7 +79,7 @@ export const readBugs: readonly RaftBug[] = [
     summary: 'The lease and CheckQuorum use the wall clock, which sometimes jumps backwards.',
     source: 'tikv/tikv#964, sofastack/sofa-jraft#26',
     anomaly: 'stale read',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 3 -c 60 --rate 200 --time 10s --timeout 500ms --read-ratio 0.7 --reads lease --set electionMs=200 --set electionSpreadMs=20 --set preVote=off --nemesis partition:isolate-leader --nemesis-interval 700ms',
     ),
     plant: (base) => mutateRaft({ before: useWallClock() })(base),

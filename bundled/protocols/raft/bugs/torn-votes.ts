@@ -28,7 +28,7 @@ export const tornVote: RaftBug = {
   summary: 'Term and vote are separate records, so a crash can leave a new term with an old vote.',
   source: 'hashicorp/raft#661',
   anomaly: 'a vote that no candidate requested',
-  hunt: slowVotes,
+  reproArgs: slowVotes,
   whyHidden:
     'The torn record names a vote that the node never sent. It still grants at most one vote in that term, so the worst result is a lost election.',
   plant(base) {

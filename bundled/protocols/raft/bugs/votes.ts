@@ -25,7 +25,7 @@ export const voteBugs: readonly RaftBug[] = [
     summary: 'Votes go to candidates whose logs lack entries.',
     source: 'Raft §5.4.1',
     anomaly: 'an acknowledged write is lost',
-    hunt: lostLeaders,
+    reproArgs: lostLeaders,
     plant: mutateRaft({
       before: onMessage((message) =>
         message.kind === 'vote' || message.kind === 'pre-vote'
@@ -39,7 +39,7 @@ export const voteBugs: readonly RaftBug[] = [
     summary: 'Half of the nodes count as a majority.',
     source: 'Raft §5.1',
     anomaly: 'both sides of a partition make progress',
-    hunt: isolatedLeaders,
+    reproArgs: isolatedLeaders,
     plant: withQuorums((voters) => Math.max(1, Math.floor(voters / 2))),
   },
   {
@@ -47,7 +47,7 @@ export const voteBugs: readonly RaftBug[] = [
     summary: 'The quorum is half the nodes rounded up, which is not a majority of an even number.',
     source: 'Raft §5.1',
     anomaly: 'both sides of a partition make progress',
-    hunt: evenHalves,
+    reproArgs: evenHalves,
     plant: withQuorums((voters) => Math.ceil(voters / 2)),
   },
   {
@@ -55,8 +55,8 @@ export const voteBugs: readonly RaftBug[] = [
     summary: 'A vote is sent before it is durable, so a restarted node can vote again.',
     source: 'Raft §5.2; valkey-io/valkey#3887',
     anomaly: 'one term has two leaders',
-    hunt: unsyncedVotes,
-    huntFromOutside: secondElections,
+    reproArgs: unsyncedVotes,
+    blackBoxReproArgs: secondElections,
     plant: mutateRaft({ after: sendBeforeSync((message) => message.kind === 'vote-reply') }),
   },
   {
@@ -65,7 +65,7 @@ export const voteBugs: readonly RaftBug[] = [
       'A candidate counts its vote before it is durable, so a sole voter leads a term that it may forget.',
     source: 'found by a campaign in an earlier version of this implementation',
     anomaly: 'one term has two leaders',
-    hunt: hungVoters,
+    reproArgs: hungVoters,
     plant: (base) => ({
       ...base,
       step(state, input, nowMs) {
@@ -80,7 +80,7 @@ export const voteBugs: readonly RaftBug[] = [
     summary: 'The vote is forgotten when a leader of the same term is first heard.',
     source: 'camunda/camunda#5368, eliben/raft#27, microsoft/CCF#8094',
     anomaly: 'one term has two leaders',
-    hunt: contendedElections,
+    reproArgs: contendedElections,
     plant: mutateRaft({ before: forgetVote }),
   },
   {
@@ -88,7 +88,7 @@ export const voteBugs: readonly RaftBug[] = [
     summary: 'Votes of earlier terms count for the current one.',
     source: 'Raft §5.1; andreev-io/little-raft#44',
     anomaly: 'one term has two leaders',
-    hunt: contendedElections,
+    reproArgs: contendedElections,
     plant: mutateRaft({
       before: onMessage((message, state) =>
         message.kind === 'vote-reply' && message.granted
@@ -102,7 +102,7 @@ export const voteBugs: readonly RaftBug[] = [
     summary: 'Votes are counted as messages, not as voters.',
     source: 'ktoso/akka-raft#45',
     anomaly: 'a leader without a majority',
-    hunt: duplicatedVotes,
+    reproArgs: duplicatedVotes,
     plant: mutateRaft({ before: countDuplicateVote }),
   },
   {
@@ -111,7 +111,7 @@ export const voteBugs: readonly RaftBug[] = [
       'Nodes that hear no leader campaign at once, and depose the one that others still hear.',
     source: "Cloudflare's outage of November 2020; decentralizedthoughts.github.io, 2020-12-12",
     anomaly: 'leaders keep changing although a majority is healthy',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 5 --rate 20 --time 30s --mode liveness --nemesis partition:bridge,partition:one-way --nemesis-interval 10s',
     ),
     plant: mutateRaft({

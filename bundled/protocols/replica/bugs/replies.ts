@@ -20,7 +20,7 @@ export const replyBugs: readonly ReplicaBug[] = [
     summary: 'The leader acknowledges a write as soon as it is in its log.',
     source: 'Raft §5.3',
     anomaly: 'an acknowledged write is lost',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 3 --rate 100 --time 10s --nemesis partition:isolate-leader,kill:leader --nemesis-interval 1s',
     ),
     plant: (consensus) =>
@@ -35,7 +35,7 @@ export const replyBugs: readonly ReplicaBug[] = [
     summary: 'A write is acknowledged when its index is committed, even with a different command.',
     source: 'kurrent-io/KurrentDB#3472, Hoverbear/old-raft-rs#115',
     anomaly: 'an acknowledged write is lost',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 3 -c 20 --rate 200 --time 10s --timeout 5s --set requestTimeoutMs=5000 --nemesis partition:isolate-leader --nemesis-interval 1s',
     ),
     plant: ackByIndex,
@@ -45,7 +45,7 @@ export const replyBugs: readonly ReplicaBug[] = [
     summary: 'A leader that steps down reports its pending writes as failed.',
     source: 'databendlabs/openraft#2095, tidwall/summitdb#5',
     anomaly: 'a write that failed is read',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 5 -c 20 --rate 200 --time 10s --nemesis partition:isolate-leader,pause:leader,flaky --nemesis-interval 1s',
     ),
     plant: (consensus) =>

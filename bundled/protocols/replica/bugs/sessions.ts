@@ -17,7 +17,7 @@ export const sessionBugs: readonly ReplicaBug[] = [
     summary: 'The session table exists only in the memory of the leader, and is lost with it.',
     source: 'CurvineIO/curvine#676',
     anomaly: 'a write takes effect twice',
-    hunt: retries,
+    reproArgs: retries,
     // A later term's sequence numbers exceed all earlier ones, so no retry is recognized as a
     // duplicate.
     plant: (consensus) =>
@@ -34,7 +34,7 @@ export const sessionBugs: readonly ReplicaBug[] = [
     summary: 'Each replica forgets idle sessions by its own clock.',
     source: "Ongaro's dissertation §6.3",
     anomaly: 'replicas disagree on whether a write took effect',
-    hunt: retries,
+    reproArgs: retries,
     plant: (consensus) => withStepHooks(consensus, expireByLocalClock()),
   },
   {
@@ -42,7 +42,7 @@ export const sessionBugs: readonly ReplicaBug[] = [
     summary: 'Any sequence number but the next counts as a duplicate, and gets the cached reply.',
     source: "Ongaro's dissertation §6.3",
     anomaly: 'an acknowledged write has no effect',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 3 --rate 100 --time 10s --timeout 500ms --read-ratio 0.3 --set sessions=on --nemesis partition,kill,pause --nemesis-interval 1s',
     ),
     plant: anyReply,
@@ -55,7 +55,7 @@ export const duplicateSlot: ReplicaBug = {
   summary: 'A command that was chosen in two slots is executed twice.',
   source: 'Made Moderately Complex §2 (perform)',
   anomaly: 'a write takes effect twice',
-  hunt: retries,
+  reproArgs: retries,
   plant: (consensus) =>
     replicate(
       mutateCommands(consensus, ({ request, ...name }) => {

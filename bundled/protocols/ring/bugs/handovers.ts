@@ -9,7 +9,7 @@ import { isSuspected } from '../state.ts';
 
 type Step = RingProtocol['step'];
 
-const hunt = (faults: string): readonly string[] =>
+const createReproArgs = (faults: string): readonly string[] =>
   splitArguments(
     `register -n 5 --rate 200 --time 10s --nemesis ${faults} --nemesis-interval 500ms`,
   );
@@ -49,14 +49,14 @@ const acceptsWritesForOwner: Step = (state, input, nowMs) => {
 const confirmsEarly: Step = (state, input, nowMs) =>
   ring.step(state, input, nowMs).flatMap((effect): ReturnType<Step> => {
     if (effect.kind !== 'send') return [effect];
-    const said = effect.message.said.filter(({ kind }) => kind === 'taken');
-    const early = { ...effect, message: { ...effect.message, said }, early: true };
-    return said.length === 0 ? [effect] : [early, effect];
+    const items = effect.message.said.filter(({ kind }) => kind === 'taken');
+    const early = { ...effect, message: { ...effect.message, said: items }, early: true };
+    return items.length === 0 ? [effect] : [early, effect];
   });
 
 const acceptsDuplicateHandovers: Step = (state, input, nowMs) => {
-  const said: readonly BatchItem[] = input.kind === 'message' ? input.message.said : [];
-  for (const each of said) {
+  const items: readonly BatchItem[] = input.kind === 'message' ? input.message.said : [];
+  for (const each of items) {
     if (each.kind === 'handover') state.slots[each.slot] = { epoch: 0, keys: null, heir: null };
   }
   return ring.step(state, input, nowMs);
@@ -69,7 +69,7 @@ export const handoverBugs: readonly PlantedBug[] = [
     summary: 'A new owner serves requests before it has received its keys.',
     source: 'pragmaticalabs/pragmatica#420',
     anomaly: 'an acknowledged key is not found',
-    hunt: hunt('membership:one'),
+    reproArgs: createReproArgs('membership:one'),
     protocol: () => ({ ...ring, step: servesEmptySlots }),
   },
   {
@@ -77,7 +77,7 @@ export const handoverBugs: readonly PlantedBug[] = [
     summary: 'Rebalancing and request routing use different placements.',
     source: 'pragmaticalabs/pragmatica#1142',
     anomaly: 'keys cannot be reached after a change of members',
-    hunt: hunt('membership:one'),
+    reproArgs: createReproArgs('membership:one'),
     protocol: () => ({ ...ring, step: movesByAnotherRule }),
   },
   {
@@ -86,7 +86,7 @@ export const handoverBugs: readonly PlantedBug[] = [
       'Another node accepts writes for an unreachable owner, while reads still go to the owner.',
     source: 'DeCandia et al. 2007 (Dynamo), where this is intended',
     anomaly: 'stale read',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 3 --rate 100 --time 10s --nemesis partition --nemesis-interval 2s',
     ),
     protocol: () => ({ ...ring, step: acceptsWritesForOwner }),
@@ -96,7 +96,7 @@ export const handoverBugs: readonly PlantedBug[] = [
     summary: 'A new owner confirms a slot before it is on its disk, and the old one drops it.',
     source: 'tikv/tikv#994, of acknowledgements in Raft',
     anomaly: 'the keys of a slot are gone',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 7 --rate 20 --keys 100 --time 10s --nemesis membership:one,power:after-sending --nemesis-interval 300ms',
     ),
     protocol: () => ({ ...ring, step: confirmsEarly }),
@@ -106,7 +106,7 @@ export const handoverBugs: readonly PlantedBug[] = [
     summary: 'A handover that arrives a second time replaces the slot again.',
     source: "MIT's course 6.824, the lab on a sharded store",
     anomaly: 'an acknowledged write is lost',
-    hunt: hunt('membership:one,flaky:loss,flaky:slow'),
+    reproArgs: createReproArgs('membership:one,flaky:loss,flaky:slow'),
     protocol: () => ({ ...ring, step: acceptsDuplicateHandovers }),
   },
 ];

@@ -38,7 +38,7 @@ export const placementBugs: readonly PlantedBug[] = [
     summary: 'Of two virtual nodes with the same hash, the one that was added last wins.',
     source: 'apache/pekko#3279, ultrabug/uhashring#6',
     anomaly: 'nodes disagree about the owner of a key',
-    hunt: splitArguments(churn),
+    reproArgs: splitArguments(churn),
     protocol: () => createRingProtocol(lastPointWins),
   },
   {
@@ -46,7 +46,7 @@ export const placementBugs: readonly PlantedBug[] = [
     summary: 'The search for the next point does not wrap around the ring.',
     source: 'Karger et al. 1997, where the points lie on a circle',
     anomaly: 'a key has no owner',
-    hunt: splitArguments(`${churn} --set points=16 --set members=n2,n4,n5`),
+    reproArgs: splitArguments(`${churn} --set points=16 --set members=n2,n4,n5`),
     protocol: () => createRingProtocol(withoutWrap),
   },
   {
@@ -54,7 +54,7 @@ export const placementBugs: readonly PlantedBug[] = [
     summary: 'The owner is the hash modulo the number of members.',
     source: 'Karger et al. 1997, who begin with this problem',
     anomaly: 'most keys move when one node leaves',
-    hunt: splitArguments(churn),
+    reproArgs: splitArguments(churn),
     protocol: () => createRingProtocol(modulo),
   },
   {
@@ -62,7 +62,7 @@ export const placementBugs: readonly PlantedBug[] = [
     summary: 'Each member has one point on the ring.',
     source: 'DeCandia et al. 2007 (Dynamo)',
     anomaly: 'one node owns far more than its share',
-    hunt: splitArguments(churn.replace('-n 5', '-n 8')),
+    reproArgs: splitArguments(churn.replace('-n 5', '-n 8')),
     protocol: () => createRingProtocol(onePoint),
   },
 ];

@@ -12,7 +12,7 @@ export const decisionBugs: readonly ShardsBug[] = [
     summary: 'Participants commit before the decision is in the log of the home shard.',
     source: 'MartinKalema/horizontal-scaling-convex#101',
     anomaly: 'half of a transfer happens',
-    hunt: dyingCoordinators,
+    reproArgs: dyingCoordinators,
     plant: onShardRequest(({ state, shard, id, part: { part }, ask }) => {
       const attempt = part.kind === 'commit' ? findAttempt(state, part.id) : undefined;
       // The coordinator retries when the home shard does not respond. Deliver that retry.
@@ -25,7 +25,7 @@ export const decisionBugs: readonly ShardsBug[] = [
     summary: 'A shard that waits too long for the decision aborts without asking the home shard.',
     source: 'Gray and Lamport 2004 (why two-phase commit blocks)',
     anomaly: 'half of a transfer happens',
-    hunt: dyingCoordinators,
+    reproArgs: dyingCoordinators,
     plant: onShardRequest(({ state, shard, id, part: { part }, context, ask }) => {
       const told = part.kind === 'end' ? part.told : [];
       const isRecovery = ([each]: TransactionOutcome): boolean => {
@@ -44,7 +44,7 @@ export const decisionBugs: readonly ShardsBug[] = [
       'The home shard forgets its decision immediately, so later inquiries presume an abort.',
     source: 'MartinKalema/horizontal-scaling-convex#151',
     anomaly: 'half of a transfer happens',
-    hunt: dyingCoordinators,
+    reproArgs: dyingCoordinators,
     plant: onApply((apply) => (machine, index, command) => {
       const reply = apply(machine, index, command);
       if (command.part.kind === 'commit') machine.committed.delete(command.part.id);
@@ -56,7 +56,7 @@ export const decisionBugs: readonly ShardsBug[] = [
     summary: 'A shard that receives a duplicate commit applies its writes twice.',
     source: 'Gray and Lamport 2004, §3',
     anomaly: 'money appears',
-    hunt: lossyLinks,
+    reproArgs: lossyLinks,
     plant: onApply((apply) => {
       const done = new WeakMap<ShardMachine, Map<string, PreparedPart>>();
       return (machine, index, command) => {

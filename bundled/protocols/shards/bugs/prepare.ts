@@ -13,7 +13,7 @@ export const prepareBugs: readonly ShardsBug[] = [
     summary: 'A shard releases the locks of a transaction as soon as it has prepared.',
     source: 'Gray and Lamport 2004, §3',
     anomaly: 'a read sees half of a transfer',
-    hunt: quietTransfers,
+    reproArgs: quietTransfers,
     plant: onApply((apply) => (machine, index, command) => {
       const reply = apply(machine, index, command);
       const { part } = command;
@@ -26,7 +26,7 @@ export const prepareBugs: readonly ShardsBug[] = [
     summary: 'Shards other than the home shard commit immediately instead of preparing.',
     source: 'CUBRID/cubrid#7542',
     anomaly: 'half of a transfer happens',
-    hunt: dyingCoordinators,
+    reproArgs: dyingCoordinators,
     plant: onApply((apply) => (machine, index, command) => {
       const { part, steps } = command;
       const reply = apply(machine, index, command);
@@ -41,7 +41,7 @@ export const prepareBugs: readonly ShardsBug[] = [
     summary: 'Nodes acknowledge a prepare record before it is durable.',
     source: 'MartinKalema/horizontal-scaling-convex#101',
     anomaly: 'a prepared transaction is lost, and half of a transfer happens',
-    hunt: slowDisks,
+    reproArgs: slowDisks,
     plant: sendBeforeSync,
   },
 ];

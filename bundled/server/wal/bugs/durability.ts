@@ -11,7 +11,7 @@ export const durabilityBugs: readonly WalBug[] = [
     summary: 'Writes are reported as durable before they are written and synced.',
     source: 'tikv/tikv#994; jepsen.io, nats 2.12.1',
     anomaly: 'an acknowledged write is lost',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 3 --rate 200 --time 10s --nemesis disk:slow,power --nemesis-interval 1s',
     ),
     plant: acknowledgeBeforeSync,
@@ -21,7 +21,7 @@ export const durabilityBugs: readonly WalBug[] = [
     summary: 'The directory is not synced after a segment is created.',
     source: 'etcd-io/etcd#6368, baidu/braft#254, cockroachdb/cockroach#117383',
     anomaly: 'a whole segment is gone',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 3 --rate 200 --time 10s --nemesis power --nemesis-interval 1s',
     ),
     plant: wrapDisk(skipDirectorySync),
@@ -32,7 +32,7 @@ export const durabilityBugs: readonly WalBug[] = [
     source:
       "cockroachdb/cockroach#37102; Rebello et al., Can Applications Recover from fsync Failures? (ATC '20)",
     anomaly: 'an acknowledged write is lost',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 3 --rate 200 --time 10s --nemesis disk:sync-error,kill --nemesis-interval 500ms',
     ),
     plant: wrapDisk(retryFailedSync),
@@ -42,7 +42,7 @@ export const durabilityBugs: readonly WalBug[] = [
     summary: 'The log is deleted before the snapshot that replaces it is durable.',
     source: 'RedisLabs/redisraft#43, RedisLabs/redisraft#548',
     anomaly: 'an acknowledged write is lost',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 3 --rate 100 --time 10s --set snapshotEntries=2 --nemesis power,disk:slow --nemesis-interval 500ms',
     ),
     plant: wrapDisk(deleteBeforeSnapshot),

@@ -11,7 +11,7 @@ export const recoveryBugs: readonly WalBug[] = [
     summary: 'Records are not validated, so a torn record is replayed.',
     source: 'etcd-io/etcd#6378, circlefin/malachite#1434',
     anomaly: 'a replica applies garbage, or misses an entry',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 3 --rate 200 --time 10s --nemesis power:after-sending,power:one,partition:isolate-leader --nemesis-interval 500ms',
     ),
     plant: wrapDisk(skipValidation),
@@ -23,7 +23,7 @@ export const recoveryBugs: readonly WalBug[] = [
     source: "Protocol-Aware Recovery (Alagappan et al., FAST '18); jepsen.io, nats 2.12.1",
     anomaly: 'acknowledged writes are lost',
     whyHidden: 'It is externally visible, but rarely: on Paxos, first at seed 127.',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 3 --rate 100 --time 10s --nemesis corrupt,partition:isolate-one,kill --nemesis-interval 500ms',
     ),
     // Hides everything after the invalid record from the scan that distinguishes corruption from a
@@ -38,7 +38,7 @@ export const recoveryBugs: readonly WalBug[] = [
     summary: 'A node restarts with an empty disk under its old identity, and votes.',
     source: 'palantir/atlasdb#1504',
     anomaly: 'an acknowledged write is lost',
-    hunt: splitArguments(
+    reproArgs: splitArguments(
       'register -n 3 --rate 100 --time 10s --nemesis kill,partition:isolate-one --nemesis-interval 1s',
     ),
     plant: onBlankDisk,

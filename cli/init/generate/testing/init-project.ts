@@ -9,15 +9,15 @@ import { type InitResult, init } from '../init.ts';
 export async function initProject(
   files: Readonly<Record<string, string>>,
   input: UserInput = {},
-): Promise<InitResult & { readonly folder: string; readonly text: string }> {
-  const folder = mkdtempSync(join(tmpdir(), 'dtest-init-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+): Promise<InitResult & { readonly directory: string; readonly text: string }> {
+  const directory = mkdtempSync(join(tmpdir(), 'dtest-init-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   for (const [path, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), text);
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), text);
   }
-  const done = await init({ folder, force: false, template: true, ...input });
-  return { ...done, folder, text: readFileSync(join(folder, done.system), 'utf8') };
+  const done = await init({ directory, force: false, template: true, ...input });
+  return { ...done, directory, text: readFileSync(join(directory, done.system), 'utf8') };
 }
 
 /** Formats lines as a Markdown code block. */

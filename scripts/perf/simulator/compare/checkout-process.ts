@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { simulate as Simulate } from '../../../../api/run/simulate.ts';
-import type { createSearchPlanner } from '../../../bugs/hunt.ts';
+import type { createSearchPlanner } from '../../../bugs/search.ts';
 import type { RunMeasurement, RunRequest } from './checkout.ts';
 
 const [directory = '.'] = process.argv.slice(2);
@@ -22,6 +22,7 @@ async function importFirst<Export>(
 
 const simulate = await importFirst<typeof Simulate>(['api/run/simulate.ts', 'simulate']);
 const createPlanner = await importFirst<typeof createSearchPlanner>(
+  ['scripts/bugs/search.ts', 'createSearchPlanner'],
   ['scripts/bugs/hunt.ts', 'createSearchPlanner'],
   ['api/bugs/hunt.ts', 'plannerFor'],
 );

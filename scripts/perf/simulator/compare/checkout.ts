@@ -1,7 +1,7 @@
 import { fork } from 'node:child_process';
 import { entryUrl } from '../../../../core/entry-point.ts';
 import type { Validity } from '../../../../core/verdict.ts';
-import type { BugSearch } from '../../../bugs/hunt.ts';
+import type { BugSearch } from '../../../bugs/search.ts';
 
 /** One simulation: `dtest run` arguments and a seed. */
 export interface RunRequest {

@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { resolve } from 'node:path';
 import { packageRoot } from '../../../../api/package-root.ts';
 import { rngOf } from '../../../../core/rng.ts';
-import { type BugSearch, listSearches, withDefaultArguments } from '../../../bugs/hunt.ts';
+import { type BugSearch, listSearches, withDefaultArguments } from '../../../bugs/search.ts';
 import { describeMachine, thisMachine } from '../../machine.ts';
 import { readScriptFlags } from '../../script-flags.ts';
 import { median } from '../../statistics.ts';

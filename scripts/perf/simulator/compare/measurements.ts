@@ -1,4 +1,4 @@
-import type { BugSearch } from '../../../bugs/hunt.ts';
+import type { BugSearch } from '../../../bugs/search.ts';
 import type { Checkout, RunRequest } from './checkout.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { parseListeners } from './listeners.ts';
-import { findNamespaceObstacle } from './obstacles.ts';
+import { findNamespaceProblem } from './problems.ts';
 
 const listen = (...sockets: string[]) =>
   parseListeners(sockets.map((each) => `${each.replace(' ', ' LISTEN 0 1 ')} *:*\n`).join(''));
@@ -8,7 +8,7 @@ const listen = (...sockets: string[]) =>
 function inspect({ inside = ['tcp 127.0.0.1:21000'], host = [] as string[], log = '' }) {
   const declared = new Map([[21_000, 21_000]]);
   const node = { id: 'n1', address: '127.70.0.11', declared, listeners: listen(...inside), log };
-  return findNamespaceObstacle([node], listen(...host));
+  return findNamespaceProblem([node], listen(...host));
 }
 
 it.each([

@@ -24,16 +24,16 @@ const logSymptoms = [
  * Looks for signs that nodes which were written to share one machine cannot work in separate
  * network namespaces. Returns the first as a clause, or null.
  */
-export function findNamespaceObstacle(
+export function findNamespaceProblem(
   nodes: readonly StartedNode[],
   hostListeners: readonly Listener[],
 ): string | null {
   for (const node of nodes) {
-    const obstacle =
+    const problem =
       describeEscape(node, hostListeners) ??
       describeUnreachablePort(node) ??
       logSymptoms.find(([pattern]) => pattern.test(node.log))?.[1];
-    if (obstacle !== undefined) return `${node.id} ${obstacle}`;
+    if (problem !== undefined) return `${node.id} ${problem}`;
   }
   return null;
 }

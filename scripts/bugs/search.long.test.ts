@@ -6,9 +6,9 @@ import {
   listControlSearches,
   listBlackBoxSearches,
   createSearchPlanner,
-} from './hunt.ts';
+} from './search.ts';
 
-const hunts = listSearches(/./);
+const searches = listSearches(/./);
 
 /**
  * Bugs from every area that most seeds expose reliably: elections, logs, reads, membership,
@@ -56,17 +56,17 @@ const quick = [
 ];
 
 const ofQuick = quick.map((name) => {
-  const hunt = hunts.find(({ bug }) => bug === name);
-  if (hunt === undefined) throw new Error(`expected a bug named ${name}, got none`);
-  return hunt;
+  const search = searches.find(({ bug }) => bug === name);
+  if (search === undefined) throw new Error(`expected a bug named ${name}, got none`);
+  return search;
 });
 
 describe('bug searches', () => {
   it('are defined for every bug, with valid arguments', () => {
-    for (const hunt of hunts) {
-      const plan = createSearchPlanner(hunt)(1);
-      expect(plan.settings.bug, hunt.bug ?? '').toBe(hunt.bug);
-      expect(findBug(hunt)?.source).not.toBe('');
+    for (const search of searches) {
+      const plan = createSearchPlanner(search)(1);
+      expect(plan.settings.bug, search.bug ?? '').toBe(search.bug);
+      expect(findBug(search)?.source).not.toBe('');
     }
   });
 
@@ -77,18 +77,18 @@ describe('bug searches', () => {
     expect(listControlSearches([one, other])).toEqual([{ system: 'raft', bug: null, words }]);
   });
 
-  it.each(ofQuick)('detect $bug within ten seeds', async (hunt) => {
+  it.each(ofQuick)('detect $bug within ten seeds', async (search) => {
     const bounds = { seeds: 10, seconds: Infinity, sample: 1 };
-    const { first, broken } = await runSearch(hunt, bounds);
+    const { first, broken } = await runSearch(search, bounds);
     expect(first).not.toBeNull();
-    expect(first?.command).toContain(`--bug ${hunt.bug ?? ''}`);
+    expect(first?.command).toContain(`--bug ${search.bug ?? ''}`);
     expect(broken).toBe(0);
   });
 
   it('distinguish detection by an invariant from detection without invariants', async () => {
-    const hunt = ofQuick.find(({ bug }) => bug === 'raft-quorum-half')!;
+    const search = ofQuick.find(({ bug }) => bug === 'raft-quorum-half')!;
     const bounds = { seeds: 10, seconds: Infinity, sample: 1 };
-    const bag = await runSearch(hunt, bounds);
+    const bag = await runSearch(search, bounds);
     expect(bag.first?.by).toBe('invariant: justified messages');
     const [blind] = listBlackBoxSearches([bag]);
     expect((await runSearch(blind!, bounds)).first?.by).toBe('linearizable');
@@ -96,9 +96,9 @@ describe('bug searches', () => {
 
   it.each(listControlSearches(ofQuick))(
     'find no violation in the correct system: $system $words',
-    async (hunt) => {
+    async (search) => {
       const bounds = { seeds: 1, seconds: Infinity, sample: 1 };
-      const { invalid, broken, first } = await runSearch(hunt, bounds);
+      const { invalid, broken, first } = await runSearch(search, bounds);
       expect(first?.reason).toBeUndefined();
       expect([invalid, broken]).toEqual([0, 0]);
     },

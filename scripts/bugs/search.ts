@@ -32,7 +32,7 @@ export interface SearchLimits {
 
 /** The result of a search. */
 export interface SearchResult {
-  readonly hunt: BugSearch;
+  readonly search: BugSearch;
   readonly seeds: number;
   readonly invalid: number;
   readonly unknown: number;
@@ -62,7 +62,7 @@ export function listSearches(pattern: RegExp): readonly BugSearch[] {
   return Object.values(bundledSystems).flatMap(({ name: system, bugs = [] }) =>
     bugs
       .filter(({ name }) => pattern.test(`${system} ${name}`))
-      .map((bug): BugSearch => ({ system, bug: bug.name, words: bug.hunt })),
+      .map((bug): BugSearch => ({ system, bug: bug.name, words: bug.reproArgs })),
   );
 }
 
@@ -70,9 +70,9 @@ export function listSearches(pattern: RegExp): readonly BugSearch[] {
 export function listBlackBoxSearches(searchResults: readonly SearchResult[]): readonly BugSearch[] {
   return searchResults
     .filter(({ first }) => first?.by.startsWith('invariant') === true)
-    .map(({ hunt }) => ({
-      ...hunt,
-      words: findBug(hunt)?.huntFromOutside ?? hunt.words,
+    .map(({ search }) => ({
+      ...search,
+      words: findBug(search)?.blackBoxReproArgs ?? search.words,
       isBlind: true,
     }));
 }
@@ -81,12 +81,12 @@ export function listBlackBoxSearches(searchResults: readonly SearchResult[]): re
  * Lists control searches, which run each distinct set of bug-finding arguments with no bug enabled,
  * to detect false positives. Bugs that add operations are skipped.
  */
-export function listControlSearches(hunts: readonly BugSearch[]): readonly BugSearch[] {
-  const possible = hunts.filter((hunt) => findBug(hunt)?.operations === undefined);
+export function listControlSearches(searches: readonly BugSearch[]): readonly BugSearch[] {
+  const possible = searches.filter((search) => findBug(search)?.operations === undefined);
   const different = new Map(
-    possible.flatMap((hunt) => {
-      const { system } = hunt;
-      const both = [hunt.words, findBug(hunt)?.huntFromOutside ?? hunt.words];
+    possible.flatMap((search) => {
+      const { system } = search;
+      const both = [search.words, findBug(search)?.blackBoxReproArgs ?? search.words];
       return both.map(
         (words) => [[system, ...words].join(' '), { system, bug: null, words }] as const,
       );
@@ -99,14 +99,14 @@ export function listControlSearches(hunts: readonly BugSearch[]): readonly BugSe
  * Returns the search for the same bug with the arguments of a default campaign. It keeps only what
  * seeds do not choose: the workload, the mode, and faults outside the system's assumptions.
  */
-export function withDefaultArguments(hunt: BugSearch): BugSearch {
-  const { workload, mode, nemesis } = createSearchPlanner(hunt)(1);
+export function withDefaultArguments(search: BugSearch): BugSearch {
+  const { workload, mode, nemesis } = createSearchPlanner(search)(1);
   const outside = nemesis.filter(
     (name) => nemeses[name]?.effects?.violatesAssumption !== undefined,
   );
   const pace = mode === 'liveness' ? '--mode liveness --rate 17 --time 60s' : '--time 10s';
-  const words = `${workload} --swarm wide --nemesis ${['all', ...outside].join()} ${pace}`;
-  return { ...hunt, words: words.split(' ') };
+  const commandLine = `${workload} --swarm wide --nemesis ${['all', ...outside].join()} ${pace}`;
+  return { ...search, words: commandLine.split(' ') };
 }
 
 export function findBug({ system, bug }: BugSearch): Bug | null {
@@ -119,11 +119,11 @@ export function findBug({ system, bug }: BugSearch): Bug | null {
  * timings and the time limit.
  */
 export async function runSearch(
-  hunt: BugSearch,
+  search: BugSearch,
   { seeds, seconds, sample }: SearchLimits,
   earlier?: SearchResult,
 ): Promise<SearchResult> {
-  const planFor = createSearchPlanner(hunt);
+  const planFor = createSearchPlanner(search);
   const startedMicros = cpuMicros();
   const spent = (): number => (earlier?.seconds ?? 0) + (cpuMicros() - startedMicros) / 1e6;
   let {
@@ -136,7 +136,7 @@ export async function runSearch(
   } = earlier ?? {};
   while (tried < (first === null ? seeds : sample) && spent() < seconds) {
     const drawn = planFor(++tried);
-    const plan: Plan = hunt.isBlind === true ? { ...drawn, invariants: 'off' } : drawn;
+    const plan: Plan = search.isBlind === true ? { ...drawn, invariants: 'off' } : drawn;
     const results = await trySimulate(plan);
     if (typeof results === 'string') {
       broken++;
@@ -154,7 +154,7 @@ export async function runSearch(
       command: formatRunCommand(plan, getBundledSystem(plan.system)),
     };
   }
-  return { hunt, seeds: tried, invalid, unknown, broken, breakdown, seconds: spent(), first };
+  return { search, seeds: tried, invalid, unknown, broken, breakdown, seconds: spent(), first };
 }
 
 /**
