@@ -185,12 +185,17 @@ export class Connection {
     return this.#exchange === null && inbox.peek() === undefined && !receiver.writableNeedDrain;
   }
 
-  /** Returns whether it keeps the buffer. A small chunk is copied, so that it does not retain a whole one. */
+  /**
+   * Returns whether it keeps the buffer. A small chunk is copied, so that it does not retain a whole
+   * one, unless it is part of a stream and will pass at once.
+   */
   #enqueue(inbox: Inbox, data: Buffer, withheld: Withheld, receiver: Socket): boolean {
-    const isLarge = data.length > data.buffer.byteLength / 2;
-    inbox.add(isLarge ? data : Buffer.from(data));
+    const { isReplyStreamed = false, isRequestComplete = true } = this.#exchange ?? {};
+    const isPassing = (isReplyStreamed || !isRequestComplete) && inbox.peek() === undefined;
+    const isShared = isPassing || data.length > data.buffer.byteLength / 2;
+    inbox.add(isShared ? data : Buffer.from(data));
     this.#advance();
-    if (inbox.peek() !== undefined || withheld.size > 0) return isLarge;
+    if (inbox.peek() !== undefined || withheld.size > 0) return isShared;
     inbox.pauseUntilWritten(receiver);
     return false;
   }

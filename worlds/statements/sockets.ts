@@ -1,4 +1,5 @@
 import { type OnReadOpts, Socket, type SocketConstructorOpts } from 'node:net';
+import { pollAfterMessage } from './busy-poll.ts';
 
 const readBufferBytes = 64 * 1024;
 
@@ -12,6 +13,7 @@ function createReader(receive: Receiver): OnReadOpts {
     buffer: () => buffer,
     callback(size) {
       if (receive(buffer.subarray(0, size))) buffer = Buffer.allocUnsafeSlow(readBufferBytes);
+      pollAfterMessage();
       return true;
     },
   };
