@@ -305,7 +305,7 @@ export interface Launch {
    */
   readonly mayBypassProxies?: boolean;
   /**
-   * Every node listens on the declared ports, and so needs an address of its own. `auto` assumes so
+   * Every node listens on the declared ports, and so needs a separate address. `auto` assumes so
    * if the node is never told a port. Default: false.
    */
   readonly fixedPorts?: boolean | 'auto';

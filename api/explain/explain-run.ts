@@ -75,7 +75,7 @@ async function traceSimulation(
     const summary = summarizeState(state as never, keys);
     if (summary === null) return null;
     const { role: _, ...held } = summary;
-    // A summary shortens a long list, so each followed element gets a field of its own.
+    // A summary shortens a long list, so each followed element gets a separate field.
     const copies = elements.flatMap(({ key, value }) => {
       const { stored = '' } = simulation?.readKey?.(state as never, encodeKey(key)) ?? {};
       const count = `\n${stored}`

@@ -82,7 +82,7 @@ export function createTraceRecorder(
       if (what === 'gets' && recording.startNs === Infinity)
         recording.startNs = recording.nowNs - (JSON.parse(text) as HistoryEvent).timeNs;
       if (what === 'prints') recording.machines.get(node)?.pending.output.push(text);
-      // Starts and changes of role are steps of their own.
+      // Starts and changes of role are separate steps.
       if (what === 'logs' && !/^(?:started|role is now)/u.test(text))
         recording.machines.get(node)?.pending.log.push(text);
     },

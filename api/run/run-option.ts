@@ -14,7 +14,7 @@ export type RunOption = Option & {
   readonly campaign: 'varied' | 'none';
   /** The value that applies unless the user or the swarm chooses one. The help states it. */
   readonly fallback?: string | number;
-  /** Returns the value that reproduces a plan. Null if the option leaves no trace of its own in a plan. */
+  /** Returns the value that reproduces a plan. Null if the option leaves no distinct trace in a plan. */
   readonly format: ((plan: Plan, system: System) => FlagValue) | null;
 };
 

@@ -40,7 +40,7 @@ export interface Start {
   readonly records: readonly unknown[];
 }
 
-/** A running program. Each input must be delivered in a callback of its own. */
+/** A running program. Each input must be delivered in a separate callback. */
 export interface Program {
   receive(from: NodeId, message: string): void;
   request(id: number, invocation: string): void;

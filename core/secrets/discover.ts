@@ -7,7 +7,7 @@ type Variables = Readonly<Record<string, string | undefined>>;
 
 const maxDepth = 12;
 
-/** Learns the secrets in a text, a list of arguments, a table of variables, or any nesting of these. */
+/** Learns the secrets in a string, a list of arguments, a table of variables, or any nesting of these. */
 export function discoverSecrets(value: unknown, variables: Variables = {}, depth = 0): void {
   if (depth > maxDepth) return;
   if (typeof value === 'string') {

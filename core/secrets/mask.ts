@@ -43,7 +43,7 @@ function hasSecrets(): boolean {
   return secrets.size > 0 || secretSettings.size > 0;
 }
 
-/** Masks the known secrets in a text. Call it before the text is truncated or escaped. */
+/** Masks the known secrets in a string. Call it before the text is truncated or escaped. */
 export function maskSecrets(text: string): string {
   if (!hasSecrets()) return text;
   const { anywhere, common } = (matcher ??= createMatcher());

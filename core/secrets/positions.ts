@@ -1,6 +1,6 @@
-/* Finds the places in a text where a secret is written by convention, whatever its value is. */
+/* Finds the places in a string where a secret is written by convention, whatever its value is. */
 
-/** A part of a text that holds a secret. */
+/** A part of a string that holds a secret. */
 export interface SecretPosition {
   readonly start: number;
   /** As it is written, without its quotes. */

@@ -13,7 +13,7 @@ const maxRestartsAfterCrash = 3;
 /**
  * Waits for the cluster to recover, and meanwhile restarts nodes that exit, as a supervisor would. A
  * node may exit by design, or refuse to start until its peers are back, and the final reads need it.
- * Resolves with null, or with why the cluster did not recover. The verdict judges the exits.
+ * Resolves with null, or with why the cluster did not recover. The verdict checks the exits.
  */
 export async function recoverWithRestarts(context: RunContext): Promise<string | null> {
   const { test, cluster, recorder, observer } = context;

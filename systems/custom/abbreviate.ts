@@ -9,7 +9,7 @@ const resultLines = [
 const gap = '…';
 
 /**
- * Returns whole lines of a text in their order, with at most about `maxLength` characters. It chooses
+ * Returns whole lines of a string in their order, with at most about `maxLength` characters. It chooses
  * the first line, which has the status, then those that may state a result, then the last ones.
  * `…` stands for what is left out.
  */

@@ -10,7 +10,7 @@ import { systemClock } from './system-clock.ts';
 
 /**
  * Runs `afterStart` once for each start of a node. The status requests drive it, so it also follows
- * a restart by the kubelet, and needs no timer of its own.
+ * a restart by the kubelet, and needs no separate timer.
  */
 export interface StartHooks {
   /**

@@ -12,7 +12,7 @@ const maxLongResponseLength = 50_000;
 const longResponses = new WeakMap<RawExchange, () => string>();
 
 /**
- * Redacts secrets in a text and truncates it, in that order, because half of a secret would no
+ * Redacts secrets in a string and truncates it, in that order, because half of a secret would no
  * longer be recognized. Of a client's output, it keeps the lines that may state the result.
  */
 export function excerpt(text: string, maxLength = maxExchangeLength): string {

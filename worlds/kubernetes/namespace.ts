@@ -1,4 +1,4 @@
-/* Each run has a namespace of its own, whose annotations let any later dtest process find its owner. */
+/* Each run has a separate namespace, whose annotations let any later dtest process find its owner. */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../core/message-of.ts';

@@ -1,11 +1,11 @@
 # cspell:disable
 #
-# Gives packets flaws in user space, for kernels without netem. The kernel hands over what leaves for some
+# Impairs packets in user space, for kernels without netem. The kernel hands over what leaves for some
 # peers (NFQUEUE), and this program says when each packet may go on, as what, or never.
 #
 # Commands on standard input, one a line, each answered by a line:
-#   flaw ADDRESS loss=0.1 delayMs=50 …   as LinkFlaws in core/cluster.ts; what is not named is 0
-#   clear                                no flaws any more; what is under way goes on at once
+#   impair ADDRESS loss=0.1 delayMs=50 … as LinkImpairments in core/cluster.ts; what is not named is 0
+#   clear                                no more impairments; delayed packets are sent at once
 #   counts                               name=number … since then; `met:ADDRESS` are probes to that peer
 #
 # Perl is part of every Debian image, so nothing has to be compiled or installed.
@@ -60,7 +60,7 @@ configure(attribute(3, pack 'N', 16384));             # length
 socket(my $raw, AF_INET, SOCK_RAW, 255) or die "raw socket: $!\n";
 setsockopt($raw, SOL_SOCKET, 36, pack 'i', $mark) or die "mark: $!\n";
 
-my %flaws;     # by the peer's address
+my %impairments;     # by the peer's address
 my @waiting;   # [due, id, packet if it was changed], the earliest first; copies have no id
 my %counts;    # since the last `clear`
 
@@ -135,27 +135,27 @@ sub decide {
     my ($id, $packet) = @_;
     my $now = now_ms();
     my $peer = inet_ntoa(substr $packet, 16, 4);
-    my $flaw = $flaws{$peer};
+    my $impairment = $impairments{$peer};
     my $header = 4 * (ord($packet) & 15);
     if (ord(substr $packet, 9, 1) == 17 && unpack('n', substr $packet, $header + 2, 2) == $probe_port) {
         $counts{"met:$peer"}++;
         return let_go([ 0, $id ]);
     }
-    return let_go([ 0, $id ]) if !$flaw || $now < $flaw->{begins};
+    return let_go([ 0, $id ]) if !$impairment || $now < $impairment->{begins};
 
-    if (rand() < $flaw->{loss}) { $counts{lost}++; return drop($id) }
-    my $flags = rand() < $flaw->{resets} ? $RST : rand() < $flaw->{closes} ? $FIN : 0;
+    if (rand() < $impairment->{loss}) { $counts{lost}++; return drop($id) }
+    my $flags = rand() < $impairment->{resets} ? $RST : rand() < $impairment->{closes} ? $FIN : 0;
     if ($flags && defined(my $ending = ending_for($packet, $flags))) {
         $counts{resets}++;
         return let_go([ 0, $id, $ending ]);
     }
-    if (rand() < $flaw->{idleCloses} && (my ($last, $reset) = last_packet_for($packet))) {
+    if (rand() < $impairment->{idleCloses} && (my ($last, $reset) = last_packet_for($packet))) {
         $counts{resets}++;
         let_go([ 0, $id, $last ]);
         return let_go([ 0, undef, $reset ]);
     }
     my $changed;
-    if (rand() < $flaw->{corruption}) {
+    if (rand() < $impairment->{corruption}) {
         # Behind the addresses, so that it arrives; its checksum then tells the receiver.
         my $byte = $header + int rand(length($packet) - $header);
         $changed = $packet;
@@ -163,14 +163,14 @@ sub decide {
         $counts{corrupted}++;
     }
     my $due = $now;
-    if ($flaw->{bytesPerSecond}) {
-        my $free = $flaw->{free} > $now ? $flaw->{free} : $now;
+    if ($impairment->{bytesPerSecond}) {
+        my $free = $impairment->{free} > $now ? $impairment->{free} : $now;
         if ($free - $now > $buffer_ms) { $counts{lost}++; return drop($id) }
-        $due = $flaw->{free} = $free + 1000 * length($packet) / $flaw->{bytesPerSecond};
+        $due = $impairment->{free} = $free + 1000 * length($packet) / $impairment->{bytesPerSecond};
     }
-    $flaw->{share} = $flaw->{correlation} * $flaw->{share} + (1 - $flaw->{correlation}) * rand();
-    $due += $flaw->{delayMs} + $flaw->{slowMs} * $flaw->{share} + $flaw->{backlog} * ($now - $flaw->{begins});
-    if (rand() < $flaw->{duplication}) {
+    $impairment->{share} = $impairment->{correlation} * $impairment->{share} + (1 - $impairment->{correlation}) * rand();
+    $due += $impairment->{delayMs} + $impairment->{slowMs} * $impairment->{share} + $impairment->{backlog} * ($now - $impairment->{begins});
+    if (rand() < $impairment->{duplication}) {
         $counts{duplicated}++;
         wait_until([ $due, undef, $changed // $packet ]);
     }
@@ -200,16 +200,16 @@ sub receive {
 
 sub obey {
     my ($verb, $peer, @words) = split ' ', $_[0];
-    if ($verb eq 'flaw') {
+    if ($verb eq 'impair') {
         my %none = map { $_ => 0 }
             qw(loss duplication slowMs backlog afterMs delayMs correlation corruption bytesPerSecond resets closes idleCloses);
-        my %flaw = (%none, free => 0, share => rand(), map { split /=/ } @words);
-        $flaws{$peer} = { %flaw, begins => now_ms() + $flaw{afterMs} };
+        my %impairment = (%none, free => 0, share => rand(), map { split /=/ } @words);
+        $impairments{$peer} = { %impairment, begins => now_ms() + $impairment{afterMs} };
         return 'ok';
     }
     if ($verb eq 'clear') {
         let_go($_) for splice @waiting;
-        %flaws = ();
+        %impairments = ();
         %counts = map { $_ => 0 } qw(delayed lost duplicated corrupted resets);
         return 'ok';
     }

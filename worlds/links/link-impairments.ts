@@ -149,37 +149,37 @@ const mark = 61;
 const queue: ImpairmentMechanism = {
   name: 'nfqueue',
   prepare: `
-if [ -z "\${FLAWS_PID:-}" ]; then
-read -r -d '' flaws_program << 'END-OF-PROGRAM'
+if [ -z "\${IMPAIRER_PID:-}" ]; then
+read -r -d '' impairer_program << 'END-OF-PROGRAM'
 ${program}
 END-OF-PROGRAM
-coproc FLAWS { exec perl -e "$flaws_program" ${String(queueNumber)} ${String(mark)} ${String(probePort)}; }
-read -r said <&"\${FLAWS[0]}"
+coproc IMPAIRER { exec perl -e "$impairer_program" ${String(queueNumber)} ${String(mark)} ${String(probePort)}; }
+read -r response <&"\${IMPAIRER[0]}"
 fi &&
 for tables in iptables-nft iptables-legacy; do
-flaw_tables=$tables
+impairer_tables=$tables
 $tables-restore -w --noflush << 'END' && break
 *mangle
-:DTEST-FLAWS - [0:0]
+:DTEST-IMPAIR - [0:0]
 ${ruleFor('192.0.2.1')}
 COMMIT
 END
 done &&
-{ $flaw_tables -w -t mangle -C POSTROUTING -j DTEST-FLAWS 2> /dev/null ||
-$flaw_tables -w -t mangle -A POSTROUTING -j DTEST-FLAWS; } &&
-ask_flaws() { echo "$*" >&"\${FLAWS[1]}" && read -r said <&"\${FLAWS[0]}"; }`,
+{ $impairer_tables -w -t mangle -C POSTROUTING -j DTEST-IMPAIR 2> /dev/null ||
+$impairer_tables -w -t mangle -A POSTROUTING -j DTEST-IMPAIR; } &&
+ask_impairer() { echo "$*" >&"\${IMPAIRER[1]}" && read -r response <&"\${IMPAIRER[0]}"; }`,
   supports: () => true,
   apply: (peers) =>
     [
-      "$flaw_tables-restore -w --noflush << 'END' &&",
+      "$impairer_tables-restore -w --noflush << 'END' &&",
       '*mangle',
-      ':DTEST-FLAWS - [0:0]',
+      ':DTEST-IMPAIR - [0:0]',
       ...peers.map(({ peer }) => ruleFor(peer)),
       'COMMIT',
       'END',
-      ['ask_flaws clear', ...peers.map(commandFor)].join(' &&\n'),
+      ['ask_impairer clear', ...peers.map(commandFor)].join(' &&\n'),
     ].join('\n'),
-  read: 'ask_flaws counts && echo "$said"',
+  read: 'ask_impairer counts && echo "$response"',
   counts: (output) => {
     const pairs = output
       .trim()
@@ -196,12 +196,12 @@ ask_flaws() { echo "$*" >&"\${FLAWS[1]}" && read -r said <&"\${FLAWS[0]}"; }`,
 
 function ruleFor(peer: string): string {
   const past = `-m mark ! --mark ${String(mark)}`;
-  return `-A DTEST-FLAWS -d ${peer} ${past} -j NFQUEUE --queue-num ${String(queueNumber)} --queue-bypass`;
+  return `-A DTEST-IMPAIR -d ${peer} ${past} -j NFQUEUE --queue-num ${String(queueNumber)} --queue-bypass`;
 }
 
 function commandFor({ peer, impairments }: PeerImpairments): string {
   const args = Object.entries(impairments).map(([name, amount]) => `${name}=${String(amount)}`);
-  return ['ask_flaws flaw', peer, ...args].join(' ');
+  return ['ask_impairer impair', peer, ...args].join(' ');
 }
 
 /** In order of preference. Kernel support is detected by trying each one. */

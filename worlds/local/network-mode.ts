@@ -39,7 +39,7 @@ export function findNamespaceSupport(): NamespaceSupport {
 }
 
 /**
- * Says how the nodes of a system can get a network of their own, as an imperative clause. It names
+ * Says how the nodes of a system can get a separate network, as an imperative clause. It names
  * Docker only if the system can run there.
  */
 export function adviseOnProblem({ constraints }: System, { remedy }: NamespaceProblem): string {

@@ -42,7 +42,7 @@ export async function startProxies({ mark, keep, directory }: ProxiesOptions): P
     process: helper.process,
     open: (routes) => send({ kind: 'open', routes }),
     apply: (cut) => send({ kind: 'apply', cut }),
-    impair: (links) => send({ kind: 'flaw', links }),
+    impair: (links) => send({ kind: 'impair', links }),
     count: () => send({ kind: 'count' }),
     traffic: () => send({ kind: 'traffic' }),
     abandon: helper.abandon,

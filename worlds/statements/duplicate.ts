@@ -3,7 +3,7 @@ import type { Address } from '../../core/cluster.ts';
 import type { Codec } from './codec.ts';
 
 /**
- * Sends a request on a connection of its own, and discards the reply. Resolves when the server has
+ * Sends a request on a separate connection, and discards the reply. Resolves when the server has
  * answered or the connection has ended.
  */
 export function sendCopy(

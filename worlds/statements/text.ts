@@ -7,7 +7,7 @@ export const maxTextLength = 2000;
 export const maxValueLength = 200;
 export const maxValues = 100;
 
-/** Masks a text, puts it on one line, and truncates it. */
+/** Masks a string, puts it on one line, and truncates it. */
 export function formatText(text: string, maxLength = maxTextLength): string {
   return truncate(maskExternalText(text).replaceAll(/\s+/g, ' ').trim(), maxLength);
 }

@@ -1,4 +1,4 @@
-// `fetch` between nodes. Each request has a connection of its own, and bodies are not streamed.
+// `fetch` between nodes. Each request has a separate connection, and bodies are not streamed.
 import type { NodeConnection, NodeEnv } from '../env.ts';
 import type { Connections } from './connections.ts';
 

@@ -59,7 +59,7 @@ function wrap(tcp: TcpSocket, events: SocketEvents): Socket {
   tcp.on('error', (error: NodeJS.ErrnoException) => {
     code = error.code === 'ETIMEDOUT' ? error.code : 'ECONNRESET';
   });
-  // Each event gets a callback of its own, as in the simulator.
+  // Each event gets a separate callback, as in the simulator.
   tcp.on('close', () => setImmediate(() => events.close(code)));
   tcp.on('readable', () => {
     for (;;) {

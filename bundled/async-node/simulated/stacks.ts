@@ -7,7 +7,7 @@ const frame = /\n +at [^\n]*/gu;
 const position = /dtest-bundle\.js:(\d+):(\d+)/u;
 
 /**
- * Creates a function that makes the stack traces in a text name the user's source lines. It removes the
+ * Creates a function that makes the stack traces in a string name the user's source lines. It removes the
  * frames of dtest and Node.js, which differ between installations.
  */
 export function createStackMapper(map: string): (text: string) => string {

@@ -33,7 +33,7 @@ export function buildRegisterColumns(model: Model, operations: Operations): Regi
   const numbers = new Map<number, number>([[initial, 0]]);
   const observed = new Int32Array(operations.length);
   const produced = new Int32Array(operations.length);
-  // The exchanges of one key are scattered in memory. In a loop of its own, the cache misses overlap.
+  // The exchanges of one key are scattered in memory. In a separate loop, the cache misses overlap.
   for (let at = 0; at < operations.length; at++) {
     if (!exchange.goTo(at)) return null;
     observed[at] = exchange.found;

@@ -306,7 +306,7 @@ function formatParameters(lines: readonly Line[]): string {
     .map(({ code }) =>
       code
         .replace(/^\w+:/, '')
-        // Of a text of several lines, only the expressions are code.
+        // Of a string of several lines, only the expressions are code.
         .replace(/`[^]*\n[^]*`/, (text) => text.match(/\$\{[^}]*\}/g)?.join(' ') ?? '')
         .replaceAll(/'(?:\\.|[^'\\])*'/g, ''),
     )

@@ -1,6 +1,6 @@
 /* Finds the key and the value in a write and a read of any syntax, and replaces them by placeholders. */
 
-/** A part of a text. */
+/** A part of a string. */
 interface Span {
   readonly start: number;
   readonly text: string;

@@ -97,7 +97,7 @@ function isBuilt(group: ServiceGroup): boolean {
   return group.some(({ container }) => container.build);
 }
 
-/** A worker uses other services, has no port and no state of its own, and nothing waits for it. */
+/** A worker uses other services, has no port and no local state, and nothing waits for it. */
 function isWorker(group: ServiceGroup, groups: readonly ServiceGroup[]): boolean {
   const awaited = groups.flat().flatMap(({ container }) => container.dependsOn ?? []);
   const isUsed = (service: Service): boolean =>

@@ -64,7 +64,7 @@ function splitOption(word: string): readonly string[] {
   return value === '' ? [`-${name}`] : [`-${name}`, value];
 }
 
-/** Parses the first JSON object in a text, which may be commented out. */
+/** Parses the first JSON object in a string, which may be commented out. */
 function findJsonObject(output: string): Json | undefined {
   const text = output.replaceAll(/^\s*(?:#|\/\/)/gm, '');
   const start = text.indexOf('{');

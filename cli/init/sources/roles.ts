@@ -22,7 +22,7 @@ interface TierFacts {
   readonly hasOwnState: boolean;
 }
 
-/** Nodes that use others are replicas, unless they have state of their own. */
+/** Nodes that use others are replicas, unless they have local state. */
 export function inferKind({ nodes, isProxy, usesOthers, hasOwnState }: TierFacts): RoleKind {
   if (usesOthers && !hasOwnState && !(isProxy && nodes === 1)) return 'replicas';
   return nodes === 1 ? 'server' : 'quorum';

@@ -180,7 +180,7 @@ function listPorts(command: StartCommand | undefined, isPeer: boolean): readonly
     .flatMap(({ values }) => parseEndpoint(values.join())?.port ?? []);
 }
 
-/** A first command without ports is an example of its own if the others join the second one. */
+/** A first command without ports is a separate example if the others join the second one. */
 function splitLoneExample(group: StartGroup): readonly StartGroup[] {
   const [first, second, third] = group;
   const joinsSecond = listPorts(third, true).some((port) =>

@@ -73,7 +73,7 @@ export function listTextCalls(
   });
 }
 
-/** Lists the numbers in a text that may be ports. */
+/** Lists the numbers in a string that may be ports. */
 export function listPorts(text: string): readonly number[] {
   const numbers = [...text.matchAll(portPattern)].map(([digits]) => Number(digits));
   return [...new Set(numbers)].filter((port) => port < 65_536);

@@ -21,7 +21,7 @@ export interface Prober {
   send(node: Node, kind: ProbeKind): Promise<ProbeResult>;
   /**
    * Whether a failure after this time may be a timeout that is too short for the links and disks of
-   * the run, judging by the slowest request that was served.
+   * the run, estimated from the slowest request that was served.
    */
   mayBeSlow(elapsedMs: number): boolean;
 }

@@ -40,7 +40,7 @@ async function forward(
   members: readonly ClusterPeer[],
   closed: AbortSignal,
 ): Promise<void> {
-  // A signal of its own avoids a warning about the number of listeners.
+  // A separate signal avoids a warning about the number of listeners.
   const signal = AbortSignal.any([closed]);
   const address = await readDestination(client, signal);
   const member = members.find(({ internal }) => internal.address === address);

@@ -133,7 +133,7 @@ function mapDeclaredPorts(id: NodeId, listens: PortsByNode, onHost: PortsByNode)
   return new Map(ports.map(([name, { port }]) => [port, onHost[id]?.[name]?.port ?? port]));
 }
 
-/** Client cuts are verified on a port of their own, because the ports of a dead node are not published. */
+/** Client cuts are verified on a separate port, because the ports of a dead node are not published. */
 function createClientProbe({ address }: SyncedNode) {
   const target = { host: address, port: probePort };
   return { protocol: 'tcp', ...target, target } as const;

@@ -32,7 +32,7 @@ async function answer(request: ProxyRequest): Promise<ProxyResponses[ProxyReques
   }
   if (mesh === undefined) throw new Error(`expected \`open\` before \`${request.kind}\``);
   if (request.kind === 'apply') return mesh.apply(request.cut);
-  if (request.kind === 'flaw') return mesh.impair(request.links);
+  if (request.kind === 'impair') return mesh.impair(request.links);
   if (request.kind === 'traffic') return mesh.traffic();
   return mesh.counts;
 }

@@ -19,7 +19,7 @@ export type ProxyRequest =
   /** Replaces and verifies the set of cut links. */
   | { readonly kind: 'apply'; readonly cut: readonly Link[] }
   /** Replaces and verifies the impairments. */
-  | { readonly kind: 'flaw'; readonly links: readonly ImpairedLink[] }
+  | { readonly kind: 'impair'; readonly links: readonly ImpairedLink[] }
   /** Requests the total counts. */
   | { readonly kind: 'count' }
   /** Requests the counts of data and connection attempts by link. */
@@ -28,7 +28,7 @@ export type ProxyRequest =
 export interface ProxyResponses {
   readonly open: readonly Route[];
   readonly apply: LinkEvidence;
-  readonly flaw: LinkEvidence;
+  readonly impair: LinkEvidence;
   readonly count: Counts;
   readonly traffic: readonly LinkTraffic[];
 }

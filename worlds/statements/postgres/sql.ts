@@ -13,7 +13,7 @@ export interface Sql {
   readonly secretParameters: readonly number[];
 }
 
-/** A text may be truncated, so every token also ends with it. */
+/** A string may be truncated, so every token also ends with it. */
 const token = new RegExp(
   [
     String.raw`(?<space>\s+|--[^\n]*|/\*[^]*?(?:\*/|$))`,
