@@ -17,8 +17,8 @@ it('docs/reference/cli.md matches the commands (npm run docs rewrites it)', asyn
 });
 
 describe('--help', () => {
-  const showHelp = async (command: string): Promise<string> =>
-    (await inProcess(import.meta.dirname, [command, '--help'])).stdout;
+  const showHelp = async (command: string, ...topic: string[]): Promise<string> =>
+    (await inProcess(import.meta.dirname, [command, '--help', ...topic])).stdout;
 
   it.each(Object.keys(commands))(
     'of %s names every value and groups all flags or none',
@@ -29,8 +29,17 @@ describe('--help', () => {
     },
   );
 
+  it('of run shows the common flags on one screen, and the others on request', async () => {
+    const [common, checker] = [await showHelp('run'), await showHelp('run', 'checker')];
+    expect(common.split('\n').length).toBeLessThan(36);
+    expect(common).toContain('--nemesis=FAULTS');
+    expect(common).not.toContain('--lease');
+    expect(checker).toContain('--lease');
+    expect(checker).not.toContain('--nemesis=');
+  });
+
   it('of run groups the flags by topic', async () => {
-    const help = await showHelp('run');
+    const help = await showHelp('run', 'all');
     const topics = help.match(/^\w+(?= FLAGS$)/gm)?.join(' ');
     expect(topics).toBe('SYSTEM WORKLOAD FAULT SIMULATION CHECKER EXECUTION OUTPUT');
     expect(help).toContain('--time=DURATION');

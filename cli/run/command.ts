@@ -1,6 +1,7 @@
 import { Args } from '@oclif/core';
 import { BaseCommand } from '../shared/base-command.ts';
 import { isSpecified } from '../shared/given-options.ts';
+import type { CommonFlags } from '../shared/help.ts';
 import { runFlags } from './flags.ts';
 
 export default class Run extends BaseCommand {
@@ -14,6 +15,7 @@ export default class Run extends BaseCommand {
 
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %> register',
+    '<%= config.bin %> <%= command.id %> queue --system ./dtest.system.ts',
     '<%= config.bin %> <%= command.id %> register --system paxos --nemesis none --time 10s',
     '<%= config.bin %> <%= command.id %> register --nemesis partition:isolate-leader,kill:leader,pause --time 60s',
     '<%= config.bin %> <%= command.id %> register --nemesis power,disk,clock --nemesis-intensity high',
@@ -32,6 +34,20 @@ export default class Run extends BaseCommand {
   };
 
   static override readonly flags = runFlags;
+
+  static readonly commonFlags: CommonFlags = {
+    system: 'A system file, or a name from `dtest list systems`.',
+    world: 'docker, local, sim, kubernetes or existing.',
+    nodes: 'Number of nodes.',
+    set: 'Change a setting of the system.',
+    concurrency: 'Number of clients.',
+    rate: 'Operations per second.',
+    time: 'Duration of the workload and the faults.',
+    nemesis: 'Faults to inject; see `dtest list faults`.',
+    seed: 'Random seed for operations and faults.',
+    junit: 'Write a JUnit XML report for CI.',
+    json: 'Print the result as JSON.',
+  };
 
   async run(): Promise<unknown> {
     const { withConfigFile } = await import('../shared/config-file.ts');

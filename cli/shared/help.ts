@@ -42,6 +42,12 @@ class GroupedCommandHelp extends CommandHelp {
     return formatUsage(this.command);
   }
 
+  /** Leaves out the summary, which is the first line of the help. */
+  protected override description(): string | undefined {
+    const { description = '' } = this.command;
+    return description === '' ? undefined : this.wrap(description);
+  }
+
   protected override groupFlags(flags: Command.Flag.Any[]): {
     flagGroups: Record<string, Command.Flag.Any[]>;
     mainFlags: Command.Flag.Any[];
@@ -51,8 +57,47 @@ class GroupedCommandHelp extends CommandHelp {
   }
 }
 
+/** One line for each flag that a command with many flags shows by default, by the flag's name. */
+export type CommonFlags = Readonly<Record<string, string>>;
+
+const maxCommonExamples = 3;
+
+/** Reduces a command to the flags of a topic, or without a topic to its common flags. */
+function selectHelp(command: Command.Loadable, requested: string | undefined): Command.Loadable {
+  const commonFlags = command.commonFlags as CommonFlags | undefined;
+  if (commonFlags === undefined || requested === 'all') return command;
+  const topics = groupByTopic(Object.values(command.flags));
+  const topic = topics.find(([name]) => name.toLowerCase() === requested);
+  if (topic !== undefined) {
+    const flags = Object.fromEntries(topic[1].map((flag) => [flag.name, flag]));
+    return { ...command, flags, args: {}, description: '', examples: [] };
+  }
+  const flags = Object.entries(commonFlags).map(([name, summary]) => [
+    name,
+    { ...command.flags[name], summary, description: '', helpGroup: '', default: undefined },
+  ]);
+  const names = topics.map(([name]) => name.toLowerCase()).join(', ');
+  return {
+    ...command,
+    flags: Object.fromEntries(flags) as Command.Loadable['flags'],
+    description: `For more flags, use \`dtest ${command.id} --help TOPIC\` with ${names} or all.`,
+    examples: command.examples?.slice(0, maxCommonExamples) ?? [],
+  };
+}
+
 /** The `--help` output, with a short usage line and flags grouped by topic. */
 export class GroupedHelp extends Help {
+  #requested: string | undefined;
+
+  override showHelp(argv: string[]): Promise<void> {
+    this.#requested = argv.findLast((word) => word !== '--help');
+    return super.showHelp(argv);
+  }
+
+  override showCommandHelp(command: Command.Loadable): Promise<void> {
+    return super.showCommandHelp(selectHelp(command, this.#requested));
+  }
+
   protected override getCommandHelpClass(command: Command.Loadable): CommandHelp {
     return new GroupedCommandHelp(command, this.config, { ...this.opts, flagSortOrder: 'none' });
   }
