@@ -232,7 +232,7 @@ const modelRules: readonly {
   { operations: ['read', 'write'], model: 'register' },
   { operations: ['read', 'write', 'cas'], model: 'cas-register' },
   {
-    operations: ['get', 'put', 'append', 'delete', 'cas'],
+    operations: ['get', 'put', 'append', 'delete', 'cas', 'increment'],
     // A key-value store returns null for a missing key; in Porcupine's logs, keys start as empty
     // strings.
     model: ({ reads, expectsNull }) => (reads.has('nothing') || expectsNull ? 'kv' : 'kv-string'),
@@ -241,7 +241,7 @@ const modelRules: readonly {
     operations: ['append', 'read'],
     model: ({ reads }) => (reads.has('list') ? 'append-list' : 'kv'),
   },
-  { operations: ['read', 'write', 'append', 'delete', 'cas'], model: 'kv' },
+  { operations: ['read', 'write', 'append', 'delete', 'cas', 'increment'], model: 'kv' },
   { operations: ['enqueue', 'dequeue'], model: 'fifo-queue' },
   { operations: ['push', 'pop'], model: 'stack' },
   {

@@ -1,25 +1,29 @@
 import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
+import { parseSum } from '../models/value.ts';
 import type { EventTransform } from './keyed.ts';
 
 /**
- * Converts the increments of a counter to additions, of 1 unless they have an amount. If they return
- * numbers, those are the new sums. Returns null unless the history has only increments and reads.
+ * Gives increments the amount 1 unless they have one. If they return numbers, those are the new sums. In a
+ * history of only increments and reads, they become the additions of a counter. Returns null without increments.
  */
 export function createIncrementConverter(
   beginning: readonly HistoryEvent[],
 ): EventTransform | null {
   const events = beginning.filter((event) => !isFaultEvent(event));
-  const isOther = ({ op }: { readonly op: string }): boolean => op !== 'get' && op !== 'read';
-  const increments = events.filter(isOther);
-  if (increments.length === 0 || increments.some(({ op }) => op !== 'increment')) return null;
+  const increments = events.filter(({ op }) => op === 'increment');
+  if (increments.length === 0) return null;
+  const isCounter = events.every(({ op }) => op === 'increment' || op === 'get' || op === 'read');
   const amounts = new Map<number, unknown>();
   const returnsSums = increments.some(({ process, phase, value }) => {
     if (phase === 'invoke') amounts.set(process, value);
-    return phase === 'ok' && typeof value === 'number' && value !== amounts.get(process);
+    const isSum = typeof value === 'number' || (!isCounter && parseSum(value) !== null);
+    return phase === 'ok' && isSum && value !== amounts.get(process);
   });
   return (event) => {
-    if (event.op !== 'increment') return event.op === 'get' ? { ...event, op: 'read' } : event;
+    if (event.op !== 'increment')
+      return isCounter && event.op === 'get' ? { ...event, op: 'read' } : event;
     const value = event.phase === 'invoke' ? (event.value ?? 1) : event.value;
+    if (!isCounter) return { ...event, value: event.phase === 'ok' && !returnsSums ? null : value };
     return { ...event, op: returnsSums ? 'add-and-get' : 'add', value };
   };
 }

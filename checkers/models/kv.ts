@@ -1,13 +1,22 @@
 import type { Json } from '../../core/json.ts';
 import type { Model, ModelOperation } from './model.ts';
 import { type ReadResult, type Text, createTextTable, toReadResult, joinPieces } from './texts.ts';
-import { parseCasInput, partitionByKey, sameValue, toCanonicalJson, formatValue } from './value.ts';
+import {
+  parseCasInput,
+  parseSum,
+  partitionByKey,
+  requireNumber,
+  sameValue,
+  toCanonicalJson,
+  formatValue,
+} from './value.ts';
 import type { AppendableView, RegisterView } from './view.ts';
 
 /**
  * A key-value store with `get`, `put`, `append`, `delete`, and `cas` with `[from, to]`. `read` and
  * `write` are aliases of `get` and `put`. `init` is the value of an absent key (default: null).
- * `append` converts values to strings, and null to the empty string.
+ * `append` converts values to strings, and null to the empty string. `increment` adds to a number or
+ * its decimal text, where an absent key is 0, and may return the sum.
  */
 export function kvModel(init: Json | undefined, name: string): Model<Content> {
   return createKvModel(init ?? null, name);
@@ -21,30 +30,34 @@ export function kvStringModel(init: Json | undefined, name: string): Model<Conte
   return createKvModel(init ?? '', name);
 }
 
-/** The value of a key. Strings share common prefixes; other values are stored directly. */
-type Content = Text | { readonly kind: 'value'; readonly value: Json };
+/** The value of a key. Strings share common prefixes; other values are stored directly. A sum is also read as text. */
+type Content = Text | { readonly kind: 'value' | 'sum'; readonly value: Json };
 
 function createKvModel(init: Json, name: string): Model<Content> {
   const store = createStore(init);
   return {
     name,
-    summary: 'each key holds a value, with get, put, append, delete and cas',
-    operations: ['get', 'put', 'append', 'delete', 'cas', 'read', 'write'],
+    summary: 'each key holds a value, with get, put, append, delete, cas and increment',
+    operations: ['get', 'put', 'append', 'delete', 'cas', 'increment', 'read', 'write'],
     usage: {
       exchanges:
-        'get → value; put value; append text; delete; cas [from, to]; read and write as get and put',
+        'get → value; put value; append text; delete; cas [from, to]; increment number → new sum; read and write as get and put',
       initial: `the value of an absent key, ${JSON.stringify(init)} by default`,
-      monitored: 'no delete, no cas, and distinguishable strings',
+      monitored: 'no delete, cas or increment, and distinguishable strings',
     },
     init: store.contentOf(init),
     step: store.step,
-    stateKey: (content) => (content.kind === 'text' ? content.id : toCanonicalJson(content.value)),
+    stateKey: (content) =>
+      content.kind === 'text'
+        ? content.id
+        : `${content.kind === 'sum' ? '+' : ''}${toCanonicalJson(content.value)}`,
     partition: partitionByKey,
     readOnly: (operation) => isGet(operation) || operation.phase === 'fail',
     blind: ({ op }) => op === 'put' || op === 'write' || op === 'delete',
     effect: (operation) => {
       const { op, input, output, phase } = operation;
       if (isGet(operation)) return `get ${toCanonicalJson(output)}`;
+      if (op === 'increment' && phase === 'ok') return `${op} ${toCanonicalJson([input, output])}`;
       return `${phase === 'fail' ? 'failed ' : ''}${op} ${toCanonicalJson(input)}`;
     },
     unobservable,
@@ -73,6 +86,7 @@ function createStore(init: Json): Store {
   };
   const holds = (content: Content, value: Json): boolean => {
     if (content.kind === 'value') return sameValue(content.value, value);
+    if (content.kind !== 'text') return content.value === parseSum(value);
     return typeof value === 'string' && texts.matches(content, readingFor(value));
   };
   const contentOf = (value: Json): Content =>
@@ -87,6 +101,7 @@ function createStore(init: Json): Store {
       if (isGet(operation)) return phase !== 'ok' || holds(content, output) ? [content] : [];
       if (op === 'delete') return [contentOf(init)];
       if (op === 'append') return [texts.append(textIn(content), toText(input))];
+      if (op === 'increment') return increment(content, operation);
       if (op !== 'cas') return [contentOf(input)];
       const [from, to] = parseCasInput(operation);
       const fits = holds(content, from);
@@ -95,6 +110,16 @@ function createStore(init: Json): Store {
       return [fits ? contentOf(to) : content];
     },
   };
+}
+
+/** An increment of anything but a number fails. */
+function increment(content: Content, { input, output, phase }: ModelOperation): readonly Content[] {
+  const value = valueOf(content);
+  const before = value === null || value === '' ? 0 : parseSum(value);
+  if (before === null) return phase === 'ok' ? [] : [content];
+  const sum = before + requireNumber(parseSum(input) ?? input, 'the amount of an increment');
+  const isPossible = phase !== 'ok' || output === null || parseSum(output) === sum;
+  return isPossible ? [{ kind: 'sum', value: sum }] : [];
 }
 
 /** Maximum number of cached read results. They are small compared with the strings. */
@@ -115,7 +140,7 @@ function toText(value: Json): string {
 
 /**
  * Returns null for a non-string value, for an empty string other than the initial value, and for
- * `delete` and `cas`.
+ * `delete`, `cas` and `increment`.
  */
 function view(operation: ModelOperation, init: Json): AppendableView | null {
   const object = 'appendable';
@@ -124,15 +149,15 @@ function view(operation: ModelOperation, init: Json): AppendableView | null {
     if (output === init) return { object, kind: 'read', value: null };
     return isText(output) ? { object, kind: 'read', value: output } : null;
   }
-  if (op === 'delete' || op === 'cas' || !isText(input)) return null;
+  if (op === 'delete' || op === 'cas' || op === 'increment' || !isText(input)) return null;
   return { object, kind: op === 'append' ? 'append' : 'write', shape: 'text', piece: input };
 }
 
-/** Returns null for `append` and for a failed `cas`. */
+/** Returns null for `append`, `increment` and a failed `cas`. */
 function viewAsRegister(operation: ModelOperation, init: Json): RegisterView | null {
   const object = 'register';
   const { op, input, output, phase } = operation;
-  if (op === 'append' || phase === 'fail') return null;
+  if (op === 'append' || op === 'increment' || phase === 'fail') return null;
   if (isGet(operation)) return { object, kind: 'read', value: output };
   if (op !== 'cas') return { object, kind: 'write', value: op === 'delete' ? init : input };
   const [from, to] = parseCasInput(operation);
@@ -151,7 +176,7 @@ const maxComparedCharacters = 1e8;
  * where it stays until the value is replaced. If no read result and no expected value of a cas
  * contains that string, only blind updates can have come in between (and indeterminate cas without
  * an effect, which can be omitted too). A failed cas that counts as an assertion observes every
- * value other than the expected one, so then nothing is omitted.
+ * value other than the expected one, so then nothing is omitted. Neither is it if increments change the strings.
  */
 function unobservable(operations: readonly ModelOperation[]): readonly boolean[] {
   const seen: string[] = [];
@@ -163,7 +188,7 @@ function unobservable(operations: readonly ModelOperation[]): readonly boolean[]
   }
   const characters = seen.reduce((sum, { length }) => sum + length, 0);
   const nothing = operations.map(() => false);
-  if (operations.some(({ phase }) => phase === 'fail')) return nothing;
+  if (operations.some(({ op, phase }) => phase === 'fail' || op === 'increment')) return nothing;
   if (indeterminateCount * characters > maxComparedCharacters) return nothing;
   return operations.map((operation) => {
     const { op, input, phase } = operation;
@@ -177,6 +202,8 @@ function describeOperation(operation: ModelOperation): string {
   const { op, input, output, phase } = operation;
   if (isGet(operation)) return `${op} → ${phase === 'ok' ? formatValue(output) : 'unknown'}`;
   if (op === 'delete') return 'delete';
+  if (op === 'increment' && phase === 'ok' && output !== null)
+    return `${op} ${formatValue(input)} → ${formatValue(output)}`;
   if (op !== 'cas') return `${op} ${formatValue(input)}`;
   const [from, to] = parseCasInput(operation);
   return `cas ${formatValue(from)} → ${formatValue(to)}${phase === 'fail' ? ', which failed' : ''}`;

@@ -63,6 +63,13 @@ export function requireNumber(value: Json, what: string): number {
   throw new Error(`expected ${what} to be a number, got ${JSON.stringify(value)}`);
 }
 
+/** Returns a number, or the integer that a string spells, as Redis stores it. Null for any other value. */
+export function parseSum(value: Json): number | null {
+  if (typeof value === 'number') return value;
+  const number = typeof value === 'string' ? Number(value) : NaN;
+  return Number.isSafeInteger(number) && String(number) === value ? number : null;
+}
+
 /** Formats a value for a message, truncating it if it is long. */
 export function formatValue(value: Json): string {
   const text = JSON.stringify(value);
