@@ -16,6 +16,8 @@ export interface Alternative {
   readonly flags?: string;
   /** Replaces `flags` if they depend on a further condition. */
   readonly choices?: readonly Readonly<Record<'condition' | 'flags', string>>[];
+  /** Whether nothing but a valid result speaks for it, so that its own violations are no evidence. */
+  readonly isSpeculative?: boolean;
   /** Replaces the checker, the model or some options. */
   readonly checker?: string;
   readonly model?: string;

@@ -95,7 +95,7 @@ describe('a violation that another interpretation explains', () => {
       'results of which none was written',
       tenToOne.flatMap((n): Row[] => [['write', `in ${n}`], read(`out ${n}`)]),
       'unknown',
-      'no read returned',
+      'was never written',
     ],
     ['a nested input', [['write', { body: 4 }], read(4)], 'unknown', 'part of an input'],
   ])('is never valid, and names it: %s', async (...[, rows, valid, advice, options]) => {
@@ -142,6 +142,98 @@ it.each<[string, readonly Row[], string, string]>([
   });
   const [{ verdict }] = (await check({ events })).files as [CheckedFile];
   expect(verdict.valid).toBe(valid);
+  expect(verdict.summary.split('; otherwise ')[0]).toContain(advice);
+});
+
+it.each<[string, readonly Row[], string, string]>([
+  [
+    'increments',
+    [
+      ['put', 4],
+      ['increment', null, 5],
+      ['delete', null],
+      ['increment', 2, '2'],
+      ['get', null, 2],
+    ],
+    'valid',
+    '',
+  ],
+  [
+    'a lost increment',
+    [
+      ['put', 4],
+      ['increment', null, 5],
+      ['get', null, 4],
+    ],
+    'invalid',
+    '',
+  ],
+  [
+    'a repeated sum',
+    [
+      ['put', 4],
+      ['increment', null, 5],
+      ['increment', null, 5],
+    ],
+    'invalid',
+    '',
+  ],
+  [
+    'increments without results',
+    [
+      ['put', 4],
+      ['increment', 3],
+      ['get', null, 7],
+    ],
+    'valid',
+    '',
+  ],
+  [
+    'the value before an increment',
+    [
+      ['put', 4],
+      ['increment', 3, 4],
+      ['get', null, 7],
+    ],
+    'unknown',
+    'previous value',
+  ],
+  [
+    'a sum in place of an amount',
+    [
+      ['put', 4],
+      ['increment', 5, 5],
+      ['get', null, 5],
+    ],
+    'unknown',
+    'not its amount',
+  ],
+  [
+    'a zero after a deletion',
+    [
+      ['put', 0],
+      ['put', 4],
+      ['delete', null],
+      ['get', null, 0],
+    ],
+    'unknown',
+    '--init 0',
+  ],
+  [
+    'a number read as a string',
+    [
+      ['put', 4],
+      ['get', null, '4'],
+    ],
+    'unknown',
+    'as the string',
+  ],
+])('in a custom key-value layout, judges %s', async (_, rows, valid, advice) => {
+  const events = rows.map(([op, input, output = null], at) => {
+    return { client: at % 2, op, input, output, start: at, end: at + 0.5 };
+  });
+  const [{ verdict }] = (await check({ events })).files as [CheckedFile];
+  expect(verdict.valid, verdict.summary).toBe(valid);
   expect(verdict.summary.split('; otherwise ')[0]).toContain(advice);
 });
 

@@ -6,6 +6,7 @@ import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.
 import type { Json } from '../../core/json.ts';
 import { valueKey } from '../../checkers/models/value.ts';
 import { shellQuote } from '../shell-quote.ts';
+import { isRead } from './accesses.ts';
 import type { Alternative } from './alternative.ts';
 import type { ChosenChecker } from './choose-checker.ts';
 import { inferFirstValues, insertInitialWrites } from './first-values.ts';
@@ -25,14 +26,21 @@ export interface InvalidHistory {
   readonly options: CheckerOptions;
 }
 
+/** Whether neither a standard format nor the user says what the history means. */
+export function isGuessed({ chosen, customLayout }: InvalidHistory): boolean {
+  return chosen.guessed && customLayout !== undefined;
+}
+
 /** Lists the alternatives that the history suggests, the most likely first. Each is found on demand. */
 export function* listAlternatives(history: InvalidHistory): Generator<Alternative> {
   const { chosen, events, format, options, customLayout } = history;
-  yield* listValueConversions(events);
+  yield* listValueConversions(events, isGuessed(history));
   if (singleValueModels.has(chosen.model) && options.init === undefined) {
     yield* listInitialValues(history);
+    if (isGuessed(history)) yield* listAbsentValues(history);
   }
   if (chosen.guessed) yield* listSiblings(history);
+  if (isGuessed(history)) yield* listIncrementResults(events);
   if (customLayout !== undefined && verbatimModels.has(chosen.model)) {
     const init = options.init ?? (chosen.model === 'kv-string' ? '' : null);
     yield* listPlaceholders(events, init, customLayout);
@@ -49,7 +57,7 @@ export function* listAlternatives(history: InvalidHistory): Generator<Alternativ
 }
 
 /** Models whose objects hold one value. */
-const singleValueModels: ReadonlySet<string | null> = new Set([
+export const singleValueModels: ReadonlySet<string | null> = new Set([
   'register',
   'cas-register',
   'kv',
@@ -69,7 +77,7 @@ const zeroValues: readonly Json[] = [0, '', false];
 
 /** A value that is read before any write may be the initial value. */
 function* listInitialValues(history: InvalidHistory): Generator<Alternative> {
-  const { events, chosen, customLayout } = history;
+  const { events, chosen } = history;
   const first = inferFirstValues({ events: () => events });
   const [value, ...others] = first.values;
   const isAssumed = chosen.model === 'kv-string' && value === '' && others.length === 0;
@@ -78,9 +86,7 @@ function* listInitialValues(history: InvalidHistory): Generator<Alternative> {
   // A value that is written later may be a read from the future. Any other came from an unrecorded setup.
   const written = collectWrittenValues(events);
   const isUnrecorded =
-    chosen.guessed &&
-    customLayout !== undefined &&
-    first.values.some((each) => !written.has(valueKey(each)));
+    isGuessed(history) && first.values.some((each) => !written.has(valueKey(each)));
   if (others.length > 0 || first.hasEmptyKey || first.transaction !== null) {
     const condition = 'the first value read from each key was its initial value';
     const effect = isUnrecorded ? 'doubt' : 'hint';
@@ -93,6 +99,19 @@ function* listInitialValues(history: InvalidHistory): Generator<Alternative> {
     ...advise(`the initial value was ${text}`, `--init ${shellQuote(text)}`),
     options: { init: value },
   };
+}
+
+/** A key that is read only after a deletion also shows the value of an absent key. */
+function* listAbsentValues({ events, chosen }: InvalidHistory): Generator<Alternative> {
+  const isReturned = (result: Json): boolean =>
+    someEvent(events, ({ op, phase, value }) => phase === 'ok' && isRead(op) && value === result);
+  const assumed = chosen.model === 'kv-string' ? '' : null;
+  if (!someEvent(events, ({ op }) => op === 'delete') || isReturned(assumed)) return;
+  for (const init of zeroValues.filter(isReturned)) {
+    const text = JSON.stringify(init);
+    const advice = advise(`an absent key is read as ${text}`, `--init ${shellQuote(text)}`);
+    yield { effect: 'doubt', ...advice, options: { init } };
+  }
 }
 
 function advise(condition: string, flags: string): Pick<Alternative, 'advice' | 'flags'> {
@@ -158,6 +177,41 @@ function* listSiblings({ chosen, events, operations }: InvalidHistory): Generato
       break;
     default:
   }
+}
+
+/** A recorder may write an increment's result in place of its amount, or the value that it replaced. */
+function* listIncrementResults(events: Iterable<HistoryEvent>): Generator<Alternative> {
+  const isIncrement = ({ op }: OpEvent): boolean => op === 'increment' || op === 'add-and-get';
+  if (!someEvent(events, isIncrement)) return;
+  const reinterpret = (
+    condition: string,
+    convert: (input: Json, output: Json) => readonly [Json, Json],
+  ): Alternative => ({
+    effect: 'doubt',
+    isSpeculative: true,
+    advice: `if ${condition}, convert it with --write-mapping`,
+    flags: '--write-mapping',
+    *rewrite(some) {
+      const inputs = new Map<number, Json>();
+      for (const event of some) {
+        if (isFaultEvent(event) || !isIncrement(event)) {
+          yield event;
+          continue;
+        }
+        if (event.phase === 'invoke') inputs.set(event.process, event.value);
+        const [input, output] = convert(inputs.get(event.process) ?? null, event.value);
+        yield { ...event, value: event.phase === 'ok' ? output : input };
+      }
+    },
+  });
+  yield reinterpret('an increment returns the previous value', (input, output) => [
+    input,
+    output === null ? null : Number(output) + Number(input),
+  ]);
+  yield reinterpret('the value of an increment is not its amount', (input, output) => [
+    1,
+    output ?? input,
+  ]);
 }
 
 function isUpdateWithoutEffect({ op, phase, value }: OpEvent): boolean {

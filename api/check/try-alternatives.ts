@@ -2,15 +2,21 @@ import type { CheckContext } from '../../core/checker.ts';
 import type { HistoryEvent } from '../../core/event.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Alternative } from './alternative.ts';
-import { type InvalidHistory, listAlternatives } from './alternatives.ts';
+import {
+  type InvalidHistory,
+  isGuessed,
+  listAlternatives,
+  singleValueModels,
+} from './alternatives.ts';
 import { createVariant } from './choose-checker.ts';
+import { describeUnsupportedReading } from './unsupported-reading.ts';
 
 /** An alternative is only advice, so its search gets a fraction of the default limit. */
 const maxAlternativeSteps = 2_000_000;
 
 /** The outcome of checking an invalid history in other ways. */
 export interface AlternativeResults {
-  /** The first alternative under which the history is valid. */
+  /** The first alternative under which the history is valid, or else the sign that it was misread. */
   readonly explanation: Alternative | null;
   /** The first alternative that was as likely as the original, with its own invalid verdict. */
   readonly refuted: { readonly alternative: Alternative; readonly verdict: Verdict } | null;
@@ -29,9 +35,29 @@ export async function tryAlternatives(
     if (verdict?.valid === 'valid') return { explanation: alternative, refuted: null };
     // If the values were misunderstood, the original evidence shows only that.
     const changesValues = alternative.model === undefined && alternative.effect === 'doubt';
-    if (verdict?.valid === 'invalid' && changesValues) refuted ??= { alternative, verdict };
+    if (verdict?.valid === 'invalid' && changesValues && alternative.isSpeculative !== true)
+      refuted ??= { alternative, verdict };
   }
-  return { explanation: null, refuted };
+  const { events, chosen } = history;
+  if (!isGuessed(history) && !singleValueModels.has(chosen.model))
+    return { explanation: null, refuted };
+  const rewritten = refuted?.alternative.rewrite?.(events);
+  const problem = describeUnsupportedReading(
+    rewritten === undefined ? events : [...rewritten],
+    isGuessed(history),
+  );
+  if (problem === null) return { explanation: null, refuted };
+  return { explanation: doubtReading(problem, history), refuted: null };
+}
+
+function doubtReading(problem: string, { chosen, customLayout }: InvalidHistory): Alternative {
+  const step = customLayout?.dialect === 'function' ? 'correct the mapping' : 'use --write-mapping';
+  const confirmation = { condition: 'otherwise', flags: `--checker ${chosen.names.join()}` };
+  const choices = [
+    { condition: 'if so', flags: '--write-mapping' },
+    ...(chosen.guessed && chosen.model === null ? [confirmation] : []),
+  ];
+  return { effect: 'doubt', advice: `${problem}; if so, ${step}`, choices };
 }
 
 /** Returns null if the alternative does not apply, for example because its model rejects `--init`. */

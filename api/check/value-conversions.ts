@@ -6,21 +6,21 @@ import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.
 import type { Json, JsonObject } from '../../core/json.ts';
 import { hasMicroOperations, isRead, listReads, listWrites } from './accesses.ts';
 import type { Alternative } from './alternative.ts';
-import { reinterpretEvents } from './reinterpreted-events.ts';
 
 /** Longer strings are rarely converted, and slow to compare. */
 const maxStringLength = 200;
 const maxWrittenValues = 1_000_000;
 const maxExaminedResults = 20;
-/** With fewer different results, a faulty system is as likely as a misread file. */
-const minUnrelatedResults = 5;
 
 /**
  * Finds a result that was never written but becomes a written value in another type, or at another
  * level of nesting. The alternative converts every result in the same way.
  */
-export function* listValueConversions(events: Iterable<HistoryEvent>): Generator<Alternative> {
-  const { written, unwritten, hasReadBack } = collectValues(events);
+export function* listValueConversions(
+  events: Iterable<HistoryEvent>,
+  isGuessed: boolean,
+): Generator<Alternative> {
+  const { written, unwritten } = collectValues(events);
   const isWritten = (value: Json): boolean => value !== null && written.has(valueKey(value));
   for (const convert of typeConversions) {
     const sample = unwritten
@@ -29,7 +29,7 @@ export function* listValueConversions(events: Iterable<HistoryEvent>): Generator
     if (sample === undefined) continue;
     const original = convert(sample);
     yield {
-      effect: 'hint',
+      effect: isGuessed ? 'doubt' : 'hint',
       advice: `${formatValue(original)} was written as a ${typeof original} and read as the ${typeof sample} ${formatValue(sample)}; if these are the same value, convert the results with --write-mapping`,
       flags: '--write-mapping',
       rewrite: convertResults((result) => (isList(result) ? result.map(convert) : convert(result))),
@@ -58,15 +58,6 @@ export function* listValueConversions(events: Iterable<HistoryEvent>): Generator
       ),
     };
   }
-  if (isRegister && !hasReadBack && new Set(unwritten.map(valueKey)).size >= minUnrelatedResults) {
-    const [input = null] = written.values();
-    yield {
-      effect: 'doubt',
-      advice: `no read returned a value that was written, such as ${formatValue(input)}; if the inputs or results are misread or encoded, convert them with --write-mapping`,
-      flags: '--write-mapping',
-      rewrite: (some) => reinterpretEvents(convertResults(() => null)(some), {}, 'unknown'),
-    };
-  }
 }
 
 /** Each leaves the values to which it does not apply unchanged. */
@@ -79,11 +70,9 @@ const typeConversions: readonly ((value: Json) => Json)[] = [
 function collectValues(events: Iterable<HistoryEvent>): {
   readonly written: ReadonlyMap<string | number, Json>;
   readonly unwritten: readonly Json[];
-  readonly hasReadBack: boolean;
 } {
   const written = new Map<string | number, Json>();
   const unwritten: Json[] = [];
-  let hasReadBack = false;
   for (const event of events) {
     if (isFaultEvent(event)) continue;
     if (event.phase === 'invoke' && written.size < maxWrittenValues) {
@@ -92,12 +81,11 @@ function collectValues(events: Iterable<HistoryEvent>): {
     if (event.phase !== 'ok') continue;
     for (const { value } of listReads(event)) {
       if (isEmpty(value) || (typeof value === 'string' && value.length > maxStringLength)) continue;
-      if (written.has(valueKey(value))) hasReadBack = true;
-      else unwritten.push(value);
+      if (!written.has(valueKey(value))) unwritten.push(value);
     }
     if (unwritten.length >= maxExaminedResults) break;
   }
-  return { written, unwritten, hasReadBack };
+  return { written, unwritten };
 }
 
 function isOnlyOverwritten(events: Iterable<HistoryEvent>): boolean {
