@@ -114,6 +114,74 @@ it('asks about a field that only the id of its request determines', async () => 
   expect(draft).toMatch(/record\.how: false, true\n +TODO;/);
 });
 
+it.each<[string, boolean, (at: number) => object]>([
+  ['a sequence number', false, (at) => ({ n: at % 13 })],
+  ['a server', false, (at) => ({ via: ['fra', 'iad', 'sjc'][at % 3] })],
+  ['a second part of the key', true, (at) => ({ zone: (at >> 1) % 3 })],
+  ['a rare word among servers', true, (at) => ({ via: at === 8 ? 'nobody' : `n${at % 3}` })],
+  ['a level of reads', true, (at) => (at % 2 === 0 ? {} : { by: ['lease', 'log', 'any'][at % 3] })],
+  ['an option of writes', true, (at) => (at % 2 === 0 ? { mode: at % 3 } : {})],
+])('for %s, asks whether it matters: %s', async (_, isAsked, addField) => {
+  const records = Array.from({ length: 40 }, (_, at) => ({
+    ...(at % 2 === 0 ? { op: 'put', value: `v${at}` } : { op: 'get', result: `v${at - 1}` }),
+    key: 'a',
+    start: 1000 * at,
+    end: 1000 * at + 500,
+    ...addField(at),
+  }));
+  const path = save('h.jsonl', records.map((record) => `${JSON.stringify(record)}\n`).join(''));
+  const source = { name: path, path, bytes: 0 };
+  const draft = await generateMapping(source, await createSettings({}), { command: '' });
+  expect(findGaps(draft), draft).toHaveLength(Number(isAsked));
+});
+
+it('needs no answer for concatenated logs in which only a counter pairs the lines', async () => {
+  const [histories] = fc.sample(recordedHistories, { seed: 2, numRuns: 1 });
+  const [layout] = fc.sample(recorderLayouts, { seed: 1, numRuns: 1 });
+  const formatTime = (ms: number): string =>
+    new Date(ms).toISOString().replace('T', ' ').replace('.', ':').replace('Z', '');
+  for (const [truth, history] of Object.entries(histories ?? {})) {
+    const effective = history.filter(
+      ({ input, outcome }) =>
+        outcome === 'ok' || (input !== null && history.some(({ output }) => output === input)),
+    );
+    const lines = [...Map.groupBy(effective, ({ client }) => client).values()].flatMap((own) =>
+      own.flatMap(({ op, key, input, output, start, end }, n) => {
+        const request = `n=${n} cmd=${op === 'get' ? 'get' : 'set'} key=${key}`;
+        return [
+          `${formatTime(start)} ${request} phase=start val=${input}`,
+          `${formatTime(end)} ${request} phase=finish val=${input ?? output}`,
+        ];
+      }),
+    );
+    const path = save('h.log', `${lines.join('\n')}\n`);
+    const checked = await checkWithGeneratedMapping(path, layout as RecorderLayout, 0);
+    expect(checked?.verdict.valid, checked?.verdict.summary).toBe(truth);
+  }
+});
+
+it('finds the elements of a long queue in a log on one line', async () => {
+  const events = Array.from({ length: 60 }, (_, id) => {
+    const isOffer = id < 8 || id % 2 === 0;
+    const element = id < 8 ? id : 4 + id / 2;
+    return [
+      {
+        kind: 'call',
+        id,
+        method: isOffer ? 'offer' : 'poll',
+        with: isOffer ? [100 + element] : [],
+      },
+      { kind: 'return', id, value: isOffer ? 'true' : `${100 + (id - 9) / 2}` },
+    ];
+  });
+  const path = save('h.json', JSON.stringify(events.flat()));
+  const source = { name: path, path, bytes: 0 };
+  const draft = await generateMapping(source, await createSettings({}), { command: '' });
+  expect(draft).toContain("Perhaps 'dequeue'");
+  const mapping = save('m.ts', draft.replace('op: TODO', "op: 'dequeue'"));
+  expect((await tryCheck(path, { mapping }))?.verdict.valid, draft).toBe('valid');
+});
+
 /** Formats the invocation and the completion of an operation. */
 type LineFormat = (
   parts: Readonly<Record<'client' | 'op' | 'key' | 'input' | 'result', string>>,

@@ -99,7 +99,9 @@ export const recorderLayouts = fc.noBias(
     hasMessages: fc.boolean(),
     phases: fc.constantFrom(['invoke', 'return'], ['out', 'in']),
     nothing: fc.constantFrom(null, null, 'nil'),
-    noise: fc.constantFrom('none', 'serial', 'constant', 'region'),
+    noise: fc.constantFrom('none', 'serial', 'constant', 'region', 'sequence', 'server', 'chain'),
+    /** Whether a read returns the text of the number that was written. */
+    readsText: fc.boolean(),
   }),
 );
 
@@ -122,10 +124,11 @@ function createRequest(each: RecordedOperation, layout: RecorderLayout): JsonObj
 function createResponse(each: RecordedOperation, layout: RecorderLayout): JsonObject {
   const { names, outcomes, nothing, nesting, syntax, lostResult } = layout;
   const isLost = each.op === 'get' && each.outcome === 'info' && lostResult !== undefined;
+  const output = layout.readsText ? each.output?.toString() : each.output;
   const hasOutput = each.op === 'get' && each.outcome === 'ok';
   const flat = {
     [names.outcome]: outcomes[each.outcome],
-    ...(hasOutput ? { [names.output]: each.output ?? nothing } : {}),
+    ...(hasOutput ? { [names.output]: output ?? nothing } : {}),
     ...(isLost ? { [names.outcome]: outcomes.ok, [names.output]: lostResult } : {}),
   };
   return syntax === 'json' && nesting === 'envelopes' ? { reply: flat } : flat;
@@ -137,10 +140,17 @@ function createRecords(
 ): readonly JsonObject[] {
   const { names, shape, phases, noise, movesClient, hasMessages } = layout;
   const timed = history.flatMap((each, at): { time: number; record: JsonObject }[] => {
-    const extras = { serial: `r-${at}`, constant: 'v2', region: `eu-${each.client % 2}` };
+    const extras = {
+      serial: `r-${at}`,
+      constant: 'v2',
+      region: `eu-${each.client % 2}`,
+      sequence: (at >> 2) + 1,
+      server: `n${(at * at + (at >> 1)) % 5}`,
+      chain: `h${(at * 7919) % 10_007}`,
+    };
     const head: JsonObject = {
       [names.client]: each.client,
-      ...(noise === 'none' ? {} : { tag: extras[noise] }),
+      ...(noise === 'none' ? {} : { [noise === 'chain' ? 'prev' : 'tag']: extras[noise] }),
     };
     const request = createRequest(each, layout);
     const response = createResponse(each, layout);

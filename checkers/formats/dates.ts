@@ -12,7 +12,7 @@ const yearLast = {
 const withMonthName =
   /^(?<date>\d\d?[ -][a-z]{3,9}[ -]\d{4}|[a-z]{3,9} \d\d?, \d{4}),? +(?<rest>.*)$/i;
 const timeOfDay =
-  /^(\d\d?):(\d\d):(\d\d)(?:[.,](\d+))? ?([AP]M)? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?(?: [A-Z]{3,4})?$/i;
+  /^(\d\d?):(\d\d):(\d\d)(?:[.,:](\d+))? ?([AP]M)? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?(?: [A-Z]{3,4})?$/i;
 
 const pad = (part: string): string => part.padStart(2, '0');
 

@@ -58,7 +58,7 @@ function addTitles(titles: readonly string[], { words }: JsonObject): JsonObject
 }
 
 const quoted = String.raw`"(?:\\.|[^"\\])*"`;
-const dateAndTime = String.raw`\d{4}[-/]\d\d[-/]\d\d \d\d:\d\d:[\d.]+`;
+const dateAndTime = String.raw`\d{4}[-/]\d\d[-/]\d\d \d\d:\d\d:[\d.]+(?:[:,]\d{3}(?![^\s\]]))?`;
 const bare = String.raw`[^\s,;|(){}[\]=][^\s,;|(){}[\]]*`;
 const value = `(${quoted}|${dateAndTime}|${bare})`;
 const token = new RegExp(

@@ -42,6 +42,8 @@ export const helpers = {
     "const tagOf = (value: any) => (value && typeof value === 'object' ? Object.keys(value)[0] : value);",
   payloadOf:
     "const payloadOf = (value: any): any => (value && typeof value === 'object' ? Object.values(value)[0] : null);",
+  numberOf:
+    "const numberOf = (value: any) => (typeof value === 'string' && String(+value) === value ? +value : value);",
   wordsOf:
     'const wordsOf = (text: any): any[] => String(text).split(/[\\s(),]+/).filter(Boolean).map((word) => (String(+word) === word ? +word : word));',
 };

@@ -1,8 +1,8 @@
 // Generates a mapping function from sample records. It relies on the data where names are unknown, and
 // leaves a gap wherever the data allow several readings.
+import type { Json } from '../../../core/json.ts';
 import { BadInput } from '../bad-input.ts';
 import { isObject } from '../json.ts';
-import { conditionNames, findRedundantRole, irrelevantNames } from '../mapping/conventions.ts';
 import { inferLayout } from '../mapping/infer-layout.ts';
 import { isBlank } from '../mapping/layout.ts';
 import { type Mapping, formatValue } from '../mapping/mapping.ts';
@@ -21,9 +21,10 @@ import {
 import { findEventPairing } from './event-pairing.ts';
 import { type Interval, findInterval } from './interval.ts';
 import { findOutcomeColumns, writeOutcomeRules } from './outcome-rules.ts';
-import { type UnusedColumn, renderMapping, renderOutline } from './render.ts';
+import { renderMapping, renderOutline } from './render.ts';
 import { Hints } from './hints.ts';
 import { type Kind, findKindColumn, listKinds, suggestName } from './structure.ts';
+import { listUnused } from './unused-columns.ts';
 import { type KindDraft, draftKinds } from './values.ts';
 
 export interface DraftOptions {
@@ -34,7 +35,7 @@ export interface DraftOptions {
   readonly command: string;
 }
 
-/** A dependency between two columns needs this many confirmations. */
+/** A pattern in the data needs this many confirmations. */
 const minEvidence = 10;
 
 /** Returns the source of a mapping function for these records. */
@@ -88,10 +89,12 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
   const drafts = draftKinds(kinds.filter(isOperation), {
     columns: candidates.filter(({ path }) => path !== pairing?.type.path),
     interval,
+    positions: new Map(records.map((record, at) => [record, at])),
     hints,
   });
   const hasNames = kindColumn?.parent !== undefined || drafts.some(({ op }) => op !== undefined);
-  if (!hasNames && pairing === undefined) return renderOutline(options.command, records, interval);
+  const isOpaque = !hasNames || areTransactions(kinds);
+  if (isOpaque && pairing === undefined) return renderOutline(options.command, records, interval);
   const used = [...structural, ...interval.columns];
   const free = new Map(drafts.map((draft) => [draft, listFree(draft, columns, used)]));
   const sources = findOutcomeColumns(free, pairing?.type, hints);
@@ -104,35 +107,21 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
     namedProcess ??
     (pairing === undefined ? findProcess(operations, leftOver, interval) : undefined);
   const others = leftOver.filter((column) => column !== process);
-  const unused = listUnused(others, free, process ?? columns.find(isLink), hints);
+  const { lines: outcomeRules, successes } = writeOutcomeRules(sources, drafts, hints);
+  const client = process ?? columns.find(isLink);
+  const unused = listUnused(others, { free, process: client, successes, hints });
   return renderMapping({
     command: options.command,
     pairing,
     kindColumn,
     process,
+    isLinkShared: pairing !== undefined && isLinkShared(operations, pairing.link, interval),
     interval,
     drafts,
     timeless: findTimeless(drafts, interval),
     skipped: kinds.filter((kind) => !isOperation(kind)),
-    outcomeRules: writeOutcomeRules(sources, drafts, hints),
+    outcomeRules,
     unused,
-  });
-}
-
-function listUnused(
-  columns: readonly Column[],
-  free: ReadonlyMap<KindDraft, readonly Column[]>,
-  client: Column | undefined,
-  hints: Hints,
-): readonly UnusedColumn[] {
-  const drafts = [...free.keys()];
-  return columns.map((column) => {
-    const owners = drafts.filter((draft) => free.get(draft)?.includes(column));
-    const assessed = assessUnused(column, owners, client);
-    // What an operation returned is never a mere id.
-    const isResult =
-      hints.suggests(column, 'output') || drafts.some(({ output }) => output === column);
-    return isResult && assessed.values.length > 1 ? { ...assessed, isHarmless: false } : assessed;
   });
 }
 
@@ -140,6 +129,17 @@ function listUnused(
 function containOperations(records: readonly HistoryRecord[]): boolean {
   const items = records.flatMap(({ fields }) => Object.values(fields).flat().filter(isObject));
   return items.length > minEvidence * records.length;
+}
+
+/** Records that name no operation but have lists of pairs or objects access several keys each. */
+function areTransactions(kinds: readonly Kind[]): boolean {
+  if (kinds.some(({ op, value }) => (op ?? suggestName(value)) !== undefined)) return false;
+  const isList = (value: Json | undefined): boolean =>
+    Array.isArray(value) &&
+    value.length > 1 &&
+    value.every((each) => typeof each === 'object' && each !== null);
+  const records = kinds.flatMap(({ exchanges }) => exchanges.map(({ call }) => call.fields));
+  return records.filter((fields) => Object.values(fields).some(isList)).length > records.length / 4;
 }
 
 function findTimeless(
@@ -195,71 +195,46 @@ function listFree(
   return free;
 }
 
-/** A client does one operation at a time, which says something only if other operations overlap. */
-function findProcess(
+/** Counts the operations that start before the previous one with the same value in a column has ended. */
+function countOverlaps(
   exchanges: readonly Exchange[],
-  columns: readonly Column[],
+  column: Column | undefined,
   { start, end }: Interval,
-): Column | undefined {
-  if (start === undefined || end === undefined) return undefined;
-  const sorted = exchanges.toSorted(
-    (one, other) => parseInstant(start.get(one)) - parseInstant(start.get(other)),
-  );
-  const countOverlaps = (column: Column | undefined): number => {
-    const ends = new Map<unknown, number>();
-    return sorted.filter((exchange) => {
+): number {
+  if (start === undefined || end === undefined) return 0;
+  const ends = new Map<unknown, number>();
+  return exchanges
+    .toSorted((one, other) => parseInstant(start.get(one)) - parseInstant(start.get(other)))
+    .filter((exchange) => {
       const client = column?.get(exchange);
       const overlaps = parseInstant(start.get(exchange)) < (ends.get(client) ?? -Infinity);
       ends.set(client, parseInstant(end.get(exchange)) % 2 ** 62);
       return overlaps;
     }).length;
-  };
-  if (countOverlaps(undefined) < minEvidence) return undefined;
+}
+
+/** In concatenated logs, a counter pairs the records although several clients use it at once. */
+function isLinkShared(
+  exchanges: readonly Exchange[],
+  link: Column | undefined,
+  interval: Interval,
+): boolean {
+  const ofCalls = link && { ...link, get: ({ call }: Exchange) => link.get({ call, reply: call }) };
+  return countOverlaps(exchanges, ofCalls, interval) > 0;
+}
+
+/** A client does one operation at a time, which says something only if other operations overlap. */
+function findProcess(
+  exchanges: readonly Exchange[],
+  columns: readonly Column[],
+  interval: Interval,
+): Column | undefined {
+  if (countOverlaps(exchanges, undefined, interval) < minEvidence) return undefined;
   const sequential = columns.filter(
     (column) =>
       isFilled(column, exchanges) &&
       collectTexts(column, exchanges).size <= exchanges.length / 2 &&
-      countOverlaps(column) === 0,
+      countOverlaps(exchanges, column, interval) === 0,
   );
   return findBest(sequential, (column) => -collectTexts(column, exchanges).size);
-}
-
-/** A column is harmless if it adds nothing to what is known, or identifies single operations. */
-function assessUnused(
-  column: Column,
-  drafts: readonly KindDraft[],
-  process: Column | undefined,
-): UnusedColumn {
-  const exchanges = drafts.flatMap(({ kind }) => kind.exchanges);
-  const values = collect(column, exchanges);
-  const distinct = [...new Map(values.map((value) => [formatValue(value), value])).values()];
-  const dependsOn = (determinant: (draft: KindDraft) => Column | undefined): boolean => {
-    const groups = drafts.flatMap((draft) => {
-      const replies = draft.kind.exchanges.filter(({ reply }) => reply !== undefined);
-      return [
-        ...Map.groupBy(replies, (each) => formatValue(determinant(draft)?.get(each))).values(),
-      ];
-    });
-    const isDetermined = groups.every(
-      (group) => new Set(group.map((each) => formatValue(column.get(each)))).size === 1,
-    );
-    // An id determines everything, so only repetitions are evidence.
-    const repetitions = groups.flat().length - groups.length;
-    return isDetermined && (distinct.length === 1 || repetitions >= minEvidence);
-  };
-  const hasKey = drafts.every(({ key }) => key !== undefined);
-  const isUnique =
-    values.length >= Math.max(minEvidence, 0.9 * exchanges.length) &&
-    distinct.length > 0.6 * values.length;
-  const isHarmless =
-    (!conditionNames.test(column.name) || distinct.length === 1) &&
-    (dependsOn(() => undefined) ||
-      (isUnique && distinct.length > 0.98 * values.length) ||
-      (hasKey &&
-        (isUnique ||
-          irrelevantNames.has(column.name) ||
-          findRedundantRole(column.name) === 'process' ||
-          dependsOn(({ key }) => key) ||
-          dependsOn(() => process))));
-  return { column, values: distinct, isHarmless };
 }

@@ -134,7 +134,7 @@ function decideOutcome(
   const signal =
     lookUpValue(table, value) ?? (isError ? undefined : readWords(value, [op, kind.value]));
   // A delete may return whether the key existed.
-  const isExistence = typeof value !== 'string' && Number(value) <= 1;
+  const isExistence = Number(value) <= 1;
   if (op === 'delete' && isOutput && !isError && isExistence) return 'ok';
   if (signal === undefined) {
     const byHttp = guessHttpOutcome(value, op);
@@ -147,12 +147,12 @@ function decideOutcome(
   return decidePhase(signal, op);
 }
 
-/** Returns the statements of the function, except for its final `return 'ok'`. */
+/** Returns the statements of the function, except for its final `return 'ok'`, and the replies that reach that. */
 export function writeOutcomeRules(
   sources: readonly OutcomeColumn[],
   drafts: readonly KindDraft[],
   hints: Hints,
-): readonly string[] {
+): { readonly lines: readonly string[]; readonly successes: ReadonlySet<Exchange> } {
   const all = drafts.flatMap((draft) =>
     draft.kind.exchanges.flatMap((exchange) =>
       exchange.reply === undefined ? [] : [{ draft, exchange }],
@@ -216,7 +216,8 @@ export function writeOutcomeRules(
   const guards = sources
     .filter((source) => !source.isError)
     .flatMap((source) => formatGuard(source, [...remaining], drafts.length));
-  return [...lines, ...guards];
+  const successes = new Set([...remaining].map(({ exchange }) => exchange));
+  return { lines: [...lines, ...guards], successes };
 }
 
 /** An unknown value means success if reads with it return results, or if no other update can have succeeded. */

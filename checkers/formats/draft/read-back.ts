@@ -2,6 +2,7 @@
 import { lookUpValue, statusValues } from '../mapping/conventions.ts';
 import { isBlank } from '../mapping/layout.ts';
 import { formatValue } from '../mapping/mapping.ts';
+import type { HistoryRecord } from '../record.ts';
 import { parseInstant } from '../times.ts';
 import { type Column, type Exchange, collectTexts, findBest, isFilled } from './columns.ts';
 import type { Interval } from './interval.ts';
@@ -44,6 +45,8 @@ export interface Access {
 export interface ReadBackSearch {
   readonly columns: readonly Column[];
   readonly interval: Interval;
+  /** The order of the records, which may all be on one line. */
+  readonly positions: ReadonlyMap<HistoryRecord | undefined, number>;
   readonly hints: Hints;
 }
 
@@ -52,6 +55,12 @@ const maxAccesses = 400;
 const maxLaterWrites = 2;
 const maxRecentWrites = 40;
 const minHitRate = 0.6;
+
+/** For each operation that inserts an element, the one that removes it. */
+export const removals: ReadonlyMap<string | undefined, string> = new Map([
+  ['enqueue', 'dequeue'],
+  ['push', 'pop'],
+]);
 
 /** Finds the columns under which the reads of one kind best agree with the writes of another. */
 export function findReadBack(
@@ -63,9 +72,12 @@ export function findReadBack(
   const writes = writer.exchanges.slice(0, maxAccesses);
   const reads = reader.exchanges.slice(0, maxAccesses);
   const written = new Map(columns.map((each) => [each, collectTexts(each, writer.exchanges)]));
+  const writerOp = writer.op ?? suggestName(writer.value);
+  // A later element does not replace an earlier one.
+  const tolerance = removals.has(writerOp) ? Infinity : maxLaterWrites;
   // After appends, a read ends with the latest write.
   const resolve = (text: string, known: ReadonlySet<string>): string =>
-    (writer.op ?? suggestName(writer.value)) !== 'append' || known.has(text)
+    writerOp !== 'append' || known.has(text)
       ? text
       : ([...known].find((each) => /\D/.test(each) && text.endsWith(each)) ?? text);
   const links = columns.flatMap((read) => {
@@ -101,6 +113,7 @@ export function findReadBack(
           listAccesses(reads, value.read, key?.read, search)
             .map((each) => ({ ...each, value: resolve(each.value, known) }))
             .filter((each) => known.has(each.value)),
+          tolerance,
         );
       const keyless = measure(undefined);
       // A column that is no key separates reads from their writes.
@@ -136,14 +149,18 @@ export function findReadBack(
   return findBest(results, ({ score }) => score);
 }
 
-function measureAgreement(writes: readonly Access[], reads: readonly Access[]): Agreement {
+function measureAgreement(
+  writes: readonly Access[],
+  reads: readonly Access[],
+  tolerance: number,
+): Agreement {
   const byKey = Map.groupBy(writes, ({ key }) => key);
   const count = (combine: (read: Access, other: Access) => Access): number =>
     reads
       .map((read, at) =>
         combine(read, reads[(at + Math.ceil(reads.length / 2)) % reads.length] ?? read),
       )
-      .filter((read) => isRecentWrite(read, byKey.get(read.key) ?? [], maxLaterWrites)).length;
+      .filter((read) => isRecentWrite(read, byKey.get(read.key) ?? [], tolerance)).length;
   const hits = count((read) => read);
   return {
     total: reads.length,
@@ -157,7 +174,7 @@ function listAccesses(
   exchanges: readonly Exchange[],
   value: Column,
   key: Column | undefined,
-  { interval }: ReadBackSearch,
+  { interval, positions }: ReadBackSearch,
 ): readonly Access[] {
   return exchanges
     .slice(0, 4 * maxAccesses)
@@ -165,8 +182,9 @@ function listAccesses(
     .map((exchange) => {
       const { call, reply } = exchange;
       const { start: from, end: to = from } = interval;
-      const start = from === undefined ? call.where.line : parseInstant(from.get(exchange));
-      const end = to === undefined ? (reply?.where.line ?? NaN) : parseInstant(to.get(exchange));
+      const start =
+        from === undefined ? (positions.get(call) ?? NaN) : parseInstant(from.get(exchange));
+      const end = to === undefined ? (positions.get(reply) ?? NaN) : parseInstant(to.get(exchange));
       return {
         key: formatValue(key?.get(exchange)),
         value: formatValue(value.get(exchange)),

@@ -1,4 +1,3 @@
-import type { Json } from '../../../core/json.ts';
 import { quote } from '../mapping/findings.ts';
 import type { HistoryRecord } from '../record.ts';
 import { type Column, collectTexts, helpers } from './columns.ts';
@@ -6,13 +5,8 @@ import type { EventPairing } from './event-pairing.ts';
 import type { Interval } from './interval.ts';
 import { type Choice, formatComment, formatLiteral, gapMarker } from './source-text.ts';
 import type { Kind } from './structure.ts';
+import type { UnusedColumn } from './unused-columns.ts';
 import type { KindDraft } from './values.ts';
-
-export interface UnusedColumn {
-  readonly column: Column;
-  readonly values: readonly Json[];
-  readonly isHarmless: boolean;
-}
 
 /** Everything that was decided about a file. */
 export interface Draft {
@@ -21,6 +15,8 @@ export interface Draft {
   readonly pairing: EventPairing | undefined;
   readonly kindColumn: Column | undefined;
   readonly process: Column | undefined;
+  /** Whether operations that are paired by the same value overlap, so that it is no process. */
+  readonly isLinkShared: boolean;
   readonly interval: Interval;
   readonly drafts: readonly KindDraft[];
   /** A record without times among those of an unnamed operation, such as a summary. */
@@ -60,6 +56,7 @@ export function renderOutline(
         `  { process: …, op: 'put', key: …, input: …, output: …, outcome: 'ok', ${times} }`,
       ),
       "// The outcome is 'ok', 'fail' (certainly no effect), 'info' (it may have had one) or 'not-found'.",
+      "// A transaction is { op: 'txn', input: steps, output: steps, … }, with steps such as [['r', key, value], ['w', key, value]].",
       "// For a log of events, return { process, type: 'invoke', op, key, input } or { process, type: OUTCOME, output }.",
       `return ${gapMarker};`,
     ]),
@@ -127,8 +124,12 @@ function renderFunction(draft: Draft): readonly string[] {
     link !== undefined &&
     collectTexts(link, calls).size > 0.9 * calls.filter(({ reply }) => reply).length;
   const client = isId && process?.path !== link.path ? process : (link ?? process);
+  const isAnonymous = draft.isLinkShared && process === undefined;
+  const linkCode = link === undefined ? 'null' : 'link';
+  const sender = draft.isLinkShared ? process : client;
   const common = [
-    ...(client === undefined ? [] : [`process: ${client.code},`]),
+    ...(isAnonymous ? [`process: lines.get(${linkCode}), // no field names the client`] : []),
+    ...(sender === undefined ? [] : [`process: ${sender.code},`]),
     ...(isId && link.path !== client?.path ? ['id: link,'] : []),
     ...times,
     ...(sharedKey === undefined ? [] : renderProperty(['key', sharedKey])),
@@ -139,6 +140,7 @@ function renderFunction(draft: Draft): readonly string[] {
   const statements = [
     ...(harmless.length === 0 ? [] : [formatComment(`Not used: ${harmless.join(', ')}`)]),
     ...(pairing === undefined ? [] : renderPairing(pairing)),
+    ...(isAnonymous ? [`if (isCall) lines.set(${linkCode}, line);`] : []),
     `const kind = ${kindColumn?.code ?? 'null'}${kindColumn?.parent === undefined ? '' : ' ?? null'};`,
     ...(pairing === undefined ? renderTimeless(draft) : []),
     ...skipped.flatMap(({ value, exchanges }) => {
@@ -164,11 +166,16 @@ function renderFunction(draft: Draft): readonly string[] {
     ]),
     '}',
   ];
-  const needsLine = choice !== undefined && 'question' in choice;
+  const needsLine = isAnonymous || (choice !== undefined && 'question' in choice);
   return [
     ...(pairing === undefined
       ? []
-      : ['// The latest invocations, for their completions.', 'const calls = new Map();', '']),
+      : [
+          '// The latest invocations, for their completions.',
+          'const calls = new Map();',
+          ...(isAnonymous ? ['const lines = new Map();'] : []),
+          '',
+        ]),
     `const mapping: MappingFunction = (record${needsLine ? ', { line }' : ''}) => {`,
     ...indent(statements),
     '};',

@@ -52,8 +52,8 @@ export function findKindColumn(
     const isData =
       kinds.length > Math.min(maxUnnamedKinds, Math.max(2, exchanges.length / 3)) ||
       kinds.some(({ value }) => isNotFoundWord(value));
-    if (evidence === 0 && (kinds.length === 1 || isData || hints.suggests(column, 'process')))
-      return 0;
+    const hasOtherRole = hints.suggests(column, 'process') || hints.suggests(column, 'outcome');
+    if (evidence === 0 && (kinds.length === 1 || isData || hasOtherRole)) return 0;
     return evidence + count(commonest) + (isNameLike ? 0.1 : 0) - kinds.length / 100;
   };
   const candidates = columns.filter(

@@ -1,5 +1,6 @@
 // Chooses the name, key, input and output of each kind of operation.
 import type { Json } from '../../../core/json.ts';
+import { parseSum } from '../../models/value.ts';
 import {
   nestedInputNames,
   nestedOutputNames,
@@ -7,7 +8,7 @@ import {
   queries,
 } from '../mapping/conventions.ts';
 import { type Column, collect, collectTexts, findBest, isFilled, isWithin } from './columns.ts';
-import { type ReadBack, type ReadBackSearch, findReadBack } from './read-back.ts';
+import { type ReadBack, type ReadBackSearch, findReadBack, removals } from './read-back.ts';
 import { type Choice, formatLiteral } from './source-text.ts';
 import { type Kind, suggestName } from './structure.ts';
 
@@ -68,7 +69,11 @@ export function draftKinds(kinds: readonly Kind[], search: ReadBackSearch): read
   const names = kinds.map(
     (kind) =>
       guess(kind) ??
-      (kind === readBack?.writer ? 'put' : kind === readBack?.reader ? 'get' : undefined),
+      (kind === readBack?.writer
+        ? 'put'
+        : kind === readBack?.reader
+          ? (removals.get(guess(readBack.writer)) ?? 'get')
+          : undefined),
   );
   // No model has both vocabularies.
   const isMixed = names.includes('put') || names.includes('get');
@@ -167,15 +172,29 @@ class KindDrafter {
   /** Sets report whether they changed, counters their new sum, and locks a token. */
   private findResultOfUpdate(): Column | undefined {
     const { op = '' } = this;
+    if (op === 'increment') return this.findSum();
     const column = this.findNamed('output');
     if (column === undefined) return undefined;
     const isFlag = ['add', 'remove'].includes(op) && this.hasOnly(column, 'boolean');
     const isNumber =
-      ['add', 'increment', 'acquire'].includes(op) &&
+      ['add', 'acquire'].includes(op) &&
       this.hasOnly(column, 'number') &&
-      (op === 'increment' || collectTexts(column, this.kind.exchanges).size > 1);
+      collectTexts(column, this.kind.exchanges).size > 1;
     const isData = op === '' && collectTexts(column, this.kind.exchanges).size > 4;
     return isFlag || isNumber || isData ? column : undefined;
+  }
+
+  /** An increment returns its sum in a field for results, or in the only number of its response. */
+  private findSum(): Column | undefined {
+    const numeric = this.free.filter((column) =>
+      collect(column, this.kind.exchanges).every((value) => parseSum(value) !== null),
+    );
+    const named = this.findNamed('output');
+    if (named !== undefined && numeric.includes(named)) return named;
+    const [only, other] = numeric.filter(
+      (column) => named !== undefined && isWithin(column, named),
+    );
+    return other === undefined ? only : undefined;
   }
 
   private isEventLog(): boolean {
@@ -185,7 +204,8 @@ class KindDrafter {
   private take(property: string, column: Column, isSure: boolean, reason?: string): Column {
     const { length } = this.kind.exchanges;
     const mayBeMissing = property !== 'key' && collect(column, this.kind.exchanges).length < length;
-    const value = mayBeMissing ? `${column.code} ?? null` : column.code;
+    const converted = property === 'key' ? column.code : this.convert(column);
+    const value = mayBeMissing ? `${converted} ?? null` : converted;
     const isLate = property === 'input' && this.isEventLog() && !column.isInCall;
     const code = isLate ? `isCall ? null : ${value}` : value;
     const question = `Which field is the ${property}? Perhaps ${code}`;
@@ -193,6 +213,18 @@ class KindDrafter {
     // In a transaction, one field is the input and the output.
     if (this.op !== 'txn') this.free = this.free.filter((each) => !isWithin(each, column));
     return column;
+  }
+
+  /** If numbers are written and their text is read, or the reverse, all values become numbers. */
+  private convert(column: Column): string {
+    const { readBack, kind } = this;
+    if (readBack === undefined) return column.code;
+    const written = collect(readBack.value.written, readBack.writer.exchanges);
+    const read = collect(readBack.value.read, readBack.reader.exchanges);
+    const numbers = [written, read].filter((all) => all.some((each) => typeof each === 'number'));
+    const hasText = collect(column, kind.exchanges).some((each) => typeof each === 'string');
+    const isMixed = numbers.length === 1 && hasText && readBack.writer.op !== 'append';
+    return isMixed ? `numberOf(${column.code})` : column.code;
   }
 
   private ask(property: string, example: string): void {
@@ -253,8 +285,10 @@ class KindDrafter {
     const { op } = this;
     if (op === 'increment') {
       const amount = this.free.find(({ name }) => nestedInputNames.includes(name));
-      const isOutput = amount === this.findNamed('output');
-      return amount === undefined || isOutput ? [] : [this.take('input', amount, true)];
+      if (amount === undefined || amount === this.findNamed('output')) return [];
+      // A request may have a field for the value that only other operations use.
+      const isUnused = collect(amount, this.kind.exchanges).every((each) => each === 0);
+      return isUnused ? [] : [this.take('input', amount, true)];
     }
     if (op !== undefined && !takesValue(op)) return [];
     const column = this.chooseValue('input');
@@ -274,7 +308,11 @@ class KindDrafter {
       return this.take(role, linked, isSure, isNamed ? undefined : reason);
     }
     const column = this.free.find((each) => each === linked) ?? this.findNamed(role);
-    if (column !== undefined) return this.take(role, column, !search.isUnconfirmed);
+    if (column !== undefined) {
+      // A name alone does not show that a response repeats the input.
+      const isEcho = isInput && column !== linked && this.isEventLog() && !column.isInCall;
+      return this.take(role, column, !search.isUnconfirmed && !isEcho);
+    }
     if (this.op !== undefined)
       this.ask(role, `, such as the value that was ${isInput ? 'written' : 'read'}`);
     return undefined;
@@ -322,8 +360,16 @@ class KindDrafter {
     const parts = shared.length === 1 ? [...new Set([...own.slice(0, 1), ...shared])] : shared;
     const isInputInCall = this.readBack?.value.written.isInCall ?? false;
     const sent = this.free.filter(({ isInCall }) => isInCall || !isInputInCall);
-    const namedExpected = hints.find(sent, 'expected');
     const namedReplacement = hints.find(sent, 'replacement');
+    // The data overrule a name.
+    const isStored = (column: Column): boolean =>
+      shared.includes(column) || this.measureReuse(column) > 0;
+    const hasRival = shared.some(
+      (each) => each !== namedReplacement && this.measureReuse(each) > 0,
+    );
+    const namedExpected =
+      hints.find(sent.filter(isStored), 'expected') ??
+      (hasRival && shared.length > 1 ? undefined : hints.find(sent, 'expected'));
     // A cas expects what others wrote, whereas its replacement is often new.
     const expected =
       namedExpected ??
@@ -341,7 +387,7 @@ class KindDrafter {
       this.ask('input', ', as [expected, replacement]');
       return [];
     }
-    const code = `[${expected.code} ?? null, ${replacement.code}]`;
+    const code = `[${this.convert(expected)} ?? null, ${this.convert(replacement)}]`;
     const isEvident =
       exchanges.length >= 2 * minHits &&
       this.measureReuse(expected) - this.measureReuse(replacement) > 0.4;
