@@ -6,7 +6,9 @@ import { formats } from '../../checkers/formats/index.ts';
 import { checkFiles } from './check-files.ts';
 import { checkFlagsFor } from '../testing/check-flags-for.ts';
 
-const page = readFileSync(join(import.meta.dirname, '../../docs/guides/check.md'), 'utf8');
+const readPage = (path: string): string =>
+  readFileSync(join(import.meta.dirname, '../../docs', path), 'utf8');
+const page = readPage('tutorials/check-a-history.md');
 const blocks = (language: string): readonly string[] =>
   [...page.matchAll(new RegExp(`^\`\`\`${language}\\n([^]*?)^\`\`\``, 'gm'))].map(
     ([, text = '']) => text,
@@ -26,7 +28,7 @@ afterAll(() => {
 /** Only the duration differs between runs. */
 const timeless = (text: string): string => text.replaceAll(/\d+ ms$/gm, '… ms').trimEnd();
 
-describe('docs/guides/check.md', () => {
+describe('docs/tutorials/check-a-history.md', () => {
   it('shows the output of dtest check for its first example', async () => {
     writeFileSync('history.jsonl', blocks('json')[0] ?? '');
     const { text } = await checkFiles(['history.jsonl'], checkFlagsFor());
@@ -55,12 +57,14 @@ describe('docs/guides/check.md', () => {
     expect(timeless(text)).toBe(timeless(shown.slice(shown.indexOf('\n') + 1)));
     const mapped = await checkFiles(
       ['calls.jsonl'],
-      checkFlagsFor({ mapping: 'calls.mapping.json' }),
+      checkFlagsFor({ mapping: 'calls.mapping.json', quiet: true }),
     );
     expect(mapped.text).toMatch(/^VALID/);
+    expect(blocks('console')[3]).toContain(`\n${mapped.text}\n`);
   });
+});
 
-  it('has a section for every format', () => {
-    for (const name of Object.keys(formats)) expect(page).toContain(`\n### ${name}\n`);
-  });
+it('docs/reference/history-formats.md has a section for every format', () => {
+  const reference = readPage('reference/history-formats.md');
+  for (const name of Object.keys(formats)) expect(reference).toContain(`\n### ${name}\n`);
 });

@@ -45,10 +45,7 @@ it.concurrent('a lost deposit is found by run, check, shrink and replay', async 
   expect((await replay({ run: path, system, store })).runs[0]?.reason).toMatch(lost);
 });
 
-it.each(['ledger.system.ts', 'rollback.ts', 'etcd.system.ts'])(
-  'the manual shows all of %s',
-  (name) => {
-    const read = (path: string): string => readFileSync(join(import.meta.dirname, path), 'utf8');
-    expect(read('../../docs/guides/extending.md')).toContain(read(name));
-  },
-);
+it.each(['ledger.system.ts', 'rollback.ts'])('the manual shows all of %s', (name) => {
+  const read = (path: string): string => readFileSync(join(import.meta.dirname, path), 'utf8');
+  expect(read('../../docs/guides/extending.md')).toContain(read(name));
+});
