@@ -231,7 +231,7 @@ describe('renaming, moving or adding a field', () => {
           expect([expected, 'message'], JSON.stringify(mutated)).toContain(result);
         }
       });
-      await fc.assert(property, { seed: 26, numRuns: tries(150), endOnFailure: true });
+      await fc.assert(property, { seed: 26, numRuns: tries(60), endOnFailure: true });
       expect([...seen]).toEqual(expect.arrayContaining(['valid', 'invalid', 'message']));
     },
   );

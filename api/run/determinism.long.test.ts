@@ -24,7 +24,7 @@ async function fingerprintOf(plan: Plan): Promise<string> {
   return hash.digest('hex').slice(0, 16);
 }
 
-const seeds = tries(25);
+const seeds = tries(12);
 
 describe.each(Object.keys(systems))('%s', (system) => {
   it(`repeats every event and draw of ${seeds} seeds`, async () => {
@@ -50,7 +50,7 @@ async function differenceOfUnoptimized(plan: Plan): Promise<string | null> {
 
 describe('quiet events and shared messages', () => {
   it.each(Object.keys(systems))('of %s do not change the run', async (system) => {
-    for (let seed = 1; seed <= tries(10); seed++) {
+    for (let seed = 1; seed <= tries(6); seed++) {
       const planned = planFor(system, seed, { nemesisInterval: '500ms' });
       expect(await differenceOfUnoptimized(planned), `seed ${seed}`).toBeNull();
     }

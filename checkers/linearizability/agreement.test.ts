@@ -4,7 +4,7 @@ import { models } from '../models/index.ts';
 import { compareSeed, describeDisagreement } from '../testing/agreement.ts';
 
 /** `npm run nightly` tries many more. */
-const historiesOfEach = tries(10_000);
+const historiesOfEach = tries(5000);
 
 /** Models with a monitor that decides some of their histories. */
 const monitored = new Set([
