@@ -1,7 +1,7 @@
 import type { CheckContext, Checker } from '../core/checker.ts';
-import { assertShape, formatGiven, isObject, shapes } from '../core/definitions.ts';
+import { assertShape, formatGiven, shapes } from '../core/definitions.ts';
 import type { History } from '../core/history.ts';
-import type { Json } from '../core/json.ts';
+import { type Json, isObject } from '../core/json.ts';
 import { messageOf } from '../core/message-of.ts';
 import type { Validity, Verdict } from '../core/verdict.ts';
 

@@ -1,4 +1,5 @@
 import { assertKnown } from './nearest.ts';
+import { isObject } from './json.ts';
 
 /** Formats a value of any type for a message about a user's definition. */
 export function formatGiven(value: unknown): string {
@@ -16,10 +17,6 @@ export interface Shape {
   /** A noun phrase for the message. */
   readonly expected: string;
   readonly matches: (value: unknown) => boolean;
-}
-
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 export const shapes = {

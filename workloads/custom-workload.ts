@@ -1,8 +1,8 @@
-import { formatGiven, isObject } from '../core/definitions.ts';
+import { formatGiven } from '../core/definitions.ts';
 import { type HistoryEvent, type Op, isFaultEvent } from '../core/event.ts';
 import type { OpGenerator } from '../core/generator.ts';
 import { historyOf } from '../core/history.ts';
-import type { Json } from '../core/json.ts';
+import { type Json, isObject } from '../core/json.ts';
 import { messageOf } from '../core/message-of.ts';
 import { assertKnown } from '../core/nearest.ts';
 import { rngOf } from '../core/rng.ts';

@@ -1,4 +1,5 @@
-import { type Shape, assertShape, isObject, shapes } from '../core/definitions.ts';
+import { type Shape, assertShape, shapes } from '../core/definitions.ts';
+import { isObject } from '../core/json.ts';
 import { assertKnown } from '../core/nearest.ts';
 import type { WorkloadDefinition } from '../core/workload.ts';
 

@@ -1,4 +1,5 @@
-import { assertShape, isObject, shapes } from '../../core/definitions.ts';
+import { assertShape, shapes } from '../../core/definitions.ts';
+import { isObject } from '../../core/json.ts';
 import type { ProtocolStatus } from '../../core/protocol.ts';
 import {
   type SimulatedSystemDefinition,

@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from '../../core/json.ts';
+import { type Json, isObject } from '../../core/json.ts';
 import type { Model, ModelOperation } from './model.ts';
 import { formatValue, parseCasInput, partitionByKey, sameValue, toCanonicalJson } from './value.ts';
 
@@ -83,10 +83,6 @@ function parseVersioned(given: Json, what: string): Versioned {
 function parseVersion(version: Json, what: string): number {
   if (typeof version === 'number' && Number.isSafeInteger(version)) return version;
   throw new Error(`expected ${what} to be an integer, got ${formatValue(version)}`);
-}
-
-function isObject(value: Json): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function isRead({ op }: ModelOperation): boolean {

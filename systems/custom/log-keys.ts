@@ -1,6 +1,5 @@
 import type { Op, Outcome } from '../../core/event.ts';
-import { isObject } from '../../core/definitions.ts';
-import type { Json } from '../../core/json.ts';
+import { type Json, isObject } from '../../core/json.ts';
 import type { Client, System } from '../../core/system.ts';
 
 /** The operations of the workload `kafka` that name their logs in their values and results. */

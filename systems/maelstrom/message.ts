@@ -1,5 +1,5 @@
 import { isLargeInteger, parseExactJson, toRawNumber } from '../../core/exact-json.ts';
-import type { Json, JsonObject } from '../../core/json.ts';
+import { type Json, type JsonObject, isObject } from '../../core/json.ts';
 
 /** A message between nodes, clients and services: one line of JSON. */
 export interface Message {
@@ -56,8 +56,4 @@ export function readServiceRequest({ line }: WireMessage): JsonObject {
 export function addMessageId({ line }: WireMessage, id: number): string {
   const hasId = line.includes('"id"') && Object.hasOwn(JSON.parse(line) as object, 'id');
   return hasId ? line : `{"id":${id},${line.trimStart().slice(1)}`;
-}
-
-export function isObject(value: Json | undefined): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

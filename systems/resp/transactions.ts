@@ -1,5 +1,5 @@
 import type { Op, Outcome } from '../../core/event.ts';
-import type { Json } from '../../core/json.ts';
+import { type Json, isObject } from '../../core/json.ts';
 import type { RespCommand } from '../../core/wire/resp-connection.ts';
 import type { RespReply } from '../../core/wire/resp-reply.ts';
 import { encodeAppended, encodeValue, encodeKey, decodeStoredValue } from '../json-bytes.ts';
@@ -19,7 +19,7 @@ export function transactionOperation({ op, value }: Op): RespOperation | undefin
     case 'open-accounts':
       if (!isObject(value)) return undefined;
       return writeTransaction(
-        Object.entries(value).map(([account, balance]) => [
+        Object.entries(value).map(([account, balance = null]) => [
           'SET',
           encodeKey(account),
           encodeValue(balance),
@@ -120,10 +120,6 @@ function decodeBulk(reply: RespReply | undefined): Json {
 
 function isKey(value: Json | undefined): value is string | number {
   return typeof value === 'string' || typeof value === 'number';
-}
-
-function isObject(value: Json): value is Readonly<Record<string, Json>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 interface Transfer {

@@ -1,5 +1,6 @@
 import { link, readFile, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isObject } from '../../core/json.ts';
 import { messageOf } from '../../core/message-of.ts';
 import { type ProcessEntry, processTable } from './process-table.ts';
 import { ensureStateDirectory } from './state-directory.ts';
@@ -102,10 +103,6 @@ function isRecordedProcess(value: unknown): value is RecordedProcess {
   if (!isObject(value)) return false;
   const { pid, startedAt } = value;
   return Number.isSafeInteger(pid) && (pid as number) > 1 && typeof startedAt === 'string';
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Fails rather than overwrite the record of another run. */

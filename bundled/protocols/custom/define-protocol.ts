@@ -1,6 +1,7 @@
 import type { BehaviorInvariant } from '../../../core/behavior-invariant.ts';
-import { type Shape, assertShape, isObject, shapes } from '../../../core/definitions.ts';
+import { type Shape, assertShape, shapes } from '../../../core/definitions.ts';
 import type { Invariant } from '../../../core/invariant.ts';
+import { isObject } from '../../../core/json.ts';
 import type {
   Input,
   Invocation,

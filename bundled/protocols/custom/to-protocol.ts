@@ -1,4 +1,5 @@
-import { formatGiven, isObject } from '../../../core/definitions.ts';
+import { formatGiven } from '../../../core/definitions.ts';
+import { isObject } from '../../../core/json.ts';
 import type { Effect, Invocation, Protocol, ProtocolEffect } from '../../../core/protocol.ts';
 import type { ProtocolDefinition } from './define-protocol.ts';
 

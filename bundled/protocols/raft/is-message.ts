@@ -1,3 +1,4 @@
+import { isObject } from '../fields.ts';
 import type { RaftMessage } from './messages.ts';
 
 type Check = (value: unknown) => boolean;
@@ -97,8 +98,4 @@ function areEntries(entries: readonly unknown[], previousTerm: number, term: num
     minTerm = entry.term;
   }
   return minTerm <= term;
-}
-
-function isObject(value: unknown): value is Unchecked {
-  return typeof value === 'object' && value !== null;
 }

@@ -1,4 +1,5 @@
 import type { Reply } from '../../../core/protocol.ts';
+import { isObject } from '../fields.ts';
 import { isReplyValue } from '../kv/index.ts';
 import { type ReplicaRequest, isCount, isRequest } from './command.ts';
 
@@ -50,10 +51,6 @@ export function isReplicaMessage<Message>(
   return (
     Array.isArray(messages) && messages.every((each) => isObject(each) && isForwardingMessage(each))
   );
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null;
 }
 
 function isForwardingMessage(message: Readonly<Record<string, unknown>>): boolean {

@@ -1,3 +1,4 @@
+import { isObject } from '../fields.ts';
 import { isRaftMessage } from '../raft/is-message.ts';
 import type { ViewMessage } from './messages.ts';
 
@@ -90,8 +91,4 @@ function areEntries(entries: readonly unknown[], previousView: number, view: num
     minView = entry.view as number;
   }
   return minView <= view;
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null;
 }

@@ -1,5 +1,5 @@
 /* Turns examples of HTTP requests into the request templates of a client. */
-import type { Json } from '../../../core/json.ts';
+import { type Json, isObject } from '../../../core/json.ts';
 import { type HttpExample, parseJson } from '../sources/curl.ts';
 import {
   insertPlaceholders,
@@ -182,11 +182,9 @@ function listFields(value: Json, path: readonly string[] = []): readonly Slot[] 
   // In `{"keys": ["a"]}`, the only element stands for the list.
   if (isSingleton(value) && !isValue) return listFields(value[0], path);
   if (!isObject(value) || isValue) return [{ place: 'json', path, value }];
-  return Object.entries(value).flatMap(([name, inner]) => listFields(inner, [...path, name]));
-}
-
-function isObject(value: Json | undefined): value is Readonly<Record<string, Json>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return Object.entries(value).flatMap(([name, inner = null]) =>
+    listFields(inner, [...path, name]),
+  );
 }
 
 function isSingleton(value: Json): value is readonly [string] {
@@ -329,7 +327,7 @@ function formatRequest(example: HttpExample, changes: ReadonlyMap<Slot, string>)
       return typeof value === 'string' ? `"${placeholder}"` : placeholder;
     if (!isObject(value)) return JSON.stringify(value).replace(/^"\{(\w+)\}"$/, '"$1"');
     const fields = Object.entries(value).map(
-      ([name, inner]) => `${JSON.stringify(name)}: ${formatJson(inner, [...path, name])}`,
+      ([name, inner = null]) => `${JSON.stringify(name)}: ${formatJson(inner, [...path, name])}`,
     );
     return `{${fields.join(', ')}}`;
   };

@@ -1,8 +1,8 @@
 import { fieldAliases, resolveAliases } from '../../../core/aliases.ts';
 import type { WorldName } from '../../../core/cluster.ts';
-import { type Shape, assertShape, isObject, shapes } from '../../../core/definitions.ts';
+import { type Shape, assertShape, shapes } from '../../../core/definitions.ts';
 import type { FaultCluster } from '../../../core/fault-cluster.ts';
-import type { JsonObject } from '../../../core/json.ts';
+import { type JsonObject, isObject } from '../../../core/json.ts';
 import { messageOf } from '../../../core/message-of.ts';
 import { assertKnown } from '../../../core/nearest.ts';
 import {

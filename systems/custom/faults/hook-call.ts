@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Link, LinkImpairments } from '../../../core/cluster.ts';
-import { formatGiven, isObject } from '../../../core/definitions.ts';
+import { formatGiven } from '../../../core/definitions.ts';
 import type { FaultNode } from '../../../core/fault-cluster.ts';
-import type { JsonObject } from '../../../core/json.ts';
+import { type JsonObject, isObject } from '../../../core/json.ts';
 import { messageOf } from '../../../core/message-of.ts';
 import { assertKnown } from '../../../core/nearest.ts';
 import type { Fault } from '../../../core/nemesis.ts';
