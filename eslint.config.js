@@ -85,6 +85,8 @@ export default tseslint.config(
       // Its advice, the `!` assertion, is what the strict rules forbid.
       '@typescript-eslint/non-nullable-type-assertion-style': 'off',
       'no-console': 'error',
+      'no-useless-rename': 'error',
+      'object-shorthand': ['error', 'properties'],
       'no-restricted-globals': ['error', ...globalsOfPages],
       '@typescript-eslint/no-unused-vars': [
         'error',

@@ -156,7 +156,10 @@ function checkOwner(analysis: Analysis, operations: readonly Operation[]): void 
     const key = formatValue(keyOf(complete));
     owners.add({
       severity: 0,
-      message: `${describeNode(complete)} said at ${at(complete)} that ${result.owner} owns key ${key}, although the cluster was stable and ${describeNode(first.event)} had named ${first.result.owner}`,
+      message:
+        `${describeNode(complete)} said at ${at(complete)} that ${result.owner} owns key ${key}, ` +
+        `although the cluster was stable and ${describeNode(first.event)} had named ` +
+        first.result.owner,
       events: [first.event, complete],
       evidence: { key: keyOf(complete), first: first.event.index, index: complete.index },
     });
@@ -165,7 +168,10 @@ function checkOwner(analysis: Analysis, operations: readonly Operation[]): void 
   const { event, result } = first;
   misplaced.add({
     severity: result.distance - nearest.distance,
-    message: `${describeNode(event)} said at ${at(event)} that ${result.owner} owns key ${formatValue(keyOf(event))}, although the cluster was stable and ${describeNode(nearest.event)} is nearer to it`,
+    message:
+      `${describeNode(event)} said at ${at(event)} that ${result.owner} owns key ` +
+      `${formatValue(keyOf(event))}, although the cluster was stable and ` +
+      `${describeNode(nearest.event)} is nearer to it`,
     events: [nearest.event, event],
     evidence: { key: keyOf(event), index: event.index, nearer: nearest.event.index },
   });

@@ -238,7 +238,10 @@ function describeTokenInversion(
 ): Finding {
   return {
     severity: Number(before.value) - Number(after.value),
-    message: `process ${after.event.process} got token ${after.value}${formatKeySuffix(after.event)} at ${at(after.event)}, but process ${before.event.process} had got token ${before.value} at ${at(before.event)}`,
+    message:
+      `process ${after.event.process} got token ${after.value}${formatKeySuffix(after.event)} at ` +
+      `${at(after.event)}, but process ${before.event.process} had got token ${before.value} at ` +
+      at(before.event),
     events: [before.event, after.event],
     evidence: {
       before: encodeToken(before.value),
@@ -259,7 +262,10 @@ function checkWrites(analysis: Analysis, operations: readonly Operation[]): void
     const { event, value } = reading;
     analysis.staleWrites.add({
       severity: Number(before.value) - Number(value),
-      message: `a write by process ${event.process} with token ${value}${formatKeySuffix(event)} was accepted at ${at(event)}, but token ${before.value} of process ${before.event.process} had been accepted at ${at(before.event)}`,
+      message:
+        `a write by process ${event.process} with token ${value}${formatKeySuffix(event)} was ` +
+        `accepted at ${at(event)}, but token ${before.value} of process ${before.event.process} ` +
+        `had been accepted at ${at(before.event)}`,
       events: [before.event, event],
       evidence: {
         newer: encodeToken(before.value),

@@ -12,7 +12,12 @@ async function livenessOf(commandLine: string, seed: number) {
 
 it('a cluster is not reported as stuck because its links keep losing heartbeats', async () => {
   const commandLine =
-    'register --nodes 3 --concurrency 30 --rate 100 --time 10s --keys 1 --timeout 200ms --nemesis partition:isolate-leader,partition:bridge,partition:ring,power,flaky:loss,flaky:duplication,flaky:slow,transfer:healthy --nemesis-interval 500ms --set sessions=on --set requestTimeoutMs=500 --set snapshotEntries=10 --set reads=lease --set electionMs=100 --set maxBatch=1 --set snapshotChunk=100 --set electionSpreadMs=20 --set preVote=off --set keepEntries=1 --set maxInflight=1';
+    'register --nodes 3 --concurrency 30 --rate 100 --time 10s --keys 1 --timeout 200ms ' +
+    '--nemesis partition:isolate-leader,partition:bridge,partition:ring,power,flaky:loss,flaky:duplication,flaky:slow,transfer:healthy ' +
+    '--nemesis-interval 500ms --set sessions=on --set requestTimeoutMs=500 ' +
+    '--set snapshotEntries=10 --set reads=lease --set electionMs=100 --set maxBatch=1 ' +
+    '--set snapshotChunk=100 --set electionSpreadMs=20 --set preVote=off --set keepEntries=1 ' +
+    '--set maxInflight=1';
   expect(await livenessOf(commandLine, 216)).toBe('valid');
 });
 

@@ -26,7 +26,10 @@ export const runCheckerOptions = {
   },
   settle: {
     ...describeRunFlag('settle'),
-    description: `Deadline for the system to converge after the workload, such as 10s. The run ends as soon as it has. Default: ${defaultDeadlineMs / 1000}s if the guarantee is eventual; ${defaultSettleMs / 1000}s for a simulated protocol.`,
+    description:
+      'Deadline for the system to converge after the workload, such as 10s. ' +
+      `The run ends as soon as it has. Default: ${defaultDeadlineMs / 1000}s if the guarantee is ` +
+      `eventual; ${defaultSettleMs / 1000}s for a simulated protocol.`,
   },
   consistency: describeRunFlag('consistency'),
   assume: { ...describeRunFlag('assume'), kind: 'several', campaign: 'none' },

@@ -164,7 +164,13 @@ export const runOptions = describeFallbacks({
     valueName: 'FAULTS',
     accepts: 'objects',
     description:
-      'Faults to inject, comma-separated: names (partition, latency), variants (kill:leader), roles (kill:db, partition:web/db), nodes (kill:web-2), all, none or default; or a schedule, as an array like that of --nemesis-file. See `dtest list faults`. In a quorum, the default isolates the node that accepts writes until another takes over (at most 25s), injects partition,kill at random, and finally restarts all nodes if they store data. With --world sim or --nemesis-interval it is partition,kill. A system with roles gets faults for each role.',
+      'Faults to inject, comma-separated: names (partition, latency), variants (kill:leader), ' +
+      'roles (kill:db, partition:web/db), nodes (kill:web-2), all, none or default; ' +
+      'or a schedule, as an array like that of --nemesis-file. See `dtest list faults`. ' +
+      'In a quorum, the default isolates the node that accepts writes until another takes over ' +
+      '(at most 25s), injects partition,kill at random, and finally restarts all nodes if they ' +
+      'store data. With --world sim or --nemesis-interval it is partition,kill. ' +
+      'A system with roles gets faults for each role.',
     campaign: 'none',
     format: formatNemesisFlag,
   },
@@ -232,7 +238,10 @@ export const runOptions = describeFallbacks({
     values: ['on', 'wide', 'off'],
     group: 'Simulation',
     description:
-      'Swarm testing. on: the seed also chooses the node count, timeouts and settings that you do not set and, with --nemesis all, a subset of the faults. wide: it also chooses the client load. System files and databases keep their node count and timeout.',
+      'Swarm testing. on: the seed also chooses the node count, ' +
+      'timeouts and settings that you do not set and, with --nemesis all, ' +
+      'a subset of the faults. wide: it also chooses the client load. ' +
+      'System files and databases keep their node count and timeout.',
     fallback: 'off',
     campaign: 'varied',
     format: null,

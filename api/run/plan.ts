@@ -203,7 +203,8 @@ function assertWorkloadSupported(
   if (!hasSameDialect(system, workload)) {
     const fitting = listSupportedWorkloads(system).map(({ name }) => name);
     throw new UsageError(
-      `the workload "${workload.name}" is not supported by the system "${system.name}", which has ${fitting.join(', ')}${workload.dialect === 'maelstrom' ? `; it is for programs that speak Maelstrom's protocol: --system 'maelstrom:COMMAND'` : ''}`,
+      `the workload "${workload.name}" is not supported by the system "${system.name}", ` +
+        `which has ${fitting.join(', ')}${workload.dialect === 'maelstrom' ? `; it is for programs that speak Maelstrom's protocol: --system 'maelstrom:COMMAND'` : ''}`,
     );
   }
   const ofBug = bug === undefined ? [] : (findBug(system, bug).operations ?? []);

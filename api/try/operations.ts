@@ -106,7 +106,9 @@ async function invokeServing(trial: Trial, serving: Node, op: Op): Promise<Attem
 const refusedWriteAdvice = `an earlier write succeeded, but this sequence failed ${maxAttempts} times, each with a new key; ${unknownCause}`;
 
 const staleReadAdvice =
-  "the client reported the update as done, but the next read did not return it. A run may report that as a violation. If the service allows stale reads by design, set `checkerOptions: { staleReads: 'allow' }`";
+  'the client reported the update as done, but the next read did not return it. ' +
+  'A run may report that as a violation. If the service allows stale reads by design, ' +
+  "set `checkerOptions: { staleReads: 'allow' }`";
 
 function describeUnknownOperation(op: string): Finding {
   return {

@@ -137,7 +137,12 @@ export function adviseOnDroppedWrites(
       ? `\`roles: { writers: { kind: 'quorum', nodes: [${list(rest)}] }, others: { kind: 'quorum', nodes: [${list(dropping)}], clients: false } }\``
       : '`clients: false` in `roles`';
   const names = formatNodes(dropping);
-  return `a write through ${names} was not read back, although its result looks like that of a write that was. dtest does not know whether the service drops the write, or the client hides a refusal. Only if clients are never meant to write through ${names}, keep them away with ${roles}`;
+  return (
+    `a write through ${names} was not read back, although its result looks like that of a ` +
+    'write that was. dtest does not know whether the service drops the write, ' +
+    `or the client hides a refusal. Only if clients are never meant to write through ${names}, ` +
+    `keep them away with ${roles}`
+  );
 }
 
 /** Describes writes that took effect, although their responses did not count as a success. */
@@ -146,7 +151,11 @@ function describeApplied(applied: readonly Attempt[]): Omit<Finding, 'did' | 'ex
   return {
     came: `the write through ${formatNodes(applied.map(({ node }) => node))} took effect, but the client does not count its response as a success`,
     result: 'unclear',
-    next: `a run counts such writes as ${isCalledFailed ? 'failed, and reports a violation if one is read' : 'indeterminate, and so tests less'}. Only if this response promises that the write has taken effect, describe it with an \`ok\` condition`,
+    next:
+      'a run counts such writes as ' +
+      `${isCalledFailed ? 'failed, and reports a violation if one is read' : 'indeterminate, and so tests less'}. ` +
+      'Only if this response promises that the write has taken effect, ' +
+      'describe it with an `ok` condition',
     exchanges: applied.flatMap(({ node, outcome }) => toExchanges(node, outcome)),
   };
 }

@@ -133,7 +133,10 @@ async function tryAlternatives(request: ClusterTrial): Promise<TriedCluster> {
   const { finding } = setback;
   if (finding.came.includes('no answer within') && request.timeoutMs < longTimeoutSeconds * 1000) {
     const other = await tryCluster({ ...request, timeoutMs: longTimeoutSeconds * 1000 });
-    const next = `dtest started the cluster again with --timeout ${longTimeoutSeconds}s, and this check passed; those below used that timeout too. Pass it to try and run, or set \`timeout\` in dtest.config.ts`;
+    const next =
+      `dtest started the cluster again with --timeout ${longTimeoutSeconds}s, ` +
+      'and this check passed; those below used that timeout too. Pass it to try and run, ' +
+      'or set `timeout` in dtest.config.ts';
     if (other.setback?.isWritable !== false && !setback.isWritable)
       return { findings: [{ ...finding, next }, ...other.findings], logs: other.logs };
   }

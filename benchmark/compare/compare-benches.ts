@@ -66,7 +66,10 @@ function separateSessionsBasis(first: SavedBench, named: boolean): Basis {
         estimateRatioSpread(usable.map(computeMean), within) ?? defaultSessionSpread,
       );
     },
-    words: `These benchmarks ran at different times, so changes on the machine may appear as a difference; ${allowed}. Measure both systems in one benchmark for a more reliable result. Each change is a ratio of geometric means, with a t interval.`,
+    words:
+      'These benchmarks ran at different times, so changes on the machine may appear as a ' +
+      `difference; ${allowed}. Measure both systems in one benchmark for a more reliable result. ` +
+      'Each change is a ratio of geometric means, with a t interval.',
   };
 }
 

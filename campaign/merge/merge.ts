@@ -154,7 +154,8 @@ function describeGaps(parts: readonly CampaignShard[]): readonly string[] {
     ...(missing.length === 0
       ? []
       : [
-          `missing: ${missing.length === 1 ? 'shard' : 'shards'} ${missing.slice(0, maxListedShards).join(', ')}${missing.length > maxListedShards ? ` and ${missing.length - maxListedShards} more` : ''} of ${of}`,
+          `missing: ${missing.length === 1 ? 'shard' : 'shards'} ` +
+            `${missing.slice(0, maxListedShards).join(', ')}${missing.length > maxListedShards ? ` and ${missing.length - maxListedShards} more` : ''} of ${of}`,
         ]),
     ...cutOff.map(({ path }) => `cut off: ${path}`),
   ];

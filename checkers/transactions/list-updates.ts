@@ -115,7 +115,11 @@ function describeGCursor(history: ListHistory, explainer: ListExplainer, update:
   const other = findInterveningAppend(history, update) ?? 0;
   const name = keyName(transactions, update.each);
   const by = describeTransaction(transactions, versions.writer[other] ?? 0);
-  return `${describeTransaction(transactions, update.transaction)} read ${name} as ${explainer.list(update.each)} and appended ${explainer.element(update.element)}, but ${by} had appended ${explainer.element(other)} in between`;
+  return (
+    `${describeTransaction(transactions, update.transaction)} read ${name} as ` +
+    `${explainer.list(update.each)} and appended ${explainer.element(update.element)}, ` +
+    `but ${by} had appended ${explainer.element(other)} in between`
+  );
 }
 
 /**

@@ -8,7 +8,10 @@ export default class Clean extends BaseCommand {
   static override readonly summary = 'Remove clusters that interrupted runs or --keep left behind.';
 
   static override readonly description =
-    'Removes the containers, networks, volumes, processes and temporary directories of runs whose dtest process has exited, and with --context their Kubernetes namespaces. Active runs, histories and reports are not affected. It lists the runs and the worlds that it skips.';
+    'Removes the containers, networks, volumes, processes and temporary directories of runs ' +
+    'whose dtest process has exited, and with --context their Kubernetes namespaces. ' +
+    'Active runs, histories and reports are not affected. ' +
+    'It lists the runs and the worlds that it skips.';
 
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %>',

@@ -14,7 +14,10 @@ export default class Explore extends BaseCommand {
     'Test an application with one fault at each of its statements, and with interleaved requests.';
 
   static override readonly description = [
-    'FILE exports a system with roles as its default, and `scenarios`: async functions with assertions, by name. Each runs once without faults, then once for each statement and fault. A failed assertion, a crash, a hang and a transaction that is left open are failures.',
+    'FILE exports a system with roles as its default, and `scenarios`: ' +
+      'async functions with assertions, by name. Each runs once without faults, ' +
+      'then once for each statement and fault. A failed assertion, a crash, ' +
+      'a hang and a transaction that is left open are failures.',
     'Exit codes: 0 valid, 1 invalid, 2 unknown (a scenario fails without faults, or no fault was injected), 254 invalid arguments, 255 harness error.',
   ].join('\n\n');
 

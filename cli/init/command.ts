@@ -7,7 +7,13 @@ export default class Init extends BaseCommand {
     'Generate dtest.system.ts for the service in the current directory.';
 
   static override readonly description =
-    'Reads the start commands and the examples of a write and a read in the README and start scripts, the Compose file, Helm charts, Kubernetes manifests, the Procfile, the Dockerfile, package scripts, OpenAPI descriptions and .proto files. It does not read source code. On a terminal it shows what it found, so that you can correct it; otherwise it lists what is open. A comment in the generated file gives the origin of each line. Existing files are not overwritten without --force.';
+    'Reads the start commands and the examples of a write and a read in the README and start ' +
+    'scripts, the Compose file, Helm charts, Kubernetes manifests, the Procfile, ' +
+    'the Dockerfile, package scripts, OpenAPI descriptions and .proto files. ' +
+    'It does not read source code. On a terminal it shows what it found, ' +
+    'so that you can correct it; otherwise it lists what is open. ' +
+    'A comment in the generated file gives the origin of each line. ' +
+    'Existing files are not overwritten without --force.';
 
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %>',
@@ -57,7 +63,10 @@ export default class Init extends BaseCommand {
     template: Flags.boolean({
       allowNo: true,
       description:
-        'Derive one command for any number of nodes and any ports, instead of keeping the command of each node. Default: if the commands do not start a whole cluster on this machine, or it has no network namespaces.',
+        'Derive one command for any number of nodes and any ports, ' +
+        'instead of keeping the command of each node. Default: ' +
+        'if the commands do not start a whole cluster on this machine, ' +
+        'or it has no network namespaces.',
     }),
     force: Flags.boolean({
       default: false,

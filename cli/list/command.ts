@@ -17,7 +17,9 @@ export default class List extends BaseCommand {
   static override readonly args = {
     topic: Args.string({
       description:
-        'A kind, for a table: systems, workloads, faults, worlds, checkers, models, formats, reports, bugs or findings. A name (raft) or a system file (./my.system.ts), for details. Default: an overview.',
+        'A kind, for a table: systems, workloads, faults, worlds, checkers, models, formats, ' +
+        'reports, bugs or findings. A name (raft) or a system file (./my.system.ts), for details. ' +
+        'Default: an overview.',
     }),
     name: Args.string({
       description: 'After a kind: the entry to describe. After bugs, also the name of a system.',

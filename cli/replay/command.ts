@@ -8,7 +8,10 @@ export default class Replay extends BaseCommand {
     'Reproduce a saved run with the same operations and faults, at the same relative times.';
 
   static override readonly description = [
-    'A simulated run is deterministic and repeats byte for byte. On a real cluster a failure may not recur every time; --times measures how often it does, with a 95 % Wilson confidence interval. In the simulator, each repetition after the first uses another seed with the same operations and faults.',
+    'A simulated run is deterministic and repeats byte for byte. ' +
+      'On a real cluster a failure may not recur every time; --times measures how often it does, ' +
+      'with a 95 % Wilson confidence interval. In the simulator, ' +
+      'each repetition after the first uses another seed with the same operations and faults.',
     '--world replays the run in another world and reports what cannot be reproduced there. dtest exits with code 1 if at least one repetition fails.',
   ].join('\n\n');
 

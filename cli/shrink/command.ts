@@ -11,7 +11,9 @@ export default class Shrink extends BaseCommand {
 
   static override readonly description = [
     'For a simulated run, dtest removes operations, clients, keys, faults, nodes and delays. The result is a new run that `dtest replay` reproduces.',
-    'Runs in other worlds are not deterministic, so only the history is reduced, to shrunk.jsonl in the run directory. For a history file in any format that `dtest check` reads, the reduced history is written next to it.',
+    'Runs in other worlds are not deterministic, so only the history is reduced, ' +
+      'to shrunk.jsonl in the run directory. For a history file in any format that `dtest check` ' +
+      'reads, the reduced history is written next to it.',
     'The exit codes are those of `dtest run`: 1 for a failing run.',
   ].join('\n\n');
 

@@ -17,7 +17,10 @@ export default class Try extends BaseCommand {
     'Smoke-test a system definition: its operations, error handling, partitions and restarts.';
 
   static override readonly description = [
-    'Waits for the first successful write, sends each operation once with a known expected result, reads and writes through every node, briefly cuts all links, writes to a stopped node, and kills and restarts all nodes with their data. A failed check shows its requests and responses, and the line to change if dtest can tell.',
+    'Waits for the first successful write, sends each operation once with a known expected ' +
+      'result, reads and writes through every node, briefly cuts all links, ' +
+      'writes to a stopped node, and kills and restarts all nodes with their data. ' +
+      'A failed check shows its requests and responses, and the line to change if dtest can tell.',
     'Exit codes: 0 no problem, 1 a problem must be fixed, 2 a run would test less than it appears to, 254 invalid arguments, 255 environment error.',
   ].join('\n\n');
 

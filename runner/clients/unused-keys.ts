@@ -74,7 +74,11 @@ export async function findUnusedKeys(options: KeyOptions): Promise<KeyStart> {
   if (run !== null)
     return { firstKey: run * keysPerRun, readsAbsentKeys, ...(isUnused && { isUnused }) };
   throw new Error(
-    `expected unused keys, but every key that dtest read has a value, or could not be read; dtest try shows the responses. If ${options.system.name} keeps the data of earlier runs, empty it in \`setup\`. If its client returns anything but null for a missing key, select the value, as in \`-> value\`, or add an \`absent\` condition. If it has only one object, set \`hasKeys: false\``,
+    'expected unused keys, but every key that dtest read has a value, or could not be read; ' +
+      `dtest try shows the responses. If ${options.system.name} keeps the data of earlier runs, ` +
+      'empty it in `setup`. If its client returns anything but null for a missing key, ' +
+      'select the value, as in `-> value`, or add an `absent` condition. ' +
+      'If it has only one object, set `hasKeys: false`',
   );
 }
 

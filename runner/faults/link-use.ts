@@ -4,7 +4,9 @@ import type { PlannedFault } from '../../core/run.ts';
 import type { Test } from '../test.ts';
 
 export const idleLinks =
-  'nothing was sent over the links between the nodes, and a partition cuts only these. Do the nodes use the peer addresses that dtest gives them? If they never talk to each other, describe them and their database in `roles`, or run with --nemesis kill';
+  'nothing was sent over the links between the nodes, and a partition cuts only these. ' +
+  'Do the nodes use the peer addresses that dtest gives them? If they never talk to each ' +
+  'other, describe them and their database in `roles`, or run with --nemesis kill';
 
 /** Returns whether anything has been delivered between nodes so far; true if the world cannot count. */
 export async function areLinksUsed(network: Network): Promise<boolean> {

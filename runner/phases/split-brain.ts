@@ -88,7 +88,10 @@ function createVerdict({ shard, nodes, sinceNs }: Rivals, afterNs: number): Verd
   return {
     checker: 'leader-election',
     valid: 'invalid',
-    summary: `split brain: ${nodes.join(', ')} claimed to lead${what} ${when} (raise --settle if a former leader needs longer to step down; if they lead different shards, report \`shard\` in \`leader\`)`,
+    summary:
+      `split brain: ${nodes.join(', ')} claimed to lead${what} ${when} (raise --settle if a ` +
+      'former leader needs longer to step down; if they lead different shards, ' +
+      'report `shard` in `leader`)',
     details: { leaders: [...nodes], ...(shard === '' ? {} : { shard }), sinceNs },
   };
 }

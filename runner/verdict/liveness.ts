@@ -37,7 +37,11 @@ export function checkLiveness(plan: Plan, execution: Execution): Verdict | null 
   // `every-phase-finished` reports this.
   if (phases.healing.status !== 'passed') return null;
   if (plan.mode === 'liveness' && periods.length === 0) {
-    const summary = `no fault lasted longer than ${progressBoundMs(plan)} ms while enough clients were working, so the run does not show whether operations go on during faults; try a longer --time or --nemesis-interval, and at least as many clients (--concurrency) as nodes`;
+    const summary =
+      `no fault lasted longer than ${progressBoundMs(plan)} ms while enough clients were ` +
+      'working, so the run does not show whether operations go on during faults; ' +
+      'try a longer --time or --nemesis-interval, and at least as many clients ' +
+      '(--concurrency) as nodes';
     return { checker: 'liveness', valid: 'unknown', summary };
   }
   const under = plan.mode === 'liveness' ? `, and during faults (periods: ${periods.length})` : '';

@@ -278,7 +278,11 @@ function findRestrictions({
   );
   if (fragile === undefined) return {};
   return {
-    restartObstacle: `it replaces a pod, which would erase the node's data because ${formatObject(fragile.object)} mounts only volumes that end with their pod, such as an emptyDir; add a persistent volume, give its role \`kind: 'replicas'\` if it is stateless, or use --nemesis partition,pause`,
+    restartObstacle:
+      `it replaces a pod, which would erase the node's data because ` +
+      `${formatObject(fragile.object)} mounts only volumes that end with their pod, ` +
+      'such as an emptyDir; add a persistent volume, give its role `kind: ' +
+      `'replicas'\` if it is stateless, or use --nemesis partition,pause`,
   };
 }
 

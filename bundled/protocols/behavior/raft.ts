@@ -33,7 +33,9 @@ interface Node {
 export const raftMessageRules: BehaviorInvariant<RaftMessage> = {
   name: 'justified messages',
   summary:
-    'A node votes once per term, for a log that is up to date; its disk has what it grants or acknowledges; and the one leader of a term commits only what a majority has acknowledged (Raft, figure 2).',
+    'A node votes once per term, for a log that is up to date; ' +
+    'its disk has what it grants or acknowledges; and the one leader of a term commits only ' +
+    'what a majority has acknowledged (Raft, figure 2).',
   watch() {
     const cluster: Cluster = { leaders: new Map(), votes: new Map(), mayChangeMembers: false };
     return (started) => {

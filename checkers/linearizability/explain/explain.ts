@@ -96,7 +96,10 @@ export function explain(
       violation,
       witness,
       related: [{ operation: rival.read, note: 'the likelier culprit' }, ...ordering],
-      sentence: `wrong read on ${rival.node} during a fault (${rival.fault}), or else${onNode}: ${label}${onNode} ${when}, but ${reason}; without the reads on ${rival.node} during that fault, the results up to there are linearizable`,
+      sentence:
+        `wrong read on ${rival.node} during a fault (${rival.fault}), or else${onNode}: ` +
+        `${label}${onNode} ${when}, but ${reason}; without the reads on ${rival.node} during that ` +
+        'fault, the results up to there are linearizable',
     };
   }
   const suspect = findOperation(culprit.at);

@@ -125,7 +125,11 @@ function findResponseValue(answer: readonly Field[], key: ScalarField): string |
 /** Describes what the user must fill in if no operation could be inferred. */
 export function describeMissingCalls({ methods }: GrpcService): string {
   const known = methods.map(({ name, request }) => `${name} (${formatFields(request)})`).join(', ');
-  return `which calls read and write a value, and which fields hold the key and the value: write them in place of YourMethod in \`client\`; there are ${known}. If clients use HTTP instead, give a write and a read with --curl`;
+  return (
+    'which calls read and write a value, and which fields hold the key and the value: ' +
+    `write them in place of YourMethod in \`client\`; there are ${known}. ` +
+    'If clients use HTTP instead, give a write and a read with --curl'
+  );
 }
 
 function formatFields(fields: readonly Field[]): string {

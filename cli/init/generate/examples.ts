@@ -62,7 +62,10 @@ export function parseGivenClient(
       ? examples.map(({ method, target }) => `${method} ${target}`)
       : texts.map((text) => `"${text}"`);
   throw new UsageError(
-    `expected a command that writes a value and one that reads the same key, got ${got.join(' and ')}; for example, "curl -X PUT localhost:8080/kv/a -d 5" and "curl localhost:8080/kv/a", or the same with redis-cli, nc or the service's own client. If dtest does not find the key and the value, write {key} and {value} in their places`,
+    'expected a command that writes a value and one that reads the same key, ' +
+      `got ${got.join(' and ')}; for example, "curl -X PUT localhost:8080/kv/a -d 5" and "curl ` +
+      `localhost:8080/kv/a", or the same with redis-cli, nc or the service's own client. ` +
+      'If dtest does not find the key and the value, write {key} and {value} in their places',
   );
 }
 

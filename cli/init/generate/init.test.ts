@@ -124,7 +124,9 @@ describe('dtest init reads a Compose file', () => {
     [
       'one service, a migration, and a database whose port only a URL gives',
       [
-        'app: { build: ., ports: ["9000:3000"], environment: { DB: "mysql://u:p@store:3306/x" }, depends_on: { store: { condition: service_started }, migrate: { condition: service_completed_successfully } } }',
+        'app: { build: ., ports: ["9000:3000"], environment: { DB: "mysql://u:p@store:3306/x" }, ' +
+          'depends_on: { store: { condition: service_started }, migrate: { condition: ' +
+          'service_completed_successfully } } }',
         'migrate: { image: flyway, depends_on: [store] }',
         'store: { image: mysql }',
       ],

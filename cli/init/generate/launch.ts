@@ -371,7 +371,10 @@ function generateSize(
       },
     ],
     open: [
-      'the number of nodes and their peers: no source describes a cluster, so the file starts one node, which does not test replication; give the command of each node with --start, or set `nodes` and pass `peers` in `env` or `command`',
+      'the number of nodes and their peers: no source describes a cluster, ' +
+        'so the file starts one node, which does not test replication; ' +
+        'give the command of each node with --start, or set `nodes` and pass `peers` in `env` or ' +
+        '`command`',
     ],
     isSizeOpen: true,
   };

@@ -94,7 +94,10 @@ function describeLosses(losses: readonly Attempt[], rounds: number, slowestMs: n
   return {
     checker: 'recovery',
     valid: 'invalid',
-    summary: `the healed cluster loses concurrent requests: in ${losses.length} of ${rounds} rounds, an operation timed out and then succeeded alone, and no success took over ${Math.ceil(slowestMs)} ms (the last was a ${op.op} on ${error})`,
+    summary:
+      `the healed cluster loses concurrent requests: in ${losses.length} of ${rounds} rounds, ` +
+      'an operation timed out and then succeeded alone, and no success took over ' +
+      `${Math.ceil(slowestMs)} ms (the last was a ${op.op} on ${error})`,
     details: { lost: losses.map((loss) => ({ op: loss.op.op, error: loss.error ?? '' })) },
   };
 }

@@ -37,7 +37,10 @@ export const postgresqlFindings: readonly DatabaseFinding[] = [
     anomaly: 'long fork',
     summary: 'The primary and a standby show two commits in opposite orders.',
     source: 'https://jepsen.io/analyses/amazon-rds-for-postgresql-17.4',
-    run: 'long-fork --system postgresql --nodes 2 --nemesis none --ops 2000 --keys 12 --concurrency 24 --set statements=one --set isolation=repeatable-read --set synchronous_commit=remote_apply --set local_sessions=half',
+    run:
+      'long-fork --system postgresql --nodes 2 --nemesis none --ops 2000 --keys 12 ' +
+      '--concurrency 24 --set statements=one --set isolation=repeatable-read ' +
+      '--set synchronous_commit=remote_apply --set local_sessions=half',
     trigger: '--set target_session_attrs=any',
     cure: '--set target_session_attrs=primary',
   },

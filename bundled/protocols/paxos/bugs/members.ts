@@ -22,7 +22,9 @@ import { slowChanges, suddenChanges } from './repro-args.ts';
  * Many slots remain with the old members, and logs are so short that lagging nodes need a snapshot.
  */
 const swappedMembers = splitArguments(
-  'register -n 5 --rate 200 --time 10s --set members=n1,n2,n3 --set maxBatch=1 --set alpha=100 --set snapshotEntries=50 --set heartbeatMs=20 --set electionMs=100 --nemesis membership:swap,partition:majority,kill --nemesis-interval 600ms',
+  'register -n 5 --rate 200 --time 10s --set members=n1,n2,n3 --set maxBatch=1 ' +
+    '--set alpha=100 --set snapshotEntries=50 --set heartbeatMs=20 --set electionMs=100 ' +
+    '--nemesis membership:swap,partition:majority,kill --nemesis-interval 600ms',
 );
 
 /** Bugs in reconfiguration. */

@@ -54,7 +54,9 @@ export const bridgedPartitions = splitArguments(
  * Leaders fail in quick succession with many open slots, which leaves values of old ballots behind.
  */
 export const leaderChurn = splitArguments(
-  'register -n 5 -c 60 --rate 200 --read-ratio 0.3 --time 10s --set pipeline=100 --set heartbeatMs=20 --set electionMs=100 --nemesis partition:isolate-leader,kill:leader,pause:leader --nemesis-interval 300ms',
+  'register -n 5 -c 60 --rate 200 --read-ratio 0.3 --time 10s --set pipeline=100 ' +
+    '--set heartbeatMs=20 --set electionMs=100 --nemesis ' +
+    'partition:isolate-leader,kill:leader,pause:leader --nemesis-interval 300ms',
 );
 
 /** Long, stable faults during which the cluster should make progress. */
@@ -69,12 +71,16 @@ export const longTails = splitArguments(
 
 /** Each new leader is isolated, and only then do its predecessor's messages arrive. */
 export const returningLeaders = splitArguments(
-  'register -n 3 -c 20 --rate 100 --time 5s --read-ratio 0.3 --timeout 500ms --set electionMs=100 --set heartbeatMs=20 --nemesis ambush:new-leader,ambush:second-election,flaky:slow --nemesis-interval 500ms',
+  'register -n 3 -c 20 --rate 100 --time 5s --read-ratio 0.3 --timeout 500ms ' +
+    '--set electionMs=100 --set heartbeatMs=20 --nemesis ' +
+    'ambush:new-leader,ambush:second-election,flaky:slow --nemesis-interval 500ms',
 );
 
 /** No reads until the end, so that leaders send few heartbeats and learn of each other late. */
 export const competingWriters = splitArguments(
-  'set -n 5 -c 60 --rate 150 --time 4s --read-ratio 0 --timeout 500ms --set pipeline=100 --set electionMs=60 --set heartbeatMs=30 --nemesis flaky:loss,flaky:slow,ambush:new-leader --nemesis-interval 300ms',
+  'set -n 5 -c 60 --rate 150 --time 4s --read-ratio 0 --timeout 500ms --set pipeline=100 ' +
+    '--set electionMs=60 --set heartbeatMs=30 --nemesis ' +
+    'flaky:loss,flaky:slow,ambush:new-leader --nemesis-interval 300ms',
 );
 
 /** Quorums intersect in one acceptor, which receives earlier leaders' messages late. */

@@ -13,7 +13,9 @@ const partitionedChange = splitArguments(
 
 /** Frequent leader changes and membership changes, some requested right after an election. */
 const frequentChanges = splitArguments(
-  'register -n 5 --rate 50 --time 10s --set members=n1,n2,n3,n4 --set electionMs=100 --set electionSpreadMs=20 --set heartbeatMs=20 --set preVote=off --nemesis membership:one,partition:isolate-leader --nemesis-interval 300ms',
+  'register -n 5 --rate 50 --time 10s --set members=n1,n2,n3,n4 --set electionMs=100 ' +
+    '--set electionSpreadMs=20 --set heartbeatMs=20 --set preVote=off ' +
+    '--nemesis membership:one,partition:isolate-leader --nemesis-interval 300ms',
 );
 
 /** Bugs in membership changes. */

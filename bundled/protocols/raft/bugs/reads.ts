@@ -80,7 +80,9 @@ export const readBugs: readonly RaftBug[] = [
     source: 'tikv/tikv#964, sofastack/sofa-jraft#26',
     anomaly: 'stale read',
     reproArgs: splitArguments(
-      'register -n 3 -c 60 --rate 200 --time 10s --timeout 500ms --read-ratio 0.7 --reads lease --set electionMs=200 --set electionSpreadMs=20 --set preVote=off --nemesis partition:isolate-leader --nemesis-interval 700ms',
+      'register -n 3 -c 60 --rate 200 --time 10s --timeout 500ms --read-ratio 0.7 --reads lease ' +
+        '--set electionMs=200 --set electionSpreadMs=20 --set preVote=off ' +
+        '--nemesis partition:isolate-leader --nemesis-interval 700ms',
     ),
     plant: (base) => mutateRaft({ before: useWallClock() })(base),
   },

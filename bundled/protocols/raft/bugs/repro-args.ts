@@ -44,7 +44,9 @@ export const evenHalves = splitArguments(
  * short timeout, that some can read from it while others are blocked on writes.
  */
 export const laggingLeaders = splitArguments(
-  'register -n 3 -c 60 --rate 200 --time 10s --timeout 500ms --read-ratio 0.7 --set electionMs=100 --set electionSpreadMs=20 --set heartbeatMs=20 --set preVote=off --nemesis flaky:lag --nemesis-interval 1s',
+  'register -n 3 -c 60 --rate 200 --time 10s --timeout 500ms --read-ratio 0.7 ' +
+    '--set electionMs=100 --set electionSpreadMs=20 --set heartbeatMs=20 --set preVote=off ' +
+    '--nemesis flaky:lag --nemesis-interval 1s',
 );
 
 /** One entry per message, which exposes the intermediate states that large batches skip. */
@@ -54,7 +56,10 @@ export const smallBatches = splitArguments(
 
 /** Leaders change before replicating much, and their entries are replicated one at a time. */
 export const leaderChurn = splitArguments(
-  'register -n 3 --rate 300 --time 10s --set maxBatch=1 --set maxInflight=1 --set heartbeatMs=20 --set electionMs=60 --set electionSpreadMs=60 --set preVote=off --set checkQuorum=off --nemesis partition:isolate-leader,partition:isolate-one,kill:leader --nemesis-interval 200ms',
+  'register -n 3 --rate 300 --time 10s --set maxBatch=1 --set maxInflight=1 ' +
+    '--set heartbeatMs=20 --set electionMs=60 --set electionSpreadMs=60 --set preVote=off ' +
+    '--set checkQuorum=off --nemesis ' +
+    'partition:isolate-leader,partition:isolate-one,kill:leader --nemesis-interval 200ms',
 );
 
 /** Power fails after a node has sent a message that depends on unsynced data. */

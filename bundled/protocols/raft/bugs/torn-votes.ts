@@ -6,7 +6,9 @@ import type { RaftBug, RaftInput } from './mutate.ts';
 
 /** Frequent elections, with power loss between two writes. */
 const slowVotes = splitArguments(
-  'register -n 5 -c 3 --rate 10 --time 10s --set electionMs=100 --set electionSpreadMs=20 --set heartbeatMs=20 --set preVote=off --set checkQuorum=off --nemesis power:after-syncing,partition:isolate-leader --nemesis-interval 200ms',
+  'register -n 5 -c 3 --rate 10 --time 10s --set electionMs=100 --set electionSpreadMs=20 ' +
+    '--set heartbeatMs=20 --set preVote=off --set checkQuorum=off ' +
+    '--nemesis power:after-syncing,partition:isolate-leader --nemesis-interval 200ms',
 );
 
 /** Maps Raft's write numbers to the host's, since some writes are split in two. */
