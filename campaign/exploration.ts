@@ -36,7 +36,7 @@ export async function exploreSeeds(
 }
 
 function canBreed(planner: Planner): boolean {
-  const { simulation: { coveragePoints: coveragePoints = [] } = {} } = planner.parts.system;
+  const { simulation: { coveragePoints = [] } = {} } = planner.parts.system;
   const hasSwarm = parseCombinationFlags(planner.combination).get('swarm') !== 'off';
   return planner.planFor(0).world === 'sim' && hasSwarm && coveragePoints.length > 0;
 }

@@ -181,7 +181,7 @@ export function targetsLeader({ selection }: Nemesis, variant: string): boolean 
 
 /** Lists the worlds that support a fault; undefined if all do. */
 export function listSupportingWorlds({
-  requires: { mechanisms: mechanisms } = {},
+  requires: { mechanisms } = {},
 }: Nemesis): readonly WorldName[] | undefined {
   return mechanisms === undefined ? undefined : (Object.keys(mechanisms) as WorldName[]);
 }

@@ -18,5 +18,5 @@ export function chooseLoadBalancer(name: string, system: System): OpenLoadBalanc
   }
   const isHealthy = async (node: Node): Promise<boolean> =>
     (await system.driver.inspect(node)).obstacle === undefined;
-  return (nodes) => openLoadBalancer({ nodes, policy, isHealthy: isHealthy, isHttp });
+  return (nodes) => openLoadBalancer({ nodes, policy, isHealthy, isHttp });
 }

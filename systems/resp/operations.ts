@@ -166,7 +166,7 @@ export function classifyReply(
   reply: RespReply | undefined,
 ): AttemptResult {
   const outcome = reply && operation.interpret(reply);
-  if (outcome !== undefined) return { kind: 'done', outcome: outcome };
+  if (outcome !== undefined) return { kind: 'done', outcome };
   if (reply?.kind !== 'error') return unexpectedReply(reply);
   const { text } = reply;
   const code = text.split(' ', 1)[0] ?? '';
