@@ -4,6 +4,7 @@ export default {
   entry: [
     ...findEntryPoints(import.meta.dirname),
     'scripts/**/{main,thread}.ts',
+    'scripts/perf/checkers/check-process.ts',
     'scripts/perf/command/parse-lines.ts',
     'scripts/perf/compare/*.ts',
     'scripts/perf/simulator/compare/checkout-process.ts',

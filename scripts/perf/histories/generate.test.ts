@@ -2,11 +2,10 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { checkers } from '../../../checkers/index.ts';
 import { historyOf } from '../../../core/history.ts';
-import { checkSpecFor } from '../goals/generated-rows.ts';
+import { createChecker } from './checker.ts';
 import { generateEvents, generateLines } from './generate.ts';
-import { type HistoryOptions, type Mutation, kinds, historyName } from './history-options.ts';
+import { type HistoryOptions, type Mutation, kinds } from './history-options.ts';
 import { corpus } from '../../../checkers/testing/corpus.ts';
 
 const small = { operations: 60, clients: 4, keys: 3, crashed: 3 } as const;
@@ -16,10 +15,8 @@ function textOf(options: HistoryOptions): string {
 }
 
 async function verdictOn(options: HistoryOptions): Promise<string> {
-  const { checker, options: given } = checkSpecFor(options);
-  const entry = checkers[checker];
-  if (entry === undefined) throw new Error(`expected a checker, got ${checker}`);
-  return (await entry.create(given).check(historyOf([...generateEvents(options)]))).valid;
+  const history = historyOf([...generateEvents(options)]);
+  return (await createChecker(options.kind).check(history)).valid;
 }
 
 describe.each(kinds)('a history of kind %s', (kind) => {
@@ -79,21 +76,7 @@ it('lists stop growing when their keys are retired', () => {
   expect(longest(textOf(options))).toBeGreaterThan(8);
 });
 
-it('different options give different names', () => {
-  const all: readonly HistoryOptions[] = [
-    { ...small, kind: 'kv', seed: 1 },
-    { ...small, kind: 'kv', seed: 2 },
-    { ...small, kind: 'kv', seed: 1, values: 5 },
-    { ...small, kind: 'kv', seed: 1, times: false },
-    { ...small, kind: 'kv', seed: 1, zipf: 1 },
-    { ...small, kind: 'kv', seed: 1, mutation: 'stale-read' },
-    { ...small, kind: 'kv', seed: 1, mutation: 'stale-read', mutateAt: 0.5 },
-  ];
-  expect(new Set(all.map(historyName)).size).toBe(all.length);
-});
-
-/** Histories from the baseline's generator, which are not part of this repository. */
-
+/** A generated history in the manifest of the corpus. */
 interface Entry {
   readonly file: string;
   readonly sha256: string;

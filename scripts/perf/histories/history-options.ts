@@ -48,23 +48,3 @@ export const writeFraction = 0.3;
 
 /** The length above which a queue or stack tends to shrink. */
 export const targetLength = 50;
-
-/** Returns a file name that encodes all options. */
-export function historyName(options: HistoryOptions): string {
-  const { kind, operations, clients, seed, keys, values = 'unique', crashed = 0 } = options;
-  const parts = [
-    kind,
-    `n${operations}`,
-    `c${clients}`,
-    ...(keys === undefined ? [] : [`k${keys}`]),
-    ...(values === 'unique' ? [] : [`v${values}`]),
-    ...(crashed === 0 ? [] : [`x${crashed}`]),
-    ...(options.zipf === undefined ? [] : [`z${options.zipf}`]),
-    ...(options.universe === undefined ? [] : [`u${options.universe}`]),
-    ...(options.appendsPerKey === undefined ? [] : [`a${options.appendsPerKey}`]),
-    ...(options.mutation === undefined ? [] : [`${options.mutation}${options.mutateAt ?? 0.95}`]),
-    ...(options.times === false ? ['untimed'] : []),
-    `s${seed}`,
-  ];
-  return parts.join('-');
-}

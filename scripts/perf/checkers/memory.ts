@@ -1,14 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 
-const bytesPerMb = 1024 * 1024;
-
-/** Returns the live memory after garbage collection, including the buffers of typed arrays. */
-export function liveMb(): number {
-  collectGarbage();
-  const { heapUsed, external } = process.memoryUsage();
-  return (heapUsed + external) / bytesPerMb;
-}
-
 /** Tracks the peak resident memory of this process. */
 export interface PeakMemory {
   /** Returns the peak above the starting level, at least 0. */
