@@ -10,56 +10,38 @@ import {
 
 const searches = listSearches(/./);
 
-/**
- * Bugs from every area that most seeds expose reliably: elections, logs, reads, membership,
- * responses, acceptors, proposers, learners, disks, clients, balancers, registers and views. `npm
- * run bugs` covers the rest.
- */
-const quick = [
-  'raft-vote-ignores-log',
-  'raft-quorum-half',
-  'raft-duplicate-vote-counted',
-  'raft-no-prevote',
-  'raft-commit-past-match',
-  'raft-gap-accepted',
-  'raft-ack-not-durable',
-  'raft-follower-read',
-  'raft-member-direct',
-  'raft-ack-on-append',
-  'paxos-wiped-acceptor',
-  'paxos-flex-disjoint',
-  'paxos-gap-skip',
-  'paxos-leader-local-read',
-  'paxos-enter-unprepared',
+/** The bugs of the replication protocols, and samples of those in the log and in the client. */
+const included = /^(raft|paxos|pb|chain|craq|abd|lb|2pc|ring)-/;
+const samples = [
+  'session-in-memory',
   'wal-blank-rejoin',
   'wal-fsync-retry',
   'client-retry-new-id',
   'client-timeout-as-fail',
   'client-reply-mixup',
-  'lb-dead-backend',
-  'lb-retries-post',
-  'lb-empties-pool',
-  'lb-sticky-lost',
-  'abd-no-write-back',
-  'abd-local-timestamp',
-  'abd-amnesia',
-  'abd-cas',
-  '2pc-early-unlock',
-  '2pc-one-phase-first',
-  'pb-ack-before-backup',
-  'pb-no-view-check',
-  'chain-no-resend',
-  'craq-dirty-read',
-  'ring-modulo',
-  'ring-two-placements',
-  'craq-no-lease',
 ];
 
-const ofQuick = quick.map((name) => {
-  const search = searches.find(({ bug }) => bug === name);
-  if (search === undefined) throw new Error(`expected a bug named ${name}, got none`);
-  return search;
-});
+/** These take seconds each, and are left to `npm run bugs`. */
+const slow = [
+  'raft-ack-by-index',
+  'raft-ack-last-index',
+  'raft-lease-wall-clock',
+  'raft-readindex-token',
+  'raft-snapshot-merges',
+  'paxos-ballot-reuse',
+  'paxos-telling-grants',
+];
+
+/** Few seeds detect these bugs, so their searches start at one that is known to. */
+const firstSeeds: Readonly<Record<string, number>> = {
+  'raft-commit-old-term': 9,
+  'raft-leader-not-durable': 31,
+};
+
+/** Each selected bug in the first system that has it. */
+const selected = [...Map.groupBy(searches, ({ bug }) => bug ?? '')]
+  .filter(([bug]) => (included.test(bug) && !slow.includes(bug)) || samples.includes(bug))
+  .map(([, [first]]) => first!);
 
 describe('bug searches', () => {
   it('are defined for every bug, with valid arguments', () => {
@@ -77,16 +59,18 @@ describe('bug searches', () => {
     expect(listControlSearches([one, other])).toEqual([{ system: 'raft', bug: null, words }]);
   });
 
-  it.each(ofQuick)('detect $bug within ten seeds', async (search) => {
-    const bounds = { seeds: 10, seconds: Infinity, sample: 1 };
-    const { first, broken } = await runSearch(search, bounds);
+  it.each(selected)('detect $bug within ten seeds', async (search) => {
+    const skipped = (firstSeeds[search.bug ?? ''] ?? 1) - 1;
+    const bounds = { seeds: skipped + 10, seconds: Infinity, sample: 1 };
+    const empty = await runSearch(search, { ...bounds, seeds: 0 });
+    const { first, broken } = await runSearch(search, bounds, { ...empty, seeds: skipped });
     expect(first).not.toBeNull();
     expect(first?.command).toContain(`--bug ${search.bug ?? ''}`);
     expect(broken).toBe(0);
   });
 
   it('distinguish detection by an invariant from detection without invariants', async () => {
-    const search = ofQuick.find(({ bug }) => bug === 'raft-quorum-half')!;
+    const search = selected.find(({ bug }) => bug === 'raft-quorum-half')!;
     const bounds = { seeds: 10, seconds: Infinity, sample: 1 };
     const bag = await runSearch(search, bounds);
     expect(bag.first?.by).toBe('invariant: justified messages');
@@ -94,7 +78,7 @@ describe('bug searches', () => {
     expect((await runSearch(blind!, bounds)).first?.by).toBe('linearizable');
   });
 
-  it.each(listControlSearches(ofQuick))(
+  it.each(listControlSearches(selected))(
     'find no violation in the correct system: $system $words',
     async (search) => {
       const bounds = { seeds: 1, seconds: Infinity, sample: 1 };

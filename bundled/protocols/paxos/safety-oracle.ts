@@ -1,6 +1,7 @@
 import type { NodeId } from '../../../core/node-id.ts';
 import type { Command, Consensus } from '../consensus.ts';
 import { InvariantViolation } from '../testing/violation.ts';
+import { isSameBallot } from './ballot.ts';
 import { type Configuration, configurationAt, isQuorum, noteChosen } from './membership.ts';
 import type { PaxosMessage } from './messages.ts';
 import type { PaxosRecord } from './records.ts';
@@ -13,11 +14,19 @@ interface OracleState {
   /** By slot and ballot: the value, and the acceptors that have it durably. */
   readonly votes: Map<string, { readonly value: string; readonly voters: NodeId[] }>;
   readonly values: Map<number, { readonly value: string; readonly command: Command }>;
-  /** By state: writes that are not durable yet. */
-  readonly pending: WeakMap<PaxosState, { number: number; writes: Write[] }>;
+  /** The latest incarnation of each node. */
+  readonly incarnations: Map<NodeId, Incarnation>;
   /** The configurations of the slots. Every slot up to `chosen` is chosen. */
   configurations: readonly Configuration[];
   chosen: number;
+}
+
+interface Incarnation {
+  readonly state: PaxosState;
+  /** The number of its latest write. */
+  number: number;
+  /** The writes that are not known to be durable yet. */
+  writes: Write[];
 }
 
 interface Write {
@@ -35,7 +44,7 @@ export function withSafetyOracle(consensus: Paxos): Paxos {
   const oracle: OracleState = {
     votes: new Map(),
     values: new Map(),
-    pending: new WeakMap(),
+    incarnations: new Map(),
     configurations: [],
     chosen: 0,
   };
@@ -44,26 +53,46 @@ export function withSafetyOracle(consensus: Paxos): Paxos {
     init(options) {
       const state = consensus.init(options);
       if (oracle.configurations.length === 0) oracle.configurations = state.configurations;
-      oracle.pending.set(state, { number: 0, writes: [] });
+      oracle.incarnations.set(state.self, { state, number: 0, writes: [] });
       recordAccepts(oracle, state, options.durable.records);
       return state;
     },
     step(state, input, nowMs) {
-      const pending = oracle.pending.get(state) ?? { number: 0, writes: [] };
-      if (input.kind === 'persisted') {
-        const durable = pending.writes.filter(({ number }) => number <= input.number);
-        pending.writes = pending.writes.filter(({ number }) => number > input.number);
-        for (const { records } of durable) recordAccepts(oracle, state, records);
-      }
+      const own = oracle.incarnations.get(state.self) ?? { state, number: 0, writes: [] };
+      if (input.kind === 'persisted') recordDurable(oracle, own, input.number);
+      if (input.kind === 'message') recordAcknowledged(oracle, input.from, input.message);
       const effects = consensus.step(state, input, nowMs);
       for (const effect of effects) {
         if (effect.kind !== 'persist' && effect.kind !== 'compact') continue;
-        pending.number += 1;
-        pending.writes.push({ number: pending.number, records: effect.records });
+        own.number += 1;
+        own.writes.push({ number: own.number, records: effect.records });
       }
       return effects;
     },
   };
+}
+
+function recordDurable(oracle: OracleState, incarnation: Incarnation, upTo: number): void {
+  const durable = incarnation.writes.filter(({ number }) => number <= upTo);
+  incarnation.writes = incarnation.writes.filter(({ number }) => number > upTo);
+  for (const { records } of durable) recordAccepts(oracle, incarnation.state, records);
+}
+
+/**
+ * A server sends `accepted` as soon as the write is synced, and may be killed before the acceptor
+ * gets its `persisted` input. So that message also shows that a write is durable.
+ */
+function recordAcknowledged(oracle: OracleState, sender: NodeId, message: PaxosMessage): void {
+  const incarnation = oracle.incarnations.get(sender);
+  if (incarnation === undefined || message.kind !== 'accepted') return;
+  const isAcknowledged = (record: PaxosRecord): boolean =>
+    record.kind === 'accept' &&
+    record.from === message.from &&
+    isSameBallot(record.ballot, message.ballot);
+  const write = incarnation.writes.find(({ records }) =>
+    (records as readonly PaxosRecord[]).some(isAcknowledged),
+  );
+  if (write !== undefined) recordDurable(oracle, incarnation, write.number);
 }
 
 function recordAccepts(oracle: OracleState, state: PaxosState, records: readonly unknown[]): void {
