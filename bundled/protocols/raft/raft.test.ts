@@ -55,7 +55,7 @@ describe('Raft', () => {
   });
 
   it("writes to the leader's disk in parallel with replication", () => {
-    const { cluster, leader } = elected({ links: { delayMs: [1, 1] }, fsyncMs: [1, 1] });
+    const { cluster, leader } = elected({ delayMs: [1, 1], fsyncMs: [1, 1] });
     const proposal = cluster.propose(leader, 'x');
     cluster.runFor(2.9);
     expect(proposal.applied).toBe(false);
@@ -141,7 +141,7 @@ describe('Raft', () => {
       const { cluster, leader } = elected({
         nodes: 2,
         seed,
-        links: { delayMs: [1, 10] },
+        delayMs: [1, 10],
         fsyncMs: [0.1, 0.2],
       });
       cluster.administer(leader, { op: 'members', nodes: [leader] });

@@ -3,9 +3,8 @@ import type { Administration, Counters, ProtocolStatus } from '../../../core/pro
 import type { Rng } from '../../../core/rng.ts';
 import type { Command, Consensus, ConsensusInput } from '../consensus.ts';
 import type { EventQueue } from './event-queue.ts';
-import type { ConsensusResponse } from './host.ts';
 import type { Ledger, Proposal } from './ledger.ts';
-import type { LinkOptions, Links, RangeMs } from './links.ts';
+import type { Links, RangeMs } from './links.ts';
 import type { Machine } from './machine.ts';
 
 /** A deterministic in-memory cluster on virtual time, in which a seed determines the execution. */
@@ -21,15 +20,8 @@ export interface TestCluster<State, Message> {
   leader(): NodeId | undefined;
   propose(node: NodeId, command: Command): Proposal;
   read(node: NodeId): ReadRequest;
-  /**
-   * Requests a membership change or leadership transfer. Returns the id to pass to `adminResponse`.
-   */
-  administer(node: NodeId, request: Administration): number;
-  adminResponse(id: number): ConsensusResponse | undefined;
-  /** Runs the action as a separate event after the delay. */
-  after(delayMs: number, action: () => void): void;
-  /** Runs the action after the current event, before time advances. */
-  soon(action: () => void): void;
+  /** Requests a membership change or leadership transfer. The response is ignored. */
+  administer(node: NodeId, request: Administration): void;
   runFor(durationMs: number): void;
   /**
    * Runs until the condition holds. Throws, naming what was awaited, if the deadline passes first.
@@ -37,24 +29,18 @@ export interface TestCluster<State, Message> {
   runUntil(awaited: string, reached: () => boolean, withinMs: number): void;
   /** Cuts every link between the two groups in both directions. */
   split(left: readonly NodeId[], right: readonly NodeId[]): void;
-  /** Heals all links, resumes all paused nodes and starts all stopped ones. */
-  healAll(): void;
 }
 
-/** Options of a test cluster. By default, links are lossless and a sync takes 1 ms. */
+/** Options of a test cluster. By default, a message and a sync take 1 ms each. */
 export interface ClusterOptions<State, Message> {
   readonly consensus: Consensus<State, Message>;
   readonly nodes: number;
   readonly seed: number;
   readonly settings?: Readonly<Record<string, string>>;
-  readonly links?: Partial<LinkOptions>;
+  readonly delayMs?: RangeMs;
   readonly fsyncMs?: RangeMs;
   /** Number of applied entries between compactions. Default: 0 (never). */
   readonly compactEvery?: number;
-  /** Each node's clock gets a random rate in [1 - drift, 1 + drift]. */
-  readonly clockDrift?: number;
-  /** Whether every message and record is encoded and decoded. Default: true. */
-  readonly encoded?: boolean;
   /**
    * Whether to check that reads are linearizable. Disable it for deliberately unsafe reads.
    * Default: true.
@@ -62,8 +48,7 @@ export interface ClusterOptions<State, Message> {
   readonly linearizableReads?: boolean;
   /** Protocol-specific invariants. */
   readonly invariants?: readonly StepInvariant<State>[];
-  /** Called for each sent message. It can use `cluster.soon` to inject a fault at that instant. */
-  readonly onSend?: (sent: SentMessage<Message>, cluster: TestCluster<State, Message>) => void;
+  readonly onSend?: (sent: SentMessage<Message>) => void;
 }
 
 export interface SentMessage<Message> {
@@ -91,9 +76,6 @@ export interface TestNode<State, Message> {
   /** Undefined while the node is down. */
   readonly state: State | undefined;
   readonly machine: Machine;
-  readonly paused: boolean;
-  /** Number of times the node has started. */
-  readonly starts: number;
   status(): ProtocolStatus | undefined;
   counters(): Counters;
   /** Returns the time on the node's clock. */
@@ -104,8 +86,6 @@ export interface TestNode<State, Message> {
   start(): void;
   /** Crashes the node. Unsynced records are lost, except the first `keepRecords`. */
   crash(keepRecords?: number): void;
-  /** Returns the number of unsynced records, which `crash` may keep. */
-  unsynced(): number;
   pause(): void;
   resume(): void;
 }
@@ -114,8 +94,6 @@ export interface TestNode<State, Message> {
 export interface ReadRequest {
   readonly id: number;
   readonly node: NodeId;
-  /** The incarnation that received the read. Later ones do not know about it. */
-  readonly starts: number;
   readonly floor: number;
   phase: 'asked' | 'readable' | 'rejected';
   index?: number;
@@ -131,8 +109,8 @@ export interface ClusterContext<State, Message> {
   readonly ledger: Ledger;
   readonly proposals: Map<number, Proposal>;
   readonly readings: Map<number, ReadRequest>;
-  /** Administrative requests and their responses. */
-  readonly adminRequests: Map<number, ConsensusResponse | undefined>;
+  /** The ids of administrative requests. */
+  readonly adminRequests: Set<number>;
   nowMs(): number;
   send(sent: SentMessage<Message>): void;
   /** Checks the invariants after a node's step. `input` is the kind of its input. */

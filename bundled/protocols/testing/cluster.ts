@@ -2,7 +2,7 @@ import { type NodeId, nodeIds } from '../../../core/node-id.ts';
 import { rngOf } from '../../../core/rng.ts';
 import { createEventQueue } from './event-queue.ts';
 import { type Proposal, createLedger } from './ledger.ts';
-import { createLinks, steadyLinks } from './links.ts';
+import { createLinks } from './links.ts';
 import { createTestNode } from './node.ts';
 import type {
   ClusterOptions,
@@ -35,22 +35,21 @@ export function createTestCluster<State, Message>(
     queue: createEventQueue(),
     ids: nodeIds(options.nodes),
     ledger: createLedger(),
-    links: createLinks({ ...steadyLinks, ...options.links }, rng.split('links')),
+    links: createLinks(options.delayMs ?? [1, 1], rng.split('links')),
     proposals: new Map(),
     readings: new Map(),
-    adminRequests: new Map(),
+    adminRequests: new Set(),
     nodes: new Map(),
     clockMs: 0,
     asked: 0,
     nowMs: () => run.clockMs,
     send(sent) {
-      options.onSend?.(sent, cluster);
-      const arrivals = run.links.arrivals(sent.from, sent.to, run.clockMs);
-      for (const atMs of arrivals) run.queue.add(atMs, () => deliver(run, sent));
+      options.onSend?.(sent);
+      const atMs = run.links.arrivalMs(sent.from, sent.to, run.clockMs);
+      if (atMs !== null) run.queue.add(atMs, () => deliver(run, sent));
     },
     check: (...step) => watchers.forEach((watcher) => watcher(...step)),
   };
-  const cluster = createClusterApi(run);
   for (const invariant of options.invariants ?? []) {
     const watch = invariant.watch();
     watchers.push((...step) => {
@@ -61,11 +60,11 @@ export function createTestCluster<State, Message>(
   }
   for (const id of run.ids) run.nodes.set(id, createTestNode(id, run));
   for (const node of run.nodes.values()) node.start();
-  return cluster;
+  return createClusterApi(run);
 }
 
 function createClusterApi<State, Message>(run: Run<State, Message>): TestCluster<State, Message> {
-  const { ids, links, proposals, readings, queue } = run;
+  const { ids, links, proposals, readings } = run;
   return {
     ids,
     links,
@@ -86,22 +85,16 @@ function createClusterApi<State, Message>(run: Run<State, Message>): TestCluster
     read(node) {
       run.asked += 1;
       const floor = committed(run);
-      const { starts } = nodeOf(run, node);
-      const reading: ReadRequest = { id: run.asked, node, starts, floor, phase: 'asked' };
+      const reading: ReadRequest = { id: run.asked, node, floor, phase: 'asked' };
       readings.set(reading.id, reading);
       nodeOf(run, node).input({ kind: 'read', id: reading.id });
       return reading;
     },
     administer(node, request) {
       run.asked += 1;
-      const id = run.asked;
-      run.adminRequests.set(id, undefined);
-      nodeOf(run, node).input({ kind: 'administer', id, request });
-      return id;
+      run.adminRequests.add(run.asked);
+      nodeOf(run, node).input({ kind: 'administer', id: run.asked, request });
     },
-    adminResponse: (id) => run.adminRequests.get(id),
-    after: (delayMs, action) => queue.add(run.clockMs + delayMs, action),
-    soon: (action) => queue.add(run.clockMs, action),
     runFor(durationMs) {
       const untilMs = run.clockMs + durationMs;
       while (runNext(run, untilMs));
@@ -119,13 +112,6 @@ function createClusterApi<State, Message>(run: Run<State, Message>): TestCluster
           links.cut(one, other);
           links.cut(other, one);
         }
-      }
-    },
-    healAll() {
-      links.healAll();
-      for (const node of run.nodes.values()) {
-        node.resume();
-        node.start();
       }
     },
   };
@@ -159,8 +145,7 @@ function deliver<State, Message>(
   run: Run<State, Message>,
   { from, to, message }: SentMessage<Message>,
 ): void {
-  if (run.links.isCut(from, to)) run.links.counts.cut += 1;
-  else nodeOf(run, to).input({ kind: 'message', from, message });
+  if (!run.links.isCut(from, to)) nodeOf(run, to).input({ kind: 'message', from, message });
 }
 
 /** Stops a protocol whose messages multiply without bound. */

@@ -22,8 +22,6 @@ export interface Disk {
    * atomic and counts as one record.
    */
   crash(keep: number): void;
-  /** Returns the number of records that `crash` could keep. */
-  unsynced(): number;
   durable(): Durable;
 }
 
@@ -61,7 +59,6 @@ export function createDisk(): Disk {
       waiting = waiting.filter((write) => write.number > number);
       synced = Math.max(synced, number);
     },
-    unsynced: () => waiting.reduce((sum, write) => sum + recordCount(write.effect), 0),
     crash(keep) {
       let left = keep;
       for (const { effect } of waiting) {

@@ -2,7 +2,6 @@ import { pack, unpack } from 'msgpackr';
 import type { NodeId } from '../../../core/node-id.ts';
 import type { Rng } from '../../../core/rng.ts';
 import { recordResponse } from './responses.ts';
-import { type SkewedClock, skewedClock } from './clock.ts';
 import { type Disk, createDisk } from './disk.ts';
 import { type Host, createHost } from './host.ts';
 import { type Machine, machine } from './machine.ts';
@@ -14,7 +13,8 @@ interface NodeState<State, Message> {
   readonly world: ClusterContext<State, Message>;
   readonly rng: Rng;
   readonly disk: Disk;
-  readonly clock: SkewedClock;
+  /** How far the node's clock is ahead of the cluster's. */
+  readonly offsetMs: number;
   machine: Machine;
   host: Host<State, Message> | undefined;
   starts: number;
@@ -31,7 +31,7 @@ interface NodeState<State, Message> {
 }
 
 /**
- * Creates a node of the in-memory test cluster, with its own disk, skewed clock and state machine.
+ * Creates a node of the in-memory test cluster, with its own disk, clock and state machine.
  * It does not run until `start` is called.
  */
 export function createTestNode<State, Message>(
@@ -39,13 +39,11 @@ export function createTestNode<State, Message>(
   world: ClusterContext<State, Message>,
 ): TestNode<State, Message> {
   const rng = world.rng.split(id);
-  const drift = world.options.clockDrift ?? 0;
-  const clock = skewedClock(1000 * rng.int(0, 1000), 1 + drift * (2 * rng.float() - 1));
   const node: NodeState<State, Message> = {
     id,
     world,
     rng,
-    clock,
+    offsetMs: 1000 * rng.int(0, 1000),
     disk: createDisk(),
     machine: machine(),
     host: undefined,
@@ -66,19 +64,12 @@ export function createTestNode<State, Message>(
     get machine() {
       return node.machine;
     },
-    get paused() {
-      return node.paused;
-    },
-    get starts() {
-      return node.starts;
-    },
     status: () => node.host && consensus.status(node.host.state),
     counters: () => (node.host === undefined ? {} : consensus.counters(node.host.state)),
     localMs: () => localMs(node),
     input: (input) => whileUp(node, (host) => host.input(input))(),
     start: () => start(node),
     crash: (keepRecords = 0) => crash(node, keepRecords),
-    unsynced: () => node.disk.unsynced(),
     pause: () => void (node.paused = node.host !== undefined),
     resume() {
       node.paused = false;
@@ -88,7 +79,7 @@ export function createTestNode<State, Message>(
 }
 
 function localMs<State, Message>(node: NodeState<State, Message>): number {
-  node.shownMs = Math.max(node.shownMs, node.clock.toLocal(node.world.nowMs()));
+  node.shownMs = Math.max(node.shownMs, node.offsetMs + node.world.nowMs());
   return node.shownMs;
 }
 
@@ -109,9 +100,8 @@ function whileUp<State, Message>(
 function start<State, Message>(node: NodeState<State, Message>): void {
   if (node.host !== undefined) return;
   const { id, world, disk } = node;
-  const { consensus, settings = {}, seed, compactEvery = 0, encoded } = world.options;
-  const copy = encoded === false ? <T>(value: T): T => value : roundTrip;
-  const durable = copy(disk.durable());
+  const { consensus, settings = {}, seed, compactEvery = 0 } = world.options;
+  const durable = roundTrip(disk.durable());
   node.starts += 1;
   const fresh = machine();
   node.machine = fresh;
@@ -131,11 +121,11 @@ function start<State, Message>(node: NodeState<State, Message>): void {
     disk,
     machine: fresh,
     compactEvery,
-    copy,
+    copy: roundTrip,
     outlets: {
       nowMs: () => localMs(node),
       send(to, message) {
-        const copied: unknown = copy(message);
+        const copied: unknown = roundTrip(message);
         if (!consensus.isMessage(copied)) {
           throw new Error(`expected a message by isMessage, got ${JSON.stringify(copied)}`);
         }
@@ -195,7 +185,7 @@ function afterStep<State, Message>(
 
 /** Schedules a tick. If it is obsolete when it fires, it schedules the next one. */
 function scheduleTick<State, Message>(node: NodeState<State, Message>, state: State): void {
-  const { world, clock } = node;
+  const { world, offsetMs } = node;
   const { consensus } = world.options;
   const wakeAtMs = consensus.wakeAt(state);
   if (wakeAtMs >= node.tickAtMs || wakeAtMs === Infinity) return;
@@ -208,7 +198,7 @@ function scheduleTick<State, Message>(node: NodeState<State, Message>, state: St
     if (consensus.wakeAt(state) <= localMs(node)) host.input({ kind: 'tick' });
     else scheduleTick(node, state);
   });
-  world.queue.add(Math.max(world.nowMs(), clock.toTrue(wakeAtMs)), tick);
+  world.queue.add(Math.max(world.nowMs(), wakeAtMs - offsetMs), tick);
 }
 
 function roundTrip<T>(value: T): T {

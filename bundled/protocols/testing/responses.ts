@@ -7,11 +7,9 @@ export function recordResponse<State, Message>(
   world: ClusterContext<State, Message>,
   response: ConsensusResponse,
 ): void {
-  if (response.kind === 'administered' || world.adminRequests.has(response.id)) {
-    if (!world.adminRequests.has(response.id))
-      throw new Error(`expected an errand, got ${response.id}`);
-    world.adminRequests.set(response.id, response);
-    return;
+  if (world.adminRequests.has(response.id)) return;
+  if (response.kind === 'administered') {
+    throw new Error(`expected the id of an administrative request, got ${response.id}`);
   }
   const proposal = world.proposals.get(response.id);
   if (proposal !== undefined && response.kind !== 'readable') {
