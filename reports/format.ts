@@ -41,6 +41,11 @@ export function formatRoughDuration(ms: number): string {
   return minutes < 90 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }
 
+/** Formats an ISO timestamp to the minute: `2026-01-31 12:00`. */
+export function formatStartTime(startedAt: string): string {
+  return startedAt.slice(0, 16).replace('T', ' ');
+}
+
 /** Returns `missed`, with the reason if the measured value does not explain it. */
 export function formatMissedThreshold({ why }: ThresholdResult): string {
   return why === undefined ? 'missed' : `missed: ${clip(why, 200)}`;

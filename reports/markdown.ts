@@ -4,25 +4,13 @@ import type { Run } from '../core/run.ts';
 import { describeExercised } from './exercised.ts';
 import { getExplanation } from './explanation/explain.ts';
 import { formatExplanationMarkdown } from './explanation/text.ts';
-import {
-  count,
-  duration,
-  formatFaultEffects,
-  formatMeasured,
-  formatMissedThreshold,
-  plural,
-  rate,
-} from './format.ts';
-import { cell, fenced, table } from './markup/markdown-text.ts';
-import {
-  explainMetricRows,
-  formatErrors,
-  buildMetricRows,
-  formatInDoubt,
-  outcomeTitles,
-  formatOutcomes,
-} from './outcomes.ts';
+import { duration, plural, rate } from './format.ts';
+import { cell, fenced } from './markup/markdown-text.ts';
+import { explainMetricRows, formatErrors, formatInDoubt, formatOutcomes } from './outcomes.ts';
 import { plantedBugNote } from './planted-bug.ts';
+import { buildLatencyTable, buildFaultTable, buildThresholdTable } from './run-tables.ts';
+import { formatMarkdownTable } from './table.ts';
+import { formatVerdictMarkdown } from './verdict-marks.ts';
 import { listWarnings } from './warnings.ts';
 
 /** Renders `summary.md`, for CI job summaries and pull request comments. */
@@ -32,14 +20,12 @@ export const markdown: Reporter = {
   render: (run) => [{ path: 'summary.md', content: markdownText(run) }],
 };
 
-const signs = { valid: '✅ valid', invalid: '❌ invalid', unknown: '❔ unknown' } as const;
-
 function markdownText(run: Run): string {
   const { plan, results } = run;
   const { stats } = results;
   const { ok, fail, info } = stats.counts;
   return [
-    `## ${signs[results.valid]}: ${cell(plan.workload)} on ${cell(plan.system)}`,
+    `## ${formatVerdictMarkdown(results.valid)}: ${cell(plan.workload)} on ${cell(plan.system)}`,
     cell(results.reason, 2000),
     bugNote(run),
     describeExercised(run)
@@ -53,34 +39,10 @@ function markdownText(run: Run): string {
     ]),
     formatErrors(stats),
     formatInDoubt(stats),
-    table(
-      ['operation', ...outcomeTitles, 'p50', 'p90', 'p99', 'max'],
-      buildMetricRows(stats, 50).map(({ name, outcomes, latencyMs }) => [
-        name,
-        ...outcomes,
-        ...[latencyMs.p50, latencyMs.p90, latencyMs.p99, latencyMs.max].map(duration),
-      ]),
-    ),
+    formatMarkdownTable(buildLatencyTable(stats, 50)),
     explainMetricRows(stats),
-    table(
-      ['fault', 'injected', 'failed', 'had effect', 'what changed'],
-      results.faults.map((each) => [
-        each.fault,
-        count(each.injected),
-        count(each.failed),
-        count(each.bit),
-        formatFaultEffects(each, 200),
-      ]),
-    ),
-    table(
-      ['threshold', 'measured', 'outcome'],
-      results.thresholds.map((each) => [
-        each.text,
-        formatMeasured(each),
-        each.met ? 'met' : `**${cell(formatMissedThreshold(each))}**`,
-      ]),
-      new Set([2]),
-    ),
+    formatMarkdownTable(buildFaultTable(results)),
+    formatMarkdownTable(buildThresholdTable(results)),
     fenced(run.command),
   ]
     .filter((part) => part !== '')

@@ -4,27 +4,15 @@ import { listCaveats } from './caveats.ts';
 import { describeExercised } from './exercised.ts';
 import { getExplanation } from './explanation/explain.ts';
 import { formatExplanation } from './explanation/text.ts';
-import {
-  count,
-  duration,
-  formatFaultEffects,
-  formatMeasured,
-  formatMissedThreshold,
-  plural,
-  rate,
-} from './format.ts';
-import { clip, shorten, revealHiddenCharacters } from './markup/visible.ts';
+import { count, duration, plural, rate } from './format.ts';
+import { oneLine } from './markup/one-line.ts';
+import { shorten } from './markup/visible.ts';
 import { withNodeNames } from './node-names.ts';
-import {
-  explainMetricRows,
-  formatErrors,
-  buildMetricRows,
-  formatInDoubt,
-  outcomeTitles,
-  formatOutcomes,
-} from './outcomes.ts';
+import { explainMetricRows, formatErrors, formatInDoubt, formatOutcomes } from './outcomes.ts';
 import { plantedBugNote } from './planted-bug.ts';
-import { type Column, textTable } from './text-table.ts';
+import { buildLatencyTable, buildFaultTable, buildThresholdTable } from './run-tables.ts';
+import { formatTextTable } from './table.ts';
+import { formatVerdictWord, paint } from './verdict-marks.ts';
 import { listWarnings } from './warnings.ts';
 import { wrapIndented } from './wrap.ts';
 
@@ -33,15 +21,6 @@ export interface SummaryOptions {
   readonly color?: boolean;
   /** Limits an invalid run to its verdict and explanation. Default: false. */
   readonly brief?: boolean;
-}
-
-const signs = { valid: '✓', invalid: '✗', unknown: '?' } as const;
-const codes = { valid: 32, invalid: 31, unknown: 33 } as const;
-
-/** Formats a verdict as `✓ VALID`. */
-export function formatVerdictWord(valid: keyof typeof signs, color: boolean): string {
-  const word = `${signs[valid]} ${valid.toUpperCase()}`;
-  return color ? `\u{1b}[1;${String(codes[valid])}m${word}\u{1b}[0m` : word;
 }
 
 /** Formats a run for the terminal: the verdict first, and the command that reproduces it last. */
@@ -56,12 +35,11 @@ export function formatSummary(
   const showsTables = !isBrief && results.stats.durationMs > 0;
   const isMissed = valid === 'valid' && results.thresholds.some(({ met }) => !met);
   const verdict = isMissed
-    ? '! VALID, but a threshold was missed'
-    : formatVerdictWord(valid, false);
-  const code = isMissed ? codes.unknown : codes[valid];
+    ? paint('! VALID, but a threshold was missed', color ? 'unsure' : 'none')
+    : formatVerdictWord(valid, color);
   const about = `${shorten(plan.workload, 60)} on ${shorten(plan.system, 60)} (${formatWorld(plan.world)}, ${plural(plan.nodes, 'node')}, ${plural(plan.concurrency, 'client')})`;
   return [
-    `${color ? `\u{1b}[1;${String(code)}m${verdict}\u{1b}[0m` : verdict}  ${oneLine(results.reason, 1000)}`,
+    `${verdict}  ${oneLine(results.reason, 1000)}`,
     ...bugNote(run),
     '',
     ...(valid === 'invalid' ? [] : formatExercised(run)),
@@ -74,9 +52,9 @@ export function formatSummary(
     '',
     ...formatWarnings(run),
     '',
-    ...(showsTables ? [latencyTable(run), explainMetricRows(results.stats)] : []),
-    ...(showsTables && results.faults.length > 0 ? ['', faultTable(run)] : []),
-    ...(results.thresholds.length > 0 ? ['', thresholdTable(run)] : []),
+    ...(showsTables ? formatMetrics(run) : []),
+    '',
+    formatTextTable(buildThresholdTable(results)),
     '',
     `report     ${oneLine(run.path, 500)}/report.html`,
     ...formatNodeData(run),
@@ -99,6 +77,15 @@ function formatCounts(stats: RunStats): string[] {
     ...messagesNote(stats),
     ...sharesNote(stats),
     ...[formatInDoubt(stats)].filter((note) => note !== ''),
+  ];
+}
+
+function formatMetrics({ results }: Run): string[] {
+  return [
+    formatTextTable(buildLatencyTable(results.stats, 30)),
+    explainMetricRows(results.stats),
+    '',
+    formatTextTable(buildFaultTable(results)),
   ];
 }
 
@@ -153,51 +140,4 @@ function unissuedNote({ unissued }: RunStats): string[] {
   return [
     `${count(unissued)} more were due but never sent: every client was busy, so the delay is worse than shown`,
   ];
-}
-
-function latencyTable({ results }: Run): string {
-  const columns: Column[] = [
-    { title: 'operation' },
-    ...[...outcomeTitles, 'p50', 'p90', 'p99', 'max'].map((title) => ({ title, right: true })),
-  ];
-  const rows = buildMetricRows(results.stats, 30).map(({ name, outcomes, latencyMs }) => [
-    shorten(name, 30),
-    ...outcomes,
-    ...[latencyMs.p50, latencyMs.p90, latencyMs.p99, latencyMs.max].map(duration),
-  ]);
-  return textTable(columns, rows);
-}
-
-function faultTable({ results }: Run): string {
-  const columns: Column[] = [
-    { title: 'fault' },
-    { title: 'injected', right: true },
-    { title: 'had effect', right: true },
-    { title: 'what changed' },
-  ];
-  const rows = results.faults.map((each) => [
-    shorten(each.fault, 30),
-    `${count(each.injected)}${each.failed > 0 ? ` (${count(each.failed)} failed)` : ''}`,
-    count(each.bit),
-    oneLine(formatFaultEffects(each, 200), 200),
-  ]);
-  return textTable(columns, rows);
-}
-
-function thresholdTable({ results }: Run): string {
-  const columns: Column[] = [
-    { title: 'threshold' },
-    { title: 'measured', right: true },
-    { title: 'outcome' },
-  ];
-  const rows = results.thresholds.map((each) => [
-    shorten(each.text, 60),
-    formatMeasured(each),
-    each.met ? '✓ met' : `✗ ${oneLine(formatMissedThreshold(each), 220)}`,
-  ]);
-  return textTable(columns, rows);
-}
-
-function oneLine(text: string, limit: number): string {
-  return revealHiddenCharacters(clip(text, limit)).replace(/\s+/gu, ' ').trim();
 }

@@ -1,4 +1,5 @@
 import { findMax } from '../core/arrays.ts';
+import { type Mark, paint } from './verdict-marks.ts';
 import { wrapText } from './wrap.ts';
 
 export interface Column {
@@ -13,7 +14,8 @@ export const terminalWidth = 80;
 const minWrapWidth = 24;
 const gap = 2;
 
-type Rows = readonly (readonly string[])[];
+type Row = readonly (string | Mark)[];
+type Rows = readonly Row[];
 
 /**
  * Formats a plain-text table without trailing spaces. If it is wider than `width`, the last
@@ -40,7 +42,7 @@ export function textTable(
   if (last <= 1) return formatRows(columns, rows, widths);
   let fitting = 2;
   while (fitting < last && lengthOf(widths.slice(0, fitting + 1)) <= width) fitting++;
-  const part = (of: readonly string[], from: number, to?: number): string[] => [
+  const part = (of: Row, from: number, to?: number): Row => [
     ...of.slice(0, from === 0 ? 0 : 1),
     ...of.slice(from, to),
   ];
@@ -55,7 +57,7 @@ export function textTable(
 
 function widthsOf(columns: readonly Column[], rows: Rows): readonly number[] {
   const all = [columns.map(({ title }) => title), ...rows];
-  return columns.map((_, at) => findMax(all.map((row) => row[at]?.length ?? 0)));
+  return columns.map((_, at) => findMax(all.map((row) => toMark(row[at]).text.length)));
 }
 
 function lengthOf(widths: readonly number[]): number {
@@ -63,18 +65,26 @@ function lengthOf(widths: readonly number[]): number {
 }
 
 /** Wraps the last cell of a row over several lines. */
-function wrapRow(row: readonly string[], last: number, lastWidth: number): readonly string[][] {
-  return wrapText(row[last] ?? '', lastWidth).map((line, at) =>
-    at === 0 ? [...row.slice(0, last), line] : [...row.slice(0, last).map(() => ''), line],
-  );
+function wrapRow(row: Row, last: number, lastWidth: number): Rows {
+  const { text, tone } = toMark(row[last]);
+  const start = row.slice(0, last);
+  return wrapText(text, lastWidth).map((line, at) => [
+    ...(at === 0 ? start : start.map(() => '')),
+    { text: line, tone },
+  ]);
+}
+
+function toMark(cell: string | Mark = ''): Mark {
+  return typeof cell === 'string' ? { text: cell, tone: 'none' } : cell;
 }
 
 function formatRows(columns: readonly Column[], rows: Rows, widths: readonly number[]): string {
-  const line = (row: readonly string[]): string =>
+  const line = (row: Row): string =>
     columns
       .map(({ right }, at) => {
-        const cell = row[at] ?? '';
-        return right === true ? cell.padStart(widths[at] ?? 0) : cell.padEnd(widths[at] ?? 0);
+        const { text, tone } = toMark(row[at]);
+        const padding = ' '.repeat(Math.max(0, (widths[at] ?? 0) - text.length));
+        return right === true ? padding + paint(text, tone) : paint(text, tone) + padding;
       })
       .join(' '.repeat(gap))
       .trimEnd();

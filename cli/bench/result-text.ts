@@ -1,39 +1,20 @@
 import { formatWorld } from '../../core/cluster.ts';
-import { countErrors, sumReasons } from '../../core/errors.ts';
-import type { Bench, BenchRound } from '../../core/bench.ts';
+import { sumReasons } from '../../core/errors.ts';
+import type { Bench } from '../../core/bench.ts';
 import { describeCellById, describeSharedConditions } from '../../reports/benchmark/cell-labels.ts';
-import {
-  type MeasuredCell,
-  formatServerCpu,
-  summarizeCells,
-} from '../../reports/benchmark/cells.ts';
+import { type MeasuredCell, summarizeCells } from '../../reports/benchmark/cells.ts';
+import { buildBenchTable } from '../../reports/benchmark/metrics-table.ts';
 import { describeObjective } from '../../reports/benchmark/objectives.ts';
-import type { Summary } from '../../reports/benchmark/summary.ts';
 import { describePinning } from '../../reports/benchmark/pinning.ts';
 import { describeIntegerValues, describeWeakConsistency } from '../../reports/benchmark/notes.ts';
-import { count, digits, duration, plural } from '../../reports/format.ts';
+import { digits, duration, plural } from '../../reports/format.ts';
 import { oneLine } from '../../reports/markup/one-line.ts';
 import { formatErrors } from '../../reports/outcomes.ts';
-import { type Column, textTable } from '../../reports/text-table.ts';
 import { computeMean } from '../../benchmark/compare/intervals.ts';
+import { formatTextTable } from '../../reports/table.ts';
 
 /** The printed length of a round's error; `bench.json` has the full text. */
 const maxReasonLength = 500;
-
-const columns: readonly Column[] = [
-  { title: 'cell' },
-  { title: 'ops/s', right: true },
-  { title: 'range', right: true },
-  { title: 'p50', right: true },
-  { title: 'p99', right: true },
-  { title: 'max', right: true },
-  { title: 'errors', right: true },
-  { title: 'server CPU/op', right: true },
-  { title: 'generator', right: true },
-  { title: 'messages', right: true },
-  { title: 'fsyncs', right: true },
-  { title: 'verdict' },
-];
 
 /** Where a benchmark was saved and how it finished. */
 export interface BenchOutcome {
@@ -49,12 +30,11 @@ export function formatBench(bench: Bench, { path, interrupted, problem }: BenchO
   const measured = summarizeCells(bench)
     .filter(({ rounds }) => rounds.length > 0)
     .map((each) => ({ ...each, label: describeCellById(bench, each.cell.id) }));
-  const rows = measured.map(formatRow);
   return [
     ...(interrupted ? [`ended early, after ${plural(bench.rounds.length, 'round')}`] : []),
-    ...(rows.length === 0
+    ...(measured.length === 0
       ? ['nothing was measured']
-      : [describeSharedConditions(bench.cells), formatTable(rows)]),
+      : [describeSharedConditions(bench.cells), formatTextTable(buildBenchTable(bench, measured))]),
     ...errorLines(measured),
     ...faultLines(measured),
     ...bench.objectives.map((objective) => describeObjective(bench, objective).sentence),
@@ -80,50 +60,6 @@ export function formatBench(bench: Bench, { path, interrupted, problem }: BenchO
 /** A measured cell with its description. */
 interface LabeledCell extends MeasuredCell {
   readonly label: string;
-}
-
-function formatRow(measured: LabeledCell): readonly string[] {
-  const { label, rounds, throughput, p50Ms, p99Ms, latencies } = measured;
-  const costs = rounds.flatMap((round) => (round.costs === null ? [] : [round.costs]));
-  const errors = rounds.reduce((sum, round) => sum + countErrors(round), 0);
-  return [
-    label,
-    digits(throughput?.mean ?? Number.NaN),
-    formatRange(throughput),
-    duration(p50Ms?.mean ?? Number.NaN),
-    duration(p99Ms?.mean ?? Number.NaN),
-    duration(latencies?.maxMs ?? Number.NaN),
-    count(errors),
-    formatServerCpu(measured),
-    `${digits(100 * computeMean(rounds.map(({ generator }) => generator.cpuShare)))} %`,
-    digits(computeMean(costs.map(({ messages }) => messages))),
-    digits(computeMean(costs.map(({ fsyncs }) => fsyncs))),
-    summarizeVerdicts(rounds),
-  ];
-}
-
-/** Formats the lowest and the highest value of the rounds. */
-function formatRange(summary: Summary | null): string {
-  if (summary === null || summary.min === summary.max) return '–';
-  return `${digits(summary.min)}–${digits(summary.max)}`;
-}
-
-/** Formats the table without the columns that no cell has a value for. */
-function formatTable(rows: readonly (readonly string[])[]): string {
-  const isUsed = (_: unknown, at: number): boolean => rows.some((row) => row[at] !== '–');
-  return textTable(
-    columns.filter(isUsed),
-    rows.map((row) => row.filter(isUsed)),
-  );
-}
-
-function summarizeVerdicts(rounds: readonly BenchRound[]): string {
-  const counts = new Map<string, number>();
-  for (const { verdict } of rounds) {
-    counts.set(verdict.valid, (counts.get(verdict.valid) ?? 0) + 1);
-  }
-  if (counts.size === 1) return rounds[0]?.verdict.valid ?? '';
-  return [...counts].map(([valid, times]) => `${times} ${valid}`).join(', ');
 }
 
 /** Formats the error counts of each cell that had errors. */

@@ -1,7 +1,7 @@
 import { formatWorld } from '../../core/cluster.ts';
 import { countErrors } from '../../core/errors.ts';
 import type { Bench, BenchCell, BenchRound, Load } from '../../core/bench.ts';
-import { count, duration, plural, rate } from '../format.ts';
+import { count, plural, rate } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import { describeMix } from './cell-labels.ts';
 import { type Summary, summarizeValues } from './summary.ts';
@@ -75,11 +75,6 @@ function measure(cell: BenchCell, rounds: readonly BenchRound[]): MeasuredCell {
     errorShare: errors / all,
     limitedBy: limited?.generator.limitedBy ?? null,
   };
-}
-
-/** Formats the mean server CPU time per operation, or `n/a`. */
-export function formatServerCpu({ serverCpuMs }: MeasuredCell): string {
-  return serverCpuMs === null ? 'n/a' : duration(serverCpuMs.mean);
 }
 
 /** Groups cells by all parameters except subject and load, in the benchmark's order. */

@@ -1,3 +1,14 @@
+import {
+  renderSection,
+  renderTiles,
+  renderList,
+  renderValue,
+  renderNote,
+  renderCodeBlock,
+  renderDetails,
+} from '../page/elements.ts';
+import { type Column, renderHtmlTable } from '../table.ts';
+import { formatVerdictTitle } from '../verdict-marks.ts';
 import { formatSeedRange } from './seed-range.ts';
 import { count, digits, duration, plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
@@ -11,25 +22,40 @@ import {
   type OutcomeCounts,
   outcomes,
 } from './campaign-summary.ts';
-
-const words = { valid: 'Valid', invalid: 'Invalid', unknown: 'Unknown' } as const;
-const signs = { valid: '✓', invalid: '✗', unknown: '?' } as const;
+import { factList } from '../page/facts.ts';
+import {
+  markOutcome,
+  buildCombinationTable,
+  buildCampaignFaultTable,
+  buildCoverageTable,
+  formatProgress,
+} from './tables.ts';
 
 /** Maximum length of a displayed string. */
 const textLimit = 1000;
 
 /** Renders the verdict, its reason, the totals and the command that reproduces the campaign. */
 export function verdictSection(summary: CampaignSummary): Markup {
-  const { valid, reason, outcomes: counts, done, total } = summary;
-  const tile = (name: string, value: string, tone = ''): Markup =>
-    markup`<div class="${tone}"><dt>${name}</dt><dd>${value}</dd></div>`;
-  const runs = done === total ? count(done) : `${count(done)} of ${count(total)}`;
+  const { valid, reason, combinations, virtualMs, events } = summary;
+  const tiles = renderTiles([
+    ['runs', formatProgress(summary)],
+    ...outcomes.map((outcome) => {
+      const { text, tone = 'none' } = markOutcome(outcome, summary.outcomes[outcome]);
+      return [outcome, text, tone] as const;
+    }),
+    ['runs per second', digits(summary.seedsPerSecond)],
+    ['real time', duration(summary.elapsedMs)],
+    virtualMs > 0 && ['virtual hours', digits(virtualMs / 3.6e6)],
+    ['operations', count(sum(Object.values(summary.operations)))],
+    events > 0 && ['events', count(events)],
+  ]);
   return markup`<section id="verdict" class="verdict ${valid}">
-<p class="about small">campaign over <span class="value">${clip(formatSeedRange(summary), 200)}</span>, ${plural(summary.combinations.length, 'combination')}, started ${summary.startedAt}</p>
-<h1><span class="word">${signs[valid]} ${words[valid]}</span></h1>
+<p class="about small">campaign over ${renderValue(formatSeedRange(summary), 200)},
+${plural(combinations.length, 'combination')}, started ${summary.startedAt}</p>
+<h1><span class="word">${formatVerdictTitle(valid)}</span></h1>
 <p class="reason value">${clip(reason, 2000)}</p>
-<div class="command"><pre><code>${clip(summary.command, 4000)}</code></pre></div>
-<dl class="tiles">${tile('runs', runs)}${tile('valid', count(counts.valid))}${tile('invalid', count(counts.invalid), counts.invalid > 0 ? 'bad' : '')}${tile('crashed', count(counts.crashed), counts.crashed > 0 ? 'bad' : '')}${tile('unknown', count(counts.unknown), counts.unknown > 0 ? 'unsure' : '')}${tile('runs per second', digits(summary.seedsPerSecond))}${tile('real time', duration(summary.elapsedMs))}${summary.virtualMs > 0 && tile('virtual hours', digits(summary.virtualMs / 3.6e6))}${tile('operations', count(sum(Object.values(summary.operations))))}${summary.events > 0 && tile('events', count(summary.events))}</dl>
+<div class="command">${renderCodeBlock(summary.command, 4000)}</div>
+${tiles}
 </section>`;
 }
 
@@ -52,19 +78,24 @@ export function renderGroupSection(
 ): Markup | null {
   if (groups.length === 0) return null;
   const left = groups.length - maxGroups;
-  return markup`<section id="${id}"><h2>${title}</h2><p class="faint">${about}</p>
-${groups.slice(0, maxGroups).map((group) => groupCard(group, combinations))}${left > 0 && markup`<p class="faint">and ${plural(left, 'more kind')}, in summary.json</p>`}</section>`;
+  return renderSection(id, title, [
+    renderNote(about),
+    groups.slice(0, maxGroups).map((group) => groupCard(group, combinations)),
+    left > 0 && renderNote(`and ${plural(left, 'more kind')}, in summary.json`),
+  ]);
 }
 
 function groupCard(
   { outcome, kind, count: runs, examples }: Group,
   combinations: readonly CombinationSummary[],
 ): Markup {
-  const [first, ...others] = examples;
+  const [first, ...others] = examples.map((each) => renderExample(each, outcome, combinations));
   const crashed = outcome === 'crashed' ? 'crashed: ' : '';
-  return markup`<article class="group ${outcome}"><h3><span class="value">${crashed}${clip(kind, textLimit)}</span> <span class="times">${plural(runs, 'run')}</span></h3>
-${first !== undefined && renderExample(first, outcome, combinations)}
-${others.length > 0 && markup`<details><summary>${`${count(others.length)} more of them`}${runs > examples.length ? `; the others are in results.jsonl` : ''}</summary>${others.map((each) => renderExample(each, outcome, combinations))}</details>`}</article>`;
+  const rest = runs > examples.length ? '; the others are in results.jsonl' : '';
+  return markup`<article class="group ${outcome}">
+<h3>${renderValue(crashed + kind, textLimit)} <span class="times">${plural(runs, 'run')}</span></h3>
+${first}
+${others.length > 0 && renderDetails(`${count(others.length)} more of them${rest}`, others)}</article>`;
 }
 
 function renderExample(
@@ -76,7 +107,9 @@ function renderExample(
   const combination = combinations[example.combination];
   return markup`<div class="example"><p class="small faint">seed ${seed}, ${combination !== undefined && nameOf(combination)}, ${plural(operations, 'operation')}</p>
 <p class="value">${clip(reason, textLimit)}</p>
-<pre><code>${clip(command, 4000)}</code></pre>${path !== null && markup`<p class="small">saved: ${savedLink(path, outcome)}</p>`}${stack !== null && markup`<details><summary class="small">stack trace</summary><pre><code>${clip(stack, 4000)}</code></pre></details>`}</div>`;
+${renderCodeBlock(command, 4000)}
+${path !== null && markup`<p class="small">saved: ${savedLink(path, outcome)}</p>`}
+${stack !== null && renderDetails('stack trace', renderCodeBlock(stack, 4000), 'small')}</div>`;
 }
 
 /** Links to a saved run, which is at `STORE/NAME/TIMESTAMP` like the campaign itself. */
@@ -93,30 +126,22 @@ function nameOf({ workload, system, nemesis, settings }: CombinationSummary): st
 }
 
 /** Renders the "Notes" section, which lists a campaign's problems. */
-export function renderProblemSection({ problems }: CampaignSummary): Markup {
-  return markup`<section id="problems"><h2>Notes</h2><ul>${problems.slice(0, 100).map((each) => markup`<li class="value">${clip(each, textLimit)}</li>`)}</ul></section>`;
+export function renderProblemSection({ problems }: CampaignSummary): Markup | null {
+  const list = renderList(problems.slice(0, 100));
+  return list && renderSection('problems', 'Notes', list);
 }
 
-/**
- * Renders a table of run outcomes for each combination of workload, system, faults and settings in
- * a campaign.
- */
-export function renderCombinationSection({ combinations }: CampaignSummary): Markup {
-  const hasSettings = combinations.some(({ settings }) => settings !== '');
-  const titles = ['runs', ...outcomes, 'runs/s'];
-  return markup`<section id="combinations"><h2>Combinations</h2>
-<p class="faint">Runs per second are per thread.</p>
-<div class="scroll"><table><thead><tr><th scope="col">workload</th><th scope="col">system</th><th scope="col">faults</th>${hasSettings && markup`<th scope="col">settings</th>`}${titles.map((each) => markup`<th scope="col" class="number">${each}</th>`)}<th scope="col">outcomes</th></tr></thead><tbody>
-${combinations.map(
-  (each) =>
-    markup`<tr><th scope="row" class="value">${clip(each.workload, 80)}</th><td>${clip(each.system, 80)}</td><td>${clip(each.nemesis, 200)}</td>${hasSettings && markup`<td>${clip(each.settings, 200)}</td>`}<td class="number">${each.done === each.total ? count(each.done) : `${count(each.done)} of ${count(each.total)}`}</td>${outcomes.map((outcome) => markup`<td class="number">${outcomeCell(each.outcomes, outcome)}</td>`)}<td class="number">${digits(each.seedsPerSecond)}</td><td>${outcomeBar(each.outcomes)}</td></tr>`,
-)}</tbody></table></div></section>`;
-}
-
-function outcomeCell(counts: OutcomeCounts, outcome: keyof OutcomeCounts): Markup {
-  const number = counts[outcome];
-  if (number === 0 || outcome === 'valid') return markup`${count(number)}`;
-  return markup`<span class="mark ${outcome === 'unknown' ? 'unsure' : 'bad'}">${count(number)}</span>`;
+/** Renders the outcomes of each combination, as numbers and as a bar. */
+export function renderCombinationSection(summary: CampaignSummary): Markup {
+  const { columns, rows } = buildCombinationTable(summary);
+  const bar: Column<CombinationSummary> = {
+    title: 'outcomes',
+    cell: (each) => ({ html: outcomeBar(each.outcomes) }),
+  };
+  return renderSection('combinations', 'Combinations', [
+    renderNote('Runs per second are per thread.'),
+    renderHtmlTable({ columns: [...columns, bar], rows }),
+  ]);
 }
 
 /**
@@ -135,19 +160,27 @@ function outcomeBar(counts: OutcomeCounts): Markup {
 }
 
 /** Renders how often each fault had an effect. Faults without an effect test nothing. */
-export function faultSection({ faults }: CampaignSummary): Markup {
-  const intro = markup`<h2>Faults and their effects</h2>`;
-  if (faults.length === 0) {
-    return markup`<section id="faults">${intro}<p class="faint">No faults were injected.</p></section>`;
+export function faultSection(summary: CampaignSummary): Markup {
+  const title = 'Faults and their effects';
+  if (summary.faults.length === 0) {
+    return renderSection('faults', title, renderNote('No faults were injected.'));
   }
-  const percent = (part: number, whole: number): string =>
-    whole === 0 ? '–' : `${digits((100 * part) / whole)} %`;
-  return markup`<section id="faults">${intro}<p class="faint">A fault had an effect if a client or an observer saw a change.</p>
-<div class="scroll narrow"><table><thead><tr><th scope="col">fault</th>${['injected', 'had an effect', 'percent', 'in runs', 'effect in runs'].map((each) => markup`<th scope="col" class="number">${each}</th>`)}</tr></thead><tbody>
-${faults.map(
-  (each) =>
-    markup`<tr><th scope="row" class="value">${clip(each.fault, 80)}</th><td class="number">${count(each.injected)}</td><td class="number">${count(each.bit)}</td><td class="number">${percent(each.bit, each.injected)}</td><td class="number">${count(each.runs)}</td><td class="number">${count(each.runsBitten)}</td></tr>`,
-)}</tbody></table></div></section>`;
+  return renderSection('faults', title, [
+    renderNote('A fault had an effect if a client or an observer saw a change.'),
+    renderHtmlTable(buildCampaignFaultTable(summary), { layout: ['narrow'] }),
+  ]);
+}
+
+/** Renders the coverage table. Returns `null` if coverage was not recorded. */
+export function renderCoverageSection(summary: CampaignSummary): Markup | null {
+  const table = buildCoverageTable(summary);
+  if (table.rows.length === 0) return null;
+  return renderSection('landmarks', 'Coverage', [
+    renderNote(
+      'The number of runs that reached each coverage point. A campaign says nothing about states it never reached.',
+    ),
+    renderHtmlTable(table, { layout: ['narrow'] }),
+  ]);
 }
 
 /**
@@ -157,7 +190,9 @@ ${faults.map(
 export function renderDistributionSection(summary: CampaignSummary): Markup {
   const { ok, fail, info, mismatch = 0 } = summary.operations;
   return markup`<section id="distributions"><h2>Distributions</h2>
-<p class="faint">Of all operations, ${count(ok)} succeeded, ${mismatch > 0 ? `${count(mismatch)} returned a mismatch, ` : ''}${count(fail - mismatch)} failed without effect, and ${count(info)} were indeterminate.</p>
+<p class="faint">Of all operations, ${count(ok)} succeeded,
+${mismatch > 0 && `${count(mismatch)} returned a mismatch, `}${count(fail - mismatch)} failed without effect,
+and ${count(info)} were indeterminate.</p>
 <div class="histograms">${histogram('Operations per run', summary.operationsPerRun)}${histogram('Effective faults per run', summary.bitesPerRun)}</div></section>`;
 }
 
@@ -166,7 +201,10 @@ function histogram(title: string, buckets: readonly Bucket[]): Markup {
   return markup`<div><h3>${title}</h3><table class="histogram"><tbody>
 ${buckets.map(
   ({ from, to, runs }) =>
-    markup`<tr><th scope="row" class="number">${from === to ? count(from) : `${count(from)} – ${count(to)}`}</th><td class="drawn"><svg viewBox="0 0 100 10" preserveAspectRatio="none" aria-hidden="true"><rect x="0" y="0" width="${((100 * runs) / max).toFixed(2)}" height="10"/></svg></td><td class="number">${plural(runs, 'run')}</td></tr>`,
+    markup`<tr><th scope="row" class="number">${from === to ? count(from) : `${count(from)} – ${count(to)}`}</th>
+<td class="drawn"><svg viewBox="0 0 100 10" preserveAspectRatio="none" aria-hidden="true">
+<rect x="0" y="0" width="${((100 * runs) / max).toFixed(2)}" height="10"/></svg></td>
+<td class="number">${plural(runs, 'run')}</td></tr>`,
 )}</tbody></table></div>`;
 }
 
@@ -175,14 +213,9 @@ ${buckets.map(
  * if it did.
  */
 export function renderEnvironmentSection(summary: CampaignSummary): Markup {
-  const facts = [
-    ['dtest', summary.dtest],
-    ['node', summary.node],
-    ['workers', count(summary.workers)],
-    ['seeds', clip(summary.seeds, 1000)],
-    ['ended early', summary.endedEarly ?? 'no'],
-  ] as const;
-  return markup`<section id="surroundings"><h2>Environment</h2><dl class="facts">${facts.map(([name, value]) => markup`<dt>${name}</dt><dd class="value">${value}</dd>`)}</dl></section>`;
+  const { dtest, node, workers, seeds, endedEarly } = summary;
+  const facts = { dtest, node, workers, seeds, 'ended early': endedEarly ?? 'no' };
+  return renderSection('surroundings', 'Environment', factList(facts));
 }
 
 function sum(values: readonly number[]): number {

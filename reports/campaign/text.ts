@@ -1,10 +1,10 @@
 import { count, digits, duration, plural } from '../format.ts';
-import { clip, shorten, revealHiddenCharacters } from '../markup/visible.ts';
-import { type Column, textTable } from '../text-table.ts';
+import { oneLine } from '../markup/one-line.ts';
+import { shorten } from '../markup/visible.ts';
+import { formatTextTable } from '../table.ts';
+import { formatVerdictWord } from '../verdict-marks.ts';
 import type { CampaignSummary, Example, Group } from './campaign-summary.ts';
-
-const signs = { valid: '✓', invalid: '✗', unknown: '?' } as const;
-const codes = { valid: 32, invalid: 31, unknown: 33 } as const;
+import { buildCombinationTable, buildCampaignFaultTable } from './tables.ts';
 
 /** Limits for terminal output. The HTML page shows more. */
 const maxGroups = 10;
@@ -18,15 +18,13 @@ export function formatCampaign(
   { color = false }: { readonly color?: boolean } = {},
 ): string {
   const { valid, failures, unknowns } = summary;
-  const verdict = `${signs[valid]} ${valid.toUpperCase()}`;
-  const head = color ? `\u{1b}[1;${String(codes[valid])}m${verdict}\u{1b}[0m` : verdict;
   const sections = [
-    `${head}  ${oneLine(summary.reason, 1000)}`,
+    `${formatVerdictWord(valid, color)}  ${oneLine(summary.reason, 1000)}`,
     formatTotals(summary),
-    combinationTable(summary),
+    formatTextTable(buildCombinationTable(summary)),
     groupList('failures', failures),
     groupList('inconclusive', unknowns),
-    faultTable(summary),
+    formatTextTable(buildCampaignFaultTable(summary)),
     formatCoverage(summary),
     summary.problems
       .slice(0, 20)
@@ -64,32 +62,6 @@ export function formatTotals({
   ].join('\n');
 }
 
-function combinationTable({ combinations }: CampaignSummary): string {
-  const columns: Column[] = [
-    { title: 'workload' },
-    { title: 'system' },
-    { title: 'faults' },
-    ...(combinations.some(({ settings }) => settings !== '') ? [{ title: 'settings' }] : []),
-    ...['runs', 'valid', 'invalid', 'crashed', 'unknown', 'runs/s'].map((title) => ({
-      title,
-      right: true,
-    })),
-  ];
-  const hasSettings = columns.length === 10;
-  const rows = combinations.map((each) => [
-    shorten(each.workload, 30),
-    shorten(each.system, 30),
-    shorten(each.nemesis, 60),
-    ...(hasSettings ? [shorten(each.settings, 60)] : []),
-    each.done === each.total ? count(each.done) : `${count(each.done)}/${count(each.total)}`,
-    ...(['valid', 'invalid', 'crashed', 'unknown'] as const).map((outcome) =>
-      count(each.outcomes[outcome]),
-    ),
-    digits(each.seedsPerSecond),
-  ]);
-  return textTable(columns, rows);
-}
-
 function groupList(title: string, groups: readonly Group[]): string {
   if (groups.length === 0) return '';
   const left = groups.length - maxGroups;
@@ -118,22 +90,6 @@ function selectExamples(examples: readonly Example[]): readonly Example[] {
   return [...smallest.slice(0, -1), saved];
 }
 
-function faultTable({ faults }: CampaignSummary): string {
-  if (faults.length === 0) return '';
-  const columns: Column[] = [
-    { title: 'fault' },
-    ...['injected', 'had effect', 'in runs', 'effect in runs'].map((title) => ({
-      title,
-      right: true,
-    })),
-  ];
-  const rows = faults.map((each) => [
-    shorten(each.fault, 30),
-    ...[each.injected, each.bit, each.runs, each.runsBitten].map(count),
-  ]);
-  return textTable(columns, rows);
-}
-
 /** A coverage point is rare if a smaller percentage of runs reached it. */
 const rarePercent = 2;
 
@@ -149,8 +105,4 @@ function formatCoverage({ landmarks = [] }: CampaignSummary): string {
       return `low coverage (${shorten(system, 30)}): ${entries.join(', ')}`;
     })
     .join('\n');
-}
-
-function oneLine(text: string, limit: number): string {
-  return revealHiddenCharacters(clip(text, limit)).replace(/\s+/gu, ' ').trim();
 }

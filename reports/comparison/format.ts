@@ -1,6 +1,8 @@
 import { exitCodes } from '../../core/exit-codes.ts';
 import { digits, duration } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
+import type { Column } from '../table.ts';
+import type { Mark } from '../verdict-marks.ts';
 import type { Change, ComparedMetric, Comparison, GateOutcome, MetricUnit } from './comparison.ts';
 
 /** Formats a metric's value with its unit. */
@@ -54,19 +56,17 @@ export function describeRowCell({ cellLabel, isGeneratorLimited }: ComparedMetri
   return isGeneratorLimited ? `${label}, limited by the load generator` : label;
 }
 
-/** The titles of the numeric columns of a comparison's table. */
-export const numberColumns = ['before', 'after', 'change', 'interval', 'rounds'] as const;
+/** The numeric columns of a comparison's table. */
+export const numberColumns: readonly Column<ComparedMetric>[] = [
+  { title: 'before', kind: 'number', cell: ({ baseline, unit }) => formatMetric(baseline, unit) },
+  { title: 'after', kind: 'number', cell: ({ candidate, unit }) => formatMetric(candidate, unit) },
+  { title: 'change', kind: 'number', cell: ({ change }) => formatEstimate(change) },
+  { title: 'interval', kind: 'number', cell: ({ change }) => formatInterval(change) },
+  { title: 'rounds', kind: 'number', cell: formatRounds },
+];
 
-/** Formats the numbers of a row, in the order of `numberColumns`. */
-export function formatRowNumbers(row: ComparedMetric): readonly string[] {
-  const { baseline, candidate } = row.rounds;
-  return [
-    formatMetric(row.baseline, row.unit),
-    formatMetric(row.candidate, row.unit),
-    formatEstimate(row.change),
-    formatInterval(row.change),
-    baseline === candidate ? String(baseline) : `${baseline}/${candidate}`,
-  ];
+function formatRounds({ rounds: { baseline, candidate } }: ComparedMetric): string {
+  return baseline === candidate ? String(baseline) : `${baseline}/${candidate}`;
 }
 
 /** Formats the change of one metric: `p99, 64 clients: 12 ms → 15 ms, +25 % (+18 … +33 %)`. */
@@ -100,12 +100,6 @@ export function formatRoundsNeeded(
     return 'more rounds are unlikely to settle it: use a quieter machine or a wider margin, and keep both systems in one benchmark';
   }
   return `about ${Math.max(...needed.map((each) => each ?? 0))} rounds would settle it`;
-}
-
-/** A label with a symbol, so that no information depends on its color alone. */
-export interface Mark {
-  readonly text: string;
-  readonly tone: 'good' | 'bad' | 'unsure' | 'none';
 }
 
 /** Labels the outcome of a row. */

@@ -13,6 +13,9 @@ export function renderRankingChart(comparison: Comparison): Markup | null {
   return markup`<table class="ranking"><caption class="small faint value">Measured ${ranking.metric} relative to ${baseline}, best first (geometric mean over the cells)</caption><tbody>
 ${ranking.systems.map(
   ({ label, ratio }) =>
-    markup`<tr><th scope="row" class="value">${shorten(label, 60)}</th><td class="bar"><svg viewBox="0 0 100 1" preserveAspectRatio="none" aria-hidden="true"><rect width="${((100 * ratio) / max).toFixed(1)}" height="1"/></svg></td><td class="number">${formatFactor(ratio)}×</td></tr>`,
+    markup`<tr><th scope="row" class="value">${shorten(label, 60)}</th>
+<td class="bar"><svg viewBox="0 0 100 1" preserveAspectRatio="none" aria-hidden="true">
+<rect width="${((100 * ratio) / max).toFixed(1)}" height="1"/></svg></td>
+<td class="number">${formatFactor(ratio)}×</td></tr>`,
 )}</tbody></table>`;
 }

@@ -1,6 +1,6 @@
 import { count, duration, plural } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
-import { formatVerdictWord } from '../summary.ts';
+import { formatVerdictWord } from '../verdict-marks.ts';
 import type { Exploration, Failure, ScenarioResult, Step } from './exploration.ts';
 import {
   abridge,

@@ -1,21 +1,10 @@
 import { findMax } from '../../core/arrays.ts';
 import { clip, revealHiddenCharacters } from './visible.ts';
 
-/**
- * Renders a Markdown table, or an empty string if there are no rows. Cells are escaped, except in
- * `trusted` columns.
- */
-export function table(
-  head: readonly string[],
-  rows: readonly (readonly string[])[],
-  trusted: ReadonlySet<number> = new Set(),
-): string {
+/** Joins cells, which must be escaped, into a Markdown table. Empty if there are no rows. */
+export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   if (rows.length === 0) return '';
-  const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
-  const body = rows.map((row) =>
-    line(row.map((each, at) => (trusted.has(at) ? each : cell(each)))),
-  );
-  return [line(head), line(head.map(() => '---')), ...body].join('\n');
+  return [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
 }
 
 /**

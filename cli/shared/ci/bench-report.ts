@@ -2,13 +2,16 @@ import { benchToSide } from '../../../benchmark/compare/bench-side.ts';
 import type { Side } from '../../../benchmark/compare/sides.ts';
 import type { Bench } from '../../../core/bench.ts';
 import { describeCellById } from '../../../reports/benchmark/cell-labels.ts';
-import { formatServerCpu, summarizeCells } from '../../../reports/benchmark/cells.ts';
+import { summarizeCells } from '../../../reports/benchmark/cells.ts';
+import { buildBenchTable } from '../../../reports/benchmark/metrics-table.ts';
 import type { Comparison } from '../../../reports/comparison/comparison.ts';
 import { buildComparisonCases } from '../../../reports/comparison/junit.ts';
 import { renderComparisonMarkdown } from '../../../reports/comparison/markdown.ts';
-import { digits, duration, plural } from '../../../reports/format.ts';
+import { plural } from '../../../reports/format.ts';
 import { type JunitCase, junitDocument } from '../../../reports/junit-document.ts';
-import { cell as plain, fenced, table } from '../../../reports/markup/markdown-text.ts';
+import { cell as plain, fenced } from '../../../reports/markup/markdown-text.ts';
+import { formatMarkdownTable } from '../../../reports/table.ts';
+import { formatVerdictMarkdown } from '../../../reports/verdict-marks.ts';
 import type { Notice } from './github.ts';
 import { buildComparisonNotices } from './notices.ts';
 
@@ -19,7 +22,6 @@ export interface BenchReport {
   readonly comparison: Comparison | null;
 }
 
-const signs = { valid: '✅ valid', invalid: '❌ invalid', unknown: '❔ unknown' } as const;
 /** The maximum number of cells in a pull request comment. */
 const maxCells = 60;
 
@@ -33,19 +35,7 @@ export function renderBenchMarkdown({ bench, path, comparison }: BenchReport): s
   const parts = [
     ...(comparison === null ? [] : [renderComparisonMarkdown(comparison).trimEnd()]),
     formatHeading(bench, side),
-    table(
-      ['measured', 'ops/s', 'p50', 'p99', 'errors', 'server CPU/op'],
-      summarizeCells(bench)
-        .slice(0, maxCells)
-        .map((each) => [
-          describeCellById(bench, each.cell.id),
-          digits(each.throughput?.mean ?? Number.NaN),
-          duration(each.p50Ms?.mean ?? Number.NaN),
-          duration(each.p99Ms?.mean ?? Number.NaN),
-          formatPercent(100 * each.errorShare),
-          formatServerCpu(each),
-        ]),
-    ),
+    formatMarkdownTable(buildBenchTable(bench, summarizeCells(bench).slice(0, maxCells))),
     rest > 0 ? `…and ${plural(rest, 'more cell')}` : '',
     notes
       .slice(0, 20)
@@ -61,7 +51,8 @@ export function renderBenchMarkdown({ bench, path, comparison }: BenchReport): s
  */
 function formatHeading(bench: Bench, { valid }: Side): string {
   const failed = (bench.failures ?? []).length;
-  const sign = failed > 0 && valid !== 'invalid' ? '❌ not all was measured' : signs[valid];
+  const sign =
+    failed > 0 && valid !== 'invalid' ? '❌ not all was measured' : formatVerdictMarkdown(valid);
   const missing = failed === 0 ? '' : `, ${failed} of them failed`;
   return `## ${sign}: ${plain(bench.name)}, ${plural(bench.rounds.length + failed, 'round')}${missing}`;
 }
@@ -114,11 +105,6 @@ export function buildBenchNotices({ bench, comparison }: BenchReport): readonly 
     })),
     ...(comparison === null ? [] : buildComparisonNotices(comparison)),
   ];
-}
-
-/** Formats a percentage, or a dash for a missing value. */
-function formatPercent(value: number): string {
-  return Number.isNaN(value) ? digits(value) : `${digits(value)} %`;
 }
 
 function sideOf(bench: Bench, path: string): Side {

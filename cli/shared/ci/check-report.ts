@@ -5,8 +5,10 @@ import {
   type JunitProblem,
   junitDocument,
 } from '../../../reports/junit-document.ts';
-import { cell, table } from '../../../reports/markup/markdown-text.ts';
+import { cell } from '../../../reports/markup/markdown-text.ts';
 import type { CheckedFile } from '../../../api/check/check-source.ts';
+import { formatMarkdownTable } from '../../../reports/table.ts';
+import { formatVerdictMarkdown } from '../../../reports/verdict-marks.ts';
 import { formatEvidenceLines } from '../../check/evidence-lines.ts';
 
 /** The input for the CI reports of `dtest check`. */
@@ -19,8 +21,6 @@ export interface CheckReport {
   readonly unreadable: readonly { readonly file: string; readonly error: string }[];
 }
 
-const signs = { valid: '✅ valid', invalid: '❌ invalid', unknown: '❔ unknown' } as const;
-
 /** The maximum number of histories in a pull request comment. Invalid ones come first. */
 const maxFiles = 50;
 
@@ -31,23 +31,24 @@ export function checkMarkdown({ valid, files, unreadable }: CheckReport): string
     (one, other) => rank[one.verdict.valid] - rank[other.verdict.valid],
   );
   const rest = ordered.length - maxFiles;
+  const rows = [
+    ...unreadable.map(({ file, error }) => [file, '❌ unreadable', error]),
+    ...ordered
+      .slice(0, maxFiles)
+      .map(({ file, verdict, operations, checkers, model }) => [
+        file,
+        formatVerdictMarkdown(verdict.valid),
+        verdict.summary,
+        count(operations),
+        [checkers.join(', '), ...(model === null ? [] : [`as ${model}`])].join(' '),
+      ]),
+  ];
+  const columns = ['history', 'verdict', 'because', 'operations', 'checked by'].map(
+    (title, at) => ({ title, cell: (row: readonly string[]) => row[at] ?? '' }),
+  );
   const parts = [
-    `## ${signs[valid]}: ${count(files.length + unreadable.length)} histories`,
-    table(
-      ['history', 'verdict', 'because', 'operations', 'checked by'],
-      [
-        ...unreadable.map(({ file, error }) => [file, '❌ unreadable', error, '', '']),
-        ...ordered
-          .slice(0, maxFiles)
-          .map(({ file, verdict, operations, checkers, model }) => [
-            file,
-            signs[verdict.valid],
-            verdict.summary,
-            count(operations),
-            [checkers.join(', '), ...(model === null ? [] : [`as ${model}`])].join(' '),
-          ]),
-      ],
-    ),
+    `## ${formatVerdictMarkdown(valid)}: ${count(files.length + unreadable.length)} histories`,
+    formatMarkdownTable({ columns, rows }),
     rest > 0 ? cell(`…and ${count(rest)} more`) : '',
   ];
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;

@@ -51,21 +51,21 @@ cluster to the verdict. A dash means that there are no measurements. [Validation
 
 The counts are for the versions in [Testing databases](../guides/databases.md#versions). The public images have other releases, in which a finding may not occur.
 
-${tableOf(['product', 'name', 'finding', 'invalid', 'time', 'command', 'mitigation', 'then valid'], shown)}
+${table(['product', 'name', 'finding', 'invalid', 'time', 'command', 'mitigation', 'then valid'], shown)}
 
 ## Anomalies that must not occur
 
 These versions have fixed the anomaly or guarantee its absence. An invalid run would be a bug in dtest or a new finding.
 
-${tableOf(['product', 'finding', 'valid', 'time', 'command'], absent)}
+${table(['product', 'finding', 'valid', 'time', 'command'], absent)}
 
 ## Safe settings under faults
 
-${tableOf(['system', 'valid', 'time', 'command'], safe)}
+${table(['system', 'valid', 'time', 'command'], safe)}
 
 ## Findings that do not reproduce reliably
 
-${tableOf(['product', 'finding', 'why', 'invalid', 'time', 'command'], unshown)}
+${table(['product', 'finding', 'why', 'invalid', 'time', 'command'], unshown)}
 `;
 }
 
@@ -88,10 +88,6 @@ For each [finding](findings.md): the name of the anomaly, the operations that fo
 with the smallest evidence; the counts in parentheses cover that whole run. The current version may word a verdict differently.
 
 ${sections.join('\n')}`;
-}
-
-function tableOf(columns: readonly string[], rows: readonly (readonly string[])[]): string {
-  return table(columns, rows, new Set(columns.keys()));
 }
 
 function shownRow(finding: DatabaseFinding, measured: Measurements): readonly string[] {

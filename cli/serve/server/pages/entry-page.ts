@@ -1,7 +1,9 @@
 import { digits } from '../../../../reports/format.ts';
 import { type Markup, markup } from '../../../../reports/markup/markup.ts';
 import { clip, shorten } from '../../../../reports/markup/visible.ts';
-import { buildCellTable } from '../bench-metrics.ts';
+import { renderNote } from '../../../../reports/page/elements.ts';
+import { type Column, renderHtmlTable } from '../../../../reports/table.ts';
+import { type CellTable, buildCellTable } from '../bench-metrics.ts';
 import type { Entry } from '../entry.ts';
 import { formatEntryId } from '../paths.ts';
 import type { Related } from '../related.ts';
@@ -22,7 +24,17 @@ const reports: ReadonlySet<string> = new Set(['report.html', 'bench-report.html'
 export function renderEntryPage({ entry, files, token }: EntryPage): string {
   const id = formatEntryId(entry);
   const report = files.find(({ path }) => reports.has(path));
-  const pictures = files.filter(({ path }) => /^charts\/[\w.-]+\.png$/u.test(path));
+  const pictures = files
+    .filter(({ path }) => /^charts\/[\w.-]+\.png$/u.test(path))
+    .map(({ path }) => {
+      const name = path.slice('charts/'.length, -'.png'.length);
+      return markup`<img src="/run/${id}/file/${path}" alt="${name}" loading="lazy">`;
+    });
+  const links = files.map(
+    ({ path, bytes }) =>
+      markup`<li><a class="value" href="/run/${id}/file/${encodedPath(path)}">${shorten(path, 120)}</a>
+<span class="faint small">${size(bytes)}</span></li>`,
+  );
   return renderLayout(
     { title: `${entry.valid ?? entry.state}: ${shorten(id, 120)}`, at: 'other' },
     markup`<section class="verdict ${entry.valid ?? 'open'}">
@@ -33,12 +45,16 @@ export function renderEntryPage({ entry, files, token }: EntryPage): string {
 ${entry.command !== '' && markup`<div class="command"><pre><code>${clip(entry.command, 600)}</code></pre></div>`}
 </section>
 ${isFollowed(entry) && liveSection(entry)}
-<div class="actions">${report && markup`<a class="button" href="/run/${id}/file/${report.path}">Open the report</a>`}<a class="button" href="/run/${id}/zip">Download as zip</a>${trendLink(entry)}</div>
+<div class="actions">${report && markup`<a class="button" href="/run/${id}/file/${report.path}">Open the report</a>`}
+<a class="button" href="/run/${id}/zip">Download as zip</a>${trendLink(entry)}</div>
 ${relatedSection(entry)}
 ${metricsSection(entry)}
-${pictures.length > 0 && markup`<section><h2>Charts</h2><div class="gallery">${pictures.map(({ path }) => markup`<img src="/run/${id}/file/${path}" alt="${path.slice('charts/'.length, -'.png'.length)}" loading="lazy">`)}</div></section>`}
-<section><h2>Files</h2><ul class="links">${files.map(({ path, bytes }) => markup`<li><a class="value" href="/run/${id}/file/${encodedPath(path)}">${shorten(path, 120)}</a> <span class="faint small">${size(bytes)}</span></li>`)}</ul></section>
-<section><details><summary>Delete…</summary><form method="post" action="/run/${id}/delete"><p>Deletes the directory and everything in it. This cannot be undone.</p><input type="hidden" name="token" value="${token}"><button class="danger" type="submit">Delete permanently</button></form></details></section>`,
+${pictures.length > 0 && markup`<section><h2>Charts</h2><div class="gallery">${pictures}</div></section>`}
+<section><h2>Files</h2><ul class="links">${links}</ul></section>
+<section><details><summary>Delete…</summary><form method="post" action="/run/${id}/delete">
+<p>Deletes the directory and everything in it. This cannot be undone.</p>
+<input type="hidden" name="token" value="${token}">
+<button class="danger" type="submit">Delete permanently</button></form></details></section>`,
   );
 }
 
@@ -104,7 +120,7 @@ function liveSection(entry: Entry): Markup {
 <p role="status"><strong data-show="verdict" class="value">…</strong></p>
 ${steps !== null && markup`<progress data-progress aria-label="${steps} completed"></progress>`}
 <dl class="tiles">${tile('state', 'state')}${tiles}</dl>
-${entry.kind === 'campaign' && markup`<div class="scroll"><table data-figures="worker"><thead></thead><tbody></tbody></table></div>`}
+${entry.kind === 'campaign' && renderLiveTable('worker', { columns: [], rows: [] })}
 <p class="faint" data-show="hint"></p></section>`;
 }
 
@@ -123,15 +139,27 @@ function metricsSection(entry: Entry): Markup | null {
   if (entries.length === 0 && !isLive) return null;
   const content =
     kind === 'bench'
-      ? benchTable(entry)
+      ? [
+          renderNote('Means over the rounds; costs are per operation.'),
+          renderLiveTable('measured', buildCellTable(entry)),
+        ]
       : markup`<dl class="facts">${entries.map(([name, value]) => markup`<dt class="value">${shorten(name, 120)}</dt><dd>${digits(value)}</dd>`)}</dl>`;
   return markup`<section><h2>Metrics${isLive && ' so far'}</h2>${content}</section>`;
 }
 
-/** Renders a benchmark's metrics, one row per cell. The script updates them while it runs. */
-function benchTable(entry: Entry): Markup {
-  const { columns, rows } = buildCellTable(entry);
-  return markup`<p class="faint">Means over the rounds; costs are per operation.</p>
-<div class="scroll"><table data-figures="measured"><thead><tr><th scope="col">measured</th>${columns.map((column) => markup`<th scope="col" class="number">${column}</th>`)}</tr></thead><tbody>
-${rows.map(({ cell, texts }) => markup`<tr><th scope="row" class="value">${shorten(cell, 120)}</th>${texts.map((each) => markup`<td class="number">${each}</td>`)}</tr>`)}</tbody></table></div>`;
+/** Renders a table that the page's script updates. `title` is that of the first column. */
+function renderLiveTable(title: string, table: CellTable): Markup {
+  type Row = CellTable['rows'][number];
+  const columns: Column<Row>[] = [
+    { title, kind: 'header', cell: ({ cell }) => cell },
+    ...table.columns.map((name, at): Column<Row> => ({
+      title: name,
+      kind: 'number',
+      cell: ({ texts }) => texts[at] ?? '',
+    })),
+  ];
+  return renderHtmlTable(
+    { columns, rows: table.rows },
+    { attributes: markup`data-figures="${title}"` },
+  );
 }

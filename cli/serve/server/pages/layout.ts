@@ -1,4 +1,8 @@
+import type { Validity } from '../../../../core/verdict.ts';
+import { formatStartTime } from '../../../../reports/format.ts';
 import { type Markup, markup } from '../../../../reports/markup/markup.ts';
+import { renderMark } from '../../../../reports/page/elements.ts';
+import { markVerdict } from '../../../../reports/verdict-marks.ts';
 
 export interface LayoutOptions {
   readonly title: string;
@@ -45,17 +49,12 @@ export function renderMessagePage(title: string, text: string): string {
   );
 }
 
-const signs = { valid: '✓ valid', invalid: '✗ invalid', unknown: '? unknown' } as const;
-const tones = { valid: 'good', invalid: 'bad', unknown: 'unsure' } as const;
-
 /** Renders a verdict with a symbol, word and color, or the entry's state if it has no verdict. */
 export function renderVerdictMark(entry: {
-  readonly valid: keyof typeof signs | null;
+  readonly valid: Validity | null;
   readonly state: string;
 }): Markup {
-  if (entry.valid !== null) {
-    return markup`<span class="mark ${tones[entry.valid]}">${signs[entry.valid]}</span>`;
-  }
+  if (entry.valid !== null) return renderMark(markVerdict(entry.valid));
   return entry.state === 'running'
     ? markup`<span class="mark">● running</span>`
     : markup`<span class="mark faint">– ${entry.state}</span>`;
@@ -63,6 +62,5 @@ export function renderVerdictMark(entry: {
 
 /** Renders a start time, such as `2026-01-31 12:00`. */
 export function renderTime(startedAt: string): Markup {
-  const shown = startedAt.slice(0, 16).replace('T', ' ');
-  return markup`<time datetime="${startedAt}">${shown}</time>`;
+  return markup`<time datetime="${startedAt}">${formatStartTime(startedAt)}</time>`;
 }

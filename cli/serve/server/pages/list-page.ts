@@ -2,6 +2,7 @@ import { formatWorld } from '../../../../core/cluster.ts';
 import { digits, duration } from '../../../../reports/format.ts';
 import { type Markup, markup } from '../../../../reports/markup/markup.ts';
 import { shorten } from '../../../../reports/markup/visible.ts';
+import { type Column, type Cell, renderHtmlTable } from '../../../../reports/table.ts';
 import type { Entry } from '../entry.ts';
 import { type Filter, type Page, listFilterValues } from '../filter.ts';
 import { formatEntryId } from '../paths.ts';
@@ -62,34 +63,52 @@ export function renderSelect(
   return markup`<label>${label}<select name="${name}"><option value="">any</option>${known.map(option)}</select></label>`;
 }
 
-function table(entries: readonly Entry[]): Markup {
-  return markup`<form method="get" action="/compare"><div class="scroll"><table class="entries"><thead><tr><th scope="col"><span class="small">compare</span></th><th scope="col">started</th><th scope="col">verdict</th><th scope="col">what</th><th scope="col" class="number">throughput</th><th scope="col" class="number">p99</th><th scope="col">reason</th></tr></thead><tbody>
-${entries.map(row)}</tbody></table></div>
-<div class="actions"><button type="submit">Compare the selected</button><span class="small faint">The oldest is the baseline.</span></div></form>`;
+/** The columns that identify an entry in a table. */
+export const entryColumns: readonly Column<Entry>[] = [
+  { title: 'started', kind: 'label', cell: (entry) => ({ html: renderLink(entry) }) },
+  { title: 'verdict', kind: 'label', cell: (entry) => ({ html: renderVerdictMark(entry) }) },
+  { title: 'what', kind: 'text', className: 'what', cell: describeEntry },
+];
+
+function table(rows: readonly Entry[]): Markup {
+  const formatP99 = ({ metrics }: Entry): string => duration(metrics.p99 ?? Number.NaN);
+  const columns: Column<Entry>[] = [
+    { title: 'compare', cell: (entry) => ({ html: renderCheckbox(entry) }) },
+    ...entryColumns,
+    { title: 'throughput', kind: 'number', className: 'figure', cell: throughputText },
+    { title: 'p99', kind: 'number', className: 'optional', cell: formatP99 },
+    {
+      title: 'reason',
+      kind: 'text',
+      className: 'reason',
+      cell: (each) => shorten(each.reason, 160),
+    },
+  ];
+  return markup`<form method="get" action="/compare">
+${renderHtmlTable({ columns, rows }, { attributes: markup`class="entries"` })}
+<div class="actions"><button type="submit">Compare the selected</button>
+<span class="small faint">The oldest is the baseline.</span></div></form>`;
 }
 
-function row(entry: Entry): Markup {
-  const { metrics, kind } = entry;
+function renderLink(entry: Entry): Markup {
+  return markup`<a href="/run/${formatEntryId(entry)}">${renderTime(entry.startedAt)}</a>`;
+}
+
+function renderCheckbox(entry: Entry): Markup | null {
+  if (entry.kind === 'campaign') return null;
   const id = formatEntryId(entry);
-  const box =
-    kind === 'campaign'
-      ? null
-      : markup`<input type="checkbox" name="run" value="${id}" aria-label="Compare ${shorten(id, 120)}">`;
-  const figure = (text: string | null, optional = ''): Markup =>
-    markup`<td class="number figure ${text === null ? 'optional' : optional}">${text ?? '–'}</td>`;
-  const { p99 } = metrics;
-  return markup`<tr><td>${box}</td><td class="nowrap"><a href="/run/${id}">${renderTime(entry.startedAt)}</a></td><td>${renderVerdictMark(entry)}</td><td class="what value">${describeEntry(entry)}</td>${figure(throughputText(entry))}${figure(p99 === undefined ? null : duration(p99), 'optional')}<td class="reason value">${shorten(entry.reason, 160)}</td></tr>
-`;
+  return markup`<input type="checkbox" name="run" value="${id}" aria-label="Compare ${shorten(id, 120)}">`;
 }
 
 /** Formats the throughput. For a benchmark it is that of the best cell. */
-function throughputText({ kind, metrics }: Entry): string | null {
+function throughputText({ kind, metrics }: Entry): string | Cell {
+  const missing = { html: markup`<span class="optional">–</span>` };
   if (kind !== 'bench') {
-    return metrics.throughput === undefined ? null : `${digits(metrics.throughput)}/s`;
+    return metrics.throughput === undefined ? missing : `${digits(metrics.throughput)}/s`;
   }
   const all = Object.entries(metrics).filter(([name]) => name.endsWith(' throughput'));
   const best = all.reduce((max, [, value]) => Math.max(max, value), 0);
-  return best === 0 ? null : `up to ${digits(best)}/s`;
+  return best === 0 ? missing : `up to ${digits(best)}/s`;
 }
 
 /** Describes an entry, such as `register on raft (local)`. */
@@ -108,5 +127,8 @@ function pager(filter: Filter, { page, pages }: Page): Markup | null {
     const set = Object.entries(rest).filter(([, value]) => value !== '');
     return `?${new URLSearchParams([...set, ['page', String(number)]]).toString()}`;
   };
-  return markup`<nav class="pages" aria-label="Pages">${page > 1 && markup`<a rel="prev" href="${to(page - 1)}">Newer</a>`}<span class="faint">page ${page} of ${pages}</span>${page < pages && markup`<a rel="next" href="${to(page + 1)}">Older</a>`}</nav>`;
+  return markup`<nav class="pages" aria-label="Pages">
+${page > 1 && markup`<a rel="prev" href="${to(page - 1)}">Newer</a>`}
+<span class="faint">page ${page} of ${pages}</span>
+${page < pages && markup`<a rel="next" href="${to(page + 1)}">Older</a>`}</nav>`;
 }

@@ -1,11 +1,11 @@
 import { type Markup, markup } from '../../../../reports/markup/markup.ts';
 import { shorten } from '../../../../reports/markup/visible.ts';
+import { type Column, renderHtmlTable } from '../../../../reports/table.ts';
 import { describeMetric, formatMetricValue } from '../bench-metrics.ts';
 import type { Entry } from '../entry.ts';
 import type { Filter } from '../filter.ts';
-import { formatEntryId } from '../paths.ts';
-import { renderLayout, renderVerdictMark, renderTime } from './layout.ts';
-import { renderFilterForm, renderSelect, describeEntry } from './list-page.ts';
+import { renderLayout } from './layout.ts';
+import { renderFilterForm, renderSelect, entryColumns } from './list-page.ts';
 import { type TrendPoint, drawTrendChart } from './trend-chart.ts';
 
 export interface TrendsPage {
@@ -33,15 +33,20 @@ export function listMetricChoices(entries: readonly Entry[]): readonly string[] 
 /** Renders one metric over time for the entries that match the filters. */
 export function renderTrendsPage({ all, matching, filter, figure }: TrendsPage): string {
   const names = listMetricChoices(matching);
-  const chosen = figure !== '' ? figure : names.includes('throughput') ? 'throughput' : names[0];
-  const points = pointsOf(matching, chosen ?? '');
+  const preferred = names.includes('throughput') ? 'throughput' : (names[0] ?? '');
+  const chosen = figure === '' ? preferred : figure;
+  const points = pointsOf(matching, chosen);
   const describe = (name: string): string => shorten(describeMetric(matching, name), 120);
+  const trend =
+    points.length === 0
+      ? markup`<p>No run with these filters has this metric.</p>`
+      : markup`<h2 class="value">${describe(chosen)}</h2>${drawTrendChart(points, chosen)}${table(points, chosen)}`;
   return renderLayout(
-    { title: `dtest: ${describe(chosen ?? 'trends')} over time`, at: 'trends' },
+    { title: `dtest: ${describe(chosen || 'trends')} over time`, at: 'trends' },
     markup`<section><h1>Trends</h1>
 <p class="faint">A metric across runs. Only similar runs form a meaningful trend, so choose a system and a workload.</p>
-${renderFilterForm(all, filter, renderSelect({ name: 'figure', label: 'metric' }, names, chosen ?? '', describe))}
-${points.length === 0 ? markup`<p>No run with these filters has this metric.</p>` : markup`<h2 class="value">${describe(chosen ?? '')}</h2>${drawTrendChart(points, chosen ?? '')}${table(points, chosen ?? '')}`}</section>`,
+${renderFilterForm(all, filter, renderSelect({ name: 'figure', label: 'metric' }, names, chosen, describe))}
+${trend}</section>`,
   );
 }
 
@@ -56,7 +61,14 @@ function pointsOf(entries: readonly Entry[], figure: string): readonly TrendPoin
 }
 
 function table(points: readonly TrendPoint[], figure: string): Markup {
-  const rows = [...points].reverse().slice(0, 100);
-  return markup`<div class="scroll narrow"><table><thead><tr><th scope="col">started</th><th scope="col">verdict</th><th scope="col">what</th><th scope="col" class="number">${shorten(figure.split(' ').at(-1) ?? '', 80)}</th></tr></thead><tbody>
-${rows.map(({ entry, value }) => markup`<tr><td class="nowrap"><a href="/run/${formatEntryId(entry)}">${renderTime(entry.startedAt)}</a></td><td>${renderVerdictMark(entry)}</td><td class="value">${describeEntry(entry)}</td><td class="number">${formatMetricValue(figure, value)}</td></tr>`)}</tbody></table></div>`;
+  const rows = points
+    .map(({ entry }) => entry)
+    .reverse()
+    .slice(0, 100);
+  const metric: Column<Entry> = {
+    title: figure.split(' ').at(-1) ?? '',
+    kind: 'number',
+    cell: ({ metrics }) => formatMetricValue(figure, metrics[figure] ?? Number.NaN),
+  };
+  return renderHtmlTable({ columns: [...entryColumns, metric], rows }, { layout: ['narrow'] });
 }

@@ -1,9 +1,8 @@
+import { verdictStyles } from '../../../../../reports/verdict-marks.ts';
 import type { LiveBench } from '../../live-bench.ts';
 import type { LiveCampaign } from '../../live-campaign.ts';
 import type { LiveState } from '../../live.ts';
 import { showMetrics } from './metrics-table.ts';
-
-const signs = { valid: '✓', invalid: '✗', unknown: '?' } as const;
 
 /** Updates a live section from server-sent events until the run, benchmark or campaign ends. */
 export function follow(section: HTMLElement): void {
@@ -20,7 +19,10 @@ export function follow(section: HTMLElement): void {
       showMetrics(now.metrics);
     }
     const { valid, summary } = now.verdict;
-    show('verdict', now.state === 'running' ? summary : `${signs[valid]} ${summary}`);
+    show(
+      'verdict',
+      now.state === 'running' ? summary : `${verdictStyles[valid].symbol} ${summary}`,
+    );
     section.classList.toggle('invalid', valid === 'invalid');
     show('state', now.state);
     if (now.state === 'finished') show('hint', 'Finished. Reload the page to see the report.');

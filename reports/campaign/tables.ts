@@ -1,0 +1,74 @@
+import { count, digits } from '../format.ts';
+import type { Table, Column, Cell } from '../table.ts';
+import {
+  type CampaignSummary,
+  type CombinationSummary,
+  type CoverageSummary,
+  type FaultSummary,
+  type Outcome,
+  outcomes,
+} from './campaign-summary.ts';
+
+/** Formats the number of runs: `100`, or `40 of 100` if some are missing. */
+export function formatProgress({ done, total }: Pick<CampaignSummary, 'done' | 'total'>): string {
+  return done === total ? count(done) : `${count(done)} of ${count(total)}`;
+}
+
+/** Labels the number of runs with an outcome. Only failed and inconclusive runs have a color. */
+export function markOutcome(outcome: Outcome, runs: number): Cell & { readonly text: string } {
+  if (runs === 0 || outcome === 'valid') return { text: count(runs) };
+  return { text: count(runs), tone: outcome === 'unknown' ? 'unsure' : 'bad' };
+}
+
+/** Builds the table of outcomes for each combination of workload, system, faults and settings. */
+export function buildCombinationTable(summary: CampaignSummary): Table<CombinationSummary> {
+  return {
+    rows: summary.combinations,
+    columns: [
+      { title: 'workload', kind: 'header', maxWidth: 30, cell: ({ workload }) => workload },
+      { title: 'system', maxWidth: 30, cell: ({ system }) => system },
+      { title: 'faults', maxWidth: 60, cell: ({ nemesis }) => nemesis },
+      { title: 'settings', maxWidth: 60, shown: 'if used', cell: ({ settings }) => settings },
+      { title: 'runs', kind: 'number', cell: formatProgress },
+      ...outcomes.map((outcome): Column<CombinationSummary> => ({
+        title: outcome,
+        kind: 'number',
+        cell: (each) => markOutcome(outcome, each.outcomes[outcome]),
+      })),
+      { title: 'runs/s', kind: 'number', cell: ({ seedsPerSecond }) => digits(seedsPerSecond) },
+    ],
+  };
+}
+
+/** Builds the table of how often each fault had an effect. */
+export function buildCampaignFaultTable({ faults }: CampaignSummary): Table<FaultSummary> {
+  const formatShare = ({ bit, injected }: FaultSummary): string => formatPercent(bit, injected);
+  return {
+    rows: faults,
+    columns: [
+      { title: 'fault', kind: 'header', maxWidth: 30, cell: ({ fault }) => fault },
+      { title: 'injected', kind: 'number', cell: ({ injected }) => count(injected) },
+      { title: 'had effect', kind: 'number', cell: ({ bit }) => count(bit) },
+      { title: 'percent', kind: 'number', shown: 'in HTML', cell: formatShare },
+      { title: 'in runs', kind: 'number', cell: ({ runs }) => count(runs) },
+      { title: 'effect in runs', kind: 'number', cell: ({ runsBitten }) => count(runsBitten) },
+    ],
+  };
+}
+
+/** Builds the table of how many runs reached each coverage point. */
+export function buildCoverageTable({ landmarks = [] }: CampaignSummary): Table<CoverageSummary> {
+  return {
+    rows: landmarks,
+    columns: [
+      { title: 'system', cell: ({ system }) => system },
+      { title: 'coverage point', kind: 'header', cell: ({ landmark }) => landmark },
+      { title: 'runs', kind: 'number', cell: ({ runs }) => (runs === 0 ? 'never' : count(runs)) },
+      { title: 'percent', kind: 'number', cell: ({ runs, of }) => formatPercent(runs, of) },
+    ],
+  };
+}
+
+function formatPercent(part: number, whole: number): string {
+  return whole === 0 ? '–' : `${digits((100 * part) / whole)} %`;
+}
