@@ -1,5 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { type Table, formatMarkdownTable, formatTextTable, renderHtmlTable } from './table.ts';
+import {
+  type Column,
+  type Table,
+  formatMarkdownTable,
+  formatTextTable,
+  renderHtmlTable,
+} from './table.ts';
 import { hostileValues } from './testing/hostile.ts';
 
 const table: Table<number> = {
@@ -39,7 +45,7 @@ describe('a table', () => {
 
   it.each(hostileValues)('keeps %j out of its structure', (value) => {
     const getStructure = (text: string) => {
-      const column = { title: 'value', cell: () => ({ text, tone: 'bad' }) } as const;
+      const column: Column<number> = { title: 'value', cell: () => ({ text, tone: 'bad' }) };
       const one = { rows: [0], columns: [column], group: column };
       return [
         formatTextTable(one).match(/\p{Cc}/gu),

@@ -12,8 +12,10 @@ export default class Bench extends BaseCommand {
     'Benchmark throughput and latency, with and without faults, and check every round for correctness.';
 
   static override readonly description = [
-    'dtest measures every combination of the given values; a combination is called a cell. Each round runs on a new cluster. The rounds of different systems are interleaved, so a slowdown of the machine affects all of them.',
-    'All operations are recorded, and every round is checked for linearizability (a distributed hash table may return stale values). The system "null" measures the load generator itself. A system may be named several times, with the same or different settings: raft raft:reads=lease.',
+    'dtest measures every combination of the given values; a combination is called a cell. Each round runs on a new cluster. ' +
+      'The rounds of different systems are interleaved, so a slowdown of the machine affects all of them.',
+    'All operations are recorded, and every round is checked for linearizability (a distributed hash table may return stale values). ' +
+      'The system "null" measures the load generator itself. A system may be named several times, with the same or different settings: raft raft:reads=lease.',
     'Exit codes: 0 all rounds valid, 1 a round was invalid, 2 a round was inconclusive (or a gate, with --fail-inconclusive), 3 a --fail-on regression, 254 invalid arguments, 255 harness error.',
     'Ctrl-C removes the cluster, stops the benchmark and keeps the results so far.',
   ].join('\n\n');

@@ -174,12 +174,16 @@ function distribution(group: Group, number: number, markOf: MarkOf): ChartDefini
   const drawn = series.flatMap(({ y }) => y.filter((each) => each !== null));
   const range = computeLogRange(Math.min(...drawn), Math.max(...drawn));
   const at = formatLoad(first.cell.load);
+  const percentiles = cells.map(({ cell, latencies }) => {
+    const format = (percentile: number): string => `${String(latencies?.at(percentile))} ms`;
+    return `${shorten(cell.subject, 40)} median ${format(50)}, p99 ${format(99)}, p99.9 ${format(99.9)}`;
+  });
   return [
     {
       name: `latency-distribution-${String(number)}`,
       title: `Latency by percentile at ${at}`,
       subtitle: `${group.name}; all rounds combined, measured from each due time`,
-      description: `Latency by percentile at ${at}: ${cells.map(({ cell, latencies }) => `${shorten(cell.subject, 40)} median ${String(latencies?.at(50))} ms, p99 ${String(latencies?.at(99))} ms, p99.9 ${String(latencies?.at(99.9))} ms`).join('; ')}.`,
+      description: `Latency by percentile at ${at}: ${percentiles.join('; ')}.`,
       xAxis: 'nines',
       xLabel: 'percentile',
       xMax: Math.max(1, ...series.flatMap(({ x }) => x)) + 0.05,
@@ -213,12 +217,16 @@ function scaling(measured: readonly MeasuredCell[], markOf: MarkOf): ChartDefini
       return bestBySize(subject, cells, { sizes, aside, mark: markOf(subject) });
     });
     const highest = series.flatMap(({ y, high = [] }) => [...y, ...high]).map((each) => each ?? 0);
+    const results = series.map(({ label, x, y }) => {
+      const points = x.map((size, index) => `${Math.round(size)} nodes ${String(y[index])}/s`);
+      return `${label} ${points.join(', ')}`;
+    });
     return [
       {
         name: `scaling-${String(at + 1)}`,
         title: 'Best throughput by number of nodes',
         subtitle: `${first.name.replace(/, \d+ nodes/u, '')}; at the best load for each; ${explainMarks(series)}`,
-        description: `Best throughput by number of nodes: ${series.map(({ label, x, y }) => `${label} ${x.map((size, index) => `${Math.round(size)} nodes ${String(y[index])}/s`).join(', ')}`).join('; ')}.`,
+        description: `Best throughput by number of nodes: ${results.join('; ')}.`,
         xAxis: 'whole',
         xLabel: 'nodes',
         xMin: Math.max(0, Math.min(...sizes) - 1),

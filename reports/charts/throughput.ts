@@ -25,7 +25,11 @@ export function buildThroughputChart(subject: ChartData): ChartDefinition {
     name: 'throughput',
     title: 'Throughput',
     subtitle: `${subject.line}; windows of ${width}`,
-    description: `Completed operations per second in windows of ${width}: successful ones by kind, and those that did not match, failed, or whose effect is unknown. ${describeFaultBands(subject.bands)}`,
+    description: [
+      `Completed operations per second in windows of ${width}:`,
+      'successful ones by kind, and those that did not match, failed, or whose effect is unknown.',
+      describeFaultBands(subject.bands),
+    ].join(' '),
     xLabel: 'completion of the operation (s)',
     xMax: subject.drawnS,
     idlePeriods: subject.idlePeriods,

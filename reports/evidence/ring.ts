@@ -39,16 +39,19 @@ export function drawCycle(cycle: TransactionCycle, id: string): Markup | null {
     const name = at(from + 0.5, radius + 14);
     const aside = name.x - size / 2;
     const anchor = Math.abs(aside) < 8 ? 'middle' : aside > 0 ? 'start' : 'end';
-    return markup`<path class="arrow ${kind}" d="M ${round(start)} A ${radius} ${radius} 0 ${isLong} 1 ${round(end)}" marker-end="url(#${id}-tip)"/><text class="kind" text-anchor="${anchor}" x="${fixed(name.x)}" y="${fixed(name.y + 5)}">${kind}</text>
+    return markup`<path class="arrow ${kind}" d="M ${round(start)} A ${radius} ${radius} 0 ${isLong} 1 ${round(end)}" marker-end="url(#${id}-tip)"/>
+<text class="kind" text-anchor="${anchor}" x="${fixed(name.x)}" y="${fixed(name.y + 5)}">${kind}</text>
 `;
   });
   const circles = transactions.map(({ name, phase }, index) => {
     const { x, y } = at(index, radius);
-    return markup`<circle class="transaction ${phase}" cx="${fixed(x)}" cy="${fixed(y)}" r="${nodeRadius}"/><text class="name" x="${fixed(x)}" y="${fixed(y + 5)}">${shorten(name, 5)}</text>
+    return markup`<circle class="transaction ${phase}" cx="${fixed(x)}" cy="${fixed(y)}" r="${nodeRadius}"/>
+<text class="name" x="${fixed(x)}" y="${fixed(y + 5)}">${shorten(name, 5)}</text>
 `;
   });
   const names = transactions.map(({ name }) => shorten(name, 12)).join(', ');
-  return markup`<svg class="ring" viewBox="0 0 ${fixed(size)} ${fixed(size)}" width="${fixed(size)}" height="${fixed(size)}" role="img" aria-labelledby="${id}-title"><title id="${id}-title">A cycle of dependencies: ${names}, and back</title>
+  return markup`<svg class="ring" viewBox="0 0 ${fixed(size)} ${fixed(size)}" width="${fixed(size)}" height="${fixed(size)}" role="img" aria-labelledby="${id}-title">
+<title id="${id}-title">A cycle of dependencies: ${names}, and back</title>
 <defs><marker id="${id}-tip" viewBox="0 0 10 10" refX="8" refY="5" markerWidth="7" markerHeight="7" orient="auto-start-reverse"><path class="tip" d="M 0 0 L 10 5 L 0 10 z"/></marker></defs>
 ${arrows}${circles}</svg>`;
 }

@@ -26,9 +26,11 @@ export function drawTimeline(items: readonly TimelineItem[], isTimed: boolean): 
   // The names have an opaque background, because they stay fixed while the timeline scrolls.
   const names = lanes.map(
     (lane) =>
-      markup`<rect class="ground" x="0" y="${lane.y + 1}" width="${labelSpace - 4}" height="${lane.height - 1}"/><text class="who" x="6" y="${lane.y + lane.height / 2 + 4}">${shorten(lane.label, 12)}</text>`,
+      markup`<rect class="ground" x="0" y="${lane.y + 1}" width="${labelSpace - 4}" height="${lane.height - 1}"/>
+<text class="who" x="6" y="${lane.y + lane.height / 2 + 4}">${shorten(lane.label, 12)}</text>`,
   );
-  return markup`<div class="stage" tabindex="0" role="region" aria-label="Timeline, scrolls sideways"><svg class="timeline" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="group" aria-label="A lane for each client and node">
+  return markup`<div class="stage" tabindex="0" role="region" aria-label="Timeline, scrolls sideways">
+<svg class="timeline" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="group" aria-label="A lane for each client and node">
 ${grid}${borders}
 ${bars.map(drawBar)}<g class="names">${names}</g></svg></div>
 <div class="details" aria-live="polite" hidden></div>`;
@@ -46,6 +48,9 @@ function drawBar({ item, x, y, width }: Bar): Markup {
     number !== null &&
     markup`<circle class="badge" cx="${x + 14}" cy="${middle}" r="10"/><text class="number" x="${x + 14}" y="${middle + 4}">${number}</text>`;
   const order = number !== null && markup` tabindex="0" data-order="${number}"`;
-  return markup`<g class="item ${style}" role="img" aria-label="${clip(description, 1000)}"${order}><path class="bar" d="${outline}"/>${badge}<text class="what" x="${x + 28}" y="${y + 16}">${shorten(label, maxLabelLength)}</text><text class="state" x="${x + 28}" y="${y + 31}">${shorten(caption, maxLabelLength)}</text></g>
+  return markup`<g class="item ${style}" role="img" aria-label="${clip(description, 1000)}"${order}>
+<path class="bar" d="${outline}"/>${badge}
+<text class="what" x="${x + 28}" y="${y + 16}">${shorten(label, maxLabelLength)}</text>
+<text class="state" x="${x + 28}" y="${y + 31}">${shorten(caption, maxLabelLength)}</text></g>
 `;
 }

@@ -6,6 +6,7 @@ import { findCounterexample } from '../evidence/witness.ts';
 import { plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip } from '../markup/visible.ts';
+import { renderList, renderCodeBlock, renderDetails } from '../page/elements.ts';
 import { getExplanation } from './explain.ts';
 import type { ExplainedStep, Explanation } from './explanation.ts';
 import type { Records } from './scene.ts';
@@ -22,19 +23,29 @@ export function renderExplanationSection(run: Records): Markup | null {
   const items = listItems(explanation);
   const isTimed = !steps.some(({ when }) => when.startsWith('event'));
   return markup`<section id="explanation"><h2>What happened</h2>
-${items.length > 1 && markup`<div class="failure"><p class="small faint">The order from left to right is exact, but long waits are compressed. The numbers are those of the steps below, and ✗ marks the one that exposed the violation. On a narrow screen, scroll sideways for the others.</p>${drawTimeline(items, isTimed)}</div>`}
+${items.length > 1 && renderTimeline(items, isTimed)}
 <div class="cycle"><ol class="story">${steps.map(renderStep)}</ol>${violation.kind === 'cycle' && drawCycle(violation.cycle, 'cycle')}</div>
 ${notes.map((note) => markup`<p class="value">${clip(note, 1000)}</p>`)}
 ${others}</section>`;
+}
+
+function renderTimeline(items: readonly TimelineItem[], isTimed: boolean): Markup {
+  return markup`<div class="failure"><p class="small faint">
+The order from left to right is exact, but long waits are compressed.
+The numbers are those of the steps below, and ✗ marks the one that exposed the violation.
+On a narrow screen, scroll sideways for the others.</p>${drawTimeline(items, isTimed)}</div>`;
 }
 
 function renderStep(step: ExplainedStep): Markup {
   const { when, text, details = [], isBlamed, raw } = step;
   const quoted = listQuotedLines(step);
   const isOpen = isBlamed === true && raw === undefined;
+  const quotation = markup`<details class="small"${isOpen && markup` open`}>
+<summary>${raw === undefined ? 'Log' : 'Request and response'}</summary>
+${renderCodeBlock(quoted.join('\n'), 8000)}</details>`;
   return markup`<li${isBlamed && markup` class="blamed"`}><span class="faint nowrap">${isBlamed && '✗ '}${clip(when, 40)}</span> <span class="value">${clip(text, 1000)}</span>
-${details.length > 0 && markup`<ul class="small">${details.map((line) => markup`<li class="value">${clip(line, 1000)}</li>`)}</ul>`}
-${quoted.length > 0 && markup`<details class="small"${isOpen && markup` open`}><summary>${raw === undefined ? 'Log' : 'Request and response'}</summary><pre><code>${clip(quoted.join('\n'), 8000)}</code></pre></details>`}</li>`;
+${renderList(details, 'small')}
+${quoted.length > 0 && quotation}</li>`;
 }
 
 /** A fault or step of more nodes is drawn once, in the lane of the cluster. */
@@ -95,7 +106,8 @@ function renderOtherViolations({ results }: Records, shown: string): Markup | nu
     .filter((text) => !text.includes(shown) && !shown.includes(text))
     .slice(0, maxOtherViolations);
   if (others.length === 0) return null;
-  return markup`<details class="more"><summary>${plural(others.length, 'other violation')} in this history</summary><ul class="small">${others.map((text) => markup`<li class="value">${clip(text, 1200)}</li>`)}</ul></details>`;
+  const summary = `${plural(others.length, 'other violation')} in this history`;
+  return renderDetails(summary, renderList(others, 'small'), 'more');
 }
 
 function formatViolation(violation: Violation): string {

@@ -136,7 +136,12 @@ function operationItem(
     endS: returnNs === null ? null : round(returnNs),
     look: isBlamed ? 'bad' : phase,
     text: shorten(label, 40),
-    describe: `${shorten(label, 200)}\nprocess ${String(process)}${node === null ? '' : ` on ${shorten(node, 16)}`}\ncalled at ${(callNs / 1e9).toFixed(6)} s, ${lasted}${isBlamed ? '\n✗ shows the violation' : ''}`,
+    describe: [
+      shorten(label, 200),
+      `process ${String(process)}${node === null ? '' : ` on ${shorten(node, 16)}`}`,
+      `called at ${(callNs / 1e9).toFixed(6)} s, ${lasted}`,
+      ...(isBlamed ? ['✗ shows the violation'] : []),
+    ].join('\n'),
   };
 }
 

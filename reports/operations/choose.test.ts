@@ -83,9 +83,14 @@ describe('the selection of operations for a page', () => {
   });
 
   it('describes what it kept', () => {
-    expect(chosen.rules.join('; ')).toMatch(
-      /^all operations on the violated keys during the violation; all within \d+ ms of each violation; all errors; all within \d+ ms of the beginning and end of each fault; the slowest of each 30 ms; every \d+\w\w of the others$/u,
-    );
+    expect(chosen.rules).toEqual([
+      'all operations on the violated keys during the violation',
+      expect.stringMatching(/^all within \d+ ms of each violation$/u),
+      'all errors',
+      expect.stringMatching(/^all within \d+ ms of the beginning and end of each fault$/u),
+      'the slowest of each 30 ms',
+      expect.stringMatching(/^every \d+\w\w of the others$/u),
+    ]);
   });
 
   it('keeps other operations even if everything failed', () => {

@@ -16,7 +16,10 @@ export function renderLinearizationSection(verdict: Verdict): Markup | null {
   if (shown.length === 0) return null;
   const [first, ...others] = shown.map(renderKey);
   return markup`<section id="linearization"><h2>Linearization</h2>
-<p class="faint">One order that explains every result. A bar spans an operation from invocation to completion, and shows its position in the order and the state after it. The page shows at most ${maxOperations} operations of each of the first ${maxKeys} keys; <code>--linearization --json</code> prints all of them.</p>
+<p class="faint">One order that explains every result.
+A bar spans an operation from invocation to completion, and shows its position in the order and the state after it.
+The page shows at most ${maxOperations} operations of each of the first ${maxKeys} keys;
+<code>--linearization --json</code> prints all of them.</p>
 ${first}
 ${others.length > 0 && markup`<details class="more"><summary>${plural(others.length, 'more key')}</summary>${others}</details>`}</section>`;
 }

@@ -63,7 +63,10 @@ pre { background: var(--raised); border: 1px solid var(--line); border-radius: 8
 .valid .word { color: var(--good); } .invalid .word { color: var(--bad); } .unknown .word { color: var(--unsure); }
 .command { display: flex; gap: 0.6rem; align-items: start; margin-top: 1rem; }
 .command pre { flex: 1; margin: 0; max-height: 8rem; background: var(--paper); min-width: 0; }
-button { font: inherit; font-size: 0.85rem; color: var(--ink); background: var(--raised); border: 1px solid var(--line); border-radius: 8px; padding: 0.35rem 0.8rem; cursor: pointer; white-space: nowrap; }
+button {
+  font: inherit; font-size: 0.85rem; color: var(--ink); background: var(--raised);
+  border: 1px solid var(--line); border-radius: 8px; padding: 0.35rem 0.8rem; cursor: pointer; white-space: nowrap;
+}
 button:hover { border-color: var(--faint); }
 button[hidden], [hidden] { display: none; }
 .exercised { display: grid; grid-template-columns: max-content minmax(0, 1fr); gap: 0.2rem 1rem; margin: 0.9rem 0 0; }
@@ -111,7 +114,10 @@ details > summary { cursor: pointer; font-weight: 600; padding: 0.3rem 0; }
 .key svg { vertical-align: -4px; margin-right: 0.4rem; }
 .stage { overflow-x: auto; border: 1px solid var(--line); border-radius: 10px; background: var(--paper); }
 .stage svg { display: block; max-width: none; }
-.details { min-height: 6.4rem; white-space: pre-line; background: var(--raised); border-radius: 10px; padding: 0.6rem 0.9rem; margin: 0.6rem 0; font-size: 0.9rem; unicode-bidi: isolate; overflow-wrap: anywhere; }
+.details {
+  min-height: 6.4rem; white-space: pre-line; background: var(--raised); border-radius: 10px;
+  padding: 0.6rem 0.9rem; margin: 0.6rem 0; font-size: 0.9rem; unicode-bidi: isolate; overflow-wrap: anywhere;
+}
 .timeline text { fill: var(--ink); font: 12px var(--mono); unicode-bidi: isolate; }
 .timeline .when { fill: var(--faint); font-size: 11px; text-anchor: middle; }
 .timeline .names .ground { fill: var(--paper); }
@@ -154,13 +160,19 @@ figcaption h3 { margin: 0; }
 .hint { margin-bottom: 1rem; display: flex; flex-wrap: wrap; gap: 0.5rem 1rem; align-items: center; }
 .buttons { display: inline-flex; gap: 0.3rem; }
 .controls { display: flex; flex-wrap: wrap; gap: 0.5rem 1rem; align-items: center; margin: 0.6rem 0; }
-.controls select, .controls input { font: inherit; color: var(--ink); background: var(--raised); border: 1px solid var(--line); border-radius: 8px; padding: 0.3rem 0.5rem; max-width: min(22rem, 70vw); }
+.controls select, .controls input {
+  font: inherit; color: var(--ink); background: var(--raised);
+  border: 1px solid var(--line); border-radius: 8px; padding: 0.3rem 0.5rem; max-width: min(22rem, 70vw);
+}
 .controls .buttons button, .hint .buttons button { min-width: 2.2rem; }
 html:not(.scripted) .stage-view { display: none; } .scripted .unscripted { display: none; }
 .scene { border: 1px solid var(--line); border-radius: 10px; overflow-y: auto; overflow-x: hidden; max-height: 70vh; touch-action: pan-y; }
 .scene canvas { display: block; width: 100%; cursor: grab; } .scene canvas:active { cursor: grabbing; }
 .stage-view { margin: 1rem 0; } .stage-view .details { min-height: 5.6rem; }
-.swatch { display: inline-block; width: 2rem; height: 1rem; margin-right: 0.4rem; vertical-align: -2px; border: 1.5px solid var(--placed); background: var(--placed-wash); font-size: 0.75rem; line-height: 0.9rem; text-align: center; color: var(--bad); }
+.swatch {
+  display: inline-block; width: 2rem; height: 1rem; margin-right: 0.4rem; vertical-align: -2px;
+  border: 1.5px solid var(--placed); background: var(--placed-wash); font-size: 0.75rem; line-height: 0.9rem; text-align: center; color: var(--bad);
+}
 .swatch.mismatch { color: var(--ink); }
 .swatch.fail { border-color: var(--unsure); background: repeating-linear-gradient(135deg, transparent 0 4px, var(--unsure) 4px 5px); }
 .swatch.info { border: 1.5px dashed var(--loose); background: var(--loose-wash); }

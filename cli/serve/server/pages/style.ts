@@ -8,7 +8,10 @@ ${comparisonStyle}
 .filters a.button { display: inline-flex; align-items: center; }
 .filters { display: flex; flex-wrap: wrap; gap: 0.6rem 1rem; align-items: end; margin: 1rem 0; }
 .filters label { display: grid; gap: 0.15rem; font-size: 0.8rem; color: var(--faint); min-width: 0; }
-select, input:not([type=checkbox]) { font: inherit; font-size: 0.9rem; color: var(--ink); background: var(--paper); border: 1px solid var(--line); border-radius: 8px; padding: 0.35rem 0.5rem; max-width: 18rem; min-width: 0; }
+select, input:not([type=checkbox]) {
+  font: inherit; font-size: 0.9rem; color: var(--ink); background: var(--paper);
+  border: 1px solid var(--line); border-radius: 8px; padding: 0.35rem 0.5rem; max-width: 18rem; min-width: 0;
+}
 input[type=checkbox] { width: 1.1rem; height: 1.1rem; accent-color: var(--link); }
 .entries td, .entries th { vertical-align: middle; }
 .entries .reason { min-width: 20ch; max-width: 34ch; overflow-wrap: anywhere; color: var(--faint); }

@@ -1,3 +1,4 @@
+import { formatStartTime } from '../../../../reports/format.ts';
 import { type Markup, markup } from '../../../../reports/markup/markup.ts';
 import { shorten } from '../../../../reports/markup/visible.ts';
 import { formatMetricValue } from '../bench-metrics.ts';
@@ -26,13 +27,24 @@ export function drawTrendChart(points: readonly TrendPoint[], metric: string): M
   const line = points
     .map(({ value }, at) => `${x(at).toFixed(1)},${y(value).toFixed(1)}`)
     .join(' ');
+  const grid = [0, 0.25, 0.5, 0.75, 1].map((fraction) => {
+    const level = y(fraction * top);
+    return markup`<line class="grid" x1="${edge.left}" x2="${width - edge.right}" y1="${level.toFixed(1)}" y2="${level.toFixed(1)}"/>
+<text x="${edge.left - 8}" y="${(level + 4).toFixed(1)}" text-anchor="end">${formatMetricValue(metric, fraction * top)}</text>`;
+  });
+  const key = (['valid', 'invalid', null] as const).map(
+    (
+      valid,
+    ) => markup`<li><svg class="trend-key" width="16" height="16" viewBox="-8 -8 16 16" aria-hidden="true">
+${shape(valid, 0, 0)}</svg>${valid ?? 'unknown, or not finished'}</li>`,
+  );
   return markup`<svg class="trend" viewBox="0 0 ${width} ${height}" role="group" aria-label="${shorten(metric, 80)} of ${points.length} runs, the oldest first">
-${[0, 0.25, 0.5, 0.75, 1].map((fraction) => markup`<line class="grid" x1="${edge.left}" x2="${width - edge.right}" y1="${y(fraction * top).toFixed(1)}" y2="${y(fraction * top).toFixed(1)}"/><text x="${edge.left - 8}" y="${(y(fraction * top) + 4).toFixed(1)}" text-anchor="end">${formatMetricValue(metric, fraction * top)}</text>`)}
+${grid}
 <polyline class="line" points="${line}"/>
 ${points.map((point, at) => pointMarkup(point, { x: x(at), y: y(point.value) }, (value) => formatMetricValue(metric, value)))}
 ${dates(points, x)}
 </svg>
-<ul class="key">${(['valid', 'invalid', null] as const).map((valid) => markup`<li><svg class="trend-key" width="16" height="16" viewBox="-8 -8 16 16" aria-hidden="true">${shape(valid, 0, 0)}</svg>${valid ?? 'unknown, or not finished'}</li>`)}</ul>`;
+<ul class="key">${key}</ul>`;
 }
 
 interface Position {
@@ -45,7 +57,7 @@ function pointMarkup(
   { x, y }: Position,
   text: (value: number) => string,
 ): Markup {
-  const label = `${entry.startedAt.slice(0, 16).replace('T', ' ')}, ${entry.valid ?? entry.state}: ${text(value)}`;
+  const label = `${formatStartTime(entry.startedAt)}, ${entry.valid ?? entry.state}: ${text(value)}`;
   return markup`<a href="/run/${formatEntryId(entry)}" aria-label="${label}"><title>${label}</title>${shape(entry.valid, x, y)}</a>
 `;
 }
@@ -56,7 +68,8 @@ function shape(valid: Entry['valid'], x: number, y: number): Markup {
   if (valid === 'valid')
     return markup`<circle class="point" cx="${x.toFixed(1)}" cy="${y.toFixed(1)}" r="5"/>`;
   if (valid === 'invalid') {
-    return markup`<path class="point invalid" d="M${at(-6, -3)} L${at(-3, -6)} L${at(0, -3)} L${at(3, -6)} L${at(6, -3)} L${at(3, 0)} L${at(6, 3)} L${at(3, 6)} L${at(0, 3)} L${at(-3, 6)} L${at(-6, 3)} L${at(-3, 0)} Z"/>`;
+    const cross = 'l3 -3 3 3 3 -3 3 3 -3 3 3 3 -3 3 -3 -3 -3 3 -3 -3 3 -3z';
+    return markup`<path class="point invalid" d="M${at(-6, -3)} ${cross}"/>`;
   }
   return markup`<path class="point unknown" d="M${at(0, -6)} L${at(6, 5)} L${at(-6, 5)} Z"/>`;
 }
