@@ -1,3 +1,4 @@
+import { labelFailureKind } from '../core/display-labels.ts';
 import type {
   CampaignSummary,
   CombinationSummary,
@@ -149,7 +150,7 @@ function computeVerdict({
 function describeSmallestFailure([first]: readonly Group[]): string {
   const size = first?.examples[0]?.operations ?? 0;
   const takes = size > 0 ? `; the smallest has ${plural(size, 'operation')}` : '';
-  return `${takes}: ${first?.kind ?? ''}`;
+  return `${takes}: ${labelFailureKind(first?.kind ?? '')}`;
 }
 
 function describeCombination({ workload, system, nemesis, settings }: CombinationSummary): string {

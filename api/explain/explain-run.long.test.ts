@@ -44,7 +44,7 @@ describe('the explanation of a simulated run', () => {
     const plan = { ...planWithBug('raft-vote-not-durable', 3), revision: 1 };
     const explanation = (await explainRun(await runOf(plan)))!;
     expect(formatExplanation(explanation).replaceAll(/\s+/gu, ' ')).toMatch(
-      /without this fault, the run passes.*sends vote-reply .* with writes not synced.*lost power.*vote: n2 → n1.*"kept votes" states/u,
+      /without this fault, the run passes.*sends vote-reply .* with writes not synced.*lost power.*vote: n2 → n1.*"vote durability" states/u,
     );
     const last = explanation.steps.findLast(({ kind }) => kind === 'trace');
     expect(last).toMatchObject({ isBlamed: true, rank: 0 });

@@ -44,7 +44,7 @@ describe('the messages around a violation', () => {
     const faults = { nemesis: 'partition', nemesisInterval: '1s', time: '10s' };
     const run = await simulated({ ...faults, bug: 'raft-vote-ignores-log' });
     const record = await traceViolationMessages(run);
-    const broken = record!.windows.filter(({ name }) => name.includes('justified messages'));
+    const broken = record!.windows.filter(({ name }) => name.includes('message preconditions'));
     expect(broken.map(({ messages }) => messages.length > 0)).toEqual([true]);
   });
 

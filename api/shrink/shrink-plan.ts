@@ -1,3 +1,4 @@
+import { labelFailureKind } from '../../core/display-labels.ts';
 import type { Plan } from '../../core/run.ts';
 import { plural } from '../../reports/format.ts';
 import { createExplicitPlan } from '../../runner/explicit-plan.ts';
@@ -68,7 +69,7 @@ async function searchFrom(
   const { signature, directory, test } = saved;
   const recorded = toRecordedRun(saved);
   onNote?.(
-    `dtest shrink ${directory.path} · ${signature} · ${formatPlanSize(createExplicitPlan(recorded))}`,
+    `dtest shrink ${directory.path} · ${labelFailureKind(signature)} · ${formatPlanSize(createExplicitPlan(recorded))}`,
   );
   const onAttempt = (pass: string, best: Plan): void =>
     onProgress?.({
@@ -85,7 +86,7 @@ async function searchFrom(
   });
   if (shrunk !== null) return shrunk;
   throw new UsageError(
-    `expected the run to fail again in the same way (${signature}), but it does not: dtest has changed since, or the run was edited; run it again with: ${test.command}`,
+    `expected the run to fail again in the same way (${labelFailureKind(signature)}), but it does not: dtest has changed since, or the run was edited; run it again with: ${test.command}`,
   );
 }
 

@@ -1,6 +1,7 @@
 import { shellQuote } from '../../api/shell-quote.ts';
 import type { ShrunkHistory } from '../../api/shrink/shrink-history.ts';
 import type { ShrunkRun } from '../../api/shrink/shrink-plan.ts';
+import { labelFailureKind } from '../../core/display-labels.ts';
 import type { Plan } from '../../core/run.ts';
 import { plural } from '../../reports/format.ts';
 import { formatSummary } from '../../reports/summary.ts';
@@ -19,7 +20,7 @@ function formatShrunkRun({ kind: _, before, after, run, ...shrunk }: ShrunkRun):
   const { shrunkFrom, runs, isMinimal, signature } = shrunk;
   const text = [
     `shrunk  ${shrunkFrom} in ${runs} runs${isMinimal ? '' : '; the budget is exhausted, so a larger --budget may shrink it further'}`,
-    `fails   ${signature}`,
+    `fails   ${labelFailureKind(signature)}`,
     '',
     formatChangesTable(before, after),
     '',
@@ -43,7 +44,7 @@ function formatShrunkHistory({ kind: _, operations, ...shrunk }: ShrunkHistory):
   const { path, signature, reason, checks, before, after } = shrunk;
   const text = [
     `shrunk  the history from ${plural(before, 'operation')} to ${after} in ${plural(checks, 'check')}: ${path}`,
-    `fails   ${signature}`,
+    `fails   ${labelFailureKind(signature)}`,
     '',
     `${reason}:`,
     ...formatOperationsTable(operations),

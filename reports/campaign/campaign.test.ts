@@ -36,7 +36,7 @@ describe('the campaign page', () => {
       '1,000 – 1,999',
       '88.9 %',
       'came out otherwise',
-      'killed handing over',
+      'kill during leadership transfer',
       'never',
     ]) {
       expect(page, words).toContain(words);
@@ -121,8 +121,26 @@ describe('the other campaign reports', () => {
 
   it('list coverage points that were rarely reached', () => {
     expect(formatCampaign(sampleCampaign)).toContain(
-      'low coverage (raft): killed handing over never, snapshot installed 1\n',
+      'not covered: kill during leadership transfer\nrarely covered: snapshot installation (1 run)\n',
     );
+  });
+
+  it('show the label of an invariant instead of its saved name', async () => {
+    const [group] = sampleCampaign.failures;
+    const summary = {
+      ...sampleCampaign,
+      failures: [{ ...group!, kind: 'invariants: never older' }],
+    };
+    for (const render of [
+      formatCampaign,
+      renderCampaignMarkdown,
+      renderCampaignJunit,
+      renderCampaignPage,
+    ]) {
+      const text = await render(summary);
+      expect(text).toContain('invariants: timestamp monotonicity');
+      expect(text).not.toContain('never older');
+    }
   });
 
   it('show how to resume a campaign that stopped early', () => {

@@ -1,3 +1,4 @@
+import { labelFailureKind } from '../../core/display-labels.ts';
 import { plural } from '../format.ts';
 import { type JunitProblem, formatClassName, junitDocument } from '../junit-document.ts';
 import type { CampaignSummary, Group } from './campaign-summary.ts';
@@ -47,7 +48,10 @@ function listing(groups: readonly Group[], index: number): string {
     const matching = examples.filter(({ combination }) => combination === index);
     return matching.length === 0
       ? []
-      : [kind, ...matching.flatMap(({ reason, command }) => [`  ${reason}`, `  ${command}`])];
+      : [
+          labelFailureKind(kind),
+          ...matching.flatMap(({ reason, command }) => [`  ${reason}`, `  ${command}`]),
+        ];
   });
   return lines.join('\n');
 }

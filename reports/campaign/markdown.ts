@@ -1,3 +1,4 @@
+import { labelFailureKind } from '../../core/display-labels.ts';
 import { formatMarkdownTable } from '../table.ts';
 import { formatVerdictMarkdown } from '../verdict-marks.ts';
 import { formatSeedRange } from './seed-range.ts';
@@ -32,7 +33,7 @@ function section(title: string, groups: readonly Group[]): readonly string[] {
 
 function groupText({ kind, count: runs, examples }: Group): string {
   const [first] = examples;
-  const title = `**${cell(kind, 300)}**: ${count(runs)}`;
+  const title = `**${cell(labelFailureKind(kind), 300)}**: ${count(runs)}`;
   if (first === undefined) return title;
   const seeds = examples.map(({ seed }) => seed).join(', ');
   return [

@@ -1,3 +1,4 @@
+import { labelFailureKind } from '../../core/display-labels.ts';
 import {
   renderSection,
   renderTiles,
@@ -93,7 +94,7 @@ function groupCard(
   const crashed = outcome === 'crashed' ? 'crashed: ' : '';
   const rest = runs > examples.length ? '; the others are in results.jsonl' : '';
   return markup`<article class="group ${outcome}">
-<h3>${renderValue(crashed + kind, textLimit)} <span class="times">${plural(runs, 'run')}</span></h3>
+<h3>${renderValue(crashed + labelFailureKind(kind), textLimit)} <span class="times">${plural(runs, 'run')}</span></h3>
 ${first}
 ${others.length > 0 && renderDetails(`${count(others.length)} more of them${rest}`, others)}</article>`;
 }

@@ -1,3 +1,4 @@
+import { labelCoveragePoint } from '../../core/display-labels.ts';
 import { count, digits } from '../format.ts';
 import type { Table, Column, Cell } from '../table.ts';
 import {
@@ -62,7 +63,11 @@ export function buildCoverageTable({ landmarks = [] }: CampaignSummary): Table<C
     rows: landmarks,
     columns: [
       { title: 'system', cell: ({ system }) => system },
-      { title: 'coverage point', kind: 'header', cell: ({ landmark }) => landmark },
+      {
+        title: 'coverage point',
+        kind: 'header',
+        cell: ({ landmark }) => labelCoveragePoint(landmark),
+      },
       { title: 'runs', kind: 'number', cell: ({ runs }) => (runs === 0 ? 'never' : count(runs)) },
       { title: 'percent', kind: 'number', cell: ({ runs, of }) => formatPercent(runs, of) },
     ],

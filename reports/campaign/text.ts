@@ -1,9 +1,10 @@
+import { labelCoveragePoint, labelFailureKind } from '../../core/display-labels.ts';
 import { count, digits, duration, plural } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
 import { shorten } from '../markup/visible.ts';
 import { formatTextTable } from '../table.ts';
 import { formatVerdictWord } from '../verdict-marks.ts';
-import type { CampaignSummary, Example, Group } from './campaign-summary.ts';
+import type { CampaignSummary, CoverageSummary, Example, Group } from './campaign-summary.ts';
 import { buildCombinationTable, buildCampaignFaultTable } from './tables.ts';
 
 /** Limits for terminal output. The HTML page shows more. */
@@ -77,7 +78,7 @@ function groupText({ kind, count: runs, outcome, examples }: Group, at: number):
   ]);
   const crashed = outcome === 'crashed' ? 'crashed, ' : '';
   return [
-    `${String(at + 1).padStart(3)}. ${crashed}${oneLine(kind, 300)}: ${plural(runs, 'run')}`,
+    `${String(at + 1).padStart(3)}. ${crashed}${oneLine(labelFailureKind(kind), 300)}: ${plural(runs, 'run')}`,
     ...lines,
   ].join('\n');
 }
@@ -94,15 +95,16 @@ function selectExamples(examples: readonly Example[]): readonly Example[] {
 const rarePercent = 2;
 
 /** Lists the coverage points that few or no runs reached. */
-function formatCoverage({ landmarks = [] }: CampaignSummary): string {
+function formatCoverage({ landmarks = [], combinations }: CampaignSummary): string {
+  const hasOneSystem = new Set(combinations.map(({ system }) => system)).size === 1;
   const rare = landmarks.filter(({ runs, of }) => 100 * runs < rarePercent * of);
-  const systems = Map.groupBy(rare, ({ system }) => system);
-  return [...systems]
-    .map(([system, points]) => {
-      const entries = points.map(
-        ({ landmark, runs }) => `${landmark} ${runs === 0 ? 'never' : count(runs)}`,
-      );
-      return `low coverage (${shorten(system, 30)}): ${entries.join(', ')}`;
-    })
+  const lines = Map.groupBy(rare, ({ system, runs }) => {
+    const title = runs === 0 ? 'not covered' : 'rarely covered';
+    return hasOneSystem ? title : `${title} (${shorten(system, 30)})`;
+  });
+  const describe = ({ landmark, runs }: CoverageSummary): string =>
+    shorten(labelCoveragePoint(landmark), 80) + (runs === 0 ? '' : ` (${plural(runs, 'run')})`);
+  return [...lines]
+    .map(([title, points]) => `${title}: ${points.map(describe).join(', ')}`)
     .join('\n');
 }

@@ -1,3 +1,4 @@
+import { labelInvariant } from '../../core/display-labels.ts';
 import { findRespondingNode } from '../../core/history.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { filterItems, isString } from '../evidence/json.ts';
@@ -23,7 +24,7 @@ export function listNotes(scene: Scene): string[] {
   const { part, violation, followed, rule, settings = [], results } = scene;
   const invariant = violation.kind === 'invariant' ? violation.brokenInvariant.invariant : '';
   return [
-    ...(rule === undefined ? [] : [`The invariant "${invariant}" states: ${rule}`]),
+    ...(rule === undefined ? [] : [`The invariant "${labelInvariant(invariant)}" states: ${rule}`]),
     ...describeFaultFreedom(scene),
     ...describeSpread(scene),
     ...(followed.some(({ write }) => write.complete?.phase === 'fail') ? [failedWriteHint] : []),

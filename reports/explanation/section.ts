@@ -1,3 +1,4 @@
+import { labelInvariant } from '../../core/display-labels.ts';
 import type { TimelineItem } from '../evidence/layout.ts';
 import { drawCycle } from '../evidence/ring.ts';
 import { drawTimeline } from '../evidence/timeline.ts';
@@ -112,7 +113,8 @@ function renderOtherViolations({ results }: Records, shown: string): Markup | nu
 
 function formatViolation(violation: Violation): string {
   const { kind, anomaly, summary, key = null } = violation;
-  if (kind === 'invariant') return `${violation.brokenInvariant.invariant}: ${summary}`;
+  if (kind === 'invariant')
+    return `${labelInvariant(violation.brokenInvariant.invariant)}: ${summary}`;
   if (kind === 'cycle') return `${anomaly}: ${summary}`;
   return key === null || summary.startsWith(`key ${key}`) ? summary : `key ${key}: ${summary}`;
 }

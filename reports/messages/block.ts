@@ -1,3 +1,4 @@
+import { labelInvariant } from '../../core/display-labels.ts';
 import type { Run } from '../../core/run.ts';
 import type { FaultBand } from '../charts/fault-bands.ts';
 import { getChartData } from '../charts/chart-data.ts';
@@ -113,7 +114,7 @@ function buildBlock(
 function invariantNotes({ brokenInvariant }: EvidenceRegion): readonly NodeNote[] {
   if (brokenInvariant?.node === undefined) return [];
   const { node, timeNs, invariant, summary } = brokenInvariant;
-  return [{ node, timeNs, text: `✗ ${invariant} does not hold: ${summary}` }];
+  return [{ node, timeNs, text: `✗ ${labelInvariant(invariant)} does not hold: ${summary}` }];
 }
 
 function clientName(process: number, { operations }: EvidenceRegion): string {

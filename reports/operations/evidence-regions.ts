@@ -1,4 +1,5 @@
 import { findMax, findMin } from '../../core/arrays.ts';
+import { labelInvariant } from '../../core/display-labels.ts';
 import type {
   EvidenceTransaction,
   LinearizabilityFailure,
@@ -120,8 +121,9 @@ export function findSavedRegion(
 
 function invariantRegion(brokenInvariant: InvariantViolation): EvidenceRegion {
   const { invariant, node, timeNs } = brokenInvariant;
+  const label = labelInvariant(invariant);
   return {
-    name: node === undefined ? invariant : `${invariant}, on ${node}`,
+    name: node === undefined ? label : `${label}, on ${node}`,
     key: null,
     fromNs: Math.max(0, timeNs - invariantLeadNs),
     toNs: timeNs,

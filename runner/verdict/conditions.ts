@@ -1,3 +1,4 @@
+import { labelInvariant } from '../../core/display-labels.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { detectBlindReads } from './blind-reads.ts';
@@ -154,7 +155,7 @@ function checkInvariants({ execution: { invariantViolations } }: RunFacts): Verd
   return {
     checker: 'invariants',
     valid: 'invalid',
-    summary: `${invariant} did not hold${where} after ${(timeNs / 1e9).toFixed(3)} s: ${summary}`,
+    summary: `${labelInvariant(invariant)} did not hold${where} after ${(timeNs / 1e9).toFixed(3)} s: ${summary}`,
     details: { breaches: invariantViolations.map((brokenInvariant) => ({ ...brokenInvariant })) },
   };
 }
