@@ -18,7 +18,7 @@ export interface Column<Row> {
   readonly cell: (row: Row) => string | Cell;
   /** A `header` names its row, a `label` never wraps, and `text` and `code` may be long. */
   readonly kind?: 'header' | 'number' | 'label' | 'text' | 'code';
-  /** Omits the column from the narrow formats, or if all its cells are blank or a dash. */
+  /** Limits the column to one format, or to tables in which it has more than blanks and dashes. */
   readonly shown?: 'in HTML' | 'if used';
   /** The maximum length of a cell in the terminal. Default: 220. */
   readonly maxWidth?: number;

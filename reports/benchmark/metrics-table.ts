@@ -8,6 +8,14 @@ import { describeCellById } from './cell-labels.ts';
 import type { MeasuredCell } from './cells.ts';
 import { type Summary, summarizeValues } from './summary.ts';
 
+/** The columns that the benchmark's page omits, because other sections cover them. */
+export const contextColumns: readonly Column<MeasuredCell>[] = [
+  metric('generator', (each) => `${formatMean(each, (round) => 100 * round.generator.cpuShare)} %`),
+  metric('messages', (each) => formatMean(each, ({ costs }) => costs?.messages)),
+  metric('fsyncs', (each) => formatMean(each, ({ costs }) => costs?.fsyncs)),
+  { title: 'verdict', kind: 'label', cell: summarizeVerdicts },
+];
+
 /** Builds the table of a benchmark's metrics, with a row for each of the given cells. */
 export function buildBenchTable(bench: Bench, rows: readonly MeasuredCell[]): Table<MeasuredCell> {
   const describe = ({ cell, limitedBy }: MeasuredCell): Cell => {
@@ -29,14 +37,8 @@ export function buildBenchTable(bench: Bench, rows: readonly MeasuredCell[]): Ta
       metric('max', ({ latencies }) => duration(latencies?.maxMs ?? Number.NaN)),
       metric('errors', describeErrors),
       metric('server CPU/op', describeServerCpu),
-      metric(
-        'generator',
-        (each) => `${formatMean(each, (round) => 100 * round.generator.cpuShare)} %`,
-      ),
-      metric('messages', (each) => formatMean(each, ({ costs }) => costs?.messages)),
-      metric('fsyncs', (each) => formatMean(each, ({ costs }) => costs?.fsyncs)),
       { ...metric('rounds', ({ rounds }) => count(rounds.length)), shown: 'in HTML' },
-      { title: 'verdict', kind: 'label', cell: summarizeVerdicts },
+      ...contextColumns,
     ],
   };
 }

@@ -29,7 +29,7 @@ import { type MeasuredCell, summarizeCells, listSubjectNames } from './cells.ts'
 import { describeCell, describeCellById, describeSharedConditions } from './cell-labels.ts';
 import { chartSection } from './chart-section.ts';
 import type { BenchCharts } from './charts.ts';
-import { buildBenchTable } from './metrics-table.ts';
+import { buildBenchTable, contextColumns } from './metrics-table.ts';
 import { describeObjective } from './objectives.ts';
 import { describePinning } from './pinning.ts';
 import {
@@ -215,13 +215,15 @@ const maxCells = 1000;
 
 /** Renders the metrics table, one row per cell. */
 function cellSection(bench: Bench, measured: readonly MeasuredCell[]): Markup {
+  const table = buildBenchTable(bench, measured.slice(0, maxCells));
+  const columns = table.columns.filter((column) => !contextColumns.includes(column));
   return renderSection('cells', 'Metrics', [
     renderNote(
       'Means over the rounds, with their range. p99.9, max and errors cover all rounds combined.',
-      'Server CPU is the CPU time of all nodes per successful operation; messages and fsyncs are also per operation.',
-      'Generator is the CPU load of the load generator, and △ marks cells that it limited.',
+      'Server CPU is the CPU time of all nodes per successful operation.',
+      '△ marks cells that the load generator limited.',
     ),
-    renderHtmlTable(buildBenchTable(bench, measured.slice(0, maxCells)), { layout: ['tall'] }),
+    renderHtmlTable({ ...table, columns }, { layout: ['tall'] }),
     measured.length > maxCells &&
       renderNote(`The first ${count(maxCells)} of ${count(measured.length)} cells.`),
   ]);

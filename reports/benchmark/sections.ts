@@ -80,12 +80,7 @@ export function renderGeneratorSection(measured: readonly MeasuredCell[]): Marku
       ? { text: '✓ no', tone: 'good' }
       : { text: `△ ${limitedBy}`, tone: 'unsure' };
   const columns: Column<MeasuredCell>[] = [
-    {
-      title: 'cell',
-      kind: 'header',
-      className: 'nowrap',
-      cell: ({ cell }) => describeSubjectCell(cell, cells),
-    },
+    { title: 'cell', kind: 'header', cell: ({ cell }) => describeSubjectCell(cell, cells) },
     worstRoundColumn('threads', 'threads', count),
     worstRoundColumn('CPU per thread', 'cpuShare', percent),
     worstRoundColumn('CPU per operation', 'cpuPerOperationUs', (us) => `${digits(us)} µs`),

@@ -111,7 +111,7 @@ function bugNote(run: Run): Markup | null {
 /** Renders the table of thresholds, or returns null if the run has none. */
 export function thresholdSection({ results }: Run): Markup | null {
   if (results.thresholds.length === 0) return null;
-  const table = renderHtmlTable(buildThresholdTable(results), { layout: ['narrow'] });
+  const table = renderHtmlTable(buildThresholdTable(results), { layout: ['narrow', 'stacked'] });
   return renderSection('thresholds', 'Thresholds', table);
 }
 

@@ -86,7 +86,7 @@ tbody th { font-weight: 600; }
 .story .blamed { background: var(--bad-wash); } .story ul { padding-left: 1.1rem; color: var(--faint); } .story summary { font-weight: 400; color: var(--link); padding: 0; }
 .failure .details { min-height: 3.8rem; margin-bottom: 0; }
 tbody th.value { min-width: 9rem; }
-td .mark { white-space: normal; } .nowrap, .nowrap .mark { white-space: nowrap; }
+td .mark, .reason .mark { white-space: normal; } .nowrap, .nowrap .mark { white-space: nowrap; }
 .scroll.tall { max-height: 80vh; overflow: auto; } .scroll.tall thead th { position: sticky; top: 0; z-index: 1; }
 td.value { min-width: 13rem; }
 td.value, th.value { overflow-wrap: break-word; }

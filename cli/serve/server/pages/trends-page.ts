@@ -19,7 +19,7 @@ export interface TrendsPage {
 const maxPoints = 400;
 
 /** Lists the metrics of the entries, most common first. */
-export function listMetricChoices(entries: readonly Entry[]): readonly string[] {
+function listMetricChoices(entries: readonly Entry[]): readonly string[] {
   const counts = new Map<string, number>();
   for (const { metrics } of entries) {
     for (const name of Object.keys(metrics)) counts.set(name, (counts.get(name) ?? 0) + 1);
