@@ -5,6 +5,7 @@ import { createBundledModel, models } from '../models/index.ts';
 import { decodeSequence } from '../models/sequence.ts';
 import type { SortedElements } from '../models/sorted.ts';
 import { type Text, joinPieces } from '../models/texts.ts';
+import { parseSum } from '../models/value.ts';
 import type { Versioned } from '../models/versioned-register.ts';
 import { createGenericGenerator } from './any-operations.ts';
 import type { GeneratedOperation, OperationGenerator } from './generated-operation.ts';
@@ -55,10 +56,13 @@ const kvOps: OperationGenerator = (draw, rng) => {
   const kind = rng.float();
   const piece = rng.float() < 0.9 ? `${draw()},` : rng.pick(['a', 'b', 'ab', '', draw()]);
   if (kind < 0.4) return query('get', contentOf, { other: anyText });
-  if (kind < 0.53) return command('put', piece);
+  if (kind < 0.5) return command('put', piece);
+  if (kind < 0.53) return command('put', rng.pick([1, '1', '2']));
   if (kind < 0.57) return command('delete', null);
   if (kind < 0.62) return command('cas', [anyText(null, rng), piece]);
-  return command('append', piece);
+  if (kind < 0.93) return command('append', piece);
+  const answer = (state: unknown): Json => (parseSum(contentOf(state)) ?? 0) + 1;
+  return query('increment', answer, { value: 1, other: anyNumber });
 };
 
 function contentOf(state: unknown): Json {
