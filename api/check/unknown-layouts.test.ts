@@ -36,10 +36,10 @@ async function tryCheck(path: string, options: CheckOptions): Promise<CheckedFil
     const checked = (await check({ threads: 1, ...options, files: path })).files[0] as CheckedFile;
     const choices = (checked.verdict.details?.choices ?? []) as readonly Record<string, string>[];
     const { flags = '' } = choices.find(({ condition = '' }) => trueChoice.test(condition)) ?? {};
-    const added = parseFlags(flags.split(/ (?=--)/))?.mapValue ?? [];
+    const added = [parseFlags(flags.split(/ (?=--)/))?.mapValue ?? []].flat();
     if (added.length === 0) return checked;
-    expect(options.mapValue ?? []).not.toEqual(expect.arrayContaining([...added]));
-    return await tryCheck(path, { ...options, mapValue: [...(options.mapValue ?? []), ...added] });
+    expect(options.mapValue ?? []).not.toEqual(expect.arrayContaining(added));
+    return await tryCheck(path, { ...options, mapValue: [options.mapValue ?? [], added].flat() });
   } catch (error) {
     if (isInputError(error)) return undefined;
     throw error;

@@ -53,7 +53,7 @@ export function describeUnsupportedReading(
       (values >= minUnexplainedValues && unexplained.length >= minUnexplainedShare * total) ||
       (op === 'cas' && values > 0 && explained === 0);
     if (!isUnrelated && !(isLong && isFrequent)) continue;
-    const [cause, [sample] = []] = [
+    const [cause, [sample]] = [
       ...Map.groupBy(unexplained, (access) => written.describeCause(access)),
     ].reduce((one, other) => (other[1].length > one[1].length ? other : one));
     const verb = op === 'cas' ? 'expected' : 'returned';

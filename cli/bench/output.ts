@@ -28,7 +28,7 @@ export async function outputBench(
   await publishToGitHub({ notices: buildBenchNotices(report), summary: summaryMarkdown });
   const text = [
     ...(comparison === null ? [] : [formatComparison(comparison, { color: wantsColor() })]),
-    formatBench(bench, { path, interrupted: interrupted, problem: notDrawn }),
+    formatBench(bench, { path, interrupted, problem: notDrawn }),
     ...(notCompared === null ? [] : [`not compared: ${notCompared}`]),
   ];
   return {

@@ -57,7 +57,7 @@ function copyReply(effect: ProtocolEffect<unknown>): Effect<unknown> {
 function accept(effects: ProtocolEffect<unknown>[], source: string): Effect<unknown>[] {
   const given: unknown = effects;
   const isEffect = (each: unknown): boolean =>
-    isObject(each) && Object.hasOwn(effectKinds, String(each.kind));
+    isObject(each) && typeof each.kind === 'string' && Object.hasOwn(effectKinds, each.kind);
   if (Array.isArray(given) && given.every(isEffect)) return effects.map(copyReply);
   const wrong: unknown = Array.isArray(given) ? given.find((each) => !isEffect(each)) : given;
   const kinds = Object.keys(effectKinds).join(', ');

@@ -76,8 +76,6 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
   const interval = findInterval(operations, open, hints);
   const candidates = open.filter((column) => !interval.columns.includes(column));
   // Headers, summaries and log messages have no time, no name or no completion.
-  const isMessage = ({ exchanges: group }: Kind): boolean =>
-    group.every(({ call, reply }) => reply === undefined && suggestName(call.fields) === undefined);
   const isOperation = (kind: Kind): boolean =>
     kind.op !== undefined ||
     (!isMessage(kind) &&
@@ -109,7 +107,6 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
   const others = leftOver.filter((column) => column !== process);
   const { lines: outcomeRules, successes } = writeOutcomeRules(sources, drafts, hints);
   const client = process ?? columns.find(isLink);
-  const unused = listUnused(others, { free, process: client, successes, hints });
   return renderMapping({
     command: options.command,
     pairing,
@@ -121,8 +118,14 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
     timeless: findTimeless(drafts, interval),
     skipped: kinds.filter((kind) => !isOperation(kind)),
     outcomeRules,
-    unused,
+    unused: listUnused(others, { free, process: client, successes, hints }),
   });
+}
+
+function isMessage({ exchanges }: Kind): boolean {
+  return exchanges.every(
+    ({ call, reply }) => reply === undefined && suggestName(call.fields) === undefined,
+  );
 }
 
 /** Whether the records are lists of operations, such as one for each thread. */

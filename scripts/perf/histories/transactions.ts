@@ -44,7 +44,7 @@ export function createTransactions(
         if (draw() < 0.5) input.push(['r', open.keyAt(place), null]);
         else input.push([write, open.toAppendTo(place), value()]);
       }
-      return { op: 'txn', key: null, input: input };
+      return { op: 'txn', key: null, input };
     },
     apply(operation) {
       operation.output = (operation.input as unknown as Step[]).map(step);
