@@ -35,6 +35,7 @@ export function isGuessed({ chosen, customLayout }: InvalidHistory): boolean {
 export function* listAlternatives(history: InvalidHistory): Generator<Alternative> {
   const { chosen, events, format, options, customLayout } = history;
   yield* listValueConversions(events, isGuessed(history));
+  if (singleValueModels.has(chosen.model) && isGuessed(history)) yield* listOmittedZeros(events);
   if (singleValueModels.has(chosen.model) && options.init === undefined) {
     yield* listInitialValues(history);
     if (isGuessed(history)) yield* listAbsentValues(history);
@@ -101,13 +102,40 @@ function* listInitialValues(history: InvalidHistory): Generator<Alternative> {
   };
 }
 
+/** Many encoders omit a zero, so a cas without an expected value may have expected the zero that reads return. */
+function* listOmittedZeros(events: Iterable<HistoryEvent>): Generator<Alternative> {
+  const lacksExpected = ({ op, value }: OpEvent): boolean =>
+    op === 'cas' && Array.isArray(value) && value[0] === null;
+  if (!someEvent(events, lacksExpected) || isReturned(events, null)) return;
+  for (const init of zeroValues.filter((zero) => isReturned(events, zero))) {
+    yield {
+      effect: 'doubt',
+      advice: `if a cas without an expected value expects ${JSON.stringify(init)}, convert it with --write-mapping`,
+      flags: '--write-mapping',
+      options: { init },
+      *rewrite(some) {
+        for (const event of some) {
+          yield isFaultEvent(event) || !lacksExpected(event)
+            ? event
+            : { ...event, value: (event.value as readonly Json[]).with(0, init) };
+        }
+      },
+    };
+  }
+}
+
+function isReturned(events: Iterable<HistoryEvent>, result: Json): boolean {
+  return someEvent(
+    events,
+    ({ op, phase, value }) => phase === 'ok' && isRead(op) && value === result,
+  );
+}
+
 /** A key that is read only after a deletion also shows the value of an absent key. */
 function* listAbsentValues({ events, chosen }: InvalidHistory): Generator<Alternative> {
-  const isReturned = (result: Json): boolean =>
-    someEvent(events, ({ op, phase, value }) => phase === 'ok' && isRead(op) && value === result);
   const assumed = chosen.model === 'kv-string' ? '' : null;
-  if (!someEvent(events, ({ op }) => op === 'delete') || isReturned(assumed)) return;
-  for (const init of zeroValues.filter(isReturned)) {
+  if (!someEvent(events, ({ op }) => op === 'delete') || isReturned(events, assumed)) return;
+  for (const init of zeroValues.filter((zero) => isReturned(events, zero))) {
     const text = JSON.stringify(init);
     const advice = advise(`an absent key is read as ${text}`, `--init ${shellQuote(text)}`);
     yield { effect: 'doubt', ...advice, options: { init } };

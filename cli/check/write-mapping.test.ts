@@ -139,3 +139,15 @@ it('does not take an outcome that another file adds for a success', async () => 
     'unknown outcome shed',
   );
 });
+
+it('asks about a flag that is omitted when false, although it otherwise repeats another', async () => {
+  const rows = [1, 2, 3, 4, 5, 6].flatMap((n) => [
+    { ...put, value: n, found: true },
+    { op: 'cas', key: 'a', expected: n, value: 10 * n, found: true, changed: true },
+    { ...get, result: 10 * n, found: true },
+    { op: 'cas', key: 'a', expected: n, value: 100 * n, found: true },
+  ]);
+  const { file, output } = save('omitted', rows);
+  await writeMapping([file], { output });
+  expect(readFileSync(output, 'utf8')).toMatch(/record\.changed .* return TODO;/);
+});

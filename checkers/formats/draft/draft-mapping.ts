@@ -172,12 +172,15 @@ function listFree(
 ): readonly Column[] {
   const taken = [...common, key, ...inputs, output].filter((column) => column !== undefined);
   const present = columns.filter((column) => collect(column, exchanges).length > 0);
-  const isRepeated = (column: Column, others: readonly Column[]): boolean =>
-    exchanges.every((exchange) => {
-      const value = column.get(exchange);
-      const text = formatValue(value);
-      return isBlank(value) || others.some((other) => formatValue(other.get(exchange)) === text);
+  const isRepeated = (column: Column, others: readonly Column[]): boolean => {
+    // Many encoders omit a flag that is false, so its absence is a value.
+    const isFlag = collect(column, exchanges).includes(true);
+    return exchanges.every((exchange) => {
+      const read = (each: Column): string => formatValue(each.get(exchange) ?? false);
+      const isIgnored = !isFlag && isBlank(column.get(exchange));
+      return isIgnored || others.some((other) => read(other) === read(column));
     });
+  };
   // A word that is left out moves the later ones, so these may repeat different columns.
   const repeats = (column: Column, others: readonly Column[]): boolean =>
     others.some((other) => isRepeated(column, [other])) ||
