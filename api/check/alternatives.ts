@@ -91,7 +91,7 @@ function* listInitialValues(history: InvalidHistory): Generator<Alternative> {
   if (others.length > 0 || first.hasEmptyKey || first.transaction !== null) {
     const condition = 'the first value read from each key was its initial value';
     const effect = isUnrecorded ? 'doubt' : 'hint';
-    yield { effect, ...advise(condition, '--first-values unknown'), rewrite };
+    yield { effect, ...advise(condition, '--first-values unknown'), rewrite, addsWrites: true };
     return;
   }
   const text = JSON.stringify(value);

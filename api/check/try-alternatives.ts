@@ -41,7 +41,8 @@ export async function tryAlternatives(
   const { events, chosen } = history;
   if (!isGuessed(history) && !singleValueModels.has(chosen.model))
     return { explanation: null, refuted };
-  const rewritten = refuted?.alternative.rewrite?.(events);
+  const { rewrite, addsWrites = false } = refuted?.alternative ?? {};
+  const rewritten = addsWrites ? undefined : rewrite?.(events);
   const problem = describeUnsupportedReading(
     rewritten === undefined ? events : [...rewritten],
     isGuessed(history),

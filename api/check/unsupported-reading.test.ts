@@ -45,11 +45,6 @@ it.each<[string, Mistake, RegExp]>([
     ({ op, key }) => (op === 'get' ? { key: nextKey[key] ?? key } : {}),
     /other keys/,
   ],
-  [
-    'the times',
-    ({ start, end, client }) => ({ start: start + 1e5 * client, end: end + 1e5 * client }),
-    /only later/,
-  ],
 ])(
   'a mapping that misreads %s does not make a valid history invalid',
   async (_, mistake, cause) => {
@@ -63,6 +58,20 @@ it.each<[string, Mistake, RegExp]>([
     expect(summaries.join('\n')).toMatch(cause);
   },
 );
+
+// If few reads precede their writes, shifted clocks cannot be told from stale reads.
+it('a mapping that misreads the times is usually recognized', async () => {
+  const shift: Mistake = ({ start, end, client }) => ({
+    start: start + 1e5 * client,
+    end: end + 1e5 * client,
+  });
+  let recognized = 0;
+  for (const { valid } of fc.sample(recordedHistories, { seed: 44, numRuns: 20 })) {
+    const verdict = await checkMapped(valid, shift);
+    if (verdict.valid === 'unknown' && verdict.summary.includes('only later')) recognized++;
+  }
+  expect(recognized).toBeGreaterThanOrEqual(16);
+});
 
 it('keeps the verdict for two corrupt results, for any number of stale ones, and for a named model', async () => {
   const property = fc.asyncProperty(recordedHistories, async ({ valid }) => {
