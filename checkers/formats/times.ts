@@ -81,7 +81,7 @@ function findMedianStep(times: readonly number[]): number {
 /** A number may have its own unit, as in `1.5ms`. */
 const decimal = /^(-?\d+)(?:\.(\d+))?(?: ?(ns|us|µs|ms|s))?$/;
 
-/** The nanoseconds of a text such as `1.5ms`. Undefined if it has no unit. */
+/** The nanoseconds of a string such as `1.5ms`. Undefined if it has no unit. */
 export function parseWithUnit(value: Json | undefined): number | undefined {
   if (typeof value !== 'string' || decimal.exec(value)?.[3] === undefined) return undefined;
   return Number(parseDecimal(value, 'ns')) / Number(ticksPerNs);

@@ -46,7 +46,7 @@ export function listKeys({ invoke: { op, key = '', value } }: Operation): string
  * Counts how often an operation found a value, as its result or as an element of it. Returns null
  * if it has no result for the key.
  */
-export function countSightings(operation: Operation, { key, value }: Access): number | null {
+export function countOccurrences(operation: Operation, { key, value }: Access): number | null {
   const result = listResults(operation).findLast((each) => each.key === key);
   if (result === undefined) return null;
   const found = isList(result.value) && !isList(value) ? result.value : [result.value];

@@ -1,7 +1,7 @@
 import type { Operation } from '../../core/history.ts';
 import {
   type Access,
-  countSightings,
+  countOccurrences,
   isRead,
   isSameValue,
   listResults,
@@ -124,7 +124,7 @@ function findDependencies(suspects: Suspects, followed: readonly FollowedValue[]
   );
   const all = [
     ...followed.map(({ write }): Member => ({ record: write, relevance: 'cause' })),
-    ...followed.slice(0, 2).flatMap((value) => findSightings(value, earlier, culprit)),
+    ...followed.slice(0, 2).flatMap((value) => findObservations(value, earlier, culprit)),
     // The other elements of a collection do not affect the one that is followed.
     ...(followed.some(({ isElement }) => isElement) ? [] : findUpdates(suspects, earlier, culprit)),
     ...(followed.length > 0 ? [] : findPredecessors(suspects)),
@@ -134,17 +134,17 @@ function findDependencies(suspects: Suspects, followed: readonly FollowedValue[]
 }
 
 /** The reads that bound the time at which a value appeared, was repeated or vanished. */
-function findSightings(
+function findObservations(
   value: FollowedValue,
   earlier: readonly Operation[],
   culprit: Operation,
 ): Member[] {
   const name = JSON.stringify(value.value);
-  const found = countSightings(culprit, value) ?? 0;
-  const sightings = earlier.filter((each) => (countSightings(each, value) ?? 0) > 0);
+  const found = countOccurrences(culprit, value) ?? 0;
+  const observations = earlier.filter((each) => (countOccurrences(each, value) ?? 0) > 0);
   if (found > 0) {
-    const first = sightings.find(
-      (each) => getEnd(each) < getEnd(culprit) && countSightings(each, value) === found,
+    const first = observations.find(
+      (each) => getEnd(each) < getEnd(culprit) && countOccurrences(each, value) === found,
     );
     if (first === undefined) return [];
     const note = `the first result with ${name}${found > 1 ? ' repeated' : ''}`;
@@ -153,14 +153,14 @@ function findSightings(
   // Other replicas may keep an element that the culprit's node has lost.
   const isLocal = ({ invoke }: Operation): boolean =>
     !value.isElement || invoke.node === culprit.invoke.node;
-  const last = sightings.findLast(isLocal);
+  const last = observations.findLast(isLocal);
   const since = Math.max(getEnd(value.write), last === undefined ? 0 : getEnd(last));
   const miss = earlier.find(
     (each) =>
       value.isElement &&
       isLocal(each) &&
       each.invoke.index > since &&
-      countSightings(each, value) === 0,
+      countOccurrences(each, value) === 0,
   );
   const dependencies: Member[] = [];
   if (last !== undefined) dependencies.push({ record: last, relevance: 'context' });

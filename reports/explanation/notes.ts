@@ -43,8 +43,9 @@ export function listNotes(scene: Scene): string[] {
 function describeFaultFreedom({ faults, toNs, fromNs, members, necessity, plan }: Scene): string[] {
   const begun = faults.filter(({ begin }) => begin.timeNs <= toNs);
   const { loss = 0, duplication = 0 } = plan?.conditions?.network ?? {};
-  const flaws = [...(loss > 0 ? ['drops'] : []), ...(duplication > 0 ? ['duplicates'] : [])];
-  const but = flaws.length === 0 ? '' : `, but its network ${flaws.join(' and ')} some messages`;
+  const impairments = [...(loss > 0 ? ['drops'] : []), ...(duplication > 0 ? ['duplicates'] : [])];
+  const but =
+    impairments.length === 0 ? '' : `, but its network ${impairments.join(' and ')} some messages`;
   // A bare history may not record its faults.
   if (faults.length === 0)
     return plan === undefined ? [] : [`No fault was injected in this run${but}.`];

@@ -1,6 +1,6 @@
 import { type Operation, findRespondingNode } from '../../core/history.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
-import { countSightings, isRead, listResults } from '../evidence/accesses.ts';
+import { countOccurrences, isRead, listResults } from '../evidence/accesses.ts';
 import { isEssential, listRecords } from '../evidence/dependencies.ts';
 import { readRaw } from '../evidence/guards.ts';
 import { isFiniteNumber, isList, isObject } from '../evidence/json.ts';
@@ -142,7 +142,7 @@ function describeResult(operation: Operation, { followed, witness }: Scene): str
     return [`total ${balances.reduce((sum, each) => sum + each, 0)}`];
   }
   return followed.flatMap((each) => {
-    const times = each.isElement ? countSightings(operation, each) : null;
+    const times = each.isElement ? countOccurrences(operation, each) : null;
     const ofKey = operation.invoke.key === undefined && each.key !== '' ? ` in ${each.key}` : '';
     const name = `${JSON.stringify(each.value)}${ofKey}`;
     if (times === null || (each.write.invoke.index === operation.invoke.index && times < 2))
@@ -165,13 +165,13 @@ export function listAftermathSteps(scene: Scene): Candidate[] {
   const last = reads.at(-1);
   if (last === undefined || members.length === 0 || scene.violation.kind === 'cycle') return [];
   const isRepeated = members.some(
-    ({ record }) => element !== undefined && (countSightings(record, element) ?? 0) > 1,
+    ({ record }) => element !== undefined && (countOccurrences(record, element) ?? 0) > 1,
   );
   const describe = (own: readonly Operation[]): string => {
     const latest = own.at(-1) ?? last;
     if (element === undefined) return shorten(createLabel(latest), 80);
     const hits = own.filter(
-      (each) => (countSightings(each, element) ?? 0) > Number(isRepeated),
+      (each) => (countOccurrences(each, element) ?? 0) > Number(isRepeated),
     ).length;
     return hits === 0 ? 'none' : hits === own.length ? 'all' : `${hits} of ${own.length}`;
   };

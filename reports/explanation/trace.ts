@@ -55,7 +55,7 @@ export interface Message {
 export interface Focus {
   /** Keys, and log positions as `#7`. */
   readonly keys: readonly string[];
-  /** Whether a text names a followed value with its key, or something that an invariant named. */
+  /** Whether a string names a followed value with its key, or something that an invariant named. */
   readonly hasValue: (text: string) => boolean;
   readonly hasKey: (text: string) => boolean;
 }

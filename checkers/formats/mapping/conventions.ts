@@ -261,7 +261,7 @@ export function findSignalTable(name: string): SignalTable {
   return flagValues[outcomeFlags.get(name) ?? 'success'];
 }
 
-/** Whether a field is an outcome, judging by its normalized name and its values. */
+/** Whether a field is an outcome, according to its normalized name and its values. */
 export function isOutcomeField(name: string, values: readonly (Json | undefined)[]): boolean {
   const isFlag = values.length > 0 && values.every((value) => typeof value === 'boolean');
   return conventionalNames.outcome.includes(name) || (isFlag && outcomeFlags.has(name));
