@@ -81,21 +81,21 @@ export async function applyNodePorts(
   return free.map((port, at) => nodePorts[at / ports.length] ?? port);
 }
 
-/** IANA's ephemeral range, which macOS uses. Linux reports its range in /proc. */
-const ianaEphemeral: PortRange = { low: 49152, high: 65535 };
+/** Covers the default ephemeral ranges of Linux and macOS, for a system that does not report its own. */
+const usualEphemeral: PortRange = { low: 32768, high: 65535 };
 /** `fetch` refuses to connect to some ports, of which 10080 is the highest. */
 const lowest = 10_100;
 
 function findUsableRange(): PortRange {
   const text = readSysctl('net.ipv4.ip_local_port_range') ?? '';
-  const [low = ianaEphemeral.low, high = ianaEphemeral.high] = (text.match(/\d+/g) ?? []).map(
+  const [low = usualEphemeral.low, high = usualEphemeral.high] = (text.match(/\d+/g) ?? []).map(
     Number,
   );
   const below = { low: lowest, high: low - 1 };
   const above = { low: high + 1, high: 65535 };
   const widest = below.high - below.low > above.high - above.low ? below : above;
   const isWide = widest.high - widest.low > 16 * blockSize;
-  return isWide ? widest : { low: lowest, high: ianaEphemeral.low - 1 };
+  return isWide ? widest : { low: lowest, high: usualEphemeral.low - 1 };
 }
 
 const freeDeadlineMs = 3000;
