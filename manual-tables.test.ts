@@ -153,7 +153,7 @@ const pages = ['docs/guides', 'docs/reference', 'docs/appendix'].flatMap((direct
     .map((name) => join(directory, name)),
 );
 const marked = /<!-- table of (?<name>[\w-]+) -->\n[^]*?<!-- end of table -->/g;
-const isAccepting = process.env.ACCEPT_PAGES !== undefined;
+const isAccepting = process.env.DTEST_UPDATE !== undefined;
 
 describe('the tables in the manual match the code (npm run docs rewrites them)', () => {
   const shown = pages.filter((path) => readFileSync(path, 'utf8').search(marked) >= 0);

@@ -1,6 +1,6 @@
 import type { Progress } from '../runner/test.ts';
 
-/** Options for following and cancelling long-running work. */
+/** Options for following and canceling long-running work. */
 export interface ProgressOptions<Step = Progress> {
   /** Aborting stops the work gracefully. The partial results are checked and saved. */
   readonly signal?: AbortSignal | undefined;

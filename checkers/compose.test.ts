@@ -33,7 +33,7 @@ describe('compose', () => {
     expect(verdict.parts?.map(({ valid }) => valid)).toEqual(validities);
   });
 
-  it('summarises the worst verdicts, each under the name that it was given', async () => {
+  it('summarizes the worst verdicts, each under the name that it was given', async () => {
     const verdict = await compose({ reads: saying('valid'), locks: saying('invalid') }).check(
       empty,
     );

@@ -21,7 +21,7 @@ const examples = [...readFileSync(verdicts, 'utf8').matchAll(example)].map(
 );
 
 /** Set by `npm run docs`, which writes the output of the commands into the page. */
-const isAccepting = process.env.ACCEPT_PAGES !== undefined;
+const isAccepting = process.env.DTEST_UPDATE !== undefined;
 
 async function outputOf(history: string, command: string): Promise<string> {
   const words = command.split(' ');

@@ -63,11 +63,11 @@ describe.each(all.map(([checker, history]) => ({ name: checker.name, checker, hi
       });
     });
 
-    it('is unknown if it is cancelled', async () => {
+    it('is unknown if it is canceled', async () => {
       expect(await check({ signal: AbortSignal.abort() })).toEqual({
         checker: name,
         valid: 'unknown',
-        summary: 'the check was cancelled',
+        summary: 'the check was canceled',
       });
     });
 

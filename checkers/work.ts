@@ -10,7 +10,7 @@ export interface WorkCost {
   readonly bytes?: number;
 }
 
-/** A computation that can be cancelled at each `yield`. */
+/** A computation that can be canceled at each `yield`. */
 export type Work<Result> = Generator<WorkCost, Result, undefined>;
 
 /** Runs the computation to completion synchronously. */
@@ -71,7 +71,7 @@ export function createCheckSignal({ signal, timeoutMs }: CheckContext): AbortSig
 /** Describes why a check was aborted by the signal of `createCheckSignal`. */
 export function describeAbort({ signal, timeoutMs }: CheckContext): string {
   const isTimeLimit = timeoutMs !== undefined && signal !== undefined && isTimeout(signal);
-  if (signal?.aborted === true && !isTimeLimit) return 'the check was cancelled';
+  if (signal?.aborted === true && !isTimeLimit) return 'the check was canceled';
   return `the time limit of ${timeoutMs ?? 0} ms ran out, so a longer check may reach a verdict`;
 }
 

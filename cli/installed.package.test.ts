@@ -96,7 +96,7 @@ describe.each(Object.entries(ways).slice(0, isThorough ? undefined : 1))(
       expect(Number.parseInt(stdout, 10)).toBeLessThan(50_000);
     });
 
-    it('dtest lists its bundled dependencies with their versions and licences', () => {
+    it('dtest lists its bundled dependencies with their versions and licenses', () => {
       const dist = join(directory, 'node_modules/dtest/dist');
       const text = readFileSync(join(dist, 'bundled-dependencies.json'), 'utf8');
       const listed = JSON.parse(text) as { name: string; version: string; license: string }[];

@@ -12,7 +12,7 @@ it('docs/reference/cli.md matches the commands (npm run docs rewrites it)', asyn
     ...(await resolveConfig(path)),
     filepath: path,
   });
-  if (process.env.ACCEPT_PAGES === undefined) expect(readFileSync(path, 'utf8')).toBe(page);
+  if (process.env.DTEST_UPDATE === undefined) expect(readFileSync(path, 'utf8')).toBe(page);
   else writeFileSync(path, page);
 });
 

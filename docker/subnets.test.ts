@@ -48,7 +48,7 @@ describe('overlap', () => {
     );
   });
 
-  it('is recognised in the errors of Docker and Podman', () => {
+  it('is recognized in the errors of Docker and Podman', () => {
     expect(isOverlapError(new Error('Pool overlaps with other one on this address space'))).toBe(
       true,
     );

@@ -24,7 +24,7 @@ describe('the terminal summary', () => {
     );
   });
 
-  it('has colours only on request', () => {
+  it('has colors only on request', () => {
     const run = sampleRun({ ops: 20, seconds: 2 });
     expect(formatSummary(run)).not.toContain('\u{1b}');
     const met = { ...run, results: { ...run.results, thresholds: [] } };

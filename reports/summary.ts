@@ -17,7 +17,7 @@ import { listWarnings } from './warnings.ts';
 import { wrapIndented } from './wrap.ts';
 
 export interface SummaryOptions {
-  /** Whether to use terminal colours. Default: false. */
+  /** Whether to use terminal colors. Default: false. */
   readonly color?: boolean;
   /** Limits an invalid run to its verdict and explanation. Default: false. */
   readonly brief?: boolean;

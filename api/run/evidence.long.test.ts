@@ -8,7 +8,7 @@ import { formatSummary } from '../../reports/summary.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { type RunResult, type RunOptions, defineSystem, http, run } from '../../index.ts';
 import type { ScheduledFault } from './fault-schedule.ts';
-import type { Behaviour } from './testing/scripted-service.ts';
+import type { Behavior } from './testing/scripted-service.ts';
 
 let store = '';
 beforeAll(() => {
@@ -38,15 +38,15 @@ function chooseLength(directory: string, faults: Scenario['faults']): RunOptions
 }
 
 function runService(
-  behaviour: Behaviour,
+  behavior: Behavior,
   { definition, faults, ...options }: Scenario = {},
 ): Promise<RunResult> {
   const directory = mkdtempSync(join(store, 'marks-'));
   const system = defineSystem({
-    name: behaviour,
+    name: behavior,
     command: [process.execPath, service],
     env: ({ id, port, dataDir, peers }) => ({
-      BEHAVIOUR: behaviour,
+      BEHAVIOR: behavior,
       ID: id,
       PORT: port,
       DATA_DIR: dataDir,
@@ -224,7 +224,7 @@ function startExistingCluster(ports: readonly number[]): ExistingCluster {
   const portsById = new Map(ports.map((port, at) => [`n${at + 1}`, port]));
   const stoppers = new Map<string, () => Promise<unknown>>();
   const start = (id: string): void => {
-    const env = { BEHAVIOUR: 'silent', ID: id, PORT: `${portsById.get(id)}`, DATA_DIR: dataDir };
+    const env = { BEHAVIOR: 'silent', ID: id, PORT: `${portsById.get(id)}`, DATA_DIR: dataDir };
     const child = execa(process.execPath, [service], { env, reject: false });
     stoppers.set(id, () => {
       child.kill('SIGKILL');

@@ -228,7 +228,7 @@ export const runOptions = describeFallbacks({
     values: ['on', 'off'],
     group: 'Simulation',
     description:
-      'Check internal node invariants, and fail at the first violation. With off, check only externally visible behaviour. Simulator only.',
+      'Check internal node invariants, and fail at the first violation. With off, check only externally visible behavior. Simulator only.',
     fallback: 'on',
     campaign: 'varied',
     format: ({ invariants }) => invariants,

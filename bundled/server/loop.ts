@@ -29,7 +29,7 @@ export type { Codec, Crash, LoopOptions, LoopStats };
  */
 export interface Loop<Payload = Uint8Array> {
   /**
-   * Submits a request and returns its id. Calls `onReply` once, unless the request is cancelled
+   * Submits a request and returns its id. Calls `onReply` once, unless the request is canceled
    * first.
    */
   request(request: Request, onReply: (reply: Reply) => void): number;

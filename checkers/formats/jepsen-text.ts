@@ -45,7 +45,7 @@ export const jepsenLog: HistoryFormat = {
   summary: 'log lines such as "INFO jepsen.util - 3 :ok :read 4"; other lines are skipped',
   read: (chunks, options) => {
     const readColumns: ColumnReader = (line) => {
-      const plain = line.includes('\u001b') ? line.replaceAll(colour, '') : line;
+      const plain = line.includes('\u001b') ? line.replaceAll(color, '') : line;
       const level = plain.search(/\bINFO\b/);
       const logged = level < 0 ? null : logLinePattern.exec(plain.slice(level));
       return logged === null ? null : splitColumns(logged[1] ?? '');
@@ -61,7 +61,7 @@ export const jepsenLog: HistoryFormat = {
 const logLinePattern = /\bjepsen\.(?:util|print|core)(?:\s*[-:])?\s+(\S.*)$/s;
 
 /** ANSI color codes. */
-const colour = /\u001b\[[\d;]*m/g;
+const color = /\u001b\[[\d;]*m/g;
 
 const operationPattern =
   /^\s*(:?[^\s:]+)[\t ]+:(invoke|ok|fail|info)[\t ]+(:?[^\s:]\S*)(?:[\t ]+(\S.*))?[\t ]*$/s;

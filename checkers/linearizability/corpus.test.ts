@@ -70,7 +70,7 @@ describe.skipIf(families.length === 0)('the corpus (skipped when absent)', () =>
     expect(tried).toBeGreaterThan(0);
   });
 
-  it('is in formats that dtest recognises', () => {
+  it('is in formats that dtest recognizes', () => {
     const wrong = entries().filter(({ file, format }) => {
       const text = readFileSync(join(corpus, file), 'utf8');
       const guess = guessFormat(file, text.slice(0, 4096));

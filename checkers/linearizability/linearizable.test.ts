@@ -235,14 +235,14 @@ describe('budgets', () => {
     expect(verdict.summary).toContain('the time limit of 50 ms ran out');
   });
 
-  it('stops if it is cancelled', async () => {
+  it('stops if it is canceled', async () => {
     const controller = new AbortController();
     const checking = check(endless, manyOrders, {
       signal: controller.signal,
       maxSteps: Infinity,
     });
     controller.abort();
-    expect((await checking).verdict.summary).toContain('cancelled');
+    expect((await checking).verdict.summary).toContain('canceled');
   });
 
   it('gives a hard partition the steps that the easy ones did not use', async () => {

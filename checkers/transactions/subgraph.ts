@@ -47,7 +47,7 @@ export function extractSubgraph(
  * Builds the graph of the walks that never take two rw edges in a row. Node `v` becomes `2v` (the
  * last edge was not rw) and `2v + 1` (it was), and an rw edge only leads from the first to the
  * second. Snapshot isolation forbids exactly the closed walks of this graph (Cerone & Gotsman,
- * "Analysing Snapshot Isolation", 2018).
+ * "Analyzing Snapshot Isolation", 2018).
  */
 export function withoutAdjacentRw(graph: DependencyGraph): DependencyGraph {
   const edges = newEdges();

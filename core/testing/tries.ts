@@ -1,5 +1,5 @@
 /** Whether to run all random cases and the slowest tests, as `npm run test:all` and a full CI run do. */
-export const isThorough = process.env.DTEST_TRIES === 'all';
+export const isThorough = process.env.DTEST_CASES === 'all';
 
 const share = isThorough ? 1 : 0.1;
 

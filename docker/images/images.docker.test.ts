@@ -141,7 +141,7 @@ describe('a build', () => {
     await expect(building).rejects.toThrow('through http://127.0.0.1:9');
   });
 
-  it('is cancelled by the abort signal of its client', async () => {
+  it('is canceled by the abort signal of its client', async () => {
     const { helper } = await ensureImages(docker, { kind: 'host' }, () => undefined);
     const isBuilding = async () =>
       (await docker.listContainers()).some(({ Command }) => Command.includes('sleep 4321'));

@@ -73,7 +73,7 @@ export const correctnessConditions: readonly CorrectnessCondition[] = [
   { id: 'operations-succeeded-again', check: ({ execution }) => execution.recovery ?? null },
 ];
 
-/** Saved campaigns and the catalogue of planted bugs name the anomaly that followed an exception. */
+/** Saved campaigns and the catalog of planted bugs name the anomaly that followed an exception. */
 function countsExceptionsAsCrashes({ world, systemFile, revision = 1 }: Plan): boolean {
   return world === 'sim' && systemFile !== undefined && revision >= 3;
 }

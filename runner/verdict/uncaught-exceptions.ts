@@ -36,20 +36,20 @@ export function findUncaughtExceptions(log: string): UncaughtException[] {
   return found;
 }
 
-const colourCode = /\u001b\[[\d;]*m/g;
+const colorCode = /\u001b\[[\d;]*m/g;
 /** Process managers label each line: `app_1  | ` (foreman, pm2), `[0] ` (concurrently). */
 const processLabel = /^(?:\w[\w .:|-]{0,38} \|(?: |$)|\[[\w.:-]{1,30}\](?: |$))/;
 
-/** Splits a log into lines without colours and without the labels of process managers. */
+/** Splits a log into lines without colors and without the labels of process managers. */
 export function splitLog(log: string): string[] {
   return log.split('\n').map(normalizeLine);
 }
 
-/** Truncates a log line and strips its colour codes, process label and trailing space. */
+/** Truncates a log line and strips its color codes, process label and trailing space. */
 export function normalizeLine(line: string): string {
   // Half of a secret could not be masked later.
   const start = line.length > maxLineLength ? maskSecrets(line).slice(0, maxLineLength) : line;
-  return start.replace(colourCode, '').replace(processLabel, '').trimEnd();
+  return start.replace(colorCode, '').replace(processLabel, '').trimEnd();
 }
 
 const nodeVersion = /^Node\.js v\d+\.\d+\.\d+\S*$/;

@@ -17,7 +17,7 @@ export interface BugSearch {
   /** The planted bug, or null for a control run on the correct system. */
   readonly bug: string | null;
   readonly words: readonly string[];
-  /** Disables internal invariants, so that only externally visible behaviour is checked. */
+  /** Disables internal invariants, so that only externally visible behavior is checked. */
   readonly isBlind?: boolean;
 }
 

@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync
 import { dirname, join, relative } from 'node:path';
 import { build } from 'rolldown';
 import typescript from 'typescript';
-import { licencesOf, listPackages } from './licences.js';
+import { licensesOf, listPackages } from './licenses.js';
 
 /**
  * Optional imports of bundled packages: native code with a JavaScript fallback, and the compiler
@@ -154,7 +154,7 @@ async function bundle(name, { specifiers, from, to, installed }) {
   ]);
   describe(name, { from, to, type: 'module', exports: Object.fromEntries(exports) });
   const inlined = output.flatMap(({ moduleIds = [] }) => moduleIds);
-  writeFileSync(join(to, name, 'LICENSE'), licencesOf(inlined));
+  writeFileSync(join(to, name, 'LICENSE'), licensesOf(inlined));
   return inlined;
 }
 
@@ -180,7 +180,7 @@ function copyChartJs(from, to) {
   const exports = { '.': `./${file}`, './auto': `./${file}` };
   describe(name, { from, to, type: 'commonjs', exports });
   const inlined = [name, inlines].map((each) => join(from, each, 'package.json'));
-  writeFileSync(join(to, name, 'LICENSE'), licencesOf(inlined));
+  writeFileSync(join(to, name, 'LICENSE'), licensesOf(inlined));
   return inlined;
 }
 

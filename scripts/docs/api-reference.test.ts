@@ -16,7 +16,7 @@ it('docs/reference/api.md matches the exports of index.ts (npm run docs rewrites
   const path = join(root, 'docs/reference/api.md');
   const options = { ...(await resolveConfig(path)), filepath: path };
   const page = await format(formatApiReference(items), options);
-  if (process.env.ACCEPT_PAGES === undefined) expect(readFileSync(path, 'utf8')).toBe(page);
+  if (process.env.DTEST_UPDATE === undefined) expect(readFileSync(path, 'utf8')).toBe(page);
   else writeFileSync(path, page);
 });
 

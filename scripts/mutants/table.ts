@@ -12,10 +12,10 @@ export interface TestedMutant {
   readonly label: Label | undefined;
 }
 
-const columns = ['invalid', 'crashed', 'hung', ...labelNames, 'unlabelled'] as const;
+const columns = ['invalid', 'crashed', 'hung', ...labelNames, 'unlabeled'] as const;
 
 function classify({ result: { outcome }, label }: TestedMutant): (typeof columns)[number] {
-  return outcome === 'survived' ? (label ?? 'unlabelled') : outcome;
+  return outcome === 'survived' ? (label ?? 'unlabeled') : outcome;
 }
 
 /**
@@ -29,7 +29,7 @@ export function renderMutationTable(tested: readonly TestedMutant[]): string {
     const kinds = own.map(classify);
     const counts = columns.map((column) => kinds.filter((kind) => kind === column).length);
     const detected = own.filter(({ result }) => result.outcome !== 'survived').length;
-    const missed = kinds.filter((kind) => kind === 'missed' || kind === 'unlabelled').length;
+    const missed = kinds.filter((kind) => kind === 'missed' || kind === 'unlabeled').length;
     return [name, own.length, ...counts, `${detected} of ${detected + missed}`];
   });
   return [heading, heading.map(() => '---'), ...rows]

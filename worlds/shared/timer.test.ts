@@ -15,7 +15,7 @@ it.each([-1, 0, 5, 24 * dayMs, 25 * dayMs, 100 * dayMs])('waits at least %d ms',
   expect(act).toHaveBeenCalledTimes(1);
 });
 
-it.each([1, 30])('can be cancelled after %d days', (days) => {
+it.each([1, 30])('can be canceled after %d days', (days) => {
   const act = vi.fn();
   const cancel = startTimer(100 * dayMs, act);
   vi.advanceTimersByTime(days * dayMs);

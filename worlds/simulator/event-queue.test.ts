@@ -11,7 +11,7 @@ const steps = fc.array(
 );
 
 describe('the event queue', () => {
-  it('agrees with a stably sorted array, also if a timer is cancelled late or twice', () => {
+  it('agrees with a stably sorted array, also if a timer is canceled late or twice', () => {
     fc.assert(
       fc.property(steps, (all) => {
         const queue = createEventQueue();

@@ -2,9 +2,9 @@
 export interface EventQueue {
   size(): number;
   add(timeNs: number, act: () => void, isQuiet: boolean): void;
-  /** Adds an event that may be cancelled. */
+  /** Adds an event that may be canceled. */
   addTimer(timeNs: number, act: () => void, isQuiet: boolean): QueuedEvent;
-  /** Removes a timer. It has no effect if the timer was already taken or cancelled. */
+  /** Removes a timer. It has no effect if the timer was already taken or canceled. */
   cancel(timer: QueuedEvent): void;
   /** Removes and returns the next event, or undefined if there is none. */
   take(): QueuedEvent | undefined;

@@ -69,7 +69,7 @@ describe('virtual time', () => {
     });
   });
 
-  it('skips cancelled events, and runs soon() actions before advancing', async () => {
+  it('skips canceled events, and runs soon() actions before advancing', async () => {
     const time = createSimulation();
     const seen: string[] = [];
     await time.run(async () => {

@@ -1,11 +1,11 @@
 // A key-value service for tests of verdicts. Only n1 serves clients, so its histories are correct.
-// BEHAVIOUR selects what the nodes do besides; `Behaviour` lists the choices.
+// BEHAVIOR selects what the nodes do besides; `Behavior` lists the choices.
 
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, get } from 'node:http';
 import { join } from 'node:path';
 
-export type Behaviour =
+export type Behavior =
   /** The nodes never talk to each other. */
   | 'silent'
   /** As `silent`, and nothing is written to the data directory. */
@@ -28,7 +28,7 @@ export type Behaviour =
   | 'takes-over';
 
 const { ID: id = '', DATA_DIR: dataDir = '', MARKS_DIR: marksDir = '', PEERS = '' } = process.env;
-const behaviour = process.env.BEHAVIOUR as Behaviour;
+const behavior = process.env.BEHAVIOR as Behavior;
 const peers = PEERS.split(',').filter((url) => url !== '');
 const dataFile = join(dataDir, 'values.jsonl');
 /** The baseline writes this value and greater ones. */
@@ -62,31 +62,31 @@ async function joinPrimary(): Promise<void> {
 }
 
 function misbehave(): void {
-  if (behaviour === 'logs-errors') {
+  if (behavior === 'logs-errors') {
     const { stack = '' } = new TypeError('not the primary');
     process.stderr.write(`Uncaught exception in a handler: ${stack}\n`);
-  } else if (behaviour === 'throws' && isFirstTime()) {
+  } else if (behavior === 'throws' && isFirstTime()) {
     throw new RangeError('slot 12 is before the snapshot');
-  } else if (behaviour === 'exits' && isFirstTime()) {
+  } else if (behavior === 'exits' && isFirstTime()) {
     process.stdout.write('lease lost, shutting down\n');
     process.exit(7);
-  } else if (behaviour === 'kills-itself' && isFirstTime()) {
+  } else if (behavior === 'kills-itself' && isFirstTime()) {
     process.kill(process.pid, 'SIGKILL');
   }
 }
 
 function write(key: string, value: number): void {
-  if (behaviour === 'cannot-write') throw new Error('no log file');
-  if (behaviour !== 'in-memory') appendFileSync(dataFile, `${JSON.stringify([key, value])}\n`);
+  if (behavior === 'cannot-write') throw new Error('no log file');
+  if (behavior !== 'in-memory') appendFileSync(dataFile, `${JSON.stringify([key, value])}\n`);
   values.set(key, value);
-  if (behaviour === 'copies-writes') for (const peer of peers) void ping(peer);
+  if (behavior === 'copies-writes') for (const peer of peers) void ping(peer);
 }
 
-if (behaviour === 'fails-to-restart' && id === 'n2' && !isFirstTime()) {
+if (behavior === 'fails-to-restart' && id === 'n2' && !isFirstTime()) {
   throw new Error('the lock file exists');
 }
-if (behaviour === 'joins-once' && id !== 'n1') void joinPrimary();
-if (behaviour === 'takes-over' && id === 'n2') {
+if (behavior === 'joins-once' && id !== 'n1') void joinPrimary();
+if (behavior === 'takes-over' && id === 'n2') {
   let hasSeenPrimary = false;
   setInterval(() => {
     void ping(peers[0], 10_000).then((isUp) => {

@@ -13,8 +13,8 @@ it('a metronome fires once, at the last time set, and never early', async () => 
     tell();
   });
   const next = (): Promise<void> => new Promise((resolve) => (tell = resolve));
-  const cancelledNs = nowNs() + 1e6;
-  wake.at(cancelledNs);
+  const canceledNs = nowNs() + 1e6;
+  wake.at(canceledNs);
   wake.cancel();
   wake.at(nowNs() + 60e9);
   const wantedNs = nowNs() + 5.3e6;

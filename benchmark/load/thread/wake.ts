@@ -49,7 +49,7 @@ export async function startMetronome(epochNs: bigint, nowNs: () => number): Prom
   let act = (): void => undefined;
   let lastNs = -Infinity;
   worker.on('message', (firedSetting: number) => {
-    // Ignore a message for a time that has since been cancelled or replaced.
+    // Ignore a message for a time that has since been canceled or replaced.
     if (firedSetting !== Atomics.load(setting, settingIndex)) return;
     lastNs = nowNs();
     act();

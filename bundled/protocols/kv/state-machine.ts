@@ -2,7 +2,7 @@ import type { Reply } from '../../../core/protocol.ts';
 import { type KvCommand, type KvMachine, applyCommand, emptyMachine, readKey } from './machine.ts';
 import { restoreSnapshot, takeSnapshot } from './snapshot.ts';
 
-/** A replicated state machine. Its behaviour must depend only on the log. */
+/** A replicated state machine. Its behavior must depend only on the log. */
 export interface StateMachine<State extends KvMachine = KvMachine> {
   empty(): State;
   /** Applies the command at log index `index`. */

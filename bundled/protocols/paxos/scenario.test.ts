@@ -10,11 +10,11 @@ import { withSafetyOracle } from './safety-oracle.ts';
 const directory = join(import.meta.dirname, 'scenarios');
 const read = (name: string): string => readFileSync(join(directory, name), 'utf8');
 
-describe('scenarios (UPDATE_SCENARIOS=1 rewrites them)', () => {
+describe('scenarios (DTEST_UPDATE=1 rewrites them)', () => {
   it.each(readdirSync(directory))('%s matches its transcript', (name) => {
     const written = read(name);
     const played = playScenario(written, createPaxosText(withSafetyOracle(paxos)));
-    if (process.env.UPDATE_SCENARIOS === '1') writeFileSync(join(directory, name), played);
+    if (process.env.DTEST_UPDATE === '1') writeFileSync(join(directory, name), played);
     else expect(played).toBe(written);
   });
 });

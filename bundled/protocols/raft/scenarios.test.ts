@@ -6,12 +6,12 @@ import { raftText } from './transcript-text.ts';
 
 const directory = join(import.meta.dirname, 'scenarios');
 
-describe('a scenario matches its transcript (UPDATE_SCENARIOS=1 rewrites it)', () => {
+describe('a scenario matches its transcript (DTEST_UPDATE=1 rewrites it)', () => {
   it.each(readdirSync(directory))('%s', (name) => {
     const path = join(directory, name);
     const written = readFileSync(path, 'utf8');
     const played = playScenario(written, raftText);
-    if (process.env.UPDATE_SCENARIOS === '1') writeFileSync(path, played);
+    if (process.env.DTEST_UPDATE === '1') writeFileSync(path, played);
     else expect(played).toBe(written);
   });
 });

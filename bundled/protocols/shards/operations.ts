@@ -34,7 +34,7 @@ export function startOperation(context: StepContext, id: number, request: Reques
     look: null,
     attempt: null,
     retryAtMs: Infinity,
-    isCancelled: false,
+    isCanceled: false,
   };
   state.operations.set(id, operation);
   scheduleTickBy(context, deadlineMs);
@@ -47,7 +47,7 @@ export function startOperation(context: StepContext, id: number, request: Reques
  */
 export function cancelOperation({ state }: StepContext, id: number): void {
   const operation = state.operations.get(id);
-  if (operation !== undefined) operation.isCancelled = true;
+  if (operation !== undefined) operation.isCanceled = true;
 }
 
 function requestSteps(request: Request): readonly Step[] | null {

@@ -53,7 +53,7 @@ export interface Operation {
   /** When to retry after a conflict. Infinity while an attempt is in flight. */
   retryAtMs: number;
   /** Whether the client has stopped waiting. */
-  isCancelled: boolean;
+  isCanceled: boolean;
 }
 
 export type RetryReason = 'locked' | 'not-leader' | 'no-quorum';

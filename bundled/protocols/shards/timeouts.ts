@@ -17,7 +17,7 @@ export function handleTimeouts(context: StepContext): void {
   state.timeoutScanAtMs = Infinity;
   for (const operation of [...state.operations.values()]) {
     const isDue = operation.retryAtMs <= nowMs;
-    if (operation.deadlineMs <= nowMs || (isDue && operation.isCancelled)) {
+    if (operation.deadlineMs <= nowMs || (isDue && operation.isCanceled)) {
       reply(context, operation.id, timeoutReply(operation));
       abandonAttempt(context, operation);
       continue;

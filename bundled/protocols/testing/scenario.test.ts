@@ -14,11 +14,11 @@ const text: TranscriptText<SequencerState, SequencerMessage> = {
   state: ({ log }) => [`holds ${log.join(' ')}`],
 };
 
-it("the sequencer's scenario matches its transcript (UPDATE_SCENARIOS=1 rewrites it)", () => {
+it("the sequencer's scenario matches its transcript (DTEST_UPDATE=1 rewrites it)", () => {
   const path = join(import.meta.dirname, 'scenarios', 'sequencer.txt');
   const written = readFileSync(path, 'utf8');
   const played = playScenario(written, text);
-  if (process.env.UPDATE_SCENARIOS === '1') writeFileSync(path, played);
+  if (process.env.DTEST_UPDATE === '1') writeFileSync(path, played);
   else expect(played).toBe(written);
 });
 

@@ -23,7 +23,7 @@ export interface ConnectionLimits extends RequestLimits {
   readonly stallTimeoutMs: number;
   /**
    * A half-closed client may be gone or still reading, which cannot be distinguished. It receives
-   * replies for this long, then its requests are cancelled.
+   * replies for this long, then its requests are canceled.
    */
   readonly lingerMs: number;
 }

@@ -14,17 +14,17 @@ afterEach(async () => {
 /** A service that replies on demand. */
 interface Desk extends Service {
   readonly asked: { readonly request: Request; readonly id: number }[];
-  readonly cancelled: number[];
+  readonly canceled: number[];
   answer(id: number, reply: Reply): void;
 }
 
 function desk(): Desk {
   const waiting = new Map<number, (reply: Reply) => void>();
   const asked: { readonly request: Request; readonly id: number }[] = [];
-  const cancelled: number[] = [];
+  const canceled: number[] = [];
   return {
     asked,
-    cancelled,
+    canceled,
     info: () => '',
     members: () => ['n1'],
     notReady: () => null,
@@ -34,7 +34,7 @@ function desk(): Desk {
       waiting.set(id, onReply);
       return id;
     },
-    cancel: (id) => void cancelled.push(id),
+    cancel: (id) => void canceled.push(id),
     answer: (id, reply) => waiting.get(id)?.(reply),
   };
 }
@@ -156,8 +156,8 @@ describe('the RESP server', () => {
     service.answer(0, { kind: 'ok', value: 1 });
     await client.receive(4);
     client.socket.resetAndDestroy();
-    await eventually('the cancel', () => service.cancelled.length > 0);
-    expect(service.cancelled).toEqual([1]);
+    await eventually('the cancel', () => service.canceled.length > 0);
+    expect(service.canceled).toEqual([1]);
   });
 
   it('cancels the requests of a half-closed client after a delay', async () => {
@@ -165,7 +165,7 @@ describe('the RESP server', () => {
     const client = await connect();
     client.send('INCR a\r\n');
     client.socket.end();
-    await eventually('the cancel', () => service.cancelled.length > 0);
+    await eventually('the cancel', () => service.canceled.length > 0);
     expect(client.received()).toBe('');
   });
 

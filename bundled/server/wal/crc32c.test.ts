@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { crc32c } from './crc32c.ts';
 
 describe('crc32c', () => {
-  // RFC 3720, appendix B.4, and the check value of the CRC catalogue.
+  // RFC 3720, appendix B.4, and the check value of the CRC catalog.
   it.each([
     ['the digits 1 to 9', Buffer.from('123456789'), 0xe3069283],
     ['32 zeros', Buffer.alloc(32, 0), 0x8a9136aa],

@@ -45,7 +45,7 @@ function indexPieces(views: readonly AppendableView[]): Pieces | null {
  * Infers the order of appends from the values that reads returned; returns `ambiguous` if an
  * appended piece may come from several operations, and `contradictory` if a read is definitely
  * wrong. Reads that begin with the same unique piece observe one growing value and must be prefixes
- * of the longest, so only the longest is analysed.
+ * of the longest, so only the longest is analyzed.
  */
 export function inferAppendOrder(
   views: readonly AppendableView[],

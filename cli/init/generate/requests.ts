@@ -124,10 +124,10 @@ function findTemplates(write: string, read: string): { write: string; read: stri
   const paired = insertPlaceholders(write, read);
   const alone = insertWritePlaceholders(write);
   // In `POST /kv {"key": …}` and `GET /kv`, the word that both have is not the key.
-  const isLabelled =
+  const isLabeled =
     /"key"\s*:\s*"?\{key\}/i.test(alone ?? '') &&
     !/"key"\s*:\s*"?\{key\}/i.test(paired?.write ?? '');
-  if (paired?.isSameKey === true && !isLabelled) return paired;
+  if (paired?.isSameKey === true && !isLabeled) return paired;
   return alone === null ? null : { write: alone, read };
 }
 

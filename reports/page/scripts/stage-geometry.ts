@@ -17,7 +17,7 @@ export function xAt(timeS: number, { fromS, toS, left, right }: View): number {
   return left + ((timeS - fromS) / (toS - fromS)) * (right - left);
 }
 
-/** Returns the y coordinate of a lane's centre. */
+/** Returns the y coordinate of a lane's center. */
 export function getLaneCenterY(lane: number, { top, laneHeight }: View): number {
   return top + (lane + 0.5) * laneHeight;
 }

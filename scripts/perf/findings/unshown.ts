@@ -58,7 +58,7 @@ export const unshownFindings: readonly UnshownFinding[] = [
     name: 'postgresql-others',
     product: 'PostgreSQL 15',
     summary:
-      'A cancelled wait for the standby leaves the commit visible; prepared transactions keep their locks.',
+      'A canceled wait for the standby leaves the commit visible; prepared transactions keep their locks.',
     why: 'The client neither cancels nor prepares.',
   },
   {

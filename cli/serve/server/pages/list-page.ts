@@ -48,7 +48,7 @@ ${more}
 </form>`;
 }
 
-/** Renders a labelled `<select>` element. */
+/** Renders a labeled `<select>` element. */
 export function renderSelect(
   { name, label = name }: { readonly name: string; readonly label?: string },
   values: readonly string[],

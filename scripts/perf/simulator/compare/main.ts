@@ -44,10 +44,10 @@ const referenceRun: BugSearch = {
 /** Without a swarm, whose draws differ between versions, both checkouts simulate the same main phase. */
 const mixedFlags = '--rate 100 --time 10s --nemesis partition,kill,pause --nemesis-interval 2s';
 
-const catalogue = listSearches(/(?:)/u);
+const catalog = listSearches(/(?:)/u);
 
 /** Each system with the workload of its first bug. */
-const mixedRuns = [...Map.groupBy(catalogue, ({ system }) => system)].map(
+const mixedRuns = [...Map.groupBy(catalog, ({ system }) => system)].map(
   ([system, [first]]): BugSearch => ({
     system,
     bug: null,
@@ -78,7 +78,7 @@ async function compareEventRates(title: string, searches: readonly BugSearch[]):
 
 async function compareDetectionTimes(): Promise<void> {
   const rng = rngOf(flags.seed, 'bugs');
-  const sample = rng.shuffle(catalogue).slice(0, flags.bugs).map(withDefaultArguments);
+  const sample = rng.shuffle(catalog).slice(0, flags.bugs).map(withDefaultArguments);
   const rows: (readonly number[])[] = [];
   print('\nCPU milliseconds to detection, baseline and current');
   for (const search of sample) {

@@ -1,14 +1,14 @@
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** Returns the licences of all packages that contain these files. Redistribution requires them. */
-export function licencesOf(files) {
+/** Returns the licenses of all packages that contain these files. Redistribution requires them. */
+export function licensesOf(files) {
   return findPackageDirectories(files)
-    .map(licenceOf)
+    .map(licenseOf)
     .join(`\n${'-'.repeat(80)}\n\n`);
 }
 
-/** Lists the name, version and licence of each package that contains one of these files. */
+/** Lists the name, version and license of each package that contains one of these files. */
 export function listPackages(files) {
   const packages = findPackageDirectories(files).map(describePackage);
   // npm may install the same version in several directories.
@@ -46,7 +46,7 @@ function describePackage(directory) {
   return { name, version, license: license ?? licenses[0].type };
 }
 
-function licenceOf(directory) {
+function licenseOf(directory) {
   const { name, version, license } = describePackage(directory);
   const title = `${name} ${version}: ${license}\n`;
   const file = readdirSync(directory).find((each) => /^(licence|license|copying)/i.test(each));
