@@ -4,7 +4,7 @@ import type { OpEvent } from '../core/event.ts';
 import { historyOf, operationsOf } from '../core/history.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { counterBounds } from './counter-bounds.ts';
-import { isLinearizable } from './linearizability/brute-force.ts';
+import { isLinearizable } from './testing/brute-force.ts';
 import { createBundledModel } from './models/index.ts';
 import { anyHistory } from './testing/any-history.ts';
 import { brief, markFinalReads } from './testing/brief.ts';

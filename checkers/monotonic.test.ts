@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { OpEvent } from '../core/event.ts';
 import { historyOf, operationsOf } from '../core/history.ts';
 import type { Verdict } from '../core/verdict.ts';
-import { isLinearizable } from './linearizability/brute-force.ts';
+import { isLinearizable } from './testing/brute-force.ts';
 import { createBundledModel } from './models/index.ts';
 import { type MonotonicOptions, monotonic } from './monotonic.ts';
 import { anyHistory } from './testing/any-history.ts';

@@ -6,7 +6,7 @@ import type { OpEvent } from '../core/event.ts';
 import { historyOf, operationsOf } from '../core/history.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { getFormat } from './formats/index.ts';
-import { isLinearizable } from './linearizability/brute-force.ts';
+import { isLinearizable } from './testing/brute-force.ts';
 import { createBundledModel } from './models/index.ts';
 import { anyHistory } from './testing/any-history.ts';
 import { brief } from './testing/brief.ts';

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { OpEvent } from '../core/event.ts';
 import { historyOf, operationsOf } from '../core/history.ts';
 import type { Validity, Verdict } from '../core/verdict.ts';
-import { isLinearizable } from './linearizability/brute-force.ts';
+import { isLinearizable } from './testing/brute-force.ts';
 import { createBundledModel } from './models/index.ts';
 import { type Guarantee, guarantees } from './sessions/guarantees.ts';
 import { sessions } from './sessions.ts';

@@ -96,7 +96,7 @@ function summarize(
   return `no order of all operations keeps the order of every process: after ${length} of ${program.operations.length} operations, ${named.join('; ')}${more}`;
 }
 
-/** Selects all operations if they are few, or else the blocked ones and their neighbours. */
+/** Selects all operations if they are few, or else the blocked ones and their neighbors. */
 function selectShown(program: Program, stuck: readonly number[]): number[] {
   const all = [...program.operations.keys()];
   const last = Math.max(0, findMax(stuck));

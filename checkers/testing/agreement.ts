@@ -3,7 +3,7 @@ import { type History, historyOf } from '../../core/history.ts';
 import { rngOf } from '../../core/rng.ts';
 import type { Validity } from '../../core/verdict.ts';
 import { type Algorithm, createDecider } from '../linearizability/algorithm.ts';
-import { isLinearizable } from '../linearizability/brute-force.ts';
+import { isLinearizable } from './brute-force.ts';
 import { type FailedCas, partitionHistory } from '../linearizability/partition.ts';
 import { createBundledModel } from '../models/index.ts';
 import type { Model } from '../models/model.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { historyOf } from '../../core/history.ts';
-import { isLinearizable } from '../linearizability/brute-force.ts';
+import { isLinearizable } from './brute-force.ts';
 import { defineModel } from '../models/define-model.ts';
 import { createBundledModel } from '../models/index.ts';
 import { createGenericGenerator } from './any-operations.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import { historyOf } from '../../core/history.ts';
-import { isLinearizable } from '../linearizability/brute-force.ts';
+import { isLinearizable } from './brute-force.ts';
 import type { Monitor } from '../linearizability/monitors/index.ts';
 import {
   type Operations,

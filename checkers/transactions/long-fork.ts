@@ -160,7 +160,7 @@ function buildVerdict(groupReads: readonly GroupRead[], at: (event: OpEvent) => 
 
 /**
  * Without a fork, the reads can be sorted so that each one saw all writes that the one before it
- * saw. So it is enough to compare neighbours in the order of the number of writes that they saw.
+ * saw. So it is enough to compare neighbors in the order of the number of writes that they saw.
  */
 function* findForks(groupReads: readonly GroupRead[]): Generator<readonly [GroupRead, GroupRead]> {
   const sorted = groupReads.toSorted((one, other) => one.count - other.count);

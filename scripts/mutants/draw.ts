@@ -35,7 +35,7 @@ const groups: readonly { directories: readonly string[]; systems: readonly strin
 
 /** Files that test, describe, configure or observe a protocol, or that reject malformed messages. */
 const notProtocolCode =
-  /\.(?:test|bench)\.ts$|(?:^|-)(?:bugs|invariants|coverage-points|counters|settings|store|is-message|safety-oracle|transcript-text)\.ts$/u;
+  /\.(?:test|bench)\.ts$|(?:^|-)(?:bugs|invariants|coverage-points|counters|settings|store|is-message)\.ts$/u;
 
 /**
  * Draws `count` mutants of one half, equally many from each group of protocols. The half and rank of
@@ -68,9 +68,19 @@ function listProtocolFiles(directory: string): string[] {
 function listMutants(file: string, systems: readonly string[]): Mutant[] {
   const occurrences = new Map<string, number>();
   return listMutations(readFileSync(join(root, file), 'utf8')).map((mutation) => {
-    const change = `${file}: ${mutation.original} → ${mutation.replacement}`.replace(/\s+/gu, ' ');
+    const change = withOriginalNames(
+      `${file}: ${mutation.original} → ${mutation.replacement}`.replace(/\s+/gu, ' '),
+    );
     const occurrence = (occurrences.get(change) ?? 0) + 1;
     occurrences.set(change, occurrence);
     return { ...mutation, id: `${change} (${occurrence})`, file, systems };
   });
+}
+
+/** Ids determine the draw and identify the labels, so they do not follow renames in the code. */
+function withOriginalNames(change: string): string {
+  if (!/^bundled\/protocols\/(?:raft|paxos|replica)\//u.test(change)) {
+    return change.replaceAll(/(?<=neighb)or/giu, 'our');
+  }
+  return change.replace('step-context.ts', 'turn.ts').replaceAll(/\bcontext\b/gu, 'turn');
 }

@@ -3,7 +3,7 @@ import { rngOf } from '../../../core/rng.ts';
 import { readSettings } from '../../../core/settings.ts';
 import type { Overlay, OverlayInput, OverlayOptions } from '../dht/overlay.ts';
 import { type ChordMessage, isChordMessage } from './messages.ts';
-import { recordChange, recordPredecessorQuery, settle, settlesAtMs } from './neighbours.ts';
+import { recordChange, recordPredecessorQuery, settle, settlesAtMs } from './neighbors.ts';
 import {
   createRing,
   fixFinger,
@@ -21,7 +21,7 @@ import {
   handleFind,
 } from './lookup.ts';
 import { chordSettings, successorListLength } from './settings.ts';
-import { handleNeighbours, retryProbes, rectify, stabilize, sendNeighbours } from './stabilize.ts';
+import { handleNeighbors, retryProbes, rectify, stabilize, sendNeighbors } from './stabilize.ts';
 import type { ChordState, StepContext } from './state.ts';
 
 export type Chord = Overlay<ChordState, ChordMessage>;
@@ -144,10 +144,10 @@ function handleMessage(context: StepContext, from: NodeId, message: ChordMessage
       return;
     case 'look':
       recordPredecessorQuery(context, from, message.id);
-      sendNeighbours(context, from, message.id);
+      sendNeighbors(context, from, message.id);
       return;
     case 'view':
-      handleNeighbours(context, from, message);
+      handleNeighbors(context, from, message);
       return;
     case 'notify':
       rectify(context, from);
@@ -164,7 +164,7 @@ function completeLookup(context: StepContext, found: LookupResult | null): void 
 }
 
 /**
- * Joins or leaves the ring. Neighbours skip a departed node as soon as they query it, and its keys
+ * Joins or leaves the ring. Neighbors skip a departed node as soon as they query it, and its keys
  * move to their new owners.
  */
 function setMembership(context: StepContext, isWanted: boolean): void {

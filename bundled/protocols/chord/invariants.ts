@@ -59,7 +59,7 @@ const askedBefore: ChordInvariant = {
 const oneRing: ChordInvariant = {
   name: 'one ring',
   summary:
-    'At quiescence, the successor and predecessor of every member are its neighbours on the ring (Zave 2015).',
+    'At quiescence, the successor and predecessor of every member are its neighbors on the ring (Zave 2015).',
   watch: () => ({
     check: () => null,
     atRest(states) {

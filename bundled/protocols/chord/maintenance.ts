@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../core/node-id.ts';
 import { pickRandomPeer } from '../dht/random-peer.ts';
-import { setPredecessor, setSuccessors } from './neighbours.ts';
+import { setPredecessor, setSuccessors } from './neighbors.ts';
 import { sortByRingOrder, clockwise, isBetween, pointAfter, pointOf } from './ring.ts';
 import { type LookupResult, startLookup } from './lookup.ts';
 import { sendProbe } from './stabilize.ts';

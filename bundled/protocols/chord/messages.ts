@@ -27,12 +27,12 @@ export interface FindResponse {
 }
 
 /** Asks for a node's predecessor and successors. Also serves as a liveness probe. */
-export interface NeighboursRequest {
+export interface NeighborsRequest {
   readonly kind: 'look';
   readonly id: number;
 }
 
-export interface NeighboursResponse {
+export interface NeighborsResponse {
   readonly kind: 'view';
   readonly id: number;
   readonly isIn: boolean;
@@ -46,7 +46,7 @@ export interface Notify {
 }
 
 export type ChordMessage =
-  FindRequest | FindResponse | NeighboursRequest | NeighboursResponse | Notify;
+  FindRequest | FindResponse | NeighborsRequest | NeighborsResponse | Notify;
 
 const fields: Fields<ChordMessage['kind']> = {
   find: { id: isNatural, point: isNatural },

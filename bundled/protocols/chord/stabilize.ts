@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../core/node-id.ts';
-import type { NeighboursResponse } from './messages.ts';
-import { recordChange, setPredecessor, setSuccessors } from './neighbours.ts';
+import type { NeighborsResponse } from './messages.ts';
+import { recordChange, setPredecessor, setSuccessors } from './neighbors.ts';
 import { isBetween } from './ring.ts';
 import { forgetFinger } from './route.ts';
 import type { PredecessorProbe, Probe, Round, StepContext } from './state.ts';
@@ -26,7 +26,7 @@ export function stabilize(context: StepContext): void {
   else state.round = { ...sendProbe(context, next), of: 'successor' };
 }
 
-/** Asks a node for its neighbours, and returns the pending request with its deadlines. */
+/** Asks a node for its neighbors, and returns the pending request with its deadlines. */
 export function sendProbe({ state, nowMs, effects }: StepContext, node: NodeId): Probe {
   const { resendMs } = state.settings;
   const id = ++state.numbers;
@@ -35,18 +35,14 @@ export function sendProbe({ state, nowMs, effects }: StepContext, node: NodeId):
 }
 
 /** Answers a probe with this node's predecessor and successors. */
-export function sendNeighbours({ state, effects }: StepContext, to: NodeId, id: number): void {
+export function sendNeighbors({ state, effects }: StepContext, to: NodeId, id: number): void {
   const { place, predecessor, successors } = state;
   const message = { kind: 'view', id, isIn: place === 'in', predecessor, successors } as const;
   effects.push({ kind: 'send', to, message });
 }
 
 /** Handles a probe response, for a stabilization round or a check of the predecessor. */
-export function handleNeighbours(
-  context: StepContext,
-  from: NodeId,
-  view: NeighboursResponse,
-): void {
+export function handleNeighbors(context: StepContext, from: NodeId, view: NeighborsResponse): void {
   const { state } = context;
   const { round, doubt } = state;
   if (round?.id === view.id) continueRound(context, round, view);
@@ -56,7 +52,7 @@ export function handleNeighbours(
   }
 }
 
-function continueRound(context: StepContext, { node, of }: Round, view: NeighboursResponse): void {
+function continueRound(context: StepContext, { node, of }: Round, view: NeighborsResponse): void {
   const { state } = context;
   const { isIn, predecessor, successors } = view;
   if (of === 'between') {

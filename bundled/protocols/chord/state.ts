@@ -38,7 +38,7 @@ export interface ChordState {
   finger: number;
   /** Nodes that stopped responding. They may have formed a separate ring. */
   missing: readonly MissingNode[];
-  /** When the neighbours last changed. */
+  /** When the neighbors last changed. */
   changedAtMs: number;
   isSettled: boolean;
   /**

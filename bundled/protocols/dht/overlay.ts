@@ -34,8 +34,8 @@ export interface OverlayOptions {
 }
 
 /**
- * - `settled`: a member whose neighbours have been stable for a while.
- * - `moving`: joining, or its neighbours are changing.
+ * - `settled`: a member whose neighbors have been stable for a while.
+ * - `moving`: joining, or its neighbors are changing.
  * - `out`: told to leave.
  */
 export type OverlayStatus = 'settled' | 'moving' | 'out';

@@ -65,7 +65,7 @@ export function scheduleReplication(state: DhtState<unknown>, key: string, fromM
 }
 
 /**
- * A node that has left is still named as a replica until its neighbours notice. It cannot finish
+ * A node that has left is still named as a replica until its neighbors notice. It cannot finish
  * leaving while it stores the key, so it tries again after this long.
  */
 const handoverRetryMs = 5000;

@@ -32,7 +32,7 @@ export function initTable(state: KademliaState, nowMs: number): void {
 
 /**
  * Starts a refresh round: a lookup of this node's own id, then of a random id in each bucket beyond
- * its closest neighbour (§2.3). This fills the table and announces the node to others.
+ * its closest neighbor (§2.3). This fills the table and announces the node to others.
  */
 export function startRefresh(context: StepContext): LookupResult | null {
   const { state, nowMs } = context;

@@ -8,7 +8,7 @@ import { resetElectionTimer } from './election-timeout.ts';
 import { followLeader, updateHighestRound, stepDown } from './roles.ts';
 import { type SlotLog, entryAt, lastSlot } from './slot-log.ts';
 import type { PaxosState } from './state.ts';
-import { type Turn, persist, send, sendEarly } from './turn.ts';
+import { type StepContext, persist, send, sendEarly } from './step-context.ts';
 
 /** How far above its chosen prefix an acceptor accepts. This bounds the gaps that it must store. */
 const maxSlotsAhead = 262_144;
@@ -18,19 +18,19 @@ const maxSlotsAhead = 262_144;
  * declines while it has a leader, so that a node that rejoins after a partition does not depose one
  * (like Raft's PreVote, Ongaro's dissertation §9.6).
  */
-export function onProbe(turn: Turn, from: NodeId, message: MessageOf<'probe'>): void {
-  const { state, nowMs } = turn;
+export function onProbe(context: StepContext, from: NodeId, message: MessageOf<'probe'>): void {
+  const { state, nowMs } = context;
   const { ballot } = message;
   const lag = state.chosen - (message.from - 1);
   if (message.from <= state.log.base || lag > state.settings.window) {
-    sendEarly(turn, from, { kind: 'behind', ballot, chosen: state.chosen });
+    sendEarly(context, from, { kind: 'behind', ballot, chosen: state.chosen });
     return;
   }
   const granted =
     !hasCurrentLeader(state, nowMs) &&
     !isSendingPromise(state, nowMs) &&
     nowMs >= state.grantedUntilMs;
-  sendEarly(turn, from, { kind: 'probed', ballot, granted, promised: state.promised });
+  sendEarly(context, from, { kind: 'probed', ballot, granted, promised: state.promised });
 }
 
 function hasCurrentLeader({ role, leader, heardMs, settings }: PaxosState, nowMs: number): boolean {
@@ -50,24 +50,24 @@ function isSendingPromise({ told, settings }: PaxosState, nowMs: number): boolea
  * Phase 1b (Paxos Made Simple §2.2): promises to accept no lower ballot, and reports the accepted
  * values.
  */
-export function onPrepare(turn: Turn, from: NodeId, message: MessageOf<'prepare'>): void {
-  const { state, nowMs } = turn;
+export function onPrepare(context: StepContext, from: NodeId, message: MessageOf<'prepare'>): void {
+  const { state, nowMs } = context;
   const { ballot } = message;
   const order = compareBallots(ballot, state.promised);
   if (order < 0) {
-    reject(turn, from, ballot);
+    reject(context, from, ballot);
     return;
   }
   // Compacted slots are chosen. Reporting them as empty would let another value be chosen (Made
   // Moderately Complex §4, garbage collection), so the candidate must catch up first.
   if (message.from <= state.log.base) {
-    sendEarly(turn, from, { kind: 'behind', ballot, chosen: state.chosen });
+    sendEarly(context, from, { kind: 'behind', ballot, chosen: state.chosen });
     return;
   }
   if (order > 0) {
     if (nowMs < state.grantedUntilMs && !isReleased(state, message)) return;
-    promise(turn, ballot);
-    stepDown(turn);
+    promise(context, ballot);
+    stepDown(context);
   } else resetElectionTimer(state, nowMs);
   const { log, settings } = state;
   const pages = paginate({
@@ -82,45 +82,49 @@ export function onPrepare(turn: Turn, from: NodeId, message: MessageOf<'prepare'
   if (hasProgressed && pages.at(-1)?.next !== 0) state.told = { from: message.from, atMs: nowMs };
   for (const { through, ...page } of pages) {
     const reports = collectReports(log, page.from, through);
-    send(turn, from, { kind: 'promise', ballot, ...page, reports });
+    send(context, from, { kind: 'promise', ballot, ...page, reports });
   }
 }
 
 /** Phase 2b: accepts a batch. The response is sent once the batch is durable. */
-export function onAccept(turn: Turn, from: NodeId, message: MessageOf<'accept'>): void {
-  const { state } = turn;
+export function onAccept(context: StepContext, from: NodeId, message: MessageOf<'accept'>): void {
+  const { state } = context;
   const { ballot } = message;
   if (compareBallots(ballot, state.promised) < 0) {
-    reject(turn, from, ballot);
+    reject(context, from, ballot);
     return;
   }
-  followLeader(turn, from, ballot);
+  followLeader(context, from, ballot);
   // Learn first, so that the accept record can carry the new chosen prefix.
-  learnChosenPrefix(turn, ballot, message.chosen);
+  learnChosenPrefix(context, ballot, message.chosen);
   if (message.from + message.commands.length - 1 > state.chosen + maxSlotsAhead) return;
-  accept(turn, message);
-  send(turn, from, { kind: 'accepted', ballot, from: message.from });
-  advanceChosenPrefix(turn);
+  accept(context, message);
+  send(context, from, { kind: 'accepted', ballot, from: message.from });
+  advanceChosenPrefix(context);
 }
 
 /** Handles a heartbeat, which also acts as a prepare: no lower ballot is accepted afterwards. */
-export function onHeartbeat(turn: Turn, from: NodeId, message: MessageOf<'heartbeat'>): void {
-  const { state, nowMs } = turn;
+export function onHeartbeat(
+  context: StepContext,
+  from: NodeId,
+  message: MessageOf<'heartbeat'>,
+): void {
+  const { state, nowMs } = context;
   const { ballot, round } = message;
   if (compareBallots(ballot, state.promised) < 0) {
-    reject(turn, from, ballot);
+    reject(context, from, ballot);
     return;
   }
-  followLeader(turn, from, ballot);
-  promise(turn, ballot);
+  followLeader(context, from, ballot);
+  promise(context, ballot);
   if (state.settings.reads === 'lease') {
     state.grantedUntilMs = nowMs + state.settings.electionMs;
     state.grantedTo = ballot;
   }
   // The response states only that no higher ballot is promised, which is true whatever the disk
   // does.
-  sendEarly(turn, from, { kind: 'heard', ballot, round, chosen: state.chosen });
-  learnChosenPrefix(turn, ballot, message.chosen);
+  sendEarly(context, from, { kind: 'heard', ballot, round, chosen: state.chosen });
+  learnChosenPrefix(context, ballot, message.chosen);
 }
 
 /** Returns whether the lease holder has released its lease by naming this candidate. */
@@ -132,27 +136,27 @@ function isReleased({ grantedTo }: PaxosState, { released }: MessageOf<'prepare'
  * Raises the promised ballot and persists it. Returns the sequence number of that disk write, or 0
  * if the promise was already that high.
  */
-export function promise(turn: Turn, ballot: Ballot): number {
-  updateHighestRound(turn.state, ballot);
-  if (compareBallots(ballot, turn.state.promised) <= 0) return 0;
-  return applyAndPersist(turn, { kind: 'promise', ballot });
+export function promise(context: StepContext, ballot: Ballot): number {
+  updateHighestRound(context.state, ballot);
+  if (compareBallots(ballot, context.state.promised) <= 0) return 0;
+  return applyAndPersist(context, { kind: 'promise', ballot });
 }
 
 /**
  * Accepts and persists a batch of commands, which also promises its ballot. Returns the sequence
  * number of the disk write, or 0 if nothing had to be stored.
  */
-export function accept(turn: Turn, message: MessageOf<'accept'>): number {
-  const { state } = turn;
+export function accept(context: StepContext, message: MessageOf<'accept'>): number {
+  const { state } = context;
   const { ballot, from, commands } = message;
   state.counters.accepts += commands.length;
-  if (isStored(state, message)) return promise(turn, ballot);
-  return applyAndPersist(turn, { kind: 'accept', ballot, from, commands, chosen: state.chosen });
+  if (isStored(state, message)) return promise(context, ballot);
+  return applyAndPersist(context, { kind: 'accept', ballot, from, commands, chosen: state.chosen });
 }
 
-function applyAndPersist(turn: Turn, change: PaxosRecord): number {
-  applyRecord(turn.state, change);
-  return persist(turn, change);
+function applyAndPersist(context: StepContext, change: PaxosRecord): number {
+  applyRecord(context.state, change);
+  return persist(context, change);
 }
 
 /**
@@ -180,7 +184,7 @@ function collectReports(log: SlotLog, from: number, through: number): SlotReport
  * Rejects a ballot. This is true even if the higher promise is not durable yet, so it is sent
  * early.
  */
-function reject(turn: Turn, to: NodeId, ballot: Ballot): void {
-  turn.state.counters.rejects += 1;
-  sendEarly(turn, to, { kind: 'reject', ballot, promised: turn.state.promised });
+function reject(context: StepContext, to: NodeId, ballot: Ballot): void {
+  context.state.counters.rejects += 1;
+  sendEarly(context, to, { kind: 'reject', ballot, promised: context.state.promised });
 }

@@ -8,14 +8,14 @@ import type { MessageOf } from './messages.ts';
 import { findLastSlotOfPage } from './page.ts';
 import { releaseReads } from './heartbeats.ts';
 import type { PaxosState } from './state.ts';
-import { type Turn, sendEarly } from './turn.ts';
+import { type StepContext, sendEarly } from './step-context.ts';
 
 /**
  * Phase 2a: sends queued proposals. They accumulate while the pipeline is full, so batches grow
  * with load.
  */
-export function sendBatches(turn: Turn, role: Leading): void {
-  const { state, nowMs } = turn;
+export function sendBatches(context: StepContext, role: Leading): void {
+  const { state, nowMs } = context;
   const { maxBatch, pipeline } = state.settings;
   while (role.queue.length > 0 && role.batches.length < pipeline) {
     const from = role.nextSlot - role.queue.length;
@@ -31,8 +31,8 @@ export function sendBatches(turn: Turn, role: Leading): void {
     const last = from + commands.length - 1;
     const batch: Batch = { message, last, configuration, votes: [], sentMs: nowMs };
     role.batches.push(batch);
-    role.awaiting.push({ persist: accept(turn, message), from });
-    sendBatch(turn, batch);
+    role.awaiting.push({ persist: accept(context, message), from });
+    sendBatch(context, batch);
   }
 }
 
@@ -50,44 +50,48 @@ function lastBatchableSlot(state: PaxosState, { promises }: Leading, from: numbe
 }
 
 /** Resends the batches that are overdue for a quorum of responses. */
-export function resendBatches(turn: Turn, role: Leading): void {
-  const { state, nowMs } = turn;
+export function resendBatches(context: StepContext, role: Leading): void {
+  const { state, nowMs } = context;
   for (const batch of role.batches) {
     if (nowMs - batch.sentMs < state.settings.resendMs) continue;
     state.counters.resends += 1;
-    sendBatch(turn, batch);
+    sendBatch(context, batch);
   }
 }
 
 /** Sent in parallel with the leader's disk write, because an `accept` does not depend on it. */
-function sendBatch(turn: Turn, batch: Batch): void {
-  batch.sentMs = turn.nowMs;
+function sendBatch(context: StepContext, batch: Batch): void {
+  batch.sentMs = context.nowMs;
   for (const node of batch.configuration.members) {
-    if (node === turn.state.self || batch.votes.includes(node)) continue;
-    sendEarly(turn, node, batch.message);
+    if (node === context.state.self || batch.votes.includes(node)) continue;
+    sendEarly(context, node, batch.message);
   }
 }
 
 /** Counts an acceptor's phase 2b vote, if this node still leads that ballot. */
-export function onAccepted(turn: Turn, from: NodeId, message: MessageOf<'accepted'>): void {
-  const { role } = turn.state;
+export function onAccepted(
+  context: StepContext,
+  from: NodeId,
+  message: MessageOf<'accepted'>,
+): void {
+  const { role } = context.state;
   if (role.kind !== 'leading' || !isSameBallot(role.ballot, message.ballot)) return;
-  countVote(turn, role, message.from, from);
+  countVote(context, role, message.from, from);
 }
 
 /** Counts the leader's acceptance once it is durable, like any other. */
-export function onAcceptPersisted(turn: Turn, role: Leading, number: number): void {
+export function onAcceptPersisted(context: StepContext, role: Leading, number: number): void {
   const first = role.awaiting.findIndex(({ persist }) => persist > number);
   const durable = role.awaiting.splice(0, first < 0 ? role.awaiting.length : first);
-  for (const { from } of durable) countVote(turn, role, from, turn.state.self);
+  for (const { from } of durable) countVote(context, role, from, context.state.self);
 }
 
 /**
  * Counts a vote. A batch that a quorum has accepted is chosen regardless of earlier ones, but only
  * the gap-free prefix is applied and announced.
  */
-function countVote(turn: Turn, role: Leading, from: number, voter: NodeId): void {
-  const { state } = turn;
+function countVote(context: StepContext, role: Leading, from: number, voter: NodeId): void {
+  const { state } = context;
   const batch = role.batches.find(({ message }) => message.from === from);
   if (batch === undefined || batch.votes.includes(voter)) return;
   batch.votes.push(voter);
@@ -98,7 +102,7 @@ function countVote(turn: Turn, role: Leading, from: number, voter: NodeId): void
   const last = decided.at(-1)?.last;
   if (last === undefined) return;
   state.chosen = last;
-  applyChosen(turn);
-  sendBatches(turn, role);
-  releaseReads(turn, role);
+  applyChosen(context);
+  sendBatches(context, role);
+  releaseReads(context, role);
 }

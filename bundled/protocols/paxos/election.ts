@@ -13,14 +13,14 @@ import { releaseReads } from './heartbeats.ts';
 import { createSlotLog } from './slot-log.ts';
 import type { PaxosState, Preparing, Probing } from './state.ts';
 import { addPromisePage } from './promise-pages.ts';
-import { type Turn, send, sendEarly } from './turn.ts';
+import { type StepContext, send, sendEarly } from './step-context.ts';
 
 /**
  * Starts an election after a timeout. It first probes whether a quorum would promise, before using
  * a ballot.
  */
-export function startElection(turn: Turn): void {
-  const { state, nowMs } = turn;
+export function startElection(context: StepContext): void {
+  const { state, nowMs } = context;
   const ballot = nextBallot(state);
   const resendAtMs = nowMs + state.settings.resendMs;
   const role: Probing = { kind: 'probing', ballot, granted: [state.self], resendAtMs };
@@ -28,30 +28,30 @@ export function startElection(turn: Turn): void {
   if (state.catchUp?.from === state.leader) state.catchUp = undefined;
   state.leader = undefined;
   randomizeElectionTimeout(state, nowMs);
-  probe(turn, role);
-  prepareWhenGranted(turn, role);
+  probe(context, role);
+  prepareWhenGranted(context, role);
 }
 
 /**
  * Counts a granted probe (the pre-vote that precedes phase 1), and starts phase 1 once a quorum has
  * granted it.
  */
-export function onProbed(turn: Turn, from: NodeId, message: MessageOf<'probed'>): void {
-  const { state } = turn;
+export function onProbed(context: StepContext, from: NodeId, message: MessageOf<'probed'>): void {
+  const { state } = context;
   const { role } = state;
   updateHighestRound(state, message.promised);
   if (role.kind !== 'probing' || !isSameBallot(role.ballot, message.ballot)) return;
   if (!message.granted || role.granted.includes(from)) return;
   role.granted.push(from);
-  prepareWhenGranted(turn, role);
+  prepareWhenGranted(context, role);
 }
 
 /**
  * Handles a phase 1b response. Only promises for exactly this ballot count: an earlier one says
  * nothing about what was accepted since.
  */
-export function onPromise(turn: Turn, from: NodeId, message: MessageOf<'promise'>): void {
-  const { state } = turn;
+export function onPromise(context: StepContext, from: NodeId, message: MessageOf<'promise'>): void {
+  const { state } = context;
   const { role } = state;
   if (role.kind !== 'preparing' && role.kind !== 'leading') return;
   const { ballot, promises, released } = role;
@@ -62,51 +62,52 @@ export function onPromise(turn: Turn, from: NodeId, message: MessageOf<'promise'
   const last = addPromisePage(promises, from, message);
   if (last === undefined) return;
   if (last.next > 0) {
-    resetElectionTimer(state, turn.nowMs);
-    if (!last.goesOn) send(turn, from, { kind: 'prepare', ballot, from: last.next, released });
+    resetElectionTimer(state, context.nowMs);
+    if (!last.goesOn) send(context, from, { kind: 'prepare', ballot, from: last.next, released });
   } else if (role.kind === 'preparing') {
-    countPromise(turn, role, from);
+    countPromise(context, role, from);
   } else {
     promises.nodes.push(from);
-    recoverUnsent(turn, role);
-    sendBatches(turn, role);
-    releaseReads(turn, role);
+    recoverUnsent(context, role);
+    sendBatches(context, role);
+    releaseReads(context, role);
   }
 }
 
 /** Counts the proposer's promise to itself once it is durable, like any other. */
-export function onPromisePersisted(turn: Turn, role: Preparing, number: number): void {
-  const { self } = turn.state;
-  if (number >= role.persist && !role.promises.nodes.includes(self)) countPromise(turn, role, self);
+export function onPromisePersisted(context: StepContext, role: Preparing, number: number): void {
+  const { self } = context.state;
+  if (number >= role.persist && !role.promises.nodes.includes(self))
+    countPromise(context, role, self);
 }
 
 /** Steps down on learning of a higher ballot. */
-export function onReject(turn: Turn, message: MessageOf<'reject'>): void {
-  const { state } = turn;
+export function onReject(context: StepContext, message: MessageOf<'reject'>): void {
+  const { state } = context;
   const { role } = state;
   updateHighestRound(state, message.promised);
   if (role.kind !== 'preparing' && role.kind !== 'leading') return;
   if (!isSameBallot(role.ballot, message.ballot)) return;
-  if (compareBallots(message.promised, role.ballot) > 0) stepDown(turn);
+  if (compareBallots(message.promised, role.ballot) > 0) stepDown(context);
 }
 
 /**
  * Handles an acceptor's notice that this node must catch up: the requested slots are compacted or
  * too many.
  */
-export function onBehind(turn: Turn, from: NodeId, message: MessageOf<'behind'>): void {
-  const { state } = turn;
+export function onBehind(context: StepContext, from: NodeId, message: MessageOf<'behind'>): void {
+  const { state } = context;
   const { role } = state;
   if (role.kind !== 'leading') {
-    requestCatchUp(turn, from, message.chosen);
+    requestCatchUp(context, from, message.chosen);
     return;
   }
   if (!isSameBallot(role.ballot, message.ballot) || isQuorumOfAll(state, role.promises.nodes))
     return;
   if (message.chosen > state.chosen) {
     // Values that earlier leaders chose with the new members can be learned only as a follower.
-    stepDown(turn);
-    requestCatchUp(turn, from, message.chosen);
+    stepDown(context);
+    requestCatchUp(context, from, message.chosen);
   } else role.promises.pages[from] = state.chosen + 1;
 }
 
@@ -114,58 +115,59 @@ export function onBehind(turn: Turn, from: NodeId, message: MessageOf<'behind'>)
  * Resends a candidate's probe or prepare to the nodes that have not responded, once the resend
  * timer is due. Then advances the election if it has a quorum.
  */
-export function resendWhenDue(turn: Turn, role: Probing | Preparing): void {
-  if (turn.nowMs < role.resendAtMs) return;
-  role.resendAtMs = turn.nowMs + turn.state.settings.resendMs;
-  turn.state.counters.resends += 1;
-  if (role.kind === 'probing') probe(turn, role);
-  else prepare(turn, role);
+export function resendWhenDue(context: StepContext, role: Probing | Preparing): void {
+  if (context.nowMs < role.resendAtMs) return;
+  role.resendAtMs = context.nowMs + context.state.settings.resendMs;
+  context.state.counters.resends += 1;
+  if (role.kind === 'probing') probe(context, role);
+  else prepare(context, role);
   // Values learned meanwhile may have changed the required quorums.
-  if (role.kind === 'probing') prepareWhenGranted(turn, role);
-  else leadWhenPromised(turn, role);
+  if (role.kind === 'probing') prepareWhenGranted(context, role);
+  else leadWhenPromised(context, role);
 }
 
-function probe(turn: Turn, { ballot, granted }: Probing): void {
-  const from = turn.state.chosen + 1;
-  for (const node of votersOf(turn.state)) {
-    if (!granted.includes(node)) sendEarly(turn, node, { kind: 'probe', ballot, from });
+function probe(context: StepContext, { ballot, granted }: Probing): void {
+  const from = context.state.chosen + 1;
+  for (const node of votersOf(context.state)) {
+    if (!granted.includes(node)) sendEarly(context, node, { kind: 'probe', ballot, from });
   }
 }
 
-function prepareWhenGranted(turn: Turn, { granted }: Probing): void {
-  const { state, nowMs } = turn;
-  if (isQuorumOfAll(state, granted) && nowMs >= state.grantedUntilMs) beginPhase1(turn, noBallot);
+function prepareWhenGranted(context: StepContext, { granted }: Probing): void {
+  const { state, nowMs } = context;
+  if (isQuorumOfAll(state, granted) && nowMs >= state.grantedUntilMs)
+    beginPhase1(context, noBallot);
 }
 
 /**
  * Starts phase 1 for a leadership transfer, without probing and without waiting for the old
  * leader's lease.
  */
-export function prepareImmediately(turn: Turn, released: Ballot): void {
-  const { state, nowMs } = turn;
+export function prepareImmediately(context: StepContext, released: Ballot): void {
+  const { state, nowMs } = context;
   const { grantedTo, grantedUntilMs } = state;
   const isLeaseReleased = grantedTo !== undefined && isSameBallot(grantedTo, released);
   if (!mayBeElected(state) || (nowMs < grantedUntilMs && !isLeaseReleased)) return;
   state.leader = undefined;
   state.catchUp = undefined;
   randomizeElectionTimeout(state, nowMs);
-  beginPhase1(turn, released);
+  beginPhase1(context, released);
 }
 
-function beginPhase1(turn: Turn, released: Ballot): void {
-  const { state, nowMs } = turn;
+function beginPhase1(context: StepContext, released: Ballot): void {
+  const { state, nowMs } = context;
   const ballot = nextBallot(state);
   state.counters.elections += 1;
   const role: Preparing = {
     kind: 'preparing',
     ballot,
-    persist: promise(turn, ballot),
+    persist: promise(context, ballot),
     released,
     promises: { nodes: [], pages: {}, ahead: {}, reports: createSlotLog(state.chosen) },
     resendAtMs: nowMs + state.settings.resendMs,
   };
   state.role = role;
-  prepare(turn, role);
+  prepare(context, role);
 }
 
 /**
@@ -173,22 +175,22 @@ function beginPhase1(turn: Turn, released: Ballot): void {
  * Made Simple §3). It is sent after the local promise is durable, or a restart could reuse the
  * ballot.
  */
-function prepare(turn: Turn, { ballot, promises, released }: Preparing): void {
-  const { state } = turn;
+function prepare(context: StepContext, { ballot, promises, released }: Preparing): void {
+  const { state } = context;
   for (const node of votersOf(state)) {
     if (node === state.self) continue;
     const from = (promises.pages[node] ??= state.chosen + 1);
-    if (from > 0) send(turn, node, { kind: 'prepare', ballot, from, released });
+    if (from > 0) send(context, node, { kind: 'prepare', ballot, from, released });
   }
 }
 
-function countPromise(turn: Turn, role: Preparing, node: NodeId): void {
+function countPromise(context: StepContext, role: Preparing, node: NodeId): void {
   role.promises.nodes.push(node);
-  leadWhenPromised(turn, role);
+  leadWhenPromised(context, role);
 }
 
-function leadWhenPromised(turn: Turn, role: Preparing): void {
-  if (isQuorumOfAll(turn.state, role.promises.nodes)) becomeLeader(turn, role);
+function leadWhenPromised(context: StepContext, role: Preparing): void {
+  if (isQuorumOfAll(context.state, role.promises.nodes)) becomeLeader(context, role);
 }
 
 function nextBallot({ promised, highestRound, self }: PaxosState): Ballot {

@@ -3,7 +3,7 @@ import type { Leading } from './leading.ts';
 import { activeConfiguration, isQuorumOfAll, latestConfiguration, votersOf } from './membership.ts';
 import { chooseRecoveredValue } from './recovered-value.ts';
 import { entryAt, compactThrough, lastSlot } from './slot-log.ts';
-import { type Turn, sendEarly } from './turn.ts';
+import { type StepContext, sendEarly } from './step-context.ts';
 
 /**
  * Prepares a newly chosen configuration. Nothing is proposed in its slots until a quorum of its
@@ -11,8 +11,8 @@ import { type Turn, sendEarly } from './turn.ts';
  * configuration's remaining slots are filled with no-ops, so that the change does not wait for
  * clients.
  */
-export function enterConfigurations(turn: Turn, role: Leading): void {
-  const { state } = turn;
+export function enterConfigurations(context: StepContext, role: Leading): void {
+  const { state } = context;
   const configuration = activeConfiguration(state);
   if (configuration !== role.entered.configuration) {
     role.entered = { configuration, round: role.round + 1 };
@@ -20,21 +20,21 @@ export function enterConfigurations(turn: Turn, role: Leading): void {
   const { slot, from } = latestConfiguration(state);
   if (slot === role.askedSlot) return;
   role.askedSlot = slot;
-  prepareNewVoters(turn, role);
+  prepareNewVoters(context, role);
   for (; role.nextSlot < from; role.nextSlot++) {
     role.queue.push(null);
     state.counters.noops += 1;
   }
-  sendBatches(turn, role);
+  sendBatches(context, role);
 }
 
 /** Resends the prepare to voters that have not promised yet. */
-export function resendPrepare(turn: Turn, { ballot, promises, released }: Leading): void {
-  const { state } = turn;
+export function resendPrepare(context: StepContext, { ballot, promises, released }: Leading): void {
+  const { state } = context;
   if (isQuorumOfAll(state, promises.nodes)) return;
   for (const node of votersOf(state)) {
     const from = promises.pages[node] ?? 0;
-    if (from > 0) sendEarly(turn, node, { kind: 'prepare', ballot, from, released });
+    if (from > 0) sendEarly(context, node, { kind: 'prepare', ballot, from, released });
   }
 }
 
@@ -42,7 +42,7 @@ export function resendPrepare(turn: Turn, { ballot, promises, released }: Leadin
  * Applies a late promise, which may report chosen values for slots that this leader has not sent
  * yet. They replace the queued commands, which then never enter any log.
  */
-export function recoverUnsent({ state }: Turn, role: Leading): void {
+export function recoverUnsent({ state }: StepContext, role: Leading): void {
   const { reports } = role.promises;
   const firstSlot = role.nextSlot - role.queue.length;
   for (let slot = firstSlot; slot <= lastSlot(reports); slot++) {
@@ -53,12 +53,12 @@ export function recoverUnsent({ state }: Turn, role: Leading): void {
   }
 }
 
-function prepareNewVoters(turn: Turn, role: Leading): void {
-  const { state } = turn;
+function prepareNewVoters(context: StepContext, role: Leading): void {
+  const { state } = context;
   const { nodes, pages, reports } = role.promises;
   compactThrough(reports, state.chosen);
   for (const node of votersOf(state)) {
     if (!nodes.includes(node)) pages[node] = state.chosen + 1;
   }
-  resendPrepare(turn, role);
+  resendPrepare(context, role);
 }

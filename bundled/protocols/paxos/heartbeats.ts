@@ -4,63 +4,63 @@ import type { Leading } from './leading.ts';
 import { activeConfiguration, isQuorum } from './membership.ts';
 import type { MessageOf } from './messages.ts';
 import type { PaxosState } from './state.ts';
-import { type Turn, sendEarly } from './turn.ts';
+import { type StepContext, sendEarly } from './step-context.ts';
 
 /**
  * Starts a heartbeat round to all nodes, including non-members, so that all can learn. A quorum of
  * responses proves that no quorum had promised a higher ballot when the round was sent, so this
  * leader's chosen prefix was complete then.
  */
-export function startHeartbeatRound(turn: Turn, role: Leading): void {
-  const { state, nowMs } = turn;
+export function startHeartbeatRound(context: StepContext, role: Leading): void {
+  const { state, nowMs } = context;
   role.round += 1;
   role.sentMs.push(nowMs);
   state.counters.heartbeats += 1;
   const { ballot, round } = role;
   for (const peer of state.peers) {
-    sendEarly(turn, peer, { kind: 'heartbeat', ballot, round, chosen: state.chosen });
+    sendEarly(context, peer, { kind: 'heartbeat', ballot, round, chosen: state.chosen });
   }
-  confirmRounds(turn, role);
+  confirmRounds(context, role);
 }
 
 /** Records a follower's acknowledgement of a heartbeat round. */
-export function onHeard(turn: Turn, from: NodeId, message: MessageOf<'heard'>): void {
-  const { role } = turn.state;
+export function onHeard(context: StepContext, from: NodeId, message: MessageOf<'heard'>): void {
+  const { role } = context.state;
   if (role.kind !== 'leading' || !isSameBallot(role.ballot, message.ballot)) return;
   if (message.round > role.round || message.round <= (role.answered[from] ?? 0)) return;
   role.answered[from] = message.round;
   role.known[from] = message.chosen;
-  confirmRounds(turn, role);
+  confirmRounds(context, role);
 }
 
 /**
  * Returns whether no quorum has acknowledged the leader's heartbeats for two election timeouts. The
  * leader should then step down, so that clients try other nodes.
  */
-export function hasLostQuorum(turn: Turn, role: Leading): boolean {
-  const confirmedMs = role.sentMs[0] ?? turn.nowMs;
-  return turn.nowMs - confirmedMs >= 2 * turn.state.settings.electionMs;
+export function hasLostQuorum(context: StepContext, role: Leading): boolean {
+  const confirmedMs = role.sentMs[0] ?? context.nowMs;
+  return context.nowMs - confirmedMs >= 2 * context.state.settings.electionMs;
 }
 
 /**
  * The leader acknowledges its rounds immediately: it would not be leading if it had promised a
  * higher ballot.
  */
-function confirmRounds(turn: Turn, role: Leading): void {
-  const { self } = turn.state;
-  const { members, quorum } = activeConfiguration(turn.state);
+function confirmRounds(context: StepContext, role: Leading): void {
+  const { self } = context.state;
+  const { members, quorum } = activeConfiguration(context.state);
   const answered = members.map((node) => (node === self ? role.round : (role.answered[node] ?? 0)));
   answered.sort((one, other) => other - one);
   const confirmed = answered[quorum - 1] ?? 0;
   if (confirmed <= role.confirmed) return;
   role.sentMs.splice(0, confirmed - role.confirmed);
   role.confirmed = confirmed;
-  releaseReads(turn, role);
+  releaseReads(context, role);
 }
 
 /** Serves the reads whose round a quorum has acknowledged. */
-export function releaseReads(turn: Turn, role: Leading): void {
-  const { state, effects } = turn;
+export function releaseReads(context: StepContext, role: Leading): void {
+  const { state, effects } = context;
   if (role.reads.length === 0 || !isUpToDate(state, role)) return;
   let released = 0;
   for (const { id, round } of role.reads) {
@@ -69,7 +69,7 @@ export function releaseReads(turn: Turn, role: Leading): void {
     released += 1;
   }
   role.reads.splice(0, released);
-  if (role.reads.length > 0 && role.confirmed === role.round) startHeartbeatRound(turn, role);
+  if (role.reads.length > 0 && role.confirmed === role.round) startHeartbeatRound(context, role);
 }
 
 /**

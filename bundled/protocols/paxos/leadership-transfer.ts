@@ -8,12 +8,12 @@ import { followLeader, stepDown } from './roles.ts';
 import type { Leading } from './leading.ts';
 import type { PaxosState } from './state.ts';
 import {
-  type Turn,
+  type StepContext,
   completeAdminRequest,
   rejectAdminRequest,
   rejectAsFollower,
   sendEarly,
-} from './turn.ts';
+} from './step-context.ts';
 
 /**
  * Starts a leadership transfer: the leader stops proposing, and the target runs phase 1
@@ -21,43 +21,43 @@ import {
  * because phase 1 recovers everything. If it is not leader after an election timeout, the transfer
  * is aborted.
  */
-export function onTransfer(turn: Turn, id: number, to: NodeId): void {
-  const { state, nowMs } = turn;
+export function onTransfer(context: StepContext, id: number, to: NodeId): void {
+  const { state, nowMs } = context;
   const { role, self, settings } = state;
-  if (role.kind !== 'leading') rejectAsFollower(turn, id);
-  else if (to === self) completeAdminRequest(turn, id, { kind: 'ok', value: null });
+  if (role.kind !== 'leading') rejectAsFollower(context, id);
+  else if (to === self) completeAdminRequest(context, id, { kind: 'ok', value: null });
   else if (!activeConfiguration(state).members.includes(to))
-    rejectAdminRequest(turn, id, 'impossible');
+    rejectAdminRequest(context, id, 'impossible');
   else if (role.change !== undefined || role.handover !== undefined) {
-    rejectAdminRequest(turn, id, 'under-way');
+    rejectAdminRequest(context, id, 'under-way');
   } else {
     role.handover = { id, to, deadlineMs: nowMs + settings.electionMs };
-    sendTakeOver(turn, role, to);
+    sendTakeOver(context, role, to);
   }
 }
 
 /** Aborts an overdue transfer. The outcome is unknown, because the message may still arrive. */
-export function abortOverdueHandover(turn: Turn, role: Leading): void {
+export function abortOverdueHandover(context: StepContext, role: Leading): void {
   const { handover } = role;
-  if (handover === undefined || turn.nowMs < handover.deadlineMs) return;
+  if (handover === undefined || context.nowMs < handover.deadlineMs) return;
   role.handover = undefined;
   const reason = `${handover.to} was asked to lead and has not done so in time`;
-  completeAdminRequest(turn, handover.id, { kind: 'unknown', reason });
+  completeAdminRequest(context, handover.id, { kind: 'unknown', reason });
 }
 
 /**
  * Hands over and steps down if this leader has been removed. It keeps leading until a quorum of the
  * new members knows that their configuration is active.
  */
-export function stepDownIfRemoved(turn: Turn, role: Leading): void {
-  const { state } = turn;
+export function stepDownIfRemoved(context: StepContext, role: Leading): void {
+  const { state } = context;
   if (activeConfiguration(state).members.includes(state.self) || !isKnownActive(state, role))
     return;
   const [first] = [...activeConfiguration(state).members].sort(
     (one, other) => (role.known[other] ?? 0) - (role.known[one] ?? 0),
   );
-  if (first !== undefined) sendTakeOver(turn, role, first);
-  stepDown(turn);
+  if (first !== undefined) sendTakeOver(context, role, first);
+  stepDown(context);
 }
 
 /**
@@ -75,12 +75,12 @@ export function isKnownActive(state: PaxosState, { known }: Leading): boolean {
  * there is no leader. They may not know that they are members if their leader failed before telling
  * them.
  */
-export function notifyMembers(turn: Turn): void {
-  const { state } = turn;
-  stepDown(turn);
+export function notifyMembers(context: StepContext): void {
+  const { state } = context;
+  stepDown(context);
   if (state.chosen === 0) return;
   for (const node of activeConfiguration(state).members) {
-    sendEarly(turn, node, { kind: 'knows', chosen: state.chosen });
+    sendEarly(context, node, { kind: 'knows', chosen: state.chosen });
   }
 }
 
@@ -88,22 +88,26 @@ export function notifyMembers(turn: Turn): void {
  * Handles a leadership transfer: the leader has released its lease, so phase 1 can start
  * immediately.
  */
-export function onTakeOver(turn: Turn, from: NodeId, message: MessageOf<'take-over'>): void {
-  const { state } = turn;
+export function onTakeOver(
+  context: StepContext,
+  from: NodeId,
+  message: MessageOf<'take-over'>,
+): void {
+  const { state } = context;
   const { ballot, chosen } = message;
   if (compareBallots(ballot, state.promised) < 0) return;
-  followLeader(turn, from, ballot);
-  learnChosenPrefix(turn, ballot, chosen);
-  prepareImmediately(turn, ballot);
+  followLeader(context, from, ballot);
+  learnChosenPrefix(context, ballot, chosen);
+  prepareImmediately(context, ballot);
 }
 
 /**
  * Invalidates the lease for the rest of the ballot: whenever the message arrives, acceptors will
  * promise the target.
  */
-function sendTakeOver(turn: Turn, role: Leading, to: NodeId): void {
-  const { state } = turn;
+function sendTakeOver(context: StepContext, role: Leading, to: NodeId): void {
+  const { state } = context;
   role.isLeaseBroken = true;
   state.counters.handovers += 1;
-  sendEarly(turn, to, { kind: 'take-over', ballot: role.ballot, chosen: state.chosen });
+  sendEarly(context, to, { kind: 'take-over', ballot: role.ballot, chosen: state.chosen });
 }

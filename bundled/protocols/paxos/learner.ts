@@ -5,18 +5,18 @@ import { isReconfiguration, noteChosen } from './membership.ts';
 import type { MessageOf } from './messages.ts';
 import { applyRecord } from './records.ts';
 import { entryAt } from './slot-log.ts';
-import { type Turn, persist, sendEarly } from './turn.ts';
+import { type StepContext, persist, sendEarly } from './step-context.ts';
 
 /**
  * Records a leader's announcement that slots up to `chosen` are chosen (Paxos Made Simple §2.3,
  * distinguished learner). The announcement of the highest ballot is kept, because the values may
  * arrive later.
  */
-export function learnChosenPrefix(turn: Turn, ballot: Ballot, chosen: number): void {
-  const { state } = turn;
+export function learnChosenPrefix(context: StepContext, ballot: Ballot, chosen: number): void {
+  const { state } = context;
   const order = compareBallots(ballot, state.heard.ballot);
   if (order > 0 || (order === 0 && chosen > state.heard.chosen)) state.heard = { ballot, chosen };
-  advanceChosenPrefix(turn);
+  advanceChosenPrefix(context);
 }
 
 /**
@@ -24,20 +24,20 @@ export function learnChosenPrefix(turn: Turn, ballot: Ballot, chosen: number): v
  * the leader's ballot, which has one value per slot. A value from any other ballot proves nothing,
  * so the chosen one must be fetched.
  */
-export function advanceChosenPrefix(turn: Turn): void {
-  const { state } = turn;
+export function advanceChosenPrefix(context: StepContext): void {
+  const { state } = context;
   const { ballot, chosen } = state.heard;
   while (state.chosen < chosen) {
     const entry = entryAt(state.log, state.chosen + 1);
     if (entry === undefined || !isSameBallot(entry.ballot, ballot)) break;
     state.chosen += 1;
   }
-  applyChosen(turn);
-  if (state.chosen < chosen) requestCatchUp(turn, ballot.node, chosen);
+  applyChosen(context);
+  if (state.chosen < chosen) requestCatchUp(context, ballot.node, chosen);
 }
 
 /** Applies chosen slots in order, without gaps (Made Moderately Complex §2, `perform`). */
-export function applyChosen({ state, effects }: Turn): void {
+export function applyChosen({ state, effects }: StepContext): void {
   if (state.applied === state.chosen) return;
   const entries: AppliedEntry[] = [];
   while (state.applied < state.chosen) {
@@ -58,8 +58,8 @@ export function applyChosen({ state, effects }: Turn): void {
  * the same source, because two sources would keep restarting each other's snapshot, but it prefers
  * the leader.
  */
-export function requestCatchUp(turn: Turn, from: NodeId, target: number): void {
-  const { state, nowMs } = turn;
+export function requestCatchUp(context: StepContext, from: NodeId, target: number): void {
+  const { state, nowMs } = context;
   if (state.role.kind === 'leading' || target <= state.chosen) return;
   const before = state.catchUp;
   const keepsSource = before?.from === from || from !== state.leader;
@@ -71,7 +71,7 @@ export function requestCatchUp(turn: Turn, from: NodeId, target: number): void {
   state.counters.catchUps += 1;
   const { incoming } = state;
   const goesOn = incoming?.from === from && incoming.index > state.chosen;
-  sendEarly(turn, from, {
+  sendEarly(context, from, {
     kind: 'catch-up',
     from: state.chosen + 1,
     ...(goesOn ? { index: incoming.index, offset: incoming.received } : { index: 0, offset: 0 }),
@@ -79,41 +79,41 @@ export function requestCatchUp(turn: Turn, from: NodeId, target: number): void {
 }
 
 /** Sends the next catch-up request after a response, until the target is reached. */
-export function continueCatchUp(turn: Turn): void {
-  const { state } = turn;
+export function continueCatchUp(context: StepContext): void {
+  const { state } = context;
   const { catchUp } = state;
   state.catchUp = undefined;
-  if (catchUp !== undefined) requestCatchUp(turn, catchUp.from, catchUp.target);
+  if (catchUp !== undefined) requestCatchUp(context, catchUp.from, catchUp.target);
 }
 
 /** Retries an overdue catch-up request to the leader, or abandons one to another node. */
-export function retryCatchUp(turn: Turn): void {
-  const { catchUp, leader } = turn.state;
-  if (catchUp === undefined || turn.nowMs < catchUp.retryAtMs) return;
+export function retryCatchUp(context: StepContext): void {
+  const { catchUp, leader } = context.state;
+  if (catchUp === undefined || context.nowMs < catchUp.retryAtMs) return;
   // Give up on a non-leader. A candidate finds other sources when it requests promises.
-  if (catchUp.from === leader) continueCatchUp(turn);
-  else turn.state.catchUp = undefined;
+  if (catchUp.from === leader) continueCatchUp(context);
+  else context.state.catchUp = undefined;
 }
 
 /**
  * Stores chosen values from a catch-up response. A leader ignores them, because it learns by
  * counting votes.
  */
-export function onChosen(turn: Turn, message: MessageOf<'chosen'>): void {
-  const { state } = turn;
+export function onChosen(context: StepContext, message: MessageOf<'chosen'>): void {
+  const { state } = context;
   const known = state.chosen - message.from + 1;
   if (state.role.kind === 'leading' || known < 0 || known >= message.values.length) return;
   const from = state.chosen + 1;
   const record = { kind: 'learn', from, values: message.values.slice(known) } as const;
   applyRecord(state, record);
-  persist(turn, record);
-  if (message.goesOn) waitForMore(turn);
-  advanceChosenPrefix(turn);
-  if (!message.goesOn) continueCatchUp(turn);
+  persist(context, record);
+  if (message.goesOn) waitForMore(context);
+  advanceChosenPrefix(context);
+  if (!message.goesOn) continueCatchUp(context);
 }
 
 /** Postpones the retry, because the rest of the response is in flight. */
-function waitForMore({ state, nowMs }: Turn): void {
+function waitForMore({ state, nowMs }: StepContext): void {
   if (state.catchUp === undefined) return;
   state.catchUp = { ...state.catchUp, retryAtMs: nowMs + state.settings.resendMs };
 }

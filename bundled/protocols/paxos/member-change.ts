@@ -11,7 +11,12 @@ import { proposeAsLeader, hasPendingCommand } from './proposer.ts';
 import { startHeartbeatRound } from './heartbeats.ts';
 import type { MembershipChange, Leading } from './leading.ts';
 import type { PaxosState } from './state.ts';
-import { type Turn, completeAdminRequest, rejectAdminRequest, rejectAsFollower } from './turn.ts';
+import {
+  type StepContext,
+  completeAdminRequest,
+  rejectAdminRequest,
+  rejectAsFollower,
+} from './step-context.ts';
 
 /** A change is aborted if the new members have not caught up within this many election timeouts. */
 const catchUpTimeouts = 10;
@@ -23,14 +28,15 @@ const catchUpTimeouts = 10;
  * 3. Once it is chosen, no-ops fill the slots up to s + α, and phase 1 extends to the new members.
  * 4. It is complete when the configuration is active and a quorum of the new members knows that.
  */
-export function onMembers(turn: Turn, id: number, nodes: readonly NodeId[]): void {
-  const { state, nowMs } = turn;
+export function onMembers(context: StepContext, id: number, nodes: readonly NodeId[]): void {
+  const { state, nowMs } = context;
   const { role, self, peers, settings } = state;
-  if (role.kind !== 'leading') rejectAsFollower(turn, id);
-  else if (!isValidMembership(nodes, [self, ...peers])) rejectAdminRequest(turn, id, 'impossible');
-  else if (isChangeInProgress(state, role)) rejectAdminRequest(turn, id, 'under-way');
+  if (role.kind !== 'leading') rejectAsFollower(context, id);
+  else if (!isValidMembership(nodes, [self, ...peers]))
+    rejectAdminRequest(context, id, 'impossible');
+  else if (isChangeInProgress(state, role)) rejectAdminRequest(context, id, 'under-way');
   else if (isSameSet(activeConfiguration(state).members, nodes)) {
-    completeAdminRequest(turn, id, { kind: 'ok', value: null });
+    completeAdminRequest(context, id, { kind: 'ok', value: null });
   } else {
     role.change = {
       id,
@@ -40,35 +46,36 @@ export function onMembers(turn: Turn, id: number, nodes: readonly NodeId[]): voi
       slot: undefined,
       deadlineMs: nowMs + catchUpTimeouts * settings.electionMs,
     };
-    startHeartbeatRound(turn, role);
-    advanceChange(turn, role);
+    startHeartbeatRound(context, role);
+    advanceChange(context, role);
   }
 }
 
 /** Advances the membership change as far as possible. */
-export function advanceChange(turn: Turn, role: Leading): void {
-  const { state } = turn;
+export function advanceChange(context: StepContext, role: Leading): void {
+  const { state } = context;
   const { change } = role;
   if (change === undefined) return;
   if (change.slot === undefined) {
     if (!areReady(state, role, change)) return;
     const { members } = change;
-    change.slot = proposeAsLeader(turn, role, { kind: 'members', members });
+    change.slot = proposeAsLeader(context, role, { kind: 'members', members });
     return;
   }
   const { slot, from } = latestConfiguration(state);
   if (slot !== change.slot || state.chosen < from - 1 || !isKnownActive(state, role)) return;
   role.change = undefined;
   state.counters.memberChanges += 1;
-  completeAdminRequest(turn, change.id, { kind: 'ok', value: null });
+  completeAdminRequest(context, change.id, { kind: 'ok', value: null });
 }
 
 /** Aborts a change whose new members are too slow or unreachable. Nothing has been proposed yet. */
-export function abortOverdueChange(turn: Turn, role: Leading): void {
+export function abortOverdueChange(context: StepContext, role: Leading): void {
   const { change } = role;
-  if (change === undefined || change.slot !== undefined || turn.nowMs < change.deadlineMs) return;
+  if (change === undefined || change.slot !== undefined || context.nowMs < change.deadlineMs)
+    return;
   role.change = undefined;
-  rejectAdminRequest(turn, change.id, 'gave-up');
+  rejectAdminRequest(context, change.id, 'gave-up');
 }
 
 /**

@@ -22,7 +22,7 @@ import { randomizeElectionTimeout } from './election-timeout.ts';
 import { mayBeElected } from './roles.ts';
 import { onCompact } from './snapshot.ts';
 import { type PaxosState, initialState } from './state.ts';
-import type { Turn } from './turn.ts';
+import type { StepContext } from './step-context.ts';
 
 /**
  * Multi-Paxos (Lamport, Paxos Made Simple, 2001, §3): each ballot's leader runs phase 1 once for
@@ -36,15 +36,15 @@ export const paxos: Consensus<PaxosState, PaxosMessage> = {
     return state;
   },
   step(state, input, nowMs) {
-    const turn: Turn = { state, effects: [], nowMs };
-    handleInput(turn, input);
+    const context: StepContext = { state, effects: [], nowMs };
+    handleInput(context, input);
     if (state.role.kind === 'leading') {
-      if (input.kind === 'propose' || input.kind === 'read') return turn.effects;
-      runLeader(turn, state.role);
+      if (input.kind === 'propose' || input.kind === 'read') return context.effects;
+      runLeader(context, state.role);
     }
     // A restarted node applies its recovered chosen prefix in its first step.
-    applyChosen(turn);
-    return turn.effects;
+    applyChosen(context);
+    return context.effects;
   },
   wakeAt,
   status,
@@ -53,71 +53,71 @@ export const paxos: Consensus<PaxosState, PaxosMessage> = {
   isMessage: isPaxosMessage,
 };
 
-function handleInput(turn: Turn, input: ConsensusInput<PaxosMessage>): void {
+function handleInput(context: StepContext, input: ConsensusInput<PaxosMessage>): void {
   switch (input.kind) {
     case 'tick':
-      onTick(turn);
+      onTick(context);
       return;
     case 'message':
-      receive(turn, input.from, input.message);
+      receive(context, input.from, input.message);
       return;
     case 'propose':
-      onPropose(turn, input.id, input.command);
+      onPropose(context, input.id, input.command);
       return;
     case 'read':
-      onRead(turn, input.id);
+      onRead(context, input.id);
       return;
     case 'administer':
-      onAdminister(turn, input.id, input.request);
+      onAdminister(context, input.id, input.request);
       return;
     case 'persisted':
-      onPersisted(turn, input.number);
+      onPersisted(context, input.number);
       return;
     case 'compact':
-      onCompact(turn, input.index, input.machine);
+      onCompact(context, input.index, input.machine);
   }
 }
 
-function onTick(turn: Turn): void {
-  const { state, nowMs } = turn;
+function onTick(context: StepContext): void {
+  const { state, nowMs } = context;
   const { role } = state;
   if (role.kind === 'leading') {
     // This tick was requested only to flush deferred work. Timers request separate ticks.
-    if (!role.hasDeferredWork) onLeaderTick(turn, role);
+    if (!role.hasDeferredWork) onLeaderTick(context, role);
     return;
   }
-  retryCatchUp(turn);
-  if (nowMs >= state.deadlineMs) onTimeout(turn);
-  else if (role.kind !== 'following') resendWhenDue(turn, role);
+  retryCatchUp(context);
+  if (nowMs >= state.deadlineMs) onTimeout(context);
+  else if (role.kind !== 'following') resendWhenDue(context, role);
 }
 
-function onTimeout(turn: Turn): void {
-  if (mayBeElected(turn.state)) startElection(turn);
-  else notifyMembers(turn);
+function onTimeout(context: StepContext): void {
+  if (mayBeElected(context.state)) startElection(context);
+  else notifyMembers(context);
 }
 
 /**
  * Does the leader's pending work at the end of a step: deferred requests, membership changes and
  * transfers.
  */
-function runLeader(turn: Turn, role: Leading): void {
-  flushDeferredWork(turn, role);
-  enterConfigurations(turn, role);
-  advanceChange(turn, role);
-  abortOverdueChange(turn, role);
-  abortOverdueHandover(turn, role);
-  stepDownIfRemoved(turn, role);
+function runLeader(context: StepContext, role: Leading): void {
+  flushDeferredWork(context, role);
+  enterConfigurations(context, role);
+  advanceChange(context, role);
+  abortOverdueChange(context, role);
+  abortOverdueHandover(context, role);
+  stepDownIfRemoved(context, role);
 }
 
-function onAdminister(turn: Turn, id: number, request: Administration): void {
-  if (request.op === 'members') onMembers(turn, id, request.nodes);
-  else onTransfer(turn, id, request.to);
+function onAdminister(context: StepContext, id: number, request: Administration): void {
+  if (request.op === 'members') onMembers(context, id, request.nodes);
+  else onTransfer(context, id, request.to);
 }
 
-function onPersisted(turn: Turn, number: number): void {
-  const { role } = turn.state;
-  if (role.kind === 'preparing') onPromisePersisted(turn, role, number);
-  else if (role.kind === 'leading') onAcceptPersisted(turn, role, number);
+function onPersisted(context: StepContext, number: number): void {
+  const { role } = context.state;
+  if (role.kind === 'preparing') onPromisePersisted(context, role, number);
+  else if (role.kind === 'leading') onAcceptPersisted(context, role, number);
 }
 
 function wakeAt(state: PaxosState): number {

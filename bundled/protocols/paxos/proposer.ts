@@ -9,15 +9,18 @@ import { stepDown } from './roles.ts';
 import { startHeartbeatRound, hasLostQuorum } from './heartbeats.ts';
 import { lastSlot } from './slot-log.ts';
 import type { Preparing } from './state.ts';
-import { type Turn, rejectAsFollower } from './turn.ts';
+import { type StepContext, rejectAsFollower } from './step-context.ts';
 
 /**
  * Becomes leader after a quorum has promised, and re-proposes the value that may have been chosen
  * in each open slot. Gaps get no-ops, so that execution can continue past them (Paxos Made Simple
  * §3).
  */
-export function becomeLeader(turn: Turn, { ballot, promises, released }: Preparing): void {
-  const { state, nowMs } = turn;
+export function becomeLeader(
+  context: StepContext,
+  { ballot, promises, released }: Preparing,
+): void {
+  const { state, nowMs } = context;
   const { reports } = promises;
   const barrier = Math.max(state.chosen, lastSlot(state.log), lastSlot(reports));
   const queue: Command[] = [];
@@ -52,19 +55,19 @@ export function becomeLeader(turn: Turn, { ballot, promises, released }: Prepari
   state.leader = state.self;
   state.catchUp = undefined;
   state.incoming = undefined;
-  startHeartbeatRound(turn, role);
-  sendBatches(turn, role);
+  startHeartbeatRound(context, role);
+  sendBatches(context, role);
 }
 
 /**
  * Queues a client's command in the next log slot, or rejects it if this node is not leading or is
  * overloaded. The command never gets another slot: if it is not chosen there, it is lost.
  */
-export function onPropose(turn: Turn, id: number, command: Command): void {
-  const { state, effects } = turn;
+export function onPropose(context: StepContext, id: number, command: Command): void {
+  const { state, effects } = context;
   const { role, settings } = state;
   if (role.kind !== 'leading' || role.handover !== undefined) {
-    rejectAsFollower(turn, id);
+    rejectAsFollower(context, id);
     return;
   }
   if (role.nextSlot > state.chosen + settings.window) {
@@ -77,9 +80,9 @@ export function onPropose(turn: Turn, id: number, command: Command): void {
 }
 
 /** Proposes an internal command and returns its slot. */
-export function proposeAsLeader(turn: Turn, role: Leading, command: Command): number {
+export function proposeAsLeader(context: StepContext, role: Leading, command: Command): number {
   const slot = enqueue(role, command);
-  sendBatches(turn, role);
+  sendBatches(context, role);
   return slot;
 }
 
@@ -91,11 +94,11 @@ function enqueue(role: Leading, command: Command): number {
 }
 
 /** Sends one batch and one heartbeat round for all proposals and reads that arrived together. */
-export function flushDeferredWork(turn: Turn, role: Leading): void {
+export function flushDeferredWork(context: StepContext, role: Leading): void {
   if (!role.hasDeferredWork) return;
   role.hasDeferredWork = false;
-  sendBatches(turn, role);
-  beginRoundForReads(turn, role);
+  sendBatches(context, role);
+  beginRoundForReads(context, role);
 }
 
 /** Returns whether any proposed but unchosen command matches the predicate. */
@@ -107,15 +110,15 @@ export function hasPendingCommand(
 }
 
 /** Sends heartbeats and resends unanswered messages when the heartbeat timer fires. */
-export function onLeaderTick(turn: Turn, role: Leading): void {
-  const { state, nowMs } = turn;
+export function onLeaderTick(context: StepContext, role: Leading): void {
+  const { state, nowMs } = context;
   if (nowMs < role.heartbeatAtMs) return;
-  if (hasLostQuorum(turn, role)) {
-    stepDown(turn);
+  if (hasLostQuorum(context, role)) {
+    stepDown(context);
     return;
   }
   role.heartbeatAtMs = nowMs + state.settings.heartbeatMs;
-  startHeartbeatRound(turn, role);
-  resendPrepare(turn, role);
-  resendBatches(turn, role);
+  startHeartbeatRound(context, role);
+  resendPrepare(context, role);
+  resendBatches(context, role);
 }

@@ -1,7 +1,7 @@
 import type { Leading } from './leading.ts';
 import { startHeartbeatRound, isUpToDate } from './heartbeats.ts';
 import type { PaxosState } from './state.ts';
-import { type Turn, rejectAsFollower } from './turn.ts';
+import { type StepContext, rejectAsFollower } from './step-context.ts';
 
 /**
  * Serves a read. A linearizable read must see everything chosen before it began. A leader knows all
@@ -9,16 +9,16 @@ import { type Turn, rejectAsFollower } from './turn.ts';
  * over. It confirms this with a heartbeat round that starts after the read (ReadIndex, Ongaro's
  * dissertation §6.4), or with a lease (Paxos Made Live §5.2).
  */
-export function onRead(turn: Turn, id: number): void {
-  const { state, effects } = turn;
+export function onRead(context: StepContext, id: number): void {
+  const { state, effects } = context;
   const { role, settings } = state;
   if (settings.reads === 'local') {
     effects.push({ kind: 'readable', id, index: state.applied });
   } else if (role.kind !== 'leading') {
-    rejectAsFollower(turn, id);
+    rejectAsFollower(context, id);
   } else if (role.reads.length >= settings.maxReads) {
     effects.push({ kind: 'rejected', id, reason: 'overloaded', leader: state.self });
-  } else if (settings.reads === 'lease' && mayReadByLease(state, role, turn.nowMs)) {
+  } else if (settings.reads === 'lease' && mayReadByLease(state, role, context.nowMs)) {
     effects.push({ kind: 'readable', id, index: state.chosen });
   } else {
     role.reads.push({ id, round: role.round + 1 });
@@ -29,15 +29,15 @@ export function onRead(turn: Turn, id: number): void {
 /**
  * Starts a round for the pending reads, unless one is in flight. Later reads share the next round.
  */
-export function beginRoundForReads(turn: Turn, role: Leading): void {
+export function beginRoundForReads(context: StepContext, role: Leading): void {
   const isCovered = (role.reads.at(-1)?.round ?? 0) <= role.round;
-  if (!isCovered && role.confirmed === role.round) startHeartbeatRound(turn, role);
+  if (!isCovered && role.confirmed === role.round) startHeartbeatRound(context, role);
 }
 
 /** Rejects all pending reads with `not-leader`. */
-export function rejectReads(turn: Turn, role: Leading): void {
+export function rejectReads(context: StepContext, role: Leading): void {
   for (const { id } of role.reads.splice(0))
-    turn.effects.push({ kind: 'rejected', id, reason: 'not-leader' });
+    context.effects.push({ kind: 'rejected', id, reason: 'not-leader' });
 }
 
 /**

@@ -8,56 +8,56 @@ import { requestCatchUp, onChosen } from './learner.ts';
 import type { PaxosMessage } from './messages.ts';
 import { onHeard } from './heartbeats.ts';
 import { onSnapshot } from './snapshot.ts';
-import type { Turn } from './turn.ts';
+import type { StepContext } from './step-context.ts';
 
 /** Dispatches a message. Ignores it if the sender is unknown or uses another node's ballot. */
-export function receive(turn: Turn, from: NodeId, message: PaxosMessage): void {
-  if (!turn.state.peers.includes(from) || usesForeignBallot(from, message)) return;
+export function receive(context: StepContext, from: NodeId, message: PaxosMessage): void {
+  if (!context.state.peers.includes(from) || usesForeignBallot(from, message)) return;
   switch (message.kind) {
     case 'probe':
-      onProbe(turn, from, message);
+      onProbe(context, from, message);
       return;
     case 'probed':
-      onProbed(turn, from, message);
+      onProbed(context, from, message);
       return;
     case 'behind':
-      onBehind(turn, from, message);
+      onBehind(context, from, message);
       return;
     case 'prepare':
-      onPrepare(turn, from, message);
+      onPrepare(context, from, message);
       return;
     case 'promise':
-      onPromise(turn, from, message);
+      onPromise(context, from, message);
       return;
     case 'accept':
-      onAccept(turn, from, message);
+      onAccept(context, from, message);
       return;
     case 'accepted':
-      onAccepted(turn, from, message);
+      onAccepted(context, from, message);
       return;
     case 'reject':
-      onReject(turn, message);
+      onReject(context, message);
       return;
     case 'heartbeat':
-      onHeartbeat(turn, from, message);
+      onHeartbeat(context, from, message);
       return;
     case 'heard':
-      onHeard(turn, from, message);
+      onHeard(context, from, message);
       return;
     case 'take-over':
-      onTakeOver(turn, from, message);
+      onTakeOver(context, from, message);
       return;
     case 'knows':
-      requestCatchUp(turn, from, message.chosen);
+      requestCatchUp(context, from, message.chosen);
       return;
     case 'catch-up':
-      onCatchUp(turn, from, message);
+      onCatchUp(context, from, message);
       return;
     case 'chosen':
-      onChosen(turn, message);
+      onChosen(context, message);
       return;
     case 'snapshot':
-      onSnapshot(turn, from, message);
+      onSnapshot(context, from, message);
       return;
   }
 }

@@ -5,14 +5,14 @@ import { rejectReads } from './reads.ts';
 import { votersOf } from './membership.ts';
 import type { Leading } from './leading.ts';
 import type { PaxosState } from './state.ts';
-import { type Turn, completeAdminRequest } from './turn.ts';
+import { type StepContext, completeAdminRequest } from './step-context.ts';
 
 /** Becomes a follower. Unsent proposals are discarded. */
-export function stepDown(turn: Turn): void {
-  const { state, nowMs } = turn;
+export function stepDown(context: StepContext): void {
+  const { state, nowMs } = context;
   if (state.role.kind === 'leading') {
-    rejectReads(turn, state.role);
-    abandonChange(turn, state.role);
+    rejectReads(context, state.role);
+    abandonChange(context, state.role);
   }
   state.role = { kind: 'following' };
   state.leader = undefined;
@@ -27,12 +27,12 @@ export function mayBeElected(state: PaxosState): boolean {
   return votersOf(state).includes(state.self);
 }
 
-function abandonChange(turn: Turn, { change }: Leading): void {
+function abandonChange(context: StepContext, { change }: Leading): void {
   if (change === undefined) return;
   const { id, slot } = change;
-  if (slot === undefined) turn.effects.push({ kind: 'rejected', id, reason: 'not-leader' });
+  if (slot === undefined) context.effects.push({ kind: 'rejected', id, reason: 'not-leader' });
   else {
-    completeAdminRequest(turn, id, {
+    completeAdminRequest(context, id, {
       kind: 'unknown',
       reason: 'its successor has to finish the change',
     });
@@ -43,10 +43,10 @@ function abandonChange(turn: Turn, { change }: Leading): void {
  * Follows a leader whose ballot is at least the promised one: steps down if necessary, records the
  * contact and resets the election timer.
  */
-export function followLeader(turn: Turn, leader: NodeId, ballot: Ballot): void {
-  const { state, nowMs } = turn;
+export function followLeader(context: StepContext, leader: NodeId, ballot: Ballot): void {
+  const { state, nowMs } = context;
   updateHighestRound(state, ballot);
-  if (state.role.kind !== 'following') stepDown(turn);
+  if (state.role.kind !== 'following') stepDown(context);
   state.leader = leader;
   state.heardMs = nowMs;
   resetElectionTimer(state, nowMs);

@@ -2,10 +2,10 @@ import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { playScenario } from '../testing/scenario.ts';
-import { createPaxosText } from './transcript-text.ts';
+import { createPaxosText } from './testing/transcript-text.ts';
 import { paxosBugs } from './bugs/index.ts';
 import { paxos } from './paxos.ts';
-import { withSafetyOracle } from './safety-oracle.ts';
+import { withSafetyOracle } from './testing/safety-oracle.ts';
 
 const directory = join(import.meta.dirname, 'scenarios');
 const read = (name: string): string => readFileSync(join(directory, name), 'utf8');

@@ -3,16 +3,20 @@ import type { MessageOf } from './messages.ts';
 import { paginate } from './page.ts';
 import { chosenValues } from './records.ts';
 import { entryAt } from './slot-log.ts';
-import { type Turn, sendEarly } from './turn.ts';
+import { type StepContext, sendEarly } from './step-context.ts';
 
 /**
  * Serves a catch-up request from the chosen prefix, or from the snapshot if those slots are
  * compacted.
  */
-export function onCatchUp(turn: Turn, from: NodeId, message: MessageOf<'catch-up'>): void {
-  const { state } = turn;
+export function onCatchUp(
+  context: StepContext,
+  from: NodeId,
+  message: MessageOf<'catch-up'>,
+): void {
+  const { state } = context;
   if (message.from <= state.log.base) {
-    sendSnapshot(turn, from, message);
+    sendSnapshot(context, from, message);
     return;
   }
   if (state.chosen < message.from) return;
@@ -26,13 +30,13 @@ export function onCatchUp(turn: Turn, from: NodeId, message: MessageOf<'catch-up
   });
   for (const page of pages) {
     const values = chosenValues(log, page.from, page.through);
-    sendEarly(turn, from, { kind: 'chosen', from: page.from, goesOn: page.goesOn, values });
+    sendEarly(context, from, { kind: 'chosen', from: page.from, goesOn: page.goesOn, values });
   }
 }
 
 /** Sends the requested chunk, or the first chunk if the request refers to a different snapshot. */
-function sendSnapshot(turn: Turn, to: NodeId, message: MessageOf<'catch-up'>): void {
-  const { snapshot, settings, counters } = turn.state;
+function sendSnapshot(context: StepContext, to: NodeId, message: MessageOf<'catch-up'>): void {
+  const { snapshot, settings, counters } = context.state;
   if (snapshot === undefined) return;
   const { index, machine, meta: members } = snapshot;
   const goesOn = message.index === index && message.offset < machine.length;
@@ -40,5 +44,5 @@ function sendSnapshot(turn: Turn, to: NodeId, message: MessageOf<'catch-up'>): v
   if (offset === 0) counters.snapshotsSent += 1;
   const bytes = machine.slice(offset, offset + settings.snapshotChunk);
   const total = machine.length;
-  sendEarly(turn, to, { kind: 'snapshot', index, offset, total, bytes, members });
+  sendEarly(context, to, { kind: 'snapshot', index, offset, total, bytes, members });
 }

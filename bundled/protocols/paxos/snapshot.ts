@@ -5,30 +5,34 @@ import type { MessageOf } from './messages.ts';
 import { createRecords } from './records.ts';
 import { compactThrough } from './slot-log.ts';
 import type { IncomingSnapshot, PaxosSnapshot, PaxosState } from './state.ts';
-import type { Turn } from './turn.ts';
+import type { StepContext } from './step-context.ts';
 
 /**
  * Replaces the slots up to `index` with a state machine snapshot (Paxos Made Live §5.5). The only
  * Paxos metadata that it needs is the membership.
  */
-export function onCompact(turn: Turn, index: number, machine: string): void {
-  const { state } = turn;
+export function onCompact(context: StepContext, index: number, machine: string): void {
+  const { state } = context;
   if (index <= state.log.base) return;
   if (index > state.applied) {
     throw new Error(`expected a snapshot of at most slot ${state.applied}, got ${index}`);
   }
-  replaceLog(turn, { index, meta: listSnapshotConfigurations(state, index), machine });
+  replaceLog(context, { index, meta: listSnapshotConfigurations(state, index), machine });
 }
 
 /** Collects a snapshot's chunks in order from one sender, and installs it when complete. */
-export function onSnapshot(turn: Turn, from: NodeId, message: MessageOf<'snapshot'>): void {
-  const { state } = turn;
+export function onSnapshot(
+  context: StepContext,
+  from: NodeId,
+  message: MessageOf<'snapshot'>,
+): void {
+  const { state } = context;
   if (state.role.kind === 'leading' || message.index <= state.chosen) return;
   if (!coversNext(message, state.settings.alpha)) return;
   const incoming = addChunk(state, from, message);
   if (incoming === undefined) return;
-  if (incoming.received === incoming.total) install(turn, incoming);
-  continueCatchUp(turn);
+  if (incoming.received === incoming.total) install(context, incoming);
+  continueCatchUp(context);
 }
 
 /** A snapshot is usable only if it includes the configuration of the next slot. */
@@ -58,20 +62,20 @@ function addChunk(
   return incoming;
 }
 
-function install(turn: Turn, { index, parts, members }: IncomingSnapshot): void {
-  const { state, effects } = turn;
+function install(context: StepContext, { index, parts, members }: IncomingSnapshot): void {
+  const { state, effects } = context;
   const snapshot = { index, meta: members, machine: parts.join('') };
   state.incoming = undefined;
   state.chosen = index;
   state.configurations = members.map((each) => configuration(each, state.settings.alpha));
   state.applied = index;
   state.counters.snapshotsInstalled += 1;
-  replaceLog(turn, snapshot);
+  replaceLog(context, snapshot);
   effects.push({ kind: 'restore', snapshot });
-  advanceChosenPrefix(turn);
+  advanceChosenPrefix(context);
 }
 
-function replaceLog({ state, effects }: Turn, snapshot: PaxosSnapshot): void {
+function replaceLog({ state, effects }: StepContext, snapshot: PaxosSnapshot): void {
   compactThrough(state.log, snapshot.index);
   forgetConfigurations(state, snapshot.index);
   state.snapshot = snapshot;

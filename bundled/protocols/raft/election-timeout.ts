@@ -1,9 +1,9 @@
 import { rngOf } from '../../../core/rng.ts';
 import type { RaftState } from './state.ts';
-import type { Turn } from './turn.ts';
+import type { StepContext } from './step-context.ts';
 
 /** Postpones the next election by a full election timeout. */
-export function resetElectionTimer({ state, nowMs }: Turn): void {
+export function resetElectionTimer({ state, nowMs }: StepContext): void {
   state.electionDueMs = nowMs + state.electionTimeoutMs;
 }
 

@@ -5,38 +5,39 @@ import type { PreVote, PreVoteReply, Vote, VoteReply } from './messages.ts';
 import { becomeLeader } from './leadership.ts';
 import { resetElectionTimer, randomizeElectionTimeout } from './election-timeout.ts';
 import type { RaftState } from './state.ts';
-import { type Turn, send, sendEarly } from './turn.ts';
+import { type StepContext, send, sendEarly } from './step-context.ts';
 
 /** Starts an election after a full election timeout without contact from a leader (§5.2). */
-export function startElection(turn: Turn): void {
-  randomizeElectionTimeout(turn.state);
-  resetElectionTimer(turn);
-  turn.state.leader = undefined;
-  if (turn.state.settings.preVote) startPreVote(turn);
-  else campaign(turn);
+export function startElection(context: StepContext): void {
+  randomizeElectionTimeout(context.state);
+  resetElectionTimer(context);
+  context.state.leader = undefined;
+  if (context.state.settings.preVote) startPreVote(context);
+  else campaign(context);
 }
 
 /**
  * Starts a pre-vote (dissertation §9.6). A node that cannot win does not increment its term, so it
  * does not depose a working leader when it rejoins after a partition.
  */
-function startPreVote(turn: Turn): void {
-  const { state } = turn;
+function startPreVote(context: StepContext): void {
+  const { state } = context;
   state.role = 'pre-candidate';
   state.votes = { [state.self]: true };
   state.counters.preVotes += 1;
   if (hasQuorum(state)) {
-    campaign(turn);
+    campaign(context);
     return;
   }
   const { log } = state;
   const request = { term: state.term + 1, lastIndex: lastIndexOf(log), lastTerm: lastTermOf(log) };
-  for (const voter of otherVoters(state)) sendEarly(turn, voter, { kind: 'pre-vote', ...request });
+  for (const voter of otherVoters(state))
+    sendEarly(context, voter, { kind: 'pre-vote', ...request });
 }
 
 /** Handles TimeoutNow: the leader is transferring leadership to this node (dissertation §3.10). */
-export function onTimeoutNow(turn: Turn): void {
-  if (mayBeElected(turn.state)) campaign(turn, true);
+export function onTimeoutNow(context: StepContext): void {
+  if (mayBeElected(context.state)) campaign(context, true);
 }
 
 /**
@@ -53,29 +54,29 @@ export function mayBeElected({ log, self, commitIndex }: RaftState): boolean {
 }
 
 /** Votes for itself, and requests votes once that is durable: a node votes once per term (§5.2). */
-function campaign(turn: Turn, handover = false): void {
-  const { state } = turn;
+function campaign(context: StepContext, handover = false): void {
+  const { state } = context;
   state.role = 'candidate';
   state.term += 1;
   state.vote = state.self;
   state.votes = {};
   state.counters.elections += 1;
-  turn.hardChanged = true;
+  context.hardChanged = true;
   const { log, term } = state;
   const request = { term, lastIndex: lastIndexOf(log), lastTerm: lastTermOf(log), handover };
-  for (const voter of otherVoters(state)) send(turn, voter, { kind: 'vote', ...request });
+  for (const voter of otherVoters(state)) send(context, voter, { kind: 'vote', ...request });
 }
 
 /**
  * Counts the candidate's vote for itself once it is durable. Otherwise the only member of a cluster
  * could lead a term that it forgets in a crash.
  */
-export function onPersistedVote(turn: Turn): void {
-  const { state } = turn;
+export function onPersistedVote(context: StepContext): void {
+  const { state } = context;
   const { role, self, disk, votes } = state;
   if (role !== 'candidate' || votes[self] === true || disk.hardNumber > disk.synced) return;
   votes[self] = true;
-  if (hasQuorum(state)) becomeLeader(turn);
+  if (hasQuorum(state)) becomeLeader(context);
 }
 
 function otherVoters({ log, self }: RaftState): NodeId[] {
@@ -86,46 +87,46 @@ function otherVoters({ log, self }: RaftState): NodeId[] {
  * Handles a pre-vote request. A pre-vote is not binding, so it may be granted to several
  * candidates.
  */
-export function onPreVote(turn: Turn, from: NodeId, request: PreVote): void {
-  const { state } = turn;
+export function onPreVote(context: StepContext, from: NodeId, request: PreVote): void {
+  const { state } = context;
   const granted = request.term > state.term && isUpToDate(state, request);
   const term = granted ? request.term : state.term;
-  send(turn, from, { kind: 'pre-vote-reply', term, granted });
+  send(context, from, { kind: 'pre-vote-reply', term, granted });
 }
 
 /** Counts a granted pre-vote, and starts the election once a quorum has granted one. */
-export function onPreVoteReply(turn: Turn, from: NodeId, reply: PreVoteReply): void {
-  const { state } = turn;
+export function onPreVoteReply(context: StepContext, from: NodeId, reply: PreVoteReply): void {
+  const { state } = context;
   if (state.role !== 'pre-candidate' || !reply.granted || reply.term !== state.term + 1) return;
   state.votes[from] = true;
-  if (hasQuorum(state)) campaign(turn);
+  if (hasQuorum(state)) campaign(context);
 }
 
 /**
  * Handles RequestVote. Grants one vote per term, to the first candidate whose log is up to date
  * (§5.4.1).
  */
-export function onVote(turn: Turn, from: NodeId, request: Vote): void {
-  const { state } = turn;
+export function onVote(context: StepContext, from: NodeId, request: Vote): void {
+  const { state } = context;
   const canVote = state.vote === from || (state.vote === null && state.leader === undefined);
   const granted = canVote && isUpToDate(state, request);
   if (granted) {
-    turn.hardChanged ||= state.vote !== from;
+    context.hardChanged ||= state.vote !== from;
     state.vote = from;
-    resetElectionTimer(turn);
+    resetElectionTimer(context);
   }
-  send(turn, from, { kind: 'vote-reply', term: state.term, granted });
+  send(context, from, { kind: 'vote-reply', term: state.term, granted });
 }
 
 /**
  * Counts a granted vote, and becomes leader once a quorum has voted. Votes are recorded per voter,
  * because messages may be duplicated.
  */
-export function onVoteReply(turn: Turn, from: NodeId, reply: VoteReply): void {
-  const { state } = turn;
+export function onVoteReply(context: StepContext, from: NodeId, reply: VoteReply): void {
+  const { state } = context;
   if (state.role !== 'candidate' || !reply.granted) return;
   state.votes[from] = true;
-  if (hasQuorum(state)) becomeLeader(turn);
+  if (hasQuorum(state)) becomeLeader(context);
 }
 
 function hasQuorum({ votes, log }: RaftState): boolean {

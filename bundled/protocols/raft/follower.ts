@@ -9,21 +9,21 @@ import {
 } from './log.ts';
 import type { Append } from './messages.ts';
 import type { RaftState } from './state.ts';
-import { type Turn, markUnwritten, send } from './turn.ts';
+import { type StepContext, markUnwritten, send } from './step-context.ts';
 
 /**
  * Handles AppendEntries (§5.3). The reply is sent once the entries are durable. It acknowledges
  * only the entries of this message, because later ones may come from a deposed leader.
  */
-export function onAppend(turn: Turn, from: NodeId, append: Append): void {
-  const { state } = turn;
+export function onAppend(context: StepContext, from: NodeId, append: Append): void {
+  const { state } = context;
   const { log, term, counters } = state;
   const { previousIndex, previousTerm, entries } = append;
   if (previousIndex >= log.baseIndex && termAt(log, previousIndex) !== previousTerm) {
     counters.appendsRefused += 1;
     const hintIndex = lastIndexWithTermUpTo(log, previousIndex, previousTerm);
     const hintTerm = termAt(log, hintIndex) ?? 0;
-    send(turn, from, { kind: 'append-refusal', term, previousIndex, hintIndex, hintTerm });
+    send(context, from, { kind: 'append-refusal', term, previousIndex, hintIndex, hintTerm });
     return;
   }
   const matchIndex = previousIndex + entries.length;
@@ -38,10 +38,10 @@ export function onAppend(turn: Turn, from: NodeId, append: Append): void {
     if (index <= lastIndexOf(log)) counters.truncations += 1;
     counters.entriesAppended += entries.length - skipped;
     appendAt(log, index, skipped === 0 ? entries : entries.slice(skipped));
-    markUnwritten(turn, index);
+    markUnwritten(context, index);
   }
   advanceCommitIndex(state, Math.min(append.commitIndex, matchIndex));
-  send(turn, from, { kind: 'append-reply', term, matchIndex });
+  send(context, from, { kind: 'append-reply', term, matchIndex });
 }
 
 /**

@@ -5,7 +5,7 @@ import { activeConfiguration } from './log.ts';
 import type { Heartbeat, HeartbeatReply } from './messages.ts';
 import { retryIfStalled } from './progress.ts';
 import type { Leadership, RaftState } from './state.ts';
-import { type Turn, send, sendEarly } from './turn.ts';
+import { type StepContext, send, sendEarly } from './step-context.ts';
 
 /**
  * Starts a heartbeat round. A node that responds still followed this leader after the round began,
@@ -13,8 +13,8 @@ import { type Turn, send, sendEarly } from './turn.ts';
  * §6.4). Reads and leases rely on this. A late response to an earlier round proves nothing about a
  * later one.
  */
-export function startHeartbeatRound(turn: Turn, leading: Leadership): void {
-  const { state, nowMs } = turn;
+export function startHeartbeatRound(context: StepContext, leading: Leadership): void {
+  const { state, nowMs } = context;
   const { term, commitIndex, settings, counters } = state;
   leading.lastRound += 1;
   leading.rounds.push({ round: leading.lastRound, sentMs: nowMs });
@@ -22,7 +22,7 @@ export function startHeartbeatRound(turn: Turn, leading: Leadership): void {
   for (const peer in leading.progress) {
     const matchIndex = leading.progress[peer]?.matchIndex ?? 0;
     counters.heartbeatsSent += 1;
-    sendEarly(turn, peer, {
+    sendEarly(context, peer, {
       kind: 'heartbeat',
       term,
       round: leading.lastRound,
@@ -36,24 +36,24 @@ export function startHeartbeatRound(turn: Turn, leading: Leadership): void {
  * Handles a leader's heartbeat: advances the commit index and acknowledges the round. The response
  * says nothing about the log, so it waits only for the term to be durable.
  */
-export function onHeartbeat(turn: Turn, from: NodeId, heartbeat: Heartbeat): void {
-  const { state } = turn;
+export function onHeartbeat(context: StepContext, from: NodeId, heartbeat: Heartbeat): void {
+  const { state } = context;
   const { term, disk } = state;
   advanceCommitIndex(state, heartbeat.commitIndex);
   const reply = { kind: 'heartbeat-reply', term, round: heartbeat.round } as const;
-  const isTermDurable = !turn.hardChanged && disk.hardNumber <= disk.synced;
-  if (isTermDurable) sendEarly(turn, from, reply);
-  else send(turn, from, reply);
+  const isTermDurable = !context.hardChanged && disk.hardNumber <= disk.synced;
+  if (isTermDurable) sendEarly(context, from, reply);
+  else send(context, from, reply);
 }
 
 /** Records a follower's acknowledgement of a heartbeat round. */
-export function onHeartbeatReply(turn: Turn, from: NodeId, reply: HeartbeatReply): void {
-  const { leading, settings } = turn.state;
+export function onHeartbeatReply(context: StepContext, from: NodeId, reply: HeartbeatReply): void {
+  const { leading, settings } = context.state;
   const progress = leading?.progress[from];
   if (leading === undefined || progress === undefined || reply.round > leading.lastRound) return;
   progress.round = Math.max(progress.round, reply.round);
-  confirmRounds(turn.state, leading);
-  retryIfStalled(progress, turn.nowMs - 2 * settings.heartbeatMs);
+  confirmRounds(context.state, leading);
+  retryIfStalled(progress, context.nowMs - 2 * settings.heartbeatMs);
 }
 
 /** Marks the rounds that a quorum of the current configuration has acknowledged. */

@@ -13,14 +13,14 @@ import { appendAsLeader, replicate } from './replication.ts';
 import { becomeFollower } from './roles.ts';
 import { startHeartbeatRound } from './heartbeats.ts';
 import type { Leadership, RaftState } from './state.ts';
-import { type Turn, sendEarly } from './turn.ts';
+import { type StepContext, sendEarly } from './step-context.ts';
 
 /**
  * Becomes leader and appends a no-op. A leader learns the commit index only by committing an entry
  * of its term (§5.4.2, §8), and must not wait for a client to supply one.
  */
-export function becomeLeader(turn: Turn): void {
-  const { state, nowMs } = turn;
+export function becomeLeader(context: StepContext): void {
+  const { state, nowMs } = context;
   const nextIndex = lastIndexOf(state.log) + 1;
   const current = activeConfiguration(state.log);
   const others = votersOf(current.configuration).filter((voter) => voter !== state.self);
@@ -43,29 +43,29 @@ export function becomeLeader(turn: Turn): void {
     handover: undefined,
     isLeaseBroken: false,
   };
-  appendAsLeader(turn, null);
+  appendAsLeader(context, null);
 }
 
 /** Does the leader's pending work at the end of a step: commits, replicates and serves reads. */
-export function runLeader(turn: Turn, leading: Leadership): void {
-  const { state } = turn;
+export function runLeader(context: StepContext, leading: Leadership): void {
+  const { state } = context;
   leading.hasDeferredWork = false;
   state.commitIndex = Math.max(state.commitIndex, quorumCommitIndex(state, leading));
-  const isChanged = leading.change !== undefined && advanceChange(turn, leading);
+  const isChanged = leading.change !== undefined && advanceChange(context, leading);
   for (const peer in leading.progress) {
     const progress = leading.progress[peer];
     if (progress === undefined) continue;
-    replicate(turn, peer, progress);
+    replicate(context, peer, progress);
     const known = Math.min(state.commitIndex, progress.matchIndex);
     // If another append will follow, it carries the commit index.
     if (progress.inflight.length > 0 || progress.probing || known <= progress.sentCommitIndex)
       continue;
     progress.sentCommitIndex = known;
-    sendEarly(turn, peer, { kind: 'commit', term: state.term, index: known });
+    sendEarly(context, peer, { kind: 'commit', term: state.term, index: known });
   }
-  serveReads(turn, leading);
-  advanceHandover(turn, leading);
-  if (isChanged) finishChange(turn, leading);
+  serveReads(context, leading);
+  advanceHandover(context, leading);
+  if (isChanged) finishChange(context, leading);
 }
 
 /**
@@ -85,13 +85,13 @@ function quorumCommitIndex({ self, log, disk, term }: RaftState, { progress }: L
  * Runs the leader's timers: overdue transfers and membership changes, the quorum check and
  * heartbeats.
  */
-export function onLeaderTick(turn: Turn, leading: Leadership): void {
-  const { state, nowMs } = turn;
-  abortOverdueHandover(turn, leading);
-  abortOverdueChange(turn, leading);
-  if (nowMs >= quorumDueMs(state, leading)) becomeFollower(turn, state.term, undefined);
+export function onLeaderTick(context: StepContext, leading: Leadership): void {
+  const { state, nowMs } = context;
+  abortOverdueHandover(context, leading);
+  abortOverdueChange(context, leading);
+  if (nowMs >= quorumDueMs(state, leading)) becomeFollower(context, state.term, undefined);
   else if (nowMs >= leading.heartbeatDueMs && hasFollowers(leading))
-    startHeartbeatRound(turn, leading);
+    startHeartbeatRound(context, leading);
 }
 
 /** Returns the time of the leader's next timer, or Infinity if it has none. */

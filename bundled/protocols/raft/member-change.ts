@@ -7,7 +7,12 @@ import { createProgress } from './progress.ts';
 import { appendAsLeader } from './replication.ts';
 import { becomeFollower } from './roles.ts';
 import type { MembershipChange, Leadership } from './state.ts';
-import { type Turn, completeAdminRequest, rejectAdminRequest, reject } from './turn.ts';
+import {
+  type StepContext,
+  completeAdminRequest,
+  rejectAdminRequest,
+  reject,
+} from './step-context.ts';
 
 /**
  * A change is aborted if new members make no progress for this many election timeouts, or need more
@@ -25,16 +30,17 @@ const maxCatchUpRounds = 10;
  * appended.
  * 4. Once that is committed, the remaining old members are removed.
  */
-export function onMembers(turn: Turn, id: number, nodes: readonly NodeId[]): void {
-  const { state, nowMs } = turn;
+export function onMembers(context: StepContext, id: number, nodes: readonly NodeId[]): void {
+  const { state, nowMs } = context;
   const { leading, log, self, peers } = state;
   const { configuration } = activeConfiguration(log);
-  if (leading === undefined) reject(turn, id, 'not-leader');
-  else if (!isValidMembership(nodes, [self, ...peers])) rejectAdminRequest(turn, id, 'impossible');
+  if (leading === undefined) reject(context, id, 'not-leader');
+  else if (!isValidMembership(nodes, [self, ...peers]))
+    rejectAdminRequest(context, id, 'impossible');
   else if (leading.change !== undefined || leading.handover !== undefined) {
-    rejectAdminRequest(turn, id, 'under-way');
+    rejectAdminRequest(context, id, 'under-way');
   } else if (isSameSet(configuration.members, nodes)) {
-    completeAdminRequest(turn, id, { kind: 'ok', value: null });
+    completeAdminRequest(context, id, { kind: 'ok', value: null });
   } else {
     for (const node of nodes) {
       if (node === self || leading.progress[node] !== undefined) continue;
@@ -75,28 +81,29 @@ export function findUnfinishedChange(
  * appended before an entry of this term is committed: until then, an earlier leader's configuration
  * could still be committed (Ongaro's 2015 correction).
  */
-export function advanceChange(turn: Turn, leading: Leadership): boolean {
-  const { state } = turn;
+export function advanceChange(context: StepContext, leading: Leadership): boolean {
+  const { state } = context;
   const { change, firstIndex } = leading;
   if (change === undefined || state.commitIndex < firstIndex) return false;
   const { members } = change;
   if (change.phase === 'catching-up') {
-    if (!haveCaughtUp(turn, leading, change)) return false;
+    if (!haveCaughtUp(context, leading, change)) return false;
     const { members: former } = activeConfiguration(state.log).configuration;
     change.phase = 'joint';
-    change.index = appendAsLeader(turn, null, { members, former });
+    change.index = appendAsLeader(context, null, { members, former });
     change.deadlineMs = Infinity;
     return false;
   }
   if (state.commitIndex < change.index) return false;
   if (change.phase === 'joint') {
     change.phase = 'final';
-    change.index = appendAsLeader(turn, null, { members });
+    change.index = appendAsLeader(context, null, { members });
     return false;
   }
   leading.change = undefined;
   state.counters.memberChanges += 1;
-  if (change.id !== undefined) completeAdminRequest(turn, change.id, { kind: 'ok', value: null });
+  if (change.id !== undefined)
+    completeAdminRequest(context, change.id, { kind: 'ok', value: null });
   return true;
 }
 
@@ -105,7 +112,7 @@ export function advanceChange(turn: Turn, leading: Leadership): boolean {
  * one. They have caught up when a round takes less than an election timeout (dissertation §4.2.1).
  */
 function haveCaughtUp(
-  { state, nowMs }: Turn,
+  { state, nowMs }: StepContext,
   leading: Leadership,
   change: MembershipChange,
 ): boolean {
@@ -130,12 +137,12 @@ function haveCaughtUp(
 }
 
 /** Aborts a change whose new members are too slow or unreachable. Nothing has been appended yet. */
-export function abortOverdueChange(turn: Turn, leading: Leadership): void {
+export function abortOverdueChange(context: StepContext, leading: Leadership): void {
   const { change } = leading;
-  if (change === undefined || turn.nowMs < change.deadlineMs) return;
+  if (change === undefined || context.nowMs < change.deadlineMs) return;
   leading.change = undefined;
-  dropNonVoters(turn, leading);
-  if (change.id !== undefined) rejectAdminRequest(turn, change.id, 'gave-up');
+  dropNonVoters(context, leading);
+  if (change.id !== undefined) rejectAdminRequest(context, change.id, 'gave-up');
 }
 
 /**
@@ -143,16 +150,16 @@ export function abortOverdueChange(turn: Turn, leading: Leadership): void {
  * removed leader steps down (§6). Until now it led without counting itself, in order to replicate
  * the new configuration.
  */
-export function finishChange(turn: Turn, leading: Leadership): void {
-  const { state } = turn;
+export function finishChange(context: StepContext, leading: Leadership): void {
+  const { state } = context;
   const { configuration } = activeConfiguration(state.log);
-  dropNonVoters(turn, leading);
+  dropNonVoters(context, leading);
   if (isVoter(configuration, state.self)) return;
-  transferToBestFollower(turn, leading);
-  becomeFollower(turn, state.term, undefined);
+  transferToBestFollower(context, leading);
+  becomeFollower(context, state.term, undefined);
 }
 
-function dropNonVoters({ state }: Turn, leading: Leadership): void {
+function dropNonVoters({ state }: StepContext, leading: Leadership): void {
   const voters = votersOf(activeConfiguration(state.log).configuration);
   const kept = Object.entries(leading.progress).filter(([node]) => voters.includes(node));
   leading.progress = Object.fromEntries(kept);

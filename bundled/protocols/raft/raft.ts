@@ -17,7 +17,13 @@ import { recover } from './records.ts';
 import { onPropose } from './replication.ts';
 import { randomizeElectionTimeout } from './election-timeout.ts';
 import type { RaftState } from './state.ts';
-import { type RaftEffect, type Turn, beginTurn, endTurn, deferFlush } from './turn.ts';
+import {
+  type RaftEffect,
+  type StepContext,
+  createStepContext,
+  finishStep,
+  deferFlush,
+} from './step-context.ts';
 
 /**
  * Raft (Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014; § alone
@@ -77,49 +83,49 @@ function init(options: ConsensusOptions): RaftState {
 }
 
 function step(state: RaftState, input: ConsensusInput<RaftMessage>, nowMs: number): RaftEffect[] {
-  const turn = beginTurn(state, nowMs);
-  handleInput(turn, input);
-  if (state.leading === undefined) return endTurn(turn);
+  const context = createStepContext(state, nowMs);
+  handleInput(context, input);
+  if (state.leading === undefined) return finishStep(context);
   // Proposals and reads that arrive together share one write and one message per follower.
-  if (input.kind === 'propose' || input.kind === 'read') return deferFlush(turn);
-  runLeader(turn, state.leading);
-  return endTurn(turn);
+  if (input.kind === 'propose' || input.kind === 'read') return deferFlush(context);
+  runLeader(context, state.leading);
+  return finishStep(context);
 }
 
-function handleInput(turn: Turn, input: ConsensusInput<RaftMessage>): void {
+function handleInput(context: StepContext, input: ConsensusInput<RaftMessage>): void {
   switch (input.kind) {
     case 'tick':
-      onTick(turn);
+      onTick(context);
       return;
     case 'message':
-      receive(turn, input.from, input.message);
+      receive(context, input.from, input.message);
       return;
     case 'propose':
-      onPropose(turn, input.id, input.command);
+      onPropose(context, input.id, input.command);
       return;
     case 'read':
-      onRead(turn, input.id);
+      onRead(context, input.id);
       return;
     case 'administer':
-      onAdminister(turn, input.id, input.request);
+      onAdminister(context, input.id, input.request);
       return;
     case 'persisted':
-      onPersisted(turn.state, input.number);
-      onPersistedVote(turn);
+      onPersisted(context.state, input.number);
+      onPersistedVote(context);
       return;
     case 'compact':
-      onCompact(turn, input.index, input.machine);
+      onCompact(context, input.index, input.machine);
   }
 }
 
-function onTick(turn: Turn): void {
-  const { state, nowMs } = turn;
+function onTick(context: StepContext): void {
+  const { state, nowMs } = context;
   const { leading, electionDueMs } = state;
   // This tick was requested only to flush deferred work. Timers request separate ticks.
   if (leading?.hasDeferredWork === true) return;
-  if (leading !== undefined) onLeaderTick(turn, leading);
+  if (leading !== undefined) onLeaderTick(context, leading);
   else if (nowMs < electionDueMs) return;
-  else if (mayBeElected(state)) startElection(turn);
+  else if (mayBeElected(state)) startElection(context);
   // A non-member never campaigns, but forgets a leader that has gone silent.
   else state.leader = undefined;
 }
@@ -129,9 +135,9 @@ function wakeAt(state: RaftState): number {
   return state.leader === undefined && !mayBeElected(state) ? Infinity : state.electionDueMs;
 }
 
-function onAdminister(turn: Turn, id: number, request: Administration): void {
-  if (request.op === 'members') onMembers(turn, id, request.nodes);
-  else onTransfer(turn, id, request.to);
+function onAdminister(context: StepContext, id: number, request: Administration): void {
+  if (request.op === 'members') onMembers(context, id, request.nodes);
+  else onTransfer(context, id, request.to);
 }
 
 /** Advances the durable index to cover the completed writes, except for entries truncated since. */

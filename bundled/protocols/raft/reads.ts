@@ -1,7 +1,7 @@
 import { activeConfiguration, termAt } from './log.ts';
 import { confirmRounds, startHeartbeatRound } from './heartbeats.ts';
 import type { Leadership, RaftState } from './state.ts';
-import { type Turn, reject } from './turn.ts';
+import { type StepContext, reject } from './step-context.ts';
 
 /**
  * Serves a read without writing to the log (dissertation §6.4):
@@ -11,21 +11,21 @@ import { type Turn, reject } from './turn.ts';
  *   sending heartbeats that a quorum acknowledged, so the round is skipped (§6.4.1).
  * - `local`: any node reads its applied state. This is deliberately not linearizable.
  */
-export function onRead(turn: Turn, id: number): void {
-  const { state } = turn;
+export function onRead(context: StepContext, id: number): void {
+  const { state } = context;
   const { leading, settings, counters } = state;
   if (settings.reads === 'local') {
     counters.localReads += 1;
-    markReadable(turn, id, state.appliedIndex);
-  } else if (leading === undefined) reject(turn, id, 'not-leader');
+    markReadable(context, id, state.appliedIndex);
+  } else if (leading === undefined) reject(context, id, 'not-leader');
   else if (
     settings.reads === 'lease' &&
     hasCommittedInTerm(state) &&
-    turn.nowMs < leaseEndMs(state)
+    context.nowMs < leaseEndMs(state)
   ) {
     counters.leaseReads += 1;
-    markReadable(turn, id, state.commitIndex);
-  } else if (leading.reads.length >= settings.maxReads) reject(turn, id, 'overloaded');
+    markReadable(context, id, state.commitIndex);
+  } else if (leading.reads.length >= settings.maxReads) reject(context, id, 'overloaded');
   else {
     leading.reads.push({ id, round: leading.lastRound + 1 });
     leading.hasDeferredWork = true;
@@ -33,20 +33,20 @@ export function onRead(turn: Turn, id: number): void {
 }
 
 /** Serves the confirmed reads, and starts a round for the rest unless one is in flight. */
-export function serveReads(turn: Turn, leading: Leadership): void {
+export function serveReads(context: StepContext, leading: Leadership): void {
   if (leading.reads.length === 0) return;
   // A round that was in flight when the last follower was removed gets no response.
-  const { members } = activeConfiguration(turn.state.log).configuration;
-  if (members.length === 1) confirmRounds(turn.state, leading);
+  const { members } = activeConfiguration(context.state.log).configuration;
+  if (members.length === 1) confirmRounds(context.state, leading);
   if (leading.confirmedRound === leading.lastRound && needsNewRound(leading)) {
-    turn.state.counters.readRounds += 1;
-    startHeartbeatRound(turn, leading);
+    context.state.counters.readRounds += 1;
+    startHeartbeatRound(context, leading);
   }
-  if (!hasCommittedInTerm(turn.state)) return;
+  if (!hasCommittedInTerm(context.state)) return;
   const waits = leading.reads.findIndex(({ round }) => round > leading.confirmedRound);
   const count = waits === -1 ? leading.reads.length : waits;
   for (const { id } of leading.reads.splice(0, count))
-    markReadable(turn, id, turn.state.commitIndex);
+    markReadable(context, id, context.state.commitIndex);
 }
 
 /** Returns whether a read is waiting for a round that has not started. */
@@ -67,7 +67,7 @@ function hasCommittedInTerm({ log, commitIndex, term }: RaftState): boolean {
   return termAt(log, commitIndex) === term;
 }
 
-function markReadable(turn: Turn, id: number, index: number): void {
-  turn.state.counters.reads += 1;
-  turn.late.push({ kind: 'readable', id, index });
+function markReadable(context: StepContext, id: number, index: number): void {
+  context.state.counters.reads += 1;
+  context.late.push({ kind: 'readable', id, index });
 }

@@ -7,37 +7,37 @@ import { onAppendRefusal, onAppendReply } from './replication.ts';
 import { becomeFollower, onLeaderContact, hasCurrentLeader } from './roles.ts';
 import { onHeartbeat, onHeartbeatReply } from './heartbeats.ts';
 import { onSnapshotReply } from './send-snapshot.ts';
-import { type Turn, send } from './turn.ts';
+import { type StepContext, send } from './step-context.ts';
 
 /**
  * Handles a message. Terms are compared first (§5.1): a higher term makes this node a follower, and
  * a message with a lower term is rejected.
  */
-export function receive(turn: Turn, from: NodeId, message: RaftMessage): void {
-  const { state } = turn;
+export function receive(context: StepContext, from: NodeId, message: RaftMessage): void {
+  const { state } = context;
   state.counters.messagesReceived += 1;
-  if (!state.peers.includes(from) || isDisruptiveCandidate(turn, message)) {
+  if (!state.peers.includes(from) || isDisruptiveCandidate(context, message)) {
     state.counters.messagesIgnored += 1;
     return;
   }
   if (message.term > state.term && !hasFutureTerm(message)) {
-    becomeFollower(turn, message.term, isFromLeader(message) ? from : undefined);
+    becomeFollower(context, message.term, isFromLeader(message) ? from : undefined);
   }
   if (message.term < state.term) {
     state.counters.messagesIgnored += 1;
-    rejectStale(turn, from, message);
+    rejectStale(context, from, message);
     return;
   }
   const progress = state.leading?.progress[from];
-  if (progress !== undefined) progress.heardMs = turn.nowMs;
-  if (isFromLeader(message)) onLeaderMessage(turn, from, message);
-  else onPeerMessage(turn, from, message);
+  if (progress !== undefined) progress.heardMs = context.nowMs;
+  if (isFromLeader(message)) onLeaderMessage(context, from, message);
+  else onPeerMessage(context, from, message);
 }
 
 /** A node with a current leader ignores candidates, and does not adopt their term. */
-function isDisruptiveCandidate(turn: Turn, message: RaftMessage): boolean {
+function isDisruptiveCandidate(context: StepContext, message: RaftMessage): boolean {
   const isCandidate = message.kind === 'pre-vote' || (message.kind === 'vote' && !message.handover);
-  return isCandidate && message.term > turn.state.term && hasCurrentLeader(turn);
+  return isCandidate && message.term > context.state.term && hasCurrentLeader(context);
 }
 
 /** A pre-vote carries a future term, which must not be adopted. */
@@ -52,65 +52,69 @@ function isFromLeader(message: RaftMessage): message is FromLeader {
 }
 
 /** Sends the current term to a deposed leader or stale candidate, so that it steps down. */
-function rejectStale(turn: Turn, from: NodeId, { kind }: RaftMessage): void {
-  const { term } = turn.state;
-  if (kind === 'vote') send(turn, from, { kind: 'vote-reply', term, granted: false });
-  if (kind === 'pre-vote') send(turn, from, { kind: 'pre-vote-reply', term, granted: false });
+function rejectStale(context: StepContext, from: NodeId, { kind }: RaftMessage): void {
+  const { term } = context.state;
+  if (kind === 'vote') send(context, from, { kind: 'vote-reply', term, granted: false });
+  if (kind === 'pre-vote') send(context, from, { kind: 'pre-vote-reply', term, granted: false });
   if (kind === 'append' || kind === 'heartbeat' || kind === 'snapshot') {
-    send(turn, from, { kind: 'heartbeat-reply', term, round: 0 });
+    send(context, from, { kind: 'heartbeat-reply', term, round: 0 });
   }
 }
 
-function onLeaderMessage(turn: Turn, from: NodeId, message: FromLeader): void {
-  const { state } = turn;
+function onLeaderMessage(context: StepContext, from: NodeId, message: FromLeader): void {
+  const { state } = context;
   if (state.role === 'leader') {
     // A term has only one leader, and it is this node.
     state.counters.messagesIgnored += 1;
     return;
   }
-  onLeaderContact(turn, from);
+  onLeaderContact(context, from);
   switch (message.kind) {
     case 'append':
-      onAppend(turn, from, message);
+      onAppend(context, from, message);
       return;
     case 'commit':
       advanceCommitIndex(state, message.index);
       return;
     case 'heartbeat':
-      onHeartbeat(turn, from, message);
+      onHeartbeat(context, from, message);
       return;
     case 'timeout-now':
-      onTimeoutNow(turn);
+      onTimeoutNow(context);
       return;
     case 'snapshot':
-      onSnapshotChunk(turn, from, message);
+      onSnapshotChunk(context, from, message);
   }
 }
 
-function onPeerMessage(turn: Turn, from: NodeId, message: Exclude<RaftMessage, FromLeader>): void {
+function onPeerMessage(
+  context: StepContext,
+  from: NodeId,
+  message: Exclude<RaftMessage, FromLeader>,
+): void {
   switch (message.kind) {
     case 'pre-vote':
-      onPreVote(turn, from, message);
+      onPreVote(context, from, message);
       return;
     case 'pre-vote-reply':
-      onPreVoteReply(turn, from, message);
+      onPreVoteReply(context, from, message);
       return;
     case 'vote':
-      onVote(turn, from, message);
+      onVote(context, from, message);
       return;
     case 'vote-reply':
-      onVoteReply(turn, from, message);
+      onVoteReply(context, from, message);
       return;
     case 'append-reply':
-      onAppendReply(turn, from, message);
+      onAppendReply(context, from, message);
       return;
     case 'append-refusal':
-      onAppendRefusal(turn, from, message);
+      onAppendRefusal(context, from, message);
       return;
     case 'heartbeat-reply':
-      onHeartbeatReply(turn, from, message);
+      onHeartbeatReply(context, from, message);
       return;
     case 'snapshot-reply':
-      onSnapshotReply(turn, from, message);
+      onSnapshotReply(context, from, message);
   }
 }

@@ -1,19 +1,23 @@
 import type { NodeId } from '../../../core/node-id.ts';
 import { resetElectionTimer, randomizeElectionTimeout } from './election-timeout.ts';
-import { type Turn, completeAdminRequest, reject } from './turn.ts';
+import { type StepContext, completeAdminRequest, reject } from './step-context.ts';
 
 /**
  * Becomes a follower in the current or a later term (§5.1). A deposed leader rejects its pending
  * reads. Its successors decide whether its log entries are committed.
  */
-export function becomeFollower(turn: Turn, term: number, leader: NodeId | undefined): void {
-  const { state } = turn;
+export function becomeFollower(
+  context: StepContext,
+  term: number,
+  leader: NodeId | undefined,
+): void {
+  const { state } = context;
   const { leading } = state;
   if (term > state.term) {
     state.term = term;
     state.vote = null;
     state.incoming = undefined;
-    turn.hardChanged = true;
+    context.hardChanged = true;
   }
   const wasLeader = state.role === 'leader';
   state.role = 'follower';
@@ -23,13 +27,13 @@ export function becomeFollower(turn: Turn, term: number, leader: NodeId | undefi
   if (!wasLeader) return;
   state.counters.stepDowns += 1;
   randomizeElectionTimeout(state);
-  resetElectionTimer(turn);
-  for (const { id } of leading?.reads ?? []) reject(turn, id, 'not-leader');
+  resetElectionTimer(context);
+  for (const { id } of leading?.reads ?? []) reject(context, id, 'not-leader');
   if (leading?.change?.id === undefined) return;
   const { id, phase } = leading.change;
-  if (phase === 'catching-up') reject(turn, id, 'not-leader');
+  if (phase === 'catching-up') reject(context, id, 'not-leader');
   else
-    completeAdminRequest(turn, id, {
+    completeAdminRequest(context, id, {
       kind: 'unknown',
       reason: 'its successor has to finish the change',
     });
@@ -39,19 +43,19 @@ export function becomeFollower(turn: Turn, term: number, leader: NodeId | undefi
  * Records contact with the current term's leader: a candidate steps down, and the election timer is
  * reset.
  */
-export function onLeaderContact(turn: Turn, leader: NodeId): void {
-  const { state } = turn;
-  if (state.role !== 'follower') becomeFollower(turn, state.term, leader);
+export function onLeaderContact(context: StepContext, leader: NodeId): void {
+  const { state } = context;
+  if (state.role !== 'follower') becomeFollower(context, state.term, leader);
   state.leader = leader;
-  state.heardMs = turn.nowMs;
-  resetElectionTimer(turn);
+  state.heardMs = context.nowMs;
+  resetElectionTimer(context);
 }
 
 /**
  * Returns whether this node has heard from a leader within the minimum election timeout, and
  * therefore ignores candidates (dissertation §4.2.3, §6.2). Leases rely on this.
  */
-export function hasCurrentLeader({ state, nowMs }: Turn): boolean {
+export function hasCurrentLeader({ state, nowMs }: StepContext): boolean {
   const { settings, role, leader, heardMs } = state;
   if (!settings.checkQuorum) return false;
   if (role === 'leader') return true;

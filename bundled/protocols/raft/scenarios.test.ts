@@ -2,7 +2,7 @@ import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { playScenario } from '../testing/scenario.ts';
-import { raftText } from './transcript-text.ts';
+import { raftText } from './testing/transcript-text.ts';
 
 const directory = join(import.meta.dirname, 'scenarios');
 

@@ -5,18 +5,23 @@ import { emptyWindow, isFirstCopy } from './forward-window.ts';
 import type { Forward, ForwardReply } from './message.ts';
 import { waitForLeader } from './route.ts';
 import { sendReply, removeRequest, overloaded, completeRequest } from './complete-request.ts';
-import { type Requester, type PendingRequest, type ReplicaState, type Turn } from './state.ts';
+import {
+  type Requester,
+  type PendingRequest,
+  type ReplicaState,
+  type StepContext,
+} from './state.ts';
 
 /** Admits a request and dispatches it, or rejects it if too many are pending. */
 export function admit<Inner, Message>(
-  turn: Turn<Inner, Message>,
+  context: StepContext<Inner, Message>,
   from: Requester,
   request: ReplicaRequest,
 ): void {
-  const { state, nowMs } = turn;
+  const { state, nowMs } = context;
   if (state.pending.size >= state.settings.maxPending) {
     state.counters.requestsOverloaded += 1;
-    sendReply(turn, from, overloaded);
+    sendReply(context, from, overloaded);
     return;
   }
   const number = ++state.numbers;
@@ -26,11 +31,11 @@ export function admit<Inner, Message>(
   state.pending.set(number, pending);
   if (from.kind === 'client') state.clients.set(from.id, number);
   state.deadlineAtMs = Math.min(state.deadlineAtMs, deadlineMs);
-  dispatch(turn, pending);
+  dispatch(context, pending);
 }
 
 /** Drops a client's request. It may still take effect, but no reply is sent. */
-export function cancel<Inner, Message>({ state }: Turn<Inner, Message>, id: number): void {
+export function cancel<Inner, Message>({ state }: StepContext<Inner, Message>, id: number): void {
   const number = state.clients.get(id);
   const pending = number === undefined ? undefined : state.pending.get(number);
   if (pending !== undefined) removeRequest(state, pending);
@@ -42,18 +47,18 @@ export function cancel<Inner, Message>({ state }: Turn<Inner, Message>, id: numb
  * than the one in which this incarnation started.
  */
 export function onForward<Inner, Message>(
-  turn: Turn<Inner, Message>,
+  context: StepContext<Inner, Message>,
   from: NodeId,
   message: Forward,
 ): void {
-  const { state } = turn;
+  const { state } = context;
   const { boot, number, request, term } = message;
   if (!state.nodes.includes(from) || from === state.self) return;
   state.counters.forwardsReceived += 1;
   const requester: Requester = { kind: 'node', node: from, boot, number };
   if (!isIdempotent(request)) {
     if (term <= state.bootTerm) {
-      sendReply(turn, requester, {
+      sendReply(context, requester, {
         kind: 'unknown',
         reason: `${state.self} has started again since`,
       });
@@ -64,7 +69,7 @@ export function onForward<Inner, Message>(
       return;
     }
   }
-  admit(turn, requester, request);
+  admit(context, requester, request);
 }
 
 function getForwardWindow<Inner>(
@@ -78,14 +83,14 @@ function getForwardWindow<Inner>(
 
 /** Handles the reply to a forwarded request. Late and duplicate replies are ignored. */
 export function onForwardReply<Inner, Message>(
-  turn: Turn<Inner, Message>,
+  context: StepContext<Inner, Message>,
   from: NodeId,
   { boot, number, reply }: ForwardReply,
 ): void {
-  const { state } = turn;
+  const { state } = context;
   const pending = boot === state.boot ? state.forwarded.get(number) : undefined;
   if (pending?.stage.kind !== 'forwarded' || pending.stage.to !== from) return;
   // The request is definitely not in that node's log, so it can be retried elsewhere.
-  if (reply.kind === 'refused' && reply.reason === 'not-leader') waitForLeader(turn, pending);
-  else completeRequest(turn, pending, reply);
+  if (reply.kind === 'refused' && reply.reason === 'not-leader') waitForLeader(context, pending);
+  else completeRequest(context, pending, reply);
 }

@@ -1,7 +1,13 @@
 import type { NodeId } from '../../../core/node-id.ts';
 import type { Reply } from '../../../core/protocol.ts';
 import { addToOutbox } from './outbox.ts';
-import type { Requester, PendingRequest, ReplicaState, Turn, WaitingByIndex } from './state.ts';
+import type {
+  Requester,
+  PendingRequest,
+  ReplicaState,
+  StepContext,
+  WaitingByIndex,
+} from './state.ts';
 
 /**
  * Completes a request. The reply is sent `early`, because it does not depend on this node's disk:
@@ -9,17 +15,17 @@ import type { Requester, PendingRequest, ReplicaState, Turn, WaitingByIndex } fr
  * rejection or unknown result claims no write.
  */
 export function completeRequest<Inner, Message>(
-  turn: Turn<Inner, Message>,
+  context: StepContext<Inner, Message>,
   pending: PendingRequest,
   reply: Reply,
 ): void {
-  removeRequest(turn.state, pending);
-  sendReply(turn, pending.from, pending.unresolved ? asIndeterminate(reply) : reply);
+  removeRequest(context.state, pending);
+  sendReply(context, pending.from, pending.unresolved ? asIndeterminate(reply) : reply);
 }
 
 /** Replies to a client, or to the node that forwarded its request. */
 export function sendReply<Inner, Message>(
-  { state, effects }: Turn<Inner, Message>,
+  { state, effects }: StepContext<Inner, Message>,
   from: Requester,
   reply: Reply,
 ): void {

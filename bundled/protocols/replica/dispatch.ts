@@ -3,7 +3,7 @@ import { stepConsensus } from './step-consensus.ts';
 import { type CommandName, isAdministration } from './command.ts';
 import { redirect } from './route.ts';
 import { leaveStage } from './complete-request.ts';
-import type { PendingRequest, Turn } from './state.ts';
+import type { PendingRequest, StepContext } from './state.ts';
 
 /**
  * Routes a request. Reads and administrative requests go to the consensus protocol, which may serve
@@ -11,42 +11,42 @@ import type { PendingRequest, Turn } from './state.ts';
  * otherwise.
  */
 export function dispatch<Inner, Message>(
-  turn: Turn<Inner, Message>,
+  context: StepContext<Inner, Message>,
   pending: PendingRequest,
 ): void {
-  const { state } = turn;
+  const { state } = context;
   const { request } = pending;
   leaveStage(state, pending);
   if (request.op === 'get') {
     pending.stage = { kind: 'asked' };
-    stepConsensus(turn, { kind: 'read', id: pending.number, key: request.key });
+    stepConsensus(context, { kind: 'read', id: pending.number, key: request.key });
   } else if (isAdministration(request)) {
     pending.stage = { kind: 'asked' };
-    stepConsensus(turn, { kind: 'administer', id: pending.number, request });
+    stepConsensus(context, { kind: 'administer', id: pending.number, request });
   } else if (state.view.leading) {
-    propose(turn, pending, request);
+    propose(context, pending, request);
   } else {
-    redirect(turn, pending, state.view.leader);
+    redirect(context, pending, state.view.leader);
   }
 }
 
 function propose<Inner, Message>(
-  turn: Turn<Inner, Message>,
+  context: StepContext<Inner, Message>,
   pending: PendingRequest,
   request: KvCommand,
 ): void {
-  const { proposer, numbers } = turn.state;
+  const { proposer, numbers } = context.state;
   const name: CommandName = { by: proposer, number: numbers + 1 };
-  turn.state.numbers += 1;
+  context.state.numbers += 1;
   pending.stage = { kind: 'asked', name };
-  stepConsensus(turn, { kind: 'propose', id: pending.number, command: { ...name, request } });
+  stepConsensus(context, { kind: 'propose', id: pending.number, command: { ...name, request } });
 }
 
 /** Dispatches each queued request once. Requests that are queued again wait for the next call. */
-export function dispatchQueued<Inner, Message>(turn: Turn<Inner, Message>): void {
-  const { state } = turn;
-  turn.retry = false;
+export function dispatchQueued<Inner, Message>(context: StepContext<Inner, Message>): void {
+  const { state } = context;
+  context.retry = false;
   state.retryAtMs = Infinity;
   if (state.view.leader === undefined) return;
-  for (const pending of [...state.queue]) dispatch(turn, pending);
+  for (const pending of [...state.queue]) dispatch(context, pending);
 }

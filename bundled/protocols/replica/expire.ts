@@ -1,10 +1,10 @@
 import type { Reply } from '../../../core/protocol.ts';
 import { notLeader, completeRequest } from './complete-request.ts';
-import type { PendingRequest, ReplicaState, Turn } from './state.ts';
+import type { PendingRequest, ReplicaState, StepContext } from './state.ts';
 
 /** Completes the requests whose deadline has passed, as rejected or unknown. */
-export function expire<Inner, Message>(turn: Turn<Inner, Message>): void {
-  const { state, nowMs } = turn;
+export function expire<Inner, Message>(context: StepContext<Inner, Message>): void {
+  const { state, nowMs } = context;
   if (nowMs < state.deadlineAtMs) return;
   // Arrival order is deadline order, so stop at the first request that has not expired.
   for (const pending of state.pending.values()) {
@@ -13,7 +13,7 @@ export function expire<Inner, Message>(turn: Turn<Inner, Message>): void {
       return;
     }
     state.counters.requestsTimedOut += 1;
-    completeRequest(turn, pending, timeoutReply(state, pending));
+    completeRequest(context, pending, timeoutReply(state, pending));
   }
   state.deadlineAtMs = Infinity;
 }

@@ -3,7 +3,7 @@ import type { Value } from '../../../core/protocol.ts';
 import { splitIntoBundles } from '../bundles.ts';
 import { sizeOfRequest } from './command.ts';
 import type { ForwardingMessage } from './message.ts';
-import type { ReplicaState, Turn } from './state.ts';
+import type { ReplicaState, StepContext } from './state.ts';
 
 /**
  * Queues a forwarded request or reply until the end of the turn. It is then sent `early`, because
@@ -20,7 +20,7 @@ export function addToOutbox<Inner>(
 }
 
 /** Sends the buffered messages, bundled by recipient. */
-export function flushOutbox<Inner, Message>({ state, effects }: Turn<Inner, Message>): void {
+export function flushOutbox<Inner, Message>({ state, effects }: StepContext<Inner, Message>): void {
   for (const [to, messages] of state.outbox) {
     for (const bundle of splitIntoBundles(messages, sizeOf)) {
       const [first, second] = bundle;

@@ -21,7 +21,7 @@ import { flushOutbox } from './outbox.ts';
 import { onLeaderChange } from './route.ts';
 import { replicaSettings } from './settings.ts';
 import { sendReply } from './complete-request.ts';
-import type { ReplicaState, Turn, View } from './state.ts';
+import type { ReplicaState, StepContext, View } from './state.ts';
 
 /**
  * Builds a replicated key-value store on any consensus protocol: state machine replication
@@ -40,7 +40,7 @@ export function replicate<Inner, Message>(
     name: consensus.name,
     init: (options) => init(consensus, machine, options),
     step(state, input, nowMs) {
-      const turn: Turn<Inner, Message> = {
+      const context: StepContext<Inner, Message> = {
         consensus,
         machine,
         state,
@@ -48,17 +48,17 @@ export function replicate<Inner, Message>(
         effects: [],
         retry: false,
       };
-      handleInput(turn, input);
-      if (turn.retry || nowMs >= state.retryAtMs) dispatchQueued(turn);
-      if (input.kind === 'tick') flushOutbox(turn);
-      if (isSnapshotDue(turn)) {
-        stepConsensus(turn, {
+      handleInput(context, input);
+      if (context.retry || nowMs >= state.retryAtMs) dispatchQueued(context);
+      if (input.kind === 'tick') flushOutbox(context);
+      if (isSnapshotDue(context)) {
+        stepConsensus(context, {
           kind: 'compact',
           index: state.appliedIndex,
-          machine: takeMachineSnapshot(turn),
+          machine: takeMachineSnapshot(context),
         });
       }
-      return turn.effects;
+      return context.effects;
     },
     wakeAt(state) {
       if (state.outbox.size > 0) return -Infinity;
@@ -128,53 +128,53 @@ function init<Inner, Message>(
 }
 
 function handleInput<Inner, Message>(
-  turn: Turn<Inner, Message>,
+  context: StepContext<Inner, Message>,
   input: Input<ReplicaMessage<Message>>,
 ): void {
   switch (input.kind) {
     case 'request': {
       const { id, request } = input;
       const from = { kind: 'client', id } as const;
-      if (request.op !== 'lookup') admit(turn, from, request);
-      else sendReply(turn, from, { kind: 'refused', reason: 'unsupported' });
+      if (request.op !== 'lookup') admit(context, from, request);
+      else sendReply(context, from, { kind: 'refused', reason: 'unsupported' });
       return;
     }
     case 'cancel':
-      cancel(turn, input.id);
+      cancel(context, input.id);
       return;
     case 'tick':
-      stepConsensus(turn, input);
-      checkLeaderChange(turn);
-      expire(turn);
-      renewMaps(turn.state);
+      stepConsensus(context, input);
+      checkLeaderChange(context);
+      expire(context);
+      renewMaps(context.state);
       return;
     case 'persisted':
-      stepConsensus(turn, input);
-      checkLeaderChange(turn);
+      stepConsensus(context, input);
+      checkLeaderChange(context);
       return;
     case 'message':
-      handleMessage(turn, input.from, input.message);
+      handleMessage(context, input.from, input.message);
   }
 }
 
 function handleMessage<Inner, Message>(
-  turn: Turn<Inner, Message>,
+  context: StepContext<Inner, Message>,
   from: string,
   message: ReplicaMessage<Message>,
 ): void {
   switch (message.kind) {
     case 'bundle':
-      for (const each of message.messages) handleMessage(turn, from, each);
+      for (const each of message.messages) handleMessage(context, from, each);
       return;
     case 'agree':
-      stepConsensus(turn, { kind: 'message', from, message: message.message });
-      checkLeaderChange(turn);
+      stepConsensus(context, { kind: 'message', from, message: message.message });
+      checkLeaderChange(context);
       return;
     case 'forward':
-      onForward(turn, from, message);
+      onForward(context, from, message);
       return;
     case 'forwarded':
-      onForwardReply(turn, from, message);
+      onForwardReply(context, from, message);
   }
 }
 
@@ -191,8 +191,8 @@ function renewMaps<Inner>(state: ReplicaState<Inner>): void {
 }
 
 /** Detects a change of leader or term. */
-function checkLeaderChange<Inner, Message>(turn: Turn<Inner, Message>): void {
-  const { consensus, state } = turn;
+function checkLeaderChange<Inner, Message>(context: StepContext<Inner, Message>): void {
+  const { consensus, state } = context;
   const { self, view } = state;
   const now = getRoleInfo(consensus, state.agreement);
   const leading = now.role === 'leader';
@@ -200,7 +200,7 @@ function checkLeaderChange<Inner, Message>(turn: Turn<Inner, Message>): void {
   if (isSame && currentLeader(now, self) === view.leader) return;
   state.view = createView(self, now);
   state.proposer = proposerName(state, now.term);
-  onLeaderChange(turn);
+  onLeaderChange(context);
 }
 
 /** A node that has stepped down and has not heard from a successor knows no leader. */

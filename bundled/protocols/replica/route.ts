@@ -3,7 +3,7 @@ import type { Reply } from '../../../core/protocol.ts';
 import { isIdempotent } from './command.ts';
 import { addToOutbox } from './outbox.ts';
 import { enqueue, leaveStage, notLeader, overloaded, completeRequest } from './complete-request.ts';
-import { type PendingRequest, type Turn, maxForwards, retryMs } from './state.ts';
+import { type PendingRequest, type StepContext, maxForwards, retryMs } from './state.ts';
 
 /**
  * Forwards a request that definitely did not enter the local log to `to`, or queues it until a
@@ -11,21 +11,21 @@ import { type PendingRequest, type Turn, maxForwards, retryMs } from './state.ts
  * forwarding is off or the request was already forwarded, so that none travels more than one hop.
  */
 export function redirect<Inner, Message>(
-  turn: Turn<Inner, Message>,
+  context: StepContext<Inner, Message>,
   pending: PendingRequest,
   leader: NodeId | undefined,
-  to = turn.state.view.leader,
+  to = context.state.view.leader,
 ): void {
-  const { self, settings, forwarded } = turn.state;
+  const { self, settings, forwarded } = context.state;
   if (pending.from.kind === 'node' || !settings.forward)
-    completeRequest(turn, pending, notLeader(leader));
-  else if (to === undefined || to === self) waitForLeader(turn, pending);
-  else if (forwarded.size >= maxForwards) completeRequest(turn, pending, overloaded);
-  else forward(turn, pending, to);
+    completeRequest(context, pending, notLeader(leader));
+  else if (to === undefined || to === self) waitForLeader(context, pending);
+  else if (forwarded.size >= maxForwards) completeRequest(context, pending, overloaded);
+  else forward(context, pending, to);
 }
 
 function forward<Inner, Message>(
-  { state }: Turn<Inner, Message>,
+  { state }: StepContext<Inner, Message>,
   pending: PendingRequest,
   to: NodeId,
 ): void {
@@ -49,7 +49,7 @@ function lowest(forwarded: ReadonlyMap<number, unknown>): number | undefined {
 
 /** Queues a request until a leader is known or the known leader accepts it. */
 export function waitForLeader<Inner, Message>(
-  { state, nowMs }: Turn<Inner, Message>,
+  { state, nowMs }: StepContext<Inner, Message>,
   pending: PendingRequest,
 ): void {
   enqueue(state, pending);
@@ -62,17 +62,17 @@ export function waitForLeader<Inner, Message>(
  * applied. Replies `not-leader` instead if forwarding is off or another node forwarded the request.
  */
 export function onProposalLost<Inner, Message>(
-  turn: Turn<Inner, Message>,
+  context: StepContext<Inner, Message>,
   pending: PendingRequest,
 ): void {
-  const { state } = turn;
+  const { state } = context;
   state.counters.proposalsLost += 1;
   if (pending.from.kind === 'node' || !state.settings.forward) {
-    completeRequest(turn, pending, notLeader(state.view.leader));
+    completeRequest(context, pending, notLeader(state.view.leader));
     return;
   }
   enqueue(state, pending);
-  turn.retry = true;
+  context.retry = true;
 }
 
 const transferred: Reply = { kind: 'ok', value: null };
@@ -83,15 +83,15 @@ const givenUp: Reply = { kind: 'refused', reason: 'gave-up' };
  * in the old leader's log are retried on the new one, and other forwarded writes become
  * indeterminate.
  */
-export function onLeaderChange<Inner, Message>(turn: Turn<Inner, Message>): void {
-  const { state } = turn;
+export function onLeaderChange<Inner, Message>(context: StepContext<Inner, Message>): void {
+  const { state } = context;
   const { leader, term } = state.view;
-  turn.retry = true;
+  context.retry = true;
   if (leader === undefined) return;
   for (const pending of [...state.pending.values()]) {
     const { stage, request } = pending;
     if (request.op === 'transfer' && stage.kind !== 'queued') {
-      completeRequest(turn, pending, leader === request.to ? transferred : givenUp);
+      completeRequest(context, pending, leader === request.to ? transferred : givenUp);
       continue;
     }
     const isElsewhere = stage.kind === 'forwarded' && (stage.to !== leader || stage.term !== term);
@@ -103,7 +103,7 @@ export function onLeaderChange<Inner, Message>(turn: Turn<Inner, Message>): void
       enqueue(state, pending);
     } else if (stage.kind === 'forwarded' && stage.to !== leader) {
       const reason = `passed on to ${stage.to}, and ${leader} leads since`;
-      completeRequest(turn, pending, { kind: 'unknown', reason });
+      completeRequest(context, pending, { kind: 'unknown', reason });
     }
   }
 }

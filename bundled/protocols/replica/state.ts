@@ -109,7 +109,7 @@ export type Stage =
     };
 
 /** The context of one step: its dependencies and the effects collected so far. */
-export interface Turn<Inner, Message> {
+export interface StepContext<Inner, Message> {
   readonly consensus: Consensus<Inner, Message>;
   readonly machine: StateMachine;
   readonly state: ReplicaState<Inner>;

@@ -3,18 +3,18 @@ import { apply, readNow, restore } from './apply.ts';
 import { redirect } from './route.ts';
 import type { ReplicaMessage } from './message.ts';
 import { overloaded, addWaiter, completeRequest } from './complete-request.ts';
-import type { Turn } from './state.ts';
+import type { StepContext } from './state.ts';
 
 /**
  * Steps the consensus protocol and handles its effects in order. It must not be re-entered before
  * the last effect is handled, or the persists of the two steps would be reordered.
  */
 export function stepConsensus<Inner, Message>(
-  turn: Turn<Inner, Message>,
+  context: StepContext<Inner, Message>,
   input: ConsensusInput<Message>,
 ): void {
-  const { consensus, state, nowMs } = turn;
-  for (const effect of consensus.step(state.agreement, input, nowMs)) handleEffect(turn, effect);
+  const { consensus, state, nowMs } = context;
+  for (const effect of consensus.step(state.agreement, input, nowMs)) handleEffect(context, effect);
 }
 
 /**
@@ -22,7 +22,7 @@ export function stepConsensus<Inner, Message>(
  * once.
  */
 function wrapMessage<Inner, Message>(
-  { effects }: Turn<Inner, Message>,
+  { effects }: StepContext<Inner, Message>,
   message: Message,
 ): ReplicaMessage<Message> {
   const last = effects.at(-1);
@@ -32,26 +32,26 @@ function wrapMessage<Inner, Message>(
 }
 
 function handleEffect<Inner, Message>(
-  turn: Turn<Inner, Message>,
+  context: StepContext<Inner, Message>,
   effect: ConsensusEffect<Message>,
 ): void {
-  const { effects, state } = turn;
+  const { effects, state } = context;
   switch (effect.kind) {
     case 'persist':
     case 'compact':
       effects.push(effect);
       return;
     case 'send': {
-      const message = wrapMessage(turn, effect.message);
+      const message = wrapMessage(context, effect.message);
       const early = effect.early === true;
       effects.push({ kind: 'send', to: effect.to, message, early });
       return;
     }
     case 'apply':
-      for (const entry of effect.entries) apply(turn, entry);
+      for (const entry of effect.entries) apply(context, entry);
       return;
     case 'restore':
-      restore(turn, effect);
+      restore(context, effect);
       return;
     case 'proposed': {
       const pending = state.pending.get(effect.id);
@@ -64,7 +64,7 @@ function handleEffect<Inner, Message>(
       const pending = state.pending.get(effect.id);
       if (pending?.stage.kind !== 'asked') return;
       if (effect.index <= state.appliedIndex) {
-        readNow(turn, pending);
+        readNow(context, pending);
         return;
       }
       pending.stage = { kind: 'readable', index: effect.index };
@@ -73,14 +73,14 @@ function handleEffect<Inner, Message>(
     }
     case 'administered': {
       const pending = state.pending.get(effect.id);
-      if (pending?.stage.kind === 'asked') completeRequest(turn, pending, effect.reply);
+      if (pending?.stage.kind === 'asked') completeRequest(context, pending, effect.reply);
       return;
     }
     case 'rejected': {
       const pending = state.pending.get(effect.id);
       if (pending?.stage.kind !== 'asked') return;
-      if (effect.reason === 'overloaded') completeRequest(turn, pending, overloaded);
-      else redirect(turn, pending, effect.to ?? effect.leader, effect.to);
+      if (effect.reason === 'overloaded') completeRequest(context, pending, overloaded);
+      else redirect(context, pending, effect.to ?? effect.leader, effect.to);
     }
   }
 }

@@ -28,7 +28,7 @@ import { createCollectionMonitor } from './takers.ts';
  * 1. a pop that found nothing needs such a moment between its call and its return, and
  * 2. the values between two such moments can be checked alone.
  *
- * Take the values between two neighbouring moments of this kind. Let a be the first end of a push,
+ * Take the values between two neighboring moments of this kind. Let a be the first end of a push,
  * and b the last beginning of a pop. At every moment between them the stack is definitely not empty,
  * so one value lies at the bottom all the time. Its push was called no later than a, and its pop
  * returned no earlier than b. If there is no such value, there is no linearization. If there is

@@ -6,7 +6,7 @@ import { createBundledModel } from '../../models/index.ts';
 import { brief } from '../../testing/brief.ts';
 import { generatorsByModel } from '../../testing/generators.ts';
 import { randomHistory } from '../../testing/random-history.ts';
-import { isLinearizable } from '../brute-force.ts';
+import { isLinearizable } from '../../testing/brute-force.ts';
 import { type Operations, operationsFrom } from '../operations.ts';
 import { partitionHistory } from '../partition.ts';
 import { createSearch } from './search.ts';

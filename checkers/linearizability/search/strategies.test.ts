@@ -8,7 +8,7 @@ import { brief } from '../../testing/brief.ts';
 import type { OperationGenerator } from '../../testing/generated-operation.ts';
 import { generatorsByModel } from '../../testing/generators.ts';
 import { randomHistory } from '../../testing/random-history.ts';
-import { isLinearizable } from '../brute-force.ts';
+import { isLinearizable } from '../../testing/brute-force.ts';
 import { cutAt } from '../minimise.ts';
 import { linearizable } from '../linearizable.ts';
 import { markPendingAfter, operationsFrom } from '../operations.ts';

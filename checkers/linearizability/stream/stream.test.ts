@@ -7,7 +7,7 @@ import { createBundledModel, models } from '../../models/index.ts';
 import { brief } from '../../testing/brief.ts';
 import { generatorsByModel } from '../../testing/generators.ts';
 import { type HistoryShape, randomHistory } from '../../testing/random-history.ts';
-import { isLinearizable } from '../brute-force.ts';
+import { isLinearizable } from '../../testing/brute-force.ts';
 import type { LinearizabilityEvidence } from '../evidence.ts';
 import { type FailedCas } from '../partition.ts';
 import { linearizable } from '../linearizable.ts';

@@ -1,7 +1,7 @@
 import { type Paxos, paxosBugs } from '../../../bundled/protocols/paxos/bugs/index.ts';
 import type { PaxosMessage } from '../../../bundled/protocols/paxos/messages.ts';
 import { paxos } from '../../../bundled/protocols/paxos/paxos.ts';
-import { withSafetyOracle } from '../../../bundled/protocols/paxos/safety-oracle.ts';
+import { withSafetyOracle } from '../../../bundled/protocols/paxos/testing/safety-oracle.ts';
 import { replicate } from '../../../bundled/protocols/replica/index.ts';
 import { type RingProtocol, ring } from '../../../bundled/protocols/ring/ring.ts';
 import type { AnyProtocol } from '../../../bundled/protocols/store.ts';

@@ -6,7 +6,7 @@ import { type Chord, chord } from '../chord.ts';
 import type { ChordState } from '../state.ts';
 
 /** Kills four of ten nodes at once, with ring merging disabled. */
-const dyingNeighbours = splitArguments(
+const dyingNeighbors = splitArguments(
   'dht -n 10 --rate 20 --time 5s --set reunite=off --nemesis kill:minority --nemesis-interval 5s',
 );
 
@@ -25,7 +25,7 @@ export const chordBugs: readonly PlantedBug[] = [
     summary: 'A node has no successor list, and is isolated when its successor fails.',
     source: 'bushidocodes/chord-grpc#156',
     anomaly: 'the ring splits permanently',
-    reproArgs: dyingNeighbours,
+    reproArgs: dyingNeighbors,
     plant: (base) => ({
       ...base,
       init(options) {

@@ -19,7 +19,7 @@ export const kademliaBugs: readonly PlantedBug[] = [
     source: 'ChainSafe/discv5#87',
     anomaly: 'put and get reach different nodes',
     reproArgs: splitArguments('dht -n 200 --rate 50 --time 2s --nemesis none'),
-    protocol: () => createDht(returningOwnNeighbours(kademlia)),
+    protocol: () => createDht(returningOwnNeighbors(kademlia)),
   },
   {
     name: 'kad-stops-early',
@@ -51,7 +51,7 @@ export const kademliaBugs: readonly PlantedBug[] = [
   },
 ];
 
-function returningOwnNeighbours(base: Kademlia): Kademlia {
+function returningOwnNeighbors(base: Kademlia): Kademlia {
   return {
     ...base,
     step(state, input, nowMs) {

@@ -28,7 +28,7 @@ export const acceptorBugs: readonly PaxosBug[] = [
     anomaly: 'two values are chosen for a slot',
     reproArgs: slowDisks,
     blackBoxReproArgs: returningLeaders,
-    plant: mutatePaxos((base, ...turn) => sendBeforeSync(base.step(...turn), 'promise')),
+    plant: mutatePaxos((base, ...args) => sendBeforeSync(base.step(...args), 'promise')),
   },
   {
     name: 'paxos-accepted-not-durable',
@@ -37,7 +37,7 @@ export const acceptorBugs: readonly PaxosBug[] = [
     anomaly: 'an acknowledged write is lost',
     whyHidden: 'It is externally visible, but rarely: first at seed 53.',
     reproArgs: slowDisks,
-    plant: mutatePaxos((base, ...turn) => sendBeforeSync(base.step(...turn), 'accepted')),
+    plant: mutatePaxos((base, ...args) => sendBeforeSync(base.step(...args), 'accepted')),
   },
   {
     name: 'paxos-ballot-reuse',

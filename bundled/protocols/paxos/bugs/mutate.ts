@@ -9,11 +9,11 @@ export type PaxosInput = ConsensusInput<PaxosMessage>;
 export type PaxosEffect = ConsensusEffect<PaxosMessage>;
 type Kind = PaxosMessage['kind'];
 
-type MutatedStep = (base: Paxos, ...turn: Parameters<Paxos['step']>) => PaxosEffect[];
+type MutatedStep = (base: Paxos, ...args: Parameters<Paxos['step']>) => PaxosEffect[];
 
 /** Plants a bug by wrapping the correct protocol's step function. */
 export function mutatePaxos(step: MutatedStep): PaxosBug['plant'] {
-  return (base) => ({ ...base, step: (...turn) => step(base, ...turn) });
+  return (base) => ({ ...base, step: (...args) => step(base, ...args) });
 }
 /** Returns the input's message if it is of this kind. */
 export function receivedMessage<K extends Kind>(

@@ -2,7 +2,7 @@ import { jointQuorumValue } from '../membership.ts';
 import { activeConfiguration, lastIndexOf, termAt } from '../log.ts';
 import type { RaftMessage } from '../messages.ts';
 import type { RaftState } from '../state.ts';
-import type { RaftEffect } from '../turn.ts';
+import type { RaftEffect } from '../step-context.ts';
 import {
   type RaftBug,
   type RaftInput,

@@ -3,7 +3,7 @@ import type { ConsensusInput } from '../../consensus.ts';
 import { lastIndexOf } from '../log.ts';
 import type { RaftMessage } from '../messages.ts';
 import type { RaftState } from '../state.ts';
-import type { RaftEffect } from '../turn.ts';
+import type { RaftEffect } from '../step-context.ts';
 
 export type RaftBug = ConsensusBug<RaftState, RaftMessage>;
 export type RaftInput = ConsensusInput<RaftMessage>;

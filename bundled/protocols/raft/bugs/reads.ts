@@ -1,7 +1,7 @@
 import { splitArguments } from '../../../../core/bug.ts';
 import { rngOf } from '../../../../core/rng.ts';
 import type { RaftState } from '../state.ts';
-import type { RaftEffect } from '../turn.ts';
+import type { RaftEffect } from '../step-context.ts';
 import { type RaftBug, type RaftInput, mutateRaft, onMessage } from './mutate.ts';
 import { laggingLeaders, isolatedLeaders, lostLeaders } from './repro-args.ts';
 

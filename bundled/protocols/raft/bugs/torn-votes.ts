@@ -1,7 +1,7 @@
 import { splitArguments } from '../../../../core/bug.ts';
 import type { RaftRecord } from '../records.ts';
 import type { RaftState } from '../state.ts';
-import type { RaftEffect } from '../turn.ts';
+import type { RaftEffect } from '../step-context.ts';
 import type { RaftBug, RaftInput } from './mutate.ts';
 
 /** Frequent elections, with power loss between two writes. */

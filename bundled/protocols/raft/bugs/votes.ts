@@ -4,7 +4,7 @@ import { splitArguments } from '../../../../core/bug.ts';
 import type { RaftMessage } from '../messages.ts';
 import type { raft } from '../raft.ts';
 import type { RaftState } from '../state.ts';
-import type { RaftEffect } from '../turn.ts';
+import type { RaftEffect } from '../step-context.ts';
 import { type RaftBug, type RaftInput, mutateRaft, sendBeforeSync, onMessage } from './mutate.ts';
 import {
   contendedElections,

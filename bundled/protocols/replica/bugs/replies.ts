@@ -24,9 +24,9 @@ export const replyBugs: readonly ReplicaBug[] = [
       'register -n 3 --rate 100 --time 10s --nemesis partition:isolate-leader,kill:leader --nemesis-interval 1s',
     ),
     plant: (consensus) =>
-      withStepHooks(consensus, () => (turn) => {
-        for (const pending of proposals(turn.state)) {
-          if (pending.request.op === 'set') completeRequest(turn, pending, done);
+      withStepHooks(consensus, () => (context) => {
+        for (const pending of proposals(context.state)) {
+          if (pending.request.op === 'set') completeRequest(context, pending, done);
         }
       }),
   },
@@ -49,11 +49,11 @@ export const replyBugs: readonly ReplicaBug[] = [
       'register -n 5 -c 20 --rate 200 --time 10s --nemesis partition:isolate-leader,pause:leader,flaky --nemesis-interval 1s',
     ),
     plant: (consensus) =>
-      withStepHooks(consensus, ({ view }) => (turn) => {
-        const { state } = turn;
+      withStepHooks(consensus, ({ view }) => (context) => {
+        const { state } = context;
         if (!view.leading || state.view.leading) return;
         for (const pending of proposals(state))
-          completeRequest(turn, pending, notLeader(state.view.leader));
+          completeRequest(context, pending, notLeader(state.view.leader));
       }),
   },
 ];
@@ -84,8 +84,8 @@ function ackByIndex<Inner, Message>(
   return withStepHooks(watched, (state) => {
     current = state;
     passed = [];
-    return (turn) => {
-      for (const pending of passed) completeRequest(turn, pending, done);
+    return (context) => {
+      for (const pending of passed) completeRequest(context, pending, done);
     };
   });
 }

@@ -3,7 +3,7 @@ import type { Consensus } from '../../consensus.ts';
 import { kvStateMachine } from '../../kv/index.ts';
 import type { ReplicaMessage } from '../message.ts';
 import { replicate } from '../replicate.ts';
-import type { ReplicaState, Turn } from '../state.ts';
+import type { ReplicaState, StepContext } from '../state.ts';
 
 /**
  * Creates a replicated store with hooks around each step. `begin` runs before the step, and the
@@ -11,7 +11,10 @@ import type { ReplicaState, Turn } from '../state.ts';
  */
 export function withStepHooks<Inner, Message>(
   consensus: Consensus<Inner, Message>,
-  begin: (state: ReplicaState<Inner>, nowMs: number) => (turn: Turn<Inner, Message>) => void,
+  begin: (
+    state: ReplicaState<Inner>,
+    nowMs: number,
+  ) => (context: StepContext<Inner, Message>) => void,
 ): Protocol<ReplicaState<Inner>, ReplicaMessage<Message>> {
   const correct = replicate(consensus);
   return {

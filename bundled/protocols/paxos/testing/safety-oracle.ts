@@ -1,11 +1,11 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Command, Consensus } from '../consensus.ts';
-import { InvariantViolation } from '../testing/violation.ts';
-import { isSameBallot } from './ballot.ts';
-import { type Configuration, configurationAt, isQuorum, noteChosen } from './membership.ts';
-import type { PaxosMessage } from './messages.ts';
-import type { PaxosRecord } from './records.ts';
-import type { PaxosState } from './state.ts';
+import type { NodeId } from '../../../../core/node-id.ts';
+import type { Command, Consensus } from '../../consensus.ts';
+import { InvariantViolation } from '../../testing/violation.ts';
+import { isSameBallot } from '../ballot.ts';
+import { type Configuration, configurationAt, isQuorum, noteChosen } from '../membership.ts';
+import type { PaxosMessage } from '../messages.ts';
+import type { PaxosRecord } from '../records.ts';
+import type { PaxosState } from '../state.ts';
 
 type Paxos = Consensus<PaxosState, PaxosMessage>;
 

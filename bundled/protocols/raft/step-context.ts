@@ -10,9 +10,9 @@ export type RaftEffect = ConsensusEffect<RaftMessage>;
 
 /**
  * The context of one step: the state, the time and the effects collected so far. Handlers add to
- * it, and `endTurn` orders the effects so that each write precedes everything that depends on it.
+ * it, and `finishStep` orders the effects so that each write precedes everything that depends on it.
  */
-export interface Turn {
+export interface StepContext {
   readonly state: RaftState;
   readonly nowMs: number;
   /** Effects that do not depend on this node's disk. */
@@ -33,7 +33,7 @@ export interface Turn {
 }
 
 /** Creates the context that collects the effects of one step. */
-export function beginTurn(state: RaftState, nowMs: number): Turn {
+export function createStepContext(state: RaftState, nowMs: number): StepContext {
   return {
     state,
     nowMs,
@@ -47,41 +47,45 @@ export function beginTurn(state: RaftState, nowMs: number): Turn {
 }
 
 /** Sends a message once all writes so far, including this step's, are durable. */
-export function send(turn: Turn, to: NodeId, message: RaftMessage): void {
-  turn.state.counters.messagesSent += 1;
-  turn.late.push({ kind: 'send', to, message });
+export function send(context: StepContext, to: NodeId, message: RaftMessage): void {
+  context.state.counters.messagesSent += 1;
+  context.late.push({ kind: 'send', to, message });
 }
 
 /** Sends a message immediately. Use only for messages that stay true if pending writes are lost. */
-export function sendEarly(turn: Turn, to: NodeId, message: RaftMessage): void {
-  turn.state.counters.messagesSent += 1;
-  turn.early.push({ kind: 'send', to, message, early: true });
+export function sendEarly(context: StepContext, to: NodeId, message: RaftMessage): void {
+  context.state.counters.messagesSent += 1;
+  context.early.push({ kind: 'send', to, message, early: true });
 }
 
 /** Rejects a request, naming the leader if it is known. */
-export function reject(turn: Turn, id: number, reason: 'not-leader' | 'overloaded'): void {
-  const { leader, counters } = turn.state;
+export function reject(
+  context: StepContext,
+  id: number,
+  reason: 'not-leader' | 'overloaded',
+): void {
+  const { leader, counters } = context.state;
   counters.rejected += 1;
-  turn.early.push({ kind: 'rejected', id, reason, ...(leader === undefined ? {} : { leader }) });
+  context.early.push({ kind: 'rejected', id, reason, ...(leader === undefined ? {} : { leader }) });
 }
 
 /** Completes an administrative request. */
-export function completeAdminRequest(turn: Turn, id: number, reply: Reply): void {
-  turn.early.push({ kind: 'administered', id, reply });
+export function completeAdminRequest(context: StepContext, id: number, reply: Reply): void {
+  context.early.push({ kind: 'administered', id, reply });
 }
 
 /** Rejects an administrative request that definitely had no effect. */
 export function rejectAdminRequest(
-  turn: Turn,
+  context: StepContext,
   id: number,
   reason: 'under-way' | 'impossible' | 'gave-up',
 ): void {
-  completeAdminRequest(turn, id, { kind: 'refused', reason });
+  completeAdminRequest(context, id, { kind: 'refused', reason });
 }
 
 /** Records that the log has unwritten entries from `index` on. */
-export function markUnwritten(turn: Turn, index: number): void {
-  const { disk } = turn.state;
+export function markUnwritten(context: StepContext, index: number): void {
+  const { disk } = context.state;
   disk.unwrittenFrom = Math.min(disk.unwrittenFrom, index);
   disk.durableIndex = Math.min(disk.durableIndex, index - 1);
   for (const write of disk.pending) write.lastIndex = Math.min(write.lastIndex, index - 1);
@@ -91,36 +95,36 @@ export function markUnwritten(turn: Turn, index: number): void {
  * Ends a step and returns the effects collected so far, without writing to disk. Writing and
  * replication are deferred to the next leader step, which batches them with other requests.
  */
-export function deferFlush({ early, late }: Turn): RaftEffect[] {
+export function deferFlush({ early, late }: StepContext): RaftEffect[] {
   return late.length === 0 ? early : [...early, ...late];
 }
 
 /** Ends the step and returns its effects, in the order in which the host must execute them. */
-export function endTurn(turn: Turn): RaftEffect[] {
-  const effects = turn.early;
-  write(turn, effects);
-  for (const effect of turn.late) effects.push(effect);
-  if (turn.compaction !== undefined && turn.restores) {
-    effects.push({ kind: 'restore', snapshot: turn.compaction });
+export function finishStep(context: StepContext): RaftEffect[] {
+  const effects = context.early;
+  write(context, effects);
+  for (const effect of context.late) effects.push(effect);
+  if (context.compaction !== undefined && context.restores) {
+    effects.push({ kind: 'restore', snapshot: context.compaction });
   }
-  apply(turn.state, effects);
+  apply(context.state, effects);
   return effects;
 }
 
-function write(turn: Turn, effects: RaftEffect[]): void {
-  const { state, compaction } = turn;
+function write(context: StepContext, effects: RaftEffect[]): void {
+  const { state, compaction } = context;
   const { disk } = state;
   if (compaction !== undefined) {
     const records = createRecords(state, { hard: true, from: compaction.index + 1 });
     effects.push({ kind: 'compact', snapshot: compaction, records });
   } else {
-    const records = createRecords(state, { hard: turn.hardChanged, from: disk.unwrittenFrom });
+    const records = createRecords(state, { hard: context.hardChanged, from: disk.unwrittenFrom });
     if (records.length === 0) return;
     effects.push({ kind: 'persist', records });
   }
   disk.written += 1;
   disk.unwrittenFrom = Infinity;
-  if (turn.hardChanged) disk.hardNumber = disk.written;
+  if (context.hardChanged) disk.hardNumber = disk.written;
   disk.pending.push({ number: disk.written, lastIndex: lastIndexOf(state.log) });
 }
 

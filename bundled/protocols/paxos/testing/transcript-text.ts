@@ -1,11 +1,11 @@
-import type { Command } from '../consensus.ts';
-import type { TranscriptText } from '../testing/scripted-cluster.ts';
-import type { Ballot } from './ballot.ts';
-import { isReconfiguration } from './membership.ts';
-import type { PaxosMessage } from './messages.ts';
-import type { Paxos } from './bugs/index.ts';
-import type { PaxosRecord } from './records.ts';
-import type { PaxosState } from './state.ts';
+import type { Command } from '../../consensus.ts';
+import type { TranscriptText } from '../../testing/scripted-cluster.ts';
+import type { Ballot } from '../ballot.ts';
+import { isReconfiguration } from '../membership.ts';
+import type { PaxosMessage } from '../messages.ts';
+import type { Paxos } from '../bugs/index.ts';
+import type { PaxosRecord } from '../records.ts';
+import type { PaxosState } from '../state.ts';
 
 /** Formats Paxos for transcripts: ballots as `round.node`, and slots as `slot:value@ballot`. */
 export function createPaxosText(consensus: Paxos): TranscriptText<PaxosState, PaxosMessage> {

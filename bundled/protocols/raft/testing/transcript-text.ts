@@ -1,10 +1,10 @@
-import type { TranscriptText } from '../testing/scripted-cluster.ts';
-import type { Configuration } from './membership.ts';
-import { type Entry, activeConfiguration, lastIndexOf } from './log.ts';
-import type { RaftMessage } from './messages.ts';
-import type { RaftRecord } from './records.ts';
-import { raft } from './raft.ts';
-import type { RaftState } from './state.ts';
+import type { TranscriptText } from '../../testing/scripted-cluster.ts';
+import type { Configuration } from '../membership.ts';
+import { type Entry, activeConfiguration, lastIndexOf } from '../log.ts';
+import type { RaftMessage } from '../messages.ts';
+import type { RaftRecord } from '../records.ts';
+import { raft } from '../raft.ts';
+import type { RaftState } from '../state.ts';
 
 /**
  * Formats Raft's messages, records and state for transcripts. Entries are written as `index/term

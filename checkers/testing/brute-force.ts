@@ -1,6 +1,6 @@
 import { type History, type Operation, operationsOf } from '../../core/history.ts';
 import type { Model, ModelOperation } from '../models/model.ts';
-import type { FailedCas } from './partition.ts';
+import type { FailedCas } from '../linearizability/partition.ts';
 
 /** The number of orders explodes beyond this. */
 const maxOperations = 12;

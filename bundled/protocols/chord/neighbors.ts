@@ -36,7 +36,7 @@ export function setPredecessor(context: StepContext, node: NodeId | null): void 
 }
 
 /**
- * Restarts the wait for a stable ring position after a change of neighbours. If `isNear` (the
+ * Restarts the wait for a stable ring position after a change of neighbors. If `isNear` (the
  * change affects the replicas of this node's keys), also emits `moved`, so that they are replicated
  * again.
  */
@@ -48,7 +48,7 @@ export function recordChange({ state, nowMs, effects }: StepContext, isNear: boo
   if (isNear) effects.push({ kind: 'moved' });
 }
 
-/** Rounds without a change after which a node considers its neighbourhood stable. */
+/** Rounds without a change after which a node considers its neighborhood stable. */
 const stableRounds = 3;
 
 /**
@@ -70,7 +70,7 @@ export function recordPredecessorQuery({ state }: StepContext, from: NodeId, id:
 /**
  * Returns the time at which the node's ring position will count as stable, or Infinity if it
  * already does or cannot yet. A quiet period is not enough, because messages may be delayed: both
- * neighbours must also know this node.
+ * neighbors must also know this node.
  */
 export function settlesAtMs(state: StepContext['state']): number {
   const { changedAtMs, settings, missing, isSettled, isNamed, looks } = state;
