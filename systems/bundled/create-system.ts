@@ -31,7 +31,7 @@ import {
 } from './server-program.ts';
 import { administer } from '../resp/administer.ts';
 import { createRespClient } from '../resp/client.ts';
-import { createSharedRespClient } from '../resp/shared-client.ts';
+import { createSharedRespClient } from '../resp/load-client.ts';
 import { operationNames } from '../resp/operations.ts';
 import { transactionNames } from '../resp/transactions.ts';
 

@@ -114,6 +114,7 @@ function closeConnection(state: ConnectionState, reason: IndeterminateReason, er
   state.waiting?.end({ kind: 'lost', reason, error });
 }
 
-function decode(bytes: Uint8Array, start: number, end: number): string {
+/** Decodes bytes as a byte string (one character per byte). */
+export function decode(bytes: Uint8Array, start: number, end: number): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start).toString('latin1');
 }

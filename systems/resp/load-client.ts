@@ -1,189 +1,106 @@
-import { type Socket, connect } from 'node:net';
 import type { Address } from '../../core/cluster.ts';
-import type { LoadClient } from '../../core/load-client.ts';
-import type { IndeterminateReason } from '../../core/reason.ts';
+import type { LoadClient, OnEnd } from '../../core/load-client.ts';
 import type { LoadClientOptions } from '../../core/system.ts';
-import { type ReplyParser, type RespReply, createReplyParser } from '../../core/wire/resp-reply.ts';
-import { classifyLoadReply } from './load-reply.ts';
-import { parseBulkAt, isOkAt, okBytes } from './quick-reply.ts';
+import { type PendingRequest, type RespPipeline, createRespPipeline } from './pipeline.ts';
 
-/** The state of one client, which has at most one connection. */
-interface ClientState {
-  readonly options: Pick<LoadClientOptions, 'onEnd' | 'timeoutMs'>;
-  readonly addressOf: () => Address;
-  socket: Socket | null;
-  /** Cancels the connect timeout. Null once connected. */
-  cancelConnect: (() => void) | null;
-  /** The operation in flight. `request` has been sent, or will be once connected. */
-  activity: Activity;
-  request: string;
-  /** Buffers a fragmented reply. Null if no bytes are pending. */
-  parser: ReplyParser | null;
-  isClosed: boolean;
-}
+type Options = Pick<LoadClientOptions, 'onEnd' | 'timeoutMs'>;
 
-type Activity = 'nothing' | 'read' | 'write';
-
-/**
- * Creates a RESP client for load generation. A reply that arrives in one piece, as nearly all do,
- * is parsed in place in a buffer that the thread's connections share. Anything else goes through
- * the strict parser and classification of `dtest run`.
- */
+/** Creates a RESP client for load generation that has its own connection, as in `redis-benchmark`. */
 export function createRespLoadClient(
   addressOf: () => Address,
-  options: Pick<LoadClientOptions, 'onEnd' | 'timeoutMs'>,
+  { onEnd, timeoutMs }: Options,
 ): LoadClient {
-  const state: ClientState = {
-    options,
-    addressOf,
-    socket: null,
-    cancelConnect: null,
-    activity: 'nothing',
-    request: '',
-    parser: null,
-    isClosed: false,
+  let own: RespPipeline | undefined;
+  const getPipeline = (): RespPipeline => {
+    if (own?.isOpen !== true) own = createRespPipeline(addressOf(), timeoutMs, false);
+    return own;
+  };
+  return createClient(getPipeline, () => own?.close(), onEnd);
+}
+
+/** This thread's shared connections, one per server, and the number of clients that use them. */
+const pipelines = new Map<string, RespPipeline>();
+let users = 0;
+
+/**
+ * Creates a RESP client for load generation that shares a pipelined connection with the other
+ * clients of its thread, as etcd's clients do. Concurrent requests are written, read and answered
+ * together. Each client still has one operation in flight at a time.
+ */
+export function createSharedRespClient(
+  addressOf: () => Address,
+  { onEnd, timeoutMs }: Options,
+): LoadClient {
+  users++;
+  return createClient(() => getSharedPipeline(addressOf(), timeoutMs), leave, onEnd);
+}
+
+function createClient(
+  getPipeline: () => RespPipeline,
+  onClose: () => void,
+  onEnd: OnEnd,
+): LoadClient {
+  let inFlight: { readonly pending: PendingRequest; readonly pipeline: RespPipeline } | null = null;
+  let isClosed = false;
+
+  const end: OnEnd = (...outcome) => {
+    inFlight = null;
+    onEnd(...outcome);
+  };
+  const begin = (isRead: boolean, request: string): void => {
+    if (inFlight !== null || isClosed) {
+      throw new Error(
+        `expected an open, idle client, got one that is ${isClosed ? 'closed' : 'busy'}`,
+      );
+    }
+    const pipeline = getPipeline();
+    const pending: PendingRequest = { isRead, onEnd: end };
+    inFlight = { pending, pipeline };
+    pipeline.ask(request, pending);
   };
   return {
-    read: (key) => begin(state, 'read', `*2\r\n$3\r\nGET\r\n$${key.length}\r\n${key}\r\n`),
+    read: (key) => begin(true, `*2\r\n$3\r\nGET\r\n$${key.length}\r\n${key}\r\n`),
     write: (key, value) =>
       begin(
-        state,
-        'write',
+        false,
         `*3\r\n$3\r\nSET\r\n$${key.length}\r\n${key}\r\n$${value.length}\r\n${value}\r\n`,
       ),
-    abandon: (error) => {
-      if (state.activity !== 'nothing') closeConnection(state, 'timeout', error);
+    abandon(error) {
+      if (inFlight === null) return;
+      const { pending, pipeline } = inFlight;
+      if (pipeline.abandon(pending)) end(pending.isRead ? 'fail' : 'info', null, 'timeout', error);
+      else end('fail', null, 'unreachable', error);
     },
-    close: () => {
-      state.isClosed = true;
-      state.activity = 'nothing';
-      closeConnection(state, 'disconnected', 'closed');
+    close() {
+      if (isClosed) return;
+      isClosed = true;
+      inFlight?.pipeline.abandon(inFlight.pending);
+      inFlight = null;
+      onClose();
     },
   };
 }
 
-function begin(state: ClientState, activity: Activity, request: string): void {
-  if (state.activity !== 'nothing' || state.isClosed) {
-    throw new Error(`expected an open, idle client, got one that ${state.activity}s or is closed`);
-  }
-  state.activity = activity;
-  state.request = request;
-  if (state.socket === null) open(state);
-  else if (state.cancelConnect === null) state.socket.write(request, 'latin1');
-}
-
-/** Each read is processed synchronously, so all connections can share one buffer. */
-const readBuffer = Buffer.allocUnsafe(64 << 10);
-
-function open(state: ClientState): void {
-  const { host, port } = state.addressOf();
-  const { timeoutMs } = state.options;
-  const isCurrent = (): boolean => state.socket === socket;
-  const socket = connect({
-    host,
-    port,
-    noDelay: true,
-    onread: {
-      buffer: readBuffer,
-      callback: (length) => {
-        if (isCurrent()) onData(state, length);
-        return true;
-      },
-    },
-  });
-  state.socket = socket;
-  const why = `no connection to ${host}:${port}`;
-  const timer = setTimeout(
-    () =>
-      isCurrent() && closeConnection(state, 'timeout', `${why}: no answer within ${timeoutMs} ms`),
-    timeoutMs,
-  );
-  const end = (error: string): void => {
-    if (isCurrent()) closeConnection(state, 'disconnected', error);
-  };
-  state.cancelConnect = () => clearTimeout(timer);
-  socket.on('connect', () => {
-    if (!isCurrent()) return;
-    clearTimeout(timer);
-    state.cancelConnect = null;
-    if (state.activity !== 'nothing') socket.write(state.request, 'latin1');
-  });
-  socket.on('error', (error) => end(error.message));
-  socket.on('end', () => end('the server closed the connection'));
-  socket.on('close', () => end('the server closed the connection'));
+function getSharedPipeline(address: Address, timeoutMs: number): RespPipeline {
+  const where = `${address.host} ${address.port}`;
+  const known = pipelines.get(where);
+  if (known?.isOpen === true) return known;
+  const opened = createRespPipeline(address, timeoutMs, true);
+  opened.ask(unordered, { isRead: false, onEnd: null });
+  pipelines.set(where, opened);
+  return opened;
 }
 
 /**
- * Closes the connection and completes the operation in flight. If it never connected, nothing was
- * sent.
+ * Tells the server that requests on this connection are independent, so they need not wait for each
+ * other.
  */
-function closeConnection(state: ClientState, reason: IndeterminateReason, error: string): void {
-  const { socket, cancelConnect, activity } = state;
-  const wasSent = socket !== null && cancelConnect === null;
-  cancelConnect?.();
-  state.socket = null;
-  state.cancelConnect = null;
-  state.parser = null;
-  socket?.destroy();
-  if (activity === 'nothing') return;
-  state.activity = 'nothing';
-  const isCertain = activity === 'read' || !wasSent;
-  state.options.onEnd(isCertain ? 'fail' : 'info', null, wasSent ? reason : 'unreachable', error);
-}
+export const unordered = '*2\r\n$6\r\nCLIENT\r\n$9\r\nUNORDERED\r\n';
 
-function onData(state: ClientState, length: number): void {
-  if (state.activity === 'nothing') {
-    closeConnection(state, 'unclear', 'the server spoke without being asked');
-    return;
-  }
-  if (state.parser === null) {
-    if (state.activity === 'write' && length === okBytes && isOkAt(readBuffer, 0, length)) {
-      end(state, null);
-      return;
-    }
-    const bulk = state.activity === 'read' ? parseBulkAt(readBuffer, 0, length) : undefined;
-    if (bulk?.end === length) {
-      end(state, bulk.value);
-      return;
-    }
-  }
-  parseStrictly(state, length);
-}
-
-function end(state: ClientState, result: string | null): void {
-  state.activity = 'nothing';
-  state.options.onEnd('ok', result, null, null);
-}
-
-function parseStrictly(state: ClientState, length: number): void {
-  state.parser ??= createReplyParser(decode);
-  try {
-    // Copy the bytes, because the shared buffer is reused as soon as this returns.
-    state.parser.push(Buffer.from(readBuffer.subarray(0, length)));
-    const reply = state.parser.next();
-    if (reply === null) return;
-    if (!state.parser.isIdle()) {
-      closeConnection(state, 'unclear', 'the server replied more often than it was asked');
-      return;
-    }
-    state.parser = null;
-    handleReply(state, reply);
-  } catch (error) {
-    closeConnection(state, 'unclear', `not RESP: ${(error as Error).message}`);
-  }
-}
-
-function handleReply(state: ClientState, reply: RespReply): void {
-  const outcome = classifyLoadReply(state.activity === 'read', reply);
-  if (outcome.phase === 'surprise') {
-    closeConnection(state, outcome.reason, outcome.error);
-    return;
-  }
-  state.activity = 'nothing';
-  if (outcome.phase === 'ok') state.options.onEnd('ok', outcome.value as string | null, null, null);
-  else state.options.onEnd(outcome.phase, null, outcome.reason, outcome.error);
-}
-
-function decode(bytes: Uint8Array, start: number, end: number): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start).toString('latin1');
+/** The last client to leave closes all connections. */
+function leave(): void {
+  users--;
+  if (users > 0) return;
+  for (const pipeline of pipelines.values()) pipeline.close();
+  pipelines.clear();
 }

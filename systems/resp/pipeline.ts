@@ -3,8 +3,9 @@ import type { Address } from '../../core/cluster.ts';
 import type { OnEnd } from '../../core/load-client.ts';
 import type { IndeterminateReason } from '../../core/reason.ts';
 import { type ReplyParser, type RespReply, createReplyParser } from '../../core/wire/resp-reply.ts';
-import { classifyLoadReply } from './load-reply.ts';
-import { parseBulkAt, isOkAt, okBytes } from './quick-reply.ts';
+import { decode } from './connection.ts';
+import { type RespOperation, classifyReply, toOutcome } from './operations.ts';
+import { parseBulkAt, parseOkAt } from './quick-reply.ts';
 
 /** A request, from when it is queued until its reply arrives or it is abandoned. */
 export interface PendingRequest {
@@ -14,9 +15,9 @@ export interface PendingRequest {
 }
 
 /**
- * A pipelined connection that many clients share. Requests of one event loop turn go out in one
- * write, and replies arrive in request order. It connects on creation and closes permanently at the
- * first protocol violation, which makes every unanswered write indeterminate.
+ * A connection for load generation, on which replies arrive in request order. It connects on creation
+ * and closes permanently at the first protocol violation, which makes every unanswered write
+ * indeterminate.
  */
 export interface RespPipeline {
   /** Whether it accepts requests. It may still be connecting. */
@@ -24,14 +25,13 @@ export interface RespPipeline {
   ask(request: string, pending: PendingRequest): void;
   /**
    * Abandons a request. The connection then accepts no new requests, and closes after the last
-   * reply that is still awaited.
+   * reply that is still awaited. Returns false if the request has not been sent and never will be.
    */
-  abandon(pending: PendingRequest): void;
+  abandon(pending: PendingRequest): boolean;
   close(): void;
 }
 
 interface PipelineState {
-  readonly where: string;
   readonly socket: Socket;
   /** In request order. The first `answered` have received their replies. */
   requests: PendingRequest[];
@@ -40,6 +40,7 @@ interface PipelineState {
   unsent: string;
   isFlushDue: boolean;
   state: 'connecting' | 'open' | 'retired' | 'shut';
+  /** The connect timeout. Null once connected. */
   timer: NodeJS.Timeout | null;
   /** Buffers a fragmented reply. Null if no bytes are pending. */
   parser: ReplyParser | null;
@@ -48,8 +49,15 @@ interface PipelineState {
 /** Each read is processed synchronously, so all connections can share one buffer. */
 const readBuffer = Buffer.allocUnsafe(256 << 10);
 
-/** Opens a RESP connection on which several requests can be in flight at once. */
-export function createRespPipeline({ host, port }: Address, timeoutMs: number): RespPipeline {
+/**
+ * Opens a RESP connection on which several requests can be in flight at once. If it is shared, the
+ * requests of one event loop turn go out in one write.
+ */
+export function createRespPipeline(
+  { host, port }: Address,
+  timeoutMs: number,
+  isShared: boolean,
+): RespPipeline {
   const socket = connect({
     host,
     port,
@@ -62,9 +70,8 @@ export function createRespPipeline({ host, port }: Address, timeoutMs: number): 
       },
     },
   });
-  const where = `${host}:${port}`;
+  const timeoutError = `no connection to ${host}:${port}: no answer within ${timeoutMs} ms`;
   const pipe: PipelineState = {
-    where,
     socket,
     requests: [],
     answered: 0,
@@ -72,13 +79,7 @@ export function createRespPipeline({ host, port }: Address, timeoutMs: number): 
     isFlushDue: false,
     state: 'connecting',
     parser: null,
-    timer: setTimeout(() => {
-      closeConnection(
-        pipe,
-        'timeout',
-        `no connection to ${where}: no answer within ${timeoutMs} ms`,
-      );
-    }, timeoutMs),
+    timer: setTimeout(() => closeConnection(pipe, 'timeout', timeoutError), timeoutMs),
   };
   socket.on('connect', () => {
     if (pipe.timer !== null) clearTimeout(pipe.timer);
@@ -87,10 +88,9 @@ export function createRespPipeline({ host, port }: Address, timeoutMs: number): 
     flush(pipe);
   });
   socket.on('error', (error) => closeConnection(pipe, 'disconnected', error.message));
-  socket.on('end', () => closeConnection(pipe, 'disconnected', 'the server closed the connection'));
-  socket.on('close', () =>
-    closeConnection(pipe, 'disconnected', 'the server closed the connection'),
-  );
+  const onClosed = (): void =>
+    closeConnection(pipe, 'disconnected', 'the server closed the connection');
+  socket.on('end', onClosed).on('close', onClosed);
   return {
     get isOpen() {
       return pipe.state === 'connecting' || pipe.state === 'open';
@@ -100,13 +100,14 @@ export function createRespPipeline({ host, port }: Address, timeoutMs: number): 
       pipe.unsent += request;
       if (pipe.isFlushDue || pipe.timer !== null) return;
       pipe.isFlushDue = true;
-      queueMicrotask(() => flush(pipe));
+      if (isShared) queueMicrotask(() => flush(pipe));
+      else flush(pipe);
     },
     abandon(pending) {
       pending.onEnd = null;
-      if (pipe.state === 'shut') return;
-      pipe.state = 'retired';
+      if (pipe.state !== 'shut') pipe.state = 'retired';
       closeIfDrained(pipe);
+      return pipe.state !== 'shut' || pipe.timer === null;
     },
     close: () => closeConnection(pipe, 'disconnected', 'closed'),
   };
@@ -151,46 +152,25 @@ function closeIfDrained(pipe: PipelineState): void {
  * parser.
  */
 function onData(pipe: PipelineState, length: number): void {
+  // A completion callback may add requests, to which these bytes cannot be the replies.
+  const last = pipe.requests.at(-1);
   let from = 0;
   while (from < length && pipe.parser === null) {
     const pending = pipe.requests[pipe.answered];
     if (pending === undefined) break;
-    const end = pending.isRead
-      ? readBulkReply(pipe, pending, from, length)
-      : readOkReply(pipe, pending, from, length);
-    if (end === from) break;
-    from = end;
+    const reply = (pending.isRead ? parseBulkAt : parseOkAt)(readBuffer, from, length);
+    if (reply === undefined || (pending === last && reply.end < length)) break;
+    pipe.answered++;
+    pending.onEnd?.('ok', reply.value, null, null);
+    from = reply.end;
   }
-  // A completion callback may have closed the connection.
-  if (from < length && pipe.state !== 'shut') parseStrictly(pipe, from, length);
+  // It may also have closed the connection.
+  if (from < length && pipe.state !== 'shut') {
+    // Copy the bytes, because the shared buffer is reused as soon as this returns.
+    parseStrictly(pipe, Buffer.from(readBuffer.subarray(from, length)), last);
+  }
   dropAnswered(pipe);
   closeIfDrained(pipe);
-}
-
-/** Returns the offset after the reply, or `from` if it is not a complete bulk string. */
-function readBulkReply(
-  pipe: PipelineState,
-  pending: PendingRequest,
-  from: number,
-  until: number,
-): number {
-  const bulk = parseBulkAt(readBuffer, from, until);
-  if (bulk === undefined) return from;
-  pipe.answered++;
-  pending.onEnd?.('ok', bulk.value, null, null);
-  return bulk.end;
-}
-
-function readOkReply(
-  pipe: PipelineState,
-  pending: PendingRequest,
-  from: number,
-  until: number,
-): number {
-  if (!isOkAt(readBuffer, from, until)) return from;
-  pipe.answered++;
-  pending.onEnd?.('ok', null, null, null);
-  return from + okBytes;
 }
 
 /** Drops answered requests in batches, to amortize the cost. */
@@ -201,44 +181,51 @@ function dropAnswered(pipe: PipelineState): void {
   pipe.answered = 0;
 }
 
-function parseStrictly(pipe: PipelineState, from: number, until: number): void {
-  pipe.parser ??= createReplyParser(decode);
-  const { parser } = pipe;
+/** `last` is the last request that the bytes can answer. */
+function parseStrictly(pipe: PipelineState, bytes: Buffer, last: PendingRequest | undefined): void {
+  const parser = (pipe.parser ??= createReplyParser(decode));
   try {
-    // Copy the bytes, because the shared buffer is reused as soon as this returns.
-    parser.push(Buffer.from(readBuffer.subarray(from, until)));
-    for (let reply = parser.next(); reply !== null; reply = parser.next()) {
+    parser.push(bytes);
+    while (!parser.isIdle() && pipe.state !== 'shut') {
       const pending = pipe.requests[pipe.answered];
-      if (pending === undefined) {
+      const reply = parser.next();
+      if (pending !== undefined && reply === null) return;
+      // With more replies than requests, they cannot be matched reliably.
+      if (pending === undefined || reply === null || (pending === last && !parser.isIdle())) {
         closeConnection(pipe, 'unclear', 'the server replied more often than it was asked');
         return;
       }
-      if (!handleReply(pipe, pending, reply)) return;
+      handleReply(pipe, pending, reply);
     }
-    if (parser.isIdle()) pipe.parser = null;
-    else if (pipe.answered === pipe.requests.length) {
-      closeConnection(pipe, 'unclear', 'the server replied more often than it was asked');
-    }
+    pipe.parser = null;
   } catch (error) {
     closeConnection(pipe, 'unclear', `not RESP: ${(error as Error).message}`);
   }
 }
 
-/**
- * Returns false if the connection is closed, for example because the reply violated the protocol.
- */
-function handleReply(pipe: PipelineState, pending: PendingRequest, reply: RespReply): boolean {
-  const outcome = classifyLoadReply(pending.isRead, reply);
-  if (outcome.phase === 'surprise') {
-    closeConnection(pipe, outcome.reason, outcome.error);
-    return false;
+const reading: RespOperation = {
+  args: [],
+  isRead: true,
+  interpret: (reply) => (reply.kind === 'bulk' ? { phase: 'ok', value: reply.value } : undefined),
+};
+
+const writing: RespOperation = {
+  args: [],
+  isRead: false,
+  interpret: (reply) =>
+    reply.kind === 'status' && reply.text === 'OK' ? { phase: 'ok', value: null } : undefined,
+};
+
+/** Classifies a reply in the same way as `dtest run`. */
+function handleReply(pipe: PipelineState, pending: PendingRequest, reply: RespReply): void {
+  const operation = pending.isRead ? reading : writing;
+  const result = classifyReply(operation, reply);
+  if (result.kind === 'surprise') {
+    closeConnection(pipe, result.reason, result.error);
+    return;
   }
+  const outcome = toOutcome(operation, result);
   pipe.answered++;
   if (outcome.phase === 'ok') pending.onEnd?.('ok', outcome.value as string | null, null, null);
   else pending.onEnd?.(outcome.phase, null, outcome.reason, outcome.error);
-  return pipe.state !== 'shut';
-}
-
-function decode(bytes: Uint8Array, start: number, end: number): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start).toString('latin1');
 }

@@ -1,5 +1,5 @@
-/** A bulk string parsed in place: its value (null for the null bulk string) and its end offset. */
-export interface Bulk {
+/** A reply parsed in place: its value (null for `+OK` and the null bulk string) and its end offset. */
+export interface QuickReply {
   readonly value: string | null;
   readonly end: number;
 }
@@ -10,26 +10,24 @@ const dollar = 0x24;
 const minus = 0x2d;
 const zero = 0x30;
 
-/** The length of `+OK` with its line ending. */
-export const okBytes = 5;
-
-/** Whether a complete `+OK` reply starts at `from`. Bytes from `until` on are ignored. */
-export function isOkAt(bytes: Uint8Array, from: number, until: number): boolean {
-  return (
-    from + okBytes <= until &&
+/** Parses a complete `+OK` reply at `from`. Bytes from `until` on are ignored. */
+export function parseOkAt(bytes: Buffer, from: number, until: number): QuickReply | undefined {
+  const end = from + '+OK\r\n'.length;
+  const isOk =
+    end <= until &&
     bytes[from] === 0x2b &&
     bytes[from + 1] === 0x4f &&
     bytes[from + 2] === 0x4b &&
     bytes[from + 3] === carriageReturn &&
-    bytes[from + 4] === lineFeed
-  );
+    bytes[from + 4] === lineFeed;
+  return isOk ? { value: null, end } : undefined;
 }
 
 /**
  * Parses a complete bulk string at `from`. Returns undefined for anything else, which needs the
  * strict parser.
  */
-export function parseBulkAt(bytes: Buffer, from: number, until: number): Bulk | undefined {
+export function parseBulkAt(bytes: Buffer, from: number, until: number): QuickReply | undefined {
   if (bytes[from] !== dollar) return undefined;
   if (bytes[from + 1] === minus) {
     const end = from + 5;

@@ -1,5 +1,5 @@
 import { type AddressInfo, type Socket, createServer } from 'node:net';
-import { unordered } from '../resp/shared-client.ts';
+import { unordered } from '../resp/load-client.ts';
 
 /** The bytes of a reply, or a function that takes over the socket. */
 export type Step = string | ((socket: Socket) => void);
