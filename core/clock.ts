@@ -7,3 +7,25 @@ export interface Clock {
   /** Runs the action after the delay. Returns a function that cancels it. */
   after(delayMs: number, act: () => void): () => void;
 }
+
+/** Completes a clock with a `sleep` that uses its timers. */
+export function withSleep({ nowNs, after }: Omit<Clock, 'sleep'>): Clock {
+  return {
+    nowNs,
+    sleep: (delayMs, signal) =>
+      new Promise((resolve) => {
+        if (signal?.aborted === true) {
+          resolve();
+          return;
+        }
+        const end = (): void => {
+          cancel();
+          signal?.removeEventListener('abort', end);
+          resolve();
+        };
+        const cancel = after(delayMs, end);
+        signal?.addEventListener('abort', end, { once: true });
+      }),
+    after,
+  };
+}

@@ -3,7 +3,9 @@ import { randomBytes } from 'node:crypto';
 import { type Cluster, type Node, type Pausable, healthyLinks } from '../core/cluster.ts';
 import { startDatabases } from '../core/database.ts';
 import type { JsonObject } from '../core/json.ts';
+import { messageOf } from '../core/message-of.ts';
 import type { NodeId } from '../core/node-id.ts';
+import { settleAll } from '../core/settle-all.ts';
 import type { WorldOptions } from '../core/system.ts';
 import {
   type DataAccess,
@@ -16,7 +18,6 @@ import { createCompanion } from './companions.ts';
 import { createNetwork } from './create-network.ts';
 import { type Reach, detectReach, explainExposure } from './endpoint.ts';
 import { type Engine, withAbortSignal } from './engine.ts';
-import { messageOf, settleAll } from './errors.ts';
 import { type ReadyImages, ensureImages, ensurePulled } from './images/index.ts';
 import { toLabels, resourceName } from './labels.ts';
 import { type PacketNetwork, createPacketNetwork } from '../worlds/links/packet-network.ts';

@@ -1,10 +1,11 @@
 import type Docker from 'dockerode';
 import type { Node, Pausable, CpuLimit } from '../core/cluster.ts';
 import type { Monitored } from '../core/incarnation.ts';
+import { messageOf } from '../core/message-of.ts';
 import type { StartKind } from '../core/node-start.ts';
 import { type Stoppable, stopGraceMs } from '../core/real-node.ts';
 import { demultiplex, tailOf } from './demultiplex.ts';
-import { messageOf, ignoreStatus } from './errors.ts';
+import { ignoreStatus } from './errors.ts';
 import { trackExits } from './exits.ts';
 import { readFileLogs } from './file-logs.ts';
 import { createCpuLimiter } from './limits.ts';

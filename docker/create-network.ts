@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { networkInterfaces } from 'node:os';
-import { messageOf } from './errors.ts';
+import { messageOf } from '../core/message-of.ts';
 import { defaultPool, gatewayOf, isOverlapError, overlaps, listSubnets } from './subnets.ts';
 
 /** The number of subnets to try before the pool counts as exhausted. */

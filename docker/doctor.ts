@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
+import { messageOf } from '../core/message-of.ts';
 import { explainNoVolumes } from '../worlds/local/storage/disk-tool.ts';
 import { startDisks } from './disks.ts';
 import { type Engine, connectEngine } from './engine.ts';
 import { type Reach, detectReach } from './endpoint.ts';
-import { messageOf } from './errors.ts';
 import { explainNoBootstrap } from './images/debian.ts';
 import { imageId } from './images/pull-and-build.ts';
 import { getImageReferences } from './images/index.ts';

@@ -1,14 +1,7 @@
-export { settleAll } from '../core/settle-all.ts';
-
 /** Returns the HTTP status of a Docker API error, or undefined for any other error. */
 export function getStatusCode(error: unknown): number | undefined {
   const { statusCode } = error as { readonly statusCode?: unknown };
   return typeof statusCode === 'number' ? statusCode : undefined;
-}
-
-/** Returns the message of a thrown value. */
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 /**

@@ -1,8 +1,9 @@
-import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import type { BindMount, Container } from '../core/container.ts';
 import { containsPath } from '../core/contains-path.ts';
 import { getGroupId, getHomeDirectory, getUserId } from '../core/platform.ts';
+import { findProgram } from '../worlds/shared/find-program.ts';
 
 /**
  * The host's programs, libraries and their configuration. `/usr/sbin` is missing because Docker must
@@ -22,7 +23,7 @@ export function createHostContainer(
   [program = '', ...args]: readonly string[],
   { directory, searchPath }: { readonly directory: string; readonly searchPath: string },
 ): Container {
-  const executable = findProgram(program, directory, searchPath);
+  const executable = requireProgram(program, directory, searchPath);
   const wanted = [
     ...systemPaths,
     directory,
@@ -49,9 +50,12 @@ export function createHostContainer(
   };
 }
 
-function findProgram(program: string, directory: string, searchPath: string): string {
+function requireProgram(program: string, directory: string, searchPath: string): string {
   const directories = program.includes('/') ? [''] : searchPath.split(delimiter);
-  const found = directories.map((each) => resolve(directory, each, program)).find(isExecutable);
+  const found = findProgram(
+    program,
+    directories.map((each) => resolve(directory, each)),
+  );
   if (found !== undefined) return found;
   throw new Error(
     `Expected the program "${program}" on this machine, to mount it into the containers, but found none. ` +
@@ -75,15 +79,6 @@ function listAncestors(path: string): readonly string[] {
 
 function isFile(path: string): boolean {
   return existsSync(path) && statSync(path).isFile();
-}
-
-function isExecutable(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return isFile(path);
-  } catch {
-    return false;
-  }
 }
 
 function toReadOnlyMount(path: string): BindMount {

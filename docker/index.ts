@@ -1,8 +1,8 @@
+import { messageOf } from '../core/message-of.ts';
 import type { ImageSpec, World } from '../core/system.ts';
 import { cleanEngine } from './clean.ts';
 import { startCluster } from './cluster.ts';
 import { connectEngine } from './engine.ts';
-import { messageOf } from './errors.ts';
 import { type ReadyImages, ensureImages } from './images/index.ts';
 
 /** Runs each node in containers, on Docker Engine 20.10 or later. */

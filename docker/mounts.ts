@@ -1,8 +1,8 @@
 import type Docker from 'dockerode';
 import { join } from 'node:path/posix';
+import { settleAll } from '../core/settle-all.ts';
 import { demultiplex, tailOf } from './demultiplex.ts';
 import type { Engine } from './engine.ts';
-import { settleAll } from './errors.ts';
 import type { MountPlan, PlannedMount, Seed } from './mount-plan.ts';
 
 /** A container's mounts, as the Docker API takes them. */

@@ -1,6 +1,7 @@
 // cspell:ignore noprune
 import type Docker from 'dockerode';
-import { messageOf, ignoreStatus } from './errors.ts';
+import { messageOf } from '../core/message-of.ts';
+import { ignoreStatus } from './errors.ts';
 import { type Labels, type Mark, labelFilter, parseMark, snapshotLabel } from './labels.ts';
 import { removeNetwork } from './own-container.ts';
 

@@ -7,6 +7,7 @@ import {
   scriptTimeoutMs,
   timeoutError,
 } from '../worlds/links/shell.ts';
+import { withDeadline } from '../worlds/shared/wait.ts';
 
 /**
  * Creates a persistent shell in a container, which saves 60 ms per script. It connects on first use,
@@ -39,21 +40,15 @@ export function createShell(container: Docker.Container, name: string): Shell {
   };
 }
 
-async function openSession(container: Docker.Container, name: string): Promise<Session> {
-  const late = Promise.withResolvers<never>();
+function openSession(container: Docker.Container, name: string): Promise<Session> {
   const opening = openStream(container, name);
-  const timer = setTimeout(() => {
-    late.reject(timeoutError(name, 'opening the shell'));
+  return withDeadline(opening, scriptTimeoutMs, () => {
     opening.then(
       (opened) => opened.close(),
       () => undefined,
     );
-  }, scriptTimeoutMs);
-  try {
-    return await Promise.race([opening, late.promise]);
-  } finally {
-    clearTimeout(timer);
-  }
+    return timeoutError(name, 'opening the shell');
+  });
 }
 
 async function openStream(container: Docker.Container, name: string): Promise<Session> {

@@ -2,9 +2,9 @@ import type Docker from 'dockerode';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Container, Dependency } from '../core/container.ts';
 import { summarizeLog } from '../core/log-summary.ts';
+import { messageOf } from '../core/message-of.ts';
 import type { WorldOptions } from '../core/system.ts';
 import { demultiplex } from './demultiplex.ts';
-import { messageOf } from './errors.ts';
 
 /** A node or companion whose container has been created. */
 export interface Member {

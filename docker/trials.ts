@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
+import { messageOf } from '../core/message-of.ts';
 import type { MechanismTrials } from '../core/preflight.ts';
 import { tryProcessLimits } from '../worlds/local/limits.ts';
-import { messageOf } from './errors.ts';
 import { createCpuLimiter, tryMemoryLimit } from './limits.ts';
 import { expectProcesses } from './processes.ts';
 

@@ -1,4 +1,5 @@
 import type { Pool } from 'pg';
+import { mutex } from '../../core/concurrent/mutex.ts';
 import type { Database } from '../../core/database.ts';
 import { parseCommand } from '../custom/commands.ts';
 import { type Redis, openRedis } from './redis-connection.ts';
@@ -33,7 +34,8 @@ function openPostgresPool(connectionString: string): DatabaseClient {
 
 function openRedisConnection(url: URL): DatabaseClient {
   let connection: Redis | undefined;
-  let previous: Promise<unknown> = Promise.resolve();
+  // The connection carries one command at a time.
+  const serialize = mutex();
   const close = (): void => {
     connection?.close();
     connection = undefined;
@@ -54,14 +56,8 @@ function openRedisConnection(url: URL): DatabaseClient {
     }
   };
   return {
-    query(statement, parameters = []) {
-      // The connection carries one command at a time.
-      const reply = previous.then(() =>
-        send([...parseCommand(statement), ...parameters.map(String)]),
-      );
-      previous = reply.catch(() => undefined);
-      return reply;
-    },
+    query: (statement, parameters = []) =>
+      serialize(() => send([...parseCommand(statement), ...parameters.map(String)])),
     [Symbol.asyncDispose]() {
       close();
       return Promise.resolve();

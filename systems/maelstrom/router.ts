@@ -64,8 +64,8 @@ export function createRouter(options: ExchangeOptions): Router {
     dial: (clock) => callers.open(clock, (message) => inboxes.deliver(message)),
     isReady: (node) => inboxes.isReady(names.toWire(node)),
     async introduce() {
-      const neighbours = buildTopology(topology, names.all);
-      const handshake = (): Handshake => ({ type: 'topology', topology: neighbours });
+      const neighbors = buildTopology(topology, names.all);
+      const handshake = (): Handshake => ({ type: 'topology', topology: neighbors });
       state.handshakes.push(handshake);
       const problems = await Promise.all(
         nodes.map((node) => sendHandshake(state, node, handshake())),

@@ -1,9 +1,9 @@
 import type { NodeId } from '../../core/node-id.ts';
 import { oneOf } from '../../core/setting-kinds.ts';
 
-/** For each topology, whether two node indices are neighbours. */
+/** For each topology, whether two node indices are neighbors. */
 const topologies = {
-  /** A square grid, possibly incomplete, with at most four neighbours per node. */
+  /** A square grid, possibly incomplete, with at most four neighbors per node. */
   grid: (one, other, count) => {
     const side = Math.ceil(Math.sqrt(count));
     const rows = Math.abs(Math.floor(one / side) - Math.floor(other / side));
@@ -27,13 +27,13 @@ export const topologySetting = oneOf('topology', {
   default: 'grid',
 });
 
-/** Computes the neighbours of each node. */
+/** Computes the neighbors of each node. */
 export function buildTopology(
   name: TopologyName,
   nodes: readonly NodeId[],
 ): Readonly<Record<NodeId, readonly NodeId[]>> {
-  const isNeighbour: (one: number, other: number, count: number) => boolean = topologies[name];
+  const isNeighbor: (one: number, other: number, count: number) => boolean = topologies[name];
   return Object.fromEntries(
-    nodes.map((id, at) => [id, nodes.filter((_, other) => isNeighbour(at, other, nodes.length))]),
+    nodes.map((id, at) => [id, nodes.filter((_, other) => isNeighbor(at, other, nodes.length))]),
   );
 }

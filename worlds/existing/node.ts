@@ -1,9 +1,9 @@
-import { connect } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address, Node, Pausable } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { NodeStart } from '../../core/node-start.ts';
 import type { FaultActions } from '../../core/system.ts';
+import { accepts } from '../shared/sockets.ts';
+import { pollUntil } from '../shared/wait.ts';
 
 /** The time within which a hook must have started or stopped the node. */
 const deadlineMs = 60_000;
@@ -18,16 +18,12 @@ export function createExistingNode(
 ): Node | (Node & Pausable) {
   const isRunning = (): Promise<boolean> => isListening(Object.values(addresses));
   const waitForRunning = async (isWanted: boolean): Promise<void> => {
-    const endMs = performance.now() + deadlineMs;
-    while ((await isRunning()) !== isWanted) {
-      if (performance.now() > endMs) {
-        const state = isWanted ? 'to listen' : 'to stop listening';
-        throw new Error(
-          `expected ${id} ${state} within ${deadlineMs / 1000} s of its hook, but it did not`,
-        );
-      }
-      await sleep(pollIntervalMs);
-    }
+    const isDone = async () => (await isRunning()) === isWanted;
+    if (await pollUntil(isDone, deadlineMs, pollIntervalMs)) return;
+    const state = isWanted ? 'to listen' : 'to stop listening';
+    throw new Error(
+      `expected ${id} ${state} within ${deadlineMs / 1000} s of its hook, but it did not`,
+    );
   };
   let latestStart: NodeStart | undefined;
   const node: Node = {
@@ -58,19 +54,8 @@ function callHook(name: string, hook: FaultActions['kill'], node: Node): Promise
 }
 
 async function isListening(addresses: readonly Address[]): Promise<boolean> {
-  const found = await Promise.all(addresses.map(accepts));
+  const found = await Promise.all(
+    addresses.map((address) => accepts(address, AbortSignal.timeout(connectMs))),
+  );
   return found.every((each) => each);
-}
-
-function accepts({ host, port }: Address): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: connectMs });
-    const end = (isAccepted: boolean): void => {
-      socket.destroy();
-      resolve(isAccepted);
-    };
-    socket.once('connect', () => end(true));
-    socket.once('timeout', () => end(false));
-    socket.once('error', () => end(false));
-  });
 }

@@ -3,7 +3,8 @@ import { type Server, type Socket, createServer } from 'node:net';
 import type { Address } from '../../core/cluster.ts';
 import type { PortSpec } from '../../core/system.ts';
 import { loopback } from '../local/ports.ts';
-import { type Relay, resetSocket } from './relay.ts';
+import { resetSocket } from '../shared/sockets.ts';
+import type { Relay } from './relay.ts';
 
 /**
  * The ports of this machine that stand for one node, whichever pod it is in. They listen only while

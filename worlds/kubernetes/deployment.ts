@@ -1,10 +1,10 @@
 /* Renders, checks and applies the manifest of a run, in one or two versions. */
 import { isDeepStrictEqual } from 'node:util';
+import { mutex } from '../../core/concurrent/mutex.ts';
 import type { KubernetesDeployment } from '../../core/kubernetes.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { WorldOptions } from '../../core/system.ts';
-import { createSerializer } from '../links/serializer.ts';
 import { assertSafeToDeploy } from './guards.ts';
 import {
   type HelperImage,
@@ -44,7 +44,7 @@ export async function prepareDeployment(options: DeploymentOptions): Promise<Dep
   const { kubectl, helper, run } = options;
   const manifest = await loadManifest(options, run.settings);
   const manifests = { original: manifest, upgraded: await loadUpgrade(options, manifest) };
-  const serialize = createSerializer();
+  const serialize = mutex();
   let current: Version = 'original';
   let isUnconfined = false;
 

@@ -1,7 +1,7 @@
+import { mutex } from '../../core/concurrent/mutex.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { LinkEnd } from '../links/link-end.ts';
 import { type PacketNetwork, createPacketNetwork } from '../links/packet-network.ts';
-import { createSerializer } from '../links/serializer.ts';
 import type { Lifecycle } from './lifecycle.ts';
 
 /** A pod as an endpoint of links. */
@@ -20,7 +20,7 @@ export interface PodNetwork extends Omit<PacketNetwork, 'setEnds' | 'close'> {
 
 export function createPodNetwork({ signal }: Pick<Lifecycle, 'signal'>): PodNetwork {
   const network = createPacketNetwork([]);
-  const serialize = createSerializer();
+  const serialize = mutex();
   let ends: readonly PodEnd[] = [];
   let appliedEnds: readonly PodEnd[] | undefined;
 

@@ -11,6 +11,7 @@ import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import type { Address } from '../../core/cluster.ts';
+import { resetSocket } from '../shared/sockets.ts';
 
 export interface Relay {
   /** Whether the other end has started. */
@@ -103,14 +104,6 @@ export function createRelay(stdin: Writable, stdout: Readable): Relay {
       });
     },
   };
-}
-
-/** Closes a connection with a TCP reset, as the kernel of a crashed node would. */
-export function resetSocket(socket: Socket): void {
-  if (socket.destroyed) return;
-  // Node.js cannot reset a socket that is being shut down.
-  if (socket.writableEnded) socket.destroy();
-  else socket.resetAndDestroy();
 }
 
 function readFrames(

@@ -7,6 +7,8 @@ import type {
   Network,
 } from '../../core/cluster.ts';
 import { healthyLinks } from '../../core/cluster.ts';
+import { mutex } from '../../core/concurrent/mutex.ts';
+import { messageOf } from '../../core/message-of.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { settleAll } from '../../core/settle-all.ts';
 import { probePortState } from './port-probe.ts';
@@ -19,7 +21,6 @@ import {
   mechanisms,
   probeScript,
 } from './link-rules.ts';
-import { createSerializer } from './serializer.ts';
 import { createDropCounter, createTrafficCounter } from './link-traffic.ts';
 import { createPacketImpairments } from './packet-impairments.ts';
 
@@ -70,7 +71,7 @@ export function createPacketNetwork(
   const traffic = createTrafficCounter(() => ends);
   const countDropped = createDropCounter(() => ends);
   // Changes are serialized, because two concurrent ones would leave a mix of both states.
-  const serialize = createSerializer();
+  const serialize = mutex();
   const choose = () => {
     chosen ??= chooseMechanism(ends, cuts);
     chosen.catch(() => (chosen = undefined));
@@ -165,7 +166,7 @@ async function chooseMechanism(
       await Promise.all(ends.map((end) => prepare(end, ends, candidate)));
       return candidate;
     } catch (error) {
-      reasons.push(`${candidate.name}: ${error instanceof Error ? error.message : String(error)}`);
+      reasons.push(`${candidate.name}: ${messageOf(error)}`);
     }
   }
   throw new Error(

@@ -36,7 +36,7 @@ import { createWorkingCopy, getWorkingCopy } from './working-copy.ts';
  */
 export async function startCluster(options: WorldOptions, stateDir: string): Promise<Cluster> {
   expectSafeNames([options.runId, ...options.nodes]);
-  await assertSupported(options);
+  assertSupported(options);
   try {
     return await attemptStart(options, stateDir);
   } catch (error) {

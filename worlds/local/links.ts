@@ -8,9 +8,9 @@ import {
   healthyLinks,
   assertSupportedImpairments,
 } from '../../core/cluster.ts';
+import { mutex } from '../../core/concurrent/mutex.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { System } from '../../core/system.ts';
-import { createSerializer } from '../links/serializer.ts';
 import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';
 import type { NamespaceProblem } from './namespaces/support.ts';
 import { adviseOnProblem } from './network-mode.ts';
@@ -85,7 +85,7 @@ function createProxiedNetwork(
 ): Network & ImpairableNetwork & ClientCuts {
   let cut: readonly Link[] = [];
   let cutFromClients: readonly Link[] = [];
-  const serialize = createSerializer();
+  const serialize = mutex();
   const put = (): Promise<LinkEvidence> => proxies.apply([...cut, ...cutFromClients]);
   return {
     apply: (state) =>

@@ -1,12 +1,13 @@
 import { readFile, readdir, readlink } from 'node:fs/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import type { Address } from '../../core/cluster.ts';
 import { isLinux, procPath } from '../../core/platform.ts';
+import { pollUntil } from '../shared/wait.ts';
 import { createToolEnvironment } from './namespaces/support.ts';
 import { listProcessTree } from './process-tree.ts';
 
 const pollIntervalMs = 50;
+const listeningRow = /^ *\d+: \w+:(\w{4}) \S+ 0A(?: +\S+){5} +(\d+)/gm;
 
 /** Whether a process or its descendants listen on the ports of these addresses. */
 export async function hasSockets(
@@ -24,16 +25,16 @@ export async function waitForSockets(
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<void> {
-  const endMs = performance.now() + timeoutMs;
-  while (!signal.aborted && performance.now() < endMs && !(await hasSockets(leader, addresses)))
-    await sleep(pollIntervalMs);
+  const isDone = async () => signal.aborted || (await hasSockets(leader, addresses));
+  await pollUntil(isDone, timeoutMs, pollIntervalMs);
 }
 
 /** Lists the TCP ports on which these processes listen, in ascending order. */
 export async function listListeningPorts(pids: readonly number[]): Promise<readonly number[]> {
   if (pids.length === 0) return [];
+  // The tables of a process are those of its network namespace.
   const ports = isLinux()
-    ? await readListeningPorts(pids)
+    ? await readSocketPorts(pids, `${pids[0]}/net`, listeningRow)
     : (await askLsofForSockets(pids, 'LISTEN')).map((name) => Number(name.split(':').at(-1)));
   return [...new Set(ports)].toSorted((one, other) => one - other);
 }
@@ -53,22 +54,28 @@ export async function askLsofForSockets(
   return stdout.split('\n').flatMap((line) => (line.startsWith('n') ? line.slice(1) : []));
 }
 
-async function readListeningPorts(pids: readonly number[]): Promise<readonly number[]> {
+/**
+ * Lists the ports of these processes' sockets in the TCP tables of `directory` under /proc, which has
+ * sockets by inode and ports in hexadecimal. `row` captures the port and the inode.
+ */
+export async function readSocketPorts(
+  pids: readonly number[],
+  directory: string,
+  row: RegExp,
+): Promise<readonly number[]> {
   const files = new Set((await Promise.all(pids.map(listOpenFiles))).flat());
-  // These tables are those of the process's network namespace.
   const tables = await Promise.all(
     ['tcp', 'tcp6'].map((name) =>
-      readFile(procPath(`${pids[0]}/net/${name}`), 'latin1').catch(() => ''),
+      readFile(procPath(`${directory}/${name}`), 'latin1').catch(() => ''),
     ),
   );
-  const rows = tables.join('').matchAll(/^ *\d+: \w+:(\w{4}) \S+ 0A(?: +\S+){5} +(\d+)/gm);
-  return [...rows]
+  return [...tables.join('').matchAll(row)]
     .filter(([, , inode = '']) => files.has(`socket:[${inode}]`))
     .map(([, port = '']) => Number.parseInt(port, 16));
 }
 
 /** A process or a file may disappear at any moment. */
-export async function listOpenFiles(pid: number): Promise<readonly string[]> {
+async function listOpenFiles(pid: number): Promise<readonly string[]> {
   const directory = procPath(`${pid}/fd`);
   const names = await readdir(directory).catch(() => []);
   return Promise.all(names.map((name) => readlink(`${directory}/${name}`).catch(() => '')));

@@ -34,10 +34,10 @@ export function listClientRoutes(
   specs: readonly PortSpec[],
   listens: PortsByNode,
 ): readonly Route[] {
-  const dialled = specs.filter(({ reachedBy }) => reachedBy !== 'peers');
+  const dialed = specs.filter(({ reachedBy }) => reachedBy !== 'peers');
   return Object.entries(listens).map(([to, ports]) => ({
     link: { from: clientsEndpoint, to },
-    ports: selectPorts(ports, dialled),
+    ports: selectPorts(ports, dialed),
   }));
 }
 

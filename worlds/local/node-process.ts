@@ -1,8 +1,8 @@
 import { closeSync, openSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Result, execa } from 'execa';
 import type { Lines } from '../../core/exchange.ts';
 import type { NodeExit } from '../../core/incarnation.ts';
+import { withDeadline } from '../shared/wait.ts';
 import { killProcessTree } from './process-tree.ts';
 import { signalGroup, terminateGroup } from './process-group.ts';
 import { processTable } from './process-table.ts';
@@ -108,7 +108,8 @@ export function spawnNodeProcess({
       if (group === undefined) return;
       isStopped ||= !hasExited;
       if (!hasExited) await killProcessTree(group);
-      await withKillDeadline(gone, `process ${group} to exit after SIGKILL`);
+      const message = `expected process ${group} to exit after SIGKILL within ${killDeadlineMs} ms`;
+      await withDeadline(gone, killDeadlineMs, () => new Error(message));
     },
   };
 }
@@ -118,12 +119,4 @@ function describeExit(result: Pick<Result, 'exitCode' | 'signal' | 'originalMess
   if (signal !== undefined) return `was ended by ${signal}`;
   if (exitCode !== undefined) return `exited with code ${exitCode}`;
   return `could not be started: ${originalMessage ?? 'the reason is unknown'}`;
-}
-
-async function withKillDeadline(event: Promise<unknown>, what: string): Promise<void> {
-  const abort = new AbortController();
-  const late = sleep(killDeadlineMs, 'late', { signal: abort.signal }).catch(() => undefined);
-  const first = await Promise.race([event, late]);
-  abort.abort();
-  if (first === 'late') throw new Error(`expected ${what} within ${killDeadlineMs} ms`);
 }

@@ -1,11 +1,13 @@
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
-import { type Server, connect, createServer } from 'node:net';
+import { type Server, createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { isLinux, readSysctl } from '../../core/platform.ts';
 import type { Launch } from '../../core/system.ts';
+import { accepts } from '../shared/sockets.ts';
+import { pollUntil } from '../shared/wait.ts';
 
 export const loopback = '127.0.0.1';
 
@@ -103,17 +105,12 @@ const freePollMs = 50;
 
 /** Waits until the addresses are free, which should be immediate. */
 export async function waitUntilFree(addresses: readonly Address[], owner: NodeId): Promise<void> {
-  const startedMs = performance.now();
   for (const { host, port } of addresses) {
-    while (!(await isPortFree(port))) {
-      if (performance.now() - startedMs > freeDeadlineMs) {
-        throw new Error(
-          `expected ${host}:${port} of ${owner} to be free, but it has been in use for ` +
-            `${freeDeadlineMs} ms; find it with \`ss -ltnp\` or \`lsof -i :${port}\` and stop it`,
-        );
-      }
-      await sleep(freePollMs);
-    }
+    if (await pollUntil(() => isPortFree(port), freeDeadlineMs, freePollMs)) continue;
+    throw new Error(
+      `expected ${host}:${port} of ${owner} to be free, but it has been in use for ` +
+        `${freeDeadlineMs} ms; find it with \`ss -ltnp\` or \`lsof -i :${port}\` and stop it`,
+    );
   }
 }
 
@@ -135,19 +132,6 @@ export async function waitUntilListening(
       await sleep(refresh === undefined ? listenPollMs : refreshPollMs);
       await refresh?.();
     }
-  }
-}
-
-/** A paused process also passes, because its kernel accepts the connection. */
-async function accepts(address: Address): Promise<boolean> {
-  const socket = connect(address);
-  try {
-    await once(socket, 'connect');
-    return true;
-  } catch {
-    return false;
-  } finally {
-    socket.destroy();
   }
 }
 

@@ -1,12 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stopGraceMs } from '../../core/real-node.ts';
+import { pollUntil } from '../shared/wait.ts';
 import { type ProcessEntry, processTable } from './process-table.ts';
 
 /** The expected effect of each signal on every process of a group. */
 const signalEffects = {
-  SIGKILL: { isDone: (): boolean => false, words: 'exit' },
-  SIGSTOP: { isDone: (entry: ProcessEntry): boolean => entry.isStopped, words: 'be stopped' },
-  SIGCONT: { isDone: (entry: ProcessEntry): boolean => !entry.isStopped, words: 'resume' },
+  SIGKILL: { isDone: (): boolean => false, effect: 'exit' },
+  SIGSTOP: { isDone: (entry: ProcessEntry): boolean => entry.isStopped, effect: 'be stopped' },
+  SIGCONT: { isDone: (entry: ProcessEntry): boolean => !entry.isStopped, effect: 'resume' },
 };
 
 const deadlineMs = 10_000;
@@ -20,7 +21,7 @@ export async function signalGroup(
   groups: number | readonly number[],
   signal: keyof typeof signalEffects,
 ): Promise<void> {
-  const { isDone, words } = signalEffects[signal];
+  const { isDone, effect } = signalEffects[signal];
   const startedMs = performance.now();
   for (;;) {
     // Resend each time, because a member may have forked while the previous signal was being
@@ -32,7 +33,7 @@ export async function signalGroup(
     if (performance.now() - startedMs > deadlineMs) {
       const pids = members.filter((entry) => !isDone(entry)).map(({ pid }) => pid);
       throw new Error(
-        `expected processes ${pids.join(', ')} to ${words} within ${deadlineMs} ms of ${signal}, ` +
+        `expected processes ${pids.join(', ')} to ${effect} within ${deadlineMs} ms of ${signal}, ` +
           'but they did not; inspect them with ps',
       );
     }
@@ -43,12 +44,8 @@ export async function signalGroup(
 /** Sends SIGTERM once, and resolves with whether the whole group exited in time. */
 export async function terminateGroup(group: number | undefined): Promise<boolean> {
   if (group !== undefined) sendToGroup(group, 'SIGTERM');
-  const endMs = performance.now() + stopGraceMs;
-  while ((await listGroupMembers(group)).length > 0) {
-    if (performance.now() > endMs) return false;
-    await sleep(10 * pollMs);
-  }
-  return true;
+  const isEmpty = async () => (await listGroupMembers(group)).length === 0;
+  return pollUntil(isEmpty, stopGraceMs, 10 * pollMs);
 }
 
 /** Lists the members of a group. Empty if it does not exist. */

@@ -1,7 +1,6 @@
-import { readFile } from 'node:fs/promises';
 import type { Link, Network } from '../../core/cluster.ts';
-import { isLinux, procPath } from '../../core/platform.ts';
-import { askLsofForSockets, listOpenFiles } from './listening-ports.ts';
+import { isLinux } from '../../core/platform.ts';
+import { askLsofForSockets, readSocketPorts } from './listening-ports.ts';
 import type { LocalNode } from './node.ts';
 import type { PortsByNode } from './node-config.ts';
 
@@ -19,9 +18,9 @@ export function detectBypasses(
     async findBypasses() {
       const bypassed: Link[] = [];
       for (const { id: from, pids } of nodes) {
-        const dialled = await listRemotePorts(await pids());
+        const dialed = await listRemotePorts(await pids());
         for (const [to, ports] of Object.entries(listens)) {
-          const isDirect = Object.values(ports).some(({ port }) => dialled.has(port));
+          const isDirect = Object.values(ports).some(({ port }) => dialed.has(port));
           if (isDirect && to !== from) bypassed.push({ from, to });
         }
       }
@@ -30,24 +29,13 @@ export function detectBypasses(
   };
 }
 
-/** Lists the ports on 127.0.0.1 to which these processes have TCP connections. */
-function listRemotePorts(pids: readonly number[]): Promise<ReadonlySet<number>> {
-  if (pids.length === 0) return Promise.resolve(new Set());
-  return isLinux() ? readRemotePorts(pids) : askLsofForRemotePorts(pids);
-}
+const loopbackPeerRow = /^ *\d+: \S+ \w*0100007F:(\w{4})(?: +\S+){6} +(\d+)/gm;
 
-/** Linux lists the sockets of a process by inode, and their addresses in hexadecimal. */
-async function readRemotePorts(pids: readonly number[]): Promise<ReadonlySet<number>> {
-  const files = new Set((await Promise.all(pids.map(listOpenFiles))).flat());
-  const tables = await Promise.all(
-    ['tcp', 'tcp6'].map((name) => readFile(procPath(`net/${name}`), 'latin1').catch(() => '')),
-  );
-  const rows = tables.join('').matchAll(/^ *\d+: \S+ \w*0100007F:(\w{4})(?: +\S+){6} +(\d+)/gm);
-  return new Set(
-    [...rows]
-      .filter(([, , inode = '']) => files.has(`socket:[${inode}]`))
-      .map(([, port = '']) => Number.parseInt(port, 16)),
-  );
+/** Lists the ports on 127.0.0.1 to which these processes have TCP connections. */
+async function listRemotePorts(pids: readonly number[]): Promise<ReadonlySet<number>> {
+  if (pids.length === 0) return new Set();
+  if (!isLinux()) return askLsofForRemotePorts(pids);
+  return new Set(await readSocketPorts(pids, 'net', loopbackPeerRow));
 }
 
 /** The same for systems without /proc. */

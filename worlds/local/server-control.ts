@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClockControl, DiskFault, Node } from '../../core/cluster.ts';
 import {
   type HostFaults,
@@ -8,6 +7,7 @@ import {
 } from '../../core/host-faults.ts';
 import type { Tally } from '../../core/real-node.ts';
 import { rngOf } from '../../core/rng.ts';
+import { pollUntil } from '../shared/wait.ts';
 
 /**
  * Controls the faults in the clock and storage layer of the bundled server, which reports their
@@ -46,7 +46,7 @@ export function createServerControl(node: Node, access: ServerAccess): ServerCon
     const note = formatFaultActiveLine(faults.version);
     await access.write(JSON.stringify(faults));
     const isDone = async () => !(await access.isAwake()) || (await node.logs()).includes(note);
-    if (await pollUntil(ackTimeoutMs, isDone)) return;
+    if (await pollUntil(isDone, ackTimeoutMs, pollIntervalMs)) return;
     throw new Error(
       `expected ${node.id} to log "${note}" within ${ackTimeoutMs / 1000} s, it did not`,
     );
@@ -73,7 +73,7 @@ export function createServerControl(node: Node, access: ServerAccess): ServerCon
       const first = faults.version + 1;
       try {
         await change({ tear: rngOf(seed).float() });
-        await pollUntil(nextSyncMs, async () => !(await node.isRunning()));
+        await pollUntil(async () => !(await node.isRunning()), nextSyncMs, pollIntervalMs);
       } finally {
         await node.kill();
         await change({ tear: null });
@@ -81,13 +81,4 @@ export function createServerControl(node: Node, access: ServerAccess): ServerCon
       return hitsSince(first);
     },
   };
-}
-
-async function pollUntil(timeMs: number, isDone: () => Promise<boolean>): Promise<boolean> {
-  const deadlineMs = performance.now() + timeMs;
-  while (!(await isDone())) {
-    if (performance.now() > deadlineMs) return false;
-    await sleep(pollIntervalMs);
-  }
-  return true;
 }

@@ -52,9 +52,9 @@ export async function startStatementProxies(
     const target = external ?? listCalleeAddresses(route, links)[portName];
     if (target === undefined) continue;
     const relay = relays.get(route.caller);
-    const dialled =
+    const dialed =
       relay === undefined || external !== undefined ? target : await forward(relay, target);
-    await proxies.open(route, dialled, () =>
+    await proxies.open(route, dialed, () =>
       relay === undefined ? listenOn(address) : listenInNamespace(relay, address),
     );
     addresses.set(route, address);

@@ -1,4 +1,4 @@
-import type { Clock } from '../../core/clock.ts';
+import { type Clock, withSleep } from '../../core/clock.ts';
 import { startTimer } from './timer.ts';
 
 /** The number of paired clock readings. The tightest pair is used. */
@@ -26,22 +26,5 @@ export function createThreadClock(epochNs: bigint): () => number {
 
 /** Creates a `Clock` from a time source and this thread's timers. */
 export function createClock(nowNs: () => number): Clock {
-  return {
-    nowNs,
-    sleep: (delayMs, signal) =>
-      new Promise((resolve) => {
-        if (signal?.aborted === true) {
-          resolve();
-          return;
-        }
-        const end = (): void => {
-          cancel();
-          signal?.removeEventListener('abort', end);
-          resolve();
-        };
-        const cancel = startTimer(delayMs, end);
-        signal?.addEventListener('abort', end, { once: true });
-      }),
-    after: startTimer,
-  };
+  return withSleep({ nowNs, after: startTimer });
 }

@@ -1,4 +1,4 @@
-import type { Clock } from '../../core/clock.ts';
+import { withSleep } from '../../core/clock.ts';
 import type { VirtualTime } from '../../core/system.ts';
 import { createEventQueue } from './event-queue.ts';
 import type { Trace } from './trace.ts';
@@ -95,7 +95,7 @@ export function createSimulation({
   };
 
   return {
-    clock: createClock(() => nowNs, timer),
+    clock: withSleep({ nowNs: () => nowNs, after: (delayMs, act) => timer(delayMs * 1e6, act) }),
     nowNs: () => nowNs,
     events: () => events,
     trace,
@@ -141,27 +141,6 @@ function createActionQueue(): { add(act: () => void): void; doAll(): boolean } {
       end = 0;
       return true;
     },
-  };
-}
-
-function createClock(nowNs: () => number, timer: Simulation['timer']): Clock {
-  return {
-    nowNs,
-    after: (delayMs, act) => timer(delayMs * 1e6, act),
-    sleep: (delayMs, signal) =>
-      new Promise((resolve) => {
-        if (signal?.aborted === true) {
-          resolve();
-          return;
-        }
-        const end = (): void => {
-          cancel();
-          signal?.removeEventListener('abort', end);
-          resolve();
-        };
-        const cancel = timer(delayMs * 1e6, end);
-        signal?.addEventListener('abort', end, { once: true });
-      }),
   };
 }
 

@@ -12,10 +12,11 @@ import {
   type TransactionState,
   supportsAction,
 } from '../../core/statement.ts';
+import { resetSocket } from '../shared/sockets.ts';
 import type { Codec, Failures, RequestDescription, Substitution } from './codec.ts';
 import { sendCopy } from './duplicate.ts';
 import { Inbox, Withheld } from './inbox.ts';
-import { adoptSocket, createSocket, resetSocket } from './sockets.ts';
+import { adoptSocket, createSocket } from './sockets.ts';
 
 /** Of a larger request the proxy withholds only the beginning, and of a larger reply only the end. */
 const maxWithheldBytes = 1024 * 1024;

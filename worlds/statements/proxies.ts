@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, type Server, createServer } from 'node:net';
 import type { Address } from '../../core/cluster.ts';
+import { mutex } from '../../core/concurrent/mutex.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import {
   type OpaqueConnections,
@@ -10,7 +11,6 @@ import {
   type StatementRoute,
   clientCaller,
 } from '../../core/statement.ts';
-import { createSerializer } from '../links/serializer.ts';
 import type { Codec } from './codec.ts';
 import { Connection, type ConnectionHost } from './connection.ts';
 import { HttpCodec } from './http/codec.ts';
@@ -49,7 +49,7 @@ export function createProxySet(
 ): ProxySet {
   const routes: StatementRoute[] = [];
   const listeners: Listener[] = [];
-  const serialize = createSerializer();
+  const serialize = mutex();
   const clientAddresses = new Map<string, Address>();
   const connections = new Set<Connection>();
   const opaque = new Map<string, OpaqueConnections>();

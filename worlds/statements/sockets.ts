@@ -35,9 +35,3 @@ export function adoptSocket(accepted: Socket, receive: Receiver): Socket {
   accepted.destroy();
   return new Socket(options as SocketConstructorOpts).setNoDelay();
 }
-
-/** Ends a connection with RST, if it is in a state in which the kernel can send one. */
-export function resetSocket(socket: Socket): void {
-  if (socket.connecting || !socket.writable) socket.destroy();
-  else socket.resetAndDestroy();
-}

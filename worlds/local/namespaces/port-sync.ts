@@ -1,8 +1,8 @@
 import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { mutex } from '../../../core/concurrent/mutex.ts';
 import type { NodeId } from '../../../core/node-id.ts';
 import { settleAll } from '../../../core/settle-all.ts';
-import { createSerializer } from '../../links/serializer.ts';
 import type { Shell } from '../../links/shell.ts';
 import { type NodeSockets, type PublishedPort, planForwarding } from './forwarding.ts';
 import { type Addressing, restoreNat } from './layout.ts';
@@ -39,7 +39,7 @@ const refreshIntervalMs = 400;
 
 /** Starts to refresh periodically, until it is disposed. */
 export function startPortSync(options: PortSyncOptions): PortSync {
-  const serialize = createSerializer();
+  const serialize = mutex();
   const listeners = new Map<Shell, readonly Listener[]>();
   const update = createUpdater(options, listeners);
   const stopped = new AbortController();

@@ -5,6 +5,7 @@ import { Server, type Socket, type TcpNetConnectOpts, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { Address } from '../../../core/cluster.ts';
 import { messageOf } from '../../../core/message-of.ts';
+import { resetSocket } from '../../shared/sockets.ts';
 import type { RelayRequest, RelayTarget } from './relay-messages.ts';
 import { type ServerSocket, openServerSocket } from './server-socket.ts';
 
@@ -56,20 +57,14 @@ function serveConnections(server: Server, target: RelayTarget): void {
     client.on('error', () => undefined);
     resolveTarget(client, target)
       .then((options) => join(client, connect({ ...options, allowHalfOpen: true, noDelay: true })))
-      .catch(() => abort(client));
+      .catch(() => resetSocket(client));
   });
 }
 
 /** Copies data in both directions, and passes on half-closes and resets. */
 function join(client: Socket, upstream: Socket): void {
-  client.on('error', () => abort(upstream)).pipe(upstream);
-  upstream.on('error', () => abort(client)).pipe(client);
-}
-
-function abort(socket: Socket): void {
-  // The kernel cannot reset a connection that is not open in the direction of the peer.
-  if (socket.connecting || !socket.writable) socket.destroy();
-  else socket.resetAndDestroy();
+  client.on('error', () => resetSocket(upstream)).pipe(upstream);
+  upstream.on('error', () => resetSocket(client)).pipe(client);
 }
 
 /** Node.js has no `getsockopt`. 80 is SO_ORIGINAL_DST. */

@@ -1,6 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { accessSync, constants } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { delimiter } from 'node:path';
 import {
   getEmulatedNamespaceError,
   getGroupId,
@@ -10,6 +9,7 @@ import {
   procPath,
   readSysctl,
 } from '../../../core/platform.ts';
+import { findProgram } from '../../shared/find-program.ts';
 
 /** How this machine creates and enters network namespaces. */
 export interface NamespaceTools {
@@ -107,7 +107,8 @@ export function createUserCommand(tools: Omit<NamespaceTools, 'iptables'>): stri
 
 function probeNamespaces(): NamespaceSupport {
   const env = createToolEnvironment();
-  const paths = new Map(programs.map((name) => [name, findProgram(name, env.PATH ?? '')]));
+  const directories = (env.PATH ?? '').split(delimiter).filter((each) => each.startsWith('/'));
+  const paths = new Map(programs.map((name) => [name, findProgram(name, directories)]));
   const missing = programs.filter((name) => paths.get(name) === undefined);
   if (missing.length > 0) {
     const reason = `network namespaces need ${missing.join(', ')}`;
@@ -145,21 +146,4 @@ function describeDenial(detail: string): NamespaceProblem {
         ? `allow user namespaces with ${allow}`
         : `allow user namespaces (on Ubuntu 24.04: ${allow}; in a container: start it with --privileged)`,
   };
-}
-
-function findProgram(name: string, path: string): string | undefined {
-  return path
-    .split(delimiter)
-    .filter((directory) => directory.startsWith('/'))
-    .map((directory) => join(directory, name))
-    .find(isExecutable);
-}
-
-function isExecutable(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }

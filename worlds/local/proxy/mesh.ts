@@ -5,6 +5,7 @@ import type {
   LinkEvidence,
   LinkTraffic,
 } from '../../../core/cluster.ts';
+import { withDeadline } from '../../shared/wait.ts';
 import type { LinkPair } from './connection.ts';
 import { type Forwarder, openForwarder } from './forwarder.ts';
 import type { ProxyLink } from './gate.ts';
@@ -146,7 +147,8 @@ async function verify(
   await Promise.all(
     probes.map(async (probe) => {
       const { from, to } = probe.link;
-      const seen = await withProbeDeadline(probe.send(), `probe between ${from} and ${to}`);
+      const message = `expected the probe between ${from} and ${to} to settle within ${probeDeadlineMs} ms, it did not`;
+      const seen = await withDeadline(probe.send(), probeDeadlineMs, () => new Error(message));
       assertProbeResult(probe.link, seen.out, expected(probe.link));
       const back = { from: to, to: from };
       assertProbeResult(back, seen.back, expected(back));
@@ -167,18 +169,4 @@ function assertProbeResult(link: Link, { fate, isImpaired }: ProbeResult, wanted
   throw new Error(
     `expected a probe over ${formatLink(link)} to be ${wanted.isImpaired ? 'impaired' : 'unimpaired'}, but it was not`,
   );
-}
-
-async function withProbeDeadline<T>(promise: Promise<T>, what: string): Promise<T> {
-  const late = Promise.withResolvers<never>();
-  const timer = setTimeout(() => {
-    late.reject(
-      new Error(`expected the ${what} to settle within ${probeDeadlineMs} ms, it did not`),
-    );
-  }, probeDeadlineMs);
-  try {
-    return await Promise.race([promise, late.promise]);
-  } finally {
-    clearTimeout(timer);
-  }
 }
