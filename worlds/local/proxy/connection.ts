@@ -1,6 +1,6 @@
 import { type Socket, connect } from 'node:net';
 import type { Address } from '../../../core/cluster.ts';
-import { type Flow, createFlow } from './flow.ts';
+import { type Pending, createFlow } from './flow.ts';
 import { type ProxyLink, holdLimitBytes } from './gate.ts';
 
 /** The two directed links that a connection uses. */
@@ -17,13 +17,6 @@ export interface Connection {
   /** Returns the undelivered bytes in each direction. */
   pending(): { readonly out: Pending; readonly back: Pending };
   destroy(): void;
-}
-
-export interface Pending {
-  /** Bytes held by a cut. */
-  readonly held: number;
-  /** Bytes delayed by impairments. */
-  readonly late: number;
 }
 
 const nothing: Pending = { held: 0, late: 0 };
@@ -107,8 +100,8 @@ function join(near: Socket, target: Address, options: Omit<ConnectionOptions, 't
   const { ways, onClosed } = options;
   const far = connect({ ...target, noDelay: true, allowHalfOpen: true });
   far.on('error', () => undefined);
-  const out: Flow = createFlow(near, far, ways.out);
-  const back: Flow = createFlow(far, near, ways.back);
+  const out = createFlow(near, far, ways.out);
+  const back = createFlow(far, near, ways.back);
   let open = 2;
   const onClose = (): void => {
     open -= 1;
@@ -123,10 +116,6 @@ function join(near: Socket, target: Address, options: Omit<ConnectionOptions, 't
       out.update();
       back.update();
     },
-    pending: () => ({ out: getPending(out), back: getPending(back) }),
+    pending: () => ({ out: out.pending(), back: back.pending() }),
   };
-}
-
-function getPending(createFlow: Flow): Pending {
-  return { held: createFlow.heldBytes(), late: createFlow.lateBytes() };
 }

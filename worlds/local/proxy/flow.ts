@@ -1,15 +1,20 @@
 import type { Socket } from 'node:net';
 import { type ProxyLink, createGate } from './gate.ts';
 import { createPace } from './pace.ts';
-import { type Sink, createPipeline } from './pipeline.ts';
+import type { Sink } from './stage.ts';
+
+export interface Pending {
+  /** Bytes held by a cut. */
+  readonly held: number;
+  /** Bytes delayed by impairments. */
+  readonly late: number;
+}
 
 /** One direction of one connection. */
 export interface Flow {
   /** Forwards whatever can move after a change of the link or the sockets. */
   readonly update: () => void;
-  readonly heldBytes: () => number;
-  /** The number of bytes that impairments are delaying. */
-  readonly lateBytes: () => number;
+  readonly pending: () => Pending;
 }
 
 /**
@@ -18,12 +23,14 @@ export interface Flow {
  * without a proxy.
  */
 export function createFlow(from: Socket, to: Socket, way: ProxyLink): Flow {
-  const gate = createGate(way);
+  // The gate comes last, so that nothing is delivered once a link is cut.
+  const gate = createGate(way, socketSink(to));
   const update = (): void => {
-    stages.update();
-    if (!stages.isFull()) from.resume();
+    gate.update();
+    pace.update();
+    if (!pace.isFull()) from.resume();
   };
-  const pace = createPace(way, {
+  const pace = createPace(way, gate, {
     onMoved: update,
     onReset: (ending) => {
       for (const socket of [from, to]) {
@@ -32,24 +39,22 @@ export function createFlow(from: Socket, to: Socket, way: ProxyLink): Flow {
       }
     },
   });
-  // The gate comes last, so that nothing is delivered once a link is cut.
-  const stages = createPipeline([pace.stage, gate.stage], socketSink(to));
   from.on('data', (bytes: Buffer) => {
-    stages.push({ kind: 'bytes', bytes });
-    if (stages.isFull()) from.pause();
+    pace.push({ kind: 'bytes', bytes });
+    if (pace.isFull()) from.pause();
     // A probe's connection, which counts no resets, must stay open.
     if (way.onReset !== undefined && Math.random() < (way.lane?.()?.impairments.idleCloses ?? 0)) {
       way.onReset();
-      stages.push({ kind: 'end' });
+      pace.push({ kind: 'end' });
       closeGracefully(from);
     }
   });
-  from.on('end', () => stages.push({ kind: 'end' }));
+  from.on('end', () => pace.push({ kind: 'end' }));
   from.on('close', (hadError) => {
-    if (hadError) stages.push({ kind: 'reset' });
+    if (hadError) pace.push({ kind: 'reset' });
   });
   to.on('drain', update);
-  return { update, heldBytes: gate.heldBytes, lateBytes: pace.lateBytes };
+  return { update, pending: () => ({ held: gate.queuedBytes(), late: pace.queuedBytes() }) };
 }
 
 /** Sends FIN and forwards nothing more. Later data is read, since the kernel would answer it with RST. */

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createGate, holdLimitBytes } from './gate.ts';
-import type { Segment, Sink } from './pipeline.ts';
+import type { Segment, Sink } from './stage.ts';
 
 /** A sink that is full after this many segments. */
 function recorder(): Sink & { readonly taken: Segment[]; room: number } {
@@ -21,18 +21,16 @@ function bytes(text: string): Segment {
   return { kind: 'bytes', bytes: Buffer.from(text) };
 }
 
-function link(): { isCut: boolean; held: number; way: Parameters<typeof createGate>[0] } {
-  const state = {
-    isCut: false,
-    held: 0,
-    way: {
-      isCut: () => state.isCut,
-      onHeld: () => {
-        state.held += 1;
-      },
-    },
+/** Creates a gate in front of a recorder, on a link that is cut or not. */
+function createTestGate(isCut: boolean) {
+  const sink = recorder();
+  const state = { isCut, held: 0 };
+  const gate = createGate({ isCut: () => state.isCut, onHeld: () => void state.held++ }, sink);
+  const heal = (): void => {
+    state.isCut = false;
+    gate.update();
   };
-  return state;
+  return { gate, sink, state, heal };
 }
 
 const command = fc.oneof(
@@ -44,81 +42,61 @@ describe('a gate', () => {
   it('passes nothing while cut, and never loses or reorders data', () => {
     fc.assert(
       fc.property(fc.array(command, { maxLength: 60 }), (commands) => {
-        const sink = recorder();
-        const state = link();
-        const gate = createGate(state.way);
-        const stage = gate.stage(sink);
+        const { gate, sink, state, heal } = createTestGate(false);
         let sent = 0;
         for (const each of commands) {
           const before = sink.taken.length;
-          if (each === 'push') stage.push(bytes(String((sent += 1))));
+          if (each === 'push') gate.push(bytes(String((sent += 1))));
           if (each === 'cut') state.isCut = true;
           if (each === 'heal') state.isCut = false;
           if (each === 'stall') sink.room = 0;
           if (each === 'drain') sink.room = Infinity;
-          stage.update();
+          gate.update();
           if (state.isCut) expect(sink.taken.length).toBe(before);
         }
-        state.isCut = false;
         sink.room = Infinity;
-        stage.update();
+        heal();
         const expected = Array.from({ length: sent }, (_, at) => bytes(String(at + 1)));
         expect(sink.taken).toEqual(expected);
-        expect(gate.heldBytes()).toBe(0);
+        expect(gate.queuedBytes()).toBe(0);
       }),
     );
   });
 
   it('holds a FIN behind the preceding bytes', () => {
-    const sink = recorder();
-    const state = link();
-    const stage = createGate(state.way).stage(sink);
-    state.isCut = true;
-    stage.push(bytes('last words'));
-    stage.push({ kind: 'end' });
-    state.isCut = false;
-    stage.update();
+    const { gate, sink, state, heal } = createTestGate(true);
+    gate.push(bytes('last words'));
+    gate.push({ kind: 'end' });
+    heal();
     expect(sink.taken).toEqual([bytes('last words'), { kind: 'end' }]);
     expect(state.held).toBe(2);
   });
 
   it('discards held data when the sender resets, and delivers the reset only after the heal', () => {
-    const sink = recorder();
-    const state = link();
-    const stage = createGate(state.way).stage(sink);
-    state.isCut = true;
-    stage.push(bytes('never retransmitted'));
-    stage.push({ kind: 'reset' });
-    stage.update();
+    const { gate, sink, heal } = createTestGate(true);
+    gate.push(bytes('never retransmitted'));
+    gate.push({ kind: 'reset' });
+    gate.update();
     expect(sink.taken).toEqual([]);
-    state.isCut = false;
-    stage.update();
+    heal();
     expect(sink.taken).toEqual([{ kind: 'reset' }]);
   });
 
   it('forwards a reset even to a full receiver', () => {
-    const sink = recorder();
+    const { gate, sink, heal } = createTestGate(true);
     sink.room = 0;
-    const state = link();
-    const stage = createGate(state.way).stage(sink);
-    state.isCut = true;
-    stage.push({ kind: 'reset' });
-    state.isCut = false;
-    stage.update();
+    gate.push({ kind: 'reset' });
+    heal();
     expect(sink.taken).toEqual([{ kind: 'reset' }]);
   });
 
   it('is full at its limit, until the heal', () => {
-    const sink = recorder();
-    const state = link();
-    const stage = createGate(state.way).stage(sink);
-    state.isCut = true;
-    stage.push(bytes('x'.repeat(holdLimitBytes - 1)));
-    expect(stage.isFull()).toBe(false);
-    stage.push(bytes('x'));
-    expect(stage.isFull()).toBe(true);
-    state.isCut = false;
-    stage.update();
-    expect(stage.isFull()).toBe(false);
+    const { gate, heal } = createTestGate(true);
+    gate.push(bytes('x'.repeat(holdLimitBytes - 1)));
+    expect(gate.isFull()).toBe(false);
+    gate.push(bytes('x'));
+    expect(gate.isFull()).toBe(true);
+    heal();
+    expect(gate.isFull()).toBe(false);
   });
 });

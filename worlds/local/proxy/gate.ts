@@ -1,11 +1,5 @@
 import type { Lane } from './lane.ts';
-import {
-  type Segment,
-  type Sink,
-  type Stage,
-  type StageFactory,
-  segmentLength,
-} from './pipeline.ts';
+import { type Segment, type Sink, type Stage, segmentLength } from './stage.ts';
 
 /** The number of bytes held per direction of a connection before the sender gets back pressure. */
 export const holdLimitBytes = 64 * 1024;
@@ -28,21 +22,17 @@ export interface ProxyLink {
   onReset?(): void;
 }
 
-export interface Gate {
-  readonly stage: StageFactory;
-  readonly heldBytes: () => number;
-}
-
 /**
  * Passes segments while the link is healthy, and holds them in order while it is cut. That is how
  * packet loss looks above TCP: nothing arrives, no error is reported, and retransmission delivers
  * everything after the heal. A reset discards what is held, because a dead sender does not
  * retransmit.
  */
-export function createGate(link: ProxyLink): Gate {
+export function createGate(link: ProxyLink, next: Sink): Stage {
   const held: Segment[] = [];
   let heldBytes = 0;
-  const stage = (next: Sink): Stage => ({
+  return {
+    queuedBytes: () => heldBytes,
     push(segment) {
       if (segment.kind === 'reset') {
         held.length = 0;
@@ -71,6 +61,5 @@ export function createGate(link: ProxyLink): Gate {
         next.push(segment);
       }
     },
-  });
-  return { stage, heldBytes: () => heldBytes };
+  };
 }

@@ -1,12 +1,6 @@
 import type { ProxyLink } from './gate.ts';
 import type { Ending, Lane } from './lane.ts';
-import {
-  type Segment,
-  type Sink,
-  type Stage,
-  type StageFactory,
-  segmentLength,
-} from './pipeline.ts';
+import { type Segment, type Sink, type Stage, segmentLength } from './stage.ts';
 
 /**
  * The number of bytes in flight per direction of a connection before the sender gets back pressure.
@@ -14,11 +8,6 @@ import {
 const windowBytes = 256 * 1024;
 /** A typical TCP maximum segment size. */
 const packetBytes = 1460;
-
-export interface Pace {
-  readonly stage: StageFactory;
-  readonly lateBytes: () => number;
-}
 
 /** A segment in flight. */
 interface DelayedSegment {
@@ -39,7 +28,7 @@ export interface PaceOptions {
  * Delays, throttles or fragments segments according to the link's impairments. A stream keeps its
  * order, so a delayed segment blocks those behind it, as a lost packet does.
  */
-export function createPace(link: ProxyLink, { onMoved, onReset }: PaceOptions): Pace {
+export function createPace(link: ProxyLink, next: Sink, { onMoved, onReset }: PaceOptions): Stage {
   const late: DelayedSegment[] = [];
   let lateBytes = 0;
   let timer: NodeJS.Timeout | undefined;
@@ -47,51 +36,49 @@ export function createPace(link: ProxyLink, { onMoved, onReset }: PaceOptions): 
     clearTimeout(timer);
     timer = setTimeout(onMoved, Math.max(1, Math.ceil(dueMs - performance.now())));
   };
-  const stage = (next: Sink): Stage => {
-    const update = (): void => {
-      for (let first = late[0]; first !== undefined && !next.isFull(); first = late[0]) {
-        if (!hasArrived(first, link.lane?.())) {
-          waitUntil(first.dueMs);
-          return;
-        }
-        late.shift();
-        lateBytes -= segmentLength(first.segment);
-        next.push(first.segment);
+  const update = (): void => {
+    for (let first = late[0]; first !== undefined && !next.isFull(); first = late[0]) {
+      if (!hasArrived(first, link.lane?.())) {
+        waitUntil(first.dueMs);
+        return;
       }
-    };
-    return {
-      update,
-      isFull: () => (link.lane?.() === undefined ? next.isFull() : lateBytes >= windowBytes),
-      push(segment) {
-        if (segment.kind === 'reset') {
-          late.length = 0;
-          lateBytes = 0;
-          next.push(segment);
-          return;
-        }
-        const lane = link.lane?.();
-        if (lane === undefined && late.length === 0) {
-          next.push(segment);
-          return;
-        }
-        const ending = lane?.chooseEnding();
-        if (ending !== undefined && link.onReset !== undefined) {
-          link.onReset();
-          onReset(ending);
-          return;
-        }
-        const nowMs = performance.now();
-        const arrivalMs = lane?.arrivalMs(nowMs) ?? nowMs;
-        if (lane !== undefined) link.onImpaired?.();
-        for (const piece of splitSegment(segment, lane?.impairments.pieceBytes ?? packetBytes)) {
-          late.push({ segment: piece, dueMs: arrivalMs, isCarried: false });
-          lateBytes += segmentLength(piece);
-        }
-        update();
-      },
-    };
+      late.shift();
+      lateBytes -= segmentLength(first.segment);
+      next.push(first.segment);
+    }
   };
-  return { stage, lateBytes: () => lateBytes };
+  return {
+    update,
+    queuedBytes: () => lateBytes,
+    isFull: () => (link.lane?.() === undefined ? next.isFull() : lateBytes >= windowBytes),
+    push(segment) {
+      if (segment.kind === 'reset') {
+        late.length = 0;
+        lateBytes = 0;
+        next.push(segment);
+        return;
+      }
+      const lane = link.lane?.();
+      if (lane === undefined && late.length === 0) {
+        next.push(segment);
+        return;
+      }
+      const ending = lane?.chooseEnding();
+      if (ending !== undefined && link.onReset !== undefined) {
+        link.onReset();
+        onReset(ending);
+        return;
+      }
+      const nowMs = performance.now();
+      const arrivalMs = lane?.arrivalMs(nowMs) ?? nowMs;
+      if (lane !== undefined) link.onImpaired?.();
+      for (const piece of splitSegment(segment, lane?.impairments.pieceBytes ?? packetBytes)) {
+        late.push({ segment: piece, dueMs: arrivalMs, isCarried: false });
+        lateBytes += segmentLength(piece);
+      }
+      update();
+    },
+  };
 }
 
 /** Whether the first queued segment is due. On a healthy link it always is. */

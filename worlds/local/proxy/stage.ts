@@ -19,29 +19,7 @@ export interface Sink {
  */
 export interface Stage extends Sink {
   readonly update: () => void;
-}
-
-export type StageFactory = (next: Sink) => Stage;
-
-/**
- * Chains a proxy's stream processing steps, such as delaying and blocking, so that data passes
- * through them in order and then into the sink.
- */
-export function createPipeline(factories: readonly StageFactory[], sink: Sink): Stage {
-  const lastToFirst: Stage[] = [];
-  let next = sink;
-  for (const make of factories.toReversed()) {
-    const stage = make(next);
-    lastToFirst.push(stage);
-    next = stage;
-  }
-  return {
-    push: next.push,
-    isFull: next.isFull,
-    update: () => {
-      for (const stage of lastToFirst) stage.update();
-    },
-  };
+  readonly queuedBytes: () => number;
 }
 
 export function segmentLength(segment: Segment): number {
