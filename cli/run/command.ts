@@ -45,6 +45,7 @@ export default class Run extends BaseCommand {
     time: 'Duration of the workload and the faults.',
     nemesis: 'Faults to inject; see `dtest list faults`.',
     seed: 'Random seed for operations and faults.',
+    keep: 'Leave the cluster running after the run.',
     junit: 'Write a JUnit XML report for CI.',
     json: 'Print the result as JSON.',
   };

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import typescript from 'typescript';
 
-/** Compiles the entry points and their imports as `tsconfig.build.json` says. Throws on type errors. */
+/** Compiles the entry points and their imports as `tsconfig.build.json` says. The linter checks the types. */
 export function compile(root, entryPoints) {
   const { config } = typescript.readConfigFile(
     join(root, 'tsconfig.build.json'),

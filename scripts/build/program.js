@@ -4,7 +4,6 @@ import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, relative } from 'node:path';
 import { build } from 'rolldown';
 import { compileEagerly } from './compile-eagerly.js';
-import { escapeNonAscii } from './escape-non-ascii.js';
 import {
   collectModules,
   findDynamicSpecifiers,
@@ -24,8 +23,13 @@ const copiedAsSource = /^bundled\/|\/scripts\//;
 const checkRoots = ['cli/main.js', 'cli/check/check-files.js'];
 
 /** The modules of which a check of linearizability calls most functions. */
-const hotModules =
-  /^(?:api\/(?:check|options)|cli\/check|checkers\/(?:formats|linearizability(?!\/stream)|models\/(?:kv|register|texts|value))|reports\/(?:evidence|explanation\/(?:explain|notes|operation-steps|scene)))\b/;
+const hotPaths = [
+  'api/(?:check|options)',
+  'cli/check',
+  'checkers/(?:formats|linearizability(?!/stream)|models/(?:kv|register|texts|value))',
+  'reports/(?:evidence|explanation/(?:explain|notes|operation-steps|scene))',
+];
+const hotModules = new RegExp(String.raw`^(?:${hotPaths.join('|')})\b`);
 
 /** Replaces the compiled modules in `dist` with chunks. Each entry point keeps its path. */
 export async function bundleProgram(dist, entryPoints) {
@@ -54,12 +58,7 @@ export async function bundleProgram(dist, entryPoints) {
     platform: 'node',
     external: (specifier) => !/^(?:[./\0]|@oxc-project\/runtime)/.test(specifier),
     tsconfig: false,
-    plugins: [
-      preserveImportMeta(dist),
-      compileEagerly(dist, hotModules),
-      requireBuiltins(),
-      escapeNonAscii(),
-    ],
+    plugins: [preserveImportMeta(dist), compileEagerly(dist, hotModules), requireBuiltins()],
     preserveEntrySignatures: 'allow-extension',
     output: {
       dir: join(dist, chunkDirectory),

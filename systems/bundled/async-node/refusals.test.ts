@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import type * as dtest from '../../../index.ts';
 import { runNatively, runSimulated, simulateProbes } from './testing/cluster.ts';
 import type { Probe } from './testing/probe.ts';
 
@@ -129,6 +130,16 @@ describe('a simulated node refuses what would reach the real machine', () => {
     expect((createRequire(file)('./library.cjs') as () => unknown)()).toBeTruthy();
     const run = simulateProbes(({ sleep }) => sleep(1), {}, file);
     await expect(run).rejects.toThrow(new RegExp(`^n\\d ${action}`));
+  });
+
+  it('used an export of dtest other than the definers and DefiniteFailure', async () => {
+    const provided = ['defineNode', 'defineWorkload', 'defineChecker', 'defineModel'];
+    const call: Probe<string> = ({ require }, name) =>
+      (require('dtest') as Record<string, (definition: string) => unknown>)[name]?.('same');
+    for (const name of provided) expect(await runSimulated(call, name)).toBe('same');
+    for (const name of ['defineSystem', 'http', 'redis'] satisfies (keyof typeof dtest)[]) {
+      await expect(runSimulated(call, name)).rejects.toThrow(`n1 used dtest.${name}`);
+    }
   });
 
   it('even if the program catches the error, and names the source line', async () => {
