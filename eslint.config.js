@@ -84,6 +84,8 @@ export default tseslint.config(
       '@typescript-eslint/consistent-indexed-object-style': 'off',
       // Its advice, the `!` assertion, is what the strict rules forbid.
       '@typescript-eslint/non-nullable-type-assertion-style': 'off',
+      // It is slow, and `erasableSyntaxOnly` forbids enums.
+      '@typescript-eslint/no-unsafe-enum-assignment': 'off',
       'no-console': 'error',
       'no-useless-rename': 'error',
       'object-shorthand': ['error', 'properties'],

@@ -103,6 +103,11 @@ describe('list-append finds', () => {
       ['G0-realtime'],
     ],
     ['a read of an append that had not begun', 'rx[1] \n - | ax1', ['G1c-realtime']],
+    [
+      'a missed write, given the order of appends that no read shows',
+      'ay1 \n ry[1] ax1 rx[1] \n ry[] ax2',
+      ['G-single'],
+    ],
     ['a stale read', 'ax1 \n - | rx[]', ['G-single-realtime']],
   ])('%s', async (_name, text, expected) => {
     const verdict = await checkHistory(text);
@@ -151,6 +156,12 @@ describe('list-append', () => {
       ruledOut: ['strong-snapshot-isolation', 'strict-serializable'],
       strongestLeft: ['strong-session-serializable', 'strong-read-committed'],
     });
+  });
+
+  it('says that the order of unread elements could hide an anomaly', async () => {
+    const history = 'ay1 \n ry[] ax1 \n ry[] ax2 \n ry[1] rx[]';
+    const { summary } = await checkHistory(history, 'snapshot-isolation');
+    expect(summary).toContain('2 elements were never read');
   });
 
   it('rejects an unknown level', () => {

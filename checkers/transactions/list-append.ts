@@ -4,11 +4,11 @@ import type { Verdict } from '../../core/verdict.ts';
 import { inconclusive } from '../findings.ts';
 import { formatValue } from '../models/value.ts';
 import { type Work, runWithinLimits } from '../work.ts';
-import { defaultCycleSteps, searchCycles } from './cycle-search.ts';
-import { estimateGraphCost } from './dependency-graph.ts';
+import { defaultCycleSteps } from './cycle-search.ts';
 import { createAnomalyCollector, createTransactionVerdict } from './verdict.ts';
 import { type Level, findLevelsLeft, parseLevel } from './levels.ts';
-import { type ListHistory, buildListGraph } from './list-graph.ts';
+import { searchListCycles } from './list-conflicts.ts';
+import type { ListHistory } from './list-graph.ts';
 import { checkInternal } from './list-internal.ts';
 import { checkReads } from './list-reads.ts';
 import { checkDirtyUpdates, checkLostUpdates } from './list-updates.ts';
@@ -67,9 +67,8 @@ function* checkListAppend(
     runCheck(read, explainer, anomalies);
     yield { steps: 10 * parts };
   }
-  const graph = buildListGraph(read);
-  yield estimateGraphCost(graph);
-  const cycles = yield* searchCycles(graph, { steps: maxSteps });
+  const cycles = yield* searchListCycles(read, [...anomalies.found().keys()], { steps: maxSteps });
+  const unread = countUnread(read);
   const hasReads = read.transactions.microKind.includes(micro.read);
   const verdict = createTransactionVerdict({
     checker: 'list-append',
@@ -79,8 +78,13 @@ function* checkListAppend(
     cycles,
     explainer,
     inconclusiveReasons: hasReads ? [] : ['no transaction with a read is known to have committed'],
-    details: { keys: read.transactions.keys.length, unread: countUnread(read) },
+    details: { keys: read.transactions.keys.length, unread },
   });
+  // Without a cycle there is a serial order, which orders the unread elements too.
+  if (verdict.valid === 'valid' && unread > 1 && cycles.found.size > 0) {
+    const limit = `${unread} elements were never read, so their order could hide an anomaly`;
+    return { ...verdict, summary: `${verdict.summary}; ${limit}` };
+  }
   if (verdict.valid !== 'invalid') return verdict;
   const holding = findLevelsLeft([...anomalies.found().keys(), ...cycles.undecided]);
   return addLevelsThatHold(verdict, holding);

@@ -110,7 +110,7 @@ type ListFormatter = Pick<ListExplainer, 'element' | 'list'>;
 function explainDependency(history: ListHistory, explainer: ListFormatter, link: Link): string {
   const found =
     link.kind === 'ww'
-      ? explainWw(history, explainer, link)
+      ? (explainWw(history, explainer, link) ?? explainConflict(history, explainer, link))
       : link.kind === 'wr'
         ? explainWr(history, explainer, link)
         : explainRw(history, explainer, link);
@@ -135,6 +135,27 @@ function explainWw({ transactions, versions }: ListHistory, explainer: ListForma
     const name = keyName(transactions, each);
     const how = place === -1 ? 'which no read shows, so it came after' : 'right after';
     return `${other} appended ${explainer.element(appended)} to ${name}, ${how} ${earlier}, which ${one} appended`;
+  }
+  return null;
+}
+
+function explainConflict(
+  history: ListHistory,
+  explainer: ListFormatter,
+  link: Link,
+): string | null {
+  const { transactions, versions } = history;
+  const [one, other] = link.names;
+  for (const each of listMicroOperations(transactions, link.from)) {
+    if (transactions.microKind[each] !== micro.read) continue;
+    const key = transactions.microKey[each] ?? 0;
+    const version = (versions.start[key + 1] ?? 0) - (versions.start[key] ?? 0);
+    if (versions.versionOf(transactions.microValue[each] ?? 0) !== version) continue;
+    const own = findMissedElement(history, { key, version, writer: link.from });
+    const missed = findMissedElement(history, { key, version, writer: link.to });
+    if (own === null || missed === null) continue;
+    const update = `${one} read ${keyName(transactions, each)} as ${explainer.list(each)} and appended ${explainer.element(own)}`;
+    return `${update}, so ${other} appended ${explainer.element(missed)} later, or else ${one} overlooked that append`;
   }
   return null;
 }

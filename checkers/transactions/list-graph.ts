@@ -12,9 +12,13 @@ export interface ListHistory {
 }
 
 /** Builds the dependency graph of a list-append history, with data, process and real-time edges. */
-export function buildListGraph(history: ListHistory): DependencyGraph {
+export function buildListGraph(
+  history: ListHistory,
+  assumed: readonly WriteOrder[],
+): DependencyGraph {
   const builder = createGraphBuilder(history.transactions.count);
   addWrites(builder, history.versions);
+  for (const [earlier, later] of assumed) builder.add(earlier, later, 'ww');
   const readers = indexReaders(history);
   addReads(builder, history, readers);
   addAntiDependencies(builder, history, readers);
@@ -37,6 +41,26 @@ function addWrites(builder: GraphBuilder, { start, order, writer, unseen }: Vers
     if (end === first) return;
     const last = writer[order[end - 1] ?? 0] ?? 0;
     for (const element of after) builder.add(last, writer[element] ?? 0, 'ww');
+  });
+}
+
+/** Two transactions that appended to the same key. */
+export type WriteOrder = readonly [earlier: number, later: number];
+
+/**
+ * Among the transactions whose appends to a key no read observed, puts the one first that read the
+ * key's last version. A second such reader is a lost update, and needs no order.
+ */
+export function orderUnobservedWrites(history: ListHistory): WriteOrder[] {
+  const { start, writer, unseen } = history.versions;
+  const { first, readers } = indexReaders(history);
+  return unseen.flatMap((elements, key) => {
+    const writers = new Set(elements.map((element) => writer[element] ?? 0));
+    const place = (start[key + 1] ?? 0) + key;
+    const updater = readers.subarray(first[place], first[place + 1]).find((at) => writers.has(at));
+    if (updater === undefined) return [];
+    writers.delete(updater);
+    return [...writers].map((other): WriteOrder => [updater, other]);
   });
 }
 
