@@ -82,10 +82,7 @@ export function createDriver(
         assertReady,
       });
     },
-    createTarget: (node, signal) => ({
-      ...createTarget(node, signal),
-      internal: directory.getInternalEndpoint(node),
-    }),
+    createTarget: createSetupTarget,
     listKnownNodes: () => directory.listKnownNodes(),
     adoptCluster(nodes, known) {
       directory.learnKnownNodes(known);
@@ -94,7 +91,7 @@ export function createDriver(
     },
     close() {
       startHooks.close();
-      clients.close();
+      clients.close?.();
       return Promise.resolve();
     },
   };
@@ -124,19 +121,17 @@ interface Clients {
   /** Why no operation can succeed, whatever the nodes do, or null. */
   whyUnavailable?(): string | null;
   connect(options: ClientOptions): ReturnType<Driver['connect']>;
-  close(): void;
+  close?(): void;
 }
 
 /** Creates the source of connections for the definition's kind of client. */
 export function createClients({ client }: SystemDefinition<unknown>, cwd: string): Clients {
-  const noop = (): void => undefined;
   if (!('kind' in client)) {
     const keyUse = new KeyUse();
     return {
       keyUse,
       operations: toOperationNames(withTransactions(Object.keys(client))),
       connect: (options) => Promise.resolve(createFunctionClient(client, options, keyUse)),
-      close: noop,
     };
   }
   if (client.kind === 'grpc') {
@@ -146,7 +141,6 @@ export function createClients({ client }: SystemDefinition<unknown>, cwd: string
       operations: toOperationNames(Object.keys(client.calls)),
       keyUse: KeyUse.ofRequests(client.calls),
       connect: (options) => Promise.resolve(connector.connect(options)),
-      close: noop,
     };
   }
   if (client.kind === 'http') {
@@ -154,7 +148,6 @@ export function createClients({ client }: SystemDefinition<unknown>, cwd: string
       operations: toOperationNames(Object.keys(client.requests)),
       keyUse: KeyUse.ofRequests(client.requests),
       connect: (options) => Promise.resolve(createHttpClient(client, options)),
-      close: noop,
     };
   }
   if (client.kind === 'text') {
@@ -162,7 +155,6 @@ export function createClients({ client }: SystemDefinition<unknown>, cwd: string
       operations: toOperationNames(Object.keys(client.requests)),
       keyUse: KeyUse.ofRequests(client.requests),
       connect: (options) => Promise.resolve(createTextClient(client, options, cwd)),
-      close: noop,
     };
   }
   const pool = createProgramPool(client, cwd);

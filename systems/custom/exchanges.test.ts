@@ -1,20 +1,18 @@
-import { once } from 'node:events';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import type { Op } from '../../core/event.ts';
 import type { SystemDefinition } from './definition.ts';
 import { http } from './http-requests.ts';
 import { DataLoss } from './operations.ts';
 import { attachSystem } from './testing/attached-system.ts';
+import { listen } from './testing/loopback.ts';
 
 /** Responds with the headers of the request. */
 const server = createServer((request, response) => response.end(JSON.stringify(request.headers)));
-beforeAll(() => once(server.listen(0, '127.0.0.1'), 'listening'));
+const port = await listen(server);
 afterAll(() => server[Symbol.asyncDispose]());
 
 async function invoke(client: SystemDefinition<unknown>['client'], op: Op) {
-  const { port } = server.address() as AddressInfo;
   return (await attachSystem({ addresses: [`127.0.0.1:${port}`], client })).invoke(op);
 }
 

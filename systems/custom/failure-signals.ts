@@ -30,16 +30,28 @@ const maxPathLength = 40;
 
 const noErrorText = /^(?:|0|ok|none|nil|<nil>|null|false|success|no[ _]?error)$/i;
 const absenceText = /not[ _-]?(?:found|exist)|no[ _-]?(?:such[ _-]?)?key/i;
-const failureText =
-  /^-?err|(?<![a-z])(?<!no[ _])(?:error|exception|fail(?:ed|ure)?|false|refused|rejected|denied|aborted|unavailable|mismatch|conflict|pending|queued|retry|redirect(?:ed)?|cannot|unable)(?![a-z])|(?:no|not|wrong)[ _-]?(?:the |a )?(?:leader|primary|master|quorum)/i;
+const failureText = anyOf(
+  /^-?err/,
+  /(?<![a-z])(?<!no[ _])(?:error|exception|fail(?:ed|ure)?|false|refused|rejected|denied|aborted|unavailable|mismatch|conflict|pending|queued|retry|redirect(?:ed)?|cannot|unable)(?![a-z])/,
+  /(?:no|not|wrong)[ _-]?(?:the |a )?(?:leader|primary|master|quorum)/,
+);
 const indeterminateText =
   /timed?[ _-]?out|deadline|leadership (?:was )?lost|lost leadership|indeterminate|ambiguous|(?:outcome|result) (?:is )?unknown|unknown (?:outcome|result)/i;
 
-const notLeaderText =
-  /(?<![a-z])(?:err)?(?:no|not|non|wrong|isn.t)[ _-]?(?:the |a )?(?:current |known |raft |cluster )?(?:leader|primary|master)(?!\w*"\s*:\s*(?:false|null|0|""))|leader (?:is )?(?:not (?:found|known|elected|available)|unknown)|^\W*(?:\d+ )?(?:ERR )?(?:MOVED|TRY|REDIRECT|READONLY|CLUSTERDOWN)\b|only (?:the )?(?:leader|primary|master)/i;
+const notLeaderText = anyOf(
+  /(?<![a-z])(?:err)?(?:no|not|non|wrong|isn.t)[ _-]?(?:the |a )?(?:current |known |raft |cluster )?(?:leader|primary|master)(?!\w*"\s*:\s*(?:false|null|0|""))/,
+  /leader (?:is )?(?:not (?:found|known|elected|available)|unknown)/,
+  /^\W*(?:\d+ )?(?:ERR )?(?:MOVED|TRY|REDIRECT|READONLY|CLUSTERDOWN)\b/,
+  /only (?:the )?(?:leader|primary|master)/,
+);
 const acknowledgmentLine = /^\W*(?:ok|success|stored|done|committed|ack|saved|written|true)\W*$/i;
 const missingKeyText =
   /^\W*(?:err(?:or)?\W+)?(?:nil|null|none|(?:key[ _])?not[ _]?found|no such key)\W*$/i;
+
+/** Combines alternatives into one expression that ignores case. */
+export function anyOf(...patterns: readonly RegExp[]): RegExp {
+  return new RegExp(patterns.map(({ source }) => source).join('|'), 'i');
+}
 
 /** Whether a node says that it does not lead. It may still have appended the write while it did. */
 export function isNotLeaderText(text: string): boolean {

@@ -1,20 +1,16 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import type { Op, Outcome } from '../../core/event.ts';
 import type { Client } from '../../core/system.ts';
 import { createFunctionClient } from './function-client.ts';
-import { toPeer } from './nodes.ts';
 import type { Target } from './peer.ts';
 import { DefiniteFailure } from '../../core/definite-failure.ts';
 import type { Operations } from './operations.ts';
-import { systemClock } from './system-clock.ts';
-import { type OddServer, oddServer } from './testing/odd-server.ts';
+import { createClientOptions } from './testing/loopback.ts';
+import { oddServer } from './testing/odd-server.ts';
 
-let server: OddServer;
-beforeAll(async () => {
-  server = await oddServer();
-});
+const server = await oddServer();
 afterAll(() => server[Symbol.asyncDispose]());
 
 const write: Op = { op: 'write', key: 'k', value: 7 };
@@ -23,12 +19,7 @@ const acquire: Op = { op: 'acquire', key: 'k', value: { leaseMs: 1000 } };
 const cas: Op = { op: 'cas', key: 'k', value: [1, 2] };
 
 function clientOf(operations: Operations<unknown>, timeoutMs = 300_000): Client {
-  const { id, addresses } = server.node;
-  return createFunctionClient(operations, {
-    node: toPeer(id, addresses),
-    timeoutMs,
-    clock: systemClock,
-  });
+  return createFunctionClient(operations, { ...createClientOptions(server.port), timeoutMs });
 }
 
 async function outcomeOf(op: Op, work: () => unknown, timeoutMs?: number): Promise<Outcome> {
@@ -92,8 +83,7 @@ describe('a user-defined operation', () => {
   it('is not called if the node is not listening, so the failure is definite', async () => {
     const gone = await oddServer();
     await gone[Symbol.asyncDispose]();
-    const { id, addresses } = gone.node;
-    const options = { node: toPeer(id, addresses), timeoutMs: 300_000, clock: systemClock };
+    const options = createClientOptions(gone.port);
     let calls = 0;
     await using client = createFunctionClient({ write: () => (calls += 1) }, options);
     expect(await client.invoke(write)).toMatchObject({ phase: 'fail', reason: 'unreachable' });

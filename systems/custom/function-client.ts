@@ -63,8 +63,8 @@ export function createFunctionClient(
       if (work === undefined) return failOutcome('refused', `the client has no function ${name}`);
       using deadline = createDeadline(options.clock, options.timeoutMs);
       const { signal } = deadline;
-      const unsupportedReason = await connect(state, signal);
-      if (unsupportedReason !== null) return failOutcome('unreachable', unsupportedReason);
+      const problem = await connect(state, signal);
+      if (problem !== null) return failOutcome('unreachable', problem);
       const { record, attachTo } = createExchangeRecorder();
       const connection = state.connection?.opened;
       const target = { ...createOpenTarget(options, signal), connection, record };
@@ -107,8 +107,8 @@ async function connect(state: ClientState, signal: AbortSignal): Promise<string 
   const { node } = options;
   if (state.connection?.isBroken === true) void disconnect(state);
   if (!state.isReachable && options.asksAllNodes !== true) {
-    const unsupportedReason = await probeConnection(node, signal);
-    if (unsupportedReason !== null) return unsupportedReason;
+    const problem = await probeConnection(node, signal);
+    if (problem !== null) return problem;
     state.isReachable = true;
   }
   if (state.connection !== null) return null;

@@ -1,16 +1,14 @@
-import { once } from 'node:events';
 import { createServer as createHttp2Server } from 'node:http2';
 import { createRequire } from 'node:module';
-import { type AddressInfo, connect, createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Op, Outcome } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
+import type { Client } from '../../core/system.ts';
 import { createGrpcConnector } from './grpc-client.ts';
 import { grpc } from './grpc.ts';
-import { toPeer } from './nodes.ts';
-import { systemClock } from './system-clock.ts';
-import { nodeAt } from './testing/odd-server.ts';
+import { createClientOptions, listen } from './testing/loopback.ts';
 
 const directory = import.meta.dirname;
 const load = createRequire(import.meta.url);
@@ -107,22 +105,19 @@ const calls = {
   cas: 'Swap {"key": "{key}", "from": {from}, "to": {to}}',
 };
 
-async function outcomeOf(
-  op: Op,
-  notDone: readonly string[] = [],
-  asked = grpc(calls, { proto: 'testing/kv.proto', service: 'kv.v1.Store', notDone }),
-): Promise<Outcome> {
-  const { id, addresses } = nodeAt(port);
-  const timeoutMs = op.key === 'hold' ? 500 : 20_000;
-  const node = toPeer(id, addresses);
-  await using client = createGrpcConnector(asked, directory).connect({
-    node,
-    timeoutMs,
-    clock: systemClock,
-  });
+const store = { proto: 'testing/kv.proto', service: 'kv.v1.Store' };
+const blobStore = { ...store, service: 'kv.v1.Blobs' };
+
+function connectTo(to: number, asked = grpc(calls, store), timeoutMs = 20_000): Client {
+  return createGrpcConnector(asked, directory).connect({ ...createClientOptions(to), timeoutMs });
+}
+
+async function outcomeOf(op: Op, asked = grpc(calls, store)): Promise<Outcome> {
+  await using client = connectTo(port, asked, op.key === 'hold' ? 500 : undefined);
   return await client.invoke(op);
 }
 
+const retrying = grpc(calls, { ...store, notDone: ['UNAVAILABLE'] });
 const op = (name: string, key: string, value: Json = null): Op => ({ op: name, key, value });
 
 it('a gRPC service is called with one declared request per operation', async () => {
@@ -134,15 +129,8 @@ it('a gRPC service is called with one declared request per operation', async () 
 });
 
 it('every client has its own connection', async () => {
-  const connector = createGrpcConnector(
-    grpc(calls, { proto: 'testing/kv.proto', service: 'kv.v1.Store' }),
-    directory,
-  );
-  const options = {
-    node: toPeer('n1', nodeAt(port).addresses),
-    timeoutMs: 20_000,
-    clock: systemClock,
-  };
+  const connector = createGrpcConnector(grpc(calls, store), directory);
+  const options = createClientOptions(port);
   await using first = connector.connect(options);
   await using second = connector.connect(options);
   for (const client of [first, second, first]) await client.invoke(op('write', 'peer', 1));
@@ -156,10 +144,10 @@ it('bytes fields carry strings, and flags report presence and success', async ()
       write: 'Put {"key": "{key}", "value": "{value}"}',
       cas: 'Swap {"key": "{key}", "from": "{from}", "to": "{to}"} -> done',
     },
-    { proto: 'testing/kv.proto', service: 'kv.v1.Blobs' },
+    blobStore,
   );
   const ask = (...words: Parameters<typeof op>): Promise<Outcome> =>
-    outcomeOf(op(...words), [], client);
+    outcomeOf(op(...words), client);
   expect(await ask('read', 'k')).toMatchObject({ phase: 'ok', value: null });
   expect(await ask('write', 'k', 7)).toMatchObject({ phase: 'ok' });
   expect(await ask('cas', 'k', [1, 2])).toMatchObject({ phase: 'fail', reason: 'mismatch' });
@@ -169,7 +157,7 @@ it('bytes fields carry strings, and flags report presence and success', async ()
 
 it('a write with an ambiguous status is indeterminate unless the system file says otherwise', async () => {
   expect(await outcomeOf(op('write', 'busy', 1))).toMatchObject({ phase: 'info' });
-  expect(await outcomeOf(op('write', 'busy', 1), ['UNAVAILABLE'])).toMatchObject({ phase: 'fail' });
+  expect(await outcomeOf(op('write', 'busy', 1), retrying)).toMatchObject({ phase: 'fail' });
   expect(await outcomeOf(op('write', 'hold', 1))).toMatchObject({ reason: 'timeout' });
 });
 
@@ -186,29 +174,24 @@ it('64-bit integers are sent and read exactly', async () => {
 
 it('conditions match the status, its message and the response', async () => {
   const read = 'Get {"key": "{key}"} -> value';
-  const blobOptions = { proto: 'testing/kv.proto', service: 'kv.v1.Blobs' };
-  expect(await outcomeOf(op('read', 'none'), [], grpc({ read }, blobOptions))).toMatchObject({
+  expect(await outcomeOf(op('read', 'none'), grpc({ read }, blobStore))).toMatchObject({
     phase: 'fail',
     error: expect.stringContaining('add `absent: { body: { "found": false } }`') as string,
   });
-  const withAbsent = grpc(
-    { read: { request: read, absent: { body: { value: '' } } } },
-    blobOptions,
-  );
-  expect(await outcomeOf(op('read', 'none'), [], withAbsent)).toMatchObject({ value: null });
+  const withAbsent = grpc({ read: { request: read, absent: { body: { value: '' } } } }, blobStore);
+  expect(await outcomeOf(op('read', 'none'), withAbsent)).toMatchObject({ value: null });
 
   const withConditions = grpc(calls, {
-    proto: 'testing/kv.proto',
-    service: 'kv.v1.Store',
+    ...store,
     fail: { status: 'UNAVAILABLE', body: /later/ },
     indeterminate: 'FAILED_PRECONDITION',
   });
-  expect(await outcomeOf(op('write', 'busy', 1), [], withConditions)).toMatchObject({
+  expect(await outcomeOf(op('write', 'busy', 1), withConditions)).toMatchObject({
     phase: 'fail',
     raw: { response: 'UNAVAILABLE try later' },
   });
-  expect((await outcomeOf(op('cas', 'none', [1, 2]), [], withConditions)).phase).toBe('info');
-  expect(() => grpc(calls, { ...blobOptions, fail: 'ABORT' })).toThrow('did you mean "ABORTED"');
+  expect((await outcomeOf(op('cas', 'none', [1, 2]), withConditions)).phase).toBe('info');
+  expect(() => grpc(calls, { ...blobStore, fail: 'ABORT' })).toThrow('did you mean "ABORTED"');
 });
 
 it('a connection lost after the request is indeterminate, even with notDone UNAVAILABLE', async () => {
@@ -219,15 +202,8 @@ it('a connection lost after the request is indeterminate, even with notDone UNAV
       if (!values.has('dropped')) socket.write(data);
       else for (const each of [socket, upstream]) each.destroy();
     });
-  }).listen(0, '127.0.0.1');
-  await once(proxy, 'listening');
-  const { id, addresses } = nodeAt((proxy.address() as AddressInfo).port);
-  const options = { proto: 'testing/kv.proto', service: 'kv.v1.Store', notDone: ['UNAVAILABLE'] };
-  await using client = createGrpcConnector(grpc(calls, options), directory).connect({
-    node: toPeer(id, addresses),
-    timeoutMs: 20_000,
-    clock: systemClock,
   });
+  await using client = connectTo(await listen(proxy), retrying);
   expect(await client.invoke(op('write', 'dropped', 5))).toMatchObject({
     phase: 'info',
     error: expect.stringContaining('UNAVAILABLE') as string,
@@ -245,7 +221,7 @@ describe('validation against the proto file before the run', () => {
     changed: Partial<typeof calls>,
     options: Partial<Parameters<typeof grpc>[1]> = {},
   ): string | null => {
-    const all = { proto: 'testing/kv.proto', service: 'kv.v1.Store', ...options };
+    const all = { ...store, ...options };
     return createGrpcConnector(grpc({ ...calls, ...changed }, all), directory).whyUnavailable();
   };
 
@@ -275,7 +251,7 @@ it.each([
   ['UNIMPLEMENTED after the call was accepted', '12', 'info'],
   ['UNIMPLEMENTED at once', '12', 'fail'],
 ])('a write that is answered by %s', async (answer, status, phase) => {
-  await using raw = createHttp2Server().listen(0, '127.0.0.1');
+  await using raw = createHttp2Server();
   raw.on('stream', (stream) => {
     const headers = { ':status': 200, 'content-type': 'application/grpc' };
     const trailers = { 'grpc-status': status };
@@ -288,11 +264,7 @@ it.each([
     stream.respond(headers, { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers(trailers)).end();
   });
-  await once(raw, 'listening');
-  const node = toPeer('n1', nodeAt((raw.address() as AddressInfo).port).addresses);
-  const asked = grpc(calls, { proto: 'testing/kv.proto', service: 'kv.v1.Store' });
-  const options = { node, timeoutMs: 20_000, clock: systemClock };
-  await using client = createGrpcConnector(asked, directory).connect(options);
+  await using client = connectTo(await listen(raw));
   const outcome = await client.invoke(op('write', 'k', 1));
   expect(outcome.phase).toBe(phase);
   expect(outcome).not.toMatchObject({ reason: 'timeout' });

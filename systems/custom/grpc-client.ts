@@ -85,13 +85,13 @@ function connect(
       const request = `${method} ${body}`;
       if (stub === null) {
         // The library reports UNAVAILABLE whether or not it sent the request, so probe first.
-        const unsupportedReason = await probeConnection(
+        const problem = await probeConnection(
           node,
           signal,
           tls && { ...tls.optionsFor(node), ALPNProtocols: ['h2'] },
         );
-        if (unsupportedReason !== null) {
-          return attachExchange(failOutcome('unreachable', unsupportedReason), { request });
+        if (problem !== null) {
+          return attachExchange(failOutcome('unreachable', problem), { request });
         }
         stub = createStub(service, node, tls);
       }

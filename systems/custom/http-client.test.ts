@@ -1,20 +1,15 @@
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { createServer } from 'node:net';
+import { afterAll, describe, expect, it } from 'vitest';
 import type { Op, Outcome } from '../../core/event.ts';
 import { eventually } from '../../core/testing/eventually.ts';
-import type { HttpOptions, HttpRequest } from './http-requests.ts';
 import { createHttpClient } from './http-client.ts';
-import { http } from './http-requests.ts';
-import { toPeer } from './nodes.ts';
+import { type HttpOptions, type HttpRequest, http } from './http-requests.ts';
 import { systemClock } from './system-clock.ts';
+import { createClientOptions, listen } from './testing/loopback.ts';
 import { createManualClock } from './testing/manual-clock.ts';
-import { type OddServer, nodeAt, oddServer } from './testing/odd-server.ts';
+import { oddServer } from './testing/odd-server.ts';
 
-let server: OddServer;
-beforeAll(async () => {
-  server = await oddServer();
-});
+const server = await oddServer();
 afterAll(() => server[Symbol.asyncDispose]());
 
 const ops: Readonly<Record<string, Op>> = {
@@ -27,18 +22,11 @@ const ops: Readonly<Record<string, Op>> = {
 async function outcomeOf(
   op: string,
   request: HttpRequest,
-  {
-    node = server.node,
-    clock = systemClock,
-    ...options
-  }: HttpOptions & {
-    readonly node?: OddServer['node'];
-    readonly clock?: typeof systemClock;
-  } = {},
+  { port = server.port, clock = systemClock } = {},
+  options: HttpOptions = {},
 ): Promise<Outcome> {
   const client = http({ [op === 'add-and-get' ? 'increment' : op]: request }, options);
-  const peer = toPeer(node.id, node.addresses);
-  await using connected = createHttpClient(client, { node: peer, timeoutMs: 300_000, clock });
+  await using connected = createHttpClient(client, { ...createClientOptions(port), clock });
   return await connected.invoke(ops[op] as Op);
 }
 
@@ -72,7 +60,7 @@ describe('an HTTP response', () => {
   });
 
   it('is a definite failure if the system file says so', async () => {
-    const refused = await outcomeOf('write', 'PUT /say/503?no%20leader', { notDone: [503] });
+    const refused = await outcomeOf('write', 'PUT /say/503?no%20leader', {}, { notDone: [503] });
     expect(refused).toMatchObject({ phase: 'fail', reason: 'refused' });
     expect(await outcomeOf('write', 'PUT /say/503')).toMatchObject({ phase: 'info' });
   });
@@ -104,10 +92,9 @@ describe('a response without Content-Length', () => {
     await using listener = createServer((socket) => {
       const isDead = fate === 'dies' && count++ > 0;
       socket.once('data', () => socket.end(isDead ? '' : `HTTP/1.0 200 OK\r\n\r\n${body}`));
-    }).listen(0, '127.0.0.1');
-    await once(listener, 'listening');
-    const node = nodeAt((listener.address() as AddressInfo).port);
-    expect(await outcomeOf(op, 'GET /k', { node })).toMatchObject(outcome);
+    });
+    const port = await listen(listener);
+    expect(await outcomeOf(op, 'GET /k', { port })).toMatchObject(outcome);
   });
 });
 
@@ -124,12 +111,10 @@ describe('a missing HTTP response', () => {
   });
 
   it('is a definite failure if the node is not listening', async () => {
-    const listener = createServer().listen(0, '127.0.0.1');
-    await once(listener, 'listening');
-    const node = nodeAt((listener.address() as AddressInfo).port);
-    listener.close();
-    await once(listener, 'close');
-    expect(await outcomeOf('write', 'PUT /x', { node })).toMatchObject({
+    const listener = createServer();
+    const port = await listen(listener);
+    await listener[Symbol.asyncDispose]();
+    expect(await outcomeOf('write', 'PUT /x', { port })).toMatchObject({
       phase: 'fail',
       reason: 'unreachable',
     });
@@ -137,11 +122,9 @@ describe('a missing HTTP response', () => {
 
   it('is not mistaken for the response to the next request if it arrives late', async () => {
     const client = http({ write: 'PUT /late', read: 'GET /say/200?1' });
-    const { id, addresses } = server.node;
     const clock = createManualClock();
     await using connected = createHttpClient(client, {
-      node: toPeer(id, addresses),
-      timeoutMs: 1000,
+      ...createClientOptions(server.port),
       clock,
     });
     const late = connected.invoke(ops.write as Op);

@@ -1,6 +1,6 @@
 import { unescape } from 'node:querystring';
 import type { Op, Outcome } from '../../core/event.ts';
-import type { Json, JsonObject } from '../../core/json.ts';
+import { type JsonObject, isObject } from '../../core/json.ts';
 import type { Client } from '../../core/system.ts';
 import { type Classification, type StatusMeaning, classifyResponse } from './classify.ts';
 import type { ClientOptions } from './client-options.ts';
@@ -187,7 +187,7 @@ function describeResponse(
 ): Omit<Classification, 'summarize'> {
   const { status, text } = answer;
   const json = request.codec.parse(text);
-  const body = isJsonObject(json) ? json : {};
+  const body = isObject(json) ? json : {};
   const headers = Object.entries(answer.headers).map(
     ([name, value]) => [name, String(value)] as const,
   );
@@ -203,10 +203,6 @@ function describeResponse(
 
 function addNote(message: string, { note }: FollowedExchange): string {
   return note === undefined ? message : `${message}; ${note}`;
-}
-
-function isJsonObject(json: Json | undefined): json is JsonObject {
-  return typeof json === 'object' && json !== null && !Array.isArray(json);
 }
 
 function interpretStatus(status: number, { code, message }: JsonObject): StatusMeaning {

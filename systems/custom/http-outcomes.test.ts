@@ -1,30 +1,23 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import type { Address } from '../../core/cluster.ts';
 import type { Op, Outcome } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { createHttpClient } from './http-client.ts';
 import { type HttpOperation, type HttpOptions, type HttpRequest, http } from './http-requests.ts';
 import { toPeer } from './nodes.ts';
-import { systemClock } from './system-clock.ts';
+import { createClientOptions } from './testing/loopback.ts';
 import { type OddServer, oddServer } from './testing/odd-server.ts';
 
-let first: OddServer;
-let second: OddServer;
-let outsider: OddServer;
-beforeAll(async () => {
-  [first, second, outsider] = await Promise.all([oddServer(), oddServer(), oddServer()]);
-});
+const [first, second, outsider] = await Promise.all([oddServer(), oddServer(), oddServer()]);
 afterAll(() => Promise.all([first, second, outsider].map((each) => each[Symbol.asyncDispose]())));
 
 const inputs: Readonly<Record<string, Json>> = { write: 7, cas: [1, 2] };
-const getAddress = ({ node }: OddServer): string => toPeer(node.id, node.addresses).address;
 
 /** Sends the operations to n1, in a cluster whose other node is n2. */
 async function invokeAll(client: ReturnType<typeof http>, ops: readonly Op[]): Promise<Outcome[]> {
   const other = toPeer('n2', second.node.addresses);
   const findNode = ({ port }: Address) => (port === other.port ? other : undefined);
-  const node = toPeer('n1', first.node.addresses);
-  const options = { node, timeoutMs: 300_000, clock: systemClock, transport: { findNode } };
+  const options = { ...createClientOptions(first.port), transport: { findNode } };
   await using connected = createHttpClient(client, options);
   const outcomes: Outcome[] = [];
   for (const op of ops) outcomes.push(await connected.invoke(op));
@@ -121,6 +114,7 @@ describe('without conditions', () => {
 
 describe('conditions', () => {
   const isRefusal: HttpOptions = { fail: { body: { success: false } } };
+  const isNotLeader: HttpOptions = { fail: { status: [500, 503], body: 'not leader' } };
   const isMissingKey: HttpOptions = { absent: { status: 404, body: /no such key/g } };
 
   it.each<[string, string, HttpOptions, string]>([
@@ -132,18 +126,8 @@ describe('conditions', () => {
     ['write', '200 {"state":"new"}', { ok: { body: { state: 'durable' } } }, 'info unclear'],
     ['write', '400 bad', { ok: 200 }, 'fail refused'],
     ['write', '409', { indeterminate: 409, notDone: [409] }, 'info unclear'],
-    [
-      'write',
-      '500 not leader',
-      { fail: { status: [500, 503], body: 'not leader' } },
-      'fail refused',
-    ],
-    [
-      'write',
-      '502 not leader',
-      { fail: { status: [500, 503], body: 'not leader' } },
-      'info unclear',
-    ],
+    ['write', '500 not leader', isNotLeader, 'fail refused'],
+    ['write', '502 not leader', isNotLeader, 'info unclear'],
     [
       'write',
       '200 {"e":{"text":"read-only"}}',
@@ -192,11 +176,11 @@ describe('redirects', () => {
   const headers = { Authorization: 'Bearer tulip-4711-x', 'X-Tenant': 'blue' };
 
   it('a 404 is not a missing key after a redirect that dropped the key', async () => {
-    const request = redirectTo(`http://${getAddress(second)}/say/404`);
+    const request = redirectTo(`http://${second.address}/say/404`);
     expect(await invoke('read', request, { absent: 404 })).toMatchObject({
       phase: 'fail',
       error: expect.stringContaining('dropped the key') as string,
-      raw: { response: `307 to ${getAddress(second)}/say/404, then 404`, answeredBy: 'n2' },
+      raw: { response: `307 to ${second.address}/say/404, then 404`, answeredBy: 'n2' },
     });
   });
 
@@ -230,12 +214,12 @@ describe('redirects', () => {
 
   it('headers are sent to other nodes, but not to other servers', async () => {
     const readHeaders = (server: OddServer): Promise<Outcome> =>
-      invoke('read', redirectTo(`http://${getAddress(server)}/echo/200/42`), { headers });
+      invoke('read', redirectTo(`http://${server.address}/echo/200/42`), { headers });
     expect(await readHeaders(second)).toMatchObject({
       value: { authorization: headers.Authorization, 'x-tenant': 'blue' },
     });
     const outcome = await readHeaders(outsider);
-    expect(outcome).toMatchObject({ phase: 'ok', raw: { answeredBy: getAddress(outsider) } });
+    expect(outcome).toMatchObject({ phase: 'ok', raw: { answeredBy: outsider.address } });
     expect(JSON.stringify(outcome)).not.toMatch(/authorization|tenant/);
   });
 
@@ -243,7 +227,7 @@ describe('redirects', () => {
     ['https', '{"v": 1}', 'expected an http: URL'],
     ['http', '{"password": "tulip"}', 'the request body has credentials'],
   ])('a redirect to %s with the body %s is not followed', async (scheme, body, error) => {
-    const target = redirectTo(`${scheme}://${getAddress(outsider)}/say/200/42/never`);
+    const target = redirectTo(`${scheme}://${outsider.address}/say/200/42/never`);
     expect(await invoke('write', `${target} ${body}`, { headers })).toMatchObject({
       phase: 'info',
       error: expect.stringContaining(error) as string,

@@ -184,7 +184,7 @@ export function parseRequest(text: string): ParsedRequest {
     method,
     path,
     body: body === '' ? undefined : body,
-    sendsStrings: /\{(?:value|to)\}/.test([path, ...findStrings(body)].join(' ')),
+    sendsStrings: /\{(?:value|to)\}/.test([path, ...(body.match(quoted) ?? [])].join(' ')),
   };
 }
 
@@ -253,10 +253,6 @@ export function renderRequest(
 
 const quoted = /"(?:[^"\\]|\\.)*"/g;
 const parts = /"(?:[^"\\]|\\.)*"|[^"]+/g;
-
-function findStrings(body: string): readonly string[] {
-  return body.match(quoted) ?? [];
-}
 
 /** Extracts the values of a parsed body. Throws if it is not JSON, or lacks a required field. */
 export function extractValues(

@@ -1,19 +1,16 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Op } from '../../core/event.ts';
-import { toPeer } from './nodes.ts';
 import { program } from './program.ts';
 import { createProgramPool } from './program-client.ts';
-import { systemClock } from './system-clock.ts';
+import { createClientOptions } from './testing/loopback.ts';
 import { createManualClock } from './testing/manual-clock.ts';
-import { nodeAt } from './testing/odd-server.ts';
 
 const directory = import.meta.dirname;
 const odd = program([process.execPath, 'testing/odd-client.ts']);
 const pool = createProgramPool(odd, directory);
 afterAll(() => pool.close());
 
-const { id, addresses } = nodeAt(1);
-const options = { node: toPeer(id, addresses), timeoutMs: 300_000, clock: systemClock };
+const options = createClientOptions(1);
 const write = (key: string): Op => ({ op: 'write', key, value: 7 });
 const read = (key: string): Op => ({ op: 'read', key, value: null });
 

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { Address } from '../../core/cluster.ts';
 import type { Op, Outcome, RawExchange } from '../../core/event.ts';
-import type { Json, JsonObject } from '../../core/json.ts';
+import { type Json, isObject } from '../../core/json.ts';
 import type { Client } from '../../core/system.ts';
 import { type Classification, classifyResponse } from './classify.ts';
 import { toClientCall } from './client-call.ts';
@@ -196,7 +196,6 @@ function describeResponse(reply: TextResponse, { op, request, client }: Sent): C
   const { status } = reply;
   const text = stripVTControlCharacters(reply.text).trim();
   const json = request.codec.parse((reply.payload ?? text).replace(valueLabel, ''));
-  const isObject = typeof json === 'object' && json !== null && !Array.isArray(json);
   const isAbsent = op.op === 'read' && isMissingKeyText(text);
   // A text protocol has no status that says so, and many clients exit with 0 after an error.
   const isDoubtful = hasResult(op)
@@ -207,7 +206,7 @@ function describeResponse(reply: TextResponse, { op, request, client }: Sent): C
     op,
     request,
     client: client.options,
-    response: { status, text, body: isObject ? (json as JsonObject) : {}, headers: {} },
+    response: { status, text, body: isObject(json) ? json : {}, headers: {} },
     json,
     meaning: isAbsent ? { kind: 'not-found' } : meaning,
     isUnacknowledged: isDoubtful,

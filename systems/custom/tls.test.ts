@@ -1,14 +1,13 @@
 import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { type Http2SecureServer, createSecureServer } from 'node:http2';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { grpc } from './grpc.ts';
 import { http } from './http-requests.ts';
 import { attachSystem } from './testing/attached-system.ts';
+import { listen } from './testing/loopback.ts';
 import { oddServer } from './testing/odd-server.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'dtest-tls-'));
@@ -54,8 +53,7 @@ beforeAll(async () => {
     // The frame of an empty message.
     response.end(Buffer.alloc(5));
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  addresses = [`https://127.0.0.1:${(server.address() as AddressInfo).port}`];
+  addresses = [`https://127.0.0.1:${await listen(server)}`];
 });
 
 afterAll(() => {
@@ -95,11 +93,7 @@ describe.each(Object.entries(clients))('the %s client', (_, client) => {
 
   it('never falls back to plain text', async () => {
     await using plain = await oddServer();
-    const { invoke } = await attachSystem({
-      addresses: [`127.0.0.1:${plain.node.addresses.port?.port ?? 0}`],
-      tls,
-      client,
-    });
+    const { invoke } = await attachSystem({ addresses: [plain.address], tls, client });
     expect(await invoke(write)).toMatchObject({
       phase: 'fail',
       error: expect.stringContaining('does not use TLS') as string,

@@ -6,10 +6,9 @@ import { http } from './http-requests.ts';
 import { createSystemFromDefinition } from './load.ts';
 import { createNodeNames } from './node-names.ts';
 import { attachSystem } from './testing/attached-system.ts';
-import { type OddServer, nodeAt, oddServer } from './testing/odd-server.ts';
+import { nodeAt, oddServer } from './testing/odd-server.ts';
 
 const client = http({ read: 'GET /say/200?1' });
-const getAddress = ({ node }: OddServer): string => `127.0.0.1:${node.addresses.port?.port ?? 0}`;
 
 function createSystem(definition: Partial<SystemDefinition<unknown>>): Promise<System> {
   return createSystemFromDefinition({ name: 'tiers', client, ...definition });
@@ -58,7 +57,7 @@ describe('addresses inside the cluster', () => {
     await using first = await oddServer();
     await using second = await oddServer();
     const { invoke } = await attachSystem({
-      addresses: { 'a.invalid': getAddress(first), 'b.invalid': getAddress(second) },
+      addresses: { 'a.invalid': first.address, 'b.invalid': second.address },
       client: http({ read: `GET /goto/x?${encodeURIComponent('http://b.invalid:80/say/200?5')}` }),
     });
     expect(await invoke({ op: 'read', key: 1, value: null })).toMatchObject({
@@ -75,7 +74,7 @@ describe('addresses inside the cluster', () => {
     });
     system.launch.environment?.(createConfig('n1'), {});
     await system.driver.setup?.([server.node]);
-    expect(seen).toEqual([getAddress(server), 'http://10.9.0.1:8080']);
+    expect(seen).toEqual([server.address, 'http://10.9.0.1:8080']);
   });
 });
 
@@ -127,7 +126,7 @@ describe('roles', () => {
   it('may name their nodes, and have leaders of their own', async () => {
     await using server = await oddServer();
     const { system, node } = await attachSystem({
-      addresses: { meta: getAddress(server), front: '127.0.0.1:1' },
+      addresses: { meta: server.address, front: '127.0.0.1:1' },
       client,
       roles: { gateway: { nodes: 1 }, store: { nodes: ['meta'], leader: () => 'meta' } },
     });
@@ -140,7 +139,7 @@ describe('roles', () => {
   it("do not ask a server without clients for the system's leader", async () => {
     await using server = await oddServer();
     const { system, node } = await attachSystem({
-      addresses: { db: getAddress(server), web: '127.0.0.1:1' },
+      addresses: { db: server.address, web: '127.0.0.1:1' },
       client,
       leader: () => Promise.reject(new Error('a database has no leader')),
       roles: { db: { nodes: ['db'], kind: 'server', clients: false }, web: { nodes: 1 } },
@@ -157,7 +156,7 @@ describe('roles', () => {
     async (_, leader, role) => {
       await using server = await oddServer();
       const { system, node } = await attachSystem({
-        addresses: { backend: getAddress(server), web: '127.0.0.1:1' },
+        addresses: { backend: server.address, web: '127.0.0.1:1' },
         client,
         leader,
         roles: { backend: { nodes: ['backend'], clients: false }, web: { nodes: 1 } },

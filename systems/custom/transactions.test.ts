@@ -1,17 +1,13 @@
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, expect, it } from 'vitest';
 import type { Op } from '../../core/event.ts';
 import { createFunctionClient } from './function-client.ts';
-import { toPeer } from './nodes.ts';
 import { DefiniteFailure } from '../../core/definite-failure.ts';
 import type { Operations } from './operations.ts';
-import { systemClock as clock } from './system-clock.ts';
-import { type OddServer, oddServer } from './testing/odd-server.ts';
+import { createClientOptions } from './testing/loopback.ts';
+import { oddServer } from './testing/odd-server.ts';
 import { withTransactions } from './transactions.ts';
 
-let server: OddServer;
-beforeAll(async () => {
-  server = await oddServer();
-});
+const server = await oddServer();
 afterAll(() => server[Symbol.asyncDispose]());
 
 /** An in-memory store that applies transactions on commit, and records all calls. */
@@ -43,8 +39,7 @@ async function outcomesOf(
   { operations }: Pick<ReturnType<typeof store>, 'operations'>,
   ...ops: Op[]
 ) {
-  const node = toPeer(server.node.id, server.node.addresses);
-  await using client = createFunctionClient(operations, { node, clock, timeoutMs: 300_000 });
+  await using client = createFunctionClient(operations, createClientOptions(server.port));
   const outcomes = [];
   for (const op of ops) outcomes.push(await client.invoke(op));
   return outcomes;

@@ -1,11 +1,14 @@
 import { once } from 'node:events';
-import { type IncomingMessage, type ServerResponse, createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { type ServerResponse, createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
 import type { Node } from '../../../core/cluster.ts';
+import { listen } from './loopback.ts';
 
 /** An HTTP server whose behavior is selected by the request's path. */
 export interface OddServer extends AsyncDisposable {
   readonly node: Node;
+  readonly port: number;
+  readonly address: string;
   /** `METHOD /path body` of every request so far. */
   readonly asked: readonly string[];
 }
@@ -20,7 +23,7 @@ export async function oddServer(): Promise<OddServer> {
   const asked: string[] = [];
   const late: ServerResponse[] = [];
   const server = createServer((request, response) => {
-    void bodyOf(request).then((body) => {
+    void text(request).then((body) => {
       const { method = '', url = '' } = request;
       asked.push([method, url, body].join(' ').trim());
       for (const each of late.splice(0)) each.end('"late"');
@@ -36,11 +39,11 @@ export async function oddServer(): Promise<OddServer> {
       if (deed === 'say') response.writeHead(status).end(query);
     });
   });
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
+  const port = await listen(server);
   return {
     node: nodeAt(port),
+    port,
+    address: `127.0.0.1:${port}`,
     asked,
     async [Symbol.asyncDispose]() {
       server.closeAllConnections();
@@ -61,10 +64,4 @@ export function nodeAt(port: number): Node {
     isRunning: () => Promise.resolve(true),
     logs: () => Promise.resolve(''),
   };
-}
-
-async function bodyOf(request: IncomingMessage): Promise<string> {
-  let body = '';
-  for await (const part of request) body += String(part);
-  return body;
 }
