@@ -5,7 +5,6 @@
 import type { Outcome } from '../../core/event.ts';
 import {
   type Sample,
-  isExitCode,
   listAbsentConditions,
   listOkConditions,
   listSharedFieldConditions,
@@ -13,17 +12,18 @@ import {
   statesSuccess,
 } from './candidates.ts';
 import { formatOutcome } from './deviation.ts';
-import { type Change, type Finding, toExchanges } from './finding.ts';
+import { type Change, type Finding } from './finding.ts';
 import { type RoundTrip, marker } from './first-write.ts';
 import { adviseOnDroppedWrites } from './other-nodes.ts';
+import { containsNumber, isAlike, listAnswers, parseResponse } from './responses.ts';
 import {
-  containsNumber,
-  isAlike,
-  listAnswers,
-  numberOnItsLine,
-  parseResponse,
-} from './responses.ts';
-import { type Attempt, type Trial, invokeOnce, readUntil } from './trial.ts';
+  type Attempt,
+  type Trial,
+  invokeOnce,
+  listExchanges,
+  readMissing,
+  readUntil,
+} from './trial.ts';
 
 /** A response that the client does not understand. */
 interface Mismatch extends Pick<Finding, 'did' | 'came' | 'expected'> {
@@ -57,19 +57,12 @@ const noLine = 'dtest found no line to propose';
 export async function calibrate(given: Trial, roundTrip: RoundTrip): Promise<Calibration> {
   const findings: Finding[] = [];
   let trial: Trial = { ...given, settleMs };
-  const checks: readonly Check[] = [
-    checkValue,
-    checkForwardedValue,
-    checkAcknowledgment,
-    checkAbsence,
-    checkFollowers,
-  ];
+  const checks: readonly Check[] = [checkValue, checkAcknowledgment, checkAbsence, checkFollowers];
   for (const check of checks) {
     const mismatch = await check(trial, roundTrip);
     if (mismatch === null) continue;
     const { did, came, expected, attempts, evidence, otherwise } = mismatch;
-    const exchanges = attempts.flatMap(({ node, outcome }) => toExchanges(node, outcome));
-    const facts = { did, came, expected, exchanges };
+    const facts = { did, came, expected, exchanges: listExchanges(attempts) };
     const repair = await findRepair(trial, mismatch);
     if (repair !== null) {
       findings.push({ ...facts, result: 'wrong', next: evidence, change: repair.change });
@@ -79,7 +72,6 @@ export async function calibrate(given: Trial, roundTrip: RoundTrip): Promise<Cal
     findings.push({ ...facts, ...otherwise });
     if (otherwise.concernsService !== true) return { findings, trial, isUsable: false };
     if (check === checkAbsence) trial = { ...trial, readsAbsentKeys: false };
-    if (check === checkForwardedValue) trial = { ...trial, readsOtherNodes: false };
   }
   return { findings, trial: { ...trial, settleMs: given.settleMs }, isUsable: true };
 }
@@ -137,7 +129,7 @@ function checkValue(_: Trial, roundTrip: RoundTrip): Mismatch | null {
     came: `read → ${formatOutcome(read.outcome)}`,
     expected: String(marker),
     attempts: [write, read],
-    candidates: listReadChanges(answers, response?.status),
+    candidates: answers.map((answer) => ({ op: 'read', answer })),
     passes: (changed) =>
       holdsRepeatedly(async () => {
         const { returned, isReturned } = await repeatRoundTrip(changed, roundTrip);
@@ -148,49 +140,6 @@ function checkValue(_: Trial, roundTrip: RoundTrip): Mismatch | null {
     otherwise: {
       result: 'wrong',
       next: `the response contains ${marker}${path === undefined ? '' : ` at \`${path}\``}, but the client does not return that number. ${noLine}`,
-    },
-  };
-}
-
-/** After an exit code other than 0, only a response with the line of the value is a success. */
-function listReadChanges(
-  answers: readonly string[],
-  status: number | undefined,
-): readonly Change[] {
-  if (!isExitCode(status)) return answers.map((answer) => ({ op: 'read', answer }));
-  return answers
-    .filter((answer) => answer.startsWith('/'))
-    .map((answer) => ({ op: 'read', answer, condition: `ok: { body: ${answer}m }` }));
-}
-
-/** Finds a node whose response has the value in another form, as after it forwarded the read. */
-async function checkForwardedValue(trial: Trial, roundTrip: RoundTrip): Promise<Mismatch | null> {
-  const { key, read } = roundTrip;
-  const findMissed = async (each: Trial): Promise<Attempt | undefined> =>
-    (await readThroughEach(each, key)).find(
-      ({ outcome }) => !hasValue(marker)(outcome) && containsNumber(outcome, marker),
-    );
-  const missed = trial.clientNodes.length > 1 ? await findMissed(trial) : undefined;
-  const response = missed === undefined ? undefined : parseResponse(missed.outcome);
-  if (missed === undefined || response === undefined || missed.node === read.node) return null;
-  const { id } = missed.node;
-  return {
-    did: `read through ${id}`,
-    came: formatOutcome(missed.outcome),
-    expected: String(marker),
-    attempts: [missed],
-    candidates: [...listAnswers(response, marker), numberOnItsLine].map((answer) => ({
-      op: 'read',
-      answer,
-    })),
-    passes: async (changed) =>
-      (await findMissed(changed)) === undefined &&
-      (await repeatRoundTrip(changed, roundTrip)).isReturned,
-    evidence: `dtest tried the proposed \`read\`, and it returned the value through ${read.node.id} and ${id}`,
-    otherwise: {
-      result: 'unclear',
-      concernsService: true,
-      next: `the response of ${id} contains the value, but the client does not return it. A run checks only the reads that succeed`,
     },
   };
 }
@@ -289,10 +238,6 @@ async function checkAcknowledgment(trial: Trial, roundTrip: RoundTrip): Promise<
           : `${noLine}, and does not know what this response means. Only if it promises that the write has taken effect, describe it with an \`ok\` condition`,
     },
   };
-}
-
-function readMissing(trial: Trial, node: Attempt['node']): Promise<Outcome> {
-  return invokeOnce(trial, node, { op: 'read', key: trial.highKey(), value: null });
 }
 
 async function checkAbsence(trial: Trial, { key, read }: RoundTrip): Promise<Mismatch | null> {

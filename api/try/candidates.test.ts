@@ -26,7 +26,7 @@ it.each([
   [0, 'code=0 index=3', 'code=0 index=4', 'code=2 index=4'],
   [0, session('> Value: OK'), 'Connected to replica\n> Value: OK', session('> Value: NOT OK')],
   [0, session('[c-0b5137] OK (9.1 ms)'), '[c-ffa012] OK (1s)', '[c-ffa012] not OK (1s)'],
-  [1, session('Dec 26 8:16 AM SUCCESS'), 'Jan 2 1:00 PM SUCCESS', 'Jan 2 1:00 PM NO SUCCESS'],
+  [0, session('Dec 26 8:16 AM SUCCESS'), 'Jan 2 1:00 PM SUCCESS', 'Jan 2 1:00 PM NO SUCCESS'],
 ])('generalizes the acknowledgment %i %j, but not to an error', (status, body, same, error) => {
   const conditions = listOkConditions([sample(status, body)]);
   expect(matches(conditions[0], same)).toBe(true);
@@ -39,6 +39,7 @@ it.each([
   [0, session('stored locally\nreplication failed')],
   [0, 'OK, but a replica is unreachable'],
   [1, ''],
+  [1, 'SUCCESS'],
   [1, 'ERR stored on one node'],
   [200, '{"success":false}'],
   [202, '{}'],

@@ -3,8 +3,9 @@
  * Derives `ok` and `absent` conditions from responses. A response that may report an error yields
  * none, even if the operation worked: under faults, the same words may mean that it did not.
  */
-import type { Json, JsonObject } from '../../core/json.ts';
+import { type Json, isObject } from '../../core/json.ts';
 import {
+  anyOf,
   findFailureSignal,
   isNotLeaderText,
   removeFieldNames,
@@ -23,12 +24,15 @@ const maxForms = 3;
 const successWord =
   /(?<![a-z])(?:ok|succe[a-z]+|stored|done|committed|saved|written|ack|acknowledged)(?![a-z])/i;
 const negation = /(?<![a-z])(?:not|never|unsuccessful\w*|uncommitted|partial\w*|invalid)\b|n't\b/i;
-const outageText =
-  /unavailable|unreachable|refused|denied|unauthorized|(?:no|lost|without) (?:quorum|majority)|(?:quorum|majority) (?:not|fail)|(?:not|failed to|unable to) (?:connect|reach)|command not found|no such file/i;
+const outageText = anyOf(
+  /unavailable|unreachable|refused|denied|unauthorized|command not found|no such file/,
+  /(?:no|lost|without) (?:quorum|majority)|(?:quorum|majority) (?:not|fail)/,
+  /(?:not|failed to|unable to) (?:connect|reach)/,
+);
 /** These say that the request was not served, whatever the body is. */
 const outageStatuses = new Set([401, 403, 405, 408, 429, 502, 503, 504]);
 
-export function hasSuccessWord(text: string): boolean {
+function hasSuccessWord(text: string): boolean {
   return successWord.test(text);
 }
 
@@ -38,13 +42,12 @@ export function statesSuccess(sample: Sample): boolean {
 }
 
 /** Whether nothing in the response to a write reports an error, a refusal, or unfinished work. */
-export function mayMeanSuccess(sample: Sample): boolean {
+function mayMeanSuccess(sample: Sample): boolean {
   const { status = 0 } = sample.response;
   const text = listOwnLines(sample).join('\n');
   if (reportsOutage(text) || negation.test(removeFieldNames(text))) return false;
   if (findFailureSignal(toJson(text), { declaredPaths: [], kind: 'other' }) !== null) return false;
-  // A client may print its result and then exit with an error, for example at the end of its input.
-  return isSuccessStatus(status) || (isExitCode(status) && hasSuccessWord(text));
+  return isSuccessStatus(status);
 }
 
 /** Whether the response to a read says that there is no value, or at least reports no error. */
@@ -56,11 +59,6 @@ export function mayMeanAbsence(sample: Sample): boolean {
   const signal = findFailureSignal(toJson(text), { declaredPaths: [], kind: 'read' });
   if (signal !== null) return signal.suggestsAbsence;
   return isSuccessStatus(status) || status === 404;
-}
-
-/** Whether a status is that of a program that failed, and not of HTTP. */
-export function isExitCode(status: number | undefined): boolean {
-  return status !== undefined && status > 0 && status < 100;
 }
 
 /** Lists conditions for the responses to writes. Empty if the first may be an error. */
@@ -86,8 +84,6 @@ export function listSharedFieldConditions(samples: readonly Sample[]): readonly 
 }
 
 function formatSharedFields(bodies: readonly unknown[]): string | null {
-  const isObject = (body: unknown): body is JsonObject =>
-    typeof body === 'object' && body !== null && !Array.isArray(body);
   if (!bodies.every(isObject)) return null;
   const fields = Object.entries(bodies[0] ?? {}).flatMap(([name, value]) => {
     const label = /^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name);
@@ -129,15 +125,11 @@ function listPatterns(sample: Sample, isDecisive: (line: string) => boolean): re
   // The other lines are a banner, a log or the route of the request.
   const line =
     isJson || !body.includes('\n') ? undefined : listOwnLines(sample).findLast(isDecisive);
-  const afterPrompt = /[>\]] [^>\]]+$/.exec(line ?? '')?.[0];
   const exact = `'${JSON.stringify(body).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
   const general = toPattern(body);
   const bodies = [
     ...(line === undefined ? [] : [String.raw`/^\s*${toPattern(line)}\s*$/m`]),
     ...(general === escapeText(body) ? [exact] : [`/^${general}$/`]),
-    ...(afterPrompt !== undefined && isDecisive(afterPrompt)
-      ? [String.raw`/${toPattern(afterPrompt)}\s*$/m`]
-      : []),
   ];
   const prefix = status === undefined ? '' : `status: ${status}, `;
   return bodies

@@ -2,8 +2,7 @@ import type { Link } from '../../core/cluster.ts';
 import { healthyLinks } from '../../core/cluster.ts';
 import { plural } from '../../reports/format.ts';
 import { type Finding, unknownCause } from './finding.ts';
-import { type Trial, invokeOnce, whyNotReady } from './trial.ts';
-import { createUpdate } from './updates.ts';
+import { type Trial, createUpdate, invokeOnce, whyNotReady } from './trial.ts';
 
 const cutMs = 3000;
 const pollIntervalMs = 50;

@@ -2,9 +2,8 @@ import type { Node } from '../../core/cluster.ts';
 import type { Op, Outcome } from '../../core/event.ts';
 import { formatOutcome } from './deviation.ts';
 import { type Finding, toExchanges } from './finding.ts';
-import { adviceOnRecovery, startAgain } from './restart.ts';
-import { type Trial, invokeOnce, connectClient, readUntil } from './trial.ts';
-import { createUpdate } from './updates.ts';
+import { describeNoRecovery, startAgain } from './restart.ts';
+import { type Trial, createUpdate, invokeOnce, connectClient, readUntil } from './trial.ts';
 
 /**
  * Checks that a write to a dead node fails or is indeterminate, with a connected client and with a
@@ -39,7 +38,10 @@ export async function tryDeadNode(trial: Trial, serving: Node): Promise<readonly
   const came = [...new Set(outcomes.map(formatOutcome))].join('; ');
   const common = { did: `${change} to ${victim.id}, which is dead`, expected };
   const exchanges = outcomes.flatMap((outcome) => toExchanges(victim, outcome));
-  if (notReady !== null) return [{ ...common, ...describeFailedRestart(victim, notReady) }];
+  if (notReady !== null) {
+    const problem = `${victim.id} did not recover after its restart: ${notReady}`;
+    return [{ ...common, ...describeNoRecovery(problem) }];
+  }
   if (!choosesNodes && outcomes.some(({ phase }) => phase === 'ok')) {
     return [
       {
@@ -68,18 +70,6 @@ export async function tryDeadNode(trial: Trial, serving: Node): Promise<readonly
 
 function canRead({ system }: Trial): boolean {
   return system.driver.operations.includes('read');
-}
-
-function describeFailedRestart(
-  victim: Node,
-  why: string,
-): Pick<Finding, 'came' | 'result' | 'concernsService' | 'next'> {
-  return {
-    came: `${victim.id} did not recover after its restart: ${why}`,
-    result: 'wrong',
-    concernsService: true,
-    next: adviceOnRecovery,
-  };
 }
 
 /** Whether a read returns one of the writes that ended in this phase. */

@@ -80,10 +80,6 @@ export function applyChange(line: string, change: Change): string {
       change.field === 'nodePorts' ? field : `${ports}, ${field}`,
     );
   }
-  if ('answer' in change && change.condition !== undefined) {
-    const { op, answer, condition } = change;
-    return applyChange(applyChange(line, { op, answer }), { op, condition });
-  }
   const pattern = new RegExp(String.raw`(\b${change.op}: )(\{ request: )?(${literal})`);
   return line.replace(
     pattern,

@@ -39,7 +39,7 @@ export interface Exchange extends RawExchange {
   readonly node?: string;
 }
 
-/** A new path after `->` (empty to remove it), a new condition such as `absent: 404`, or both, for the request of an operation; or the code of a field. */
+/** A new path after `->` (empty to remove it) or a new condition such as `absent: 404` for the request of an operation; or the code of a field. */
 export type Change =
   | { readonly op: string; readonly answer: string; readonly condition?: string }
   | { readonly op: string; readonly condition: string }

@@ -2,12 +2,11 @@
 import type { Node } from '../../core/cluster.ts';
 import type { Key, Outcome } from '../../core/event.ts';
 import { suggestsIndeterminate } from '../../systems/custom/failure-signals.ts';
-import { hasSuccessWord, isExitCode } from './candidates.ts';
 import { formatOutcome, formatRequest } from './deviation.ts';
-import { type Finding, toExchanges, unknownCause } from './finding.ts';
+import { type Finding, unknownCause } from './finding.ts';
 import { type ProbeStep, listProbeCases } from './probe-cases.ts';
 import { isRefusal, parseResponse } from './responses.ts';
-import { type Attempt, type Trial, invokeOnce, sortLeaderFirst } from './trial.ts';
+import { type Attempt, type Trial, invokeOnce, listExchanges, sortLeaderFirst } from './trial.ts';
 
 /** The node that accepted a write, or why the remaining checks would be meaningless. */
 export type FirstWrite =
@@ -63,14 +62,12 @@ export async function waitForFirstWrite(trial: Trial): Promise<FirstWrite> {
   }
 }
 
-/** The status of a success is 0 in a text protocol, but a client may fail after it has printed its result. */
+/** The status of a success is 0 in a text protocol. */
 function mayBeAcknowledgment(outcome: Outcome): boolean {
   if (outcome.phase === 'ok') return true;
   const { status = -1, body = '' } = parseResponse(outcome) ?? {};
   const isSuccess = status === 0 || (status >= 200 && status < 300);
-  return (
-    (isSuccess || (isExitCode(status) && hasSuccessWord(body))) && !suggestsIndeterminate(body)
-  );
+  return isSuccess && !suggestsIndeterminate(body);
 }
 
 /** Reads through every node until a response has the marker. Resolves with the last response of each. */
@@ -117,7 +114,7 @@ function describeUnreadable(trial: Trial, write: Attempt, reads: readonly Attemp
     expected: String(marker),
     result: 'wrong',
     next: trial.usesProxies ? `${unknownCause}. ${proxies}` : unknownCause,
-    exchanges: [write, ...reads].flatMap(({ node, outcome }) => toExchanges(node, outcome)),
+    exchanges: listExchanges([write, ...reads]),
   };
 }
 
@@ -128,7 +125,9 @@ function describeRefusals({ op, value }: ProbeStep, attempts: readonly Attempt[]
     came: [...new Set(outcomes.map(formatOutcome))].join('; '),
     expected: 'ok from at least one node',
     result: 'wrong',
-    next: unknownCause,
-    exchanges: attempts.flatMap(({ node, outcome }) => toExchanges(node, outcome)),
+    next: attempts.some(isTimeout)
+      ? `${unknownCause}. If the service is only slow, raise --timeout`
+      : `${unknownCause}. Only if a response promises that the update has taken effect, describe it with an \`ok\` condition`,
+    exchanges: listExchanges(attempts),
   };
 }

@@ -1,33 +1,12 @@
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { tryFile } from './testing/try-file.ts';
 
-/** Loaded by Node.js itself, which resolves the package by its name. */
-const require = createRequire(import.meta.url);
-const { trySystem } = require('./try-system.ts') as typeof import('./try-system.ts');
-
-async function tryStore(nodes: number, requests: readonly string[]) {
-  const directory = mkdtempSync(join(tmpdir(), 'dtest-json-store-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  copyFileSync(join(import.meta.dirname, 'testing/json-store.js'), join(directory, 'store.mjs'));
-  const system = join(directory, 'dtest.system.ts');
-  writeFileSync(
-    system,
-    `import { defineSystem, http } from 'dtest';
-export default defineSystem({
-  name: 'json-store',
-  nodes: ${nodes},
-  command: ({ host, port, id }) => [process.execPath, 'store.mjs', host, String(port), id],
-  nodesTalk: false,
-  fullRestart: false,
-  client: http({
-    ${requests.join(',\n')},
-  }),
-});`,
-  );
-  return trySystem({ system, world: 'local', timeout: '10s' });
+function tryStore(nodes: number, requests: readonly string[]) {
+  const fields = `nodes: ${nodes},
+    command: ({ host, port, id }) => [process.execPath, 'server.mjs', host, String(port), id],
+    nodesTalk: false,
+    client: http({ ${requests.join(',\n')} }),`;
+  return tryFile('json-store.js', fields);
 }
 
 const read = "read: 'GET /get/{key} -> value'";

@@ -1,9 +1,10 @@
 import type { Node } from '../../core/cluster.ts';
 import type { Outcome } from '../../core/event.ts';
 import { formatOutcome } from './deviation.ts';
-import { type Finding, quoteResponse, toExchanges, unknownCause } from './finding.ts';
-import { isAlike, isRefusal } from './responses.ts';
-import { type Attempt, type Trial, invokeOnce, readUntil } from './trial.ts';
+import { type Finding, quoteResponse, unknownCause } from './finding.ts';
+import { marker } from './first-write.ts';
+import { containsNumber, isAlike, isRefusal } from './responses.ts';
+import { type Attempt, type Trial, invokeOnce, listExchanges, readUntil } from './trial.ts';
 
 /** Reads and writes through every node other than the one that is known to accept writes. */
 export async function tryOtherNodes(trial: Trial, serving: Node): Promise<readonly Finding[]> {
@@ -12,11 +13,10 @@ export async function tryOtherNodes(trial: Trial, serving: Node): Promise<readon
   const canReadBack = driver.operations.includes('read') && driver.operations.includes('write');
   if (others.length === 0 || !canReadBack || !trial.hasKeys || traits?.asksAllNodes === true)
     return [];
-  const reads = trial.readsOtherNodes ? await tryReads(trial, serving, others) : [];
-  return [...reads, await tryWrites(trial, serving, others)];
+  return [...(await tryReads(trial, serving, others)), await tryWrites(trial, serving, others)];
 }
 
-const readsExpectation = '5, or that a node does not serve reads';
+const readsExpectation = `${marker}, or that a node does not serve reads`;
 
 /** Whether a finding says that a node that serves reads did not return a value. */
 export function isUnreplicated({ expected, result }: Finding): boolean {
@@ -35,8 +35,8 @@ async function tryReads(
   others: readonly Node[],
 ): Promise<readonly Finding[]> {
   const key = trial.freshKey();
-  const isWritten = (read: Outcome): boolean => read.phase === 'ok' && read.value === 5;
-  await invokeOnce(trial, serving, { op: 'write', key, value: 5 });
+  const isWritten = (read: Outcome): boolean => read.phase === 'ok' && read.value === marker;
+  await invokeOnce(trial, serving, { op: 'write', key, value: marker });
   // A problem with the operations themselves has already been reported.
   if (!isWritten(await readUntil(trial, [serving], key, isWritten))) return [];
   const responses = await Promise.all(
@@ -51,11 +51,19 @@ async function tryReads(
     })),
   );
   const common = {
-    did: `write 5 through ${serving.id}, then read through ${formatNodes(others)}`,
+    did: `write ${marker} through ${serving.id}, then read through ${formatNodes(others)}`,
     came: formatResponses(responses),
     expected: readsExpectation,
   };
   const missed = responses.filter(({ outcome }) => outcome.phase === 'ok' && !isWritten(outcome));
+  // A node that forwards a read may word the value in another way.
+  const misread = responses.filter(
+    ({ outcome }) => outcome.phase !== 'ok' && containsNumber(outcome, marker),
+  );
+  if (missed.length === 0 && misread.length > 0) {
+    const next = `the response of ${formatNodes(misread.map(({ node }) => node))} contains the value, but the client does not return it; extend what follows \`->\` in \`read\` to cover it`;
+    return [{ ...common, result: 'unclear', next, exchanges: listExchanges(misread) }];
+  }
   if (missed.length === 0) return [{ ...common, ...checkRefusals('read', responses) }];
   const proxies = trial.usesProxies
     ? '. The nodes see the addresses of the link proxies; if they identify each other by address, give them network namespaces (`dtest doctor` says how), or an image and --world docker'
@@ -65,7 +73,7 @@ async function tryReads(
       ...common,
       result: 'wrong',
       next: `for 5 s, reads through ${formatNodes(missed.map(({ node }) => node))} did not return the value; ${unknownCause}${proxies}`,
-      exchanges: missed.flatMap(({ node, outcome }) => toExchanges(node, outcome)),
+      exchanges: listExchanges(missed),
     },
   ];
 }
@@ -121,7 +129,7 @@ async function tryWrites(trial: Trial, serving: Node, others: readonly Node[]): 
           trial,
           lost.map(({ node }) => node),
         ),
-    exchanges: lost.flatMap(({ node, outcome }) => toExchanges(node, outcome)),
+    exchanges: listExchanges(lost),
   };
 }
 
@@ -156,7 +164,7 @@ function describeApplied(applied: readonly Attempt[]): Omit<Finding, 'did' | 'ex
       `${isCalledFailed ? 'failed, and reports a violation if one is read' : 'indeterminate, and so tests less'}. ` +
       'Only if this response promises that the write has taken effect, ' +
       'describe it with an `ok` condition',
-    exchanges: applied.flatMap(({ node, outcome }) => toExchanges(node, outcome)),
+    exchanges: listExchanges(applied),
   };
 }
 
@@ -172,7 +180,7 @@ function checkRefusals(
   return {
     result: 'unclear',
     next: `dtest cannot tell whether this is a refusal or an error. A run tests less without the ${op}s of ${formatNodes(unclear.map(({ node }) => node))}`,
-    exchanges: unclear.flatMap(({ node, outcome }) => toExchanges(node, outcome)),
+    exchanges: listExchanges(unclear),
   };
 }
 

@@ -54,9 +54,6 @@ export function saysAbsent(body: string): boolean {
   return absencePhrase.test(body) && !isNotLeaderText(body);
 }
 
-/** What may follow `->` if a line has only the value, perhaps after a prompt. */
-export const numberOnItsLine = String.raw`/^\W*(\d+)$/`;
-
 /** Whether the response has this number, other than as a port. */
 export function containsNumber(outcome: Outcome, value: number): boolean {
   return new RegExp(String.raw`(?<![\w.]:)\b${value}\b`).test(parseResponse(outcome)?.body ?? '');

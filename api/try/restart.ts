@@ -109,7 +109,7 @@ function assess(
   return { came, result: 'wrong', concernsService: true, next: adviseOnLoss(trial), exchanges };
 }
 
-function describeNoRecovery(came: string): Result {
+export function describeNoRecovery(came: string): Result {
   return { came, result: 'wrong', concernsService: true, next: adviceOnRecovery };
 }
 
@@ -140,17 +140,16 @@ export async function startAgain(trial: Trial, nodes: readonly Node[]): Promise<
       trial.signal?.throwIfAborted();
       return messageOf(error);
     }
-    const unsupportedReason = await whyNotReady(trial);
+    const notReady = await whyNotReady(trial);
     const delayMs = retryDelaysMs[attempt];
-    if (unsupportedReason === null || nodes.length < 2 || delayMs === undefined)
-      return unsupportedReason;
+    if (notReady === null || nodes.length < 2 || delayMs === undefined) return notReady;
     const running = await Promise.all(nodes.map((node) => node.isRunning()));
-    if (running.every(Boolean)) return unsupportedReason;
+    if (running.every(Boolean)) return notReady;
     await trial.clock.sleep(delayMs, trial.signal);
   }
 }
 
-export const adviceOnRecovery = `${unknownCause}. A node restarts on the files that the kill left. \`setup\` does not run again, but \`afterStart\` does, and \`command\` can depend on \`start\``;
+const adviceOnRecovery = `${unknownCause}. A node restarts on the files that the kill left. \`setup\` does not run again, but \`afterStart\` does, and \`command\` can depend on \`start\``;
 
 export const adviceOnLoss = 'a run that kills nodes may report this as a violation';
 

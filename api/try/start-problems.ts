@@ -2,7 +2,7 @@
 import { formatOutcome } from './deviation.ts';
 import { type Finding, toExchanges, unknownCause } from './finding.ts';
 import { describeMisplacedPorts } from './ports.ts';
-import { type Trial, invokeOnce } from './trial.ts';
+import { type Trial, readMissing } from './trial.ts';
 
 /** Returns what the error with which the start of a cluster failed shows. */
 export function adviseOnStartError(message: string): string {
@@ -27,12 +27,7 @@ export async function explainUnreadiness(
   if (misplaced !== null) return { next: misplaced };
   const readers = trial.system.driver.operations.includes('read') ? trial.clientNodes : [];
   const exchanges = await Promise.all(
-    readers.map(async (node) =>
-      toExchanges(
-        node,
-        await invokeOnce(trial, node, { op: 'read', key: trial.highKey(), value: null }),
-      ),
-    ),
+    readers.map(async (node) => toExchanges(node, await readMissing(trial, node))),
   );
   return { next: unknownCause, exchanges: exchanges.flat() };
 }
@@ -40,8 +35,7 @@ export async function explainUnreadiness(
 /** Reports that every key seems to have a value. */
 export async function explainUsedKeys(trial: Trial): Promise<Finding> {
   const [node] = trial.clientNodes;
-  const outcome =
-    node && (await invokeOnce(trial, node, { op: 'read', key: trial.highKey(), value: null }));
+  const outcome = node && (await readMissing(trial, node));
   return {
     did: 'look for unused keys',
     came: `each range of keys that dtest sampled had a value, or a read that no node answered${outcome === undefined ? '' : `; a key that was never written → ${formatOutcome(outcome)}`}`,

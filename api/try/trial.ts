@@ -4,8 +4,9 @@ import type { Key, Op, Outcome } from '../../core/event.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { Client, System } from '../../core/system.ts';
 import { type ReadinessListener, waitForReadiness } from '../../runner/phases/readiness.ts';
+import { leaseMs } from '../../workloads/critical-sections.ts';
 import { messageOf } from '../failure.ts';
-import type { Change } from './finding.ts';
+import { type Change, type Exchange, toExchanges } from './finding.ts';
 
 /** The cluster of `dtest try`. It has no other clients and no faults but those of the checks. */
 export interface Trial {
@@ -32,8 +33,6 @@ export interface Trial {
   readonly hasKeys: boolean;
   /** Whether the client understands the response to a read of a missing key. */
   readonly readsAbsentKeys: boolean;
-  /** Whether the client finds the value in the response of every node that has it. */
-  readonly readsOtherNodes: boolean;
   /** Resolves with a trial of the same cluster whose client has one more change, if the file allows it. */
   readonly amend: (change: Change) => Promise<Trial | null>;
   readonly signal?: AbortSignal | undefined;
@@ -46,6 +45,10 @@ export const highKeys = { min: 2_000_000_000, max: 2_099_000_000 };
 export interface Attempt {
   readonly node: Node;
   readonly outcome: Outcome;
+}
+
+export function listExchanges(attempts: readonly Attempt[]): readonly Exchange[] {
+  return attempts.flatMap(({ node, outcome }) => toExchanges(node, outcome));
 }
 
 export function connectClient(trial: Trial, node: Node): Promise<Client> {
@@ -61,6 +64,23 @@ export async function invokeOnce(trial: Trial, node: Node, op: Op): Promise<Outc
   } catch (error) {
     return { phase: 'fail', reason: 'unreachable', error: `not connected: ${messageOf(error)}` };
   }
+}
+
+/** Reads a key that was never written. */
+export function readMissing(trial: Trial, node: Node): Promise<Outcome> {
+  return invokeOnce(trial, node, { op: 'read', key: trial.highKey(), value: null });
+}
+
+/** Returns an update of an unused key that the client supports, whatever its workload. */
+export function createUpdate({ system, freshKey }: Trial, value: number): Op | undefined {
+  const updates: readonly Op[] = [
+    ...['write', 'append', 'add', 'enqueue'].map((op) => ({ op, value })),
+    { op: 'add-and-get', value: 1 },
+    { op: 'acquire', value: { leaseMs } },
+    { op: 'generate', value: null },
+  ];
+  const update = updates.find(({ op }) => system.driver.operations.includes(op));
+  return update && { ...update, key: freshKey() };
 }
 
 /**

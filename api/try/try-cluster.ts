@@ -28,7 +28,7 @@ import { type TrialWorkload, listTrialWorkloads } from './smoke-tests.ts';
 import { adviseOnStartError, explainUnreadiness, explainUsedKeys } from './start-problems.ts';
 import { withdrawUnsafeProposals } from './stopped-cluster.ts';
 import { createRunId } from '../run/run-id.ts';
-import { type Trial, highKeys, invokeOnce, sortLeaderFirst, whyNotReady } from './trial.ts';
+import { type Trial, highKeys, readMissing, sortLeaderFirst, whyNotReady } from './trial.ts';
 
 export interface ClusterTrial {
   readonly system: System;
@@ -162,8 +162,7 @@ async function ignoresKeys(trial: Trial): Promise<boolean> {
   const { driver } = trial.system;
   const ask = (): boolean | undefined => driver.ignoresKeys?.(driver.operations);
   for (const node of driver.operations.includes('read') ? trial.clientNodes : []) {
-    if (ask() === undefined)
-      await invokeOnce(trial, node, { op: 'read', key: trial.highKey(), value: null });
+    if (ask() === undefined) await readMissing(trial, node);
   }
   return ask() === true;
 }
@@ -261,18 +260,13 @@ function createTrial(request: ClusterTrial, cluster: Cluster): Trial {
     highKey,
     hasKeys: true,
     readsAbsentKeys: true,
-    readsOtherNodes: true,
     async amend(change) {
       const changes = [...request.changes, change];
       const changed = await loadChanged(system, changes);
       if (changed === null) return null;
       changed.driver.adoptCluster?.(cluster.nodes, system.driver.listKnownNodes?.() ?? []);
-      const { readsAbsentKeys, readsOtherNodes } = this;
-      return {
-        ...createTrial({ ...request, system: changed, changes }, cluster),
-        readsAbsentKeys,
-        readsOtherNodes,
-      };
+      const amended = createTrial({ ...request, system: changed, changes }, cluster);
+      return { ...amended, readsAbsentKeys: this.readsAbsentKeys };
     },
   };
 }

@@ -50,18 +50,6 @@ it('finds nothing to fix in a correct definition whose nodes reject the first wr
   expect([result.valid, result.workloads[0]]).toEqual(['valid', 'register']);
 });
 
-it('distinguishes a client that confuses values, unconnected nodes, and data lost in a kill', async () => {
-  const swapped = { cas: 'POST /keys/{key} {"from": {to}, "to": {from}}' } as const;
-  const result = await tried(copies({ FORGETS: '1', ALONE: '1' }, swapped));
-  expect(result.valid).toBe('invalid');
-  expect(listProblems(result)).toEqual([
-    expect.stringMatching(/^cas from 1 to 2 when the value is 1.*does not know/),
-    expect.stringMatching(/^write 5 through n1, then read through n2.*did not return the value/),
-    expect.stringMatching(/^cut all links.*--nemesis kill/),
-    expect.stringMatching(/^write, kill all nodes.*as a violation/),
-  ]);
-});
-
 it('reports a node that exits at its restart, together with the other checks', async () => {
   const result = await tried(copies({ STARTS_ONCE: '1' }));
   const finding = result.findings.find(({ did }) => did.includes('which is dead'));
@@ -80,7 +68,7 @@ it('does not propose to read a refusal as a missing key if the key has a value',
   expect([finding?.result, finding?.change]).toEqual(['unclear', undefined]);
 });
 
-it('stops at a read that misses the value, and shows the exchange', async () => {
+it.concurrent('stops at a read that misses the value, and shows the exchange', async () => {
   const { findings } = await tried(copies({}, { read: 'GET /keys/{key}' }));
   expect(findings.slice(1)).toMatchObject([
     {
@@ -91,7 +79,7 @@ it('stops at a read that misses the value, and shows the exchange', async () => 
   ]);
 });
 
-it.each([
+it.concurrent.each([
   ['a node that exits', { command: 'node no-such-file.js' }, 'dtest did not stop it'],
   ['a missing program', { command: './no-such-program' }, 'installed or built'],
   ['a file that dtest cannot write', { files: { a: '', 'a/b': '' } }, 'does not know the cause'],
@@ -191,3 +179,20 @@ it.concurrent.each([
   const result = await tried({ ...copies({ FORGETS: '1', ALONE: '1' }), ...fields });
   expect(listProblems(result)).toEqual(checks.map((did): unknown => expect.stringContaining(did)));
 });
+
+it.concurrent(
+  'distinguishes a client that confuses values, unconnected nodes, and data lost in a kill',
+  async () => {
+    const swapped = { cas: 'POST /keys/{key} {"from": {to}, "to": {from}}' } as const;
+    const result = await tried(copies({ FORGETS: '1', ALONE: '1' }, swapped));
+    expect(result.valid).toBe('invalid');
+    expect(listProblems(result)).toEqual([
+      expect.stringMatching(/^cas from 1 to 2 when the value is 1.*does not know/),
+      expect.stringMatching(
+        /^write 7341 through n1, then read through n2.*did not return the value/,
+      ),
+      expect.stringMatching(/^cut all links.*--nemesis kill/),
+      expect.stringMatching(/^write, kill all nodes.*as a violation/),
+    ]);
+  },
+);

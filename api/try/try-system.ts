@@ -1,14 +1,14 @@
-import { formatWorld } from '../../core/cluster.ts';
 import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { WorldName } from '../../core/cluster.ts';
+import { type WorldName, formatWorld } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { isRootUser } from '../../core/platform.ts';
 import { formatRoles } from '../../core/roles.ts';
 import type { Plan } from '../../core/run.ts';
 import { type Validity, mergeValidity } from '../../core/verdict.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
+import { findOpenItems } from '../../systems/custom/open-items.ts';
 import { parseDuration } from '../durations.ts';
 import { validateOptions } from '../options/accept.ts';
 import { findSystem } from '../registry/find-system.ts';
@@ -25,7 +25,6 @@ import { chooseWorld, guessWorld } from '../worlds/worlds.ts';
 import { loadChanged, proposeEdits } from './edits.ts';
 import { type Finding, getFindingValidity } from './finding.ts';
 import { isReplicated } from './other-nodes.ts';
-import { findPlaceholders } from './placeholders.ts';
 import { type TryFlags, tryOptions } from './options.ts';
 import { type ClusterTrial, type TriedCluster, tryCluster } from './try-cluster.ts';
 import { assertUnmasked } from '../run/masked-settings.ts';
@@ -83,7 +82,13 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
     ...(roles === undefined ? {} : { roles }),
     workloads: listSupportedWorkloads(system).map(({ name }) => name),
   };
-  const open = findPlaceholders(system);
+  const open = findOpenItems(system.file).map(({ location, text, advice }): Finding => ({
+    did: `read ${location}`,
+    came: text,
+    expected: 'no placeholder',
+    result: 'wrong',
+    next: advice,
+  }));
   if (open.length > 0) {
     const world = guessWorld(options.world, system);
     return { ...common, valid: 'invalid', world, findings: open, logs: {} };
@@ -123,23 +128,12 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
   }
 }
 
-const longTimeoutSeconds = 15;
-
 /** If the cluster does not work, starts it in other ways, and proposes the first that does. */
 async function tryAlternatives(request: ClusterTrial): Promise<TriedCluster> {
   const tried = await tryCluster(request);
   const { setback } = tried;
   if (setback === undefined) return tried;
   const { finding } = setback;
-  if (finding.came.includes('no answer within') && request.timeoutMs < longTimeoutSeconds * 1000) {
-    const other = await tryCluster({ ...request, timeoutMs: longTimeoutSeconds * 1000 });
-    const next =
-      `dtest started the cluster again with --timeout ${longTimeoutSeconds}s, ` +
-      'and this check passed; those below used that timeout too. Pass it to try and run, ' +
-      'or set `timeout` in dtest.config.ts';
-    if (other.setback?.isWritable !== false && !setback.isWritable)
-      return { findings: [{ ...finding, next }, ...other.findings], logs: other.logs };
-  }
   for (const change of setback.alternatives) {
     const system = await loadChanged(request.system, [change]);
     if (system === null) continue;
