@@ -76,10 +76,8 @@ export default class Init extends BaseCommand {
 
   async run(): Promise<unknown> {
     const { flags } = await this.parse(Init);
-    const [{ init }, { formatInitResult }] = await Promise.all([
-      import('./generate/init.ts'),
-      import('./format.ts'),
-    ]);
+    const { init } = await import('./generate/init.ts');
+    const { formatInitResult } = await import('./format.ts');
     const { force, start, setup, curl, manifest, nodes, template } = flags;
     const isInteractive = process.stdin.isTTY && process.stdout.isTTY && !this.jsonEnabled();
     using terminal = isInteractive ? openTerminal() : undefined;

@@ -17,6 +17,7 @@ import { describesCluster, findKubernetesSource, readGivenSource } from '../sour
 import { listOpenApiExamples } from '../sources/openapi.ts';
 import type { Project } from '../sources/project.ts';
 import { parseServices } from '../sources/protos.ts';
+import { hasPort } from '../sources/settings.ts';
 import { type ShellCommand, listGivenCommands, listShellCommands } from '../sources/shell.ts';
 import { type StartGroup, findStartGroups, isStated } from '../sources/start-commands.ts';
 import { inferGrpcCalls } from './calls.ts';
@@ -75,6 +76,11 @@ const maxAlternatives = 4;
 const missingEngine =
   'Compose needs Docker, which is not available here (see dtest doctor); to run the nodes as local processes, use --force with a --start for each node';
 
+/** A sign of the Redis protocol in a README: `redis-cli -p 7001` */
+const respMention = /redis-cli|\bRESP\b/;
+/** A command in generated code that first changes the directory: `'cd server && ` */
+const quotedChange = /'cd (\S+) && /;
+
 /** Works out how the nodes of a service start, and how a client talks to them. */
 export async function analyzeProject(project: Project, input: UserInput): Promise<Analysis> {
   const { curl = [], ask } = input;
@@ -83,7 +89,7 @@ export async function analyzeProject(project: Project, input: UserInput): Promis
     (command) => parseCurl(command) ?? [],
   );
   const context: Context = { project, input, commands, examples, notes: [] };
-  const speaksResp = project.documents.some(({ text }) => /redis-cli|\bRESP\b/.test(text));
+  const speaksResp = project.documents.some(({ text }) => respMention.test(text));
   const parseCalls = (lines: readonly string[], from: string): ExampleClient =>
     parseGivenClient(lines, from, speaksResp ? 'resp' : 'tcp');
   const described = curl.length > 0 ? [] : readOpenApi(context);
@@ -107,7 +113,7 @@ export async function analyzeProject(project: Project, input: UserInput): Promis
 function removeChange(client: ClientSection, directory = '.'): ClientSection {
   const lines = client.lines.map((line) => ({
     ...line,
-    code: line.code.replace(/'cd (\S+) && /, (whole, target: string) =>
+    code: line.code.replace(quotedChange, (whole, target: string) =>
       join(target, '.') === join(directory, '.') ? "'" : whole,
     ),
   }));
@@ -185,7 +191,7 @@ async function findStart(
 function findJoins({ commands }: Context, group: StartGroup): readonly ShellCommand[] {
   const starts = new Set(group.map(({ source }) => source));
   const joins = commands.filter(
-    (each) => isJoinRequest(each) && /\d{4}/.test(each.source) && !starts.has(each.source),
+    (each) => isJoinRequest(each) && hasPort(each.source) && !starts.has(each.source),
   );
   const distinct = [...new Map(joins.map((each) => [each.source, each])).values()];
   return distinct.length < group.length - 1 ? [] : distinct.slice(0, group.length - 1);
@@ -201,14 +207,14 @@ async function generateStart(
   const setup = [...steps.setup, ...listGivenCommands(input.setup ?? [], '--setup')];
   const requests = setup.flatMap((command) => parseCurl(command) ?? []);
   const { nodes, ask } = input;
+  const { group } = steps;
   const general = generateLaunch({
     project,
-    group: steps.group,
+    group,
     examples: [...requests, ...examples],
     called,
     nodes,
   });
-  const { group, layout } = general;
   const isOneProgram = new Set(group.map(({ program }) => program.join(' '))).size === 1;
   // One command that names no peers starts one node, or all of them.
   const isLauncher =
@@ -221,7 +227,7 @@ async function generateStart(
   // Without network namespaces, only proxies can cut links, and they need other addresses.
   const needsProxies =
     findNamespaceSupport().tools === undefined ||
-    group.some(({ program }) => /^(?:docker|podman)$/.test(program[0] ?? ''));
+    group.some(({ program }) => ['docker', 'podman'].includes(program[0] ?? ''));
   const prefersTemplate = input.template ?? needsProxies;
   if (isOneProgram && (prefersTemplate || !(general.isLocalCluster || isLauncher) || !isComplete)) {
     const isSetupLost = setup.length > 0 && !general.joinsByRequest;
@@ -234,7 +240,7 @@ async function generateStart(
     );
     return { ...general, open: [...general.open, ...items] };
   }
-  const guess = findNodePorts(group, layout, called, calls?.isGiven === true);
+  const guess = findNodePorts(group, general.layout, called);
   const answer =
     guess.isStated || ask === undefined ? undefined : await askForPorts(ask, guess.ports);
   const nodePorts = answer === undefined ? guess : { ports: answer, isStated: true };

@@ -1,12 +1,5 @@
-import {
-  type ScalarField,
-  findKeyField,
-  getFieldName,
-  listScalarFields,
-  findValueField,
-} from './scalar-fields.ts';
 import type { Field, GrpcMethod, GrpcService } from '../sources/protos.ts';
-import type { ClientRequest } from './requests.ts';
+import { type ClientRequest, oldValueName } from './requests.ts';
 
 /** A gRPC service and the operations inferred from its method names. */
 export interface GuessedCalls {
@@ -14,18 +7,32 @@ export interface GuessedCalls {
   readonly calls: readonly ClientRequest[];
 }
 
-/**
- * Maps method names to operations. Specific patterns come first: `CompareAndSet` is not a `Set`.
- */
-const operationPatterns: readonly (readonly [RegExp, string])[] = [
-  [/cas$|compare|swap/i, 'cas'],
-  [/^(?:get|read|fetch|load|lookup|find)/i, 'read'],
-  [/^(?:set|put|write|store|save|update|upsert)/i, 'write'],
-  [/^(?:delete|remove|del)/i, 'delete'],
-  [/^incr/i, 'increment'],
-  [/^append/i, 'append'],
-  [/^add/i, 'add'],
-];
+/** Maps method names to operations. Specific patterns come first: `CompareAndSet` is not a `Set`. */
+const methodNames = {
+  /** `CompareAndSet` */
+  cas: /cas$|compare|swap/i,
+  /** `GetValue` */
+  read: /^(?:get|read|fetch|load|lookup|find)/i,
+  /** `PutValue` */
+  write: /^(?:set|put|write|store|save|update|upsert)/i,
+  /** `DeleteValue` */
+  delete: /^(?:remove|del)/i,
+  /** `Increment` */
+  increment: /^incr/i,
+  /** `Append` */
+  append: /^append/i,
+  /** `AddMember` */
+  add: /^add/i,
+};
+
+/** `item_key` */
+const keyFieldName = /(?:key|id|name)$/i;
+/** `uint64` */
+const scalarType = /^(?:string|bytes|double|float|[su]?(?:int|fixed)(?:32|64))$/;
+/** `new_value` */
+const valueFieldName = /val(?:ue)?$/i;
+/** `found` */
+const presenceFieldName = /found|exist|present|ok/i;
 
 /**
  * Selects the service that has a read and an update, or else the first one. Returns null if there
@@ -39,7 +46,9 @@ export function inferGrpcCalls(services: readonly GrpcService[]): GuessedCalls |
 function inferCalls({ methods, file }: GrpcService): readonly ClientRequest[] {
   const found = new Map<string, ClientRequest>();
   for (const method of methods) {
-    const operation = operationPatterns.find(([pattern]) => pattern.test(method.name))?.[1];
+    const operation = Object.entries(methodNames).find(([, pattern]) =>
+      pattern.test(method.name),
+    )?.[0];
     const request = operation === undefined ? null : buildCall(operation, method);
     if (operation === undefined || request === null || found.has(operation)) continue;
     found.set(operation, { operation, request, from: `${file}:${method.line}` });
@@ -55,12 +64,11 @@ function inferCalls({ methods, file }: GrpcService): readonly ClientRequest[] {
  * field is ambiguous.
  */
 function buildCall(operation: string, { name, request, answer }: GrpcMethod): string | null {
-  const places = listScalarFields(request);
-  const key = findKeyField(places);
-  if (key === null) return null;
-  const values = places.filter((place) => place !== key);
-  const line = (...parts: readonly Part[]): string =>
-    `${name} ${formatRequest([{ place: key, word: 'key' }, ...parts])}`;
+  const key = findScalarField(request, keyFieldName);
+  if (key === undefined) return null;
+  const others = request.filter((field) => field !== key);
+  const line = (fields: Readonly<Record<string, Field>> = {}): string =>
+    `${name} ${formatRequest({ key, ...fields })}`;
   switch (operation) {
     case 'read':
     case 'increment': {
@@ -70,36 +78,42 @@ function buildCall(operation: string, { name, request, answer }: GrpcMethod): st
     case 'delete':
       return line();
     case 'cas': {
-      const from = values.find(({ path }) => /from|old|expect|prev|current/i.test(path.join('.')));
-      const to = findValueField(values.filter((place) => place !== from));
-      if (from === undefined || to === null) return null;
+      const from = others.find((field) => isScalar(field) && oldValueName.test(field.name));
+      const to = findValueField(others.filter((field) => field !== from));
+      if (from === undefined || to === undefined) return null;
       const successField = answer.find(({ type }) => type === 'bool');
       const end = successField === undefined ? '' : ` -> ${successField.name}`;
-      return `${line({ place: from, word: 'from' }, { place: to, word: 'to' })}${end}`;
+      return `${line({ from, to })}${end}`;
     }
     default: {
-      const value = findValueField(values);
-      return value === null ? null : line({ place: value, word: 'value' });
+      const value = findValueField(others);
+      return value === undefined ? null : line({ value });
     }
   }
 }
 
-interface Part {
-  readonly place: ScalarField;
-  readonly word: string;
+function isScalar({ type }: Field): boolean {
+  return scalarType.test(type);
 }
 
-/** Formats the request as a JSON template, with quotes around string fields. */
-function formatRequest(parts: readonly Part[], depth = 0): string {
-  const fields = Map.groupBy(parts, ({ place }) => place.path[depth] ?? '');
-  const written = [...fields].map(([name, within]) => {
-    const [first] = within;
-    if (first === undefined || first.place.path.length > depth + 1) {
-      return `"${name}": ${formatRequest(within, depth + 1)}`;
-    }
-    const word = `{${first.word}}`;
-    return `"${name}": ${/^(?:string|bytes)$/.test(first.place.type) ? `"${word}"` : word}`;
-  });
+/** Finds the scalar field with such a name, or else the first one, unless a nested message may have it. */
+function findScalarField(fields: readonly Field[], pattern: RegExp): Field | undefined {
+  const scalars = fields.filter(isScalar);
+  const isFlat = fields.every(({ inside }) => inside === undefined);
+  return scalars.find(({ name }) => pattern.test(name)) ?? (isFlat ? scalars[0] : undefined);
+}
+
+function findValueField(fields: readonly Field[]): Field | undefined {
+  return findScalarField(fields, valueFieldName);
+}
+
+/** Formats the fields of each placeholder as a JSON template, with quotes around string fields. */
+function formatRequest(fields: Readonly<Record<string, Field>>): string {
+  const written = Object.entries(fields).map(([placeholder, { name, type }]) =>
+    ['string', 'bytes'].includes(type)
+      ? `"${name}": "{${placeholder}}"`
+      : `"${name}": {${placeholder}}`,
+  );
   return `{${written.join(', ')}}`;
 }
 
@@ -107,19 +121,14 @@ function formatRequest(parts: readonly Part[], depth = 0): string {
  * Finds the value in a response. A non-optional field is 0 for a missing key, unless a boolean
  * field reports presence.
  */
-function findResponseValue(answer: readonly Field[], key: ScalarField): string | null {
-  const value = findValueField(
-    listScalarFields(answer).filter((place) => getFieldName(place) !== getFieldName(key)),
-  );
-  if (value === null) return null;
-  const place = value.path.join('.');
-  if (value.isOptional) return `${place}?`;
+function findResponseValue(answer: readonly Field[], key: Field): string | null {
+  const value = findValueField(answer.filter(({ name }) => name !== key.name));
+  if (value === undefined) return null;
+  if (value.isOptional) return `${value.name}?`;
   const presenceField = answer.find(
-    ({ name, type }) => type === 'bool' && /found|exist|present|ok/i.test(name),
+    ({ name, type }) => type === 'bool' && presenceFieldName.test(name),
   );
-  if (presenceField !== undefined) return `${place} if ${presenceField.name}`;
-  // An omitted nested message means that there is no value.
-  return value.path.length > 1 ? `${place}?` : place;
+  return presenceField === undefined ? value.name : `${value.name} if ${presenceField.name}`;
 }
 
 /** Describes what the user must fill in if no operation could be inferred. */

@@ -44,15 +44,11 @@ export function generateHttpClient({
     lines: formatClient('http', lines, fields.length === 0 ? null : options),
     found: requests.map(
       ({ operation, request, from }) =>
-        `${operation}: ${showsResponse ? request : request.replace(/ -> .*/, '')}, from ${from}`,
+        `${operation}: ${showsResponse ? request : (request.split(' -> ')[0] ?? '')}, from ${from}`,
     ),
-    guessed: [
-      ...(showsResponse
-        ? []
-        : [
-            `the response to a read is ${shape}; if it is not, dtest try proposes the line to change`,
-          ]),
-    ],
+    guessed: showsResponse
+      ? []
+      : [`the response to a read is ${shape}; if it is not, dtest try proposes the line to change`],
     open: [],
   };
 }

@@ -21,6 +21,13 @@ export interface Section {
 /** Text and expressions that are concatenated. */
 export type Template = readonly (string | { readonly expression: string })[];
 
+/** An expression whose type is already a string: `peer.address` */
+const stringExpression = /^(?:id|host|dataDir|peer\.address|peer\.url)$|\?\? id$|\.join\('.'\)$/;
+/** What needs a backslash in a template literal: `${` */
+const templateSyntax = /[`\\]|\$(?=\{|$)/g;
+/** `raft_port` */
+const identifier = /^[A-Za-z_]\w*$/;
+
 /** Formats text as a string literal. */
 export function quote(text: string): string {
   return `'${JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
@@ -30,8 +37,11 @@ export function quote(text: string): string {
 export function formatString(template: Template): string {
   if (template.every((part) => typeof part === 'string')) return quote(template.join(''));
   const [first] = template;
-  const isString = /^(?:id|host|dataDir|peer\.address|peer\.url)$|\?\? id$|\.join\('.'\)$/;
-  if (template.length === 1 && typeof first === 'object' && isString.test(first.expression)) {
+  if (
+    template.length === 1 &&
+    typeof first === 'object' &&
+    stringExpression.test(first.expression)
+  ) {
     return first.expression;
   }
   return formatTemplateLiteral(template);
@@ -40,9 +50,7 @@ export function formatString(template: Template): string {
 /** Formats a template as a template literal, which keeps its line breaks. */
 export function formatTemplateLiteral(template: Template): string {
   const parts = template.map((part) =>
-    typeof part === 'string'
-      ? part.replaceAll(/[`\\]|\$(?=\{|$)/g, '\\$&')
-      : `\${${part.expression}}`,
+    typeof part === 'string' ? part.replaceAll(templateSyntax, '\\$&') : `\${${part.expression}}`,
   );
   return `\`${parts.join('')}\``;
 }
@@ -57,7 +65,7 @@ export function formatValue(template: Template): string {
 
 /** Formats the name of a property, with quotes if it needs them. */
 export function formatProperty(name: string): string {
-  return /^[A-Za-z_]\w*$/.test(name) ? name : quote(name);
+  return identifier.test(name) ? name : quote(name);
 }
 
 /** Indents lines by one level. */

@@ -62,7 +62,6 @@ export function generateComposeLaunch(
           `the port of ${name}: no fault reaches it until you add \`expose\` to its service and run dtest init --force`,
       ),
     ],
-    isSizeOpen: false,
     hasPeers: true,
   };
 }

@@ -1,7 +1,7 @@
 /* Chooses the write and the read from which the client is generated. */
 // cspell:ignore urlencode
 import { UsageError } from '../../../api/failure.ts';
-import { type HttpExample, parseCurl } from '../sources/curl.ts';
+import { type HttpExample, makeCurlStrict, parseCurl } from '../sources/curl.ts';
 import { type ShellCommand, listGivenCommands } from '../sources/shell.ts';
 import { listTextCalls } from '../sources/text-calls.ts';
 import { type ClientSection, generateHttpClient } from './client.ts';
@@ -12,13 +12,15 @@ import { findTextPair, generateTextClient, listPairPorts } from './text-client.t
 export interface ExampleClient {
   readonly section: ClientSection;
   readonly ports: readonly number[];
-  /** Set if the user gave the examples, so that they belong to the cluster that is started. */
-  readonly isGiven?: boolean;
 }
 
-/** Options of curl that `http` has no equivalent for. */
+/** What `http` has no equivalent for, such as the upload in `curl -F a=5`. */
 const needsCurl =
   /\s(?:-[FTu]|--form|--user|--upload-file|--data-urlencode|--cacert|--cert)\s|https:/;
+/** `PUT /kv/a 5` */
+const requestLine = /^\s*(GET|PUT|POST|PATCH) +((?:https?:\/)?\/\S*) *(.*)$/s;
+/** A curl command without its name: `localhost:7001/kv/a` */
+const curlArguments = /^\s*(?:-|["']?(?:https?:\/\/|[\w.-]*:\d+\/))/;
 
 /** Returns undefined if no request reads what another writes. */
 export function findHttpClient(examples: readonly HttpExample[]): ExampleClient | undefined {
@@ -47,16 +49,14 @@ export function parseGivenClient(
   if (examples.length > 0 && !commands.some(({ source }) => needsCurl.test(source))) {
     const isMarked = texts.some((text) => text.includes('{value}'));
     const inferred = (isMarked ? null : inferRequests(examples)) ?? inferRequestsFromText(examples);
-    if (inferred !== null)
-      return { section: generateHttpClient(inferred), ports: inferred.ports, isGiven: true };
+    if (inferred !== null) return { section: generateHttpClient(inferred), ports: inferred.ports };
   }
   const calls = listTextCalls(commands, bareProtocol).map((call) => ({
     ...call,
-    request: call.request.replace(/^curl /, 'curl -sS --fail-with-body '),
+    request: makeCurlStrict(call.request),
   }));
   const pair = findTextPair(calls, true);
-  if (pair !== undefined)
-    return { section: generateTextClient(pair), ports: listPairPorts(pair), isGiven: true };
+  if (pair !== undefined) return { section: generateTextClient(pair), ports: listPairPorts(pair) };
   const got =
     examples.length > 0
       ? examples.map(({ method, target }) => `${method} ${target}`)
@@ -71,9 +71,8 @@ export function parseGivenClient(
 
 /** Accepts the arguments of curl without its name, and `PUT /kv/a 5`. */
 function completeCurl(text: string): string {
-  const [, method, target = '', body = ''] =
-    /^\s*(GET|PUT|POST|PATCH) +((?:https?:\/)?\/\S*) *(.*)$/s.exec(text) ?? [];
+  const [, method, target = '', body = ''] = requestLine.exec(text) ?? [];
   if (method !== undefined)
     return `curl -X ${method} '${target}'${body === '' ? '' : ` -d '${body}'`}`;
-  return /^\s*(?:-|["']?(?:https?:\/\/|[\w.-]*:\d+\/))/.test(text) ? `curl ${text}` : text;
+  return curlArguments.test(text) ? `curl ${text}` : text;
 }

@@ -1,5 +1,5 @@
 /* Generates `files` from configuration files, with dtest's addresses and data directory in them. */
-import { basename } from 'node:path';
+import { basename, extname } from 'node:path';
 import { type Token, readConfigFile, tokenize } from '../sources/config-files.ts';
 import type { SourceFile } from '../sources/project.ts';
 import { type Endpoint, isEndpointSetting, parseEndpoint, toPhrase } from '../sources/settings.ts';
@@ -22,6 +22,13 @@ interface Mention {
   readonly endpoint: Endpoint;
 }
 
+/** The end of `localhost:7001`. */
+const trailingPort = /\d+\/?$/;
+/** `bind host` */
+const hostPhrase = /\b(?:host|hostname|ip)$/;
+/** `nodes[2]` */
+const nodeReference = /^nodes\[(\d+)\]/;
+
 /** Finds the first setting that names a file with a port for every node. */
 export function findConfig(directory: string, columns: readonly Column[]): Config | undefined {
   for (const column of columns) {
@@ -30,7 +37,7 @@ export function findConfig(directory: string, columns: readonly Column[]): Confi
     if (files.length !== column.cells.length || !hasPorts) continue;
     const names = new Set(files.map(({ path }) => basename(path)));
     const [name = ''] = names;
-    return { column, files, name: names.size === 1 ? name : name.replace(/.*(?=\.)/, 'config') };
+    return { column, files, name: names.size === 1 ? name : `config${extname(name)}` };
   }
   return undefined;
 }
@@ -138,14 +145,13 @@ function generalizeToken(
     const port = { expression: `nodes[${owner}]?.${field}` };
     // All local nodes share a host, so only a name such as `node2` has to be replaced.
     if (endpoint.host === undefined || isLocalHost(endpoint.host))
-      return [text.replace(/\d+\/?$/, ''), port];
+      return [text.replace(trailingPort, ''), port];
     return [endpoint.scheme, { expression: `nodes[${owner}]?.host` }, ':', port];
   }
   if (name === undefined) return [text];
-  if (/\b(?:host|hostname|ip)$/.test(toPhrase(name)) && !isLocalHost(text))
-    return [{ expression: 'host' }];
+  if (hostPhrase.test(toPhrase(name)) && !isLocalHost(text)) return [{ expression: 'host' }];
   if (!isDataPath(name, [text])) return [text];
-  return [{ expression: 'dataDir' }, `/${basename(text).replace(/^\.$/, 'data')}`];
+  return [{ expression: 'dataDir' }, `/${basename(text) === '.' ? 'data' : basename(text)}`];
 }
 
 /** Merges the templates of the nodes, token by token. */
@@ -170,7 +176,7 @@ function mergeTemplates(templates: readonly (readonly Template[])[]): Template {
 
 /** Rewrites `nodes[2]` as `peers[1]` for a node that precedes it. */
 function referToPeer(expression: string, node: number): string {
-  return expression.replace(/^nodes\[(\d+)\]/, (whole, digits: string) => {
+  return expression.replace(nodeReference, (whole, digits: string) => {
     const owner = Number(digits);
     return owner === node ? whole : `peers[${owner > node ? owner - 1 : owner}]`;
   });

@@ -42,6 +42,34 @@ export interface GeneralValue {
   readonly problem?: string;
 }
 
+/** `node12` */
+const numberedName = /^(.*?)(\d+)$/;
+/** A setting that names the node which the others join: `--seed` */
+const seedName = /join|seed|leader|primary|master|bootstrap/i;
+/** A name and the rest of an item of a JSON object: `"n2": "localhost:7002"` */
+const quotedMember = /^"([\w-]+)("\s*:.*)$/;
+/** A name and the rest of an item of a list: `n2=localhost:7002` */
+const namedMember = /^([\w-]+)((?:[=@,|/]|:(?=[\w.-]*[a-z][\w.-]*:\d|[\d.]{7,}:\d|\w+:\/\/)).*)$/;
+/** `127.0.0.2` */
+const localHost = /^(?:localhost|127\.0\.0\.\d+|0\.0\.0\.0)$/;
+/** `listen addr` */
+const ownHostPhrase = /^(?:(?:http|node|server|raft|listen|bind) )?(?:host|ip|bind|addr|address)$/;
+/** `${PORT}` */
+const portVariable = /\$\{?PORT\b\}?/;
+/** A setting whose path holds no data: `cert dir` */
+const notDataPhrase = /conf|cert|key|static|web|level/;
+/** An address, a number, a switch or a configuration file: `node.yaml` */
+const notDataValue = /:|^\d+$|^(?:true|false)$|\.(?:ya?ml|toml|conf|ini)$/;
+/** `wal path` */
+const dataPhrase =
+  /dir$|directory$|data$|(?:data|db|wal|log|state|storage|store|snapshot) ?(?:path|file)$/;
+/** A setting that names data if its value differs between nodes: `store` */
+const possibleDataPhrase = /storage|store|db|wal|path/;
+/** `$HOME/data` */
+const unexpandedValue = /\$[{\w]|^<.*>$|^~/;
+/** `db:5432` */
+const addressWithPort = /:\d{4}/;
+
 /** Generalizes one setting of the start commands. */
 export function generalize(column: Column, layout: Layout): GeneralValue {
   const isGuess = column.cells.length === 1;
@@ -72,7 +100,7 @@ export function formatEndpoint(
 ): Template {
   const port = { expression: role === roles[0] ? `${owner}port` : `${owner}ports.${role.name}` };
   if (host === undefined) return [port];
-  if (owner !== '' && role === roles[0] && /^(?:http:\/\/)?$/.test(scheme)) {
+  if (owner !== '' && role === roles[0] && ['', 'http://'].includes(scheme)) {
     return [{ expression: `${owner}${scheme === '' ? 'address' : 'url'}` }];
   }
   return [scheme, { expression: `${owner}host` }, ':', port];
@@ -80,7 +108,7 @@ export function formatEndpoint(
 
 /** Continues a sequence such as `node1`, `node2`. Other names are kept, or else replaced by dtest's. */
 export function formatId(ids: readonly string[], owner: string): Template {
-  const [, prefix = '', digits] = /^(.*?)(\d+)$/.exec(ids[0] ?? '') ?? [];
+  const [, prefix = '', digits] = numberedName.exec(ids[0] ?? '') ?? [];
   const isSequence = [...new Set(ids)].every(
     (id, at) => at === 0 || id === `${prefix}${Number(digits) + at}`,
   );
@@ -105,8 +133,7 @@ function generalizePeers(column: Column, cell: Setting, layout: Layout): General
   if (role === undefined) return null;
   const condition = findCondition(column);
   const isGuess = column.cells.length === 1;
-  const isSeed =
-    column.cells.length > 2 || /join|seed|leader|primary|master|bootstrap/i.test(column.name);
+  const isSeed = column.cells.length > 2 || seedName.test(column.name);
   if (items.length === 1 && isSeed && findOwner(role, endpoint) <= 0) {
     const template = formatItem(item, listIds(layout.ids), layout, 'nodes[0]?.');
     const isStatedByFirst = column.cells[0]?.values.join() === cell.values.join() && !isGuess;
@@ -132,7 +159,7 @@ function generalizePeers(column: Column, cell: Setting, layout: Layout): General
     list: {
       array: includesSelf ? 'nodes' : 'peers',
       separator,
-      brackets: /^[[{]/.test(text) ? `${text.slice(0, 1)}${text.slice(-1)}` : '',
+      brackets: ['[', '{'].includes(text.charAt(0)) ? `${text.slice(0, 1)}${text.slice(-1)}` : '',
       size: items.length + (includesSelf ? 0 : 1),
     },
     condition,
@@ -148,10 +175,8 @@ export function listIds(column: Column | undefined): readonly string[] {
 
 /** Separates the name in `node2=localhost:7002` or `2:localhost:7002` from the rest. */
 function splitItem(item: string): { readonly id?: string; readonly text: string } {
-  const quoted = /^"([\w-]+)("\s*:.*)$/.exec(item);
-  const plain = /^([\w-]+)((?:[=@,|/]|:(?=[\w.-]*[a-z][\w.-]*:\d|[\d.]{7,}:\d|\w+:\/\/)).*)$/.exec(
-    item,
-  );
+  const quoted = quotedMember.exec(item);
+  const plain = namedMember.exec(item);
   const [, id, text = ''] = quoted ?? plain ?? [];
   return id === undefined || parseEndpoint(id) !== null ? { text: item } : { id, text };
 }
@@ -181,13 +206,10 @@ function generalizeResource(
   { columns }: Layout,
 ): GeneralValue | null {
   const phrase = toPhrase(name);
-  if (
-    /^(?:localhost|127\.0\.0\.\d+|0\.0\.0\.0)$/.test(value) &&
-    /^(?:(?:http|node|server|raft|listen|bind) )?(?:host|ip|bind|addr|address)$/.test(phrase)
-  ) {
+  if (localHost.test(value) && ownHostPhrase.test(phrase)) {
     return { template: [{ expression: 'host' }], meaning: "the node's own host", isGuess: true };
   }
-  const [before = '', after] = value.split(/\$\{?PORT\b\}?/);
+  const [before = '', after] = value.split(portVariable);
   if (after !== undefined) {
     return { template: [before, { expression: 'port' }, after], meaning: "the node's own port" };
   }
@@ -210,19 +232,13 @@ function generalizeResource(
 /** Whether a setting with these values, one for each node, says where a node keeps its data. */
 export function isDataPath(name: string, values: readonly string[]): boolean {
   const phrase = toPhrase(name);
-  if (values.length === 0 || /conf|cert|key|static|web|level/.test(phrase)) return false;
-  if (values.some((value) => /:|^\d+$|^(?:true|false)$|\.(?:ya?ml|toml|conf|ini)$/.test(value)))
-    return false;
-  if (
-    /dir$|directory$|data$|(?:data|db|wal|log|state|storage|store|snapshot) ?(?:path|file)$/.test(
-      phrase,
-    )
-  )
-    return true;
+  if (values.length === 0 || notDataPhrase.test(phrase)) return false;
+  if (values.some((value) => notDataValue.test(value))) return false;
+  if (dataPhrase.test(phrase)) return true;
   const isDistinct = values.length > 1 && new Set(values).size === values.length;
   return (
     isDistinct &&
-    (/storage|store|db|wal|path/.test(phrase) ||
+    (possibleDataPhrase.test(phrase) ||
       values.every((value) => value.includes('/') && extname(value) !== '.json'))
   );
 }
@@ -254,10 +270,10 @@ function copyValues(column: Column): GeneralValue {
 }
 
 function describeProblem(values: readonly string[]): string | null {
-  if (values.some((value) => /\$[{\w]|^<.*>$|^~/.test(value))) {
+  if (values.some((value) => unexpandedValue.test(value))) {
     return 'no shell expands this value; replace it';
   }
-  if (values.some((value) => /:\d{4}/.test(value))) {
+  if (values.some((value) => addressWithPort.test(value))) {
     return 'this address is fixed; if it belongs to a node, build it from `host`, `port` or `peers`';
   }
   if (values.some(isConfigPath)) {

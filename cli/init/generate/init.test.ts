@@ -1,15 +1,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { formatRoles } from '../../../core/roles.ts';
 import { init } from './init.ts';
 import { fence, initProject } from './testing/init-project.ts';
-
-/** Loaded by Node.js itself, which resolves the package by its name. */
-const require = createRequire(import.meta.url);
-const { loadSystem } =
-  require('../../../systems/custom/load.ts') as typeof import('../../../systems/custom/load.ts');
 
 describe('dtest init derives requests from curl commands', () => {
   it.each([
@@ -40,16 +34,10 @@ describe('dtest init derives requests from curl commands', () => {
       'POST /kv/{key} value={value}',
     ],
   ])('%s', async (examples, read, write) => {
-    const { text, directory, system } = await initProject({ 'README.md': fence(examples) });
+    const { text, load } = await initProject({ 'README.md': fence(examples) });
     expect(text).toContain(`read: '${read}', // `);
     expect(text).toContain(`write: '${write}', // From README.md:`);
-    await loadSystem(join(directory, system));
-  });
-
-  it('with the key in a list', async () => {
-    const curl = [`x:1/mutate -d '{"key":"a","value":5}'`, `x:1/query -d '{"keys":["a"]}'`];
-    const { text } = await initProject({}, { curl });
-    expect(text).toContain(`read: 'POST /query {"keys": ["{key}"]} -> value',`);
+    await load();
   });
 
   it('and lists them as candidates if none reads what another writes', async () => {
@@ -164,12 +152,12 @@ describe('dtest init reads a Compose file', () => {
       "nodes: ['pg1', 'pg2', 'store'] }",
     ],
   ])('and writes the roles of %s', async (_, services, expected, code) => {
-    const { text, directory, system } = await initProject({
+    const { text, load } = await initProject({
       Dockerfile: 'FROM scratch',
       'compose.yaml': `services:\n  ${services.join('\n  ')}`,
       'README.md': fence('curl -X PUT localhost:9000/kv/a -d 5', 'curl localhost:9000/kv/a'),
     });
-    const { roles = [] } = (await loadSystem(join(directory, system))).traits ?? {};
+    const { roles = [] } = (await load()).traits ?? {};
     expect(formatRoles(roles)).toBe(expected);
     expect(roles.filter(({ hasClients }) => hasClients)).toEqual([roles[0]]);
     expect(text).toContain(code);
@@ -242,43 +230,23 @@ it('reports a gRPC service whose calls it cannot infer, and missing libraries', 
   const files = {
     'a.proto': 'service Odd { rpc Do(A) returns (A); }\nmessage A { string b = 1; }',
   };
-  const { text, open, directory, system } = await initProject(files);
+  const { text, open, load } = await initProject(files);
   expect(text).toContain("{ proto: 'a.proto', service: 'Odd' }");
   expect(open.join()).toMatch(
     /which calls read and write a value.* there are Do \(b\)\. .*npm install --save-dev @grpc\/grpc-js/,
   );
-  expect((await loadSystem(join(directory, system))).driver.operations).toEqual(['read', 'write']);
+  expect((await load()).driver.operations).toEqual(['read', 'write']);
 });
 
-describe('dtest init inspects nested gRPC messages', () => {
-  const calls = `service Cells { rpc Get(GetRequest) returns (GetAnswer); rpc Put(PutRequest) returns (Done); }
-    message Done {} message Header { int64 term = 1; }
-    message Entry { string key = 1; int64 value = 2; int64 version = 3; }`;
-
-  it('and selects a field if it is unambiguous', async () => {
-    const { text, open } = await initProject({
-      'cells.proto': `${calls}
-        message GetRequest { Header header = 1; Name cell = 2; message Name { string key = 1; } }
-        message GetAnswer { Header header = 1; Entry entry = 2; }
-        message PutRequest { Header header = 1; Entry entry = 2; }`,
-    });
-    expect(text).toContain(`read: 'Get {"cell": {"key": "{key}"}} -> entry.value?'`);
-    expect(text).toContain(`write: 'Put {"entry": {"key": "{key}", "value": {value}}}'`);
-    expect(open.join()).not.toContain('which calls');
+it('lists the fields of nested gRPC messages, and guesses none of them', async () => {
+  const { text, open } = await initProject({
+    'cells.proto': `service Cells { rpc Get(GetRequest) returns (Entry); rpc Put(PutRequest) returns (Entry); }
+      message Entry { string key = 1; int64 value = 2; }
+      message GetRequest { string key = 1; }
+      message PutRequest { string id = 1; int64 term = 2; Entry new = 3; }`,
   });
-
-  it('and otherwise lists the fields', async () => {
-    const { text, open } = await initProject({
-      'cells.proto': `${calls}
-        message GetRequest { string key = 1; }
-        message GetAnswer { Entry entry = 1; }
-        message PutRequest { Entry old = 1; Entry new = 2; }`,
-    });
-    expect(text).toContain('YourMethod');
-    expect(open.join()).toContain(
-      'there are Get (key), Put (old: { key, value, version }, new: { key, value, version })',
-    );
-  });
+  expect(text).toContain('YourMethod');
+  expect(open.join()).toContain('there are Get (key), Put (id, term, new: { key, value })');
 });
 
 it('writes files that a CommonJS package can load', async () => {

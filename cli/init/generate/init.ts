@@ -2,10 +2,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { UsageError } from '../../../api/failure.ts';
-import { readProject } from '../sources/project.ts';
+import { type Project, readProject } from '../sources/project.ts';
 import { type UserInput, analyzeProject } from './analyze.ts';
 import type { ClientSection } from './client.ts';
-import { generateSystemFile } from './system-file.ts';
+import { type Line, type Section, indent, quote } from './code.ts';
 
 export interface InitOptions extends UserInput {
   /** The directory of the service. */
@@ -32,7 +32,10 @@ export interface InitResult {
   readonly world?: 'kubernetes';
 }
 
-/** Analyses the service in a directory and generates its system file and `dtest.config.ts`. */
+/** The gaps in `a  b`. */
+const whitespace = /\s+/g;
+
+/** Analyzes the service in a directory and generates its system file and `dtest.config.ts`. */
 export async function init({ directory, force, ...input }: InitOptions): Promise<InitResult> {
   const project = readProject(directory);
   // A package without `"type": "module"` would load a .ts file as CommonJS.
@@ -62,6 +65,25 @@ export async function init({ directory, force, ...input }: InitOptions): Promise
     notes,
     ...(launch.world === undefined ? {} : { world: launch.world }),
   };
+}
+
+/** Generates the TypeScript source of the system file. A comment gives the origin of each line. */
+function generateSystemFile(project: Project, launch: Section, client: ClientSection): string {
+  const source =
+    project.manifest?.name === undefined ? 'the name of the directory' : 'package.json';
+  const name = { code: `name: ${quote(project.name)},`, origin: `From ${source}.` };
+  return [
+    client.preamble,
+    '',
+    'export default defineSystem({',
+    ...indent([name, ...launch.lines, ...client.lines]).map(formatLine),
+    '});',
+    '',
+  ].join('\n');
+}
+
+function formatLine({ code, origin }: Line): string {
+  return origin === undefined ? code : `${code} // ${origin.replaceAll(whitespace, ' ')}`;
 }
 
 /** Whether an earlier `dtest init` wrote this file, and it has not been edited. */

@@ -5,9 +5,12 @@ import { type Section, type Template, formatString } from './code.ts';
 import { formatEndpoint, formatId, listIds } from './generalize.ts';
 import { type Layout, findRole } from './layout.ts';
 
+/** `/cluster/add-peer?id=2` */
 const joinPath = /^[^?]*\/(?:join|add[-_]?(?:peer|member|node|voter))\b/i;
-/** An address, a word, or any other character. */
+/** An address such as `localhost:7002`, a word, or any other character. */
 const token = /(?:\w+:\/\/)?[\w.-]*:\d{4,5}\b|[\w-]+|./gs;
+/** The gaps in `a  b`. */
+const whitespace = /\s+/g;
 
 /** Returns null unless an example adds a node by its address. */
 export function generateJoin(examples: readonly HttpExample[], layout: Layout): Section | null {
@@ -15,7 +18,7 @@ export function generateJoin(examples: readonly HttpExample[], layout: Layout): 
   if (example === undefined) return null;
   const { method, target, body = '', from } = example;
   const ids = listIds(layout.ids);
-  const request = `${method} ${target} ${body.replaceAll(/\s+/g, ' ')}`.trim();
+  const request = `${method} ${target} ${body.replaceAll(whitespace, ' ')}`.trim();
   const template = (request.match(token) ?? []).flatMap((text): Template => {
     const endpoint = parseEndpoint(text);
     const role = endpoint === null ? undefined : findRole(layout.roles, endpoint);
@@ -47,7 +50,7 @@ export function generateJoin(examples: readonly HttpExample[], layout: Layout): 
     ],
     found: [],
     guessed: [
-      `the other nodes join the first one with ${method} ${target.replace(/\?.*/, '')}, as in ${from}`,
+      `the other nodes join the first one with ${method} ${target.split('?')[0] ?? ''}, as in ${from}`,
     ],
     open: [],
   };

@@ -12,6 +12,11 @@ import { describeKinds, formatRoles } from './roles.ts';
 const empty: Section = { lines: [], found: [], guessed: [], open: [] };
 const defaultNodes = 3;
 
+/** A word that a command would split: `my chart` */
+const needsQuotes = /[\s']/;
+/** `http` */
+const clientPortName = /client|^(?:http|api|grpc)$/;
+
 /** Generates `kubernetes`, `nodes` or `roles`, and `port`. `nodes` is the number that the user gave. */
 export function generateKubernetesLaunch(
   source: KubernetesSource,
@@ -29,7 +34,6 @@ export function generateKubernetesLaunch(
     found: sections.flatMap(({ found }) => found),
     guessed: sections.flatMap(({ guessed }) => guessed),
     open: [...sections.flatMap(({ open }) => open), ...listRefusals(source)],
-    isSizeOpen: false,
     hasPeers: true,
     world: 'kubernetes',
   };
@@ -130,7 +134,7 @@ function formatManifest({ manifest, replicasKey }: KubernetesSource): string {
   if ('files' in manifest) return `[${manifest.files.map(quote).join(', ')}]`;
   const scaling = replicasKey === undefined ? [] : ['--set', `${replicasKey}={nodes}`];
   const words = [...manifest.command, ...scaling];
-  return quote(words.map((word) => (/[\s']/.test(word) ? `"${word}"` : word)).join(' '));
+  return quote(words.map((word) => (needsQuotes.test(word) ? `"${word}"` : word)).join(' '));
 }
 
 function generateSize(
@@ -170,7 +174,7 @@ function choosePort(
 ): number | undefined {
   const chosen =
     ports.find(({ containerPort }) => examples.some(({ port }) => port === containerPort)) ??
-    ports.find(({ name = '' }) => /client|^(?:http|api|grpc)$/.test(name)) ??
+    ports.find(({ name = '' }) => clientPortName.test(name)) ??
     ports[0];
   return chosen?.containerPort;
 }

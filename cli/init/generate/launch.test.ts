@@ -1,18 +1,10 @@
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parseCommand } from '../../../systems/custom/commands.ts';
 import type { SystemDefinition } from '../../../systems/custom/definition.ts';
 import { toStartingNode } from '../../../systems/custom/nodes.ts';
 import type { NodeConfig } from '../../../core/system.ts';
 import { nodeIds } from '../../../core/node-id.ts';
-import { fence, initProject } from './testing/init-project.ts';
-
-/** Loaded by Node.js itself, which resolves the package by its name. */
-const require = createRequire(import.meta.url);
-const { loadSystem } =
-  require('../../../systems/custom/load.ts') as typeof import('../../../systems/custom/load.ts');
+import { type InitProject, fence, initProject } from './testing/init-project.ts';
 
 const programs = Object.fromEntries(
   ['a', 'a.js', 'a.py', 'shelf.js', 'shelf.py', 'shelf.jar'].map((name) => [name, '']),
@@ -22,18 +14,9 @@ const programs = Object.fromEntries(
  * Evaluates a generated file and returns the command line of each node, followed by its files. Node 2 has the host h2, the
  * ports 21 and 22, and the directory /d2.
  */
-async function listCommandLines({
-  directory,
-  system,
-}: {
-  readonly directory: string;
-  readonly system: string;
-}): Promise<readonly string[]> {
-  const path = join(directory, system);
-  await loadSystem(path);
-  const source = readFileSync(path, 'utf8')
-    .replace(/^import.*/, '')
-    .replace('export default', 'return');
+async function listCommandLines({ text, load }: InitProject): Promise<readonly string[]> {
+  await load();
+  const source = text.replace(/^import.*/, '').replace('export default', 'return');
   const keep = (value: unknown): unknown => value;
   // eslint-disable-next-line @typescript-eslint/no-implied-eval
   const evaluate = new Function('defineSystem', 'http', source) as (
@@ -183,9 +166,8 @@ describe('dtest init generalizes start commands', () => {
       './a --id s2 --port 21 --join h1:11',
     ],
     [
-      'a cluster with a repeated name, after a node with default ports',
+      'a cluster with a repeated name',
       [
-        './a -id s0',
         './a -id s1 -addr x:7001',
         './a -id s2 -addr x:7002 -join x:7001',
         './a -id s2 -addr x:7003 -join x:7001',
@@ -193,12 +175,12 @@ describe('dtest init generalizes start commands', () => {
       'sh -c sleep 4; exec "$@" - ./a -id s2 -addr h2:21 -join h1:11',
     ],
     [
-      'all commands but the first, of a module named like a client',
+      'all commands but the first',
       [
-        'python3 -m cli.main --id s2 --port 7002 --peers s1=x:7001,s3=x:7003',
-        'python3 -m cli.main --id s3 --port 7003 --peers s1=x:7001,s2=x:7002',
+        'python3 -m shelf --id s2 --port 7002 --peers s1=x:7001,s3=x:7003',
+        'python3 -m shelf --id s3 --port 7003 --peers s1=x:7001,s2=x:7002',
       ],
-      'python3 -m cli.main --id s2 --port 21 --peers s1=h1:11,s3=h3:31',
+      'python3 -m shelf --id s2 --port 21 --peers s1=h1:11,s3=h3:31',
     ],
     [
       'a port that only the list states',
@@ -332,8 +314,8 @@ describe('dtest init generates the configuration file', () => {
       'shelf --config /d2/config.yaml id: s2 # `${a}` :9001\nraft: :22\nhttp_port: 21\ntimeout: 5000\ndata_dir: /d2/shelf\npeers:\n  - h1:12\n  - h3:32\n',
     ],
     [
-      'of each node, if the README shows the first one and the files differ in structure',
-      ['./a s1.yaml'],
+      'of each node, if the files differ in structure',
+      [1, 2, 3].map((n) => `./a s${n}.yaml`),
       perNode((n) => `port: 800${n}\n${n === 1 ? '' : 'join: http://localhost:8001\n'}`),
       './a /d2/config.yaml port: 21\njoin: http://localhost:11\n',
     ],
@@ -364,7 +346,8 @@ describe('dtest init generates the configuration file', () => {
 
   it('and lists an address that belongs to no node as open', async () => {
     const files = perNode((n) => `port: 800${n}\nmetrics: localhost:9100\n`);
-    const { open } = await initProject({ 'README.md': fence('shelf -c s1.yaml'), ...files });
+    const starts = [1, 2, 3].map((n) => `shelf -c s${n}.yaml`);
+    const { open } = await initProject({ 'README.md': fence(...starts), ...files });
     expect(open).toContainEqual(expect.stringContaining('localhost:9100 in `files` is fixed'));
   });
 });

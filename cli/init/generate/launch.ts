@@ -1,11 +1,11 @@
 /* Generates the fields of a system file that say how its nodes start. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { addNumberedFiles } from '../sources/config-files.ts';
 import type { HttpExample } from '../sources/curl.ts';
 import { findDirectory } from '../sources/directory.ts';
 import { isGiven } from '../sources/given-commands.ts';
 import type { Project } from '../sources/project.ts';
+import { isJoinName } from '../sources/settings.ts';
 import type { StartGroup } from '../sources/start-commands.ts';
 import { type Line, type Section, formatProperty, formatValue, indent, quote } from './code.ts';
 import {
@@ -31,8 +31,6 @@ export interface LaunchSources {
 
 /** The fields that say how the nodes start. */
 export interface Launch extends Section {
-  /** Whether no source states the number of nodes. */
-  readonly isSizeOpen: boolean;
   /** Whether the fields tell each node where the others are. */
   readonly hasPeers: boolean;
   /** The working directory of the nodes, if it is not the project's. */
@@ -43,8 +41,6 @@ export interface Launch extends Section {
 
 /** The fields that start any node, and what they show about the commands. */
 export interface GeneralLaunch extends Launch {
-  /** The commands, with those that numbered configuration files imply. */
-  readonly group: StartGroup;
   readonly layout: Layout;
   /** Whether the commands or their files name other nodes. */
   readonly listsPeers: boolean;
@@ -62,11 +58,31 @@ const nodeFields = ['id', 'index', 'host', 'port', 'ports', 'dataDir', 'peers', 
 
 /** The start commands of a cluster and their configuration file, generalized to any node. */
 interface GeneralCommands {
-  readonly group: StartGroup;
   readonly layout: Layout;
   readonly settings: readonly GeneralSetting[];
   readonly file: GeneratedFile | undefined;
 }
+
+/** What precedes the line number in `README.md:12`. */
+const fileOfLocation = /^.*:(?=\d+$)/;
+/** A word that a command would split: `my server` */
+const needsQuotes = /[\s'"]/;
+/** The start of `PORT: port,`. */
+const propertyName = /^\w+:/;
+/** A template literal with a line break, such as the text of a generated file. */
+const multilineTemplate = /`[^]*\n[^]*`/;
+/** `${port}` */
+const templateExpression = /\$\{[^}]*\}/g;
+/** `'--port'` */
+const stringLiteral = /'(?:\\.|[^'\\])*'/g;
+/** The name with which an expression starts, after a space, a bracket or a spread: `...peers` */
+const expressionStart = /(?<=[ ({[]|\.{3})\w+/g;
+/** `EXPOSE 8080` */
+const exposeInstruction = /^EXPOSE\s+(\d+)/im;
+/** `server.py` */
+const programFile = /\.(?:py|[cm]?js|jar)$/;
+/** A path that only a shell can resolve: `~/bin/kv` */
+const shellExpansion = /[$~*]/;
 
 /** Generates `command`, `env`, `files`, `port` and `nodes` from the start commands of one cluster. */
 export function generateLaunch(sources: LaunchSources): GeneralLaunch {
@@ -134,38 +150,32 @@ export function generateLaunch(sources: LaunchSources): GeneralLaunch {
       ),
       ...size.open,
     ],
-    isSizeOpen: size.isSizeOpen,
     hasPeers: size.hasPeers,
     directory,
-    ...describeCommands(commands, sources),
+    layout,
+    listsPeers: namesPeers(commands),
+    isLocalCluster: isLocalCluster(commands, sources),
     joinsByRequest: join !== null,
   };
 }
 
-function describeCommands(
-  commands: GeneralCommands,
-  { nodes }: LaunchSources,
-): Pick<GeneralLaunch, 'group' | 'layout' | 'listsPeers' | 'isLocalCluster'> {
-  const { group, layout } = commands;
+/** Whether there is a command for each of several nodes, and all are on 127.0.0.1. */
+function isLocalCluster(commands: GeneralCommands, { group, nodes }: LaunchSources): boolean {
+  const { layout } = commands;
   const endpoints = [
     ...layout.roles.flatMap((role) => role.endpoints),
-    ...group.flatMap(({ source }) => listEndpoints(source.replaceAll(/[<>]/g, ''))),
+    ...group.flatMap(({ source }) => listEndpoints(source.replaceAll('<', '').replaceAll('>', ''))),
   ];
   // In `n1:7001`, the name may also be that of a node.
   const ids = [...listIds(layout.ids), '', 'localhost', '127.0.0.1', '0.0.0.0'];
   // The user was asked for commands that work on this machine, so only an IP address or a domain casts doubt.
   const isTrusted = isGiven(group[0]?.from ?? '');
   const isLocalHost = (host = ''): boolean =>
-    ids.includes(host) || (isTrusted ? !host.includes('.') : /^\d+$/.test(host));
+    ids.includes(host) || (isTrusted ? !host.includes('.') : Number.isInteger(Number(host)));
   const isLocal = endpoints.every((each) => isLocalHost(each?.host));
   const hasAll = countListed(commands) <= group.length || (isTrusted && group.length > 2);
   const isComplete = hasAll && (nodes ?? group.length) === group.length;
-  return {
-    group,
-    layout,
-    listsPeers: namesPeers(commands),
-    isLocalCluster: group.length > 1 && isComplete && isLocal,
-  };
+  return group.length > 1 && isComplete && isLocal;
 }
 
 function namesPeers({ file, settings }: GeneralCommands): boolean {
@@ -181,10 +191,9 @@ function countListed({ file, settings }: GeneralCommands): number {
 }
 
 function generalizeCommands(
-  { group: stated, examples, called }: LaunchSources,
+  { group, examples, called }: LaunchSources,
   directory: string,
 ): GeneralCommands {
-  const group = addNumberedFiles(directory, stated);
   const columns = listColumns(group);
   const config = findConfig(directory, columns);
   const layout = findLayout(
@@ -197,15 +206,15 @@ function generalizeCommands(
     ...(column === config?.column ? referToConfig(config) : generalize(column, layout)),
   }));
   const file = config === undefined ? undefined : generateFile(config, layout.roles);
-  return { group, layout, settings, file };
+  return { layout, settings, file };
 }
 
 /** Generates the fields that say how many nodes there are, and how they find each other. */
 function generateMembership(
   commands: GeneralCommands,
-  { examples, nodes }: LaunchSources,
+  { group, examples, nodes }: LaunchSources,
 ): { readonly size: Launch; readonly join: Section | null; readonly keepsPorts: boolean } {
-  const { group, layout } = commands;
+  const { layout } = commands;
   const listsPeers = namesPeers(commands);
   const join = listsPeers ? null : generateJoin(examples, layout);
   const size = generateSize(countListed(commands), group, nodes, listsPeers || join !== null);
@@ -239,7 +248,7 @@ const joinDelay: Line = {
 };
 
 function joinsFirstNode({ column, meaning, condition }: GeneralSetting): boolean {
-  return meaning === 'the first node' && condition !== undefined && /join/i.test(column.name);
+  return meaning === 'the first node' && condition !== undefined && isJoinName(column.name);
 }
 
 function referToConfig({ name }: Config): GeneralValue {
@@ -263,7 +272,7 @@ function formatRecord(field: string, lines: readonly Line[]): readonly Line[] {
 export function formatLocations(group: StartGroup): string {
   const locations = [...new Set(group.map(({ from }) => from))];
   return locations
-    .map((each, at) => (at === 0 ? each : each.replace(/^.*:(?=\d+$)/, '')))
+    .map((each, at) => (at === 0 ? each : each.replace(fileOfLocation, '')))
     .join(', ');
 }
 
@@ -290,7 +299,7 @@ function formatCommand(
   prefix: readonly Line[],
 ): readonly Line[] {
   const origin = `From ${from}.`;
-  if (options.length + prefix.length === 0 && !program.some((word) => /[\s'"]/.test(word))) {
+  if (options.length + prefix.length === 0 && !program.some((word) => needsQuotes.test(word))) {
     return [{ code: `command: ${quote(program.join(' '))},`, origin }];
   }
   return [
@@ -305,16 +314,13 @@ function formatParameters(lines: readonly Line[]): string {
   const source = lines
     .map(({ code }) =>
       code
-        .replace(/^\w+:/, '')
+        .replace(propertyName, '')
         // Of a string of several lines, only the expressions are code.
-        .replace(/`[^]*\n[^]*`/, (text) => text.match(/\$\{[^}]*\}/g)?.join(' ') ?? '')
-        .replaceAll(/'(?:\\.|[^'\\])*'/g, ''),
+        .replace(multilineTemplate, (text) => text.match(templateExpression)?.join(' ') ?? '')
+        .replaceAll(stringLiteral, ''),
     )
     .join(' ');
-  // A field starts an expression, so it follows a space, a bracket or a spread.
-  const used = nodeFields.filter((field) =>
-    new RegExp(`(?:[ ({[]|\\.{3})${field}\\b`).test(source),
-  );
+  const used = nodeFields.filter((field) => source.match(expressionStart)?.includes(field));
   return used.length === 0 ? '()' : `({ ${used.join(', ')} })`;
 }
 
@@ -325,7 +331,7 @@ function formatPorts({ roles }: Layout, { dockerfile }: Project, from: string): 
   }));
   const [first] = ports;
   if (first === undefined) {
-    const exposed = /^EXPOSE\s+(\d+)/im.exec(dockerfile?.text ?? '')?.[1];
+    const exposed = exposeInstruction.exec(dockerfile?.text ?? '')?.[1];
     return exposed === undefined ? [] : [{ code: `port: ${exposed},`, origin: 'From Dockerfile.' }];
   }
   if (ports.length === 1) return [{ code: `port: ${first.port},`, origin: `From ${from}.` }];
@@ -340,7 +346,7 @@ function generateSize(
   hasPeers: boolean,
 ): Launch {
   const stated = Math.max(listed, group.length);
-  const empty = { found: [], guessed: [], open: [], isSizeOpen: false, hasPeers };
+  const empty = { found: [], guessed: [], open: [], hasPeers };
   const peers =
     'how a node learns of the others: no setting lists them; pass `peers` in `env` or `command`';
   if (given !== undefined || stated > 1) {
@@ -376,15 +382,14 @@ function generateSize(
         'give the command of each node with --start, or set `nodes` and pass `peers` in `env` or ' +
         '`command`',
     ],
-    isSizeOpen: true,
   };
 }
 
 /** Lists the files of a program that do not exist. */
 export function checkProgram(program: readonly string[], directory: string): readonly string[] {
   return program
-    .filter((word, at) => (at === 0 ? word.includes('/') : /\.(?:py|[cm]?js|jar)$/.test(word)))
-    .filter((path) => !/[$~*]/.test(path) && !existsSync(resolve(directory, path)))
+    .filter((word, at) => (at === 0 ? word.includes('/') : programFile.test(word)))
+    .filter((path) => !shellExpansion.test(path) && !existsSync(resolve(directory, path)))
     .map((path) => `${path} does not exist: build it, or correct its path`);
 }
 
@@ -399,6 +404,5 @@ export const unknownLaunch: Launch = {
   open: [
     'how a node is started, and how many there are: give the command of each node with --start, or set `command` and `nodes`',
   ],
-  isSizeOpen: true,
   hasPeers: false,
 };

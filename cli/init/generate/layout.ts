@@ -39,6 +39,21 @@ export interface Layout {
 /** Ports of the same role are usually consecutive. */
 const maxPortDistance = 20;
 
+/** `http` */
+const clientRoleName = /http|client|api|rest/i;
+/** `raft` */
+const peerRoleName = /raft|peer|rpc|gossip|cluster/i;
+/** A setting with the address of another service: `redis url` */
+const dependencyPhrase = /redis|postgres|mongo|sql|\bdb|database|etcd|zk/;
+/** `[":7001", ":7002"]` */
+const bracketedList = /^[[{](.*)[\]}]$/;
+/** A word that does not say what a port is for: `addr` */
+const genericWord = /^(?:port|addr|address|url|urls|listen|bind|\d.*|)$/;
+/** `node-1` */
+const nodeName = /^[\w-]+$/;
+/** `-i` */
+const shortOption = /^-\w$/;
+
 /**
  * `clientPorts` are the ports to which the examples send requests. `findOtherRoles` adds the ports
  * that the commands do not state.
@@ -85,8 +100,8 @@ export function findLayout(
   roles.push(...findOtherRoles(roles));
   const rankRole = ({ name, endpoints }: PortRole): number => {
     if (endpoints.some((each) => clientPorts.includes(each?.port ?? NaN))) return 3;
-    if (/http|client|api|rest/i.test(name)) return 2;
-    return /raft|peer|rpc|gossip|cluster/i.test(name) ? 0 : 1;
+    if (clientRoleName.test(name)) return 2;
+    return peerRoleName.test(name) ? 0 : 1;
   };
   return {
     columns,
@@ -130,8 +145,7 @@ function appendToList(list: Column | undefined, { cells }: Column): Column {
 function isOwnPort({ name, cells }: Column, endpoints: PortRole['endpoints']): boolean {
   if (isPeerName(name) || endpoints.slice(cells.length > 1 ? 1 : 0).includes(null)) return false;
   const stated = endpoints.filter((each) => each !== null);
-  if (cells.length === 1)
-    return !/redis|postgres|mongo|sql|\bdb|database|etcd|zk/.test(toPhrase(name));
+  if (cells.length === 1) return !dependencyPhrase.test(toPhrase(name));
   return new Set(stated.map(({ host, port }) => `${host}:${port}`)).size === stated.length;
 }
 
@@ -159,12 +173,12 @@ export function findRole(roles: readonly PortRole[], { port }: Endpoint): PortRo
     .toSorted((one, other) => measure(one) - measure(other))[0];
 }
 
-/** Matches an endpoint inside a value such as `a=localhost:7001,b=localhost:7002`. */
+/** An endpoint inside a value such as `a=localhost:7001,b=localhost:7002`. */
 export const endpointPattern = /(?:\w+:\/\/)?(?:(?<![\w.-])[\w.-]*:)?(?<![\w.-])\d{4,5}(?![\w.])/g;
 
 /** Splits the values of a setting into the items of a list, each of which has an endpoint. */
 export function splitList({ values }: Setting): { items: readonly string[]; separator: string } {
-  const text = values.join(' ').replace(/^[[{](.*)[\]}]$/, '$1');
+  const text = values.join(' ').replace(bracketedList, '$1');
   const separator = [';', ',', ' '].find((each) => text.includes(each)) ?? ',';
   const items = text.split(separator).map((item) => item.trim());
   return { items: items.every((item) => listEndpoints(item).length > 0) ? items : [], separator };
@@ -194,9 +208,7 @@ function findListedRoles(columns: readonly Column[], known: readonly PortRole[])
 /** Names a port after the setting that gives it, such as `raft` for `--raft-addr`. */
 export function nameRole(setting: string, roles: readonly PortRole[]): string {
   const words = toPhrase(setting).split(' ');
-  const name =
-    words.findLast((word) => !/^(?:port|addr|address|url|urls|listen|bind|\d.*|)$/.test(word)) ??
-    'main';
+  const name = words.findLast((word) => !genericWord.test(word)) ?? 'main';
   return roles.some((role) => role.name === name) ? `${name}${roles.length + 1}` : name;
 }
 
@@ -205,12 +217,12 @@ function findIds(columns: readonly Column[]): Column | undefined {
     const values = cells.map((cell) => cell?.values.join() ?? '');
     // One name may be repeated by mistake.
     const minDistinct = isIdName(name) && cells.length > 2 ? cells.length - 1 : cells.length;
-    return values.every((value) => /^[\w-]+$/.test(value)) && new Set(values).size >= minDistinct;
+    return values.every((value) => nodeName.test(value)) && new Set(values).size >= minDistinct;
   });
   return (
     candidates.find(({ name }) => isIdName(name)) ??
     candidates.find(
-      ({ name, cells }) => cells.length > 1 && (name.startsWith('#') || /^-\w$/.test(name)),
+      ({ name, cells }) => cells.length > 1 && (name.startsWith('#') || shortOption.test(name)),
     )
   );
 }

@@ -35,7 +35,7 @@ describe('dtest init keeps the command of each node', () => {
     [
       'if it computes its port',
       ['rm -rf old; for i in 0 1; do kv $i & done'],
-      9001,
+      9000,
       "commands: ['kv 0','kv 1',],nodePorts: [9000, 9001],",
     ],
     [

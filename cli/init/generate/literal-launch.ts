@@ -3,9 +3,11 @@ import { statSync } from 'node:fs';
 import { basename, extname, relative, resolve } from 'node:path';
 import { getHomeDirectory } from '../../../core/platform.ts';
 import { quoteWord } from '../../../systems/custom/shell-command.ts';
+import { makeCurlStrict } from '../sources/curl.ts';
 import { findDirectory } from '../sources/directory.ts';
 import { type StartSteps, isGiven } from '../sources/given-commands.ts';
-import { type StartCommand, isPeerName, toPhrase } from '../sources/settings.ts';
+import { type StartCommand, hasPort, isPeerName, toPhrase } from '../sources/settings.ts';
+import { removePrompt } from '../sources/shell.ts';
 import type { StartGroup } from '../sources/start-commands.ts';
 import { type Line, indent, quote } from './code.ts';
 import { isDataPath } from './generalize.ts';
@@ -28,18 +30,39 @@ const keepRunning = ' && tail -f /dev/null';
 const loneCommand =
   'the number of nodes: dtest treats all processes of one command as one node, which does not test replication under faults; to test it, give a --start for each node';
 
+/** `./start.sh` */
+const scriptCommand = /\.sh\b|^make /;
+/** `python3` */
+const interpreter = /^(?:python[\d.]*|node|java|ruby|go|cargo|npm|npx|bash|sh)$/;
+/** The number or letter of a node in `server_b`. */
+const nodeSuffix = /\d|(?<=[_ -])[A-Za-z]\b|(?<=[a-z])[A-Z]\b/g;
+/** `cd server` */
+const relativeChange = /^cd [^/~$]/;
+/** `../bin/kv` */
+const parentPath = /(?<=^|[ =])\.\.\/[\w./-]+/g;
+/** What needs a backslash in a regular expression, such as the dot in `a.db`. */
+const specialCharacter = /[$()*+.?[\\\]^{|}]/g;
+/** `/tmp/node1` */
+const outsidePath = /^(?:~|\$\{?HOME\}?|\/tmp|\/var)\//;
+/** `raft dir` */
+const dataPhrase = /data|\bdb|wal|log|stat?e|stor|snap|raft/;
+/** A setting or path that a node only reads: `--cert` */
+const inputName = /conf|cert|key/;
+/** The start of `~/data`. */
+const homePrefix = /^(?:~|\$\{?HOME\}?)(?=\/)/;
+
 /** Generates `commands`, `nodePorts`, and what is needed to form the cluster. */
 export function generateLiteralLaunch(sources: LiteralSources): Launch {
   const { directory, group, setup, nodePorts } = sources;
   const from = formatLocations(group);
   const ports = nodePorts.ports.join(', ');
-  const isScript = group.length === 1 && /\.sh\b|^make /.test(group[0]?.source ?? '');
+  const isScript = group.length === 1 && scriptCommand.test(group[0]?.source ?? '');
   const commands = group.map((command) => ({
     code: `${quote(formatCommand(command, group, directory) + (isScript ? keepRunning : ''))},`,
     origin: `From ${command.from}.`,
   }));
   const steps = setup.map(({ text, from: where }) => ({
-    code: `${quote(text.replace(/^\W*curl /, 'curl -sS --fail-with-body ').replace(/^\$ /, ''))},`,
+    code: `${quote(makeCurlStrict(removePrompt(text)))},`,
     origin: `From ${where}.`,
   }));
   const interval = {
@@ -65,9 +88,12 @@ export function generateLiteralLaunch(sources: LiteralSources): Launch {
       ...(nodePorts.isStated ? [`client ports: ${ports}`] : []),
       ...setup.map(({ source, from: where }) => `a step after the start: ${source}, from ${where}`),
     ],
-    guessed: nodePorts.isStated ? [] : [`the nodes serve clients on the ports ${ports}`],
+    guessed: nodePorts.isStated
+      ? []
+      : [
+          `the nodes serve clients on the ports ${ports}; if they do not, dtest try proposes \`nodePorts\``,
+        ],
     open: [...new Set(missing), ...(group.length === 1 ? [loneCommand] : [])],
-    isSizeOpen: false,
     hasPeers: true,
   };
 }
@@ -80,25 +106,20 @@ function formatList(field: string, lines: readonly Line[]): readonly Line[] {
 function joinsFirstNode([first, ...others]: StartGroup): boolean {
   const namesOthers = (command: StartCommand | undefined): boolean =>
     (command?.settings ?? []).some(
-      ({ name, values }) => isPeerName(name) && /\d{4}/.test(values.join()),
+      ({ name, values }) => isPeerName(name) && hasPort(values.join()),
     );
   const hasMore = ({ settings }: StartCommand): boolean =>
     settings.some(
       ({ name, values }) =>
-        /\d{4}/.test(values.join()) && first?.settings.every((each) => each.name !== name) === true,
+        hasPort(values.join()) && first?.settings.every((each) => each.name !== name) === true,
     );
   return !namesOthers(first) && others.some((each) => namesOthers(each) || hasMore(each));
 }
 
 /** Names the executable, script or class, without the number or letter of a node. */
 function nameProgram({ program }: StartCommand): string {
-  const isLauncher = /^(?:python[\d.]*|node|java|ruby|go|cargo|npm|npx|bash|sh)$/.test(
-    program[0] ?? '',
-  );
-  return (isLauncher ? program.join(' ') : (program[0] ?? '')).replaceAll(
-    /\d|(?<=[_ -])[A-Za-z]\b|(?<=[a-z])[A-Z]\b/g,
-    '',
-  );
+  const isLauncher = interpreter.test(program[0] ?? '');
+  return (isLauncher ? program.join(' ') : (program[0] ?? '')).replaceAll(nodeSuffix, '');
 }
 
 /** If the nodes run different programs, clients talk only to the one that the examples call. */
@@ -127,11 +148,11 @@ function formatCommand(command: StartCommand, group: StartGroup, root: string): 
   );
   const { prelude, steps, from } = command;
   // A README may enter the directory of its clone, but the user's own line works as it is.
-  if (isGiven(from) && steps.some((step) => /^cd [^/~$]/.test(step)))
+  if (isGiven(from) && steps.some((step) => relativeChange.test(step)))
     return [...prelude.filter((step) => !steps.includes(step)), ...steps, source].join(' && ');
   let line = [...prelude, source].join(' && ');
   // The node runs in a copy of the project, which has no neighbors.
-  line = line.replaceAll(/(?<=^|[ =])\.\.\/[\w./-]+/g, (path) => {
+  line = line.replaceAll(parentPath, (path) => {
     const target = resolve(workingDirectory, path);
     return relative(root, target).startsWith('..') ? quoteWord(target) : path;
   });
@@ -147,10 +168,11 @@ interface DataPath {
 
 /** Replaces a path only as the value of its setting, since the name of the node may look the same. */
 function replacePath(source: string, { name, path, replacement }: DataPath): string {
-  const escape = (text: string): string => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&');
+  const escape = (text: string): string => text.replaceAll(specialCharacter, '\\$&');
   const before = name.startsWith('#') ? '.* ' : `(?:^|.* )${escape(name)}(?:=| +)`;
-  const pattern = new RegExp(String.raw`(${before})(["']?)${escape(path)}\2(?= |$)`);
-  return source.replace(pattern, (_, start: string) => `${start}${replacement}`);
+  // For example, `--dir "a"`.
+  const settingWithPath = new RegExp(String.raw`(${before})(["']?)${escape(path)}\2(?= |$)`);
+  return source.replace(settingWithPath, (_, start: string) => `${start}${replacement}`);
 }
 
 /** Maps the paths at which a node keeps its data to paths in `dataDir`, so that each run starts empty. */
@@ -163,15 +185,16 @@ function listDataPaths(
     const all = group.flatMap(
       (each) => each.settings.find((one) => one.name === name)?.values ?? [],
     );
-    const isOutside = /^(?:~|\$\{?HOME\}?|\/tmp|\/var)\//.test(path) && new Set(all).size > 1;
-    const isNamed = /data|\bdb|wal|log|stat?e|stor|snap|raft/.test(toPhrase(name));
-    const isData = isDataPath(name, all) || (isOutside && !/conf|cert|key/.test(name + path));
+    const isOutside = outsidePath.test(path) && new Set(all).size > 1;
+    const isNamed = dataPhrase.test(toPhrase(name));
+    const isData = isDataPath(name, all) || (isOutside && !inputName.test(name + path));
     if (other !== undefined || !isData) return [];
-    const expanded = path.replace(/^(?:~|\$\{?HOME\}?)(?=\/)/, getHomeDirectory());
+    const expanded = path.replace(homePrefix, getHomeDirectory());
     const stats = statSync(resolve(directory, expanded), { throwIfNoEntry: false });
     // What exists may be an input, and a relative path is private to the node anyway.
     if (stats !== undefined && !isNamed && !(isOutside && stats.isDirectory())) return [];
-    const isDirectory = stats?.isDirectory() ?? (extname(path) === '' && /dir/i.test(name));
+    const isDirectory =
+      stats?.isDirectory() ?? (extname(path) === '' && name.toLowerCase().includes('dir'));
     const replacement = isDirectory ? '{dataDir}' : `{dataDir}/${quoteWord(basename(path))}`;
     return [{ name, path, replacement }];
   });

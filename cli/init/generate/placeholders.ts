@@ -13,30 +13,54 @@ export interface Templates {
   readonly isSameKey: boolean;
 }
 
+/** The verb in `SET a 1` or `client.put(`. */
 const writeVerb =
   /(?<![\w.]|\w-)(?:set|put|write|store|insert|add)(?![\w.-])|(?<=\.)(?:set|put)(?=\()/gi;
+/** The verb in `GET a` or `client.get(`. */
 const readVerb = /(?<![\w.]|\w-)(?:get|read|query|fetch|lookup)(?![\w.-])|(?<=\.)get(?=\()/gi;
+/** What precedes the key in `--key a` or `"key": "a"`. */
 const keyLabel = /(?:(?<![\w-])--?(?:key|k)[ =]|\b(?:key|k)\\?["']?\s*[:=]\s*)\\?["']?(?=[\w<])/i;
+/** What precedes the value in `--value 5` or `"value": 5`. */
 const valueLabel = /(?<![\w-])--?(?:value|val|v|data)[ =]|\b(?:value|val|v)\\?["']?\s*[:=]\s*/i;
-/** A word, or a placeholder of a manual such as `<key>`. Colons are allowed as in `user:1`. */
+/** A word such as `user:1`, or a placeholder of a manual such as `<key>`. */
 const word = /<[\w-]+>|[\w@-](?:[\w.@-]|:(?=\w))*/g;
+/** A value without quotes: `hello world`, `{"a": 1}` or `<value>` */
 const value = /^(?:\{.*\}|<[\w-]+>|[A-Za-z]+(?: [a-z]+)+$|[^\s"'&,|;)}\]\\]+)/;
+/** `a` */
+const wordCharacter = /\w/;
+/** The end of `echo "get a" | ./client`. */
+const pipeAfterQuote = /["']\s*\| .*/s;
+/** An option that awaits its value: `get --to ` */
+const trailingOption = /(?:^|\s)--?[\w-]+[ =]["']?$/;
+/** What follows the name of a JSON field: `": ` */
+const endOfFieldName = /^\\?["']\s*:/;
+/** `localhost:7001` */
+const optionOrAddress = /^-|^(?:https?|\d{4,5})$|^(?:localhost|\d+(?:\.\d+){3})(?::\d+)?$/;
+/** What separates a key from its value: ` = ` */
+const valueSeparator = /^(?:\\?["'])?[\s=:,|;/]+/;
+/** `" |` */
+const endOfPipedLine = /^["']\s*\|/;
+/** `"a b"` */
+const quotedValue = /^(\\?["'])(.*?)\1/;
 
 /** Whether a request has a usual verb for this operation. */
 export function hasVerb(request: string, operation: 'read' | 'write'): boolean {
   return blankEscapes(request).search(operation === 'read' ? readVerb : writeVerb) >= 0;
 }
 
-/** Returns null unless the write has a key and a value, and the read has a key. */
+/**
+ * Returns null unless a verb or a label shows the key of the read, and the write has a key and a value.
+ * If the user has marked the write, the read may lack a key, since it may return all keys.
+ */
 export function insertPlaceholders(write: string, read: string): Templates | null {
-  const isMarked =
-    write.includes('{value}') && [write, read].every((each) => each.includes('{key}'));
-  if (isMarked) return { write, read, isSameKey: true };
-  const counted = insertLengths(write, read);
-  if (counted !== null) return counted;
-  const spans = findSpans(blankEscapes(write), blankEscapes(read));
-  if (spans === undefined) return null;
-  const { writeKey, written, readKey } = spans;
+  if (write.includes('{key}') && write.includes('{value}'))
+    return { write, read, isSameKey: read.includes('{key}') };
+  const readKey = findKey(blankEscapes(read), readVerb);
+  if (readKey === undefined) return null;
+  const blanked = blankEscapes(write);
+  const writeKey = findWord(blanked, readKey.text) ?? findKey(blanked, writeVerb);
+  const written = writeKey && findValue(blanked, writeKey);
+  if (writeKey === undefined || written === undefined) return null;
   return {
     write: replaceSpans(write, [
       { ...writeKey, name: 'key' },
@@ -47,48 +71,9 @@ export function insertPlaceholders(write: string, read: string): Templates | nul
   };
 }
 
-/** Finds the key and the value of a write by its verb or its labels alone. */
-export function insertWritePlaceholders(write: string): string | null {
-  const key = findKey(write, writeVerb);
-  const written = key && findValue(write, key);
-  if (key === undefined || written === undefined) return null;
-  return replaceSpans(write, [
-    { ...key, name: 'key' },
-    { ...written, name: 'value' },
-  ]);
-}
-
 /** In the argument of `printf`, `\n` separates words. The positions stay the same. */
 function blankEscapes(text: string): string {
-  return text.replaceAll(/\\[nr]/g, '  ');
-}
-
-interface Spans {
-  readonly writeKey: Span;
-  readonly written: Span;
-  readonly readKey: Span;
-}
-
-function findSpans(write: string, read: string): Spans | undefined {
-  const readKey = findKey(read, readVerb);
-  if (readKey === undefined) return findDifference(write, read);
-  const writeKey = findWord(write, readKey.text) ?? findKey(write, writeVerb);
-  const written = writeKey && findValue(write, writeKey);
-  return writeKey && written && { writeKey, written, readKey };
-}
-
-/** Without a verb, the key is a word of both requests after which only the write has a value. */
-function findDifference(write: string, read: string): Spans | undefined {
-  const readWords = listWords(read, 0).slice(1);
-  const pairs = listWords(write, 0).flatMap((writeKey) => {
-    const readKey = readWords.findLast(({ text }) => text === writeKey.text);
-    const isLast = readWords.at(-1) === readKey;
-    const written = isLast ? findValue(write, writeKey) : findNextValue(write, writeKey);
-    if (readKey === undefined || written === undefined || !mayBeKey(writeKey)) return [];
-    const isNew = isLast || readWords.every(({ text }) => text !== written.text);
-    return isNew && mayBeKey(written) ? [{ writeKey, written, readKey }] : [];
-  });
-  return pairs.at(-1);
+  return text.replaceAll('\\n', '  ').replaceAll('\\r', '  ');
 }
 
 function listWords(text: string, offset: number): readonly Span[] {
@@ -98,34 +83,10 @@ function listWords(text: string, offset: number): readonly Span[] {
   }));
 }
 
-/** Excludes options and addresses. */
-function mayBeKey({ text }: Span): boolean {
-  return !/^-|^(?:https?|\d{4,5})$|^(?:localhost|\d+(?:\.\d+){3})(?::\d+)?$/.test(text);
-}
-
-/** Handles protocols in which a length precedes the value, and perhaps the key: `SET 3 foo 5 hello`. */
-function insertLengths(write: string, read: string): Templates | null {
-  const [, start = '', length, gap = '', text = ''] =
-    /^(.*\S )(\d+)(\s+)(\S.*)$/s.exec(write) ?? [];
-  const key = /\s(\S+)$/.exec(read)?.[1];
-  if (key === undefined || Number(length) !== text.length || !start.includes(` ${key} `))
-    return null;
-  const replaceKey = (request: string): string =>
-    `${request} `
-      .replace(` ${key} `, ' {key} ')
-      .replace(` ${key.length} {key}`, ' {keyLength} {key}')
-      .slice(0, -1);
-  return {
-    write: `${replaceKey(start)}{valueLength}${gap}{value}`,
-    read: replaceKey(read),
-    isSameKey: true,
-  };
-}
-
 /** Returns where the last verb that has arguments ends, or 0. */
 function findArguments(request: string, verb: RegExp): number {
   const ends = [...request.matchAll(verb)].map((match) => match.index + match[0].length);
-  return ends.findLast((end) => /\w/.test(request.slice(end))) ?? 0;
+  return ends.findLast((end) => wordCharacter.test(request.slice(end))) ?? 0;
 }
 
 /** Finds the key after its label, or else after the verb. */
@@ -135,18 +96,19 @@ function findKey(request: string, verb: RegExp): Span | undefined {
   const offset = findArguments(request, verb);
   if (offset === 0) return undefined;
   // The program after a pipe is not the key.
-  return listWords(request.replace(/["']\s*\| .*/s, ''), offset).find((span) => {
-    const isOptionValue = /(?:^|\s)--?[\w-]+[ =]["']?$/.test(request.slice(offset, span.start));
-    const isName = /^\\?["']\s*:/.test(request.slice(span.start + span.text.length));
-    return mayBeKey(span) && !isName && !isOptionValue;
+  return listWords(request.replace(pipeAfterQuote, ''), offset).find((span) => {
+    const isOptionValue = trailingOption.test(request.slice(offset, span.start));
+    const isName = endOfFieldName.test(request.slice(span.start + span.text.length));
+    return !optionOrAddress.test(span.text) && !isName && !isOptionValue;
   });
 }
 
 /** Finds the read's key in the write, after its verb if it is there. */
 function findWord(write: string, text: string): Span | undefined {
   const escaped = text.replaceAll('.', '\\.');
-  const pattern = new RegExp(String.raw`(?<![\w.@-])${escaped}(?![\w.@-]|\\?["']\s*:)`, 'g');
-  const starts = [...write.matchAll(pattern)].map(({ index }) => index);
+  // The `a` in `SET a 1`, but not in `ab` or in `"a": 1`.
+  const wholeWord = new RegExp(String.raw`(?<![\w.@-])${escaped}(?![\w.@-]|\\?["']\s*:)`, 'g');
+  const starts = [...write.matchAll(wholeWord)].map(({ index }) => index);
   const offset = findArguments(write, writeVerb);
   const start = starts.find((each) => each >= offset) ?? starts.at(-1);
   return start === undefined ? undefined : { start, text };
@@ -162,14 +124,14 @@ function findValue(write: string, key: Span): Span | undefined {
 
 function findNextValue(write: string, key: Span): Span | undefined {
   const end = key.start + key.text.length;
-  const separator = /^(?:\\?["'])?[\s=:,|;/]+/.exec(write.slice(end))?.[0];
+  const separator = valueSeparator.exec(write.slice(end))?.[0];
   // The end of a quoted line, and a pipe.
-  if (separator === undefined || /^["']\s*\|/.test(separator)) return undefined;
+  if (separator === undefined || endOfPipedLine.test(separator)) return undefined;
   return readValue(write, end + separator.length);
 }
 
 function readValue(write: string, offset: number): Span | undefined {
-  const [, quote = '', quoted] = /^(\\?["'])(.*?)\1/.exec(write.slice(offset)) ?? [];
+  const [, quote = '', quoted] = quotedValue.exec(write.slice(offset)) ?? [];
   const text = quoted ?? value.exec(write.slice(offset))?.[0];
   return text === undefined ? undefined : { start: offset + quote.length, text };
 }
@@ -184,8 +146,11 @@ function replaceSpans(text: string, spans: readonly (Span & { readonly name: str
     );
 }
 
+/** `request_id` */
 const requestId = /(?:req|request|op|command|cmd|msg|txn)[-_]?id|idempotency[-_]?key|nonce|uuid/;
+/** `client-id` */
 const clientId = /client[-_]?id/;
+/** `seq_no` */
 const sequence =
   /(?:sequence|seq)(?:[-_]?(?:id|no|num(?:ber)?))?|serial(?:[-_]?(?:no|num(?:ber)?))?/;
 
@@ -197,6 +162,7 @@ export function isRequestIdName(name: string): boolean {
 /** Makes every request a new one. A new client may keep the sequence number of the example. */
 export function makeIdsUnique(request: string): string {
   const names = [requestId, clientId.test(request.toLowerCase()) ? clientId : sequence];
-  const field = String.raw`(\b(?:${names.map(({ source }) => source).join('|')})\\?"?\s*[:= ]\s*\\?"?)[\w-]+`;
-  return request.replaceAll(new RegExp(field, 'gi'), '$1{unique}');
+  // For example, `"request_id": "r1`.
+  const idField = String.raw`(\b(?:${names.map(({ source }) => source).join('|')})\\?"?\s*[:= ]\s*\\?"?)[\w-]+`;
+  return request.replaceAll(new RegExp(idField, 'gi'), '$1{unique}');
 }

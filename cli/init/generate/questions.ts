@@ -6,6 +6,9 @@ export type Ask = (question: string) => Promise<string>;
 
 const maxAttempts = 3;
 
+/** The port in `127.0.0.1:7001`. */
+const portNumber = /(?<![\d.])\d{2,5}(?![\d.])/g;
+
 /** Asks for the commands that start the cluster. Resolves with undefined if the user enters none. */
 export function askForStart<Result>(
   ask: Ask,
@@ -52,7 +55,7 @@ export function askForPorts(
     return isAcceptance(answer) ? [] : [answer];
   };
   return askUntilParsed('On which port does each node serve clients?', read, ([answer = '']) => {
-    const ports = (answer.match(/(?<![\d.])\d{2,5}(?![\d.])/g) ?? []).map(Number);
+    const ports = (answer.match(portNumber) ?? []).map(Number);
     if (ports.length === guess.length && new Set(ports).size === ports.length) return ports;
     throw new UsageError(`expected ${guess.length} different ports, got "${answer}"`);
   });
@@ -99,11 +102,11 @@ async function readList(ask: Ask, text: string, label: string): Promise<readonly
 }
 
 function isAcceptance(answer: string): boolean {
-  return /^(?:y|yes)?$/i.test(answer);
+  return ['', 'y', 'yes'].includes(answer.toLowerCase());
 }
 
 function isRejection(answer: string): boolean {
-  return /^no?$/i.test(answer);
+  return ['n', 'no'].includes(answer.toLowerCase());
 }
 
 function formatList(lines: readonly string[]): string {

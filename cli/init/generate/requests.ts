@@ -1,12 +1,7 @@
 /* Turns examples of HTTP requests into the request templates of a client. */
 import { type Json, isObject } from '../../../core/json.ts';
 import { type HttpExample, parseJson } from '../sources/curl.ts';
-import {
-  insertPlaceholders,
-  insertWritePlaceholders,
-  isRequestIdName,
-  makeIdsUnique,
-} from './placeholders.ts';
+import { insertPlaceholders, isRequestIdName, makeIdsUnique } from './placeholders.ts';
 
 /** The request template of an operation, and the location of its example. */
 export interface ClientRequest {
@@ -39,11 +34,35 @@ const contentTypes: Partial<Record<Slot['place'], string>> = {
   form: 'application/x-www-form-urlencoded',
 };
 
-const keyName = /^(?:keys?|k|name|id|key_?name)$/i;
+/** `key_name` */
+const keyName = /^(?:key|k|name|id|key_?name)$/i;
+/** `new_value` */
 const valueName = /^(?:value|val|v|data|new_?value|new|to)$/i;
-const oldValueName = /from|old|expect|prev|current/i;
+/** `expected` */
+export const oldValueName = /from|old|expect|prev|current/i;
+/** The first segment of a path that serves no data: `healthz` */
 const administrative =
   /^(?:status|health\w*|ready\w*|metrics|stats|info|leader|join|leave|cluster|admin|debug|peers|members|nodes|raft|ping|state|logs?|snapshot|watch|batch)$/i;
+/** `/internal/put` */
+const internalPath = /\/_?(?:internal|replica\w*)\b/;
+/** A field whose value names the operation: `op` */
+const verbFieldName = /^(?:op|operation|action|command|cmd|type)$/i;
+/** `v1` */
+const versionSegment = /^(?:api|v\d)$/;
+/** `value=5` */
+const formBody = /^\w+=/;
+/** A field that is the value even if it holds an object: `value` */
+const wholeValueName = /^val(?:ue)?$/i;
+/** A last segment of a path that is not the key: `get` */
+const verbSegment = /^(?:get|read|put|set|write|del|delete|cas|all|keys|list)$/i;
+/** `SET a 5` */
+const writeCommand = /^(?:set|put) /i;
+/** `prevIndex` */
+const versionName = /version|index|rev/i;
+/** `key=a` */
+const parameter = /([^&=]+)=([^&]*)/g;
+/** A string in a sample from OpenAPI: `"{bucket}"` */
+const samplePlaceholder = /^"\{(\w+)\}"$/;
 
 /** Infers the operations from a read and a write of one key. Returns null if there is no such pair. */
 export function inferRequests(examples: readonly HttpExample[]): InferredRequests | null {
@@ -52,7 +71,7 @@ export function inferRequests(examples: readonly HttpExample[]): InferredRequest
     (byOperation.get('read') ?? []).flatMap((read) => matchPair(read, write) ?? []),
   );
   const rank = ({ isSameKey, write }: Pair): number =>
-    Number(isSameKey) + (/\/_?(?:internal|replica\w*)\b/.test(write.target) ? 0 : 2);
+    Number(isSameKey) + (internalPath.test(write.target) ? 0 : 2);
   const [pair] = pairs.toSorted((one, other) => rank(other) - rank(one));
   if (pair === undefined) return null;
   const { read, write, readRequest, writeRequest, key, value } = pair;
@@ -63,7 +82,7 @@ export function inferRequests(examples: readonly HttpExample[]): InferredRequest
   const others = (['cas', 'delete'] as const).flatMap((operation) =>
     (byOperation.get(operation) ?? [])
       // No default workload needs it, and a README may show a route that does not exist.
-      .filter(({ from }) => operation === 'cas' || !/\.md:\d+$/i.test(from))
+      .filter(({ from }) => operation === 'cas' || !from.toLowerCase().includes('.md:'))
       .flatMap((example) => inferOther(operation, example, key))
       .slice(0, 1),
   );
@@ -96,7 +115,7 @@ export function inferRequestsFromText(examples: readonly HttpExample[]): Inferre
     .slice(0, 2)
     .toSorted((one, other) => format(other).length - format(one).length);
   if (write === undefined || read === undefined) return null;
-  const templates = findTemplates(format(write), format(read));
+  const templates = insertPlaceholders(format(write), format(read));
   if (templates === null) return null;
   const isJson = parseJson(write.body ?? '{}') !== undefined;
   const type = write.headers['content-type'] ?? contentTypes.form ?? '';
@@ -119,18 +138,6 @@ export function inferRequestsFromText(examples: readonly HttpExample[]): Inferre
   };
 }
 
-/** A read without the key of the write may return all keys. */
-function findTemplates(write: string, read: string): { write: string; read: string } | null {
-  const paired = insertPlaceholders(write, read);
-  const alone = insertWritePlaceholders(write);
-  // In `POST /kv {"key": …}` and `GET /kv`, the word that both have is not the key.
-  const isLabeled =
-    /"key"\s*:\s*"?\{key\}/i.test(alone ?? '') &&
-    !/"key"\s*:\s*"?\{key\}/i.test(paired?.write ?? '');
-  if (paired?.isSameKey === true && !isLabeled) return paired;
-  return alone === null ? null : { write: alone, read };
-}
-
 function mergeHeaders(read: HttpExample, write: HttpExample): Readonly<Record<string, string>> {
   const { 'content-type': _type, ...headers } = { ...read.headers, ...write.headers };
   return Object.fromEntries(
@@ -145,18 +152,19 @@ function classifyExample(example: HttpExample): 'read' | 'write' | 'cas' | 'dele
   const { method } = example;
   const slots = listSlots(example);
   const segments = slots.filter(({ place }) => place === 'path');
-  const verbs = [
-    ...segments,
-    ...slots.filter((slot) => /^(?:op|operation|action|command|cmd|type)$/i.test(getName(slot))),
-  ];
-  const says = (pattern: RegExp): boolean =>
-    verbs.some(({ value }) => typeof value === 'string' && pattern.test(value));
-  if (says(/^(?:cas|compare.*|swap)$/i)) return 'cas';
-  if (method === 'DELETE' || says(/^(?:del|delete|remove)$/i)) return 'delete';
-  if (says(/^(?:put|set|write)$/i)) return 'write';
-  if (says(/^(?:get|read|query|fetch|lookup)$/i)) return 'read';
-  const first = segments.find(({ value }) => !/^(?:api|v\d)$/.test(toText(value)));
-  if (administrative.test(toText(first?.value ?? '')) || says(/^(?:append|incr\w*)$/i))
+  const verbs = [...segments, ...slots.filter((slot) => verbFieldName.test(getName(slot)))];
+  const texts = verbs.map(({ value }) => toText(value).toLowerCase());
+  const says = (...words: readonly string[]): boolean => words.some((word) => texts.includes(word));
+  if (says('cas', 'swap') || texts.some((text) => text.startsWith('compare'))) return 'cas';
+  if (method === 'DELETE' || says('del', 'delete', 'remove')) return 'delete';
+  if (says('put', 'set', 'write')) return 'write';
+  if (says('get', 'read', 'query', 'fetch', 'lookup')) return 'read';
+  const first = segments.find(({ value }) => !versionSegment.test(toText(value)));
+  if (
+    administrative.test(toText(first?.value ?? '')) ||
+    says('append') ||
+    texts.some((text) => text.startsWith('incr'))
+  )
     return 'other';
   return method === 'GET' ? 'read' : 'write';
 }
@@ -172,23 +180,17 @@ function listSlots({ target, body }: HttpExample): readonly Slot[] {
   if (body === undefined) return inUrl;
   const json = parseJson(body);
   if (isObject(json)) return [...inUrl, ...listFields(json)];
-  if (/^\w+=/.test(body)) return [...inUrl, ...parameters('form', body)];
+  if (formBody.test(body)) return [...inUrl, ...parameters('form', body)];
   return [...inUrl, { place: json === undefined ? 'text' : 'json', path: [], value: json ?? body }];
 }
 
 /** Lists the scalar fields of a JSON value. An object in a field such as `value` counts as one. */
 function listFields(value: Json, path: readonly string[] = []): readonly Slot[] {
-  const isValue = /^val(?:ue)?$/.test(path.at(-1) ?? '');
-  // In `{"keys": ["a"]}`, the only element stands for the list.
-  if (isSingleton(value) && !isValue) return listFields(value[0], path);
+  const isValue = wholeValueName.test(path.at(-1) ?? '');
   if (!isObject(value) || isValue) return [{ place: 'json', path, value }];
   return Object.entries(value).flatMap(([name, inner = null]) =>
     listFields(inner, [...path, name]),
   );
-}
-
-function isSingleton(value: Json): value is readonly [string] {
-  return Array.isArray(value) && value.length === 1 && typeof value[0] === 'string';
 }
 
 function getName({ place, path }: Slot): string {
@@ -202,9 +204,7 @@ function toText(value: Json): string {
 /** The key is in a field with a name such as `key`, or else it is the last segment of the path. */
 function findKey(slots: readonly Slot[]): Slot | undefined {
   const last = slots.findLast(({ place }) => place === 'path');
-  const isVerb = /^(?:get|read|put|set|write|del|delete|cas|all|keys|list)$/i.test(
-    toText(last?.value ?? ''),
-  );
+  const isVerb = verbSegment.test(toText(last?.value ?? ''));
   return slots.find((slot) => keyName.test(getName(slot))) ?? (isVerb ? undefined : last);
 }
 
@@ -224,7 +224,7 @@ function matchPair(read: HttpExample, write: HttpExample): Pair | null {
   if (readKey === undefined) return null;
   const key = toText(readKey.value);
   const slots = listSlots(write);
-  const named = slots.find((slot) => /^(?:key|k)$/i.test(getName(slot)));
+  const named = slots.find((slot) => ['key', 'k'].includes(getName(slot).toLowerCase()));
   const same = slots.findLast((slot) => toText(slot.value) === key);
   // In `{"apples": 5}`, the name of the field is the key.
   const field =
@@ -265,7 +265,7 @@ function matchPair(read: HttpExample, write: HttpExample): Pair | null {
 
 /** In `{"command": "SET a 5"}`, the field is more than the value. */
 function containsWord({ value }: Slot, key: string): boolean {
-  return typeof value === 'string' && /^(?:set|put) /i.test(value) && value.includes(key);
+  return typeof value === 'string' && writeCommand.test(value) && value.includes(key);
 }
 
 function findValue(slots: readonly Slot[], key: Slot): Slot | undefined {
@@ -291,12 +291,12 @@ function inferOther(
   const slots = listSlots(example);
   const own =
     slots.findLast((slot) => toText(slot.value) === key) ??
-    slots.find((slot) => /^key$/i.test(getName(slot)));
+    slots.find((slot) => getName(slot).toLowerCase() === 'key');
   if (own === undefined) return [];
   const changes = new Map([[own, 'key']]);
   if (operation === 'cas') {
     const from = slots.find(
-      (slot) => oldValueName.test(getName(slot)) && !/version|index|rev/i.test(getName(slot)),
+      (slot) => oldValueName.test(getName(slot)) && !versionName.test(getName(slot)),
     );
     const to = slots.find((slot) => valueName.test(getName(slot)));
     if (from === undefined || to === undefined) return [];
@@ -315,17 +315,16 @@ function formatRequest(example: HttpExample, changes: ReadonlyMap<Slot, string>)
   };
   const formatParameters = (place: 'query' | 'form', text: string): string =>
     text.replaceAll(
-      /([^&=]+)=([^&]*)/g,
+      parameter,
       (_, name: string, value: string) =>
         `${name}=${findPlaceholder(place, [name]) ?? escapeConstant(value)}`,
     );
   const formatJson = (value: Json, path: readonly string[]): string => {
     const placeholder = findPlaceholder('json', path);
-    if (placeholder === '{key}' && isSingleton(value)) return `[${formatJson(value[0], path)}]`;
     if (placeholder === '{key}' && typeof value === 'number') return '{numericKey}';
     if (placeholder !== undefined)
       return typeof value === 'string' ? `"${placeholder}"` : placeholder;
-    if (!isObject(value)) return JSON.stringify(value).replace(/^"\{(\w+)\}"$/, '"$1"');
+    if (!isObject(value)) return JSON.stringify(value).replace(samplePlaceholder, '"$1"');
     const fields = Object.entries(value).map(
       ([name, inner = null]) => `${JSON.stringify(name)}: ${formatJson(inner, [...path, name])}`,
     );
@@ -345,7 +344,7 @@ function formatRequest(example: HttpExample, changes: ReadonlyMap<Slot, string>)
 
 /** A parameter that is neither the key nor a value, such as `{bucket}`, becomes a constant. */
 function escapeConstant(text: string): string {
-  return text.replaceAll(/[{}]/g, '').replaceAll(' ', '%20');
+  return text.replaceAll('{', '').replaceAll('}', '').replaceAll(' ', '%20');
 }
 
 /** Finds the path of the value in the response to a read. */
@@ -357,7 +356,7 @@ function findAnswer(response: Json | undefined, key: string, written: Json): str
       : [slot],
   );
   const field =
-    fields.find((slot) => /^val(?:ue)?$/i.test(getName(slot))) ??
+    fields.find((slot) => wholeValueName.test(getName(slot))) ??
     fields.find(({ value }) => toText(value) === toText(written));
   return field?.path.map((name) => (name === key ? '{key}' : name)).join('.') ?? null;
 }

@@ -1,19 +1,12 @@
 // cspell:ignore grpcurl
-import { once } from 'node:events';
-import { createRequire } from 'node:module';
-import { type AddressInfo, createServer } from 'node:net';
-import { join } from 'node:path';
+import { createServer } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { Node } from '../../../core/cluster.ts';
 import type { Client } from '../../../core/system.ts';
 import { realClock } from '../../../api/real-clock.ts';
+import { listen } from '../../../systems/custom/testing/loopback.ts';
+import { nodeAt } from '../../../systems/custom/testing/odd-server.ts';
 import { quote } from './code.ts';
 import { initProject } from './testing/init-project.ts';
-
-/** Loaded by Node.js itself, which resolves the package by its name. */
-const require = createRequire(import.meta.url);
-const { loadSystem } =
-  require('../../../systems/custom/load.ts') as typeof import('../../../systems/custom/load.ts');
 
 /** Generates a client from examples, and connects it to a server that sends one reply to everything. */
 async function connectGenerated(
@@ -21,19 +14,17 @@ async function connectGenerated(
   reply: string,
   requests: string[] = [],
 ): Promise<Client> {
-  const { directory, system } = await initProject({ 'README.md': `\`\`\`\n${examples}\n\`\`\`` });
+  const { load } = await initProject({ 'README.md': `\`\`\`\n${examples}\n\`\`\`` });
   const server = createServer((socket) => {
     socket.on('error', () => undefined);
     socket.on('data', (data) => {
       requests.push(data.toString());
       socket.write(`${reply}\r\n`);
     });
-  }).listen(0, '127.0.0.1');
-  await once(server, 'listening');
+  });
   onTestFinished(() => void server.close());
-  const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
-  const node = { id: 'n1', addresses: { port: address } } as unknown as Node;
-  const { driver } = await loadSystem(join(directory, system));
+  const node = nodeAt(await listen(server));
+  const { driver } = await load();
   return driver.connect(node, { settings: {}, timeoutMs: 10_000, clock: realClock });
 }
 
@@ -158,21 +149,24 @@ it.each([
     'GET /kv/{key} -> value',
   ],
   [
-    ['curl -F value=5 x:7001/kv/a', 'curl x:7001/kv/a'],
+    ['curl -F value={value} x:7001/kv/{key}', 'curl x:7001/kv/{key}'],
     'shell',
     'curl -sS --fail-with-body -F value={value} x:{port}/kv/{key}',
     'curl -sS --fail-with-body x:{port}/kv/{key}',
   ],
   [
-    ['echo SET 3 foo 5 hello | nc x 7001', 'echo GET 3 foo | nc x 7001'],
+    [
+      'echo SET {keyLength} {key} {valueLength} {value} | nc x 7001',
+      'echo GET {keyLength} {key} | nc x 7001',
+    ],
     'tcp',
     'SET {keyLength} {key} {valueLength} {value}',
     'GET {keyLength} {key}',
   ],
   [
     [
-      String.raw`printf 'set a 0 0 2\r\nhi\r\n' | nc x 7001`,
-      String.raw`printf 'get a\r\n' | nc x 7001`,
+      String.raw`printf 'set {key} 0 0 {valueLength}\r\n{value}\r\n' | nc x 7001`,
+      String.raw`printf 'get {key}\r\n' | nc x 7001`,
     ],
     'tcp',
     'set {key} 0 0 {valueLength}\r\n{value}',
@@ -194,34 +188,16 @@ it.each([
     `grpcurl -d '{"key":"{key}"}' x:{port} kv.KV/Get`,
   ],
   [
-    ['./client 7001 a 5', './client 7001 a'],
-    'shell',
-    './client {port} {key} {value}',
-    './client {port} {key}',
-  ],
-  [
-    [String.raw`printf "1\na\nb\n4\n" | menu 7001`, String.raw`printf "2\na\n4\n" | menu 7001`],
-    'shell',
-    String.raw`printf "1\n{key}\n{value}\n4\n" | menu {port}`,
-    String.raw`printf "2\n{key}\n4\n" | menu {port}`,
-  ],
-  [
     ['odd 7001 {value} to {key}', 'odd 7001 {key} please'],
     'shell',
     'odd {port} {value} to {key}',
     'odd {port} {key} please',
   ],
   [
-    ['curl x:7001/do -d "set a 5"', 'curl x:7001/state'],
+    ['curl x:7001/do -d "set {key} {value}"', 'curl x:7001/state'],
     'http',
     'POST /do set {key} {value}',
     'GET /state',
-  ],
-  [
-    [`curl x:7001/kv -d '{"key":"a","value":5}'`, 'curl x:7001/kv'],
-    'http',
-    'POST /kv {"key":"{key}","value":{value}}',
-    'GET /kv',
   ],
   [
     ['curl x:7001/set -d a=5', 'curl x:7001/get/a'],
@@ -236,9 +212,18 @@ it.each([
     "echo 'get {key}' | ./cli -p {port}",
   ],
 ])('derives the client from %j', async (curl, kind, write, read) => {
-  const { text, directory, system } = await initProject({}, { curl });
+  const { text, load } = await initProject({}, { curl });
   expect(text).toContain(`client: ${kind}(`);
   expect(text).toContain(`write: ${quote(write)},`);
   expect(text).toContain(`read: ${quote(read)},`);
-  await loadSystem(join(directory, system));
+  await load();
+});
+
+it.each([
+  [['./client 7001 a 5', './client 7001 a']],
+  [[`curl x:7001/kv -d '{"key":"a","value":5}'`, 'curl x:7001/kv']],
+])('asks for placeholders if no verb or label shows the key in %j', async (curl) => {
+  await expect(initProject({}, { curl })).rejects.toThrow(
+    'write {key} and {value} in their places',
+  );
 });

@@ -19,6 +19,11 @@ const descriptions = {
   shell: 'the command',
 };
 
+/** The key as a JSON number: `"id": {key}` */
+const unquotedKey = /(":\s*)\{key\}/;
+/** `localhost` */
+const localHost = /\b(?:localhost|127\.0\.0\.1)\b/g;
+
 /** Finds a write and a read, of the same key if possible. Two calls that the user gave need no verbs. */
 export function findTextPair(all: readonly TextCall[], isGiven: boolean): TextPair | undefined {
   const calls = all.slice(0, maxCalls);
@@ -50,7 +55,7 @@ export function generateTextClient({ write, read, templates }: TextPair): Client
     [templates.write, templates.read].some((each) => listPorts(each).length !== 1);
   const complete = (template: string): string =>
     makeIdsUnique(protocol === 'shell' && !choosesNodes ? addressNode(template) : template).replace(
-      /(":\s*)\{key\}/,
+      unquotedKey,
       '$1{numericKey}',
     );
   const requests = [
@@ -94,7 +99,5 @@ export function generateTextClient({ write, read, templates }: TextPair): Client
 }
 
 function addressNode(template: string): string {
-  return template
-    .replaceAll(portPattern, '{port}')
-    .replaceAll(/\b(?:localhost|127\.0\.0\.1)\b/g, '{host}');
+  return template.replaceAll(portPattern, '{port}').replaceAll(localHost, '{host}');
 }

@@ -19,6 +19,11 @@ export interface ComposeApplication {
   readonly withoutPort: readonly string[];
 }
 
+/** The end of `db-2`. */
+const numberSuffix = /[-_]?\d+$/;
+/** `db:5432` */
+const nameWithPort = /[\w.-]+(?::\d+)?/g;
+
 /**
  * Returns the roles around the services of `core`, or null if they depend on no other service.
  * `called` has the ports of the host to which clients are known to connect.
@@ -51,7 +56,7 @@ export function findApplication(
   );
   const nameRole = (group: ServiceGroup): string => {
     const { name = '' } = group[0] ?? {};
-    const stem = group.length === 1 ? name : name.replace(/[-_]?\d+$/, '');
+    const stem = group.length === 1 ? name : name.replace(numberSuffix, '');
     const isTaken = groups
       .flat()
       .some((other) => !group.includes(other) && other.name.startsWith(stem));
@@ -170,14 +175,14 @@ function findUsedPort({ name }: Service, groups: readonly ServiceGroup[]): numbe
   const address = groups
     .flat()
     .flatMap(listWords)
-    .find((word) => word.startsWith(`${name}:`) && /:\d+$/.test(word));
+    .find((word) => word.startsWith(`${name}:`));
   return address === undefined ? undefined : Number(address.split(':').at(-1));
 }
 
 /** Splits a service's command and variables into names, each with its port if one follows. */
 function listWords({ container: { command = [], environment } }: Service): string[] {
   const text = [...command, ...Object.values(environment)].join(' ');
-  return text.match(/[\w.-]+(?::\d+)?/g) ?? [];
+  return text.match(nameWithPort) ?? [];
 }
 
 function findKind(

@@ -24,6 +24,11 @@ export interface ComposeSearch {
   readonly problems: readonly string[];
 }
 
+/** A word of a command that does not name the program: `--id=1` */
+const argument = /^-|[\s=:]/;
+/** The number in `node12`. */
+const digits = /\d+/g;
+
 /** Finds the first Compose file in which several services run the same program, or one uses another. */
 export function findComposeCluster({ directory: path, composeFiles }: Project): ComposeSearch {
   const problems: string[] = [];
@@ -50,8 +55,8 @@ export function findComposeCluster({ directory: path, composeFiles }: Project): 
 /** The image and the leading words of the command, without what names an individual node. */
 function identifyProgram({ name, container }: Service): string {
   const words = [...(container.entrypoint ?? []), ...(container.command ?? [])];
-  const end = words.findIndex((word) => /^-|[\s=:]/.test(word) || word.includes(name));
-  const program = (end < 0 ? words : words.slice(0, end)).join(' ').replaceAll(/\d+/g, '');
+  const end = words.findIndex((word) => argument.test(word) || word.includes(name));
+  const program = (end < 0 ? words : words.slice(0, end)).join(' ').replaceAll(digits, '');
   const { build, image } = container;
   return JSON.stringify([
     build === undefined ? image : [build.context, build.dockerfile, build.target],

@@ -13,6 +13,9 @@ const manifests: Readonly<Record<string, string>> = {
   go: 'go.mod',
 };
 
+/** `cmd/server` */
+const pathLike = /\w[./]|[./]\w/;
+
 /**
  * Returns the working directory of a command, relative to the project. A README rarely says when
  * the reader is back at the root, so the files that the command names decide between the
@@ -37,9 +40,9 @@ export function findDirectory(root: string, { program, changes }: StartCommand):
 function enterDirectory(directory: string, current: string, target: string): string | undefined {
   const paths = isAbsolute(target)
     ? [join(relative(directory, target))]
-    : [join(current, target), join(target), join(target.replace(/^[^/]*\/?/, ''))];
+    : [join(current, target), join(target), join(...target.split('/').slice(1))];
   return paths
-    .map((path) => path.replace(/\/$/, ''))
+    .map((path) => join(path, '.'))
     .find(
       (path) =>
         !path.startsWith('..') &&
@@ -49,7 +52,7 @@ function enterDirectory(directory: string, current: string, target: string): str
 
 function listNeededPaths(program: readonly string[]): readonly string[] {
   const paths = program.flatMap((word, at) => {
-    if (program[at - 1] !== '-m') return /\w[./]|[./]\w/.test(word) ? [word] : [];
+    if (program[at - 1] !== '-m') return pathLike.test(word) ? [word] : [];
     const path = word.replaceAll('.', '/');
     return [path, `${path}.py`];
   });

@@ -12,15 +12,30 @@ export interface StartSteps {
   readonly setup: readonly ShellCommand[];
 }
 
-/** Commands that prepare a start or wait for it. */
+/** A command that prepares a start or waits for it: `mkdir data` */
 const preparation =
   /^(?:(?:cd|export|source|\.|set|mkdir|rm|sleep|wait|echo|trap|chmod|(?:go|cargo) build|(?:npm|pip\d*) install)(?: |$)|(?:\w+=\S* *)+$|make$)/;
+/** `redis-cli` */
 const requestProgram = /^(?:.*\/)?(?:curl|wget|http|nc|(?:redis|valkey)-cli)$/;
+/** `add-voter` */
 const joinVerb =
   /^(?:[\w.]+\.)?(?:join|meet|add[-_]?(?:peer|member|node|voter|server)|raft\.?add\w*)$/i;
 
 /** The location of what the user typed at a prompt. */
 export const answerLocation = 'your answer';
+
+/** ` < in.txt` */
+const inputRedirection = /^\s*<(?:<<)? *(?:'[^']*'|"[^"]*"|[^\s&]+)/;
+/** ` | kv 7001` */
+const pipe = /^\s*\|(.*)/s;
+/** A command that produces the input of a node: `echo start` */
+const inputProgram = /^(?:echo|printf|yes|cat|tail|sleep)\b/;
+/** `echo join | nc localhost 7001` */
+const pipeToNetcat = /\| *nc /;
+/** `./kvctl` */
+const clientName = /(?:client|cli|ctl|admin)\b/i;
+/** The delimiters in `/join?at=7002`. */
+const urlSeparator = /[/?]/;
 
 /** Whether a location is a flag or an answer, and not a file. */
 export function isGiven(from: string): boolean {
@@ -52,29 +67,24 @@ export function parseStartSteps(
 function keepInput(command: ShellCommand): ShellCommand {
   const { text, source, from } = command;
   const rest = text.slice(text.indexOf(source) + source.length);
-  const file = /^\s*<(?:<<)? *(?:'[^']*'|"[^"]*"|[^\s&]+)/.exec(rest)?.[0];
+  const file = inputRedirection.exec(rest)?.[0];
   if (file !== undefined && !file.includes('/dev/null'))
     return { ...command, source: source + file };
-  const receiver = /^\s*\|(.*)/s.exec(rest)?.[1];
-  if (receiver === undefined || !/^(?:echo|printf|yes|cat|tail|sleep)\b/.test(source))
-    return command;
+  const receiver = pipe.exec(rest)?.[1];
+  if (receiver === undefined || !inputProgram.test(source)) return command;
   const { words, source: program } = parseShellCommand(receiver, from);
   return { ...command, words, source: `${source} | ${program}` };
 }
 
 function isRequest(command: ShellCommand, mayJoin: boolean): boolean {
   const { words, text } = command;
-  if (requestProgram.test(words[0] ?? '') || /\| *nc /.test(text)) return true;
-  return (
-    mayJoin &&
-    isJoinRequest(command) &&
-    words.some((word) => /(?:client|cli|ctl|admin)\b/i.test(word))
-  );
+  if (requestProgram.test(words[0] ?? '') || pipeToNetcat.test(text)) return true;
+  return mayJoin && isJoinRequest(command) && words.some((word) => clientName.test(word));
 }
 
 /** Whether a command asks a running node to add another. */
 export function isJoinRequest({ words }: ShellCommand): boolean {
-  const segments = words[0] === 'curl' ? words.flatMap((word) => word.split(/[/?]/)) : words;
+  const segments = words[0] === 'curl' ? words.flatMap((word) => word.split(urlSeparator)) : words;
   return segments.slice(1).some((word) => joinVerb.test(word));
 }
 

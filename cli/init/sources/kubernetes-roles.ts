@@ -45,6 +45,11 @@ export interface KubernetesApplication {
   readonly others: readonly WorkloadFacts[];
 }
 
+/** `//db:5432` */
+const hostReference = /(\/\/|@)?([\w.-]+)(?::(\d+))?/g;
+/** The end of `db-0`. */
+const podOrdinal = /-\d+$/;
+
 export function listWorkloadFacts(objects: readonly KubernetesObject[]): WorkloadFacts[] {
   return listWorkloadObjects(objects)
     .filter(hasContainers)
@@ -224,17 +229,15 @@ interface ServiceAddress {
 
 /** Finds the hosts in URLs, before ports, and in the cluster's domain. */
 function listAddresses({ texts }: WorkloadFacts): ServiceAddress[] {
-  return [...texts.join(' ').matchAll(/(\/\/|@)?([\w.-]+)(?::(\d+))?/g)].flatMap(
-    ([, prefix, host = '', port]) => {
-      const labels = host.split('.');
-      if (prefix === undefined && port === undefined && !labels.includes('svc')) return [];
-      const count = /-\d+$/.test(labels[0] ?? '') ? 2 : 1;
-      return {
-        labels: labels.slice(0, count),
-        port: port === undefined ? undefined : Number(port),
-      };
-    },
-  );
+  return [...texts.join(' ').matchAll(hostReference)].flatMap(([, prefix, host = '', port]) => {
+    const labels = host.split('.');
+    if (prefix === undefined && port === undefined && !labels.includes('svc')) return [];
+    const count = podOrdinal.test(labels[0] ?? '') ? 2 : 1;
+    return {
+      labels: labels.slice(0, count),
+      port: port === undefined ? undefined : Number(port),
+    };
+  });
 }
 
 function listTexts({ spec }: WorkloadObject, objects: readonly KubernetesObject[]): string[] {

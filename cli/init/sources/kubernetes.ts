@@ -39,10 +39,24 @@ export interface KubernetesSearch {
 /** Stands in for `{namespace}`, which is not a valid name. */
 export const sampleNamespace = 'dtest-namespace';
 
+/** `kv.yaml` */
 const yamlFile = /\.ya?ml$/;
 const kustomizationFiles = ['kustomization.yaml', 'kustomization.yml'];
 const maxCandidates = 8;
 const renderTimeoutMs = 30_000;
+
+/** `kind: StatefulSet` */
+const statefulSetKind = /^\s*kind:\s*["']?StatefulSet\b/m;
+/** `kind: Deployment` */
+const deploymentKind = /^\s*kind:\s*["']?Deployment\b/m;
+/** `apiVersion: v1` */
+const apiVersionField = /^apiVersion:/m;
+/** `metadata:` */
+const objectField = /^metadata:|^items:/m;
+/** What Helm rejects in the name of a release, such as the `_` in `my_chart`. */
+const notInReleaseName = /[^a-z\d]+/g;
+/** A key that needs no escaping in `--set`, such as `replicaCount`. */
+const plainKey = /^[\w-]+$/;
 
 /**
  * Finds the first chart, kustomization or directory of manifests with a StatefulSet or with roles, or else
@@ -94,10 +108,8 @@ function listCandidates({ directory, paths }: Project): readonly string[] {
   const isInChart = (path: string): boolean =>
     charts.some((chart) => chart !== path && !relative(chart, path).startsWith('..'));
   const files = paths.filter((path) => yamlFile.test(path) && !isInChart(path));
-  const withWorkload = ['StatefulSet', 'Deployment'].flatMap((kind) =>
-    files.filter((path) =>
-      new RegExp(`^\\s*kind:\\s*["']?${kind}\\b`, 'm').test(readText(directory, path)),
-    ),
+  const withWorkload = [statefulSetKind, deploymentKind].flatMap((kind) =>
+    files.filter((path) => kind.test(readText(directory, path))),
   );
   return [
     ...new Set([...charts.filter((chart) => !isInChart(chart)), ...withWorkload.map(dirname)]),
@@ -127,16 +139,13 @@ function listManifests(path: string, directory: string): string[] {
     .map((name) => join(directory, name))
     .filter(
       (file) =>
-        /^apiVersion:/m.test(readText(path, file)) &&
-        /^metadata:|^items:/m.test(readText(path, file)),
+        apiVersionField.test(readText(path, file)) && objectField.test(readText(path, file)),
     );
 }
 
 async function readChart(directory: string, path: string): Promise<KubernetesSource> {
   const { name } = parse(readText(directory, join(path, 'Chart.yaml'))) as { name?: unknown };
-  const release = String(name)
-    .toLowerCase()
-    .replaceAll(/[^a-z\d]+/g, '-');
+  const release = String(name).toLowerCase().replaceAll(notInReleaseName, '-');
   const command = ['helm', 'template', release, toArgument(path), '-n', '{namespace}'];
   const source = createSource(path, { command }, await render(directory, command));
   if (source.roles.length > 0) return source;
@@ -161,11 +170,11 @@ async function readChart(directory: string, path: string): Promise<KubernetesSou
 /** Lists the paths of the values that may set a number of replicas, the outermost first. */
 function listReplicaKeys(values: unknown): readonly string[] {
   if (typeof values !== 'object' || values === null) return [];
-  const entries = Object.entries(values).filter(([key]) => /^[\w-]+$/.test(key));
+  const entries = Object.entries(values).filter(([key]) => plainKey.test(key));
   return [
     ...entries
       .filter(
-        ([key, value]) => /^(?:replicas|replicaCount)$/.test(key) && typeof value !== 'object',
+        ([key, value]) => ['replicas', 'replicaCount'].includes(key) && typeof value !== 'object',
       )
       .map(([key]) => key),
     ...entries.flatMap(([key, value]) => listReplicaKeys(value).map((inner) => `${key}.${inner}`)),

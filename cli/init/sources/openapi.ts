@@ -28,11 +28,14 @@ const methods = ['get', 'put', 'post', 'patch', 'delete'];
 /** Schemas may be recursive. */
 const maxDepth = 4;
 
+/** What surrounds the path in `https://example.com/v1/`. */
+const aroundBasePath = /^\w+:\/\/[^/]*|\/$/g;
+
 /** Builds an example of each operation of an OpenAPI description. Throws if the file is malformed. */
 export function listOpenApiExamples({ path: file, text }: SourceFile): readonly HttpExample[] {
   const description = (parse(text) ?? {}) as Description;
   const base = description.basePath ?? description.servers?.[0]?.url ?? '';
-  const prefix = base.replace(/^\w+:\/\/[^/]*/, '').replace(/\/$/, '');
+  const prefix = base.replaceAll(aroundBasePath, '');
   return Object.entries(description.paths ?? {}).flatMap(([path, item]) =>
     methods.flatMap((method): HttpExample[] => {
       const operation = item[method];

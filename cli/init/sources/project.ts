@@ -35,19 +35,30 @@ export interface Manifest {
 const maxFiles = 300;
 const maxBytes = 1_000_000;
 const maxDepth = 5;
+/** `node_modules` */
 const ignoredDirectories =
   /^(?:\..*|node_modules|dist|build|out|target|vendor|third_party|venv|env|__pycache__|tests?|coverage|store)$/;
 
 /** Each pattern matches a path relative to the project directory. */
 const patterns = {
+  /** `README.md`, `docs/quick-start.md` */
   readme: /^(?:docs?\/)?(?:readme|quick.?start|getting.?started|usage)(?:\.\w+)?$/i,
+  /** `scripts/start-cluster.sh` */
   script: /^(?:scripts?\/)?(?:start|run|launch|cluster)[\w-]*\.sh$/i,
+  /** `Procfile` */
   procfile: /^Procfile$/,
+  /** `Dockerfile` */
   dockerfile: /^Dockerfile$/i,
+  /** `deploy/docker-compose.yml` */
   compose: /^(?:[^/]+\/)?(?:docker-)?compose\.ya?ml$/,
+  /** `api/kv.swagger.json` */
   openApi: /(?:^|[/.])(?:openapi|swagger)\.(?:json|ya?ml)$/i,
+  /** `api/kv.proto` */
   proto: /\.proto$/,
 };
+
+/** The words of `my store (v2)`. */
+const namePart = /[\w.]+(?:-+[\w.]+)*/g;
 
 /** Reads the files that describe the service in a directory. */
 export function readProject(directory: string): Project {
@@ -90,11 +101,7 @@ function listFiles(directory: string): readonly string[] {
 
 /** Removes the scope of a package name and any special characters. */
 function toSystemName(text: string): string {
-  const name = text
-    .replace(/^@[^/]*\//, '')
-    .replaceAll(/[^\w.-]+/g, '-')
-    .replaceAll(/^-+|-+$/g, '');
-  return name === '' ? 'my-system' : name;
+  return basename(text).match(namePart)?.join('-') ?? 'my-system';
 }
 
 function readManifest(directory: string): Manifest | undefined {

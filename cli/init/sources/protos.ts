@@ -28,14 +28,27 @@ export interface Field {
 /** Messages may be recursive. */
 const maxDepth = 3;
 
+/** `rpc Get(Key) returns (Value)` */
 const rpc = /\brpc\s+(\w+)\s*\(\s*([\w.]+)\s*\)\s*returns\s*\(\s*([\w.]+)\s*\)/g;
+/** `message Entry {` */
+const messageHeader = /\bmessage\s+(\w+)\s*\{/g;
+/** `service Store {` */
+const serviceHeader = /\bservice\s+(\w+)\s*\{/g;
+/** `package shop.v1;` */
+const packageStatement = /^\s*package\s+([\w.]+)\s*;/m;
+/** `// note`, or a block comment. */
+const commentPattern = /\/\*[\s\S]*?\*\/|\/\/.*/g;
+/** `enum Kind { A = 0; }` */
+const nestedType = /\b(?:message|enum)\s+\w+\s*\{[^{}]*\}/g;
+/** `optional int64 count = 2` */
+const fieldDeclaration = /(?:\b(optional|repeated)\s+)?([\w.]+)\s+(\w+)\s*=\s*\d+/g;
 
 /** Parses the services of .proto files, with their unary methods. */
 export function parseServices(protos: readonly SourceFile[]): readonly GrpcService[] {
   const plain = protos.map(({ path, text }) => ({ path, text: withoutComments(text) }));
   const messages = new Map(
     plain.flatMap(({ text }) =>
-      findBlocks(text, 'message').map(({ name, body }) => [name, parseFields(body)] as const),
+      findBlocks(text, messageHeader).map(({ name, body }) => [name, parseFields(body)] as const),
     ),
   );
   const fieldsOf = (type = '', depth = 0): readonly Field[] =>
@@ -45,13 +58,13 @@ export function parseServices(protos: readonly SourceFile[]): readonly GrpcServi
         : field,
     );
   return plain.flatMap(({ path, text }) => {
-    const home = /^\s*package\s+([\w.]+)\s*;/m.exec(text)?.[1];
-    return findBlocks(text, 'service').map(({ name, body, at }) => ({
+    const home = packageStatement.exec(text)?.[1];
+    return findBlocks(text, serviceHeader).map(({ name, body, at }) => ({
       name: home === undefined ? name : `${home}.${name}`,
       file: path,
-      methods: [...body.matchAll(rpc)].map(([, method = '', request, answer], index, all) => ({
+      methods: [...body.matchAll(rpc)].map(({ 1: method = '', 2: request, 3: answer, index }) => ({
         name: method,
-        line: text.slice(0, at + (all[index]?.index ?? 0)).split('\n').length,
+        line: text.slice(0, at + index).split('\n').length,
         request: fieldsOf(request),
         answer: fieldsOf(answer),
       })),
@@ -61,7 +74,7 @@ export function parseServices(protos: readonly SourceFile[]): readonly GrpcServi
 
 /** Preserves line breaks, so that line numbers stay correct. */
 function withoutComments(text: string): string {
-  return text.replaceAll(/\/\*[\s\S]*?\*\/|\/\/.*/g, (comment) => comment.replaceAll(/[^\n]/g, ''));
+  return text.replaceAll(commentPattern, (comment) => '\n'.repeat(comment.split('\n').length - 1));
 }
 
 interface Block {
@@ -71,8 +84,8 @@ interface Block {
   readonly at: number;
 }
 
-function findBlocks(text: string, kind: 'message' | 'service'): readonly Block[] {
-  return [...text.matchAll(new RegExp(`\\b${kind}\\s+(\\w+)\\s*\\{`, 'g'))].map((match) => {
+function findBlocks(text: string, header: RegExp): readonly Block[] {
+  return [...text.matchAll(header)].map((match) => {
     const at = match.index + match[0].length;
     return { name: match[1] ?? '', body: text.slice(at, endOfBlock(text, at)), at };
   });
@@ -89,8 +102,8 @@ function endOfBlock(text: string, from: number): number {
 }
 
 function parseFields(body: string): readonly Field[] {
-  const own = body.replaceAll(/\b(?:message|enum)\s+\w+\s*\{[^{}]*\}/g, '');
-  const fields = own.matchAll(/(?:\b(optional|repeated)\s+)?([\w.]+)\s+(\w+)\s*=\s*\d+/g);
+  const own = body.replaceAll(nestedType, '');
+  const fields = own.matchAll(fieldDeclaration);
   return [...fields].map(([, label, type = '', name = '']) => ({
     name,
     type: label === 'repeated' ? 'repeated' : lastPart(type),

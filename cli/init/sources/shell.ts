@@ -25,21 +25,54 @@ export interface DirectoryChange {
   readonly isInBlock: boolean;
 }
 
+/** A word such as `--name="a b"`, or an operator. */
 const token = /(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|<[\w-]+>|[^\s'"\\|;<>&]|&(?=\w))+|&&|[|;<>&]/gs;
+/** `"a b"` */
 const quotedPart = /'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)/gs;
+/** `me@box:~/kv$ ` */
 const prompt = /^\s*(?:[$>%➜❯]\s+|#\s+(?=curl\s)|\S*@\S*[$#%]\s+)?/;
+/** `.\bin\kv.exe` */
 const windowsProgram = /^(?:\.\\\w|[\w./\\-]+\.exe(?:\s|$))/;
 const maxOutputLines = 12;
 
-/** Commands whose effect the next one may need. A build or an `rm` must not run at every restart. */
+/** A command whose effect the next one may need: `export A=1`. A build must not run at a restart. */
 const setsUpShell = /^(?:export|source|\.|mkdir|ulimit) /;
-/** After any other command, `;` starts something unrelated. */
+/** A command such as `cd`. After any other, `;` starts something unrelated. */
 const precedesCommand = /^(?:cd|export|source|\.|mkdir|ulimit|rm|sleep|clear|make)$/;
+/** A line break after a backslash, or before an option: `kv\n  --port 7001` */
+const continuation = /\s*\\[ \t]*\r?\n\s*|\r?\n\s*(?=-)/g;
+/** An operator, or the start of a comment: `|` */
+const endOfCommand = /^(?:[|;<>&]$|#|\/\/$)/;
+/** `2>&1` */
+const numberedRedirection = /^\d>/;
+/** An escape inside double quotes: `\$` */
+const escapedCharacter = /\\(["\\$])/g;
+/** The backslash in `bin\kv`. */
+const windowsSeparator = /(?<=[\w.])\\(?=[\w.])/g;
+/** The end of `kv.exe`. */
+const windowsExtension = /\.exe\b/;
+/** `README.md` */
+const markdownFile = /\.(?:md|markdown)$/i;
+/** `~~~sh` */
+const fenceLine = /^\s*(?:```|~~~)[^`]*$/;
+/** Inline code in Markdown, such as `./kv --port 7001` with its backticks. */
+const codeSpan = /`+([^`]+)`+/g;
+/** A line of Markdown that looks like a command: `$ ./kv` */
+const codeOutsideFence =
+  /^(?: {4}|\t|\W*curl |\s*\$ |\s+\.\/|(?:\.\/|python|node |go run ).* --?[a-z])/;
+/** `curl` */
+const curlWord = /\bcurl\b/;
+/** A quoted body that continues on the next line: `curl -d '{"key": "a",` */
+const openBody = /\s'[{[][^']*$/;
+/** `  --port 7001` */
+const indentedOption = /^\s+--?[a-z]/i;
+/** A line that is neither empty nor a comment: `./kv` */
+const commandStart = /^\s*[^\s#]/;
 
 /** Parses a command line. Of `make && program`, only the last command is kept. */
 export function parseShellCommand(given: string, from: string, output = ''): ShellCommand {
-  const text = given.replaceAll(/\s*\\[ \t]*\r?\n\s*|\r?\n\s*(?=-)/g, ' ');
-  const line = text.replace(prompt, '');
+  const text = given.replaceAll(continuation, ' ');
+  const line = removePrompt(text);
   const changes: DirectoryChange[] = [];
   const steps: string[] = [];
   const finish = (source: string, words: readonly string[], rest: string): ShellCommand => {
@@ -55,13 +88,17 @@ export function parseShellCommand(given: string, from: string, output = ''): She
       if (setsUpShell.test(source) || words[0] === 'cd') steps.push(source);
       words = [];
       start = index + word.length;
-    } else if (/^(?:[|;<>&]$|#|\/\/$)/.test(word) || /^\d>/.test(line.slice(index))) {
+    } else if (endOfCommand.test(word) || numberedRedirection.test(line.slice(index))) {
       return finish(source, words, `${line.slice(index)}\n${output}`);
     } else {
       words.push(removeQuotes(word));
     }
   }
   return finish(line.slice(start).trim(), words, output);
+}
+
+export function removePrompt(line: string): string {
+  return line.replace(prompt, '');
 }
 
 /** Lists the commands in what the user typed, as if it were one script. */
@@ -78,7 +115,7 @@ function removeQuotes(word: string): string {
   return word.replaceAll(
     quotedPart,
     (_, single?: string, double?: string, escaped?: string) =>
-      single ?? double?.replaceAll(/\\(["\\$])/g, '$1') ?? escaped ?? '',
+      single ?? double?.replaceAll(escapedCharacter, '$1') ?? escaped ?? '',
   );
 }
 
@@ -119,31 +156,28 @@ export function listShellCommands(file: SourceFile): readonly ShellCommand[] {
 function translateWindows(lines: readonly CodeLine[]): readonly CodeLine[] {
   const texts = new Set(lines.map(({ text }) => text.trim()));
   return lines.flatMap((line) => {
-    if (!windowsProgram.test(line.text.replace(prompt, ''))) return [line];
-    const text = line.text.replaceAll(/(?<=[\w.])\\(?=[\w.])/g, '/').replace(/\.exe\b/, '');
+    if (!windowsProgram.test(removePrompt(line.text))) return [line];
+    const text = line.text.replaceAll(windowsSeparator, '/').replace(windowsExtension, '');
     return texts.has(text.trim()) ? [] : [{ ...line, text }];
   });
 }
 
 function listCodeLines({ path, text }: SourceFile): readonly CodeLine[] {
-  const lines = text.split(/\r?\n/);
+  const lines = text.replaceAll('\r\n', '\n').split('\n');
   const isScript = path.endsWith('.sh');
-  const isMarkdown = /\.(?:md|markdown)$/i.test(path);
+  const isMarkdown = markdownFile.test(path);
   const found: CodeLine[] = [];
   let block = 0;
   for (let at = 0; at < lines.length; at++) {
     const line = lines[at] ?? '';
     const from = `${path}:${at + 1}`;
-    if (/^\s*(?:```|~~~)[^`]*$/.test(line)) {
+    if (fenceLine.test(line)) {
       block++;
       continue;
     }
     const isInFence = block % 2 === 1;
-    const spans = [...line.matchAll(/`+([^`]+)`+/g)].map(([, code = '']) => code);
-    const isCode =
-      !isMarkdown ||
-      isInFence ||
-      /^(?: {4}|\t|\W*curl |\s*\$ |\s+\.\/|(?:\.\/|python|node |go run ).* --?[a-z])/.test(line);
+    const spans = [...line.matchAll(codeSpan)].map(([, code = '']) => code);
+    const isCode = !isMarkdown || isInFence || codeOutsideFence.test(line);
     if (!isInFence && !isScript && spans.length > 0) {
       found.push(...spans.map((text) => ({ text, from, output: readOutput(lines, at), block })));
     } else if (isCode) {
@@ -161,8 +195,8 @@ function findLastLine(lines: readonly string[], first: number): number {
   let text = '';
   for (let at = first; at < lines.length; at++) {
     text += lines[at] ?? '';
-    const isInBody = /\bcurl\b/.test(text) && /\s'[{[][^']*$/.test(text);
-    const hasMoreOptions = /^\s+--?[a-z]/i.test(lines[at + 1] ?? '') && /^\s*[^\s#]/.test(text);
+    const isInBody = curlWord.test(text) && openBody.test(text);
+    const hasMoreOptions = indentedOption.test(lines[at + 1] ?? '') && commandStart.test(text);
     if (!isInBody && !hasMoreOptions && !text.trimEnd().endsWith('\\')) return at;
   }
   return first;
@@ -170,6 +204,6 @@ function findLastLine(lines: readonly string[], first: number): number {
 
 function readOutput(lines: readonly string[], commandLine: number): string {
   const following = lines.slice(commandLine + 1, commandLine + 1 + maxOutputLines);
-  const end = following.findIndex((line) => /\bcurl\b/.test(line));
+  const end = following.findIndex((line) => curlWord.test(line));
   return (end < 0 ? following : following.slice(0, end)).join('\n');
 }

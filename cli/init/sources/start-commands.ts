@@ -3,10 +3,12 @@ import type { Project, SourceFile } from './project.ts';
 import {
   type Setting,
   type StartCommand,
+  hasPort,
   isAboutNode,
   isConfigPath,
   isEndpointSetting,
   isIdName,
+  isJoinName,
   isPeerName,
   parseEndpoint,
   parseStartCommand,
@@ -16,17 +18,45 @@ import { listShellCommands, parseShellCommand } from './shell.ts';
 /** The commands that start the nodes of one cluster, in order. Never empty. */
 export type StartGroup = readonly StartCommand[];
 
+/** `go run ./cmd/server` */
 const interpreter =
   /^(?:python[\d.]*|node|deno|bun|tsx|ts-node|npx|java|ruby|php|perl|dotnet|uvicorn|gunicorn|flask|(?:go|cargo|uv|poetry) run|(?:npm|yarn|pnpm) (?:start|run))(?: |$)/;
+/** A tool that starts no node, such as `git`, or the first word of a sentence. */
 const otherTool =
   /^(?:curl\S*|wget|http|git|cd|docker\S*|podman|kubectl|helm|pip\d*|echo|export|p?kill|ssh|nc|telnet|grpcurl|redis-cli|ab|wrk|hey|lsof|rm|mkdir|cat|tail|sleep|for|if|while|[A-Z]\S*)$/;
-/** Names of programs, scripts and subcommands that do not start a node. */
+/** A program, script or subcommand that does not start a node: `smoke-test.js` */
 const otherPurpose =
   /(?:^|[^a-z])(?:(?:py|unit)?tests?|spec|acceptance|e2e|smoke|demo|lint|build|install|pip|venv|setup|proxy|dashboard|jest|vitest|mocha)(?:[^a-z]|$)|bench/i;
+/** `kvctl` */
 const clientName = /(?:client|cli|ctl)(?:[^a-z]|$)/i;
-/** Subcommands that give nodes of one program their roles. */
+/** A subcommand that gives a node of one program its role: `replica` */
 const roleName = /^(?:primary|leader|master|replica|follower|backup|secondary|slave)$/;
+/** `put` */
 const clientVerb = /^(?:get|put|set|del|delete|status)$/i;
+/** `web: ./kv --port $PORT` */
+const procfileEntry = /^(?!release:)[\w-]+:\s*(.+)/;
+/** `start:node1` */
+const startScriptName = /^(?:start|serve|(?:start\W?)?(?:node|server|replica)?\W?\d)$/;
+/** `PORT=7001 node server.js` */
+const plainNodeScript = /^(?:\w+=\S* +)*node [^&|;<>`]*$/;
+/** A variable of a script, or a placeholder: `<port>` */
+const unstatedValue = /\$(?!\{?(?:PORT|HOME|GOPATH|PWD)\b)|^[<[]\w/;
+/** `./bin/kv` */
+const programName = /^[\w.~$/{}-]+$/;
+/** `./kv` */
+const localProgram = /^(?:\.|~|\$\S+|bin|target|build|\/tmp)\//;
+/** The end of a line that continues: `ENV A=1 \`, with its line break. */
+const continuation = /\\\r?\n/g;
+/** `FROM node` */
+const fromInstruction = /^FROM\s/im;
+/** `CMD ["node", "server.js"]` */
+const instruction = /^(ENV|ENTRYPOINT|CMD)\s+(.+)/gim;
+/** `"server.js"` */
+const jsonString = /"(?:\\.|[^"\\])*"/g;
+/** The old form of an `ENV` instruction: `PORT 7001` */
+const variableBeforeSpace = /^(\w+)\s+/;
+/** The start of `./build/kv`. */
+const buildDirectory = /^(?:\.\/)?build\//;
 
 /**
  * Lists the ways to start the service that its files state. Those that say most about a cluster come
@@ -73,25 +103,30 @@ function rankGroup(group: StartGroup): number {
     return 2 + Math.min(group.length, 3) + (listsPeers ? 3 : 0);
   }
   const placesNode = ({ name, values }: Setting): boolean =>
-    isIdName(name) || /\d{4}|PORT/.test(values.join()) || values.some(isConfigPath);
+    isIdName(name) ||
+    hasPort(values.join()) ||
+    values.join().includes('PORT') ||
+    values.some(isConfigPath);
   if (settings.some(placesNode)) return 2;
-  return /^(?:Procfile|package\.json|Dockerfile)/.test(group[0]?.from ?? '') ? 1 : 0;
+  return ['Procfile', 'package.json', 'Dockerfile'].some((file) => group[0]?.from.startsWith(file))
+    ? 1
+    : 0;
 }
 
 function readProcfile(file: SourceFile | undefined): readonly StartCommand[] {
   return (file?.text ?? '').split('\n').flatMap((line, at) => {
-    const command = /^(?!release:)[\w-]+:\s*(.+)/.exec(line)?.[1];
+    const command = procfileEntry.exec(line)?.[1];
     return command === undefined ? [] : [parseLine(command, `Procfile:${at + 1}`)];
   });
 }
 
 function readPackageScripts({ manifest }: Project): readonly StartCommand[] {
   return Object.entries(manifest?.scripts ?? {})
-    .filter(([name]) => /^(?:start|serve|(?:start\W?)?(?:node|server|replica)?\W?\d)$/.test(name))
+    .filter(([name]) => startScriptName.test(name))
     .map(([name, script]) => {
       const from = `package.json (scripts.${name})`;
       // Without npm in between, the node receives signals directly and its log has no npm output.
-      const isPlain = /^(?:\w+=\S* +)*node [^&|;<>`]*$/.test(script);
+      const isPlain = plainNodeScript.test(script);
       return parseLine(isPlain ? script : `npm run --silent ${name}`, from);
     });
 }
@@ -102,16 +137,11 @@ function readDocument(file: SourceFile): readonly StartCommand[] {
     .filter(({ program, settings }) => {
       const [first = ''] = program;
       // The variables of a script, and placeholders such as `<port>`, state no value.
-      if (
-        settings.some(({ values }) =>
-          /\$(?!\{?(?:PORT|HOME|GOPATH|PWD)\b)|^[<[]\w/.test(values.join()),
-        )
-      )
-        return false;
-      if (!/^[\w.~$/{}-]+$/.test(first) || otherTool.test(first)) return false;
+      if (settings.some(({ values }) => unstatedValue.test(values.join()))) return false;
+      if (!programName.test(first) || otherTool.test(first)) return false;
       if (interpreter.test(program.join(' '))) return program.length + settings.length > 1;
       const hasOption = settings.some(({ style }) => style !== 'positional');
-      const isPath = /^(?:\.|~|\$\S+|bin|target|build|\/tmp)\//.test(first);
+      const isPath = localProgram.test(first);
       // A program without arguments may be the first node, with default settings.
       return settings.some(isAboutNode) ? isPath || hasOption : isPath && !first.endsWith('.sh');
     });
@@ -120,18 +150,17 @@ function readDocument(file: SourceFile): readonly StartCommand[] {
 /** Combines `ENV`, `ENTRYPOINT` and `CMD` of the last stage. */
 function readDockerfile(file: SourceFile | undefined): readonly StartCommand[] {
   const stage =
-    (file?.text ?? '')
-      .replaceAll(/\\\r?\n/g, ' ')
-      .split(/^FROM\s/im)
-      .at(-1) ?? '';
-  const read = (instruction: string): readonly string[] =>
-    [...stage.matchAll(new RegExp(`^${instruction}\\s+(.+)`, 'gim'))].map(([, text = '']) => text);
+    (file?.text ?? '').replaceAll(continuation, ' ').split(fromInstruction).at(-1) ?? '';
+  const read = (name: string): readonly string[] =>
+    [...stage.matchAll(instruction)].flatMap(([, each, text = '']) =>
+      each?.toUpperCase() === name ? text : [],
+    );
   const command = [read('ENTRYPOINT').at(-1), read('CMD').at(-1)]
-    .map((text = '') => (text.startsWith('[') ? text.match(/"(?:\\.|[^"\\])*"/g)?.join(' ') : text))
+    .map((text = '') => (text.startsWith('[') ? text.match(jsonString)?.join(' ') : text))
     .join(' ');
   if (command.trim() === '') return [];
   const variables = read('ENV')
-    .map((text) => text.replace(/^(\w+)\s+/, '$1='))
+    .map((text) => text.replace(variableBeforeSpace, '$1='))
     .filter((text) => !text.startsWith('PATH='));
   return [parseLine(`${variables.join(' ')} ${command}`, 'Dockerfile')];
 }
@@ -153,20 +182,20 @@ function groupCommands(commands: readonly StartCommand[]): readonly StartGroup[]
       if (last !== undefined && continuesGroup(last, command)) last.push(command);
       else groups.push([command]);
     }
-    return addFirstNodes(groups.flatMap(splitLoneExample));
+    return addFirstNodes(groups);
   });
 }
 
 /** If all commands of a group join a port that none of them has, the lone command before them has it. */
 function addFirstNodes(groups: readonly StartGroup[]): readonly StartGroup[] {
   const lacksFirst = (group: StartGroup | undefined): boolean => {
-    const own = (group ?? []).flatMap((command) => listPorts(command, false));
-    const seeds = (group ?? []).map((command) => listPorts(command, true));
+    const own = (group ?? []).flatMap((command) => listStatedPorts(command, 'own'));
+    const seeds = (group ?? []).map((command) => listStatedPorts(command, 'peer'));
     return seeds.length > 0 && seeds.every(([seed]) => seed !== undefined && !own.includes(seed));
   };
   const isFirst = (at: number): boolean =>
     groups[at]?.length === 1 &&
-    listPorts(groups[at][0], true).length === 0 &&
+    listStatedPorts(groups[at][0], 'peer').length === 0 &&
     lacksFirst(groups[at + 1]);
   return groups.flatMap((group, at) => {
     if (isFirst(at)) return [];
@@ -174,21 +203,16 @@ function addFirstNodes(groups: readonly StartGroup[]): readonly StartGroup[] {
   });
 }
 
-function listPorts(command: StartCommand | undefined, isPeer: boolean): readonly number[] {
+/** Lists the ports that a command gives its own node, or those of the other nodes. */
+export function listStatedPorts(
+  command: StartCommand | undefined,
+  owner: 'own' | 'peer',
+): readonly number[] {
   return (command?.settings ?? [])
-    .filter((setting) => isEndpointSetting(setting) && isPeerName(setting.name) === isPeer)
+    .filter(
+      (setting) => isEndpointSetting(setting) && isPeerName(setting.name) === (owner === 'peer'),
+    )
     .flatMap(({ values }) => parseEndpoint(values.join())?.port ?? []);
-}
-
-/** A first command without ports is a separate example if the others join the second one. */
-function splitLoneExample(group: StartGroup): readonly StartGroup[] {
-  const [first, second, third] = group;
-  const joinsSecond = listPorts(third, true).some((port) =>
-    listPorts(second, false).includes(port),
-  );
-  const isLone =
-    joinsSecond && [...listPorts(first, false), ...listPorts(second, true)].length === 0;
-  return isLone ? [group.slice(0, 1), group.slice(1)] : [group];
 }
 
 function startsNode({ program, settings }: StartCommand): boolean {
@@ -198,16 +222,11 @@ function startsNode({ program, settings }: StartCommand): boolean {
   const targets = settings.flatMap(({ name, values }) => (name === '--bin' ? values : []));
   const options = settings.map(({ name }) => name).filter((name) => name === '--test');
   const words = [...program, ...targets, ...options].map((word) =>
-    word.replace(/^(?:\.\/)?build\//, ''),
+    word.replace(buildDirectory, ''),
   );
-  // Only a node has a name, a port and peers, even if it starts from a module such as `cli.main`.
-  const isMember =
-    settings.some(({ name }) => isIdName(name)) &&
-    settings.some(({ name }) => isPeerName(name)) &&
-    settings.some((setting) => isEndpointSetting(setting) && !isPeerName(setting.name));
   return (
     program.length > 0 &&
-    !words.some((word) => otherPurpose.test(word) || (!isMember && clientName.test(word))) &&
+    !words.some((word) => otherPurpose.test(word) || clientName.test(word)) &&
     ![...program, ...positional].some((word) => clientVerb.test(word))
   );
 }
@@ -230,7 +249,7 @@ function continuesGroup(group: StartGroup, command: StartCommand): boolean {
 function joinsAtOtherPort(...commands: readonly StartCommand[]): boolean {
   const describe = (isWanted: (setting: Setting) => boolean): readonly (string | undefined)[] =>
     commands.map(({ settings }) => settings.find(isWanted)?.values.join());
-  const [seed, otherSeed] = describe(({ name }) => /join/i.test(name));
+  const [seed, otherSeed] = describe(({ name }) => isJoinName(name));
   const [port, otherPort] = describe((each) => isEndpointSetting(each) && !isPeerName(each.name));
   return seed !== undefined && seed === otherSeed && port !== otherPort;
 }
@@ -241,7 +260,7 @@ function listIdentity({ settings }: StartCommand): readonly string[] {
     isAboutNode(setting) &&
     !isPeerName(setting.name) &&
     setting.values.length === 1 &&
-    !/[,;]/.test(setting.values.join());
+    ![',', ';'].some((separator) => setting.values.join().includes(separator));
   const candidates = settings.filter(identifies);
   const ids = candidates.filter(({ name }) => isIdName(name));
   const endpoint = candidates.find(({ values }) => parseEndpoint(values.join()) !== null);

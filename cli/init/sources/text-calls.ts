@@ -1,7 +1,7 @@
 /* Finds calls that are not HTTP in commands and transcripts: redis-cli, nc, or a service's own client. */
 // cspell:ignore ncat netcat keydb socat
 import { quoteWord } from '../../../systems/custom/shell-command.ts';
-import { type ShellCommand, parseShellCommand } from './shell.ts';
+import { type ShellCommand, removePrompt } from './shell.ts';
 
 /** A request as an example shows it. */
 export interface TextCall {
@@ -24,14 +24,45 @@ interface Session extends Pick<TextCall, 'protocol' | 'ports'> {
   readonly command?: string;
 }
 
+/** `redis-cli` */
 const redisClient = /^(?:.*\/)?(?:redis|valkey|keydb)-cli$/;
+/** `nc` */
 const socketClient = /^(?:nc|ncat|netcat|telnet|socat)$/;
+/** `./kv-cli` */
 const ownClient = /(?:client|cli|ctl|repl|shell)(?:[^a-z]|$)/i;
+/** `put` */
 const verb = /^(?:get|set|put|read|write)$/i;
+/** A line that is typed into a client: `SET a 1` */
 const typedCall =
   /^(?:(?:get|set|put|read|write)\b[ |:,;(]+[^\s/=](?!.* {2}=)|\{.*"(?:get|set|put)")/i;
+/** The prompt in `127.0.0.1:6379> get a` or `kv> get a`. */
 const typedPrompt = /^\s*(?:([\w.-]*):(\d+)(?:\[\d+\])?|[\w ()@[\]-]{0,24})>{1,3} ?(?=[a-z{])/i;
+/** A program that is not the service's client: `npm` */
 const otherProgram = /^(?:go|git|apt\S*|npm|pip\d*|kubectl|helm|brew|docker\S*|curl\S*|#.*|\W)$/;
+/** The end of `get a => 5`. */
+const trailingRemark = /\s+(?:#|\/\/|-+>|=>|→).*/;
+/** The start of `python3 client.py`. */
+const localProgram = /^(?:\.?\/|\w+\/\w|(?:python[\d.]*|node|java|go run|cargo run|ruby) )/;
+/** The end of `./cli get a # note`. */
+const trailingComment = /\s+#.*/;
+/** A line that may be a command, unlike a sentence: `./cli get a` */
+const commandStart = /^(?:\.?\/|[a-z][\w./-]* )/;
+/** What surrounds the verb in `--get` or `get a`. */
+const aroundVerb = /^--?| .*/g;
+/** The end of `echo "GET a" | nc localhost 7001`. */
+const pipeToSocket = /\|\s*((?:nc|ncat|netcat|telnet|socat) [^|#]*)(?:#.*)?$/;
+/** `nc localhost 7001 <<< "GET a"` */
+const hereStringCall = /^(.*)<<<\s*(["'])(.*)\2/;
+/** `nc -u localhost 7001` */
+const udpOption = / -\w*u|UDP/;
+/** The start of a command in the Redis protocol: `*2\r\n` */
+const respArray = /^\*\d+\r\n/;
+/** `$3` */
+const respLength = /^[*$]\d+$/;
+/** `\r\n` */
+const lineEnd = /\r?\n/;
+/** The end of `get a\r\n`, but not of the line that precedes a value of memcached. */
+const requestEnd = /(?<!^set \S+ \d+ \d+ [\w{}]+\r?)\r?\n/m;
 
 /**
  * Lists the calls among commands. A line such as `SET a 1` belongs to the client that was started
@@ -47,10 +78,7 @@ export function listTextCalls(
   return commands.flatMap((command): readonly TextCall[] => {
     const { text, from } = command;
     const [prompt = '', , port] = typedPrompt.exec(text) ?? [];
-    const typed = text
-      .slice(prompt.length)
-      .replace(/\s+(?:#|\/\/|-+>|=>|→).*/, '')
-      .trim();
+    const typed = text.slice(prompt.length).replace(trailingRemark, '').trim();
     if (!typedCall.test(typed)) {
       session = findSession(command) ?? session;
       return parseCall(command, fallback !== undefined);
@@ -79,17 +107,21 @@ export function listPorts(text: string): readonly number[] {
   return [...new Set(numbers)].filter((port) => port < 65_536);
 }
 
-/** Matches a port, but not the value of an option such as `--timeout`. */
+/** A port such as `7001`, but not the value of an option such as `--timeout`. */
 export const portPattern = /(?<![\w.]|(?:timeout|ttl|ms)[ =])(?<!\w-)\d{4,5}(?![\w.])/gi;
 
 function findSession({ words, source, text }: ShellCommand): Session | undefined {
   const [program = ''] = words;
-  if (words.some((word) => verb.test(word)) || /[|<]/.test(text)) return undefined;
+  if (words.some((word) => verb.test(word)) || text.includes('|') || text.includes('<'))
+    return undefined;
   const ports = listPorts(source);
   if (redisClient.test(program)) return { protocol: 'resp', ports };
   if (socketClient.test(program)) return { protocol: 'tcp', ports };
-  const isProgram = /^(?:\.?\/|\w+\/\w|(?:python[\d.]*|node|java|go run|cargo run|ruby) )/;
-  const isClient = isProgram.test(source) && ownClient.test(source) && !/server|test/.test(source);
+  const isClient =
+    localProgram.test(source) &&
+    ownClient.test(source) &&
+    !source.includes('server') &&
+    !source.includes('test');
   return isClient ? { protocol: 'shell', ports, command: source } : undefined;
 }
 
@@ -99,28 +131,22 @@ function parseCall(command: ShellCommand, isGiven: boolean): readonly TextCall[]
   const [program = ''] = words;
   if (redisClient.test(program)) {
     const start = words.findIndex(
-      (word, at) => at > 0 && !word.startsWith('-') && !/^-[hpn]$/.test(words[at - 1] ?? ''),
+      (word, at) =>
+        at > 0 && !word.startsWith('-') && !['-h', '-p', '-n'].includes(words[at - 1] ?? ''),
     );
     const ports = listPorts(words.slice(0, start).join(' '));
     const request = words.slice(start).map(quoteWord).join(' ');
-    const needsOptions = words.some((word) => /^(?:-a|--pass|--tls)$/.test(word));
+    const needsOptions = words.some((word) => ['-a', '--pass', '--tls'].includes(word));
     if (start < 0) return [];
     if (!needsOptions)
       return [{ protocol: 'resp', request, ports: ports.length > 0 ? ports : [6379], from }];
   }
-  // In `(echo …; sleep 1) | nc`, the pause only keeps the connection open.
-  const paused = /^\s*[({] *(.*); *sleep [\d.]+;? *[)}](.*)$/s;
-  const piped = parsePipedLines(
-    paused.test(text) ? parseShellCommand(text.replace(paused, '$1$2'), from) : command,
-  );
+  const piped = parsePipedLines(command);
   if (piped !== null) return piped;
-  const line = text
-    .replace(/^\s*\$\s+/, '')
-    .replace(/\s+#.*/, '')
-    .trim();
-  const isCommand = /^(?:\.?\/|[a-z][\w./-]* )/.test(line) && !otherProgram.test(program);
-  const hasVerb = words.slice(1).some((word) => verb.test(word.replace(/^--?| .*/g, '')));
-  const isClient = /^\.?\//.test(line) || ownClient.test(line);
+  const line = removePrompt(text).replace(trailingComment, '').trim();
+  const isCommand = commandStart.test(line) && !otherProgram.test(program);
+  const hasVerb = words.slice(1).some((word) => verb.test(word.replace(aroundVerb, '')));
+  const isClient = line.startsWith('./') || line.startsWith('/') || ownClient.test(line);
   const isCall = isGiven || ((isCommand || line.startsWith('go run')) && hasVerb && isClient);
   return isCall ? [{ protocol: 'shell', request: line, ports: listPorts(line), from }] : [];
 }
@@ -128,12 +154,12 @@ function parseCall(command: ShellCommand, isGiven: boolean): readonly TextCall[]
 /** Parses `echo "SET a 1" | nc localhost 7001`, the same with `printf`, and `nc … <<< "SET a 1"`. */
 function parsePipedLines({ words, text, from }: ShellCommand): readonly TextCall[] | null {
   const [program = '', ...rest] = words;
-  const receiver = /\|\s*((?:nc|ncat|netcat|telnet|socat) [^|#]*)(?:#.*)?$/.exec(text)?.[1];
-  const [, address, , hereString] = /^(.*)<<<\s*(["'])(.*)\2/.exec(text) ?? [];
-  if (/ -\w*u|UDP/.test(receiver ?? address ?? '')) return null;
+  const receiver = pipeToSocket.exec(text)?.[1];
+  const [, address, , hereString] = hereStringCall.exec(text) ?? [];
+  if (udpOption.test(receiver ?? address ?? '')) return null;
   let payload: string;
-  if (receiver !== undefined && /^(?:echo|printf)$/.test(program)) {
-    const option = /^-[en]+$/.test(rest[0] ?? '') ? (rest.shift() ?? '') : '';
+  if (receiver !== undefined && ['echo', 'printf'].includes(program)) {
+    const option = ['-e', '-n', '-en', '-ne'].includes(rest[0] ?? '') ? (rest.shift() ?? '') : '';
     const isFormat = program === 'printf' && rest.length > 1;
     const given = isFormat ? (rest[0] ?? '').replaceAll('%s', rest[1] ?? '') : rest.join(' ');
     const end = program === 'echo' && !option.includes('n') ? '\n' : '';
@@ -144,15 +170,15 @@ function parsePipedLines({ words, text, from }: ShellCommand): readonly TextCall
     return null;
   }
   const ports = listPorts(receiver ?? address ?? '');
-  if (/^\*\d+\r\n/.test(payload)) {
+  if (respArray.test(payload)) {
     const parts = payload.trim().split('\r\n');
-    const request = parts.filter((part) => !/^[*$]\d+$/.test(part)).join(' ');
+    const request = parts.filter((part) => !respLength.test(part)).join(' ');
     return [{ protocol: 'resp', request, ports, from }];
   }
-  const halfClose = / -N\b/.test(receiver ?? address ?? '');
-  const terminator = /\r?\n/.exec(payload)?.[0] ?? '';
+  const halfClose = (receiver ?? address ?? '').split(' ').includes('-N');
+  const terminator = lineEnd.exec(payload)?.[0] ?? '';
   return payload
-    .split(/(?<!^set \S+ \d+ \d+ \d+\r?)\r?\n/m) // The value of memcached has a line of its own.
+    .split(requestEnd)
     .filter((request) => request !== '')
     .map((request) => ({ protocol: 'tcp', request, terminator, halfClose, ports, from }));
 }
