@@ -5,14 +5,16 @@ import { escapeOutput } from '../reports/markup/terminal.ts';
 import { exitCodeAfterFailedWrite, exitCodes } from '../core/exit-codes.ts';
 import { NotText } from '../results/lines.ts';
 import { formatParseError } from './shared/parse-errors.ts';
-import { fixTerminalWidth } from './shared/terminal.ts';
 import { exitAfterHealing } from '../api/exit-after-healing.ts';
 import { UsageError, messageOf } from '../api/failure.ts';
 import { checkWithoutFlags, isCheckWithoutFlags } from './check/without-flags.ts';
 
 /** Runs one command line, then exits the process with its exit code. */
 export async function main(args: readonly string[]): Promise<void> {
-  fixTerminalWidth();
+  // With a terminal that reports 0 columns, line wrapping would loop forever.
+  for (const stream of [process.stdout, process.stderr]) {
+    if (stream.isTTY && stream.columns === 0) stream.columns = 80;
+  }
   // The reader of the output may have exited (`dtest run | head`). The run must continue.
   process.stderr.on('error', () => undefined);
   const outputErrors: Error[] = [];

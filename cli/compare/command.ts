@@ -49,11 +49,9 @@ export default class Compare extends BaseCommand {
   async run(): Promise<unknown> {
     const line = await this.parse(Compare);
     const { markdown, junit, html } = line.flags;
-    const [{ compare }, { validateOutputPaths }, { outputComparison }] = await Promise.all([
-      import('../../benchmark/compare/command/compare.ts'),
-      import('../shared/ci/output-files.ts'),
-      import('./output.ts'),
-    ]);
+    const { compare } = await import('../../benchmark/compare/command/compare.ts');
+    const { validateOutputPaths } = await import('../shared/ci/output-files.ts');
+    const { outputComparison } = await import('./output.ts');
     await validateOutputPaths({ markdown, junit, html });
     const sources = line.argv as string[];
     const compared = await compare({ ...givenOptions(line, compareOptions), sources });

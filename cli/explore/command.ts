@@ -3,6 +3,7 @@ import { Args, Flags } from '@oclif/core';
 import { exploreOptions } from '../../api/explore/options.ts';
 import { formatArguments } from '../../api/options/arguments.ts';
 import { shellQuote } from '../../api/shell-quote.ts';
+import { exitCodes } from '../../core/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { wantsColor } from '../shared/color.ts';
 import { flagsFor, junitFlag, quietFlag } from '../shared/flags.ts';
@@ -49,23 +50,12 @@ export default class Explore extends BaseCommand {
   async run(): Promise<unknown> {
     const line = await this.parse(Explore);
     const { junit, quiet, scenario } = line.flags;
-    const [
-      { exploreScenarios },
-      { loadScenarios },
-      { exitCodes },
-      { renderExplorationJunit },
-      { formatExploration },
-      { validateOutputPaths, writeFiles },
-      { withProgress },
-    ] = await Promise.all([
-      import('../../api/explore/explore.ts'),
-      import('../../api/explore/load-file.ts'),
-      import('../../core/exit-codes.ts'),
-      import('../../reports/exploration/junit.ts'),
-      import('../../reports/exploration/text.ts'),
-      import('../shared/ci/output-files.ts'),
-      import('../shared/with-progress.ts'),
-    ]);
+    const { exploreScenarios } = await import('../../api/explore/explore.ts');
+    const { loadScenarios } = await import('../../api/explore/load-file.ts');
+    const { renderExplorationJunit } = await import('../../reports/exploration/junit.ts');
+    const { formatExploration } = await import('../../reports/exploration/text.ts');
+    const { validateOutputPaths, writeFiles } = await import('../shared/ci/output-files.ts');
+    const { withProgress } = await import('../shared/with-progress.ts');
     await validateOutputPaths({ junit });
     const { file } = line.args;
     using undo = new DisposableStack();

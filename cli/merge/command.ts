@@ -1,4 +1,5 @@
 import { Args } from '@oclif/core';
+import type { MergeStep } from '../../campaign/merge/merge.ts';
 import { mergeOptions } from '../../campaign/merge/options.ts';
 import { campaignFlags } from '../campaign/flags.ts';
 import { BaseCommand } from '../shared/base-command.ts';
@@ -37,22 +38,20 @@ export default class Merge extends BaseCommand {
   async run(): Promise<unknown> {
     const { argv, flags } = await this.parse(Merge);
     const { junit, markdown, quiet } = flags;
-    const [
-      { merge },
-      { validateOutputPaths },
-      { outputCampaign },
-      { withProgress },
-      { describeMerging },
-    ] = await Promise.all([
-      import('../../campaign/merge/merge.ts'),
-      import('../shared/ci/output-files.ts'),
-      import('../campaign/output.ts'),
-      import('../shared/with-progress.ts'),
-      import('./progress.ts'),
-    ]);
+    const { merge } = await import('../../campaign/merge/merge.ts');
+    const { validateOutputPaths } = await import('../shared/ci/output-files.ts');
+    const { outputCampaign } = await import('../campaign/output.ts');
+    const { withProgress } = await import('../shared/with-progress.ts');
+    const { count } = await import('../../reports/format.ts');
     await validateOutputPaths({ junit, markdown });
     const summary = await withProgress(
-      { quiet: quiet || this.jsonEnabled(), describe: describeMerging },
+      {
+        quiet: quiet || this.jsonEnabled(),
+        describe: ({ done, total }: MergeStep) => ({
+          text: `${count(done)}/${count(total)} results`,
+          stage: 'merging',
+        }),
+      },
       (progress) =>
         merge({ ...optionsAmong(mergeOptions, flags), folders: argv as string[], ...progress }),
     );

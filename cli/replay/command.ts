@@ -35,12 +35,10 @@ export default class Replay extends BaseCommand {
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Replay);
     const { quiet, verbose, json: _, ...options } = flags;
-    const [{ replay }, { outputReplay }, { withProgress }, { describeRun }] = await Promise.all([
-      import('../../api/replay/replay.ts'),
-      import('./output.ts'),
-      import('../shared/with-progress.ts'),
-      import('../shared/progress-line.ts'),
-    ]);
+    const { replay } = await import('../../api/replay/replay.ts');
+    const { outputReplay } = await import('./output.ts');
+    const { withProgress } = await import('../shared/with-progress.ts');
+    const { describeRun } = await import('../shared/progress-line.ts');
     const replayed = await withProgress(
       { quiet: quiet || this.jsonEnabled(), describe: describeRun },
       (progress) => replay({ ...options, run: args.run, ...progress }),

@@ -63,21 +63,12 @@ export default class Run extends BaseCommand {
       },
     );
     const { verify, junit, markdown, quiet, verbose, json: _, ...options } = flags;
-    const [
-      { run },
-      { assertVerifiable },
-      { validateOutputPaths },
-      { outputRun },
-      { withProgress },
-      { describeRun },
-    ] = await Promise.all([
-      import('../../api/run/run.ts'),
-      import('../../api/run/verify.ts'),
-      import('../shared/ci/output-files.ts'),
-      import('./output.ts'),
-      import('../shared/with-progress.ts'),
-      import('../shared/progress-line.ts'),
-    ]);
+    const { run } = await import('../../api/run/run.ts');
+    const { assertVerifiable } = await import('../../api/run/verify.ts');
+    const { validateOutputPaths } = await import('../shared/ci/output-files.ts');
+    const { outputRun } = await import('./output.ts');
+    const { withProgress } = await import('../shared/with-progress.ts');
+    const { describeRun } = await import('../shared/progress-line.ts');
     if (verify) assertVerifiable(String(options.world));
     await validateOutputPaths({ junit, markdown });
     const finished = await withProgress(

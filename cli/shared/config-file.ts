@@ -6,6 +6,7 @@ import { importFile } from '../../api/import-file.ts';
 import { toFlagName, normalizeValue, toPropertyName } from '../../api/options/accept.ts';
 import type { Options } from '../../api/options/option.ts';
 import { runOptions } from '../../api/run/options.ts';
+import { isObject } from '../../core/json.ts';
 import { type ParsedLine, isSpecified } from './given-options.ts';
 import { readJson } from '../../results/run-directory.ts';
 
@@ -97,9 +98,7 @@ async function readConfigFile(): Promise<{ path: string; config: object } | null
   const config = name.endsWith('.json')
     ? await readJson(path).catch(throwUsageError)
     : await importFile(path);
-  if (typeof config === 'object' && config !== null && !Array.isArray(config)) {
-    return { path, config };
-  }
+  if (isObject(config)) return { path, config };
   const wanted = name.endsWith('.json') ? 'an object' : 'a default export with an object';
   throw new UsageError(`${path}: expected ${wanted} of flags, such as { "nodes": 3 }`);
 }

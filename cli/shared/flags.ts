@@ -87,23 +87,15 @@ function flagFor(option: Option): Interfaces.FlagInput[string] {
       });
     }
     case 'ratio':
-    case 'percentage': {
-      const { default: defaultValue } = option;
+    case 'percentage':
+    case 'several':
       return Flags.string({
         ...common,
-        ...(defaultValue === undefined ? {} : { default: `${defaultValue}` }),
+        ...(option.default === undefined ? {} : { default: String(option.default) }),
       });
-    }
     case 'switch':
       return Flags.boolean({ ...common, default: false });
     case 'list':
       return Flags.string({ ...common, multiple: true });
-    case 'several': {
-      const { default: defaultValue } = option;
-      return Flags.string({
-        ...common,
-        ...(defaultValue === undefined ? {} : { default: defaultValue }),
-      });
-    }
   }
 }

@@ -1,3 +1,4 @@
+import { count } from '../../reports/format.ts';
 import { escapeOutput } from '../../reports/markup/terminal.ts';
 import type { Progress } from '../../runner/test.ts';
 import { wantsColor } from './color.ts';
@@ -80,7 +81,7 @@ function describe(progress: Progress): string {
   ];
   if (progress.message !== undefined) parts.push(progress.message);
   if (ok + fail + info > 0) {
-    if (phase === 'running') parts.push(`${count(opsPerSecond)} ops/s`);
+    if (phase === 'running') parts.push(`${count(Math.round(opsPerSecond))} ops/s`);
     const mismatches = mismatch > 0 ? ` ${count(mismatch)} mismatch` : '';
     parts.push(`${count(ok)} ok${mismatches} ${count(fail - mismatch)} fail ${count(info)} info`);
   }
@@ -101,10 +102,6 @@ const labels = {
 
 function seconds(ms: number): string {
   return Math.floor(ms / 1000).toFixed(0);
-}
-
-function count(amount: number): string {
-  return Math.round(amount).toLocaleString('en');
 }
 
 function ignore(): void {

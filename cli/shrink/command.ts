@@ -44,13 +44,9 @@ export default class Shrink extends BaseCommand {
       ...validateOptions(shrinkOptions, optionsAmong(shrinkOptions, flags)),
       ...pickHistoryFileOptions(flags),
     };
-    const [{ shrink }, { outputShrink }, { withProgress }, { describeShrinking }] =
-      await Promise.all([
-        import('../../api/shrink/shrink.ts'),
-        import('./output.ts'),
-        import('../shared/with-progress.ts'),
-        import('./progress.ts'),
-      ]);
+    const { shrink } = await import('../../api/shrink/shrink.ts');
+    const { describeShrinking, outputShrink } = await import('./output.ts');
+    const { withProgress } = await import('../shared/with-progress.ts');
     const shrunk = await withProgress(
       { quiet: flags.quiet || this.jsonEnabled(), describe: describeShrinking },
       (progress) => shrink({ ...options, run: args.run, ...progress }),

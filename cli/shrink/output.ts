@@ -1,3 +1,4 @@
+import type { ShrinkStep } from '../../api/shrink/failed-run.ts';
 import { shellQuote } from '../../api/shell-quote.ts';
 import type { ShrunkHistory } from '../../api/shrink/shrink-history.ts';
 import type { ShrunkRun } from '../../api/shrink/shrink-plan.ts';
@@ -8,6 +9,7 @@ import { formatSummary } from '../../reports/summary.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
 import { runJson } from '../run/run-json.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
+import { type ProgressLine, describeRun } from '../shared/progress-line.ts';
 import { formatChangesTable } from './changes-table.ts';
 import { formatOperationsTable } from './operations-table.ts';
 
@@ -53,4 +55,14 @@ function formatShrunkHistory({ kind: _, operations, ...shrunk }: ShrunkHistory):
     `report     dtest report ${shellQuote(path)}`,
   ].join('\n');
   return { text, json: { schema: 1, ...shrunk }, exitCode: exitCodes.invalid };
+}
+
+/**
+ * Formats shrink progress: `shrinking: 12 tried (pass: faults) · 40 operations, 2 faults, 5 nodes`.
+ */
+export function describeShrinking(step: ShrinkStep): ProgressLine {
+  if (step.phase !== 'shrinking') return describeRun(step);
+  const { tried, pass, smallest } = step;
+  const currentPass = pass === undefined ? '' : ` (pass: ${pass})`;
+  return { text: `shrinking: ${tried} tried${currentPass} · ${smallest}`, stage: 'shrinking' };
 }

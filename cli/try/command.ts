@@ -3,6 +3,7 @@ import { Args } from '@oclif/core';
 import { formatArguments } from '../../api/options/arguments.ts';
 import { shellQuote } from '../../api/shell-quote.ts';
 import { tryOptions } from '../../api/try/options.ts';
+import { exitCodes } from '../../core/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { getProgramName } from '../shared/program-name.ts';
 import { flagsFor, quietFlag } from '../shared/flags.ts';
@@ -48,14 +49,10 @@ export default class Try extends BaseCommand {
         return name in Try.flags;
       },
     });
-    const [{ trySystem }, { UsageError }, { formatTryResult }, { withProgress }, { exitCodes }] =
-      await Promise.all([
-        import('../../api/try/try-system.ts'),
-        import('../../api/failure.ts'),
-        import('./format.ts'),
-        import('../shared/with-progress.ts'),
-        import('../../core/exit-codes.ts'),
-      ]);
+    const { trySystem } = await import('../../api/try/try-system.ts');
+    const { UsageError } = await import('../../api/failure.ts');
+    const { formatTryResult } = await import('./format.ts');
+    const { withProgress } = await import('../shared/with-progress.ts');
     const system = line.args.system ?? configured ?? defaultFiles.find((path) => existsSync(path));
     if (system === undefined) {
       throw new UsageError(

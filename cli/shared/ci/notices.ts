@@ -1,6 +1,6 @@
 import { join, relative } from 'node:path';
-import type { Run } from '../../../core/run.ts';
-import type { Validity, Verdict } from '../../../core/verdict.ts';
+import type { Results, Run } from '../../../core/run.ts';
+import type { Verdict } from '../../../core/verdict.ts';
 import type { CampaignSummary } from '../../../reports/campaign/campaign-summary.ts';
 import type { Comparison } from '../../../reports/comparison/comparison.ts';
 import { isFailedGate, markGate } from '../../../reports/comparison/format.ts';
@@ -31,14 +31,8 @@ export function runNotices(run: Run): readonly Notice[] {
   ];
 }
 
-interface CheckedRun {
-  readonly valid: Validity;
-  readonly reason: string;
-  readonly verdict: Verdict;
-}
-
 function verdictNotices(
-  { valid, reason, verdict }: CheckedRun,
+  { valid, reason, verdict }: Results,
   title: string,
   path: string,
 ): Notice[] {

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { splitLines } from '../../../checkers/formats/lines.ts';
-import type { Json, JsonObject } from '../../../core/json.ts';
+import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
 import type { Verdict } from '../../../core/verdict.ts';
 import { textChunks } from '../../../results/lines.ts';
 
@@ -37,8 +37,5 @@ function findInvocation({ details, parts = [] }: Verdict): Invocation | null {
 }
 
 function toObjects(value: Json | undefined): readonly JsonObject[] {
-  if (!Array.isArray(value)) return [];
-  return (value as readonly Json[]).filter(
-    (each): each is JsonObject => typeof each === 'object' && each !== null && !Array.isArray(each),
-  );
+  return Array.isArray(value) ? value.filter(isObject) : [];
 }
