@@ -358,3 +358,10 @@ export interface Network {
   /** Counts the messages between nodes. Absent if the world sees only packets. */
   messages?(): Promise<number>;
 }
+
+/** Returns the address of the port named `client`. Throws if the node has none. */
+export function clientAddress({ id, addresses }: Pick<Node, 'id' | 'addresses'>): Address {
+  const address = addresses.client;
+  if (address !== undefined) return address;
+  throw new Error(`expected node ${id} to have a port named client, it has none`);
+}

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Cluster, Link, Node, Pausable } from '../core/cluster.ts';
-import { askChatter, chatterOptions, startChatter } from './testing/chatter.ts';
+import { askChatter, chatterOptions, startChatter, waitForChatter } from './testing/chatter.ts';
 import { freshRunId } from './testing/leftovers.ts';
 import { until } from './testing/until.ts';
 
@@ -115,11 +115,7 @@ describe('the links of a cluster', () => {
     expect(await cluster.network.apply({ cut })).toMatchObject({ probes: 20 });
     await node('n2').resume();
     await node('n1').start();
-    await until(
-      'n1 to answer',
-      () => askChatter(node('n1')).catch(() => undefined),
-      (status) => status !== undefined,
-    );
+    await waitForChatter(node('n1'));
     expect(new Set(await silentLinks(cut))).toEqual(new Set(cut.map(nameOf)));
   });
 

@@ -10,7 +10,7 @@ import {
 import { itAsRoot } from '../core/testing/root.ts';
 import type { ContainerNode } from './container-node.ts';
 import { connectEngine } from './engine.ts';
-import { askChatter, chatterOptions, startChatter } from './testing/chatter.ts';
+import { askChatter, chatterOptions, startChatter, waitForChatter } from './testing/chatter.ts';
 import { freshRunId } from './testing/leftovers.ts';
 import { until } from './testing/until.ts';
 
@@ -25,14 +25,7 @@ describe('a node', () => {
   });
   afterAll(() => cluster[Symbol.asyncDispose]());
 
-  const answer = async () => {
-    const status = await until(
-      'an answer',
-      () => askChatter(node).catch(() => undefined),
-      (status) => status !== undefined,
-    );
-    return status!;
-  };
+  const answer = () => waitForChatter(node);
 
   it('keeps its address and data across a kill', async () => {
     const { starts } = await answer();

@@ -3,11 +3,21 @@ import { execaSync } from 'execa';
 import { eventually } from '../core/testing/eventually.ts';
 import type { Op } from '../core/event.ts';
 import type { Json } from '../core/json.ts';
-import { localWorld } from '../worlds/local/index.ts';
 import { systems } from './index.ts';
 import { foreignCluster } from './testing/local-cluster.ts';
 
 const op = (name: string, value: Json = null): Op => ({ op: name, key: 'k ☃', value });
+
+const steps: readonly (readonly [name: string, value: Json, answer: Json])[] = [
+  ['read', null, null],
+  ['cas', [null, 1], [null, 1]],
+  ['cas', [null, 2], 'fail'],
+  ['cas', [1, { a: 'é' }], [1, { a: 'é' }]],
+  ['cas', [1, 2], 'fail'],
+  ['read', null, { a: 'é' }],
+  ['write', 7, 7],
+  ['read', null, 7],
+];
 
 /** Third-party programs are tested only if they are installed. */
 function isMissing(name: string): boolean {
@@ -23,37 +33,20 @@ describe.each([
     'serves every operation through every node, and reports its leader',
     async () => {
       const system = systems[name]!;
-      await using cluster = await foreignCluster(localWorld, system, nodes);
+      await using cluster = await foreignCluster(system, nodes);
       const leader = await cluster.leader();
       for (const node of cluster.nodes) {
         await using client = await eventually(`a client of ${node.id}`, () =>
           cluster.client(node).catch(() => undefined),
         );
-        await eventually(`${node.id} to serve`, async () =>
-          (await client.invoke(op('delete'))).phase === 'ok' ? true : undefined,
+        await eventually(
+          `${node.id} to serve`,
+          async () => (await client.invoke(op('delete'))).phase === 'ok',
         );
         const results = [];
-        const steps: [string, Json][] = [
-          ['read', null] as const,
-          ['cas', [null, 1]] as const,
-          ['cas', [null, 2]] as const,
-          ['cas', [1, { a: 'é' }]] as const,
-          ['cas', [1, 2]] as const,
-          ['read', null] as const,
-          ['write', 7] as const,
-          ['read', null] as const,
-        ].map(([each, value]) => [each, value as Json]);
         for (const [each, value] of steps) results.push(await client.invoke(op(each, value)));
-        expect(results.map((each) => (each.phase === 'ok' ? each.value : each.phase))).toEqual([
-          null,
-          [null, 1],
-          'fail',
-          [1, { a: 'é' }],
-          'fail',
-          { a: 'é' },
-          7,
-          7,
-        ]);
+        const answers = results.map((each) => (each.phase === 'ok' ? each.value : each.phase));
+        expect(answers).toEqual(steps.map(([, , answer]) => answer));
         const status = await eventually(`${node.id} to follow ${leader.id}`, async () => {
           const found = await cluster.status(node);
           return found?.leader === leader.id ? found : undefined;

@@ -12,10 +12,8 @@ import {
 } from '../../systems/custom/definition.ts';
 import { openRedis } from '../../systems/databases/redis-connection.ts';
 import { postgres, redis } from '../../systems/databases/roles.ts';
-import { ownerMark } from '../owner.ts';
+import { startOnStage } from '../../worlds/local/testing/heartbeats.ts';
 import { findSystem } from '../registry/find-system.ts';
-import { createRunId } from '../run/run-id.ts';
-import { loadWorld } from '../worlds/worlds.ts';
 import { type ExploreOptions, explore } from './explore.ts';
 import type { Scenario } from './scenario.ts';
 import { defineShop, defineShopRole, schema } from './testing/shop-system.ts';
@@ -31,18 +29,7 @@ beforeAll(async () => {
   const system = await findSystem(
     defineSystem({ name: 'server', roles: { db: postgres({ setup }) } }),
   );
-  const ids = { runId: createRunId('explore-test'), owner: ownerMark(), nodes: ['n1'] };
-  const world = await loadWorld('local');
-  const { nodes } = resources.use(
-    await world.start({
-      ...ids,
-      system,
-      settings: {},
-      keep: false,
-      linkFaults: false,
-      workDir: store,
-    }),
-  );
+  const { nodes } = resources.use(await startOnStage({ system, nodes: ['n1'], linkFaults: false }));
   for (const each of system.launch.databases ?? []) {
     db = postgres({ url: each.formatUrl(findDatabaseAddress(each, nodes)) });
   }

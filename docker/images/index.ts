@@ -9,7 +9,7 @@ import { getArch } from '../../core/platform.ts';
 import type { ImageSpec } from '../../core/system.ts';
 import { bundledFiles } from './bundle.ts';
 import { debianReference, ensureDebian } from './debian.ts';
-import { buildImage, imageId, imageLabel, pullImage } from './pull-and-build.ts';
+import { type Build, buildImage, imageId, imageLabel, pullImage } from './pull-and-build.ts';
 import { type Report, withProgress } from './progress.ts';
 import { contentTag } from './tags.ts';
 
@@ -46,14 +46,14 @@ export async function ensureImages(
   return { helper, system: await ensureSystem(docker, spec, report) };
 }
 
-function ensureSystem(docker: Docker, spec: ImageSpec, report: Report): Promise<ReadyImage> {
+async function ensureSystem(docker: Docker, spec: ImageSpec, report: Report): Promise<ReadyImage> {
   switch (spec.kind) {
     case 'bundled':
       return ensureBundled(docker, report);
     case 'host':
       return ensureHelper(docker, report);
     case 'packages':
-      return ensurePackaged(docker, spec.packages, report);
+      return ensureOnDebian(docker, await packagedRecipe(spec.packages), report);
     case 'registry':
       return ensureThirdParty(docker, spec, report);
   }
@@ -66,30 +66,30 @@ export async function getImageReferences(): Promise<{
 }> {
   const helper = await readRecipe('helper');
   const bundled = await bundledContext();
-  return { helper: helper.reference, bundled: bundled.reference };
+  return { helper: helper.tag, bundled: bundled.tag };
 }
 
 async function ensureHelper(docker: Docker, report: Report): Promise<ReadyImage> {
-  const { reference, recipe } = await readRecipe('helper');
-  return ensureBuilt(docker, reference, async () => {
+  return ensureOnDebian(docker, await readRecipe('helper'), report);
+}
+
+/** Builds a missing image on the public Debian image, or else on the bootstrapped one. */
+function ensureOnDebian(docker: Docker, recipe: Recipe, report: Report): Promise<ReadyImage> {
+  return ensureBuilt(docker, recipe.tag, async () => {
     const base = await chooseBaseImage(docker, publicBase.debian, report, () =>
       ensureDebian(docker, report),
     );
-    await withProgress(`building image ${reference}`, report, () =>
-      buildImage(docker, { tag: reference, recipe, base, files: [] }),
-    );
+    await build(docker, { ...recipe, base }, report);
   });
 }
 
 async function ensureBundled(docker: Docker, report: Report): Promise<ReadyImage> {
-  const { reference, recipe, files } = await bundledContext();
-  return ensureBuilt(docker, reference, async () => {
+  const recipe = await bundledContext();
+  return ensureBuilt(docker, recipe.tag, async () => {
     const base = await chooseBaseImage(docker, publicBase.bundled, report, () =>
       ensureNode(docker, report),
     );
-    await withProgress(`building image ${reference}`, report, () =>
-      buildImage(docker, { tag: reference, recipe, base, files }),
-    );
+    await build(docker, { ...recipe, base }, report);
     await removeOldBundles(docker);
   });
 }
@@ -117,15 +117,13 @@ async function removeOldBundles(docker: Docker): Promise<void> {
  * download.
  */
 async function ensureNode(docker: Docker, report: Report): Promise<string> {
-  const { recipe } = await readRecipe('node');
+  const recipe = await readRecipe('node');
   const binary = nodeBinary();
   const { stdout: version } = await execa(binary, ['--version'], { timeout: 10_000 });
   const reference = `dtest/node:${version.replace(/^v/, '')}`;
   await ensureBuilt(docker, reference, async () => {
     const base = await ensureDebian(docker, report);
-    await withProgress(`building image ${reference}`, report, () =>
-      buildImage(docker, { tag: reference, recipe, base, files: [], copies: { node: binary } }),
-    );
+    await build(docker, { ...recipe, tag: reference, base, copies: { node: binary } }, report);
   });
   return reference;
 }
@@ -154,10 +152,8 @@ async function ensureThirdParty(
   const substitute = hasPackages ? `Debian's ${packages.join(', ')}` : "this machine's program";
   const fallback = `using ${substitute} instead of ${reference}, because ${reason}; to use that image, run docker pull ${reference}`;
   report(fallback);
-  const image = hasPackages
-    ? ensurePackaged(docker, packages, report)
-    : ensureHelper(docker, report);
-  return { ...(await image), fallback };
+  const recipe = await (hasPackages ? packagedRecipe(packages) : readRecipe('helper'));
+  return { ...(await ensureOnDebian(docker, recipe, report)), fallback };
 }
 
 /** Returns why a pull of the public image is not even attempted, as a clause, or null. */
@@ -165,7 +161,7 @@ async function explainSkippedPull(
   docker: Docker,
   packages: readonly string[],
 ): Promise<string | null> {
-  const { reference: packaged } = await packagedRecipe(packages);
+  const { tag: packaged } = await packagedRecipe(packages);
   // If even the base image had to be bootstrapped, there is no registry.
   for (const substitute of [packaged, debianReference]) {
     if ((await imageId(docker, substitute)) !== undefined) {
@@ -179,29 +175,8 @@ function pull(docker: Docker, reference: string, report: Report): Promise<void> 
   return withProgress(`pulling image ${reference}`, report, () => pullImage(docker, reference));
 }
 
-/**
- * Builds an image with Debian packages, on the public Debian image or else on the bootstrapped one.
- */
-async function ensurePackaged(
-  docker: Docker,
-  packages: readonly string[],
-  report: Report,
-): Promise<ReadyImage> {
-  const { reference, recipe } = await packagedRecipe(packages);
-  return ensureBuilt(docker, reference, async () => {
-    const base = await chooseBaseImage(docker, publicBase.debian, report, () =>
-      ensureDebian(docker, report),
-    );
-    await withProgress(`building image ${reference}`, report, () =>
-      buildImage(docker, {
-        tag: reference,
-        recipe,
-        base,
-        files: [],
-        arguments: { PACKAGES: packages.join(' ') },
-      }),
-    );
-  });
+function build(docker: Docker, image: Build, report: Report): Promise<void> {
+  return withProgress(`building image ${image.tag}`, report, () => buildImage(docker, image));
 }
 
 type RegistryImage = Extract<ImageSpec, { readonly kind: 'registry' }>;
@@ -274,31 +249,37 @@ async function chooseBaseImage(
   }
 }
 
-async function readRecipe(name: string): Promise<{ reference: string; recipe: string }> {
+type Recipe = Omit<Build, 'base'>;
+
+async function readRecipe(name: string): Promise<Recipe> {
   const recipe = await readFile(join(import.meta.dirname, name, 'Dockerfile'), 'utf8');
   const tag = contentTag([{ path: 'Dockerfile', content: Buffer.from(recipe) }]);
-  return { reference: `dtest/${name}:${tag}`, recipe };
+  return { tag: `dtest/${name}:${tag}`, recipe, files: [] };
 }
 
-async function packagedRecipe(
-  packages: readonly string[],
-): Promise<{ reference: string; recipe: string }> {
-  const recipe = await readFile(join(import.meta.dirname, 'packages', 'Dockerfile'), 'utf8');
+async function packagedRecipe(packages: readonly string[]): Promise<Recipe> {
+  const { recipe } = await readRecipe('packages');
   const tag = contentTag([
     { path: 'Dockerfile', content: Buffer.from(recipe) },
     { path: 'packages', content: Buffer.from(packages.join('\n')) },
   ]);
-  return { reference: `dtest/${packages.join('-')}:${tag}`, recipe };
+  const buildArguments = { PACKAGES: packages.join(' ') };
+  return {
+    tag: `dtest/${packages.join('-')}:${tag}`,
+    recipe,
+    files: [],
+    arguments: buildArguments,
+  };
 }
 
-async function bundledContext() {
+async function bundledContext(): Promise<Recipe> {
   const { recipe } = await readRecipe('bundled');
   const files = bundledFiles(join(import.meta.dirname, '..', '..')).map((file) => ({
     ...file,
     path: `dtest/${file.path}`,
   }));
   const tag = contentTag([...files, { path: 'Dockerfile', content: Buffer.from(recipe) }]);
-  return { reference: `dtest/bundled:${tag}`, recipe, files };
+  return { tag: `dtest/bundled:${tag}`, recipe, files };
 }
 
 /**

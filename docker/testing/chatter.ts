@@ -1,8 +1,9 @@
+import { json } from 'node:stream/consumers';
 import type { Cluster, Node } from '../../core/cluster.ts';
 import type { Launch, System, WorldOptions } from '../../core/system.ts';
 import { connect } from 'node:net';
+import { eventually } from '../../core/testing/eventually.ts';
 import { docker } from '../index.ts';
-import { until } from './until.ts';
 
 /**
  * A program for `node -e` in a container. It appends to a file on each start, and sends UDP
@@ -79,15 +80,14 @@ const answerTimeoutMs = 30_000;
 /** Fetches the status of the test program that exchanges messages with its peers. */
 export async function askChatter(node: Node): Promise<ChatterStatus> {
   const { host, port } = node.addresses.client ?? { host: '', port: 0 };
-  const text = await new Promise<string>((resolve, reject) => {
-    let output = '';
-    const socket = connect({ host, port })
-      .setTimeout(answerTimeoutMs, () => socket.destroy(new Error(`${node.id} says nothing`)))
-      .on('data', (chunk) => (output += chunk.toString()))
-      .on('error', reject)
-      .on('end', () => resolve(output));
-  });
-  return JSON.parse(text) as ChatterStatus;
+  const socket = connect({ host, port });
+  socket.setTimeout(answerTimeoutMs, () => socket.destroy(new Error(`${node.id} says nothing`)));
+  return (await json(socket)) as ChatterStatus;
+}
+
+/** Waits until the program of a node answers, and returns its status. */
+export function waitForChatter(node: Node): Promise<ChatterStatus> {
+  return eventually(`an answer of ${node.id}`, () => askChatter(node).catch(() => undefined));
 }
 
 /**
@@ -96,13 +96,7 @@ export async function askChatter(node: Node): Promise<ChatterStatus> {
  */
 export async function startChatter(options: WorldOptions): Promise<Cluster> {
   const cluster = await docker.start(options);
-  for (const node of cluster.nodes) {
-    await until(
-      `${node.id} to listen`,
-      () => askChatter(node).catch(() => undefined),
-      (status) => status !== undefined,
-    );
-  }
+  for (const node of cluster.nodes) await waitForChatter(node);
   return cluster;
 }
 

@@ -1,6 +1,8 @@
 import { createConnection } from 'node:net';
+import { json } from 'node:stream/consumers';
 import type { Node } from '../../core/cluster.ts';
 import type { System } from '../../core/system.ts';
+import { chatter } from './chatter.ts';
 
 /**
  * A program for `node -e` in a container. On request it sends numbered datagrams to its peer, and
@@ -59,18 +61,11 @@ net.createServer({ allowHalfOpen: true }, (client) => {
 }).listen(place.listen.client.port, place.listen.client.host);
 `;
 
-const refuse = () => Promise.reject(new Error('The meter has no clients.'));
-
 /** Two nodes that measure the links between them. */
 export const meter: System = {
+  ...chatter,
   name: 'meter',
   summary: 'nodes that measure the links between them',
-  driver: {
-    operations: [],
-    connect: refuse,
-    inspect: refuse,
-  },
-  settings: [],
   launch: {
     ports: [
       { name: 'client', port: 7000, reachedBy: 'clients' },
@@ -90,13 +85,6 @@ export const meter: System = {
 /** Sends a JSON request to the test program on a node, and returns its response. */
 export async function askMeter<Answer>(node: Node, verb: string, request = {}): Promise<Answer> {
   const { host, port } = node.addresses.client ?? { host: '', port: 0 };
-  const text = await new Promise<string>((resolve, reject) => {
-    let output = '';
-    createConnection({ host, port })
-      .on('data', (chunk) => (output += chunk.toString()))
-      .on('error', reject)
-      .on('end', () => resolve(output))
-      .end(JSON.stringify([verb, request]));
-  });
-  return JSON.parse(text) as Answer;
+  const socket = createConnection({ host, port }).end(JSON.stringify([verb, request]));
+  return (await json(socket)) as Answer;
 }

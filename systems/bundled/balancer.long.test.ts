@@ -1,12 +1,11 @@
 import { expect, it } from 'vitest';
 import type { Json } from '../../core/json.ts';
 import { eventually } from '../../core/testing/eventually.ts';
-import { localWorld } from '../../worlds/local/index.ts';
 import { balancer } from './balancer.ts';
 import { localCluster } from '../testing/local-cluster.ts';
 
 it('a request accepted by any node is visible through all nodes, even after all were killed', async () => {
-  await using cluster = await localCluster(localWorld, balancer, { policy: 'round-robin' });
+  await using cluster = await localCluster(balancer, { policy: 'round-robin' });
   const { nodes } = cluster;
   const readBy = (node: (typeof nodes)[number]): Promise<Json> =>
     eventually(`${node.id} to read`, async () => {

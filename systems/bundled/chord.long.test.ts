@@ -1,14 +1,13 @@
 import { expect, it } from 'vitest';
 import type { Json } from '../../core/json.ts';
 import { eventually } from '../../core/testing/eventually.ts';
-import { localWorld } from '../../worlds/local/index.ts';
 import { chord } from './chord.ts';
 import { localCluster } from '../testing/local-cluster.ts';
 
 const op = (name: string, key: number, value: Json = null) => ({ op: name, key, value });
 
 it('every node finds the same owner for each key, even after all were killed', async () => {
-  await using cluster = await localCluster(localWorld, chord);
+  await using cluster = await localCluster(chord);
   const settled = (): Promise<boolean> =>
     eventually('all nodes to be in place', async () => {
       const statuses = await Promise.all(cluster.nodes.map((node) => cluster.status(node)));

@@ -4,7 +4,6 @@ import type { Node } from '../../core/cluster.ts';
 import { healthyLinks } from '../../core/cluster.ts';
 import type { Op } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
-import { localWorld } from '../../worlds/local/index.ts';
 import { bundledSystems as systems } from '../index.ts';
 import { type LocalCluster, localCluster } from '../testing/local-cluster.ts';
 
@@ -42,7 +41,7 @@ describe.each(agreeing)('%s, as three processes,', (name, system) => {
   const has = (setting: string): boolean => system.settings.some((each) => each.name === setting);
 
   it('serves every operation through every node', async () => {
-    await using cluster = await localCluster(localWorld, system);
+    await using cluster = await localCluster(system);
     await cluster.leader();
     for (const node of cluster.nodes) {
       await insist(cluster, node, op('read'));
@@ -99,7 +98,7 @@ describe.each(agreeing)('%s, as three processes,', (name, system) => {
   });
 
   it('survives the loss of its leader, which catches up after a restart', async () => {
-    await using cluster = await localCluster(localWorld, system);
+    await using cluster = await localCluster(system);
     const leader = await cluster.leader();
     const [one, other] = others(cluster, leader);
     await insist(cluster, one, op('write', 1));
@@ -117,7 +116,7 @@ describe.each(agreeing)('%s, as three processes,', (name, system) => {
   });
 
   it('keeps acknowledged writes when all nodes are killed', async () => {
-    await using cluster = await localCluster(localWorld, system, { snapshotEntries: '20' });
+    await using cluster = await localCluster(system, { snapshotEntries: '20' });
     const [first] = cluster.nodes;
     await insist(cluster, first!, op('write', 0));
     {
@@ -137,7 +136,7 @@ describe.each(agreeing)('%s, as three processes,', (name, system) => {
     'counts every increment of a session once while leaders are killed',
     async () => {
       const patient = { sessions: 'on' };
-      await using cluster = await localCluster(localWorld, systems[name]!, patient);
+      await using cluster = await localCluster(systems[name]!, patient);
       await cluster.leader();
       const counts = cluster.nodes.map(() => ({ ok: 0, open: 0 }));
       let isOver = false;
@@ -172,7 +171,7 @@ describe.each(agreeing)('%s, as three processes,', (name, system) => {
     ['local', ok('old')],
     ['index', { phase: 'fail' }],
   ])('responds to reads on an isolated node, with reads=%s, with %j', async (reads, outcome) => {
-    await using cluster = await localCluster(localWorld, system, {
+    await using cluster = await localCluster(system, {
       reads,
       requestTimeoutMs: '1000',
     });
@@ -202,7 +201,7 @@ describe.each(agreeing)('%s, as three processes,', (name, system) => {
   });
 
   it.runIf(has('forward'))('reports the leader if forwarding is off', async () => {
-    await using cluster = await localCluster(localWorld, system, { forward: 'off' });
+    await using cluster = await localCluster(system, { forward: 'off' });
     const leader = await cluster.leader();
     await insist(cluster, leader, op('write', 1));
     const [one] = others(cluster, leader);

@@ -3,7 +3,6 @@ import { healthyLinks } from '../../core/cluster.ts';
 import type { Op, Outcome } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { eventually } from '../../core/testing/eventually.ts';
-import { localWorld } from '../../worlds/local/index.ts';
 import { quorum } from './quorum.ts';
 import { type LocalCluster, localCluster } from '../testing/local-cluster.ts';
 
@@ -11,7 +10,7 @@ const op = (name: string, value: Json = null): Op => ({ op: name, key: 'k', valu
 
 /** Waits until all nodes serve requests. */
 async function started(settings = {}): Promise<LocalCluster> {
-  const cluster = await localCluster(localWorld, quorum, settings);
+  const cluster = await localCluster(quorum, settings);
   for (const node of cluster.nodes) {
     await eventually(`${node.id} to serve`, async () => (await cluster.status(node)) !== null);
   }

@@ -3,7 +3,6 @@ import { execaSync } from 'execa';
 import { expect, it } from 'vitest';
 import type { Json } from '../../core/json.ts';
 import { eventually } from '../../core/testing/eventually.ts';
-import { localWorld } from '../../worlds/local/index.ts';
 import { foreignCluster } from '../testing/local-cluster.ts';
 import { databases } from './index.ts';
 import { openMariadb } from './mariadb-connection.ts';
@@ -38,13 +37,12 @@ it.concurrent.for([
 ])('$name serves every operation', async ({ name, program, nodes }, { skip }) => {
   skip(isMissing(program));
   const system = databases[name]!;
-  await using cluster = await foreignCluster(localWorld, system, nodes);
+  await using cluster = await foreignCluster(system, nodes);
   await system.driver.setup?.(cluster.nodes);
   const [node] = cluster.nodes;
-  await eventually('the server', async () =>
-    (await cluster.once(node!, { op: 'read', key: 'x', value: null })).phase === 'ok'
-      ? true
-      : undefined,
+  await eventually(
+    'the server',
+    async () => (await cluster.once(node!, { op: 'read', key: 'x', value: null })).phase === 'ok',
   );
   await using client = await cluster.client(node!);
   const answers: Json[] = [];
@@ -60,7 +58,7 @@ it.concurrent(
   async ({ skip }) => {
     skip(isMissing('mariadbd'));
     // A server without replication reports the cluster status "Disconnected".
-    await using cluster = await foreignCluster(localWorld, databases.mariadb!, 1);
+    await using cluster = await foreignCluster(databases.mariadb!, 1);
     const [address] = Object.values(cluster.nodes[0]!.addresses);
     const raiseDeadlock = async (isGalera: boolean): Promise<unknown> => {
       const server = await eventually('the server', () =>

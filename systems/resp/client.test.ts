@@ -1,12 +1,12 @@
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
+import { realClock as clock } from '../../api/real-clock.ts';
 import type { Op, Outcome } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { Client } from '../../core/system.ts';
 import { createRespClient } from './client.ts';
 import type { RespConnection } from '../../core/wire/resp-connection.ts';
 import { openResp } from './connection.ts';
-import { clock } from '../testing/clock.ts';
 import { type ScriptedServer, type Step, scriptedServer } from '../testing/scripted-server.ts';
 
 let parts = new AsyncDisposableStack();

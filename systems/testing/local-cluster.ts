@@ -1,13 +1,11 @@
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { realClock } from '../../api/real-clock.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import type { Cluster, Node } from '../../core/cluster.ts';
 import type { Op, Outcome } from '../../core/event.ts';
 import { nodeIds } from '../../core/node-id.ts';
 import { type Settings, withDefaults } from '../../core/settings.ts';
-import type { Client, NodeStatus, System, World, WorldOptions } from '../../core/system.ts';
-import { clock } from './clock.ts';
+import type { Client, NodeStatus, System, WorldOptions } from '../../core/system.ts';
+import { startOnStage } from '../../worlds/local/testing/heartbeats.ts';
 
 /** A cluster of local processes, with clients for it. */
 export interface LocalCluster extends AsyncDisposable {
@@ -25,48 +23,25 @@ export interface LocalCluster extends AsyncDisposable {
 const operationMs = 30_000;
 
 /** Starts a three-node cluster of local processes whose links can be cut. */
-export function localCluster(
-  world: (stateDir: string) => World,
-  system: System,
-  settings: Settings = {},
-): Promise<LocalCluster> {
-  return startCluster(world, { system, nodes: nodeIds(3), settings, linkFaults: true });
+export function localCluster(system: System, settings: Settings = {}): Promise<LocalCluster> {
+  return startCluster({ system, nodes: nodeIds(3), settings, linkFaults: true });
 }
 
 /** Starts a cluster of a third-party program, without proxies. */
-export function foreignCluster(
-  world: (stateDir: string) => World,
-  system: System,
-  nodes: number,
-): Promise<LocalCluster> {
+export function foreignCluster(system: System, nodes: number): Promise<LocalCluster> {
   const settings = withDefaults(system.settings);
-  return startCluster(world, { system, nodes: nodeIds(nodes), settings, linkFaults: false });
+  return startCluster({ system, nodes: nodeIds(nodes), settings, linkFaults: false });
 }
 
 async function startCluster(
-  world: (stateDir: string) => World,
   options: Pick<WorldOptions, 'system' | 'nodes' | 'settings' | 'linkFaults'>,
 ): Promise<LocalCluster> {
   const { system, settings } = options;
-  await using undo = new AsyncDisposableStack();
-  const root = await mkdtemp(join(tmpdir(), 'dtest-bundled-'));
-  undo.defer(() => rm(root, { recursive: true, force: true }));
-  const workDir = join(root, 'work');
-  await mkdir(workDir);
-  const cluster = undo.use(
-    await world(join(root, 'state')).start({
-      ...options,
-      runId: 'bundled',
-      owner: 'test',
-      keep: false,
-      workDir,
-    }),
-  );
+  const cluster = await startOnStage(options);
   const status = (node: Node): Promise<NodeStatus | null> =>
     system.driver.inspect(node).catch(() => null);
   const client = (node: Node): Promise<Client> =>
-    system.driver.connect(node, { timeoutMs: operationMs, settings, clock });
-  const parts = undo.move();
+    system.driver.connect(node, { timeoutMs: operationMs, settings, clock: realClock });
   return {
     nodes: cluster.nodes,
     network: cluster.network,
@@ -77,7 +52,7 @@ async function startCluster(
       return await own.invoke(op);
     },
     leader: (among = cluster.nodes) => eventually('a leader', () => findLeader(among, status)),
-    [Symbol.asyncDispose]: () => parts.disposeAsync(),
+    [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose](),
   };
 }
 

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { mkdir, readFile, readdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -59,7 +60,7 @@ describe('clean', () => {
 
     expect(lines.join('\n')).toMatch(/ended n1 of run doomed/);
     expect(await findMarkedProcesses(mark)).toEqual([]);
-    await eventually('the workplace to be empty', async () => !(await exists(stage.workDir)));
+    await eventually('the workplace to be empty', () => !existsSync(stage.workDir));
     expect(await readdir(join(stage.stateDir, 'runs'))).toEqual([]);
     expect(await localWorld(stage.stateDir).clean(allDead)).toEqual([]);
   });
@@ -136,17 +137,8 @@ describe('clean', () => {
     await using stage = await openStage();
     const bystander = spawn('sleep', ['1000'], { detached: true, stdio: 'ignore' });
     children.push(bystander);
-    await mkdir(join(stage.stateDir, 'runs'), { recursive: true });
-    const record: RunRecord = {
-      runId: 'doomed',
-      owner: 'nobody',
-      keep: false,
-      mark: 'some mark',
-      workDir: stage.workDir,
-      folders: [],
-      processes: { n1: { pid: bystander.pid!, startedAt: 'another time' } },
-    };
-    await writeFile(recordPath(stage), JSON.stringify(record));
+    const processes = { n1: { pid: bystander.pid!, startedAt: 'another time' } };
+    await writeRecord(stage, formatRecord({ workDir: stage.workDir, processes }));
     expect(await localWorld(stage.stateDir).clean(allDead)).toEqual([
       'removed the record of run doomed',
     ]);
@@ -161,17 +153,7 @@ describe('clean', () => {
     for (const directory of [strange, marked]) await mkdir(directory);
     await writeFile(join(marked, '.dtest-run'), 'some mark');
     await symlink(marked, link);
-    await mkdir(join(stage.stateDir, 'runs'), { recursive: true });
-    const record: RunRecord = {
-      runId: 'doomed',
-      owner: 'nobody',
-      keep: false,
-      mark: 'some mark',
-      workDir: stage.workDir,
-      folders: [strange, link],
-      processes: {},
-    };
-    await writeFile(recordPath(stage), JSON.stringify(record));
+    await writeRecord(stage, formatRecord({ workDir: stage.workDir, folders: [strange, link] }));
     await localWorld(stage.stateDir).clean(allDead);
     expect((await readdir(stage.workDir)).sort()).toEqual(['link', 'marked', 'strange']);
   });
@@ -179,13 +161,12 @@ describe('clean', () => {
   it.each([
     { damage: 'a torn file', text: '{"runId": "doomed", "own' },
     { damage: 'other JSON', text: '[1, 2, 3]' },
-    { damage: 'a PID that signals many processes', text: recordWith({ pid: -1, startedAt: 'x' }) },
-    { damage: 'the first process', text: recordWith({ pid: 1, startedAt: 'x' }) },
+    { damage: 'a PID that signals many processes', text: formatRecordOfPid(-1) },
+    { damage: 'the first process', text: formatRecordOfPid(1) },
   ])('reports $damage and continues', async ({ text }) => {
     await using stage = await openStage();
-    await mkdir(join(stage.stateDir, 'runs'), { recursive: true });
-    await writeFile(recordPath(stage), text);
-    await writeFile(join(stage.stateDir, 'runs', 'next.json'), recordWith(undefined));
+    await writeRecord(stage, text);
+    await writeFile(join(stage.stateDir, 'runs', 'next.json'), formatRecord({ runId: 'next' }));
     const lines = await localWorld(stage.stateDir).clean(allDead);
     expect(lines).toHaveLength(2);
     expect(lines[0]).toContain(`could not read ${recordPath(stage)}`);
@@ -193,15 +174,16 @@ describe('clean', () => {
   });
 });
 
-function recordWith(n1: unknown): string {
-  const processes = n1 === undefined ? {} : { n1 };
-  const texts = { runId: 'next', owner: 'nobody', mark: 'some mark', workDir: '/nowhere/at/all' };
-  return JSON.stringify({ ...texts, keep: false, folders: [], processes });
+function formatRecord(fields: Partial<RunRecord>): string {
+  const texts = { runId: 'doomed', owner: 'nobody', mark: 'some mark', workDir: '/nowhere/at/all' };
+  return JSON.stringify({ ...texts, keep: false, folders: [], processes: {}, ...fields });
 }
 
-async function exists(path: string): Promise<boolean> {
-  return readdir(path).then(
-    () => true,
-    () => false,
-  );
+function formatRecordOfPid(pid: number): string {
+  return formatRecord({ processes: { n1: { pid, startedAt: 'x' } } });
+}
+
+async function writeRecord(stage: Stage, text: string): Promise<void> {
+  await mkdir(join(stage.stateDir, 'runs'), { recursive: true });
+  await writeFile(recordPath(stage), text);
 }

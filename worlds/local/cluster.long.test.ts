@@ -10,6 +10,7 @@ import {
   findLiveLinks,
   openStage,
   split,
+  startOnStage,
 } from './testing/heartbeats.ts';
 
 const ids = nodeIds(5);
@@ -67,8 +68,7 @@ describe('links of five processes', () => {
 
 describe('clients', () => {
   it('can be cut off from a node that its peers still reach', async () => {
-    await using stage = await openStage();
-    await using cluster = await stage.start({ nodes: nodeIds(3), clientFaults: true });
+    await using cluster = await startOnStage({ nodes: nodeIds(3), clientFaults: true });
     const { nodes, network } = cluster;
     const [first, ...others] = nodes;
     if (!canCutClients(network)) throw new Error('expected proxies between clients and nodes');

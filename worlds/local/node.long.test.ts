@@ -11,7 +11,6 @@ import {
 } from '../../core/cluster.ts';
 import { nodeIds } from '../../core/node-id.ts';
 import {
-  type Stage,
   ask,
   heardBy,
   heardOver,
@@ -20,20 +19,19 @@ import {
   findLiveLinks,
   openStage,
   split,
+  startOnStage,
 } from './testing/heartbeats.ts';
 import { processTable } from './process-table.ts';
 
 const ids = nodeIds(3);
 
 /** Each test leaves all nodes running over healthy links. */
-let stage: Stage;
 let cluster: Cluster;
 let n1: Node & Pausable;
 let n2: Node;
 
 beforeAll(async () => {
-  stage = await openStage();
-  cluster = await stage.start({ nodes: ids, settings: { grandchild: 'yes' } });
+  cluster = await startOnStage({ nodes: ids, settings: { grandchild: 'yes' } });
   const [first, second] = cluster.nodes;
   if (first === undefined || second === undefined || !isPausable(first)) {
     throw new Error('expected nodes that can be paused');
@@ -41,10 +39,7 @@ beforeAll(async () => {
   n1 = first;
   n2 = second;
 });
-afterAll(async () => {
-  await cluster[Symbol.asyncDispose]();
-  await stage[Symbol.asyncDispose]();
-});
+afterAll(() => cluster[Symbol.asyncDispose]());
 
 describe('a node', () => {
   it('keeps its data and addresses across kill and start', async () => {
@@ -199,7 +194,9 @@ describe('links', () => {
     await stop();
     expect(await cluster.network.apply({ cut })).toMatchObject({ probes: 12 });
     await go();
-    const healthy = linksBetween(ids, ids).filter((link) => !cut.some(sameAs(link)));
+    const healthy = linksBetween(ids, ids).filter(
+      (link) => !cut.map(linkName).includes(linkName(link)),
+    );
     expect(await findLiveLinks(cluster.nodes, healthy)).toEqual(healthy.map(linkName).sort());
     await stop();
     await cluster.network.apply(healthyLinks);
@@ -230,7 +227,3 @@ describe('a cluster without link faults', () => {
     ]);
   });
 });
-
-function sameAs(link: { from: string; to: string }): (other: typeof link) => boolean {
-  return (other) => other.from === link.from && other.to === link.to;
-}

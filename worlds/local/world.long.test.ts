@@ -15,11 +15,12 @@ import {
   findLiveLinks,
   openStage,
   split,
+  startOnStage,
 } from './testing/heartbeats.ts';
 import { isPortFree } from './ports.ts';
 import { type RunRecord, findRuns } from './run-record.ts';
 import { findMarkedProcesses } from './run-mark.ts';
-import { local, localWorld } from './world.ts';
+import { local } from './world.ts';
 
 const ids = ['n1', 'n2', 'n3'];
 const everyLink = linksBetween(ids, ids);
@@ -64,14 +65,8 @@ describe('disposing a cluster', () => {
     expect(await Promise.all(ports.map(isPortFree))).toEqual(ports.map(() => true));
     expect(await readdir(stage.workDir)).toEqual([]);
     expect(await findRuns(stage.stateDir)).toEqual([]);
-  });
-
-  it('is idempotent', async () => {
-    await using stage = await openStage();
-    const cluster = await stage.start({ nodes: ids, linkFaults: false });
+    // It is idempotent.
     await cluster[Symbol.asyncDispose]();
-    await cluster[Symbol.asyncDispose]();
-    expect(await readdir(stage.workDir)).toEqual([]);
   });
 });
 
@@ -125,10 +120,8 @@ describe('a failed start', () => {
 
 describe('two concurrent runs', () => {
   it('share no port, and are not affected by the faults of each other', async () => {
-    await using first = await openStage();
-    await using second = await openStage();
-    await using one = await first.start({ nodes: ids });
-    await using other = await second.start({ nodes: ids });
+    await using one = await startOnStage({ nodes: ids });
+    await using other = await startOnStage({ nodes: ids });
     const ports = [...portsOf(one), ...portsOf(other)];
     expect(new Set(ports).size).toBe(ports.length);
 
@@ -143,18 +136,8 @@ describe('two concurrent runs', () => {
     await using first = await openStage();
     await using second = await openStage();
     await using cluster = await first.start({ nodes: ids, linkFaults: false });
-    await expect(
-      localWorld(first.stateDir).start({
-        runId: 'run-1',
-        owner: 'another',
-        keep: false,
-        nodes: ids,
-        system: heartbeats,
-        settings: {},
-        linkFaults: false,
-        workDir: second.workDir,
-      }),
-    ).rejects.toThrow('expected no other run to be called run-1');
+    const again = first.start({ owner: 'another', nodes: ids, workDir: second.workDir });
+    await expect(again).rejects.toThrow('expected no other run to be called run-1');
     expect(await ask(cluster.nodes[0]!, 'pid')).toMatch(/^\d+$/);
   });
 });
@@ -180,7 +163,6 @@ describe('a cluster', () => {
 
 describe('a node whose port is in use', () => {
   it('is restarted if it exits with an address-in-use error', async () => {
-    await using stage = await openStage();
     const onceTaken =
       'test -e tried || { touch tried; echo listen EADDRINUSE; exit 1; }; exec "$@"';
     const system = starting((place, settings) => [
@@ -190,27 +172,13 @@ describe('a node whose port is in use', () => {
       'sh',
       ...heartbeats.launch.command(place, settings),
     ]);
-    await using cluster = await stage.start({ nodes: ids, system, linkFaults: false });
+    await using cluster = await startOnStage({ nodes: ids, system, linkFaults: false });
     expect(await ask(cluster.nodes[0]!, 'pid')).toMatch(/^\d+$/);
     expect(await cluster.nodes[0]!.logs()).toContain('EADDRINUSE');
   });
 
-  it('waits for the port, and starts when it is free', async () => {
-    await using stage = await openStage();
-    await using cluster = await stage.start({ nodes: ids, linkFaults: false });
-    const [node] = cluster.nodes;
-    await node!.kill();
-    const squatter = createServer().listen(node!.addresses.client);
-    await once(squatter, 'listening');
-    const started = node!.start();
-    squatter.close();
-    await started;
-    expect(await ask(node!, 'pid')).toMatch(/^\d+$/);
-  });
-
-  it('reports the port and how to find its owner', async () => {
-    await using stage = await openStage();
-    await using cluster = await stage.start({ nodes: ids, linkFaults: false });
+  it('reports the port after a deadline, and starts if it becomes free before that', async () => {
+    await using cluster = await startOnStage({ nodes: ids, linkFaults: false });
     const [node] = cluster.nodes;
     await node!.kill();
     const squatter = createServer().listen(node!.addresses.client);
@@ -218,9 +186,10 @@ describe('a node whose port is in use', () => {
     await expect(node!.start()).rejects.toThrow(
       `expected 127.0.0.1:${node!.addresses.client!.port} of n1 to be free`,
     );
+    const started = node!.start();
     squatter.close();
-    await node!.start();
-    expect(await node!.isRunning()).toBe(true);
+    await started;
+    expect(await ask(node!, 'pid')).toMatch(/^\d+$/);
   });
 });
 

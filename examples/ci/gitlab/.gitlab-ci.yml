@@ -52,7 +52,9 @@ campaign:
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   script:
-    - node_modules/.bin/dtest campaign --systems "$SYSTEM" --world "$CAMPAIGN_WORLD" --nemesis all --seeds "$SEEDS" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --time-limit "$TIME_LIMIT" --store "parts/$CI_NODE_INDEX" --quiet
+    - >-
+      node_modules/.bin/dtest campaign --systems "$SYSTEM" --world "$CAMPAIGN_WORLD" --nemesis all --seeds "$SEEDS"
+      --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --time-limit "$TIME_LIMIT" --store "parts/$CI_NODE_INDEX" --quiet
   artifacts:
     when: always
     paths: [parts/]
@@ -79,4 +81,6 @@ performance:
     - if [ -e "base/$SYSTEM_FILE" ]; then (cd base && npm ci); fi
     # The merge request that adds the system file has no baseline.
     - baseline=(); if [ -e "base/$SYSTEM_FILE" ]; then baseline=("base/$SYSTEM_FILE" --fail-on "$FAIL_ON"); fi
-    - node_modules/.bin/dtest bench "${baseline[@]}" --system "./$SYSTEM_FILE" --world "$BENCH_WORLD" --keys 100 --concurrency "$CLIENTS" --time "$BENCH_TIME" --budget "$BUDGET" --junit junit.xml --markdown summary.md --quiet
+    - >-
+      node_modules/.bin/dtest bench "${baseline[@]}" --system "./$SYSTEM_FILE" --world "$BENCH_WORLD" --keys 100
+      --concurrency "$CLIENTS" --time "$BENCH_TIME" --budget "$BUDGET" --junit junit.xml --markdown summary.md --quiet

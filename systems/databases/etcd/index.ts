@@ -1,4 +1,4 @@
-import type { Address, Node } from '../../../core/cluster.ts';
+import { type Address, clientAddress } from '../../../core/cluster.ts';
 import { oneOf, integerSetting } from '../../../core/setting-kinds.ts';
 import { type Settings, readSettings } from '../../../core/settings.ts';
 import type { NodeConfig, System } from '../../../core/system.ts';
@@ -67,12 +67,6 @@ export const etcd: System = {
 
 function isSerializable(chosen: Settings): boolean {
   return readSettings(settings, chosen).reads === 'local';
-}
-
-function clientAddress({ id, addresses }: Pick<Node, 'id' | 'addresses'>): Address {
-  const address = addresses.client;
-  if (address !== undefined) return address;
-  throw new Error(`expected node ${id} to have a port named client, it has none`);
 }
 
 /** Compacts old revisions and raises the quota. Otherwise etcd rejects writes after 2 GB. */

@@ -2,6 +2,7 @@ import { type Http2Session, type ServerHttp2Stream, createServer } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { LoadClient, OnEnd } from '../../../core/load-client.ts';
+import { eventually } from '../../../core/testing/eventually.ts';
 import { createEtcdLoadClient } from './load-client.ts';
 import { bytesField, message } from './protobuf.ts';
 
@@ -68,10 +69,6 @@ function answer(stream: ServerHttp2Stream | undefined, body: Uint8Array): void {
   stream?.end(frame);
 }
 
-async function until(isSo: () => boolean): Promise<void> {
-  while (!isSo()) await new Promise((resolve) => setTimeout(resolve, 5));
-}
-
 const value = (text: string): Uint8Array => message(bytesField(2, bytesField(5, text)));
 
 describe('an etcd load client', () => {
@@ -80,9 +77,9 @@ describe('an etcd load client', () => {
     const one = client();
     const other = client();
     one.client.read('a');
-    await until(() => asked.length === 1);
+    await eventually('a request', () => asked.length === 1);
     other.client.read('b');
-    await until(() => asked.length === 2);
+    await eventually('a second request', () => asked.length === 2);
     expect(sessions.size).toBe(1);
     answer(asked[1], value('of b'));
     answer(asked[0], value('of a'));
@@ -94,11 +91,11 @@ describe('an etcd load client', () => {
     const { asked, client } = await stage();
     const one = client();
     one.client.write('a', '1');
-    await until(() => asked.length === 1);
+    await eventually('a request', () => asked.length === 1);
     one.client.abandon('too slow');
     expect(await one.next()).toEqual(['info', null, 'timeout', 'too slow']);
     one.client.read('a');
-    await until(() => asked.length === 2);
+    await eventually('a second request', () => asked.length === 2);
     answer(asked[0], new Uint8Array(0));
     answer(asked[1], value('2'));
     expect(await one.next()).toEqual(['ok', '2', null, null]);
@@ -108,11 +105,11 @@ describe('an etcd load client', () => {
     const { asked, sessions, client } = await stage();
     const one = client();
     one.client.write('a', '1');
-    await until(() => asked.length === 1);
+    await eventually('a request', () => asked.length === 1);
     for (const session of sessions) session.destroy();
     expect((await one.next())[0]).toBe('info');
     one.client.write('a', '2');
-    await until(() => asked.length === 2);
+    await eventually('a second request', () => asked.length === 2);
     answer(asked[1], new Uint8Array(0));
     expect(await one.next()).toEqual(['ok', null, null, null]);
   });
@@ -121,7 +118,7 @@ describe('an etcd load client', () => {
     const { asked, client } = await stage();
     const one = client();
     one.client.read('a');
-    await until(() => asked.length === 1);
+    await eventually('a request', () => asked.length === 1);
     answer(asked[0], value('cut off').subarray(0, 5));
     expect((await one.next()).slice(0, 3)).toEqual(['fail', null, 'unclear']);
   });
@@ -131,10 +128,10 @@ describe('an etcd load client', () => {
     const one = client();
     const other = client();
     one.client.read('a');
-    await until(() => asked.length === 1);
+    await eventually('a request', () => asked.length === 1);
     one.client.close();
     expect(sessions.size).toBe(1);
     other.client.close();
-    await until(() => sessions.size === 0);
+    await eventually('the close', () => sessions.size === 0);
   });
 });

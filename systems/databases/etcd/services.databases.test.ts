@@ -2,7 +2,6 @@ import { execaSync } from 'execa';
 import { expect, it } from 'vitest';
 import type { Json } from '../../../core/json.ts';
 import { eventually } from '../../../core/testing/eventually.ts';
-import { localWorld } from '../../../worlds/local/index.ts';
 import { systems } from '../../index.ts';
 import { foreignCluster } from '../../testing/local-cluster.ts';
 
@@ -13,11 +12,7 @@ it.skipIf(isMissing)('etcd serves transactions, watches and locks', async () => 
   const own = { locks: 'service', lockWaitMs: '20000' };
   const connect: typeof etcd.driver.connect = (node, options) =>
     etcd.driver.connect(node, { ...options, settings: { ...options.settings, ...own } });
-  await using cluster = await foreignCluster(
-    localWorld,
-    { ...etcd, driver: { ...etcd.driver, connect } },
-    1,
-  );
+  await using cluster = await foreignCluster({ ...etcd, driver: { ...etcd.driver, connect } }, 1);
   await using client = await cluster.client(await cluster.leader());
   const ask = async (op: string, value: Json): Promise<Json> => {
     const outcome = await client.invoke({ op, key: 'k', value });

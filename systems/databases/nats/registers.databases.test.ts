@@ -1,7 +1,6 @@
 import { execaSync } from 'execa';
 import { expect, it } from 'vitest';
 import { eventually } from '../../../core/testing/eventually.ts';
-import { localWorld } from '../../../worlds/local/index.ts';
 import { foreignCluster } from '../../testing/local-cluster.ts';
 import { databases } from '../index.ts';
 
@@ -11,7 +10,7 @@ it.skipIf(isMissing)(
   'a missing message is no value, but a missing stream is an error',
   async () => {
     const system = databases.nats!;
-    await using cluster = await foreignCluster(localWorld, system, 2);
+    await using cluster = await foreignCluster(system, 2);
     const read = { op: 'read', key: 'unwritten', value: null };
     const [node] = cluster.nodes;
     const withoutStream = await eventually('an answer of JetStream', async () => {

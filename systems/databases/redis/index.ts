@@ -1,4 +1,4 @@
-import type { Address, Node } from '../../../core/cluster.ts';
+import { clientAddress } from '../../../core/cluster.ts';
 import { oneOf } from '../../../core/setting-kinds.ts';
 import { readSettings } from '../../../core/settings.ts';
 import type { System } from '../../../core/system.ts';
@@ -52,9 +52,3 @@ export const redis: System = {
     },
   },
 };
-
-function clientAddress({ id, addresses }: Pick<Node, 'id' | 'addresses'>): Address {
-  const address = addresses.client;
-  if (address !== undefined) return address;
-  throw new Error(`expected node ${id} to have a port named client, it has none`);
-}

@@ -14,7 +14,7 @@ import {
 import type { Launch, System } from '../../../core/system.ts';
 import { eventually } from '../../../core/testing/eventually.ts';
 import { reservePorts } from '../ports.ts';
-import { ask, heartbeats, openStage, split } from '../testing/heartbeats.ts';
+import { ask, heartbeats, openStage, split, startOnStage } from '../testing/heartbeats.ts';
 import { localWorld } from '../world.ts';
 import { detectNamespaces } from './support.ts';
 
@@ -66,8 +66,11 @@ async function listenOnHost(host: string, port = 0) {
 
 describe.skipIf(detectNamespaces().tools === undefined)('nodes in network namespaces', () => {
   it('are partitioned at the addresses that clients use, over TCP and UDP', async () => {
-    await using stage = await openStage();
-    await using cluster = await stage.start({ nodes, system: createDialers(), clientFaults: true });
+    await using cluster = await startOnStage({
+      nodes,
+      system: createDialers(),
+      clientFaults: true,
+    });
     const [n1, n2, n3] = listNodes(cluster);
     const { network } = cluster;
     await waitForNodes(cluster);
@@ -105,10 +108,9 @@ describe.skipIf(detectNamespaces().tools === undefined)('nodes in network namesp
   });
 
   it("reach the host's servers and each other's undeclared ports, and lose packets", async () => {
-    await using stage = await openStage();
     await using database = await listenOnHost('127.0.0.1');
     await using extra = await reservePorts(1);
-    await using cluster = await stage.start({
+    await using cluster = await startOnStage({
       nodes,
       system: createDialers(),
       linkImpairments: true,
@@ -167,12 +169,11 @@ describe.skipIf(detectNamespaces().tools === undefined)('nodes in network namesp
   });
 
   it('are replaced with proxies if a node listens where its peers cannot reach it', async () => {
-    await using stage = await openStage();
     const preload = `import { once } from 'node:events'; import { createServer } from 'node:net';
       await once(createServer().listen(0, '127.0.0.2'), 'listening');`;
     const NODE_OPTIONS = `--import=data:text/javascript,${encodeURIComponent(preload)}`;
     const system = createDialers({ environment: () => ({ NODE_OPTIONS }) });
-    await using cluster = await stage.start({ nodes, system });
+    await using cluster = await startOnStage({ nodes, system });
     await waitForNodes(cluster);
     expect(cluster.facts).toMatchObject({
       network: 'proxies',

@@ -3,16 +3,14 @@ import type { Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { LinkImpairments } from '../../../core/cluster.ts';
 import { eventually } from '../../../core/testing/eventually.ts';
-import { back, closePairs, connected, gather, openPair, forward } from './testing/pair.ts';
+import { type Pair, back, closePairs, connected, openPair, forward } from './testing/pair.ts';
 
 afterEach(closePairs);
 
-const impairments = (some: Partial<LinkImpairments>): LinkImpairments => ({
-  loss: 0,
-  duplication: 0,
-  slowMs: 0,
-  ...some,
-});
+const none = { loss: 0, duplication: 0, slowMs: 0 };
+
+const impairForward = ({ mesh }: Pair, some: Partial<LinkImpairments>) =>
+  mesh.impair([{ ...forward, ...none, ...some }]);
 
 /** Much longer than any test waits. */
 const hourMs = 3_600_000;
@@ -26,12 +24,10 @@ async function arrivalMs(from: Socket, text: string, heard: () => string): Promi
 
 describe('an impaired link', () => {
   it('delays data in its direction, but not the replies', async () => {
-    const pair = await openPair();
-    const { near, far, heard } = await connected(pair);
-    const replies = gather(near);
-    await pair.mesh.impair([{ ...forward, ...impairments({ delayMs: 80, slowMs: 20 }) }]);
+    const { pair, near, far, heard, replies } = await connected();
+    await impairForward(pair, { delayMs: 80, slowMs: 20 });
     expect(await arrivalMs(near, 'question', heard)).toBeGreaterThanOrEqual(80);
-    await pair.mesh.impair([{ ...forward, ...impairments({ delayMs: hourMs }) }]);
+    await impairForward(pair, { delayMs: hourMs });
     near.write('late');
     await arrivalMs(far, 'reply', replies);
     expect(heard()).toBe('question');
@@ -39,9 +35,8 @@ describe('an impaired link', () => {
   });
 
   it('returns to full speed after the heal, without data loss', async () => {
-    const pair = await openPair();
-    const { near, heard } = await connected(pair);
-    await pair.mesh.impair([{ ...forward, ...impairments({ delayMs: hourMs }) }]);
+    const { pair, near, heard } = await connected();
+    await impairForward(pair, { delayMs: hourMs });
     near.write('first ');
     await eventually('a delay', () => pair.mesh.counts.delayed > 0);
     expect(await pair.mesh.impair([])).toMatchObject({ probes: 4 });
@@ -52,7 +47,7 @@ describe('an impaired link', () => {
   it('limits bandwidth across all its connections', async () => {
     const pair = await openPair();
     const both = [await connected(pair), await connected(pair)];
-    await pair.mesh.impair([{ ...forward, ...impairments({ bytesPerSecond: 100_000 }) }]);
+    await impairForward(pair, { bytesPerSecond: 100_000 });
     const text = 'x'.repeat(10_000);
     const startedMs = performance.now();
     await Promise.all(both.map(({ near, heard }) => arrivalMs(near, text, heard)));
@@ -61,11 +56,8 @@ describe('an impaired link', () => {
   });
 
   it('delivers a few bytes at a time', async () => {
-    const pair = await openPair();
-    const { near, heard } = await connected(pair);
-    await pair.mesh.impair([
-      { ...forward, ...impairments({ pieceBytes: 7, bytesPerSecond: 100 }) },
-    ]);
+    const { pair, near, heard } = await connected();
+    await impairForward(pair, { pieceBytes: 7, bytesPerSecond: 100 });
     // Full delivery would take over five minutes, so even a very slow machine sees only a part.
     const text = 'x'.repeat(7 * 4500);
     near.write(text);
@@ -76,9 +68,8 @@ describe('an impaired link', () => {
   });
 
   it('resets an active connection at both ends, and accepts the next one', async () => {
-    const pair = await openPair();
-    const { near, far } = await connected(pair);
-    await pair.mesh.impair([{ ...forward, ...impairments({ resets: 1 }) }]);
+    const { pair, near, far } = await connected();
+    await impairForward(pair, { resets: 1 });
     const resets = [near, far].map((end) => once(end, 'error'));
     near.write('question');
     for (const [error] of await Promise.all(resets)) {
@@ -90,33 +81,23 @@ describe('an impaired link', () => {
     await arrivalMs(next.near, 'again', next.heard);
   });
 
-  it('closes an active connection at both ends, without delivering the message', async () => {
-    const pair = await openPair();
-    const { near, far, heard } = await connected(pair);
-    await pair.mesh.impair([{ ...forward, ...impairments({ closes: 1 }) }]);
-    const ends = [near, far].map((end) => once(end.resume(), 'end'));
-    near.write('question');
+  it.each([
+    ['without delivering the message', { closes: 1 }, ''],
+    ['after delivering a message', { idleCloses: 1 }, 'message'],
+  ])('closes a connection at both ends %s', async (_, impairments, delivered) => {
+    const { pair, near, far, heard } = await connected();
+    await impairForward(pair, impairments);
+    const ends = [near, far].map((end) => once(end, 'end'));
+    near.write('message');
     await Promise.all(ends);
-    expect([heard(), pair.mesh.counts.resets]).toEqual(['', 1]);
-  });
-
-  it('closes a connection at both ends after delivering a message', async () => {
-    const pair = await openPair();
-    const { near, far, heard } = await connected(pair);
-    await pair.mesh.impair([{ ...forward, ...impairments({ idleCloses: 1 }) }]);
-    const ends = [near, far].map((end) => once(end.resume(), 'end'));
-    near.write('answer');
-    await Promise.all(ends);
-    expect([heard(), pair.mesh.counts.resets]).toEqual(['answer', 1]);
+    expect([heard(), pair.mesh.counts.resets]).toEqual([delivered, 1]);
   });
 
   it('can lag increasingly, and then stall until the heal', async () => {
-    const pair = await openPair();
-    const { near, far, heard } = await connected(pair);
-    const replies = gather(near);
+    const { pair, near, far, heard, replies } = await connected();
     await pair.mesh.impair([
-      { ...forward, ...impairments({ backlog: 1 }) },
-      { ...back, ...impairments({ loss: 1, afterMs: 1 }) },
+      { ...forward, ...none, backlog: 1 },
+      { ...back, ...none, loss: 1, afterMs: 1 },
     ]);
     await arrivalMs(near, 'question', heard);
     await eventually('a reply to be held', () => {
@@ -129,9 +110,8 @@ describe('an impaired link', () => {
   });
 
   it('delivers nothing while cut, and is still impaired after the cut is healed', async () => {
-    const pair = await openPair();
-    const { near, heard } = await connected(pair);
-    await pair.mesh.impair([{ ...forward, ...impairments({ delayMs: 5 }) }]);
+    const { pair, near, heard } = await connected();
+    await impairForward(pair, { delayMs: 5 });
     near.write('question');
     await pair.mesh.apply([forward]);
     const known = heard();

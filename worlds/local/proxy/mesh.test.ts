@@ -2,45 +2,25 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { eventually } from '../../../core/testing/eventually.ts';
-import {
-  back,
-  closePairs,
-  connected,
-  connectTo,
-  gather,
-  openPair,
-  forward,
-} from './testing/pair.ts';
+import { back, closePairs, connected, connectTo, openPair, forward } from './testing/pair.ts';
 
 afterEach(closePairs);
 
 describe('a cut', () => {
-  it('of the forward link holds the data of the initiator and passes replies', async () => {
-    const pair = await openPair();
-    const { near, far, heard } = await connected(pair);
-    const replies = gather(near);
-    await pair.mesh.apply([forward]);
-    near.write('question');
-    far.write('reply');
-    await eventually('the reply', () => replies() === 'reply');
-    await eventually('the question to be held', () => pair.mesh.counts.held > 0);
-    expect(heard()).toBe('');
+  it.each([
+    ['forward', 'the initiator'],
+    ['reverse', 'the target'],
+  ])('of the %s link holds only the data of %s', async (direction) => {
+    const { pair, near, far, heard, replies } = await connected();
+    const [held, passed] = direction === 'forward' ? [heard, replies] : [replies, heard];
+    await pair.mesh.apply([direction === 'forward' ? forward : back]);
+    near.write('data');
+    far.write('data');
+    await eventually('the other direction', () => passed() === 'data');
+    await eventually('data to be held', () => pair.mesh.counts.held > 0);
+    expect(held()).toBe('');
     await pair.mesh.apply([]);
-    await eventually('the question', () => heard() === 'question');
-  });
-
-  it('of the reverse link holds replies and passes the data of the initiator', async () => {
-    const pair = await openPair();
-    const { near, far, heard } = await connected(pair);
-    const replies = gather(near);
-    await pair.mesh.apply([back]);
-    near.write('question');
-    far.write('reply');
-    await eventually('the question', () => heard() === 'question');
-    await eventually('the reply to be held', () => pair.mesh.counts.held > 0);
-    expect(replies()).toBe('');
-    await pair.mesh.apply([]);
-    await eventually('the reply', () => replies() === 'reply');
+    await eventually('the held data', () => held() === 'data');
   });
 
   it.each([{ cut: [forward] }, { cut: [back] }, { cut: [forward, back] }])(
@@ -73,8 +53,7 @@ describe('a cut', () => {
   });
 
   it('holds a FIN until the heal', async () => {
-    const pair = await openPair();
-    const { near, far, heard } = await connected(pair);
+    const { pair, near, far, heard } = await connected();
     let ended = false;
     far.on('end', () => (ended = true));
     await pair.mesh.apply([forward]);
@@ -87,8 +66,7 @@ describe('a cut', () => {
   });
 
   it('holds a reset until the heal', async () => {
-    const pair = await openPair();
-    const { near, far } = await connected(pair);
+    const { pair, near, far } = await connected();
     await pair.mesh.apply([forward]);
     near.resetAndDestroy();
     await eventually('the reset to be held', () => pair.mesh.counts.held > 0);
@@ -98,8 +76,7 @@ describe('a cut', () => {
   });
 
   it('applies back pressure to a bulk sender, and delivers every byte after the heal', async () => {
-    const pair = await openPair();
-    const { near, far } = await connected(pair);
+    const { pair, near, far } = await connected();
     let arrivedBytes = 0;
     far.on('data', (bytes: Buffer) => (arrivedBytes += bytes.length));
     await pair.mesh.apply([forward]);
@@ -130,8 +107,7 @@ describe('a cut', () => {
 
 describe('a healthy link', () => {
   it('keeps the other direction open after a FIN', async () => {
-    const { near, far, heard } = await connected(await openPair());
-    const replies = gather(near);
+    const { near, far, heard, replies } = await connected();
     near.end('question');
     await eventually('the question', () => heard() === 'question');
     far.end('late reply');
@@ -140,7 +116,7 @@ describe('a healthy link', () => {
   });
 
   it.each(['near', 'far'] as const)('forwards a reset of the %s end', async (resetEnd) => {
-    const { near, far } = await connected(await openPair());
+    const { near, far } = await connected();
     const [resetting, other] = resetEnd === 'near' ? [near, far] : [far, near];
     const reset = once(other, 'error') as Promise<[NodeJS.ErrnoException]>;
     resetting.resetAndDestroy();
@@ -161,8 +137,7 @@ describe('a healthy link', () => {
   });
 
   it('counts nothing as held', async () => {
-    const pair = await openPair();
-    const { near, heard } = await connected(pair);
+    const { pair, near, heard } = await connected();
     near.write('question');
     await eventually('the question', () => heard() === 'question');
     expect(pair.mesh.counts.held).toBe(0);

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtempDisposable } from 'node:fs/promises';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -60,9 +60,9 @@ export interface Stage extends AsyncDisposable {
 
 /** Creates temporary directories in which a test can start local clusters. */
 export async function openStage(): Promise<Stage> {
-  const root = await mkdtemp(join(tmpdir(), 'dtest-local-test-'));
-  const stateDir = join(root, 'state');
-  const workDir = join(root, 'work');
+  const root = await mkdtempDisposable(join(tmpdir(), 'dtest-local-test-'));
+  const stateDir = join(root.path, 'state');
+  const workDir = join(root.path, 'work');
   await mkdir(workDir);
   return {
     stateDir,
@@ -79,8 +79,16 @@ export async function openStage(): Promise<Stage> {
         workDir,
         ...options,
       }),
-    [Symbol.asyncDispose]: () => rm(root, { recursive: true, force: true }),
+    [Symbol.asyncDispose]: () => root.remove(),
   };
+}
+
+/** Starts a cluster on a stage of its own, which is removed with it. */
+export async function startOnStage(options?: Partial<WorldOptions>): Promise<Cluster> {
+  await using undo = new AsyncDisposableStack();
+  const cluster = undo.use(await undo.use(await openStage()).start(options));
+  const resources = undo.move();
+  return { ...cluster, [Symbol.asyncDispose]: () => resources.disposeAsync() };
 }
 
 /** The part of a node that is needed to connect to it. */

@@ -1,13 +1,10 @@
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { Cluster } from '../../../core/cluster.ts';
 import { nodeIds } from '../../../core/node-id.ts';
 import type { StatementProxies } from '../../../core/statement.ts';
 import { type WorldOptions, getDefaultNodes } from '../../../core/system.ts';
 import { createCustomSystem } from '../../../systems/custom/create-system.ts';
 import { type RoleDefinition, defineSystem } from '../../../systems/custom/definition.ts';
-import { localWorld } from '../../local/world.ts';
+import { startOnStage } from '../../local/testing/heartbeats.ts';
 
 export type ProxiedCluster = Cluster & { readonly statements: StatementProxies };
 
@@ -18,27 +15,13 @@ export async function startProxiedCluster(
 ): Promise<ProxiedCluster> {
   const definition = defineSystem({ name: 'proxied', roles });
   const system = createCustomSystem(definition, { directory: import.meta.dirname }, null);
-  await using undo = new AsyncDisposableStack();
-  const root = await mkdtemp(join(tmpdir(), 'dtest-statements-'));
-  undo.defer(() => rm(root, { recursive: true, force: true }));
-  const workDir = join(root, 'work');
-  await mkdir(workDir);
-  const cluster = undo.use(
-    await localWorld(join(root, 'state')).start({
-      system,
-      nodes: nodeIds(getDefaultNodes(system)),
-      settings: {},
-      runId: 'statements',
-      owner: 'test',
-      keep: false,
-      workDir,
-      linkFaults: false,
-      statements: true,
-      ...options,
-    }),
-  );
-  const { statements } = cluster;
-  if (statements === undefined) throw new Error('expected a cluster with statement proxies');
-  const resources = undo.move();
-  return { ...cluster, statements, [Symbol.asyncDispose]: () => resources.disposeAsync() };
+  const nodes = nodeIds(getDefaultNodes(system));
+  const cluster = await startOnStage({
+    system,
+    nodes,
+    linkFaults: false,
+    statements: true,
+    ...options,
+  });
+  return cluster as ProxiedCluster;
 }

@@ -47,7 +47,7 @@ export async function openPair(): Promise<Pair> {
 }
 
 /** Collects what a socket receives, and returns a function that reads the text so far. */
-export function gather(socket: Socket): () => string {
+function gather(socket: Socket): () => string {
   let text = '';
   socket.on('data', (bytes: Buffer) => {
     text += bytes.toString();
@@ -63,13 +63,12 @@ export async function connectTo(address: Address): Promise<Socket> {
   return socket;
 }
 
-/** Opens a connection through the proxy, and returns both of its ends. */
-export async function connected(
-  pair: Pair,
-): Promise<{ near: Socket; far: Socket; heard: () => string }> {
+/** Opens a connection through the proxy, by default of a new pair. Returns both ends and what they received. */
+export async function connected(given?: Pair) {
+  const pair = given ?? (await openPair());
   const before = pair.arrivals.length;
   const near = await connectTo(pair.dial);
   await eventually('the connection to arrive', () => pair.arrivals.length > before);
   const arrival = pair.arrivals[before]!;
-  return { near, far: arrival.socket, heard: arrival.text };
+  return { pair, near, far: arrival.socket, heard: arrival.text, replies: gather(near) };
 }
