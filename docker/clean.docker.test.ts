@@ -3,12 +3,12 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
+import { eventually } from '../core/testing/eventually.ts';
 import { itAsRoot } from '../core/testing/root.ts';
 import { docker } from './index.ts';
 import { listResources } from './remove.ts';
 import { askChatter, chatterOptions, startChatter } from './testing/chatter.ts';
 import { freshRunId, isInUse, listLeftovers, listHostPaths } from './testing/leftovers.ts';
-import { until } from './testing/until.ts';
 
 describe('clean', () => {
   const children: ChildProcess[] = [];
@@ -62,19 +62,13 @@ describe('clean', () => {
   it('removes the resources of a run killed during startup', async () => {
     const runId = freshRunId();
     const child = hold(runId);
-    await until(
-      'the first things of the run',
-      () => listLeftovers(runId),
-      (things) => things.some((thing) => thing.startsWith('container')),
+    await eventually('the first things of the run', async () =>
+      (await listLeftovers(runId)).some((thing) => thing.startsWith('container')),
     );
     await crash(child);
     expect(await cleanAfter(runId)).toHaveLength(1);
     // Requests that the daemon received before the crash may complete after the first clean.
-    await until(
-      'nothing more to clean',
-      () => cleanAfter(runId),
-      (lines) => lines.length === 0,
-    );
+    await eventually('nothing more to clean', async () => (await cleanAfter(runId)).length === 0);
     expect(await listLeftovers(runId)).toEqual([]);
   });
 

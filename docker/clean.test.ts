@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { describeRemoval, isOrphaned } from './clean.ts';
+import { isOrphaned } from '../worlds/shared/orphans.ts';
+import { describeRemoval } from './clean.ts';
 
 describe('a cluster is orphaned', () => {
   const isAlive = (owner: string) => owner === 'alive';

@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import type { CleanOptions } from '../core/system.ts';
-import type { Mark } from './labels.ts';
+import { isOrphaned } from '../worlds/shared/orphans.ts';
 import { type DockerResource, listResources, removeAll } from './remove.ts';
 
 /**
@@ -15,15 +15,6 @@ export async function cleanEngine(docker: Docker, options: CleanOptions): Promis
   return [...Map.groupBy(removed, ({ mark }) => mark.runId)].map(([runId, resources]) =>
     describeRemoval(runId, resources),
   );
-}
-
-/**
- * Whether a resource may be removed: its owner has exited, and it was not kept or kept ones are
- * included.
- */
-export function isOrphaned(mark: Mark, options: CleanOptions): boolean {
-  if (mark.keep && !options.includeKept) return false;
-  return !options.isAlive(mark.owner, mark.runId);
 }
 
 /** Formats how many containers, volumes and networks of a run were removed. */

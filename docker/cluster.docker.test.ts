@@ -1,12 +1,12 @@
 import Docker from 'dockerode';
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { System } from '../core/system.ts';
+import { eventually } from '../core/testing/eventually.ts';
 import { detectReach } from './endpoint.ts';
 import { ensureImages } from './images/index.ts';
 import { docker } from './index.ts';
-import { askChatter, chatter, chatterOptions } from './testing/chatter.ts';
+import { chatter, chatterOptions, waitForChatter } from './testing/chatter.ts';
 import { freshRunId, listLeftovers } from './testing/leftovers.ts';
-import { until } from './testing/until.ts';
 
 const engine = new Docker();
 
@@ -32,10 +32,8 @@ describe('a cluster', () => {
       });
       expect(await listLeftovers(runId)).toHaveLength(5 + 5 + 5 + 1);
       for (const node of cluster.nodes) {
-        await until(
-          `${node.id} to hear all others`,
-          () => askChatter(node).catch(() => undefined),
-          (status) => Object.values(status?.heard ?? { none: 0 }).every((count) => count > 0),
+        await eventually(`${node.id} to hear all others`, async () =>
+          Object.values((await waitForChatter(node)).heard).every((count) => count > 0),
         );
       }
     }

@@ -5,11 +5,11 @@ import {
   canCutClients,
   isImpairable,
 } from '../core/cluster.ts';
+import { eventually } from '../core/testing/eventually.ts';
 import { docker } from './index.ts';
 import { chatterOptions } from './testing/chatter.ts';
 import { freshRunId } from './testing/leftovers.ts';
 import { askMeter, meter } from './testing/meter.ts';
-import { until } from './testing/until.ts';
 
 interface Arrival {
   readonly number: number;
@@ -27,12 +27,7 @@ describe('an impaired link', () => {
     const options = { ...chatterOptions(freshRunId()), system: meter, nodes: ['n1', 'n2'] };
     cluster = await docker.start({ ...options, linkImpairments: true });
     for (const node of cluster.nodes) {
-      const ask = () =>
-        askMeter(node, 'forget').then(
-          () => true,
-          () => false,
-        );
-      await until(`${node.id} to listen`, ask, (is) => is);
+      await eventually(`${node.id} to listen`, () => askMeter(node, 'forget').catch(() => false));
     }
   });
   afterAll(() => cluster[Symbol.asyncDispose]());
@@ -62,11 +57,14 @@ describe('an impaired link', () => {
     await askMeter(node(to), 'forget');
     await send(from, 0, count, bytes);
     const ask = () => heardBy(to);
-    if (!loses) return until('all of them', ask, ({ length }) => length >= count);
+    if (!loses)
+      return eventually('all of them', () => ask().then((all) => all.length >= count && all));
     // Once a datagram sent after the heal has arrived, nothing is in flight.
     await impair(null);
     await send(from, count, 1, bytes);
-    const all = await until('the last', ask, (now) => numbers(now).includes(count));
+    const all = await eventually('the last', () =>
+      ask().then((now) => numbers(now).includes(count) && now),
+    );
     return all.filter(({ number }) => number < count);
   };
 
@@ -127,17 +125,12 @@ describe('an impaired link', () => {
   it('resets connections at both ends', async () => {
     const near = askMeter<string>(node('n1'), 'stream');
     const far = (verb: string) => askMeter<number | string | null>(node('n2'), verb);
-    await until(
-      'the connection',
-      () => far('streams'),
-      (streams) => streams === 1,
-    );
+    await eventually('the connection', async () => (await far('streams')) === 1);
     await impair({ resets: 0.5 });
     expect(await near).toMatch(/ECONNRESET|EPIPE/);
-    await until(
+    await eventually(
       'the reset at the other end',
-      () => far('streamError'),
-      (error) => error === 'ECONNRESET',
+      async () => (await far('streamError')) === 'ECONNRESET',
     );
   });
 

@@ -1,19 +1,11 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Cluster, Link, Node, Pausable } from '../core/cluster.ts';
+import { eventually } from '../core/testing/eventually.ts';
+import { linksBetween, split } from '../worlds/local/testing/heartbeats.ts';
 import { askChatter, chatterOptions, startChatter, waitForChatter } from './testing/chatter.ts';
 import { freshRunId } from './testing/leftovers.ts';
-import { until } from './testing/until.ts';
 
 const ids = ['n1', 'n2', 'n3', 'n4', 'n5'];
-
-function between(some: readonly string[], others: readonly string[]): Link[] {
-  return some.flatMap((a) =>
-    others.flatMap((b) => [
-      { from: a, to: b },
-      { from: b, to: a },
-    ]),
-  );
-}
 
 const nameOf = ({ from, to }: Link) => `${from}→${to}`;
 
@@ -43,31 +35,22 @@ describe('the links of a cluster', () => {
   const silentLinks = async (expected: readonly Link[], nodes: readonly string[] = ids) => {
     const silent = new Set(expected.map(nameOf));
     const before = await heard(nodes);
-    const after = await until(
-      `greetings over all links but ${[...silent].join(', ')}`,
-      () => heard(nodes),
-      (now) =>
-        [...now].every(([link, count]) => silent.has(link) || count >= (before.get(link) ?? 0) + 5),
+    const hasPassed = ([link, count]: readonly [string, number]) =>
+      silent.has(link) || count >= (before.get(link) ?? 0) + 5;
+    const after = await eventually(`greetings over all links but ${[...silent].join(', ')}`, () =>
+      heard(nodes).then((now) => [...now].every(hasPassed) && now),
     );
     return [...after].filter(([link, count]) => count === before.get(link)).map(([link]) => link);
   };
 
   it.each<[string, readonly Link[]]>([
     ['healed: every node hears every other', []],
-    ['a majority and a minority', between(['n1', 'n2', 'n3'], ['n4', 'n5'])],
-    ['one node alone', between(['n3'], ['n1', 'n2', 'n4', 'n5'])],
+    ['a majority and a minority', split(['n1', 'n2', 'n3'], ['n4', 'n5'])],
+    ['one node alone', split(['n3'], ['n1', 'n2', 'n4', 'n5'])],
     ['one way only: n1 hears n2, n2 does not hear n1', [{ from: 'n1', to: 'n2' }]],
-    ['a bridge: n3 is in touch with both sides', between(['n1', 'n2'], ['n4', 'n5'])],
-    ['a ring of majorities', ids.flatMap((id, at) => between([id], [ids[(at + 2) % 5]!]))],
-    [
-      'everything',
-      ids.flatMap((id) =>
-        between(
-          [id],
-          ids.filter((other) => other > id),
-        ),
-      ),
-    ],
+    ['a bridge: n3 is in touch with both sides', split(['n1', 'n2'], ['n4', 'n5'])],
+    ['a ring of majorities', ids.flatMap((id, at) => split([id], [ids[(at + 2) % 5]!]))],
+    ['everything', linksBetween(ids, ids)],
   ])('carry or block the traffic of the nodes as configured: %s', async (_, cut) => {
     const evidence = await cluster.network.apply({ cut });
     expect(evidence).toMatchObject({ probes: 20, mechanism: 'nft' });
@@ -76,19 +59,17 @@ describe('the links of a cluster', () => {
   });
 
   it('reflect only the last state', async () => {
-    await cluster.network.apply({ cut: between(['n1'], ['n2']) });
-    await cluster.network.apply({ cut: between(['n3'], ['n4']) });
-    await cluster.network.apply({ cut: between(['n3'], ['n4']) });
-    expect(new Set(await silentLinks(between(['n3'], ['n4'])))).toEqual(
-      new Set(['n3→n4', 'n4→n3']),
-    );
+    await cluster.network.apply({ cut: split(['n1'], ['n2']) });
+    await cluster.network.apply({ cut: split(['n3'], ['n4']) });
+    await cluster.network.apply({ cut: split(['n3'], ['n4']) });
+    expect(new Set(await silentLinks(split(['n3'], ['n4'])))).toEqual(new Set(['n3→n4', 'n4→n3']));
     await cluster.network.apply({ cut: [] });
     await cluster.network.apply({ cut: [] });
     expect(await silentLinks([])).toEqual([]);
   });
 
   it('apply concurrent changes in sequence', async () => {
-    const states = ids.slice(1).map((id) => ({ cut: between(['n1'], [id]) }));
+    const states = ids.slice(1).map((id) => ({ cut: split(['n1'], [id]) }));
     const all = await Promise.all(states.map((state) => cluster.network.apply(state)));
     expect(all.map((evidence) => evidence.probes)).toEqual([20, 20, 20, 20]);
     expect(new Set(await silentLinks(states.at(-1)!.cut))).toEqual(new Set(['n1→n5', 'n5→n1']));
@@ -100,7 +81,8 @@ describe('the links of a cluster', () => {
     await cluster.network.apply({ cut: [] });
     expect(await dropped()).toBe(before);
     await cluster.network.apply({ cut: [{ from: 'n1', to: 'n2' }] });
-    const during = await until('dropped greetings', dropped, (count) => count > before + 10);
+    await eventually('dropped greetings', async () => (await dropped()) > before + 10);
+    const during = await dropped();
     await cluster.network.apply({ cut: [] });
     const after = await dropped();
     expect(after).toBeGreaterThanOrEqual(during);
@@ -111,7 +93,7 @@ describe('the links of a cluster', () => {
   it('can change while nodes are dead or paused, and persist when they recover', async () => {
     await node('n1').kill();
     await node('n2').pause();
-    const cut = between(['n1', 'n2'], ['n3', 'n4', 'n5']);
+    const cut = split(['n1', 'n2'], ['n3', 'n4', 'n5']);
     expect(await cluster.network.apply({ cut })).toMatchObject({ probes: 20 });
     await node('n2').resume();
     await node('n1').start();
@@ -120,14 +102,7 @@ describe('the links of a cluster', () => {
   });
 
   it('never block clients, whatever is cut', async () => {
-    await cluster.network.apply({
-      cut: ids.flatMap((id) =>
-        between(
-          [id],
-          ids.filter((other) => other > id),
-        ),
-      ),
-    });
+    await cluster.network.apply({ cut: linksBetween(ids, ids) });
     const statuses = await Promise.all(cluster.nodes.map((each) => askChatter(each)));
     expect(statuses.map((status) => status.id)).toEqual(ids);
   });

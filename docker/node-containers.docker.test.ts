@@ -7,12 +7,12 @@ import {
   hasCpuLimit,
   hasWallClockControl,
 } from '../core/cluster.ts';
+import { eventually } from '../core/testing/eventually.ts';
 import { itAsRoot } from '../core/testing/root.ts';
 import type { ContainerNode } from './container-node.ts';
 import { connectEngine } from './engine.ts';
 import { askChatter, chatterOptions, startChatter, waitForChatter } from './testing/chatter.ts';
 import { freshRunId } from './testing/leftovers.ts';
-import { until } from './testing/until.ts';
 
 describe('a node', () => {
   let cluster: Cluster;
@@ -74,7 +74,7 @@ describe('a node', () => {
     expect(otherStarts).toBe(1);
     await node.resume();
     await node.resume();
-    await until('greetings again', heardOf, (count) => count > still);
+    await eventually('greetings again', async () => (await heardOf()) > still);
     expect(await answer()).toMatchObject({ starts });
   });
 
@@ -116,7 +116,7 @@ describe('a node', () => {
     await node.start();
     await answer();
     expect(before).toBeGreaterThan(0);
-    await until('one more line', lines, (count) => count > before);
+    await eventually('one more line', async () => (await lines()) > before);
   });
 
   it('is throttled to its CPU quota until the limit is lifted', async () => {

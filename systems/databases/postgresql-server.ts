@@ -1,4 +1,5 @@
 import { isLinux } from '../../core/platform.ts';
+import type { StartingNode } from '../custom/peer.ts';
 
 /**
  * A marker in the old primary's configuration, which makes it restart as a replica of the new one.
@@ -63,3 +64,13 @@ export const serverOptions = {
   // A killed server would leave its segments in /dev/shm.
   dynamic_shared_memory_type: 'mmap',
 };
+
+/** Returns the arguments of a node's server, with further settings. */
+export function listServerArguments(
+  { dataDir, host, port }: Pick<StartingNode, 'dataDir' | 'host' | 'port'>,
+  more: Readonly<Record<string, string | undefined>> = {},
+): readonly string[] {
+  const own = { listen_addresses: host, port, hba_file: `${dataDir}/access.conf` };
+  const settings = Object.entries({ ...serverOptions, ...own, ...more });
+  return settings.flatMap(([name, value]) => ['-c', `${name}=${value}`]);
+}

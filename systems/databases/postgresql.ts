@@ -4,7 +4,7 @@ import { waitFor } from './procedure.ts';
 import { postgresqlClient, schema } from './postgresql-client.ts';
 import { type Postgresql, queryOnce, user } from './postgresql-connection.ts';
 import { failover } from './postgresql-failover.ts';
-import { accessRules, createStartScript, serverOptions } from './postgresql-server.ts';
+import { accessRules, createStartScript, listServerArguments } from './postgresql-server.ts';
 
 export const postgresqlSettings = {
   isolation: {
@@ -49,29 +49,17 @@ export const postgresql = defineSystem<Postgresql>({
     fsync: { choice: ['on', 'off'], description: 'Whether a commit waits for the disk.' },
   },
   files: { 'access.conf': accessRules },
-  command({ index, peers, dataDir, host, port, settings }) {
+  command(node) {
+    const { index, peers, dataDir, settings } = node;
     const hosts = peers.map((each) => each.host);
     const ports = peers.map((each) => each.port);
     const origin = `host=${hosts.join()} port=${ports.join()} target_session_attrs=primary connect_timeout=2`;
-    const options = {
-      ...serverOptions,
-      listen_addresses: host,
-      port,
-      hba_file: `${dataDir}/access.conf`,
+    const options = listServerArguments(node, {
       fsync: settings.fsync,
       synchronous_commit: settings.synchronous_commit,
       synchronous_standby_names: peers.length === 0 ? '' : 'ANY 1 (*)',
-    };
-    return [
-      'sh',
-      '-c',
-      createStartScript(user),
-      'sh',
-      dataDir,
-      String(index),
-      origin,
-      ...Object.entries(options).flatMap(([name, value]) => ['-c', `${name}=${value}`]),
-    ];
+    });
+    return ['sh', '-c', createStartScript(user), 'sh', dataDir, String(index), origin, ...options];
   },
   nemeses: [failover],
   leader: async (node) => (await queryOnce(node, 'select pg_is_in_recovery()')) === false,

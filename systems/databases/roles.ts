@@ -5,7 +5,7 @@ import { delimiter, join, resolve } from 'node:path';
 import type { Address } from '../../core/cluster.ts';
 import { assertKnown } from '../../core/nearest.ts';
 import type { DatabaseEngine, RoleDefinition } from '../custom/definition.ts';
-import { accessRules, createStartScript, serverOptions } from './postgresql-server.ts';
+import { accessRules, createStartScript, listServerArguments } from './postgresql-server.ts';
 import { createRedisCommand } from './redis/command.ts';
 
 /** The options of `postgres` and `redis`. */
@@ -37,15 +37,16 @@ export function postgres(options: DatabaseOptions = {}): RoleDefinition {
     program: 'initdb',
     listDirectories: () => listSubdirectories('/usr/lib/postgresql').map((at) => join(at, 'bin')),
     files: { 'access.conf': accessRules },
-    command({ dataDir, host, port }) {
-      const settings = Object.entries({
-        ...serverOptions,
-        listen_addresses: host,
-        port,
-        hba_file: `${dataDir}/access.conf`,
-      }).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
-      return ['sh', '-c', start, 'sh', dataDir, '0', '', ...settings];
-    },
+    command: (node) => [
+      'sh',
+      '-c',
+      start,
+      'sh',
+      node.dataDir,
+      '0',
+      '',
+      ...listServerArguments(node),
+    ],
   });
 }
 

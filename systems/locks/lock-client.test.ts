@@ -41,16 +41,15 @@ function storeOfRegisters(rules = lockRules) {
       guardedWrite: (token: number) => ask('guarded-write', { token }),
     };
   };
-  return { client, pass: (ms: number) => void (nowMs += ms) };
+  const pass = (ms: number) => void (nowMs += ms);
+  return { one: client(), other: client(), third: client(), pass };
 }
 
 const bugNamed = (name: string) => lockBugs.find((bug) => bug.name === name)?.rules;
 
 describe('a lock built from registers', () => {
   it('has one holder at a time, and gives each a greater token', async () => {
-    const { client } = storeOfRegisters();
-    const one = client();
-    const other = client();
+    const { one, other } = storeOfRegisters();
     expect(await one.acquire()).toEqual({ phase: 'ok', value: 1 });
     expect(await other.acquire()).toMatchObject({ phase: 'fail', reason: 'mismatch' });
     expect(await one.release(1)).toMatchObject({ phase: 'ok' });
@@ -58,23 +57,19 @@ describe('a lock built from registers', () => {
   });
 
   it('is taken over once one client has seen it unchanged for a whole lease', async () => {
-    const { client, pass } = storeOfRegisters();
-    const one = client();
-    const other = client();
-    const late = client();
+    const { one, other, third, pass } = storeOfRegisters();
     await one.acquire();
     await other.acquire();
     pass(leaseMs);
     expect(await other.acquire()).toMatchObject({ phase: 'fail' });
     pass(1);
-    expect(await late.acquire()).toMatchObject({ phase: 'fail' });
+    expect(await third.acquire()).toMatchObject({ phase: 'fail' });
     expect(await other.acquire()).toEqual({ phase: 'ok', value: 2 });
     expect(await one.release(1)).toMatchObject({ phase: 'fail' });
   });
 
   it('protects a register that rejects stale tokens', async () => {
-    const { client } = storeOfRegisters();
-    const { guardedWrite } = client();
+    const { guardedWrite } = storeOfRegisters().one;
     for (const token of [1, 1, 4]) expect(await guardedWrite(token)).toMatchObject({ phase: 'ok' });
     expect(await guardedWrite(3)).toMatchObject({ phase: 'fail', reason: 'mismatch' });
   });
@@ -82,10 +77,7 @@ describe('a lock built from registers', () => {
 
 describe('a planted lock bug', () => {
   it('lock-release-any lets an old holder free the lock of the next one', async () => {
-    const { client, pass } = storeOfRegisters(bugNamed('lock-release-any'));
-    const one = client();
-    const other = client();
-    const third = client();
+    const { one, other, third, pass } = storeOfRegisters(bugNamed('lock-release-any'));
     await one.acquire();
     await other.acquire();
     pass(leaseMs + 1);
@@ -95,9 +87,7 @@ describe('a planted lock bug', () => {
   });
 
   it('lock-early-takeover times the lease from an earlier holder', async () => {
-    const { client, pass } = storeOfRegisters(bugNamed('lock-early-takeover'));
-    const one = client();
-    const other = client();
+    const { one, other, pass } = storeOfRegisters(bugNamed('lock-early-takeover'));
     await one.acquire();
     await other.acquire();
     await one.release(1);
@@ -107,9 +97,7 @@ describe('a planted lock bug', () => {
   });
 
   it('lock-never-expires leaves the lock with a crashed holder', async () => {
-    const { client, pass } = storeOfRegisters(bugNamed('lock-never-expires'));
-    const one = client();
-    const other = client();
+    const { one, other, pass } = storeOfRegisters(bugNamed('lock-never-expires'));
     await one.acquire();
     await other.acquire();
     pass(100 * leaseMs);
@@ -117,8 +105,7 @@ describe('a planted lock bug', () => {
   });
 
   it('lock-no-fencing accepts a write with a stale token', async () => {
-    const { client } = storeOfRegisters(bugNamed('lock-no-fencing'));
-    const { guardedWrite } = client();
+    const { guardedWrite } = storeOfRegisters(bugNamed('lock-no-fencing')).one;
     for (const token of [4, 3]) expect(await guardedWrite(token)).toMatchObject({ phase: 'ok' });
   });
 });

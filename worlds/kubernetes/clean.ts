@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CleanOptions } from '../../core/system.ts';
+import { isOrphaned } from '../shared/orphans.ts';
 import { createKubectl } from './kubectl.ts';
 import { type RunNamespace, deleteNamespace, listRunNamespaces } from './namespace.ts';
 
@@ -44,7 +45,5 @@ async function listOrphans(
   options: CleanOptions,
 ): Promise<readonly RunNamespace[]> {
   const all = await listRunNamespaces(createKubectl(context, 'default'));
-  return all.filter(
-    ({ keep, owner, runId }) => (options.includeKept || !keep) && !options.isAlive(owner, runId),
-  );
+  return all.filter((each) => isOrphaned(each, options));
 }

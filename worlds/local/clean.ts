@@ -1,6 +1,7 @@
 import { rmdir } from 'node:fs/promises';
 import type { CleanOptions } from '../../core/system.ts';
 import { messageOf } from '../../core/message-of.ts';
+import { isOrphaned } from '../shared/orphans.ts';
 import { killProcessTree } from './process-tree.ts';
 import { type ProcessEntry, processTable } from './process-table.ts';
 import { type FoundRun, type RunRecord, findRuns, isAlive, removeRunFile } from './run-record.ts';
@@ -28,8 +29,7 @@ async function cleanRun(run: FoundRun, options: CleanOptions): Promise<readonly 
     ];
   }
   const { path, record } = run;
-  if ((record.keep && !options.includeKept) || options.isAlive(record.owner, record.runId))
-    return [];
+  if (!isOrphaned(record, options)) return [];
   try {
     const lines = [...(await killProcesses(record)), ...(await removeDirectories(record))];
     await removeRunFile(path);

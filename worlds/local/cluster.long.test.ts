@@ -3,12 +3,10 @@ import { type Cluster, type Link, healthyLinks, canCutClients } from '../../core
 import { nodeIds } from '../../core/node-id.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import {
-  type Stage,
   ask,
   linkName,
   linksBetween,
   findLiveLinks,
-  openStage,
   split,
   startOnStage,
 } from './testing/heartbeats.ts';
@@ -28,17 +26,12 @@ const ring = everyLink.filter(({ from, to }) => {
 });
 
 describe('links of five processes', () => {
-  let stage: Stage;
   let cluster: Cluster;
 
   beforeAll(async () => {
-    stage = await openStage();
-    cluster = await stage.start();
+    cluster = await startOnStage();
   });
-  afterAll(async () => {
-    await cluster[Symbol.asyncDispose]();
-    await stage[Symbol.asyncDispose]();
-  });
+  afterAll(() => cluster[Symbol.asyncDispose]());
 
   it('initially carry heartbeats between all nodes', async () => {
     expect(await findLiveLinks(cluster.nodes, everyLink)).toEqual(everyLink.map(linkName).sort());

@@ -3,9 +3,7 @@
  * would have used, from the caller's network namespace. Link faults therefore apply behind it.
  */
 import type { AddressInfo, Server } from 'node:net';
-import { join } from 'node:path';
 import type { Address } from '../../core/cluster.ts';
-import { entryUrl } from '../../core/entry-point.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { mapNodeNames } from '../../core/roles.ts';
 import { settleAll } from '../../core/settle-all.ts';
@@ -14,8 +12,9 @@ import { listStatementRoutes } from '../../core/statement-routes.ts';
 import type { NodeConfig, WorldOptions } from '../../core/system.ts';
 import { type ProxySet, createProxySet, listenOn } from '../statements/proxies.ts';
 import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';
-import { type HelperProcess, startHelperProcess } from './helper-process.ts';
+import type { HelperProcess } from './helper-process.ts';
 import type { RelayRequest } from './namespaces/relay-messages.ts';
+import { startRelay } from './namespaces/relays.ts';
 import { openServerSocket } from './namespaces/server-socket.ts';
 import type { LocalNode } from './node.ts';
 import { type Ports, getClientAddresses, getPeerAddresses } from './node-config.ts';
@@ -125,20 +124,10 @@ async function startRelays(
   const callers = [...(namespaces ?? [])].filter(([id]) =>
     routes.some(({ caller }) => caller === id),
   );
-  const started = callers.map(async ([id, { enter }]) => {
-    const relay = undo.use(
-      await startHelperProcess<RelayRequest>({
-        name: 'relays',
-        entry: entryUrl('worlds/local/namespaces/relay-main.ts'),
-        prefix: enter,
-        mark,
-        keep: false,
-        logPath: join(directory, `${id}.log`),
-      }),
-    );
-    await runFile.add(`${id} relay`, relay.process);
-    return [id, relay] as const;
-  });
+  const options = { mark, keep: false, directory, runFile };
+  const started = callers.map(
+    async ([id, { enter }]) => [id, await startRelay(id, enter, options, undo)] as const,
+  );
   return new Map(await settleAll(started));
 }
 

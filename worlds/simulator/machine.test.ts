@@ -14,16 +14,15 @@ interface Bench {
   readonly own: Machine;
   readonly sent: { readonly to: string; readonly atMs: number }[];
   readonly dial: () => Promise<RespConnection>;
-  /** Runs SET and returns its result. */
-  readonly set: (
-    line: RespConnection,
-    key: string,
-    value: string,
-    timeoutMs?: number,
-  ) => Promise<string>;
   /** Returns the value in the running process, or null. */
   readonly get: (key: string) => string | null;
   readonly sleep: (ms: number) => Promise<void>;
+}
+
+/** Runs SET and returns its result. */
+async function set(line: RespConnection, key: string, value: string, timeoutMs = 500) {
+  const answer = await line.ask([['SET', key, value]], timeoutMs);
+  return answer.kind === 'lost' ? answer.error : JSON.stringify(answer.replies);
 }
 
 /** Creates a booted machine with a durable store that sends its writes to a peer. */
@@ -50,10 +49,6 @@ async function booted(work: (bench: Bench) => Promise<void>, syncMs = 2): Promis
     moments: defineKillPoints<SingleState>({ late: ({ ticks }) => ticks > 5 }),
   });
   const dial = (): Promise<RespConnection> => own.dial(1000);
-  const ask = async (line: RespConnection, words: string[], timeoutMs: number) => {
-    const answer = await line.ask([words], timeoutMs);
-    return answer.kind === 'lost' ? answer.error : JSON.stringify(answer.replies);
-  };
   await time.run(async () => {
     await own.start();
     await time.clock.sleep(100);
@@ -62,7 +57,6 @@ async function booted(work: (bench: Bench) => Promise<void>, syncMs = 2): Promis
       own,
       sent,
       dial,
-      set: (line, key, value, timeoutMs = 500) => ask(line, ['SET', key, value], timeoutMs),
       get: (key) => (own.protocolState() as SingleState | undefined)?.values.get(key) ?? null,
       sleep: (ms) => time.clock.sleep(ms),
     });
@@ -74,7 +68,7 @@ const ok = '[{"kind":"status","text":"OK"}]';
 
 describe('a machine', () => {
   it('acknowledges durable writes, and keeps them after a kill and a power loss', () =>
-    booted(async ({ own, dial, set, get, sleep }) => {
+    booted(async ({ own, dial, get, sleep }) => {
       expect(await set(await dial(), 'a', '1')).toBe(ok);
       for (const stop of [() => own.kill(), () => own.losePower()]) {
         await stop();
@@ -87,7 +81,7 @@ describe('a machine', () => {
     }));
 
   it('disconnects clients on exit, and refuses connections until it restarts', () =>
-    booted(async ({ own, dial, set }) => {
+    booted(async ({ own, dial }) => {
       const line = await dial();
       const answer = set(line, 'a', '1');
       await own.kill();
@@ -97,7 +91,7 @@ describe('a machine', () => {
     }));
 
   it('defers all work while paused, and does it on resume', () =>
-    booted(async ({ own, dial, set, get, sleep }) => {
+    booted(async ({ own, dial, get, sleep }) => {
       const line = await dial();
       await own.pause();
       const answer = set(line, 'a', '1', 2000);
@@ -111,7 +105,7 @@ describe('a machine', () => {
     }));
 
   it('never matches a late reply to a later request', () =>
-    booted(async ({ own, dial, set, sleep }) => {
+    booted(async ({ own, dial, sleep }) => {
       const line = await dial();
       await own.pause();
       expect(await set(line, 'a', '1', 50)).toBe('no reply within 50 ms');
@@ -124,7 +118,7 @@ describe('a machine', () => {
     }));
 
   it('ignores the timers and disk callbacks of an earlier incarnation', () =>
-    booted(async ({ own, dial, set, sent, sleep }) => {
+    booted(async ({ own, dial, sent, sleep }) => {
       void set(await dial(), 'a', '1');
       await sleep(2);
       // The write is in flight, so effects that wait for it must never be sent.
@@ -138,7 +132,7 @@ describe('a machine', () => {
     }, 20));
 
   it('restarts without unsynced data when power fails after a send', () =>
-    booted(async ({ own, dial, set, get, sent, sleep }) => {
+    booted(async ({ own, dial, get, sent, sleep }) => {
       // A reply is sent while the next write waits for the disk.
       await own.failAfter('sending', 1);
       const lines = await Promise.all([dial(), dial()]);
@@ -154,7 +148,7 @@ describe('a machine', () => {
     }, 5));
 
   it('restarts with the synced data when power fails after a sync', () =>
-    booted(async ({ own, dial, set, get, sleep }) => {
+    booted(async ({ own, dial, get, sleep }) => {
       await own.failAfter('syncing', 1);
       const line = await dial();
       await set(line, 'key', 'x');
@@ -181,7 +175,7 @@ describe('a machine', () => {
   it('gives each client an independent random stream', async () => {
     const momentsOf = async (others: number): Promise<readonly number[]> => {
       const moments: number[] = [];
-      await booted(async ({ own, time, set }) => {
+      await booted(async ({ own, time }) => {
         for (let other = 0; other < others; other++) await own.dial(1000, `other ${other}`);
         const beganNs = time.nowNs();
         const line = await own.dial(1000, 'n');
@@ -195,7 +189,7 @@ describe('a machine', () => {
   });
 
   it('refuses to start after a bit flip, or starts with less data', () =>
-    booted(async ({ own, dial, set, sleep }) => {
+    booted(async ({ own, dial, sleep }) => {
       const line = await dial();
       for (let at = 0; at < 20; at++) expect(await set(line, `k${at}`, 'value')).toBe(ok);
       await own.kill();

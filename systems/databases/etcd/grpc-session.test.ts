@@ -6,18 +6,13 @@ import {
   createServer,
 } from 'node:http2';
 import type { AddressInfo } from 'node:net';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { type GrpcSession, openGrpc } from './grpc-session.ts';
 import { openLoadSession } from './http2/load-session.ts';
 
 type Answer = (stream: ServerHttp2Stream, body: Buffer) => void;
 
 const longTimeoutMs = 500_000;
-const undo: (() => void)[] = [];
-
-afterEach(() => {
-  for (const each of undo.splice(0)) each();
-});
 
 /** Starts a server that responds to complete requests, and opens a session to it. */
 async function startSession(
@@ -35,10 +30,8 @@ async function startSession(
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
   const session = await open({ host: '127.0.0.1', port }, longTimeoutMs);
-  undo.push(
-    () => session.close(),
-    () => server.close(),
-  );
+  onTestFinished(() => void server.close());
+  onTestFinished(() => session.close());
   return { session, server };
 }
 
@@ -233,9 +226,10 @@ describe.each([
   });
 
   it('cannot connect if no server is listening', async () => {
-    const { server } = await sessionWith(() => undefined);
+    const { session, server } = await sessionWith(() => undefined);
     const { port } = server.address() as AddressInfo;
-    for (const each of undo.splice(0)) each();
+    session.close();
+    server.close();
     await expect(open({ host: '127.0.0.1', port }, longTimeoutMs)).rejects.toThrow(
       `no connection to 127.0.0.1:${port}: connect ECONNREFUSED`,
     );

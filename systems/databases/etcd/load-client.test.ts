@@ -1,28 +1,17 @@
 import { type Http2Session, type ServerHttp2Stream, createServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
-import { afterEach, describe, expect, it } from 'vitest';
-import type { LoadClient, OnEnd } from '../../../core/load-client.ts';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { OnEnd } from '../../../core/load-client.ts';
 import { eventually } from '../../../core/testing/eventually.ts';
 import { createEtcdLoadClient } from './load-client.ts';
 import { bytesField, message } from './protobuf.ts';
 
-const undo: (() => void)[] = [];
-afterEach(() => {
-  for (const each of undo.splice(0)) each();
-});
-
 type Ended = Parameters<OnEnd>;
 
-interface Stage {
+async function stage() {
   /** Open connections. */
-  readonly sessions: Set<Http2Session>;
-  /** Streams that are waiting for `answer`, oldest first. */
-  readonly asked: ServerHttp2Stream[];
-  readonly client: () => { readonly client: LoadClient; readonly next: () => Promise<Ended> };
-}
-
-async function stage(): Promise<Stage> {
   const sessions = new Set<Http2Session>();
+  /** Streams that are waiting for `answer`, oldest first. */
   const asked: ServerHttp2Stream[] = [];
   const server = createServer();
   server.on('session', (session) => {
@@ -36,11 +25,11 @@ async function stage(): Promise<Stage> {
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
-  undo.push(() => server.close());
+  onTestFinished(() => void server.close());
   return {
     sessions,
     asked,
-    client() {
+    client: () => {
       const ended: Ended[] = [];
       let wake = (): void => undefined;
       const client = createEtcdLoadClient(() => ({ host: '127.0.0.1', port }), false, {
@@ -50,10 +39,10 @@ async function stage(): Promise<Stage> {
           wake();
         },
       });
-      undo.unshift(() => client.close());
+      onTestFinished(() => client.close());
       return {
         client,
-        async next() {
+        next: async () => {
           if (ended.length === 0) await new Promise<void>((resolve) => (wake = resolve));
           return ended.shift()!;
         },

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Address } from '../../../core/cluster.ts';
 import { entryUrl } from '../../../core/entry-point.ts';
-import { type HelperOptions, startHelperProcess } from '../helper-process.ts';
+import { type HelperOptions, type HelperProcess, startHelperProcess } from '../helper-process.ts';
 import type { RunFile } from '../run-record.ts';
 import type { PublishedPort } from './forwarding.ts';
 import { gatewayPort } from './layout.ts';
@@ -34,26 +34,9 @@ export interface RelayOptions extends Pick<HelperOptions, 'mark' | 'keep'> {
 
 /** Starts both relays. The caller must not call their methods concurrently. */
 export async function startRelays(options: RelayOptions): Promise<Relays> {
-  const { mark, keep, directory, enterHub, runFile } = options;
   await using undo = new AsyncDisposableStack();
-  const start = async (name: string, prefix: readonly string[]) => {
-    const entry = entryUrl('worlds/local/namespaces/relay-main.ts');
-    const logPath = join(directory, `${name}.log`);
-    const helper = undo.use(
-      await startHelperProcess<RelayRequest>({
-        name: 'relays',
-        entry,
-        prefix,
-        mark,
-        keep,
-        logPath,
-      }),
-    );
-    await runFile.add(`${name} relay`, helper.process);
-    return helper;
-  };
-  const inbound = await start('inbound', enterHub);
-  const outbound = await start('outbound', []);
+  const inbound = await startRelay('inbound', options.enterHub, options, undo);
+  const outbound = await startRelay('outbound', [], options, undo);
   const published = new Set<string>();
   const openOutbound = async (listener: Listener, target: RelayTarget): Promise<void> => {
     const { socket } = await inbound.send({ kind: 'open', ...listener });
@@ -87,6 +70,21 @@ export async function startRelays(options: RelayOptions): Promise<Relays> {
     },
     [Symbol.asyncDispose]: () => processes.disposeAsync(),
   };
+}
+
+/** Starts and records one relay process, which `undo` ends. `prefix` enters its namespace. */
+export async function startRelay(
+  name: string,
+  prefix: readonly string[],
+  { mark, keep, directory, runFile }: Omit<RelayOptions, 'enterHub'>,
+  undo: AsyncDisposableStack,
+): Promise<HelperProcess<RelayRequest>> {
+  const entry = entryUrl('worlds/local/namespaces/relay-main.ts');
+  const logPath = join(directory, `${name}.log`);
+  const options = { name: 'relays', entry, prefix, mark, keep, logPath };
+  const relay = undo.use(await startHelperProcess<RelayRequest>(options));
+  await runFile.add(`${name} relay`, relay.process);
+  return relay;
 }
 
 function toKey({ protocol, host, port }: Listener): string {

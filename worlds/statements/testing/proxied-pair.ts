@@ -55,7 +55,7 @@ function toEnd(socket: Socket): End {
     socket,
     ending,
     async send(data, sizes = [Infinity]) {
-      const bytes = Buffer.from(data);
+      const bytes = typeof data === 'string' ? Buffer.from(data) : data;
       for (let at = 0, index = 0; at < bytes.length; index++) {
         socket.write(bytes.subarray(at, (at += sizes[index % sizes.length] ?? 1)));
         await nextTurn();
