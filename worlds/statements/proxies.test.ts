@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import { once } from 'node:events';
 import { type AddressInfo } from 'node:net';
 import { createServer } from 'node:http';
@@ -29,9 +30,9 @@ async function play(
 ) {
   for (const { request, reply } of turns) {
     await caller.send(request, sizes);
-    expect((await server.receive(request.length)).equals(request)).toBe(true);
+    assert((await server.receive(request.length)).equals(request), 'the request has changed');
     await server.send(reply, sizes);
-    expect((await caller.receive(reply.length)).equals(reply)).toBe(true);
+    assert((await caller.receive(reply.length)).equals(reply), 'the reply has changed');
   }
 }
 
@@ -40,7 +41,8 @@ const toTurn = (request: string | Buffer, reply: string | Buffer): Turn => ({
   reply: Buffer.from(reply),
 });
 
-describe.each(protocols)('a proxy for %s', (protocol) => {
+// Concurrent streams share the iterations of the event loop, of which each piece needs one.
+describe.concurrent.each(protocols)('a proxy for %s', (protocol) => {
   const pieces = fc.array(fc.integer({ min: 1, max: 60 }), { minLength: 1 });
 
   it.each([
@@ -290,10 +292,8 @@ it.each([null, {}])(
     pair.proxies.intercept(interceptor);
     await play(pair, [toTurn('GET a\r\n', '')]);
     caller.socket.pause();
-    const reply = Buffer.concat([
-      Buffer.from('$40000000\r\n'),
-      Buffer.alloc(40_000_002, 'abcdefg'),
-    ]);
+    const reply = Buffer.alloc(40_000_013, 'abcdefg');
+    reply.write('$40000000\r\n');
     await server.send(reply);
     // An unlimited proxy would read all of it in far fewer iterations of the event loop.
     for (let turn = 0; turn < 500; turn++) await new Promise(setImmediate);
