@@ -1,8 +1,7 @@
 import type Docker from 'dockerode';
 import { randomBytes } from 'node:crypto';
-import { type Cluster, type Node, type Pausable, healthyLinks } from '../core/cluster.ts';
+import { type Cluster, healthyLinks } from '../core/cluster.ts';
 import { startDatabases } from '../core/database.ts';
-import type { JsonObject } from '../core/json.ts';
 import { messageOf } from '../core/message-of.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { settleAll } from '../core/settle-all.ts';
@@ -161,35 +160,24 @@ async function bringUp(start: StartContext): Promise<Cluster> {
       ...(options.linkFaults ? { links: await network.mechanism() } : {}),
       ...(options.linkImpairments === true ? { flaws: await network.impairmentMechanisms() } : {}),
     };
-    return createCluster(start, { nodes, network, facts });
+    const dispose = () => removeCluster(start, network);
+    return { world: 'docker', nodes, network, facts, [Symbol.asyncDispose]: dispose };
   } catch (error) {
     network.close();
     throw error;
   }
 }
 
-function createCluster(
+async function removeCluster(
   { engine, options, cluster }: StartContext,
-  parts: {
-    readonly nodes: readonly (Node & Pausable)[];
-    readonly network: PacketNetwork;
-    readonly facts: JsonObject;
-  },
-): Cluster {
-  return {
-    world: 'docker',
-    nodes: parts.nodes,
-    network: parts.network,
-    facts: parts.facts as Cluster['facts'],
-    [Symbol.asyncDispose]: async () => {
-      parts.network.close();
-      if (options.keep) {
-        options.onProgress?.(`cluster of run ${options.runId} is left up; dtest clean removes it`);
-        return;
-      }
-      await removeAll(() => listResources(engine.docker, cluster));
-    },
-  };
+  network: PacketNetwork,
+): Promise<void> {
+  network.close();
+  if (options.keep) {
+    options.onProgress?.(`cluster of run ${options.runId} is left up; dtest clean removes it`);
+    return;
+  }
+  await removeAll(() => listResources(engine.docker, cluster));
 }
 
 function createPodSpec(

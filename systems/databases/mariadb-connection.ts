@@ -2,6 +2,7 @@ import type { QueryError, ResultSetHeader } from 'mysql2';
 import type { Connection } from 'mysql2/promise';
 import { DefiniteFailure } from '../../core/definite-failure.ts';
 import type { Target } from '../custom/peer.ts';
+import type { QueryResult } from './types.ts';
 
 /** A connection to a MariaDB server that accepts `user` without a password. */
 export interface Mariadb {
@@ -11,12 +12,6 @@ export interface Mariadb {
    */
   query(statement: string, ...values: readonly string[]): Promise<QueryResult>;
   close(): void;
-}
-
-export interface QueryResult {
-  readonly rows: readonly (readonly unknown[])[];
-  /** The number of rows returned or matched. */
-  readonly count: number;
 }
 
 export const user = 'dtest';

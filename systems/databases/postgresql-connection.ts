@@ -1,6 +1,7 @@
 import type { DatabaseError } from 'pg';
 import { DefiniteFailure } from '../../core/definite-failure.ts';
 import type { Target } from '../custom/peer.ts';
+import type { QueryResult } from './types.ts';
 
 /** A connection to a PostgreSQL server that trusts its clients. */
 export interface Postgresql {
@@ -10,12 +11,6 @@ export interface Postgresql {
    */
   query(statement: string, ...values: readonly string[]): Promise<QueryResult>;
   close(): unknown;
-}
-
-export interface QueryResult {
-  readonly rows: readonly (readonly unknown[])[];
-  /** The number of rows returned or changed. */
-  readonly count: number;
 }
 
 export const user = 'dtest';

@@ -9,3 +9,9 @@ export type OpenTarget = Omit<ClientTarget<unknown>, 'connection' | 'record'>;
 
 /** A node with the address at which dtest reaches it, and the one that its peers use. */
 export type ClusterPeer = OpenTarget['nodes'][number];
+
+export interface QueryResult {
+  readonly rows: readonly (readonly unknown[])[];
+  /** The number of rows returned or changed. MariaDB also counts matched rows that stay the same. */
+  readonly count: number;
+}

@@ -1,8 +1,9 @@
+import type { Node } from '../../core/cluster.ts';
+import { type Exchange, supportsExchange } from '../../core/exchange.ts';
 import type { System } from '../../core/system.ts';
 import { parseCommand } from '../custom/commands.ts';
 import { createMaelstromClient } from './client.ts';
-import type { Router } from './router.ts';
-import { createRouters } from './routers.ts';
+import { type Router, createRouter } from './router.ts';
 import { maelstromSettings } from './settings.ts';
 import { operations } from './operations.ts';
 
@@ -21,7 +22,6 @@ export function createMaelstromSystem(name: string): System {
       `expected the command that starts a node after ${maelstromPrefix}, as in '${maelstromPrefix}python3 echo.py', got none`,
     );
   }
-  const routers = createRouters();
   const workloads = new WeakMap<Router, string>();
   return {
     name,
@@ -31,12 +31,12 @@ export function createMaelstromSystem(name: string): System {
       dialect: 'maelstrom',
       async setup([first], workload) {
         if (first === undefined || workload === undefined) return;
-        const router = routers.of(first);
+        const router = getRouter(first);
         workloads.set(router, workload.name);
         if (workload.operations.includes('broadcast')) await router.introduce();
       },
       connect(node, { timeoutMs, clock }) {
-        const router = routers.of(node);
+        const router = getRouter(node);
         const workload = workloads.get(router);
         if (workload === undefined) {
           throw new Error('expected a workload, which defines the requests to a node');
@@ -47,7 +47,7 @@ export function createMaelstromSystem(name: string): System {
         );
       },
       inspect(node) {
-        if (routers.of(node).isReady(node.id)) {
+        if (getRouter(node).isReady(node.id)) {
           return Promise.resolve({ id: node.id, role: 'equal', term: 0 });
         }
         return Promise.reject(new Error(`${node.id} is not ready`));
@@ -67,7 +67,11 @@ export function createMaelstromSystem(name: string): System {
       command: () => command,
       cwd: process.cwd(),
       ...(program.includes('/') ? {} : { program: { name: program, remedy } }),
-      exchange: routers.create,
+      exchange: (options) => {
+        const router = createRouter(options);
+        routers.set(router, router);
+        return router;
+      },
     },
   };
 }
@@ -80,3 +84,12 @@ const violatedAssumptions: Readonly<Record<string, string>> = {
   membership: 'members changed',
   transfer: 'the leader changed',
 };
+
+/** The routers of all clusters, which a node knows only as its exchange. */
+const routers = new WeakMap<Exchange, Router>();
+
+function getRouter(node: Node): Router {
+  const router = supportsExchange(node) ? routers.get(node.exchange) : undefined;
+  if (router !== undefined) return router;
+  throw new Error(`expected ${node.id} to communicate on its standard streams, but it does not`);
+}

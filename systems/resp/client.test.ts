@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { realClock as clock } from '../../api/real-clock.ts';
 import type { Op, Outcome } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
@@ -9,15 +9,13 @@ import type { RespConnection } from '../../core/wire/resp-connection.ts';
 import { openResp } from './connection.ts';
 import { type ScriptedServer, type Step, scriptedServer } from '../testing/scripted-server.ts';
 
-let parts = new AsyncDisposableStack();
-
-afterEach(async () => {
-  await parts.disposeAsync();
-  parts = new AsyncDisposableStack();
-});
+function disposeAtEnd<Part extends AsyncDisposable>(part: Part): Part {
+  onTestFinished(() => part[Symbol.asyncDispose]());
+  return part;
+}
 
 async function scripted(steps: readonly Step[], port = 0): Promise<ScriptedServer> {
-  return parts.use(await scriptedServer(steps, port));
+  return disposeAtEnd(await scriptedServer(steps, port));
 }
 
 async function clientOf(
@@ -27,11 +25,13 @@ async function clientOf(
   time = clock,
 ): Promise<Client> {
   const open = (withinMs: number) => openResp({ host: '127.0.0.1', port }, withinMs);
-  return parts.use(await createRespClient({ open, clock: time, timeoutMs, sessions }));
+  return disposeAtEnd(await createRespClient({ open, clock: time, timeoutMs, sessions }));
 }
 
 const read: Op = { op: 'read', key: 1, value: null };
 const write: Op = { op: 'write', key: 1, value: 5 };
+const cas = (from: Json, to: Json): Op => ({ op: 'cas', key: 1, value: [from, to] });
+const reset = (socket: Socket): void => void socket.resetAndDestroy();
 
 /** Runs the operation against this reply, and returns its outcome and the request. */
 async function once(op: Op, reply: Step): Promise<{ outcome: Outcome; sent: string }> {
@@ -74,21 +74,11 @@ describe('an operation', () => {
       [wire('SET', '\xd0\xba\xd0\xbb\xd1\x8e\xd1\x87', '"\xe2\x98\x83"'), '+OK\r\n'],
       ok('☃'),
     ],
-    [
-      'compares and sets',
-      { op: 'cas', key: 1, value: [1, 2] },
-      [wire('CAS', '1', '1', '2'), '+OK\r\n'],
-      ok([1, 2]),
-    ],
-    [
-      'sets a missing key',
-      { op: 'cas', key: 1, value: [null, 2] },
-      [wire('SETNX', '1', '2'), ':1\r\n'],
-      ok([null, 2]),
-    ],
+    ['compares and sets', cas(1, 2), [wire('CAS', '1', '1', '2'), '+OK\r\n'], ok([1, 2])],
+    ['sets a missing key', cas(null, 2), [wire('SETNX', '1', '2'), ':1\r\n'], ok([null, 2])],
     [
       'fails to set an existing key',
-      { op: 'cas', key: 1, value: [null, 2] },
+      cas(null, 2),
       [wire('SETNX', '1', '2'), ':0\r\n'],
       { phase: 'fail', reason: 'mismatch', error: 'CASFAIL the key exists' },
     ],
@@ -177,13 +167,9 @@ describe('an operation', () => {
     ['garbage', 'unclear', 'HTTP/1.1 400 Bad Request\r\n\r\n'],
     ['two replies', 'unclear', '+OK\r\n+OK\r\n'],
     ['a reply and half of another', 'unclear', '+OK\r\n$5\r\nab'],
-    ['the end of the stream', 'disconnected', (socket: Socket): void => void socket.end()],
-    [
-      'half a reply and the end',
-      'disconnected',
-      (socket: Socket): void => void socket.end('$5\r\nab'),
-    ],
-    ['a reset', 'disconnected', (socket: Socket): void => void socket.resetAndDestroy()],
+    ['the end of the stream', 'disconnected', (socket: Socket) => void socket.end()],
+    ['half a reply and the end', 'disconnected', (socket: Socket) => void socket.end('$5\r\nab')],
+    ['a reset', 'disconnected', reset],
   ])('that gets %s is indeterminate for a write and failed for a read', async (_, reason, step) => {
     expect((await once(write, step)).outcome).toMatchObject({ phase: 'info', reason });
     expect((await once(read, step)).outcome).toMatchObject({ phase: 'fail', reason });
@@ -246,7 +232,7 @@ describe('a client', () => {
     ['garbage', 'nonsense\r\n'],
     ['a reply of the wrong kind', '$-1\r\n'],
     ['a second reply', '+OK\r\n+OK\r\n'],
-    ['a reset', (socket: Socket): void => void socket.resetAndDestroy()],
+    ['a reset', reset],
   ])('reconnects after %s', async (_, step) => {
     const script = await scripted([step, '$1\r\n9\r\n']);
     const client = await clientOf(script);
@@ -266,7 +252,7 @@ describe('a client', () => {
   });
 
   it('fails operations that it cannot send, and recovers with the server', async () => {
-    const first = await scripted([(socket) => void socket.resetAndDestroy()]);
+    const first = await scripted([reset]);
     const client = await clientOf(first);
     await first.stopListening();
     expect((await client.invoke(write)).phase).toBe('info');
@@ -305,7 +291,6 @@ describe('a client with sessions', () => {
   const opened = ':7\r\n';
   const used = (sequence: number, ...args: string[]): string =>
     wire('SESSION', 'USE', '7', String(sequence)) + wire(...args);
-  const reset = (socket: Socket): void => void socket.resetAndDestroy();
 
   it('opens a session once, and numbers its writes', async () => {
     const script = await scripted([opened, '+OK\r\n+OK\r\n', '+OK\r\n:2\r\n', '$1\r\n5\r\n']);
@@ -336,8 +321,7 @@ describe('a client with sessions', () => {
   it('accepts the decision of the store on a retry as the outcome of the write', async () => {
     const script = await scripted([opened, reset, '+OK\r\n-CASFAIL no\r\n']);
     const client = await clientOf(script, 5000, true);
-    const cas: Op = { op: 'cas', key: 1, value: [1, 2] };
-    expect(await client.invoke(cas)).toEqual({
+    expect(await client.invoke(cas(1, 2))).toEqual({
       phase: 'fail',
       reason: 'mismatch',
       error: 'CASFAIL no',
@@ -391,7 +375,7 @@ describe('a client with sessions', () => {
     };
     const stopped = { ...clock, nowNs: () => 0 };
     const options = { open, clock: stopped, timeoutMs: 60_000, sessions: true };
-    const client = parts.use(await createRespClient(options));
+    const client = disposeAtEnd(await createRespClient(options));
     expect((await client.invoke(write)).phase).toBe('ok');
     expect(waitsMs).toEqual([60_000, 15_000]);
   });

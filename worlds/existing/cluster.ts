@@ -1,6 +1,5 @@
-import type { Cluster } from '../../core/cluster.ts';
-import type { WorldOptions } from '../../core/system.ts';
-import { createHookNetwork } from './network.ts';
+import type { Cluster, Network, Node } from '../../core/cluster.ts';
+import type { WorldOptions, FaultActions } from '../../core/system.ts';
 import { createExistingNode } from './node.ts';
 
 /**
@@ -29,5 +28,24 @@ export function attachToCluster({
     facts: {},
     keyPrefix: `${runId}-`,
     [Symbol.asyncDispose]: () => Promise.resolve(),
+  };
+}
+
+/**
+ * Creates a network that is partitioned by the system's `cut` hook. It cannot count blocked
+ * messages.
+ */
+function createHookNetwork({ cut }: FaultActions, nodes: readonly Node[]): Network {
+  return {
+    async apply({ cut: links }) {
+      const startedMs = performance.now();
+      if (cut !== undefined) await cut(links, nodes);
+      else if (links.length > 0) {
+        throw new Error('expected a `cut` hook in the system file, got none');
+      }
+      const appliedMs = performance.now() - startedMs;
+      return { mechanism: 'commands', appliedMs, verifiedMs: 0, probes: 0 };
+    },
+    dropped: () => Promise.resolve(null),
   };
 }
