@@ -3,6 +3,7 @@ import { count, plural } from '../../reports/format.ts';
 import type { CheckedFile } from '../../api/check/check-source.ts';
 import { describeCheck } from '../../api/check/describe-check.ts';
 import { modelledCheckers } from '../../api/check/checker-options.ts';
+import { shellQuote } from '../../api/shell-quote.ts';
 import { escapeLine } from '../../reports/markup/terminal.ts';
 import { formatEvidenceLines } from './evidence-lines.ts';
 import { formatLinearizations } from './linearization-lines.ts';
@@ -43,14 +44,13 @@ type Choice = Readonly<Record<'condition' | 'flags', string>>;
 function suggestNextSteps(checked: CheckedFile, typed = ''): string[] {
   const { file, verdict, operations, guessed, model, checkers, stoppedBy } = checked;
   if (stoppedBy !== undefined) return stoppedBy === 'timeout' ? ['raise --timeout'] : [];
-  const command = file === standardInput ? '--json' : `dtest check ${quoteForShell(file)} --json`;
-  const all = `${command} shows all of the evidence`;
   const other =
     model === null
       ? '--checker NAME chooses another checker (dtest list checkers)'
       : '--model NAME and --init JSON choose another model (dtest list models)';
-  const name = file === standardInput ? '-' : quoteForShell(file);
+  const name = file === standardInput ? '-' : shellQuote(file);
   const base = typed.startsWith('dtest check ') ? typed : `dtest check ${name}`;
+  const all = `${file === standardInput ? '' : `${base} `}--json shows all of the evidence`;
   const choices = ((verdict.details?.choices ?? []) as readonly Choice[]).map(
     ({ condition, flags }) =>
       flags === '--write-mapping' && base.includes(' --mapping')
@@ -111,9 +111,4 @@ export function formatTotals(
     .filter(({ number }) => number > 0)
     .map(({ kind, number }) => `${count(number)} ${kind}`);
   return `${plural(outcomes.length, 'file')}: ${parts.join(', ')}`;
-}
-
-/** Quotes text for a POSIX shell if necessary. */
-function quoteForShell(text: string): string {
-  return /^[\w.,:=/-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
