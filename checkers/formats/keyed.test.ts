@@ -34,6 +34,13 @@ describe('keys in values', () => {
     expect([...normalizeEvents(brief(text), { keyed: 'auto' })]).toEqual(brief(text));
   });
 
+  it.each(['auto', 'yes'] as const)('accepts results that all omit their key, with %s', (keyed) => {
+    const reads = ['[1,2]', '[1,2,3]'].map((set) => `1 invoke read [7,null] \n 1 ok read ${set}`);
+    const [, first, , second] = keysAndValues(reads.join('\n'), keyed);
+    expect(first).toEqual([7, [1, 2]]);
+    expect(second).toEqual([7, [1, 2, 3]]);
+  });
+
   it('leaves events with a key unchanged', () => {
     const events = brief(paired).map((event) => ({ ...event, key: 'k' }));
     expect([...normalizeEvents(events, { keyed: 'auto' })]).toEqual(events);

@@ -1,6 +1,6 @@
 import { type HistoryEvent, type Key, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
-import { updates } from './mapping/conventions.ts';
+import { queries, updates } from './mapping/conventions.ts';
 import { type Unrecognized, quote } from './mapping/findings.ts';
 
 /** Rewrites a client event into the form that checkers expect. */
@@ -16,16 +16,20 @@ export type Keyed = 'auto' | 'yes' | 'no';
  *
  * `auto` requires that no sampled event has a key field, that every invocation has a pair, that
  * every completion has the same key or no result, and that some invocation passes only the key, as
- * in `:read [3 nil]`.
+ * in `:read [3 nil]`. Reads may omit the key from their results, if all of them do.
  */
 export function createKeySplitter(
   beginning: readonly HistoryEvent[],
   keyed: Keyed,
 ): EventTransform | null {
-  if (keyed === 'no' || (keyed === 'auto' && !looksKeyed(beginning))) return null;
+  if (keyed === 'no') return null;
+  const isBare = haveBareResults(beginning) ? isResult : () => false;
+  if (keyed === 'auto' && !looksKeyed(beginning, isBare)) return null;
   const invokedKey = new Map<number, Key>();
   return (event) => {
-    const own = split(event, invokedKey.get(event.process), keyed);
+    const key = invokedKey.get(event.process);
+    if (isBare(event) && key !== undefined) return { ...event, key };
+    const own = split(event, key, keyed);
     if (own.phase === 'invoke' && own.key !== undefined) invokedKey.set(own.process, own.key);
     return own;
   };
@@ -50,12 +54,33 @@ function splitEventValue({ op, value }: OpEvent): KeyAndValue | null {
   return typeof key === 'string' || typeof key === 'number' ? { key, value: fromAndTo } : null;
 }
 
-function looksKeyed(events: readonly HistoryEvent[]): boolean {
+function isResult({ phase, op, key, value }: OpEvent): boolean {
+  return phase === 'ok' && queries.has(op) && key === undefined && value !== null;
+}
+
+/** Whether some read returns no pair, and none a pair with the key that it was invoked with. */
+function haveBareResults(events: readonly HistoryEvent[]): boolean {
+  const keys = new Map<number, Key | undefined>();
+  let isBare = false;
+  for (const event of events) {
+    if (isFaultEvent(event)) continue;
+    if (event.phase === 'invoke') keys.set(event.process, pairOfKey(event.value)?.key);
+    if (!isResult(event)) continue;
+    const key = keys.get(event.process);
+    const pair = pairOfKey(event.value);
+    if (key === undefined || pair?.key === key) return false;
+    isBare ||= pair === null;
+  }
+  return isBare;
+}
+
+function looksKeyed(events: readonly HistoryEvent[], isBare: (event: OpEvent) => boolean): boolean {
   const keys = new Map<number, Key>();
   let passedKeyAlone = false;
   for (const event of events) {
     if (isFaultEvent(event)) continue;
     if (event.key !== undefined) return false;
+    if (isBare(event)) continue;
     const pair = splitEventValue(event);
     if (event.phase === 'invoke') {
       if (pair === null) return false;
@@ -90,7 +115,7 @@ export function findKeyedConflict(events: readonly HistoryEvent[]): Unrecognized
   if (read === undefined) return null;
   return {
     field: 'value',
-    problem: `event ${read.index} reads ${quote(read.value)}, which looks like a [key value] pair, but not every operation has such a pair with one key (--keyed yes or --keyed no decides it)`,
+    problem: `event ${read.index} reads ${quote(read.value)}, which looks like a [key value] pair, but not every operation has such a pair with one key (--keyed no is right only if the history has one object, whose values are pairs)`,
   };
 }
 
