@@ -10,7 +10,7 @@ import {
   nonEventTypes,
   parseEventType,
 } from './mapping/conventions.ts';
-import { nameField } from './mapping/layout.ts';
+import { readPath, translateValue } from './mapping/layout.ts';
 import { formatValue } from './mapping/mapping.ts';
 import type { Invocation } from './mapping/record-decoder.ts';
 import { ProcessMap } from './process-map.ts';
@@ -80,11 +80,15 @@ export function createEventReader(reading: Reading): EventReader {
 
 function readType(record: HistoryRecord, reading: Reading): EventType | null {
   const { fields, where } = record;
-  const { get } = reading.decoder;
+  const { get, findings } = reading.decoder;
   const written = get.type(fields) ?? undefined;
   const type = parseEventType(written);
-  if (type === 'fail' && isPlainNegative(written))
-    reading.decoder.findings.doubtFailure(nameField(reading.layout, 'type'), written, where.line);
+  const [field] = reading.layout.fields.type;
+  if (type === 'fail' && field !== undefined) {
+    if (isPlainNegative(written)) findings.doubtFailure(field.path, written, where.line);
+    else if (translateValue(field, readPath(fields, field.segments)) === undefined)
+      findings.noteFailure(field.path, written, where.line);
+  }
   if (type !== undefined) return type;
   const parts = [get.process, get.operation, get.input].filter(
     (read) => read(fields) !== undefined,

@@ -46,8 +46,12 @@ const wrappers = ['history', 'ops', 'operations', 'events', 'entries', 'records'
 
 function unwrap(records: Batches<HistoryRecord>, options: ReadOptions): Batches<HistoryRecord> {
   const [first, second] = records.peek(2);
+  // If the next record has such a list too, each is a transaction or a part of the history.
+  const isRepeated = wrappers.some((name) =>
+    [first, second].every((record) => Array.isArray(record?.fields[name])),
+  );
   const wrapped =
-    first === undefined
+    first === undefined || isRepeated
       ? null
       : (findWrappedHistory(first, options) ??
         (second === undefined ? findLists(first, options) : null));

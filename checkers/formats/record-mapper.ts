@@ -84,10 +84,11 @@ export class RecordMapper {
     const mapped: HistoryRecord[] = [];
     for (const record of batch) {
       const result = this.call(record);
-      if (result === null || (result as { readonly op?: unknown } | undefined)?.op === null)
-        this.skipped++;
-      else if (!Array.isArray(result)) mapped.push(this.convert(result, record));
-      else for (const each of result) mapped.push(this.convert(each, record));
+      for (const each of Array.isArray(result) ? (result as readonly unknown[]) : [result]) {
+        if (each === null || (each as { readonly op?: unknown } | undefined)?.op === null)
+          this.skipped++;
+        else mapped.push(this.convert(each, record));
+      }
     }
     return mapped;
   }
@@ -190,6 +191,9 @@ export class RecordMapper {
       const expected = shape === 'events' ? 'a type, one of invoke,' : 'an outcome, one of';
       return [`${expected} ${outcomes.join(', ')}`, outcome];
     }
+    const isTransaction = op === 'txn' && outcome === 'ok' && this.options.hasCustomModel !== true;
+    if (isTransaction && !Array.isArray(given.output))
+      return ['the steps of a txn as its output, even if it only writes', given.output];
     const mayOmitName = op === undefined && shape === 'events' && type !== 'invoke';
     return typeof op === 'string' || mayOmitName ? null : ['the name of an operation as op', op];
   }

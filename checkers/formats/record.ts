@@ -12,6 +12,9 @@ export interface HistoryRecord {
 /** The layout of a file is inferred from this many records. */
 export const sampleRecords = 1_000;
 
+/** A shorter history is usually handwritten, and its anomalies are intended. */
+export const minRecordedOperations = 20;
+
 /** Creates an iterable when it is first iterated. This is cheaper than an additional generator. */
 export function lazily<Item>(make: () => Iterable<Item>): Iterable<Item> {
   return { [Symbol.iterator]: () => make()[Symbol.iterator]() };

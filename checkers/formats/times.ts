@@ -156,3 +156,13 @@ function parseDecimal(text: string, unit: TimeUnit): bigint | null {
   const digits = Math.log10(timeUnits[parseUnitSuffix(`_${suffix}`) ?? unit]) + tickDigits;
   return BigInt(whole + fraction.slice(0, digits).padEnd(digits, '0'));
 }
+
+/** The largest 64-bit number of nanoseconds, in microseconds, milliseconds and seconds. */
+const convertedMaxTimes = [1e3, 1e6, 1e9].map((unit) => 2 ** 63 / unit);
+
+/** Programs write the largest 64-bit integer for a return that never came, and may convert its unit. */
+export function isNever(time: Json | undefined): boolean {
+  if (typeof time !== 'number' && typeof time !== 'string') return false;
+  const number = Number(time);
+  return number >= 2 ** 62 || convertedMaxTimes.some((max) => Math.abs(number - max) < 1);
+}

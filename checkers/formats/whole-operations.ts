@@ -1,4 +1,3 @@
-import type { Json } from '../../core/json.ts';
 import { type Batches, batchSize } from './batches.ts';
 import { freeArray } from './free-array.ts';
 import { type Lane, createLanes } from './lanes.ts';
@@ -9,6 +8,7 @@ import { OperationTable, type WholeOperation } from './operation-table.ts';
 import { orderIntervals } from './order/intervals.ts';
 import type { Reading } from './reading.ts';
 import type { HistoryRecord } from './record.ts';
+import { isNever } from './times.ts';
 
 /** Times that all lie this close together are counters, not measurements. */
 const minSpanNs = 1_000;
@@ -190,14 +190,4 @@ function readInterval(
     });
   }
   return { startNs, endNs: undefined };
-}
-
-/** The largest 64-bit number of nanoseconds, in microseconds, milliseconds and seconds. */
-const convertedMaxTimes = [1e3, 1e6, 1e9].map((unit) => 2 ** 63 / unit);
-
-/** Programs write the largest 64-bit integer for a return that never came, and may convert its unit. */
-function isNever(time: Json | undefined): boolean {
-  if (typeof time !== 'number' && typeof time !== 'string') return false;
-  const number = Number(time);
-  return number >= 2 ** 62 || convertedMaxTimes.some((max) => Math.abs(number - max) < 1);
 }

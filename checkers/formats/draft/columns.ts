@@ -1,6 +1,12 @@
 import type { Json, JsonObject } from '../../../core/json.ts';
 import { isObject, parseJson } from '../json.ts';
-import { isNotFoundWord, normalizeName, parseEventType } from '../mapping/conventions.ts';
+import {
+  conventionalNames,
+  isNotFoundWord,
+  normalizeName,
+  outcomeFlags,
+  parseEventType,
+} from '../mapping/conventions.ts';
 import { isBlank } from '../mapping/layout.ts';
 import { formatValue } from '../mapping/mapping.ts';
 import { findStandardOpName } from '../op-names.ts';
@@ -18,7 +24,7 @@ export interface Exchange {
 export interface Column {
   /** The segments joined by dots, as in `--map`. */
   readonly path: string;
-  /** The last field name, normalized. Empty for an element of an array. */
+  /** The last field name, normalized. Empty for an element of an array or a row. */
   readonly name: string;
   readonly code: string;
   /** Whether it is in the invocation of an event log. */
@@ -35,6 +41,8 @@ const maxFields = 60;
 const maxElements = 20;
 const maxElementsFromEnd = 5;
 const maxWords = 6;
+/** The index of an element, or the name of a cell in CSV without a header. */
+const position = /^(?:-|column)?\d+$/;
 
 /** The functions that the code of a column may call. */
 export const helpers = {
@@ -44,6 +52,7 @@ export const helpers = {
     "const payloadOf = (value: any): any => (value && typeof value === 'object' ? Object.values(value)[0] : null);",
   numberOf:
     "const numberOf = (value: any) => (typeof value === 'string' && String(+value) === value ? +value : value);",
+  transact: "const transact = (steps: any[]) => ({ op: 'txn', input: steps, output: steps });",
   wordsOf:
     'const wordsOf = (text: any): any[] => String(text).split(/[\\s(),]+/).filter(Boolean).map((word) => (String(+word) === word ? +word : word));',
 };
@@ -72,7 +81,7 @@ export function listColumns(exchanges: readonly Exchange[], side: 'call' | 'repl
 function listChildren(parent: Column, values: readonly Json[]): readonly Column[] {
   const derive = (segment: string, code: string, read: (value: Json) => Json | undefined) => ({
     path: [parent.path, segment].filter((part) => part !== '').join('.'),
-    name: segment === '' ? parent.name : /^-?\d+$/.test(segment) ? '' : normalizeName(segment),
+    name: segment === '' ? parent.name : toName(segment),
     code,
     isInCall: parent.isInCall,
     parent,
@@ -133,6 +142,15 @@ function listChildren(parent: Column, values: readonly Json[]): readonly Column[
   const list = `[${tags.map(formatLiteral).join(', ')}]`;
   const tag = derive('', `${list}.find((name) => ${parent.code}?.[name] != null)`, findTag);
   return [...fields, ...elements, ...(tags.length > 1 ? [tag] : [])];
+}
+
+/** The flags `cas_ok` and `result_found` mean the same as `ok` and `found`. */
+function toName(segment: string): string {
+  if (position.test(segment)) return '';
+  const [first = '', ...rest] = splitName(segment).map(normalizeName);
+  const isQualifier =
+    findStandardOpName(first) !== null || conventionalNames.output.includes(first);
+  return isQualifier && outcomeFlags.has(rest.join('')) ? rest.join('') : normalizeName(segment);
 }
 
 /** Rust and others write a variant as `"Name"` or `{"Name": payload}`. */

@@ -2,7 +2,6 @@
 // leaves a gap wherever the data allow several readings.
 import type { Json } from '../../../core/json.ts';
 import { BadInput } from '../bad-input.ts';
-import { isObject } from '../json.ts';
 import { inferLayout } from '../mapping/infer-layout.ts';
 import { isBlank } from '../mapping/layout.ts';
 import { type Mapping, formatValue } from '../mapping/mapping.ts';
@@ -20,12 +19,14 @@ import {
 } from './columns.ts';
 import { findEventPairing } from './event-pairing.ts';
 import { type Interval, findInterval } from './interval.ts';
+import { findNestedRecords } from './nested-records.ts';
 import { findOutcomeColumns, writeOutcomeRules } from './outcome-rules.ts';
 import { renderMapping, renderOutline } from './render.ts';
 import { Hints } from './hints.ts';
+import { findStepLists } from './steps.ts';
 import { type Kind, findKindColumn, listKinds, suggestName } from './structure.ts';
 import { listUnused } from './unused-columns.ts';
-import { type KindDraft, draftKinds } from './values.ts';
+import { type KindDraft, draftKinds, draftTransaction } from './values.ts';
 
 export interface DraftOptions {
   /** The user's mapping flags. */
@@ -39,8 +40,9 @@ export interface DraftOptions {
 const minEvidence = 10;
 
 /** Returns the source of a mapping function for these records. */
-export function draftMapping(records: readonly HistoryRecord[], options: DraftOptions): string {
-  if (containOperations(records)) return renderOutline(options.command, records);
+export function draftMapping(roots: readonly HistoryRecord[], options: DraftOptions): string {
+  const { records = roots, marker } = findNestedRecords(roots) ?? {};
+  const frame = { command: options.command, marker };
   const hints = new Hints(tryInferLayout(records, options.mapping), options.rename);
   const pairing = findEventPairing(records, hints);
   const all = pairing?.exchanges ?? records.map((record) => ({ call: record, reply: record }));
@@ -50,12 +52,22 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
   ].filter((column) => !hints.isIgnored(column));
   const isLink = ({ path, isInCall }: Column): boolean =>
     pairing?.linkPaths[isInCall ? 'call' : 'reply'].includes(path) ?? false;
-  const ofCalls = columns.filter((each) => each.isInCall === (pairing !== undefined));
+  const stepLists = findStepLists(columns, all);
+  const outsideSteps = columns.filter(
+    (column) => !stepLists.some((list) => isWithin(column, list.column)),
+  );
+  const ofCalls = outsideSteps.filter((each) => each.isInCall === (pairing !== undefined));
   // Of equally good columns, the type of the invocations is the likeliest to name them.
   const isType = ({ path }: Column): number => Number(path === pairing?.type.path);
+  // Transactions need no name, so a field of unknown words is more likely their outcome.
+  const mayNameKind = (column: Column): boolean =>
+    stepLists.length === 0 ||
+    collect(column, all).some((value) => suggestName(value) !== undefined);
   const kindColumn = findKindColumn(
     all,
-    ofCalls.filter((column) => !isLink(column)).sort((one, other) => isType(other) - isType(one)),
+    ofCalls
+      .filter((column) => !isLink(column) && mayNameKind(column))
+      .sort((one, other) => isType(other) - isType(one)),
     hints,
   );
   const kinds = listKinds(all, kindColumn, hints);
@@ -72,7 +84,7 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
       column.path === namedProcess?.path ||
       (column.path === pairing?.type.path && column.isInCall),
   );
-  const open = columns.filter((column) => !structural.includes(column));
+  const open = outsideSteps.filter((column) => !structural.includes(column));
   const interval = findInterval(operations, open, hints);
   const candidates = open.filter((column) => !interval.columns.includes(column));
   // Headers, summaries and log messages have no time, no name or no completion.
@@ -84,15 +96,20 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
           ? kind.value !== null || kindColumn === undefined
           : interval.columns.some((column) => !Number.isNaN(parseInstant(column.get(each)))),
       ));
-  const drafts = draftKinds(kinds.filter(isOperation), {
+  const transactions = kinds.flatMap((kind) => draftTransaction(kind, stepLists) ?? []);
+  const singles = kinds.filter(
+    (kind) => isOperation(kind) && !transactions.some((each) => each.kind === kind),
+  );
+  const search = {
     columns: candidates.filter(({ path }) => path !== pairing?.type.path),
     interval,
     positions: new Map(records.map((record, at) => [record, at])),
     hints,
-  });
+  };
+  const drafts = [...transactions, ...draftKinds(singles, search)];
   const hasNames = kindColumn?.parent !== undefined || drafts.some(({ op }) => op !== undefined);
-  const isOpaque = !hasNames || areTransactions(kinds);
-  if (isOpaque && pairing === undefined) return renderOutline(options.command, records, interval);
+  const isOpaque = !hasNames || (stepLists.length === 0 && areTransactions(kinds));
+  if (isOpaque && pairing === undefined) return renderOutline(frame, records, interval);
   const used = [...structural, ...interval.columns];
   const free = new Map(drafts.map((draft) => [draft, listFree(draft, columns, used)]));
   const sources = findOutcomeColumns(free, pairing?.type, hints);
@@ -105,10 +122,13 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
     namedProcess ??
     (pairing === undefined ? findProcess(operations, leftOver, interval) : undefined);
   const others = leftOver.filter((column) => column !== process);
-  const { lines: outcomeRules, successes } = writeOutcomeRules(sources, drafts, hints);
+  const { lines: outcomeRules, successes } = writeOutcomeRules(sources, drafts, {
+    hints,
+    interval,
+  });
   const client = process ?? columns.find(isLink);
   return renderMapping({
-    command: options.command,
+    ...frame,
     pairing,
     kindColumn,
     process,
@@ -116,7 +136,7 @@ export function draftMapping(records: readonly HistoryRecord[], options: DraftOp
     interval,
     drafts,
     timeless: findTimeless(drafts, interval),
-    skipped: kinds.filter((kind) => !isOperation(kind)),
+    skipped: kinds.filter((kind) => !drafts.some((each) => each.kind === kind)),
     outcomeRules,
     unused: listUnused(others, { free, process: client, successes, hints }),
   });
@@ -126,12 +146,6 @@ function isMessage({ exchanges }: Kind): boolean {
   return exchanges.every(
     ({ call, reply }) => reply === undefined && suggestName(call.fields) === undefined,
   );
-}
-
-/** Whether the records are lists of operations, such as one for each thread. */
-function containOperations(records: readonly HistoryRecord[]): boolean {
-  const items = records.flatMap(({ fields }) => Object.values(fields).flat().filter(isObject));
-  return items.length > minEvidence * records.length;
 }
 
 /** Records that name no operation but have lists of pairs or objects access several keys each. */

@@ -14,12 +14,15 @@ import {
   parseEventType,
   queries,
   statusValues,
+  updates,
 } from '../mapping/conventions.ts';
 import { isBlank, isZero } from '../mapping/layout.ts';
 import { formatValue } from '../mapping/mapping.ts';
+import { isNever, parseInstant } from '../times.ts';
 import { type Column, type Exchange, collect, splitName } from './columns.ts';
 import { formatComment, formatLiteral, gapMarker } from './source-text.ts';
 import type { Hints } from './hints.ts';
+import type { Interval } from './interval.ts';
 import type { KindDraft } from './values.ts';
 
 /** A column that reports the outcome of some kinds of operations. */
@@ -109,12 +112,14 @@ function findStem(value: Json): Json {
   return typeof value === 'string' ? (/^\W*[A-Za-z]{3,}\W/.exec(value)?.[0] ?? value) : value;
 }
 
-/** Understands `ok`, and also `ReadOk` and `put_failed`. */
+/** Understands `ok`, and also `ReadOk`, `put_failed` and `TIMEOUT_UNKNOWN`. */
 function readWords(value: Json, ops: readonly Json[] = []): OutcomeSignal | undefined {
   const names = ops.map((op) => formatValue(op).toLowerCase());
   const words = splitName(formatValue(value)).filter((word) => !names.includes(word.toLowerCase()));
   const rest = typeof value === 'string' ? lookUpValue(statusValues, words.join('')) : undefined;
-  return lookUpValue(statusValues, value) ?? rest;
+  const [agreed, ...others] = new Set(words.map((word) => lookUpValue(statusValues, word)));
+  const isRepeated = words.length > 1 && others.length === 0;
+  return lookUpValue(statusValues, value) ?? rest ?? (isRepeated ? agreed : undefined);
 }
 
 function decideOutcome(
@@ -151,7 +156,7 @@ function decideOutcome(
 export function writeOutcomeRules(
   sources: readonly OutcomeColumn[],
   drafts: readonly KindDraft[],
-  hints: Hints,
+  { hints, interval }: { readonly hints: Hints; readonly interval: Interval },
 ): { readonly lines: readonly string[]; readonly successes: ReadonlySet<Exchange> } {
   const all = drafts.flatMap((draft) =>
     draft.kind.exchanges.flatMap((exchange) =>
@@ -189,10 +194,13 @@ export function writeOutcomeRules(
     values.includes(false) ? 'flags' : 'words',
   );
   emit(words);
-  // A plain negative, or "fail" beside an unknown error, may mean that the client only stopped waiting.
+  // The client may only have stopped waiting, unless it marks that in another way.
+  const marksTimeouts = select('info').length > 0;
+  const mayBeTimeout = (reply: Reply): boolean =>
+    erroneous.has(reply) || (!marksTimeouts && reply.draft.op !== 'cas');
   const isGuess = ({ column, values: [value = null], replies }: Rule): boolean =>
     hints.translateOutcome(column, value) === undefined &&
-    (isPlainNegative(value) || replies.some((reply) => erroneous.has(reply)));
+    (isPlainNegative(value) || replies.some(mayBeTimeout));
   emit(select('fail').map((rule) => (isGuess(rule) ? { ...rule, outcome: 'assumed-fail' } : rule)));
   const isOpen = (rule: Rule): boolean => rule.replies.some((reply) => remaining.has(reply));
   const open = [...remaining].filter((reply) => !erroneous.has(reply));
@@ -202,6 +210,7 @@ export function writeOutcomeRules(
   const gaps = select(undefined)
     .filter((rule) => isOpen(rule) && !isExplained(rule) && !isSuccess(rule, open))
     .sort((one, other) => one.replies.length - other.replies.length);
+  emit(listUnreturned(gaps, interval));
   emit(mergeGaps(mergePositions(gaps.filter((rule) => !rule.values.includes(null)))));
   for (const source of sources.filter((each) => each.isError)) {
     const harmless = select('ok').filter(({ column }) => column === source.column);
@@ -218,6 +227,26 @@ export function writeOutcomeRules(
     .flatMap((source) => formatGuard(source, [...remaining], drafts.length));
   const successes = new Set([...remaining].map(({ exchange }) => exchange));
   return { lines: [...lines, ...guards], successes };
+}
+
+/** An operation that never returned has only the default of a field, so no answer about that value applies to it. */
+function listUnreturned(gaps: readonly Rule[], { start, end }: Interval): readonly Rule[] {
+  if (start === undefined || end === undefined) return [];
+  const hasReturned = ({ exchange }: Reply): boolean =>
+    !isNever(end.get(exchange)) &&
+    parseInstant(end.get(exchange)) >= parseInstant(start.get(exchange));
+  const unreturned = gaps
+    .filter(({ replies }) => replies.some(hasReturned))
+    .flatMap(({ replies }) => replies.filter((reply) => !hasReturned(reply)));
+  return [...Map.groupBy(unreturned, ({ exchange }) => end.get(exchange) ?? null)].map(
+    ([value, replies]) => ({
+      column: end,
+      values: [value],
+      replies,
+      outcome: 'info',
+      isScoped: false,
+    }),
+  );
 }
 
 /** An unknown value means success if reads with it return results, or if no other update can have succeeded. */
@@ -282,8 +311,16 @@ function listRules(source: OutcomeColumn, all: readonly Reply[], hints: Hints): 
       .map(({ draft }) => draft),
   );
   const isPositive = outcomeFlags.get(column.name) !== 'doubt';
+  // A flag that is meant for a cas is false in all other updates.
+  const isUnset = ({ op = '', kind }: KindDraft): boolean =>
+    op !== 'cas' &&
+    updates.has(op) &&
+    kind.exchanges.length >= minSuccesses &&
+    !collect(column, kind.exchanges).includes(true) &&
+    [...stated].some((draft) => draft.op === 'cas');
   const decide = (reply: Reply): string | undefined => {
     const value = readValue(reply);
+    if (value === false && isUnset(reply.draft)) return 'ok';
     if (value !== null) return decideOutcome(source, value, reply.draft, hints);
     return stated.has(reply.draft) && isPositive ? hints.translateOutcome(column, null) : 'ok';
   };

@@ -1,16 +1,24 @@
+import type { Json } from '../../../core/json.ts';
 import { quote } from '../mapping/findings.ts';
 import type { HistoryRecord } from '../record.ts';
 import { type Column, collectTexts, helpers } from './columns.ts';
 import type { EventPairing } from './event-pairing.ts';
 import type { Interval } from './interval.ts';
-import { type Choice, formatComment, formatLiteral, gapMarker } from './source-text.ts';
+import { unnestSource } from './nested-records.ts';
+import { type Choice, formatComment, formatLiteral, gapMarker, spread } from './source-text.ts';
 import type { Kind } from './structure.ts';
 import type { UnusedColumn } from './unused-columns.ts';
 import type { KindDraft } from './values.ts';
 
-/** Everything that was decided about a file. */
-export interface Draft {
+/** What surrounds the function. */
+interface Frame {
   readonly command: string;
+  /** If the operations are inside the records, a field that only they have. */
+  readonly marker: string | undefined;
+}
+
+/** Everything that was decided about a file. */
+export interface Draft extends Frame {
   /** Undefined if each record is a whole operation. */
   readonly pairing: EventPairing | undefined;
   readonly kindColumn: Column | undefined;
@@ -31,23 +39,23 @@ const maxListedValues = 6;
 /** Formats a draft as the source of a TypeScript module. */
 export function renderMapping(draft: Draft): string {
   const body = [...renderOutcome(draft), '', ...renderFunction(draft)];
+  // The answer that a question suggests may call a helper too.
   const isCalled = (name: string): boolean =>
-    body.some((line) => !line.trimStart().startsWith('//') && line.includes(`${name}(`));
+    body.some((line) => !/^ *\/\/ (?!.*Perhaps)/.test(line) && line.includes(`${name}(`));
   const definitions = Object.entries(helpers).flatMap(([name, code]) =>
     isCalled(name) ? [code, ''] : [],
   );
-  return renderModule(draft.command, 'MappedOutcome, MappingFunction', [...definitions, ...body]);
+  return renderModule(draft, 'MappedOutcome, MappingFunction', [...definitions, ...body]);
 }
 
 /** For records in which no operation was recognized, a function with one gap is better than guesses. */
 export function renderOutline(
-  command: string,
+  frame: Frame,
   records: readonly HistoryRecord[],
-  interval?: Interval,
+  { choice = { question: '' } }: Interval,
 ): string {
-  const { choice = { question: '' } } = interval ?? {};
   const times = 'code' in choice ? choice.code : 'start: …, end: …';
-  return renderModule(command, 'MappingFunction', [
+  return renderModule(frame, 'MappingFunction', [
     'const mapping: MappingFunction = (record, { line, text }) => {',
     ...indent([
       ...records.slice(0, maxListedValues).flatMap((each) => renderSample('Line', each)),
@@ -61,20 +69,33 @@ export function renderOutline(
       `return ${gapMarker};`,
     ]),
     '};',
-    '',
-    'export default mapping;',
   ]);
 }
 
-function renderModule(command: string, types: string, body: readonly string[]): string {
+function renderModule({ command, marker }: Frame, types: string, body: readonly string[]): string {
   const lines = [
     `// Converts the records of a history for dtest. Review it, replace each ${gapMarker}, and run:`,
     formatComment(`  ${command}`),
     `import type { ${types} } from 'dtest';`,
     '',
     ...body,
+    '',
+    ...(marker === undefined ? ['export default mapping;'] : renderUnnesting(marker)),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+function renderUnnesting(marker: string): readonly string[] {
+  return [
+    unnestSource,
+    '',
+    '// The mapping above gets each inner record, and its position as its line.',
+    'let position = 0;',
+    'const mapAll: MappingFunction = (record, { line, text }) =>',
+    `  unnest(record, ${formatLiteral(marker)}, String(line)).flatMap((each): any => mapping(each, { line: ++position, text }) ?? []);`,
+    '',
+    'export default mapAll;',
+  ];
 }
 
 function indent(lines: readonly string[]): readonly string[] {
@@ -82,17 +103,19 @@ function indent(lines: readonly string[]): readonly string[] {
 }
 
 function renderOutcome({ outcomeRules, unused, pairing }: Draft): readonly string[] {
-  const describe = ({ column, values }: UnusedColumn): string => {
+  const list = (name: string, values: readonly Json[]): string => {
     const listed = values.slice(0, maxListedValues).map(quote).join(', ');
-    return formatComment(
-      `  ${column.code}: ${listed}${values.length > maxListedValues ? ', …' : ''}`,
-    );
+    return formatComment(`  ${name}: ${listed}${values.length > maxListedValues ? ', …' : ''}`);
   };
+  const describe = ({ column, values, flags }: UnusedColumn): readonly string[] => [
+    list(column.code, values),
+    ...[...flags].map(([kind, own]) => list(`  if kind is ${formatLiteral(kind)}`, own)),
+  ];
   const doubtful = unused.filter(({ isHarmless }) => !isHarmless);
   const gap = [
     '// These fields are not used. If one reports the outcome, replace the next statement with a rule for it.',
     '// If one is part of a key, an input or an output, use it below. If none matters, delete the statement.',
-    ...doubtful.map(describe),
+    ...doubtful.flatMap(describe),
     `${gapMarker};`,
   ];
   const parameters = pairing === undefined ? 'record: any' : 'record: any, call: any';
@@ -107,14 +130,17 @@ function renderOutcome({ outcomeRules, unused, pairing }: Draft): readonly strin
 
 function renderFunction(draft: Draft): readonly string[] {
   const { pairing, kindColumn, process, interval, drafts, skipped, unused } = draft;
-  const harmless = unused.filter(({ isHarmless }) => isHarmless).map(({ column }) => column.code);
+  const used = drafts.flatMap(({ key, inputs, output }) => [key, ...inputs, output]);
+  const harmless = unused
+    .filter(({ column, isHarmless }) => isHarmless && !used.includes(column))
+    .map(({ column }) => column.code);
   const { choice } = interval;
   const times =
     choice === undefined
       ? []
       : 'code' in choice
         ? [`${choice.code},`]
-        : [formatComment(choice.question), `...${gapMarker},`];
+        : renderProperty([spread, choice]);
   const keys = drafts.map(({ properties }) => properties.get('key'));
   const sharedKey =
     new Set(keys.map((key) => JSON.stringify(key))).size === 1 ? keys[0] : undefined;
@@ -179,8 +205,6 @@ function renderFunction(draft: Draft): readonly string[] {
     `const mapping: MappingFunction = (record${needsLine ? ', { line }' : ''}) => {`,
     ...indent(statements),
     '};',
-    '',
-    'export default mapping;',
   ];
 }
 
@@ -231,7 +255,8 @@ function renderKind(
 }
 
 function renderProperty([name, choice]: readonly [string, Choice]): readonly string[] {
-  if ('question' in choice) return [formatComment(choice.question), `${name}: ${gapMarker},`];
+  const prefix = name === spread ? spread : `${name}: `;
+  if ('question' in choice) return [formatComment(choice.question), `${prefix}${gapMarker},`];
   const reason = choice.reason === undefined ? '' : ` ${formatComment(choice.reason)}`;
-  return [`${name}: ${choice.code},${reason}`];
+  return [`${prefix}${choice.code},${reason}`];
 }

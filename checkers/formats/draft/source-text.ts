@@ -4,6 +4,9 @@ import type { Json } from '../../../core/json.ts';
 /** Marks a gap. Nothing declares it, so editors flag it too. */
 export const gapMarker = 'TODO';
 
+/** In place of the name of a property: the code is an object with several. */
+export const spread = '...';
+
 /** A piece of a generated mapping: code, with the reason for it, or a question that the user must answer. */
 export type Choice =
   { readonly code: string; readonly reason?: string | undefined } | { readonly question: string };
@@ -23,7 +26,7 @@ export function formatLiteral(value: Json | undefined): string {
   return /^"[^'"]*"$/.test(json) ? `'${json.slice(1, -1)}'` : json;
 }
 
-const maxCommentLength = 400;
+const maxCommentLength = 600;
 
 export function formatComment(text: string): string {
   const shown = text.length > maxCommentLength ? `${text.slice(0, maxCommentLength)}…` : text;

@@ -9,6 +9,8 @@ import type { KindDraft } from './values.ts';
 export interface UnusedColumn {
   readonly column: Column;
   readonly values: readonly Json[];
+  /** By kind of operation, its two values if the other kinds have many. */
+  readonly flags: ReadonlyMap<Json, readonly Json[]>;
   readonly isHarmless: boolean;
 }
 
@@ -58,7 +60,11 @@ export function listUnused(
       (collect(column, open).length === 0 ||
         isRedundant(column, owners, process) ||
         isIncidental(column, open, confirmed));
-    return { column, values, isHarmless };
+    const byKind = owners.map(
+      ({ kind }) => [kind.value, [...new Set(collect(column, kind.exchanges))]] as const,
+    );
+    const flags = new Map(byKind.filter(([, own]) => own.length === 2 && values.length > 4));
+    return { column, values, flags, isHarmless };
   });
 }
 
@@ -142,7 +148,7 @@ function isRedundant(
     const repetitions = groups.flat().length - groups.length;
     return isDetermined && (distinct === 1 || repetitions >= minEvidence);
   };
-  const hasKey = drafts.every(({ key }) => key !== undefined);
+  const hasKey = drafts.every(({ op, key }) => key !== undefined || op === 'txn');
   const isUnique =
     values.length >= Math.max(minEvidence, 0.9 * exchanges.length) &&
     distinct > (hasKey ? 0.6 : 0.98) * values.length;

@@ -9,7 +9,8 @@ import {
 } from '../mapping/conventions.ts';
 import { type Column, collect, collectTexts, findBest, isFilled, isWithin } from './columns.ts';
 import { type ReadBack, type ReadBackSearch, findReadBack, removals } from './read-back.ts';
-import { type Choice, formatLiteral } from './source-text.ts';
+import { type Choice, formatLiteral, spread } from './source-text.ts';
+import { type StepList, writeSteps } from './steps.ts';
 import { type Kind, suggestName } from './structure.ts';
 
 /** The properties that the mapping returns for one kind of operation. */
@@ -46,7 +47,7 @@ const takesValue = (op: string | undefined): boolean =>
 const isElement = ({ name }: Column): boolean => name === '';
 
 function follows(column: Column, other: Column): boolean {
-  const findIndex = ({ path }: Column): number => Number(path.split('.').at(-1));
+  const findIndex = ({ path }: Column): number => Number(/-?\d+$/.exec(path)?.[0]);
   return column.parent === other.parent && findIndex(column) === findIndex(other) + 1;
 }
 
@@ -89,6 +90,15 @@ export function draftKinds(kinds: readonly Kind[], search: ReadBackSearch): read
   return kinds.map((kind, at) =>
     new KindDrafter(kind, rename(names[at]), { ...search, isUnconfirmed }, readBack).draft(),
   );
+}
+
+/** Returns undefined if the operations of this kind have none of the lists. */
+export function draftTransaction(kind: Kind, lists: readonly StepList[]): KindDraft | undefined {
+  const own = lists.filter(({ column }) => collect(column, kind.exchanges).length > 0);
+  if (own.length === 0) return undefined;
+  const properties = new Map([[spread, writeSteps(own)]]);
+  const inputs = own.map(({ column }) => column);
+  return { kind, op: 'txn', properties, key: undefined, inputs, output: undefined };
 }
 
 /** An unnamed operation with two of the written values is more likely a cas than a read or a write. */
@@ -326,7 +336,7 @@ class KindDrafter {
     const written = collectTexts(value.written, writer.exchanges);
     const known = written.union(collectTexts(value.read, reader.exchanges));
     const [sample = null] = collect(value.written, writer.exchanges);
-    return this.free.filter((column) => {
+    const parts = this.free.filter((column) => {
       const texts = collectTexts(column, kind.exchanges);
       const isResult = column === value.read && column !== value.written && !isElement(column);
       const hasType = collect(column, kind.exchanges).some((each) => typeof each === typeof sample);
@@ -338,6 +348,11 @@ class KindDrafter {
       const isSameSide = column.isInCall === value.written.isInCall;
       return hasType && isSameSide && !isResult && !isFromEnd && isShared;
     });
+    // A flag or a client's number shares a few small numbers with the values by chance.
+    const diversity = (column: Column): number => collectTexts(column, kind.exchanges).size;
+    const max = Math.max(...parts.map(diversity));
+    const diverse = parts.filter((column) => diversity(column) > max / 3);
+    return diverse.length >= 2 ? diverse : parts;
   }
 
   private chooseCasInput(): readonly Column[] {

@@ -39,6 +39,8 @@ export class Findings {
   /** `FIELD:VALUE=MEANING`, as `--map-value` takes it. */
   readonly guessedValues = new Set<string>();
   readonly notes = new Set<string>();
+  /** Words such as `fail`, which state that an operation had no effect, with the first place of each. */
+  readonly statedFailures = new Map<Json | undefined, { path: string; line: number }>();
   private readonly definiteFailures = new Set<string>();
 
   /** Keeps the first problem of each `kind`. */
@@ -61,6 +63,10 @@ export class Findings {
     const choice = { condition, otherwise: translate(field, value, 'fail') };
     const remedy = translate(field, value, 'info');
     this.addRival({ problem, remedy, threatens: 'invalid', choice }, id);
+  }
+
+  noteFailure(path: string, value: Json | undefined, line: number): void {
+    if (!this.statedFailures.has(value)) this.statedFailures.set(value, { path, line });
   }
 
   /** Withdraws that doubt, because the recorder marks its timeouts in another field. */

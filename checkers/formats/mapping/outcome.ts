@@ -180,10 +180,14 @@ export class OutcomeDecoder {
   private reviewFailure(statement: Statement, decisive: Statement): void {
     const { source, value, signal, isGiven, completion } = statement;
     const { op, line } = completion;
-    if (isGiven || (signal !== 'refused' && signal !== 'fail') || !isPlainNegative(value)) return;
+    if (isGiven || (signal !== 'refused' && signal !== 'fail')) return;
+    const { path } = source.field;
+    if (!isPlainNegative(value)) {
+      this.findings.noteFailure(path, value, line);
+      return;
+    }
     // The meaning of `false` depends on the operation.
     const scope = signal === 'refused' ? op : undefined;
-    const { path } = source.field;
     if (decisive.signal === 'info') this.findings.trustFailure(path, value, scope);
     else if (statement === decisive && decidePhase(signal, op) === 'fail')
       this.findings.doubtFailure(path, value, line, scope);

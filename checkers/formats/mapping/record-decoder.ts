@@ -3,7 +3,7 @@ import type { Json, JsonObject } from '../../../core/json.ts';
 import { BadInput } from '../bad-input.ts';
 import type { ReadOptions } from '../format.ts';
 import { type OpNames, createOpNames } from '../op-names.ts';
-import type { HistoryRecord } from '../record.ts';
+import { type HistoryRecord, minRecordedOperations } from '../record.ts';
 import { type EventType, operationsWithInput, queries, updates } from './conventions.ts';
 import { FieldAudit } from './field-audit.ts';
 import { Findings, quote } from './findings.ts';
@@ -55,6 +55,10 @@ export class RecordDecoder {
   private readonly getOwnOutput: Getter;
   private readonly nodes = new Set<Json | undefined>();
   private readonly totals = new FileTotals();
+  private completions = 0;
+  private hasIndeterminate = false;
+  /** Whether an operation failed for which, unlike for a cas, that is no ordinary result. */
+  private hasError = false;
 
   constructor(layout: Layout, options: ReadOptions) {
     this.layout = layout;
@@ -112,6 +116,9 @@ export class RecordDecoder {
       this.reportKeyChange(key, invocation, line);
     }
     this.totals.count(context);
+    if (isCompletion) this.completions++;
+    this.hasIndeterminate ||= outcome?.phase === 'info';
+    this.hasError ||= outcome?.phase === 'fail' && op !== 'cas';
     if (key === undefined && isInvocation && this.nodes.size < 2) this.nodes.add(get.node(fields));
     this.valueAudit?.check(context, fields);
     if (needsInspection) this.inspect(fields, context);
@@ -134,12 +141,22 @@ export class RecordDecoder {
     this.fieldAudit.finish(this.totals, this.findings);
     this.outcomes.finish();
     this.valueAudit?.finish(this.totals);
+    this.doubtStatedFailures();
     const [node] = this.layout.fields.node;
     if (node === undefined || node.source === 'given' || this.totals.hasKeys) return;
     if (this.layout.dialect !== 'custom' || this.nodes.size < 2) return;
     const problem = `no field is the key, and ${quote(node.path)} was taken for a server`;
     const remedy = { fields: { key: node.path } };
     this.findings.addRival({ problem, remedy, threatens: 'invalid' });
+  }
+
+  /** A recorder that never reports an indeterminate outcome may call a timeout a failure. */
+  private doubtStatedFailures(): void {
+    const isRecorded =
+      this.layout.dialect === 'custom' && this.completions >= minRecordedOperations;
+    if (!isRecorded || this.hasIndeterminate || !this.hasError) return;
+    for (const [value, { path, line }] of this.findings.statedFailures)
+      this.findings.doubtFailure(path, value, line);
   }
 
   /** Whether the input field of a read contains its output or a zero value, not an argument. */
