@@ -44,6 +44,16 @@ export function findAdvice(history: OpenedHistory, signal?: AbortSignal): readon
   return ['--write-mapping'];
 }
 
+/** Counts the reads that return no recent write of their key. Undefined if the file is too large or unreadable. */
+export function countUnexplainedReads(history: OpenedHistory): number | undefined {
+  const trial = history.bytes <= maxBytes ? runTrial(history, {}) : undefined;
+  return trial && countMisses(trial);
+}
+
+function countMisses({ reads, hits }: Trial): number {
+  return reads - hits;
+}
+
 export function mergeRemedies(base: Remedy, added: Remedy): Remedy {
   const { fields, values } = mergeMappings(base, added);
   return { fields, values, sort: added.sort ?? base.sort };
@@ -65,7 +75,6 @@ export function formatRemedy({ fields = {}, values = {}, sort }: Remedy): readon
 
 /** Adds the candidate that explains more reads than any other. */
 function improve(history: OpenedHistory, current: Trial): Trial | undefined {
-  const countMisses = ({ reads, hits }: Trial): number => reads - hits;
   const tried = current.problems
     .flatMap(({ candidates = [] }) => candidates.map((candidate) => ({ candidate, candidates })))
     .slice(0, maxTrials)

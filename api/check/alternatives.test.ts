@@ -1,21 +1,34 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../core/json.ts';
+import { checkOne } from '../testing/check-text.ts';
 import type { CheckedFile } from './check-source.ts';
-import { type CheckOptions, check } from './check.ts';
+import type { CheckOptions } from './check.ts';
 
 type Row = readonly [f: string, input: Json, output?: Json, type?: string];
 
 /** Checks operations that run one after the other. */
-async function checkRows(rows: readonly Row[], options: CheckOptions = {}): Promise<CheckedFile> {
+function checkRows(rows: readonly Row[], options: CheckOptions = {}): Promise<CheckedFile> {
   const events = rows.flatMap(([f, input, output = input, type = 'ok'], at) => [
     { process: at % 2, type: 'invoke', f, value: input },
     { process: at % 2, type, f, value: output },
   ]);
-  return (await check({ ...options, events })).files[0] as CheckedFile;
+  return checkOne({ ...options, events });
+}
+
+/** Checks the same operations in a layout that is not Jepsen's. */
+function checkCustomRows(rows: readonly Row[], options?: CheckOptions): Promise<CheckedFile> {
+  const events = rows.map(([op, input, output = null], at) => {
+    return { client: at % 2, op, input, output, start: at, end: at + 0.5 };
+  });
+  return checkOne({ ...options, events });
 }
 
 const read = (output: Json): Row => ['read', null, output];
+const get = (output: Json): Row => ['get', null, output];
+const put = (input: Json): Row => ['put', input];
+const increment = (amount: Json, sum: Json): Row => ['increment', amount, sum];
+const remove: Row = ['delete', null];
 const tenToOne = Array.from({ length: 10 }, (_, at) => 10 - at);
 
 describe('a violation that another interpretation explains', () => {
@@ -137,103 +150,35 @@ it.each<[string, readonly Row[], string, string]>([
     '"VOID" was read',
   ],
   ['a value like the written ones', [['write', 4], read(4), read(7)], 'invalid', ''],
+  ['increments', [put(4), increment(null, 5), remove, increment(2, '2'), get(2)], 'valid', ''],
+  ['a lost increment', [put(4), increment(null, 5), get(4)], 'invalid', ''],
+  ['a repeated sum', [put(4), increment(null, 5), increment(null, 5)], 'invalid', ''],
+  ['increments without results', [put(4), increment(3, null), get(7)], 'valid', ''],
+  ['the value before an increment', [put(4), increment(3, 4), get(7)], 'unknown', 'previous value'],
+  ['a sum in place of an amount', [put(4), increment(5, 5), get(5)], 'unknown', 'not its amount'],
+  ['a zero after a deletion', [put(0), put(4), remove, get(0)], 'unknown', '--init 0'],
+  ['a number read as a string', [put(4), get('4')], 'unknown', 'as the string'],
+  [
+    'the initial value of transactions',
+    [
+      [
+        'txn',
+        [
+          ['r', 'x', null],
+          ['w', 'x', 4],
+        ],
+        [
+          ['r', 'x', 0],
+          ['w', 'x', 4],
+        ],
+      ],
+      ['txn', [['r', 'x', null]], [['r', 'x', 4]]],
+    ],
+    'unknown',
+    '--first-values unknown',
+  ],
 ])('in a custom layout, judges %s', async (_, rows, valid, advice) => {
-  const events = rows.map(([op, input, output = null], at) => {
-    return { client: at % 2, op, input, output, start: at, end: at + 0.5 };
-  });
-  const [{ verdict }] = (await check({ events })).files as [CheckedFile];
-  expect(verdict.valid).toBe(valid);
-  expect(verdict.summary.split('; otherwise ')[0]).toContain(advice);
-});
-
-it.each<[string, readonly Row[], string, string]>([
-  [
-    'increments',
-    [
-      ['put', 4],
-      ['increment', null, 5],
-      ['delete', null],
-      ['increment', 2, '2'],
-      ['get', null, 2],
-    ],
-    'valid',
-    '',
-  ],
-  [
-    'a lost increment',
-    [
-      ['put', 4],
-      ['increment', null, 5],
-      ['get', null, 4],
-    ],
-    'invalid',
-    '',
-  ],
-  [
-    'a repeated sum',
-    [
-      ['put', 4],
-      ['increment', null, 5],
-      ['increment', null, 5],
-    ],
-    'invalid',
-    '',
-  ],
-  [
-    'increments without results',
-    [
-      ['put', 4],
-      ['increment', 3],
-      ['get', null, 7],
-    ],
-    'valid',
-    '',
-  ],
-  [
-    'the value before an increment',
-    [
-      ['put', 4],
-      ['increment', 3, 4],
-      ['get', null, 7],
-    ],
-    'unknown',
-    'previous value',
-  ],
-  [
-    'a sum in place of an amount',
-    [
-      ['put', 4],
-      ['increment', 5, 5],
-      ['get', null, 5],
-    ],
-    'unknown',
-    'not its amount',
-  ],
-  [
-    'a zero after a deletion',
-    [
-      ['put', 0],
-      ['put', 4],
-      ['delete', null],
-      ['get', null, 0],
-    ],
-    'unknown',
-    '--init 0',
-  ],
-  [
-    'a number read as a string',
-    [
-      ['put', 4],
-      ['get', null, '4'],
-    ],
-    'unknown',
-    'as the string',
-  ],
-])('in a custom key-value layout, judges %s', async (_, rows, valid, advice) => {
-  const events = rows.map(([op, input, output = null], at) => {
-    return { client: at % 2, op, input, output, start: at, end: at + 0.5 };
-  });
-  const [{ verdict }] = (await check({ events })).files as [CheckedFile];
+  const { verdict } = await checkCustomRows(rows);
   expect(verdict.valid, verdict.summary).toBe(valid);
   expect(verdict.summary.split('; otherwise ')[0]).toContain(advice);
 });
@@ -245,7 +190,7 @@ it('takes a read of "" during the first append for the initial value', async () 
     { process: 1, type: 'ok', f: 'read', value: '' },
     { process: 0, type: 'ok', f: 'append', value: 'a' },
   ];
-  const [{ verdict }] = (await check({ events })).files as [CheckedFile];
+  const { verdict } = await checkOne({ events });
   expect(verdict).toMatchObject({
     valid: 'unknown',
     details: { choices: [{ flags: `--init '""'` }] },
@@ -253,10 +198,7 @@ it('takes a read of "" during the first append for the initial value', async () 
 });
 
 it('does not take a given initial value for a marker', async () => {
-  const events = [read(0), ['write', 'a'], read(0)].map(([op, input, output = null], at) => {
-    return { client: at % 2, op, input, output, start: at, end: at + 0.5 };
-  });
-  const [{ verdict }] = (await check({ events, init: 0 })).files as [CheckedFile];
+  const { verdict } = await checkCustomRows([read(0), ['write', 'a'], read(0)], { init: 0 });
   expect(verdict.valid).toBe('invalid');
 });
 
@@ -264,7 +206,7 @@ it('asks what the key of a transaction means', async () => {
   const events = [0, 1].flatMap((key) =>
     ['invoke', 'ok'].map((type) => ({ process: 0, type, f: 'txn', key, value: [['w', 'x', key]] })),
   );
-  await expect(check({ events })).rejects.toThrow('--model multi-register');
+  await expect(checkOne({ events })).rejects.toThrow('--model multi-register');
 });
 
 it('shows the violation that remains if the registers start as zero', async () => {
@@ -275,15 +217,7 @@ it('shows the violation that remains if the registers start as zero', async () =
 });
 
 it.each<[string, readonly Row[], string, string | null]>([
-  [
-    'a cas from null',
-    [
-      ['cas', [null, 'a']],
-      ['get', null, 'a'],
-    ],
-    'valid',
-    'kv',
-  ],
+  ['a cas from null', [['cas', [null, 'a']], get('a')], 'valid', 'kv'],
   [
     'boolean results',
     [
@@ -386,15 +320,7 @@ describe('a valid verdict', () => {
       [read(null), ['write', 4], ['read', null, null, 'info']],
       'unknown',
     ],
-    [
-      'a read saw a deletion',
-      [
-        ['put', 4],
-        ['delete', null],
-        ['get', null],
-      ],
-      'valid',
-    ],
+    ['a read saw a deletion', [put(4), remove, get(null)], 'valid'],
   ])('needs a read that saw a write: %s', async (_, rows, valid) => {
     expect((await checkRows(rows)).verdict.valid).toBe(valid);
   });

@@ -1,6 +1,7 @@
 // A violation is only as certain as the assumptions behind it. This file lists the other ways to
 // understand a history; `try-alternatives.ts` checks them.
 import type { Layout } from '../../checkers/formats/mapping/layout.ts';
+import { minRecordedOperations } from '../../checkers/formats/record.ts';
 import type { CheckerOptions } from '../../checkers/index.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
@@ -40,6 +41,7 @@ export function* listAlternatives(history: InvalidHistory): Generator<Alternativ
     yield* listInitialValues(history);
     if (isGuessed(history)) yield* listAbsentValues(history);
   }
+  if (isGuessed(history) && chosen.names.includes('rw-register')) yield* listInitialValues(history);
   if (chosen.guessed) yield* listSiblings(history);
   if (isGuessed(history)) yield* listIncrementResults(events);
   if (customLayout !== undefined && verbatimModels.has(chosen.model)) {
@@ -84,10 +86,12 @@ function* listInitialValues(history: InvalidHistory): Generator<Alternative> {
   const isAssumed = chosen.model === 'kv-string' && value === '' && others.length === 0;
   if (value === undefined || isAssumed) return;
   const rewrite: Alternative['rewrite'] = (some) => insertInitialWrites(some, first);
-  // A value that is written later may be a read from the future. Any other came from an unrecorded setup.
+  // In a handwritten history, a value that is written later is a read from the future.
   const written = collectWrittenValues(events);
   const isUnrecorded =
-    isGuessed(history) && first.values.some((each) => !written.has(valueKey(each)));
+    isGuessed(history) &&
+    (history.operations >= minRecordedOperations ||
+      first.values.some((each) => !written.has(valueKey(each))));
   if (others.length > 0 || first.hasEmptyKey || first.transaction !== null) {
     const condition = 'the first value read from each key was its initial value';
     const effect = isUnrecorded ? 'doubt' : 'hint';

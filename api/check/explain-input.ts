@@ -85,7 +85,7 @@ function explainHistory(history: OpenedHistory): ExplainedInput {
     if (!isInputError(thrown)) throw thrown;
     error = messageOf(thrown);
   }
-  const needsAdvice = diagnostics.unrecognized.length > 0 && !history.hasMappingFunction;
+  const needsAdvice = diagnostics.unrecognized.length > 0 && history.mappingFunction === undefined;
   const options = needsAdvice ? [findAdvice(history).join(' ')] : [];
   const [layout] = layouts;
   // A standard field has its role even if the file does not use it.

@@ -5,6 +5,7 @@ import { isObject } from '../../checkers/formats/json.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { checkText } from '../testing/check-text.ts';
+import { toJsonLines } from '../testing/records.ts';
 import { isInputError } from './input-errors.ts';
 
 interface Operation {
@@ -129,7 +130,7 @@ const layouts: Readonly<Record<string, (all: readonly Operation[]) => readonly J
 };
 
 const syntaxes: Readonly<Record<string, (records: readonly JsonObject[]) => string>> = {
-  'h.jsonl': (records) => records.map((record) => `${JSON.stringify(record)}\n`).join(''),
+  'h.jsonl': toJsonLines,
   'h.edn': (records) =>
     records
       .map((record) =>

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { checkOne } from '../testing/check-text.ts';
 import { check } from './check.ts';
 
 type Row = readonly [process: number, type: string, f: string, value: unknown];
@@ -10,10 +11,8 @@ const eventsOf = (rows: readonly Row[], more: object = {}): readonly object[] =>
 const validityOf = async (rows: readonly Row[], more?: object): Promise<string> =>
   (await check({ events: eventsOf(rows, more), firstValues: 'unknown' })).valid;
 
-async function summaryOf(events: readonly object[]): Promise<string | undefined> {
-  const [file] = (await check({ events })).files;
-  return file !== undefined && 'verdict' in file ? file.verdict.summary : undefined;
-}
+const summaryOf = async (events: readonly object[]): Promise<string> =>
+  (await checkOne({ events })).verdict.summary;
 
 it('infers the initial value from any operation that observed it', async () => {
   const replaced: readonly Row[] = [

@@ -1,25 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { checkText } from '../testing/check-text.ts';
+import { checkRecords } from '../testing/check-text.ts';
+import { type Row, get, put, sequence } from '../testing/records.ts';
 import type { CheckedFile } from './check-source.ts';
 import type { CheckOptions } from './check.ts';
-
-type Row = Readonly<Record<string, unknown>>;
-
-function checkRecords(records: readonly Row[], call: CheckOptions = {}): Promise<CheckedFile> {
-  return checkText(
-    'h.jsonl',
-    records.map((record) => `${JSON.stringify(record)}\n`).join(''),
-    call,
-  );
-}
-
-/** Whole operations, one after the other. */
-function sequence(...rows: readonly Row[]): readonly Row[] {
-  return rows.map((row, at) => ({ client: at % 2, start: 100 * at, end: 100 * at + 50, ...row }));
-}
-
-const put = (value: unknown, more: Row = {}): Row => ({ op: 'put', key: 'k', value, ...more });
-const get = (value: unknown, more: Row = {}): Row => ({ op: 'get', key: 'k', value, ...more });
 
 describe('the fields of a mapping', () => {
   const mapping = {

@@ -4,16 +4,14 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { MappingFunction } from '../../checkers/formats/mapping-function.ts';
 import { checkText } from '../testing/check-text.ts';
+import { toJsonLines } from '../testing/records.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'dtest-mapping-function-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-const toLines = (rows: readonly unknown[]): string =>
-  rows.map((row) => `${typeof row === 'string' ? row : JSON.stringify(row)}\n`).join('');
-
 /** Records that are already what a mapping returns, one after the other. */
 const sequence = (...rows: readonly object[]): string =>
-  toLines(rows.map((row, at) => ({ start: 10 * at, end: 10 * at + 5, outcome: 'ok', ...row })));
+  toJsonLines(rows.map((row, at) => ({ start: 10 * at, end: 10 * at + 5, outcome: 'ok', ...row })));
 const unchanged: MappingFunction = (record) => ({ ...record }) as ReturnType<MappingFunction>;
 
 const fromCells = ([op, value, start]: readonly unknown[]): ReturnType<MappingFunction> => ({
@@ -44,7 +42,7 @@ describe('a mapping function', () => {
     ],
     [
       'h.jsonl',
-      (last) => toLines([{ w: 1 }, { w: 2 }, { r: last }]),
+      (last) => toJsonLines([{ w: 1 }, { w: 2 }, { r: last }]),
       ({ w, r }) => [
         { type: 'invoke', process: 0, op: w === undefined ? 'read' : 'write', input: w as number },
         { type: 'ok', process: 0, output: r as number },
@@ -71,6 +69,7 @@ describe('a mapping function', () => {
     [{ value: 1 }, 'only the properties process, op,'],
     [{ outcome: undefined }, 'an outcome, one of ok, fail, info, not-found'],
     [{ op: 7 }, 'the name of an operation'],
+    [{ op: 'txn', input: [['w', 'x', 1]] }, 'the steps of a txn as its output'],
     [{ input: NaN }, 'JSON data as the input'],
     [{ input: new Date(0) }, 'JSON data as the input'],
     [{ timeUnit: 'minutes' }, 'a unit'],

@@ -44,9 +44,9 @@ export interface OpenedHistory {
   isOrderSure(): boolean;
   /** Returns the same history, sorted in memory. */
   arranged(): OpenedHistory;
-  /** Returns the same file with additional options. */
-  reread(remedy: Remedy): OpenedHistory;
-  readonly hasMappingFunction: boolean;
+  /** Returns the same file with additional options, or with another mapping function. */
+  reread(remedy: Remedy, mappingFunction?: MappingFunction): OpenedHistory;
+  readonly mappingFunction: MappingFunction | undefined;
 }
 
 export interface ReadingFlags {
@@ -146,15 +146,16 @@ function createHistory(
     },
     isOrderSure: () => isNative || sort !== 'auto' || order !== 'file' || watch.isSure(),
     arranged: () => createHistory(source, format, flags, 'arranged'),
-    reread(remedy) {
+    reread(remedy, mappingFunction = flags.mappingFunction) {
       const changed = {
         ...flags,
+        mappingFunction,
         mapping: mergeMappings(mapping ?? {}, remedy),
         sort: remedy.sort ?? sort,
       };
       return createHistory(source, format, changed, changed.sort === 'time' ? 'time' : 'file');
     },
-    hasMappingFunction: flags.mappingFunction !== undefined,
+    mappingFunction: flags.mappingFunction,
   };
 }
 

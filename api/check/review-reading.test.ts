@@ -1,28 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { MappingFunction } from '../../checkers/formats/mapping-function.ts';
-import { checkText } from '../testing/check-text.ts';
-import type { CheckedFile } from './check-source.ts';
+import { checkRecords } from '../testing/check-text.ts';
+import { type Row, get, put, read, sequence, write } from '../testing/records.ts';
 import type { CheckOptions } from './check.ts';
-
-type Row = Readonly<Record<string, unknown>>;
-
-function checkRecords(records: readonly Row[], call: CheckOptions = {}): Promise<CheckedFile> {
-  return checkText(
-    'h.jsonl',
-    records.map((record) => `${JSON.stringify(record)}\n`).join(''),
-    call,
-  );
-}
-
-/** Whole operations, one after the other. */
-function sequence(...rows: readonly Row[]): readonly Row[] {
-  return rows.map((row, at) => ({ client: at % 2, start: 100 * at, end: 100 * at + 50, ...row }));
-}
-
-const put = (value: unknown, more: Row = {}): Row => ({ op: 'put', key: 'k', value, ...more });
-const get = (value: unknown, more: Row = {}): Row => ({ op: 'get', key: 'k', value, ...more });
-const write = (value: unknown, more: Row = {}): Row => ({ f: 'write', value, ...more });
-const read = (value: unknown, more: Row = {}): Row => ({ f: 'read', value, ...more });
 
 describe('advice', () => {
   const findAdvice = async (records: readonly Row[]): Promise<unknown> =>
@@ -157,6 +137,17 @@ describe('a failure whose effect is read', () => {
     expect(await followChoices(records)).toEqual(['unknown', 'valid', 'invalid']);
   });
 
+  const earlier = Array.from({ length: 20 }, (_, n) => put(10 + n, done));
+  const rejected = [put(2, { status: 'rejected' }), get(2, done)];
+  const earlierEvents = earlier.flatMap(() => events('fail').slice(0, 2));
+
+  it.each<[string, readonly Row[]]>([
+    ['a status', sequence(...earlier, ...rejected)],
+    ['a type', [...earlierEvents, ...events('fail')]],
+  ])('is a question if %s of a long history never reports a timeout', async (_, records) => {
+    expect(await followChoices(records)).toEqual(['unknown', 'valid', 'invalid']);
+  });
+
   it('is a question if a mapping function assumes it', async () => {
     const mapping: MappingFunction = ({ client, op, value, start, end, lost }) =>
       ({
@@ -174,6 +165,10 @@ describe('a failure whose effect is read', () => {
   it.each<[string, readonly Row[]]>([
     ["Jepsen's word states it", events('fail')],
     ['it was rejected', sequence(put(1, done), put(2, { status: 'rejected' }), get(2, done))],
+    [
+      'timeouts have their own word',
+      sequence(put(3, { status: 'timeout' }), ...earlier, ...rejected),
+    ],
     [
       'timeouts have their own field',
       sequence(put(1, ok), cas({ ok: false }), get(2, ok), cas({ ok: false, error: 'timeout' })),

@@ -1,6 +1,6 @@
 // Checks a history, and then what its reader left open: unrecognized input and signals that disagree.
 import type { Remedy, Rival } from '../../checkers/formats/mapping/findings.ts';
-import type { Validity } from '../../core/verdict.ts';
+import type { Validity, Verdict } from '../../core/verdict.ts';
 import { checkHistory } from './check-history.ts';
 import type { CheckOutcome, CheckRequest } from './check-request.ts';
 import { isInputError } from './input-errors.ts';
@@ -17,6 +17,8 @@ export async function checkAndReview(
 ): Promise<CheckOutcome> {
   const rivals: Rival[] = [];
   const outcome = await checkHistory(collectRivals(history, rivals), request);
+  const doubt = await doubtKeys(history, request, outcome);
+  if (doubt !== undefined) return { ...outcome, verdict: doubt };
   const { checker } = outcome.verdict;
   const valid = findValidity(outcome);
   const threats = rivals.filter(({ threatens }) => threatens === valid);
@@ -25,7 +27,7 @@ export async function checkAndReview(
   if (threats.length === 0) {
     return addAdvice(
       outcome,
-      history.hasMappingFunction ? [] : findAdvice(history, request.signal),
+      history.mappingFunction === undefined ? findAdvice(history, request.signal) : [],
     );
   }
   const format = (remedies: readonly Remedy[]): string =>
@@ -74,6 +76,25 @@ export async function checkAndReview(
     return { ...outcome, verdict: { checker: 'input', valid: 'unknown', summary, details } };
   }
   return result;
+}
+
+/** Returns an unknown verdict if the violation disappears when a mapping's key gets another field. */
+async function doubtKeys(
+  history: OpenedHistory,
+  request: CheckRequest,
+  { verdict, chosen }: CheckOutcome,
+): Promise<Verdict | undefined> {
+  const { mappingFunction } = history;
+  if (verdict.valid !== 'invalid' || chosen?.guessed !== true || chosen.model === null) return;
+  if (mappingFunction === undefined || request.stream) return;
+  const { findOmittedKey } = await import('./omitted-key.ts');
+  const found = findOmittedKey(history, mappingFunction);
+  if (found === undefined) return;
+  if ((await checkHistory(found.history, request)).verdict.valid !== 'valid') return;
+  const summary = `the history is invalid as it was mapped, but valid if ${found.code} is the key or a part of it`;
+  const choices = [{ condition: 'if so', flags: '--write-mapping' }];
+  const details = { unrecognized: [], advice: [], choices };
+  return { checker: 'input', valid: 'unknown', summary, details };
 }
 
 /** Each question is tried alone, so that the user is asked only what matters, and then all together. */

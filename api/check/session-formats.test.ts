@@ -1,18 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
-import type { CheckedFile } from './check-source.ts';
-import { type CheckOptions, check } from './check.ts';
+import { describe, expect, it } from 'vitest';
+import { checkText } from '../testing/check-text.ts';
+import type { CheckOptions } from './check.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'dtest-sessions-'));
-afterAll(() => rmSync(directory, { recursive: true }));
-
-async function checkText(text: string, options: CheckOptions = {}): Promise<CheckedFile> {
-  const file = join(directory, 'history');
-  writeFileSync(file, text);
-  return (await check({ ...options, files: file })).files[0] as CheckedFile;
-}
+const checkFile = (text: string, options?: CheckOptions) => checkText('history', text, options);
 
 type Step = readonly ['r' | 'w', key: number, value: number];
 type Sessions = readonly (readonly {
@@ -64,8 +54,8 @@ describe.each<[string, string, (sessions: Sessions) => string]>([
   it('assumes no order between sessions', async () => {
     // The first transaction of one session reads from the second of another.
     const text = write([[commit(['r', 1, 0]), commit(['w', 1, 5])], [commit(['r', 1, 5])]]);
-    expect(await checkText(text)).toMatchObject({ format, verdict: { valid: 'valid' } });
-    const { verdict, assumed } = await checkText(text, { checker: 'rw-register' });
+    expect(await checkFile(text)).toMatchObject({ format, verdict: { valid: 'valid' } });
+    const { verdict, assumed } = await checkFile(text, { checker: 'rw-register' });
     expect(verdict.valid).toBe('valid');
     expect(JSON.stringify(verdict)).not.toContain('realtime');
     expect(assumed?.consistency).toBe('strong-session-serializable');
@@ -76,7 +66,7 @@ describe.each<[string, string, (sessions: Sessions) => string]>([
     ['a read of a value that nobody wrote', [[commit(['w', 1, 5])], [commit(['r', 1, 6])]]],
     ['a session that misses its own write', [[commit(['w', 1, 5]), commit(['r', 1, 0])]]],
   ])('detects %s', async (_name, sessions) => {
-    expect((await checkText(write(sessions))).verdict.valid).toBe('invalid');
+    expect((await checkFile(write(sessions))).verdict.valid).toBe('invalid');
   });
 
   it('selects the checker for a level', async () => {
@@ -84,8 +74,8 @@ describe.each<[string, string, (sessions: Sessions) => string]>([
       [commit(['w', 1, 4]), commit(['r', 1, 4], ['w', 1, 5])],
       [commit(['r', 1, 4], ['w', 1, 6])],
     ]);
-    expect((await checkText(lostUpdate)).verdict.valid).toBe('valid');
-    const { verdict, notes } = await checkText(lostUpdate, { consistency: 'snapshot-isolation' });
+    expect((await checkFile(lostUpdate)).verdict.valid).toBe('valid');
+    const { verdict, notes } = await checkFile(lostUpdate, { consistency: 'snapshot-isolation' });
     expect(verdict.valid).toBe('invalid');
     expect(notes.join()).toMatch(/levels that hold/);
     expect(notes.join()).not.toMatch(/strong-read/);
@@ -98,7 +88,7 @@ it.each<CheckOptions>([
   { model: 'multi-register' },
   { checker: 'rw-register', assume: ['linearizable-keys'] },
 ])('rejects %j for a format without real time', async (options) => {
-  await expect(checkText('w 1 5\n=====\nr 1 5\n', options)).rejects.toThrow(
+  await expect(checkFile('w 1 5\n=====\nr 1 5\n', options)).rejects.toThrow(
     'needs the real-time order',
   );
 });
@@ -110,5 +100,5 @@ it.each([
   ['[[{"events": [{"Scan": {}}], "committed": true}]]', 'expected an event such as'],
   ['[[{"events": [', 'expected one complete JSON value'],
 ])('rejects %j', async (text, message) => {
-  await expect(checkText(text)).rejects.toThrow(message);
+  await expect(checkFile(text)).rejects.toThrow(message);
 });

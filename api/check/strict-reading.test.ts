@@ -1,22 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { checkText } from '../testing/check-text.ts';
+import { checkRecords, checkText } from '../testing/check-text.ts';
+import { type Row, get, put, read, sequence, write } from '../testing/records.ts';
 import type { CheckedFile } from './check-source.ts';
 import type { CheckOptions } from './check.ts';
-
-type Row = Readonly<Record<string, unknown>>;
-
-function checkRecords(records: readonly Row[], call: CheckOptions = {}): Promise<CheckedFile> {
-  return checkText(
-    'h.jsonl',
-    records.map((record) => `${JSON.stringify(record)}\n`).join(''),
-    call,
-  );
-}
-
-/** Whole operations, one after the other. */
-function sequence(...rows: readonly Row[]): readonly Row[] {
-  return rows.map((row, at) => ({ client: at % 2, start: 100 * at, end: 100 * at + 50, ...row }));
-}
 
 /** Jepsen's events for successful operations, one after the other. */
 function jepsen(...rows: readonly Row[]): readonly Row[] {
@@ -25,11 +11,6 @@ function jepsen(...rows: readonly Row[]): readonly Row[] {
     { process: at % 2, ...row, type: 'ok' },
   ]);
 }
-
-const put = (value: unknown, more: Row = {}): Row => ({ op: 'put', key: 'k', value, ...more });
-const get = (value: unknown, more: Row = {}): Row => ({ op: 'get', key: 'k', value, ...more });
-const write = (value: unknown, more: Row = {}): Row => ({ f: 'write', value, ...more });
-const read = (value: unknown, more: Row = {}): Row => ({ f: 'read', value, ...more });
 
 /** The library options for a suggestion such as `--map key=path`. */
 function parseOption(option: string): CheckOptions {

@@ -5,15 +5,18 @@ import fc from 'fast-check';
 import { afterAll, expect, it } from 'vitest';
 import { findGaps } from '../../checkers/formats/draft/source-text.ts';
 import { tries } from '../../core/testing/tries.ts';
+import { checkOne } from '../testing/check-text.ts';
 import {
+  type RecordedOperation,
   type RecorderLayout,
   recordedHistories,
   recorderLayouts,
   writeRecording,
 } from '../testing/recorder-layouts.ts';
+import { toJsonLines } from '../testing/records.ts';
 import type { CheckedFile } from './check-source.ts';
 import { isInputError } from './input-errors.ts';
-import { type CheckOptions, check } from './check.ts';
+import type { CheckOptions } from './check.ts';
 import { createSettings } from './settings.ts';
 import { generateMapping } from './write-mapping.ts';
 
@@ -27,13 +30,20 @@ function save(name: string, text: string): string {
   return path;
 }
 
+async function generate(path: string): Promise<string> {
+  return generateMapping({ name: path, path, bytes: 0 }, await createSettings({}), { command: '' });
+}
+
+const sampleOne = <Value>(arbitrary: fc.Arbitrary<Value>, seed: number): Value =>
+  fc.sample(arbitrary, { seed, numRuns: 1 })[0] as Value;
+
 /** The flags of the choices that are true of these recorders: every doubt is about a timeout. */
 const trueChoice = /after a timeout|means an error|"nil" means/;
 
 /** Checks a file, and answers dtest's questions. Undefined if the file is rejected. */
 async function tryCheck(path: string, options: CheckOptions): Promise<CheckedFile | undefined> {
   try {
-    const checked = (await check({ threads: 1, ...options, files: path })).files[0] as CheckedFile;
+    const checked = await checkOne({ ...options, files: path });
     const choices = (checked.verdict.details?.choices ?? []) as readonly Record<string, string>[];
     const { flags = '' } = choices.find(({ condition = '' }) => trueChoice.test(condition)) ?? {};
     const added = [parseFlags(flags.split(/ (?=--)/))?.mapValue ?? []].flat();
@@ -48,9 +58,9 @@ async function tryCheck(path: string, options: CheckOptions): Promise<CheckedFil
 
 /** The options of some flags, unless the advice is to write a mapping. */
 function parseFlags(flags: readonly string[]): CheckOptions | undefined {
-  const select = (name: string): string[] =>
+  const list = (name: string): string[] =>
     flags.flatMap((flag) => new RegExp(`^${name} '?(.*?)'?$`).exec(flag)?.[1] ?? []);
-  const options = { map: select('--map'), mapValue: select('--map-value') };
+  const options = { map: list('--map'), mapValue: list('--map-value') };
   return options.map.length + options.mapValue.length === 0 ? undefined : options;
 }
 
@@ -83,8 +93,7 @@ async function checkWithGeneratedMapping(
   layout: RecorderLayout,
   maxGaps = 5,
 ): Promise<CheckedFile | undefined> {
-  const source = { name: path, path, bytes: 0 };
-  const draft = await generateMapping(source, await createSettings({}), { command: '' });
+  const draft = await generate(path);
   const gaps = findGaps(draft);
   expect(gaps.length, draft).toBeLessThanOrEqual(maxGaps);
   if (gaps.length > 0)
@@ -108,9 +117,7 @@ it('asks about a field that only the id of its request determines', async () => 
     { event: 'invoke', id, key: 'a', ...(id % 2 === 0 ? { op: 'put', value: id } : { op: 'get' }) },
     { event: 'return', id, how: id % 7 > 0, ...(id % 2 === 1 && { result: id - 1 }) },
   ]).flat();
-  const path = save('h.jsonl', records.map((record) => `${JSON.stringify(record)}\n`).join(''));
-  const source = { name: path, path, bytes: 0 };
-  const draft = await generateMapping(source, await createSettings({}), { command: '' });
+  const draft = await generate(save('h.jsonl', toJsonLines(records)));
   expect(draft).toMatch(/record\.how: false, true\n +TODO;/);
 });
 
@@ -129,18 +136,15 @@ it.each<[string, boolean, (at: number) => object]>([
     end: 1000 * at + 500,
     ...addField(at),
   }));
-  const path = save('h.jsonl', records.map((record) => `${JSON.stringify(record)}\n`).join(''));
-  const source = { name: path, path, bytes: 0 };
-  const draft = await generateMapping(source, await createSettings({}), { command: '' });
+  const draft = await generate(save('h.jsonl', toJsonLines(records)));
   expect(findGaps(draft), draft).toHaveLength(Number(isAsked));
 });
 
 it('needs no answer for concatenated logs in which only a counter pairs the lines', async () => {
-  const [histories] = fc.sample(recordedHistories, { seed: 2, numRuns: 1 });
-  const [layout] = fc.sample(recorderLayouts, { seed: 1, numRuns: 1 });
+  const histories = sampleOne(recordedHistories, 2);
   const formatTime = (ms: number): string =>
     new Date(ms).toISOString().replace('T', ' ').replace('.', ':').replace('Z', '');
-  for (const [truth, history] of Object.entries(histories ?? {})) {
+  for (const [truth, history] of Object.entries(histories)) {
     const effective = history.filter(
       ({ input, outcome }) =>
         outcome === 'ok' || (input !== null && history.some(({ output }) => output === input)),
@@ -155,7 +159,7 @@ it('needs no answer for concatenated logs in which only a counter pairs the line
       }),
     );
     const path = save('h.log', `${lines.join('\n')}\n`);
-    const checked = await checkWithGeneratedMapping(path, layout as RecorderLayout, 0);
+    const checked = await checkWithGeneratedMapping(path, sampleOne(recorderLayouts, 1), 0);
     expect(checked?.verdict.valid, checked?.verdict.summary).toBe(truth);
   }
 });
@@ -175,11 +179,66 @@ it('finds the elements of a long queue in a log on one line', async () => {
     ];
   });
   const path = save('h.json', JSON.stringify(events.flat()));
-  const source = { name: path, path, bytes: 0 };
-  const draft = await generateMapping(source, await createSettings({}), { command: '' });
+  const draft = await generate(path);
   expect(draft).toContain("Perhaps 'dequeue'");
   const mapping = save('m.ts', draft.replace('op: TODO', "op: 'dequeue'"));
   expect((await tryCheck(path, { mapping }))?.verdict.valid, draft).toBe('valid');
+});
+
+type Steps = readonly (readonly ['r' | 'w', key: string, value: number | null])[];
+
+/** Pairs each access with one of another key, so that every operation is a transaction. */
+const writeTransactions =
+  (format: (steps: Steps) => object) =>
+  (history: readonly RecordedOperation[]): readonly object[] =>
+    history.map(({ client, op, key, input, output, outcome, start, end }) => {
+      const steps = [key, `${key}2`].map((each) =>
+        op === 'get' ? (['r', each, output] as const) : (['w', each, input] as const),
+      );
+      return { client, start, end, outcome, ...format(steps) };
+    });
+
+const select = (steps: Steps, wanted: string) =>
+  steps.flatMap(([access, key, value]) => (access === wanted ? [[key, value] as const] : []));
+
+const listBy = (history: readonly RecordedOperation[], field: 'key' | 'client') => [
+  ...Map.groupBy(history, (each) => each[field]).values(),
+];
+
+it.each<[string, (history: readonly RecordedOperation[]) => readonly object[]]>([
+  [
+    'objects of reads and writes',
+    writeTransactions((steps) => ({
+      reads: Object.fromEntries(select(steps, 'r')),
+      writes: Object.fromEntries(select(steps, 'w')),
+    })),
+  ],
+  [
+    'a read set and a write set',
+    writeTransactions((steps) => ({ write_set: select(steps, 'w'), read_set: select(steps, 'r') })),
+  ],
+  [
+    'steps as objects',
+    writeTransactions((steps) => ({
+      ops: steps.map(([access, k, val]) => ({ do: access === 'r' ? 'Get' : 'Set', k, val })),
+    })),
+  ],
+  [
+    'a list for each key, which only its position names',
+    (history) => [
+      { tests: [listBy(history, 'key').map((own) => own.map((each) => ({ ...each, key: null })))] },
+    ],
+  ],
+  [
+    'a line for each client',
+    (history) => listBy(history, 'client').map((ops, thread) => ({ thread, ops })),
+  ],
+])('the mapping for %s has no gap', async (_, write) => {
+  for (const [truth, history] of Object.entries(sampleOne(recordedHistories, 1))) {
+    const path = save('h.jsonl', toJsonLines(write(history)));
+    const checked = await checkWithGeneratedMapping(path, sampleOne(recorderLayouts, 1), 0);
+    expect(checked?.verdict.valid, checked?.verdict.summary).toBe(truth);
+  }
 });
 
 /** Formats the invocation and the completion of an operation. */
@@ -210,9 +269,8 @@ it.each<[string, LineFormat]>([
     ],
   ],
 ])('a text log with %s needs at most two answers', async (_, format) => {
-  const [histories] = fc.sample(recordedHistories, { seed: 1, numRuns: 1 });
-  const [layout] = fc.sample(recorderLayouts, { seed: 1, numRuns: 1 });
-  for (const [truth, history] of Object.entries(histories ?? {})) {
+  const histories = sampleOne(recordedHistories, 1);
+  for (const [truth, history] of Object.entries(histories)) {
     const lines = history.flatMap(({ client, op, key, input, output, outcome, start, end }) => {
       if (outcome === 'fail' || (op === 'get' && outcome === 'info')) return [];
       const [call, reply] = format({
@@ -228,7 +286,7 @@ it.each<[string, LineFormat]>([
     });
     const body = lines.sort(([one], [other]) => one - other).map(([, text]) => text);
     const path = save('h.log', ['Starting 4 clients', ...body, 'All done', ''].join('\n'));
-    const checked = await checkWithGeneratedMapping(path, layout as RecorderLayout, 2);
+    const checked = await checkWithGeneratedMapping(path, sampleOne(recorderLayouts, 1), 2);
     expect(checked?.verdict.valid, checked?.verdict.summary).toBe(truth);
   }
 });

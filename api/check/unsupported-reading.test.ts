@@ -3,9 +3,9 @@ import { expect, it } from 'vitest';
 import type { MappingFunction } from '../../checkers/formats/mapping-function.ts';
 import { tries } from '../../core/testing/tries.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import { checkOne } from '../testing/check-text.ts';
 import { type RecordedOperation, recordedHistories } from '../testing/recorder-layouts.ts';
-import type { CheckedFile } from './check-source.ts';
-import { type CheckOptions, check } from './check.ts';
+import type { CheckOptions } from './check.ts';
 
 type Mistake = (operation: RecordedOperation) => Partial<RecordedOperation>;
 
@@ -25,10 +25,14 @@ async function checkMapped(
     return { process: original.start, op, key, input: value, output, outcome, start, end };
   };
   const events = history.map((each) => ({ ...each }));
-  return ((await check({ ...options, events, mapping })).files[0] as CheckedFile).verdict;
+  return (await checkOne({ ...options, events, mapping })).verdict;
 }
 
 const expectStart: Mistake = ({ start }) => ({ expected: start });
+const shiftClock: Mistake = ({ start, end, client }) => ({
+  start: start + 1e5 * client,
+  end: end + 1e5 * client,
+});
 const nextKey: Readonly<Record<string, string>> = { a: 'b', b: 'c', c: 'a' };
 
 it.each<[string, Mistake, RegExp]>([
@@ -45,6 +49,8 @@ it.each<[string, Mistake, RegExp]>([
     ({ op, key }) => (op === 'get' ? { key: nextKey[key] ?? key } : {}),
     /other keys/,
   ],
+  ['the clock of each client', shiftClock, /only later/],
+  ['every key as the same', () => ({ key: 'a' }), /valid if record.key is the key/],
 ])(
   'a mapping that misreads %s does not make a valid history invalid',
   async (_, mistake, cause) => {
@@ -58,20 +64,6 @@ it.each<[string, Mistake, RegExp]>([
     expect(summaries.join('\n')).toMatch(cause);
   },
 );
-
-// If few reads precede their writes, shifted clocks cannot be told from stale reads.
-it('a mapping that misreads the times is usually recognized', async () => {
-  const shift: Mistake = ({ start, end, client }) => ({
-    start: start + 1e5 * client,
-    end: end + 1e5 * client,
-  });
-  let recognized = 0;
-  for (const { valid } of fc.sample(recordedHistories, { seed: 44, numRuns: 20 })) {
-    const verdict = await checkMapped(valid, shift);
-    if (verdict.valid === 'unknown' && verdict.summary.includes('only later')) recognized++;
-  }
-  expect(recognized).toBeGreaterThanOrEqual(16);
-});
 
 it('keeps the verdict for two corrupt results, for any number of stale ones, and for a named model', async () => {
   const property = fc.asyncProperty(recordedHistories, async ({ valid }) => {

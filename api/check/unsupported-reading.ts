@@ -1,5 +1,7 @@
 // Even a faulty system returns values that it was given. If many results come from nowhere, a field of the
 // file was probably misread. Stale results are no such evidence, however many there are.
+import { isZero } from '../../checkers/formats/mapping/layout.ts';
+import { minRecordedOperations } from '../../checkers/formats/record.ts';
 import { formatValue, valueKey } from '../../checkers/models/value.ts';
 import { type HistoryEvent, type Key, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
@@ -7,8 +9,6 @@ import { type Access, hasMicroOperations, isRead, listReads, listWrites } from '
 import { inferFirstValues } from './first-values.ts';
 
 const maxEvents = 200_000;
-/** A shorter history is usually handwritten, and its anomalies are intended. */
-const minOperations = 20;
 /** Fewer values may be anomalies, or placeholders for errors. */
 const minUnexplainedValues = 3;
 const minUnexplainedShare = 0.1;
@@ -37,27 +37,34 @@ export function describeUnsupportedReading(
   const { byOperation, written, operations } = collectResults(events, isGuessed);
   if (byOperation.size === 0) return null;
   const first = inferFirstValues({ events: () => events });
-  const isLong = isGuessed && operations >= minOperations;
+  // A zero may stand for an absent key.
+  const isEarly = (access: Access): boolean => !isZero(access.value) && written.explains(access);
+  const isUniform = first.values.length === 1 && !first.hasEmptyKey;
+  const mayBeInitial = (access: Access): boolean =>
+    valueKey(first.of(access.key ?? null) ?? null) === valueKey(access.value) &&
+    (isUniform || !isEarly(access));
+  const isLong = isGuessed && operations >= minRecordedOperations;
   const hasReadBack = [...byOperation.values()].some(({ explained }) => explained > 0);
   for (const [op, { explained, empty, unexplained: all }] of byOperation) {
     if (!isGuessed && op !== 'read' && op !== 'get') continue;
     if (isLong && !hasReadBack && all.length === 0 && empty >= minResults)
       return `no ${op} returned a value, although writes succeeded, so the results may be in another field`;
-    const unexplained = all.filter(
-      ({ key = null, value }) => valueKey(first.of(key) ?? null) !== valueKey(value),
-    );
+    const unexplained = all.filter((access) => !mayBeInitial(access));
     const values = new Set(unexplained.map(({ value }) => valueKey(value))).size;
     const total = explained + all.length;
     const isUnrelated = !hasReadBack && values >= minResults;
     const isFrequent =
       (values >= minUnexplainedValues && unexplained.length >= minUnexplainedShare * total) ||
       (op === 'cas' && values > 0 && explained === 0);
-    if (!isUnrelated && !(isLong && isFrequent)) continue;
+    // No system knows a value before it is given one, so one such result refutes the times.
+    const early = isLong ? unexplained.filter(isEarly) : [];
+    const evidence = isUnrelated || (isLong && isFrequent) ? unexplained : early;
+    if (evidence.length === 0) continue;
     const [cause, [sample]] = [
-      ...Map.groupBy(unexplained, (access) => written.describeCause(access)),
+      ...Map.groupBy(evidence, (access) => written.describeCause(access)),
     ].reduce((one, other) => (other[1].length > one[1].length ? other : one));
     const verb = op === 'cas' ? 'expected' : 'returned';
-    return `${unexplained.length} of ${total} successful ${op} operations ${verb} a value such as ${formatValue(sample?.value ?? null)} that ${cause}`;
+    return `${evidence.length} of ${total} successful ${op} operations ${verb} a value such as ${formatValue(sample?.value ?? null)} that ${cause}`;
   }
   return null;
 }
@@ -131,7 +138,7 @@ class WrittenValues {
   /** Call it after all writes have been added. */
   describeCause(access: Access): string {
     if (this.explains(access))
-      return 'was written only later, so the times or the order of the records may be misread';
+      return 'was written only later, so clients may have different clocks, or the times or the order of the records may be misread';
     return this.findKeys(access.value).length > 0
       ? 'was written only to other keys, so the keys may be misread'
       : 'was never written, so inputs or results may be encoded or in other fields';
