@@ -33,25 +33,14 @@ const chosen = names.map((name) => {
 const cores = availableParallelism();
 
 export default defineConfig({
-  plugins: [
-    {
-      // Examples and test nodes import the package by its name, which resolves only after a build.
-      name: 'dtest-in-examples',
-      enforce: 'pre',
-      resolveId: (id, importer = '') =>
-        id === 'dtest' &&
-        (importer.startsWith(join(import.meta.dirname, 'examples')) ||
-          importer.endsWith('.node.js'))
-          ? join(import.meta.dirname, 'index.ts')
-          : null,
-    },
-  ],
   test: {
     include: chosen.flatMap(({ include }) => include),
     exclude: ['node_modules/**', 'dist/**', ...chosen.flatMap(({ exclude }) => exclude)],
     // Files share a process, because loading the same modules for each took half of the time.
     isolate: false,
-    setupFiles: ['core/testing/seed-properties.ts', 'core/testing/forget-secrets.ts'],
+    // Node.js loads the modules, as it does for the program: that is several times faster.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
+    setupFiles: ['core/testing/set-up.ts'],
     maxWorkers: cores,
     // As in `bin/start.js`. Otherwise each node and thread that a test starts would strip types
     // again.
