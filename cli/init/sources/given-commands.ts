@@ -31,8 +31,8 @@ const pipe = /^\s*\|(.*)/s;
 /** A command that produces the input of a node: `echo start` */
 const inputProgram = /^(?:echo|printf|yes|cat|tail|sleep)\b/;
 /** `echo join | nc localhost 7001` */
-const pipeToNetcat = /\| *nc /;
-/** `./kvctl` */
+const pipeToSocket = /\| *nc /;
+/** `./kv-admin` */
 const clientName = /(?:client|cli|ctl|admin)\b/i;
 /** The delimiters in `/join?at=7002`. */
 const urlSeparator = /[/?]/;
@@ -78,7 +78,7 @@ function keepInput(command: ShellCommand): ShellCommand {
 
 function isRequest(command: ShellCommand, mayJoin: boolean): boolean {
   const { words, text } = command;
-  if (requestProgram.test(words[0] ?? '') || pipeToNetcat.test(text)) return true;
+  if (requestProgram.test(words[0] ?? '') || pipeToSocket.test(text)) return true;
   return mayJoin && isJoinRequest(command) && words.some((word) => clientName.test(word));
 }
 

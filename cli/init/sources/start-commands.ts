@@ -27,7 +27,7 @@ const otherTool =
 /** A program, script or subcommand that does not start a node: `smoke-test.js` */
 const otherPurpose =
   /(?:^|[^a-z])(?:(?:py|unit)?tests?|spec|acceptance|e2e|smoke|demo|lint|build|install|pip|venv|setup|proxy|dashboard|jest|vitest|mocha)(?:[^a-z]|$)|bench/i;
-/** `kvctl` */
+/** `kv-client` */
 const clientName = /(?:client|cli|ctl)(?:[^a-z]|$)/i;
 /** A subcommand that gives a node of one program its role: `replica` */
 const roleName = /^(?:primary|leader|master|replica|follower|backup|secondary|slave)$/;
