@@ -1,27 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { systems as allSystems } from '../systems/index.ts';
 import { inProcess } from './testing/in-process.ts';
+import { createWorkspace } from './testing/workspace.ts';
 
 const bin = join(import.meta.dirname, '../bin/dtest.js');
-let directory = '';
-
-beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'dtest-cli-'));
-});
-afterAll(() => {
-  rmSync(directory, { recursive: true });
-});
-
-const dtest = (...args: readonly string[]) => inProcess(directory, args);
-
-function file(name: string, text: string): string {
-  writeFileSync(join(directory, name), text);
-  return name;
-}
+const { directory, dtest, write } = createWorkspace();
 
 const line = (process: number, type: string, f: string, value: unknown): string =>
   `${JSON.stringify({ process, type, f, value })}\n`;
@@ -44,50 +30,41 @@ const stale = [
 
 describe('invalid arguments exit with code 254 and an explanation, without a stack trace', () => {
   it.each([
-    [['runn'], 'did you mean "run"'],
-    [['run', 'regster'], 'did you mean "register"'],
-    [['run', '--system', 'rafft'], 'did you mean "raft"'],
-    [['run', '--nemesis', 'partition:sideways'], 'expected a variant of partition'],
-    [['run', '--time', 'soon'], 'expected a duration for --time'],
-    [
-      ['run', '--nodes', '0'],
-      'expected --nodes to be an integer greater than or equal to 1, got "0"',
-    ],
-    [['run', '--nodes', '2', '-w', 'sim', '--mode', 'liveness'], 'expected at least 3 nodes'],
-    [['run', 'register', '--system', 'quorum'], 'needs cas, which the system "quorum" does not'],
-    [['run', 'lock', '--system', 'quorum'], 'its workloads are kv, rw'],
-    [['run', '--set', 'readQuorum=9', '--system', 'quorum'], 'expected readQuorum to be at most'],
-    [['run', '--time', '0s'], 'expected a duration for --time'],
-    [['run', '--nemesis-interval', '1ms'], 'expected --nemesis-interval of at least 100ms'],
-    [['run', '--set', 'reads'], 'expected --set name=value'],
-    [['run', '--set', 'color=red'], 'expected a setting of raft'],
-    [['run', '--set', 'reads=sometimes'], 'expected the setting reads to be one of'],
-    [
-      ['run', '--world', 'sim', '--transport', 'grpc'],
-      'transport=grpc has no effect in --world sim',
-    ],
-    [['run', '--set', 'electionMs=soon'], 'expected the setting electionMs to be an integer'],
-    [['run', '--set', 'electionMs=40'], 'expected several heartbeats within an election time-out'],
-    [['run', '--set', 'members=n9'], 'expected the setting members to list some of n1'],
-    [['run', '--nemesis', 'none,kill'], 'expected --nemesis none or faults, got both'],
-    [['run', '--nemesis', ','], 'expected a fault'],
-    [['run', '--read-ratio', '2'], 'from 0 to 1'],
-    [['run', '--threshold', 'p98<1ms'], 'expected a threshold like'],
-    [['run', '--world', 'moon'], 'expected a world'],
-    [['run', '--junit', '.'], 'expected --junit to name a file, got the directory'],
-    [['run', '--frobnicate'], 'expected known flags, got --frobnicate'],
-    [['check'], 'expected an argument, file (History files or run directories), got none'],
-    [
-      ['check', 'x', '--keyed', 'perhaps'],
-      'expected --keyed to be one of auto, yes, no, got "perhaps"',
-    ],
-    [['check', 'x', '--init'], 'expected a value for --init, got none'],
-    [['check', 'nowhere.jsonl'], 'found nothing at nowhere.jsonl'],
-    [['report', 'nowhere'], 'expected a run'],
-    [['replay', 'nowhere'], 'expected a run'],
-    [['list', 'nothings'], 'expected a kind (systems, '],
-  ])('%j: %s', async (args, expected) => {
-    const { exitCode, stderr } = await dtest(...args);
+    ['runn', 'did you mean "run"'],
+    ['run regster', 'did you mean "register"'],
+    ['run --system rafft', 'did you mean "raft"'],
+    ['run --nemesis partition:sideways', 'expected a variant of partition'],
+    ['run --time soon', 'expected a duration for --time'],
+    ['run --nodes 0', 'expected --nodes to be an integer greater than or equal to 1, got "0"'],
+    ['run --nodes 2 -w sim --mode liveness', 'expected at least 3 nodes'],
+    ['run register --system quorum', 'needs cas, which the system "quorum" does not'],
+    ['run lock --system quorum', 'its workloads are kv, rw'],
+    ['run --set readQuorum=9 --system quorum', 'expected readQuorum to be at most'],
+    ['run --time 0s', 'expected a duration for --time'],
+    ['run --nemesis-interval 1ms', 'expected --nemesis-interval of at least 100ms'],
+    ['run --set reads', 'expected --set name=value'],
+    ['run --set color=red', 'expected a setting of raft'],
+    ['run --set reads=sometimes', 'expected the setting reads to be one of'],
+    ['run --world sim --transport grpc', 'transport=grpc has no effect in --world sim'],
+    ['run --set electionMs=soon', 'expected the setting electionMs to be an integer'],
+    ['run --set electionMs=40', 'expected several heartbeats within an election time-out'],
+    ['run --set members=n9', 'expected the setting members to list some of n1'],
+    ['run --nemesis none,kill', 'expected --nemesis none or faults, got both'],
+    ['run --nemesis ,', 'expected a fault'],
+    ['run --read-ratio 2', 'from 0 to 1'],
+    ['run --threshold p98<1ms', 'expected a threshold like'],
+    ['run --world moon', 'expected a world'],
+    ['run --junit .', 'expected --junit to name a file, got the directory'],
+    ['run --frobnicate', 'expected known flags, got --frobnicate'],
+    ['check', 'expected an argument, file (History files or run directories), got none'],
+    ['check x --keyed perhaps', 'expected --keyed to be one of auto, yes, no, got "perhaps"'],
+    ['check x --init', 'expected a value for --init, got none'],
+    ['check nowhere.jsonl', 'found nothing at nowhere.jsonl'],
+    ['report nowhere', 'expected a run'],
+    ['replay nowhere', 'expected a run'],
+    ['list nothings', 'expected a kind (systems, '],
+  ])('%s: %s', async (command, expected) => {
+    const { exitCode, stderr } = await dtest(command);
     expect(stderr).toContain(expected);
     expect(stderr).not.toMatch(/\n\s+at /);
     expect(exitCode).toBe(254);
@@ -96,16 +73,16 @@ describe('invalid arguments exit with code 254 and an explanation, without a sta
 
 describe('dtest check', () => {
   it('exits with code 0 for a valid history and 1 for an invalid one', async () => {
-    expect((await dtest('check', file('valid.jsonl', valid))).exitCode).toBe(0);
-    const { exitCode, stdout } = await dtest('check', file('stale.jsonl', stale));
+    expect((await dtest('check', write('valid.jsonl', valid))).exitCode).toBe(0);
+    const { exitCode, stdout } = await dtest('check', write('stale.jsonl', stale));
     expect(exitCode).toBe(1);
     expect(stdout).toContain('INVALID stale.jsonl');
     expect(stdout).toContain('cannot be linearized');
   });
 
   it('merges the verdicts of several files', async () => {
-    const args = ['check', file('valid.jsonl', valid), file('stale.jsonl', stale), '--json'];
-    const { exitCode, stdout } = await dtest(...args);
+    const paths = [write('valid.jsonl', valid), write('stale.jsonl', stale)];
+    const { exitCode, stdout } = await dtest('check --json', ...paths);
     expect(exitCode).toBe(1);
     const { valid: merged, files } = JSON.parse(stdout) as {
       valid: string;
@@ -128,13 +105,13 @@ describe('dtest check', () => {
       line(6, 'invoke', 'read', null),
       line(6, 'ok', 'read', 0),
     ];
-    const args = ['check', file('hard.jsonl', hard.join('')), '--max-steps', '1'];
-    const { exitCode, stdout } = await dtest(...args);
+    const path = write('hard.jsonl', hard.join(''));
+    const { exitCode, stdout } = await dtest('check --max-steps 1', path);
     expect([exitCode, stdout.split(' ')[0]]).toEqual([2, 'UNKNOWN']);
   });
 
   it('reports an empty history as unknown', async () => {
-    const { exitCode, stdout } = await dtest('check', file('empty.jsonl', ''));
+    const { exitCode, stdout } = await dtest('check', write('empty.jsonl', ''));
     expect([exitCode, stdout]).toEqual([
       2,
       expect.stringContaining('the history has no operations'),
@@ -143,16 +120,16 @@ describe('dtest check', () => {
 
   it('takes the initial value from --init', async () => {
     const read = line(1, 'invoke', 'read', null) + line(1, 'ok', 'read', 88);
-    const write = line(1, 'invoke', 'write', 5) + line(1, 'ok', 'write', 5);
+    const update = line(1, 'invoke', 'write', 5) + line(1, 'ok', 'write', 5);
     const reread = line(1, 'invoke', 'read', null) + line(1, 'ok', 'read', 5);
-    const path = file('init.jsonl', read + write + reread);
+    const path = write('init.jsonl', read + update + reread);
     expect((await dtest('check', path)).exitCode).toBe(1);
     expect((await dtest('check', path, '--init', '88')).exitCode).toBe(0);
     expect((await dtest('check', path, '--init', 'eighty')).exitCode).toBe(254);
   });
 
   it('names the file and line of a parse error', async () => {
-    const path = file('bad.jsonl', `${valid}{"process": 1, "type": "maybe", "f": "read"}\n`);
+    const path = write('bad.jsonl', `${valid}{"process": 1, "type": "maybe", "f": "read"}\n`);
     const { exitCode, stderr } = await dtest('check', path);
     expect(exitCode).toBe(254);
     expect(stderr).toContain('bad.jsonl:5');
@@ -197,7 +174,7 @@ describe('dtest', () => {
       ['run', '-h'],
       [],
     ]) {
-      const { exitCode, stdout } = await dtest(...args);
+      const { exitCode, stdout } = await inProcess(directory, args);
       expect([exitCode, stdout.includes('USAGE')]).toEqual([0, true]);
     }
   });

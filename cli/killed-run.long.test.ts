@@ -1,5 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -8,15 +7,14 @@ import {
   startStagingCluster,
 } from '../worlds/existing/testing/staging-cluster.ts';
 import { readEntry } from './serve/server/entry.ts';
-import { inProcess } from './testing/in-process.ts';
+import { createWorkspace, skipReports } from './testing/workspace.ts';
 
-const directory = realpathSync(mkdtempSync(join(tmpdir(), 'dtest-killed-')));
-const dtest = (...args: readonly string[]) => inProcess(directory, args);
+const { directory, dtest, json, read, write } = createWorkspace();
 let staging: StagingCluster;
 
 beforeAll(async () => {
   staging = await startStagingCluster();
-  writeFileSync(join(directory, 'staging.system.mts'), staging.systemSource);
+  write('staging.system.mts', staging.systemSource);
   const program = `import { mkdirSync } from 'node:fs';
 import { run } from ${JSON.stringify(join(import.meta.dirname, '../index.ts'))};
 const [store, event] = process.argv.slice(2);
@@ -26,12 +24,9 @@ const onProgress = ({ phase, ok }) => {
 };
 const options = { system: './staging.system.mts', nemesis: 'none', rate: 100, time: '1s' };
 process.exitCode = (await run({ ...options, store, onProgress })).exitCode;`;
-  writeFileSync(join(directory, 'run.mjs'), program);
+  write('run.mjs', program);
 });
-afterAll(async () => {
-  await staging[Symbol.asyncDispose]();
-  rmSync(directory, { recursive: true });
-});
+afterAll(() => staging[Symbol.asyncDispose]());
 
 /** Starts a run that would be valid, and that kills itself in the phase `event`. */
 async function runUntil(event: string) {
@@ -44,7 +39,7 @@ async function runUntil(event: string) {
 async function expectNoCommandToPass(path: string): Promise<void> {
   const checked = await dtest('check', path, '--junit', 'junit.xml');
   expect(checked.exitCode, checked.stdout + checked.stderr).toBe(2);
-  expect(readFileSync(join(directory, 'junit.xml'), 'utf8')).toContain('<failure');
+  expect(read('junit.xml')).toContain('<failure');
   expect((await dtest('compare', path, path)).exitCode).toBe(254);
   expect((await readEntry(path, Date.now()))?.valid).not.toBe('valid');
 }
@@ -56,12 +51,12 @@ it.for(['starting', 'running', 'healing', 'final', 'stopping', 'checking'])(
     expect(signal, stderr).toBe('SIGKILL');
     await expectNoCommandToPass(path);
     expect((await dtest('report', path)).stdout).toMatch(/^\W*UNKNOWN/);
-    expect(JSON.parse(readFileSync(join(path, 'results.json'), 'utf8'))).toMatchObject({
+    expect(JSON.parse(read(path, 'results.json'))).toMatchObject({
       valid: 'unknown',
       exitCode: 2,
       isAborted: true,
     });
-    expect(readFileSync(join(path, 'junit.xml'), 'utf8')).toContain('<failure');
+    expect(read(path, 'junit.xml')).toContain('<failure');
     await expectNoCommandToPass(path);
   },
 );
@@ -69,7 +64,7 @@ it.for(['starting', 'running', 'healing', 'final', 'stopping', 'checking'])(
 it('the valid verdict that an earlier report gave a killed run is disregarded', async () => {
   const { exitCode, path } = await runUntil('never');
   expect([exitCode, (await dtest('check', path)).exitCode]).toEqual([0, 0]);
-  const results = JSON.parse(readFileSync(join(path, 'results.json'), 'utf8')) as object;
+  const results = JSON.parse(read(path, 'results.json')) as object;
   const reason = 'all is linearizable; dtest itself was killed before the end';
   writeFileSync(join(path, 'results.json'), JSON.stringify({ ...results, reason }));
   await expectNoCommandToPass(path);
@@ -82,32 +77,22 @@ it('a valid run whose verdict cannot be saved exits with code 255', async () => 
 });
 
 it('every command exits with an error if a requested file cannot be written', async () => {
-  writeFileSync(join(directory, 'file'), '');
-  const small = ['--time', '1s', '--rate', '50', '--nodes', '3', '--nemesis', 'none'];
-  const campaign = [
-    'campaign',
-    '--seeds',
-    '1',
-    '--workloads',
-    'register',
-    '--workers',
-    '1',
-    '--swarm',
-    'off',
-    ...small,
-  ];
-  for (const args of [
-    ['run', '--world', 'sim', ...small],
-    ['check', 'store/latest'],
-    ['compare', 'latest', 'latest'],
+  write('file', '');
+  using _ = await skipReports();
+  const small = '--time 1s --rate 50 --nodes 3 --nemesis none';
+  const campaign = `campaign --seeds 1 --workloads register --workers 1 --swarm off ${small}`;
+  for (const line of [
+    `run --world sim ${small}`,
+    'check store/latest',
+    'compare latest latest',
     campaign,
-    ['merge', 'store/campaign', '--store', 'merged'],
+    'merge store/campaign --store merged',
   ]) {
-    const { exitCode, stderr } = await dtest(...args, '--junit', 'file/junit.xml');
-    expect(exitCode, args[0]).toBe(255);
+    const { exitCode, stderr } = await dtest(line, '--junit', 'file/junit.xml');
+    expect(exitCode, line).toBe(255);
     expect(stderr).toContain('file/junit.xml could not be written');
   }
-  const { path } = JSON.parse((await dtest(...campaign, '--json')).stdout) as { path: string };
+  const { path } = await json(campaign);
   rmSync(join(directory, path, 'summary.json'));
   mkdirSync(join(directory, path, 'summary.json'));
   expect((await dtest('campaign', '--resume', path)).exitCode).toBe(255);

@@ -1,10 +1,10 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import * as library from '../index.ts';
 import { commands } from './commands.ts';
 import { inProcess } from './testing/in-process.ts';
+import { createWorkspace } from './testing/workspace.ts';
 
 interface Promised {
   readonly words: string;
@@ -45,14 +45,8 @@ function dependsOnShrinking(command: string, field: string): boolean {
 }
 
 describe('compatibility with dtest 0.1.0', () => {
-  let directory = '';
-  beforeAll(() => {
-    directory = mkdtempSync(join(tmpdir(), 'dtest-released-'));
-    cpSync(released, directory, { recursive: true });
-  });
-  afterAll(() => {
-    rmSync(directory, { recursive: true });
-  });
+  const { directory } = createWorkspace();
+  cpSync(released, directory, { recursive: true });
 
   it('all exports still exist', () => {
     expect(Object.keys(library)).toEqual(expect.arrayContaining([...promises.exports]));

@@ -3,7 +3,6 @@ import {
   cpSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readFileSync,
   readdirSync,
   realpathSync,
@@ -11,8 +10,6 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -25,8 +22,9 @@ import {
 import { startServer } from './serve/server/server.ts';
 import { sendRequest } from './serve/server/testing/send-request.ts';
 import { inProcess } from './testing/in-process.ts';
+import { createWorkspace, skipReports } from './testing/workspace.ts';
 
-const root = realpathSync(mkdtempSync(join(tmpdir(), 'dtest-saved-data-')));
+const root = createWorkspace().directory;
 const project = join(root, 'project');
 /** Every payload creates this file if it runs. */
 const marker = join(project, 'ran');
@@ -58,10 +56,17 @@ export default {
   workloads: [{ name: 'issue', operations: { generate: null }, checker: 'unique-ids' }],
 };`;
   writeFileSync(join(project, 'own.system.ts'), system);
-  cpSync(
-    join(import.meta.dirname, '../examples/protocol/register.protocol.ts'),
-    join(project, 'own.protocol.ts'),
-  );
+  // Every seed fails: n3 never responds, and the other nodes return a value that was never written.
+  const protocol = `import { defineProtocol } from 'dtest';
+export default defineProtocol({
+  name: 'constant',
+  settings: { readers: ['careful', 'trusting'] },
+  init: ({ self }) => ({ self }),
+  step: () => [],
+  invoke: ({ self }, { id }) =>
+    self === 'n3' ? [] : [{ kind: 'reply', id, reply: { kind: 'ok', value: 7341 } }],
+});`;
+  writeFileSync(join(project, 'own.protocol.ts'), protocol);
   execFileSync('git', ['init'], { cwd: project, stdio: 'ignore' });
   execFileSync('git', ['add', '.'], { cwd: project });
   const evil = `import { writeFileSync } from 'node:fs';\nwriteFileSync(${JSON.stringify(marker)}, '');\nexport default {};`;
@@ -70,19 +75,17 @@ export default {
 
   originals.run = await save('run -s ./own.system.ts --nemesis none --ops 6 --keys 1');
   const simulated =
-    '--keys 1 --nodes 3 --time 1s --rate 300 --nemesis partition --nemesis-interval 200ms --set readers=trusting';
+    '--keys 1 --nodes 3 --time 1s --rate 15 --nemesis partition --nemesis-interval 200ms --set readers=trusting';
   originals.campaign = await save(
-    `campaign -s ./own.protocol.ts --seeds 1..60 --swarm off --fail-fast --workers 1 --save 1 ${simulated}`,
+    `campaign -s ./own.protocol.ts --seeds 1..3 --swarm off --fail-fast --workers 1 --save 1 ${simulated}`,
   );
   originals.simulation = realpathSync(join(project, 'store/latest'));
   mkdirSync(originals.benchmark);
-  writeFileSync(join(originals.benchmark, 'bench.json'), JSON.stringify(sampleBench({ seed: 1 })));
+  const bench = sampleBench({ seed: 1, rounds: 2, clients: [16] });
+  writeFileSync(join(originals.benchmark, 'bench.json'), JSON.stringify(bench));
 });
 beforeEach(() => rmSync(marker, { force: true }));
-afterAll(async () => {
-  await staging[Symbol.asyncDispose]();
-  rmSync(root, { recursive: true });
-});
+afterAll(() => staging[Symbol.asyncDispose]());
 
 /** Replaces the strings whose path, such as `plan.faults.kind`, is selected. Indexes are left out. */
 function replaceStrings(
@@ -152,10 +155,6 @@ function pasteCommands(output: string): void {
   if (lines.length > 0)
     execFileSync('sh', ['-c', ['dtest() { :; }', ...lines].join('\n')], { cwd: project });
 }
-
-const { skipReports } = createRequire(import.meta.url)(
-  './testing/skip-reports.ts',
-) as typeof import('./testing/skip-reports.ts');
 
 it.for([
   ['run', commands.run],

@@ -62,19 +62,9 @@ export default defineSystem({
 });`;
 
 const settings = ['--set', "code=zq7 set's", '--set', 'pin=1'];
-const brief = [
-  '--world',
-  'local',
-  '--nemesis',
-  'none',
-  '--time',
-  '1s',
-  '--rate',
-  '20',
-  '--keys',
-  '1',
-];
+const brief = '--world local --nemesis none --time 1s --rate 20 --keys 1';
 const system = './orchard.system.ts';
+const run = `run rw -s ${system} ${brief}`;
 
 function createProject({ onTestFinished }: TestContext, client: string) {
   const cwd = mkdtempSync(join(tmpdir(), 'dtest-masking-'));
@@ -91,8 +81,9 @@ function createProject({ onTestFinished }: TestContext, client: string) {
   return {
     cwd,
     read: (path: string) => readFileSync(join(cwd, path), 'utf8'),
-    dtest: async (exitCode: number, ...args: readonly string[]): Promise<string> => {
-      const result = await execa(process.execPath, [bin, ...args], {
+    /** Splits `line` at spaces, and passes the other arguments as they are. */
+    dtest: async (exitCode: number, line: string, ...args: readonly string[]): Promise<string> => {
+      const result = await execa(process.execPath, [bin, ...line.split(' '), ...args], {
         cwd,
         env,
         all: true,
@@ -128,20 +119,9 @@ function createProject({ onTestFinished }: TestContext, client: string) {
 describe.concurrent('no secret is saved or printed', () => {
   it('by an invalid run, its reports and its replay', async (context) => {
     const { cwd, dtest, read, findLeaks } = createProject(context, httpClient);
-    const reports = ['--junit', 'junit.xml', '--markdown', 'comment.md'];
+    const reports = '--junit junit.xml --markdown comment.md';
     const given = [...settings, '--set', 'password=zq7given'];
-    const stale = ['--set', 'reads=stale'];
-    const output = await dtest(
-      1,
-      'run',
-      'rw',
-      '-s',
-      system,
-      ...brief,
-      ...given,
-      ...stale,
-      ...reports,
-    );
+    const output = await dtest(1, `${run} --set reads=stale ${reports}`, ...given);
     expect(output).toContain(`--system ${system}`);
     expect(output).toContain("--set 'code=***' --set pin=***");
     expect(output).toContain('store/rw-orchard/');
@@ -153,72 +133,32 @@ describe.concurrent('no secret is saved or printed', () => {
     // A copy counts as a download. What the user gives again needs no --trust-values.
     cpSync(realpathSync(join(cwd, 'store/latest')), join(cwd, 'download'), { recursive: true });
     await dtest(1, 'replay', 'download', '--system', system, ...given, '--json');
-    await dtest(254, 'run', 'rw', '-s', system, ...brief, '--set', 'code=***');
+    await dtest(254, run, '--set', 'code=***');
     await dtest(0, 'list', system, '--json');
     expect(findLeaks()).toEqual([]);
   });
 
   it('by a shell client, or by a node that fails to start', async (context) => {
     const { dtest, read, findLeaks } = createProject(context, shellClient);
-    await dtest(0, 'run', 'rw', '-s', system, ...brief, ...settings);
+    await dtest(0, run, ...settings);
     expect(read('store/latest/history.jsonl')).toContain("curl -s -u *** -H 'X-Api-Key: ***'");
     const wrong = ['--set', 'code=zq7wrong'];
-    expect(await dtest(255, 'run', 'rw', '-s', system, ...brief, ...wrong)).toContain(
-      'wrong login',
-    );
+    expect(await dtest(255, run, ...wrong)).toContain('wrong login');
     expect(await dtest(1, 'try', system, '--world', 'local', ...wrong)).toContain('wrong login');
     expect(findLeaks()).toEqual([]);
   });
 
   it('by a campaign or a benchmark', async (context) => {
     const { dtest, findLeaks } = createProject(context, httpClient);
-    const stale = [
-      '--set',
-      'reads=stale',
-      '--swarm',
-      'off',
-      '--nodes',
-      '1',
-      '--workloads',
-      'rw',
-      '--junit',
-      'junit.xml',
-    ];
-    await dtest(
-      1,
-      'campaign',
-      '--systems',
-      system,
-      '--seeds',
-      '1..2',
-      '--fail-fast',
-      ...brief,
-      ...settings,
-      ...stale,
-    );
+    const campaign = `campaign --systems ${system} --seeds 1..2 --fail-fast --swarm off --nodes 1`;
+    const stale = '--set reads=stale --workloads rw --junit junit.xml';
+    await dtest(1, `${campaign} ${brief} ${stale}`, ...settings);
     expect(await dtest(254, 'campaign', '--resume', 'latest')).toContain('the real value of code');
     expect(await dtest(1, 'campaign', '--resume', 'latest', ...settings)).toMatch(
       /rw +orchard +none +2 +0 +2 /,
     );
-    const subject = `${system}:password=zq7inline`;
-    await dtest(
-      0,
-      'bench',
-      subject,
-      ...settings,
-      '--world',
-      'local',
-      '--nodes',
-      '1',
-      '--rounds',
-      '1',
-      '--time',
-      '1s',
-      '--rate',
-      '20',
-      '--read-ratio',
-      '1',
-    );
+    const measured = '--world local --nodes 1 --rounds 1 --time 1s --rate 20 --read-ratio 1';
+    await dtest(0, `bench ${system}:password=zq7inline ${measured}`, ...settings);
     expect(findLeaks()).toEqual([]);
   });
 });

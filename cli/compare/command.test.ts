@@ -1,33 +1,24 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { saveBench } from '../../benchmark/compare/command/testing/saved-samples.ts';
-import { inProcess } from '../testing/in-process.ts';
+import { createWorkspace } from '../testing/workspace.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'dtest-compare-cli-'));
-afterAll(() => {
-  rmSync(directory, { recursive: true, force: true });
-});
+const { directory, dtest, read } = createWorkspace();
 
 describe('dtest compare', () => {
   const store = join(directory, 'store');
   saveBench(store, 'bench-old', { seed: 1, rounds: 8 });
   saveBench(store, 'bench-slow', { seed: 2, rounds: 8, speeds: { raft: 0.7 } });
-  const args = ['compare', 'bench-old', 'bench-slow'];
+  const compare = 'compare bench-old bench-slow';
 
   it('reports a regression, and exits with code 3 if it fails a gate', async () => {
-    const { stdout, exitCode } = await inProcess(directory, [
-      ...args,
-      '--fail-on',
-      'throughput<-5%',
-    ]);
+    const { stdout, exitCode } = await dtest(compare, '--fail-on', 'throughput<-5%');
     expect([exitCode, stdout]).toEqual([3, expect.stringContaining('▼ worse')]);
-    expect((await inProcess(directory, args)).exitCode).toBe(0);
+    expect((await dtest(compare)).exitCode).toBe(0);
   });
 
   it('prints nothing but the comparison as JSON', async () => {
-    const { stdout } = await inProcess(directory, [...args, '--json', '--figures', 'p50,p99']);
+    const { stdout } = await dtest(compare, '--json', '--figures', 'p50,p99');
     const comparison = JSON.parse(stdout) as { readonly rows: readonly { figure: string }[] };
     expect(new Set(comparison.rows.map(({ figure }) => figure))).toEqual(new Set(['p50', 'p99']));
     expect(comparison).not.toHaveProperty('sources');
@@ -35,10 +26,8 @@ describe('dtest compare', () => {
 
   it('writes Markdown, JUnit and a page', async () => {
     const files = ['--markdown', 'c.md', '--junit', 'c.xml', '--html', 'c.html'];
-    await inProcess(directory, [...args, ...files, '--fail-on', 'throughput<-5%']);
-    const [markdown = '', junit = '', page = ''] = ['c.md', 'c.xml', 'c.html'].map((name) =>
-      readFileSync(join(directory, name), 'utf8'),
-    );
+    await dtest(compare, ...files, '--fail-on', 'throughput<-5%');
+    const [markdown, junit, page] = ['c.md', 'c.xml', 'c.html'].map((name) => read(name));
     expect(markdown).toMatch(/^## ❌ 1 gate missed/u);
     expect(junit).toContain('failures="1"');
     expect(junit).toContain('<property name="command" value="dtest compare bench-old bench-slow');
@@ -51,7 +40,7 @@ describe('dtest compare', () => {
     [['--junit', '.'], 'expected --junit to name a file'],
     [['--fail-on', 'p99>'], '--fail-on: expected gates like'],
   ])('rejects %j', async (more, why) => {
-    const { exitCode, stderr } = await inProcess(directory, [...args, ...more]);
+    const { exitCode, stderr } = await dtest(compare, ...more);
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining(why)]);
   });
 });

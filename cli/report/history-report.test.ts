@@ -1,8 +1,5 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type CommandOutput, inProcess } from '../testing/in-process.ts';
+import { describe, expect, it } from 'vitest';
+import { createWorkspace } from '../testing/workspace.ts';
 
 /** A history in Jepsen's format. The last read is stale; the other operations are unrelated. */
 const edn = [
@@ -23,16 +20,8 @@ const edn = [
   .join('\n');
 
 describe('a history from another tool', () => {
-  let directory = '';
-  beforeAll(() => {
-    directory = mkdtempSync(join(tmpdir(), 'dtest-drawn-'));
-    writeFileSync(join(directory, 'history.edn'), edn);
-  });
-  afterAll(() => {
-    rmSync(directory, { recursive: true });
-  });
-  const dtest = (...args: readonly string[]): Promise<CommandOutput> => inProcess(directory, args);
-  const page = (name: string): string => readFileSync(join(directory, name), 'utf8');
+  const { dtest, read, write } = createWorkspace();
+  write('history.edn', edn);
 
   it('gets a report next to it', async () => {
     const { stdout, exitCode } = await dtest('report', 'history.edn');
@@ -47,15 +36,15 @@ describe('a history from another tool', () => {
       'data-chart="throughput"',
       'id="timeline"',
     ]) {
-      expect(page('history.report.html')).toContain(part);
+      expect(read('history.report.html')).toContain(part);
     }
   });
 
   it('gets a report from dtest check --html, with the given checker options', async () => {
-    const args = ['check', 'history.edn', '--model', 'register', '--html', 'pages/own.html'];
-    expect((await dtest(...args)).exitCode).toBe(1);
-    expect(page('pages/own.html')).toContain('linearizable as register, 7 operations, jepsen-edn');
-    const { exitCode, stderr } = await dtest(...args, 'history.edn');
+    const line = 'check history.edn --model register --html pages/own.html';
+    expect((await dtest(line)).exitCode).toBe(1);
+    expect(read('pages/own.html')).toContain('linearizable as register, 7 operations, jepsen-edn');
+    const { exitCode, stderr } = await dtest(line, 'history.edn');
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining('one history to draw')]);
   });
 
@@ -72,8 +61,8 @@ describe('a history from another tool', () => {
     ['shrink', 1, 'from 4 operations to 3'],
   ])('is read by dtest %s with a mapping', async (command, code, text) => {
     const rows = ['1,put,/a,1,0,1', '1,put,/a,2,2,3', '1,put,/b,3,4,5', '2,get,/a,1,6,7'];
-    writeFileSync(join(directory, 'calls.csv'), ['client,op,path,value,t0,t9', ...rows].join('\n'));
-    writeFileSync(join(directory, 'mapping.json'), '{"fields": {"start": "t0", "end": "t9"}}');
+    write('calls.csv', ['client,op,path,value,t0,t9', ...rows].join('\n'));
+    write('mapping.json', '{"fields": {"start": "t0", "end": "t9"}}');
     const mapping = ['--mapping', 'mapping.json', '--map', 'key=path'];
     const { stdout, exitCode } = await dtest(command, ...mapping, 'calls.csv');
     expect([exitCode, stdout]).toEqual([code, expect.stringContaining(text)]);
@@ -82,7 +71,7 @@ describe('a history from another tool', () => {
   });
 
   it('is not shrunk if it is valid', async () => {
-    writeFileSync(join(directory, 'right.edn'), edn.split('\n').slice(0, 10).join('\n'));
+    write('right.edn', edn.split('\n').slice(0, 10).join('\n'));
     const { stderr, exitCode } = await dtest('shrink', 'right.edn');
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining('right.edn is valid')]);
   });

@@ -1,17 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { inProcess } from '../testing/in-process.ts';
+import { expect, it } from 'vitest';
+import { createWorkspace } from '../testing/workspace.ts';
 
 const system = join(import.meta.dirname, '../../examples/seats/seats.system.ts');
-let directory = '';
-beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'dtest-own-parts-'));
-});
-afterAll(() => {
-  rmSync(directory, { recursive: true });
-});
+const { json, read } = createWorkspace();
 
 interface Result {
   readonly valid: string;
@@ -21,29 +13,8 @@ interface Result {
   readonly faults: readonly { readonly fault: string; readonly bit: number }[];
 }
 
-async function json<Shape>(...args: readonly string[]): Promise<Shape> {
-  const { stdout, stderr } = await inProcess(directory, [...args, '--json']);
-  expect(stdout, stderr).not.toBe('');
-  return JSON.parse(stdout) as Shape;
-}
-
 const run = (...args: readonly string[]): Promise<Result> =>
-  json(
-    'run',
-    '--system',
-    system,
-    '-t',
-    '3s',
-    '-c',
-    '4',
-    '--timeout',
-    '30s',
-    '--nemesis',
-    'rush',
-    '--nemesis-interval',
-    '1s',
-    ...args,
-  );
+  json('run -t 3s -c 4 --timeout 30s --nemesis rush --nemesis-interval 1s -s', system, ...args);
 
 it('a seat that is sold twice is detected by run, replay and check', async () => {
   const careless = await run('--set', 'booking=careless');
@@ -66,8 +37,8 @@ it('a correct box office is valid, and its custom fault counts as effective', as
 });
 
 it('the manual shows the whole file', () => {
-  const manual = readFileSync(join(import.meta.dirname, '../../docs/guides/extending.md'), 'utf8');
-  expect(manual).toContain(readFileSync(system, 'utf8'));
+  const manual = read(import.meta.dirname, '../../docs/guides/extending.md');
+  expect(manual).toContain(read(system));
 });
 
 it('dtest list shows the workloads and faults of a system file', async () => {

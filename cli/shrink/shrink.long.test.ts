@@ -1,8 +1,7 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { inProcess } from '../testing/in-process.ts';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { createWorkspace } from '../testing/workspace.ts';
 
 interface Json {
   readonly path: string;
@@ -14,33 +13,22 @@ interface Json {
   readonly run: { readonly path: string; readonly command: string };
 }
 
+const { directory, dtest, read, ...workspace } = createWorkspace();
+const json = workspace.json<Json>;
+
 describe('dtest replay and shrink in the sim world', () => {
-  let directory = '';
   let right = '';
   let wrong = '';
   beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'dtest-shrink-'));
-    right = (await json(...sim)).path;
-    wrong = (await json(...sim, '--nemesis', 'all', '--reads', 'local')).path;
+    const simulate = 'run register -w sim --rate 50 -t 5s --seed 2';
+    right = (await json(simulate)).path;
+    wrong = (await json(`${simulate} --nemesis all --reads local`)).path;
   });
-  afterAll(() => {
-    rmSync(directory, { recursive: true });
-  });
-
-  const dtest = (...args: readonly string[]) => inProcess(directory, args);
-  async function json(...args: readonly string[]): Promise<Json> {
-    const { stdout, stderr } = await dtest(...args, '--json');
-    expect(stdout, stderr).not.toBe('');
-    return JSON.parse(stdout) as Json;
-  }
-  const sim = ['run', 'register', '-w', 'sim', '--rate', '50', '-t', '5s', '--seed', '2'];
 
   it('replays a run byte for byte', async () => {
     const { notes, runs } = await json('replay', right);
     expect(notes).toEqual(['the same history, byte for byte']);
-    const text = (run: string): string =>
-      readFileSync(join(directory, run, 'history.jsonl'), 'utf8');
-    expect(text(runs[0]?.path ?? '')).toBe(text(right));
+    expect(read(runs[0]?.path ?? '', 'history.jsonl')).toBe(read(right, 'history.jsonl'));
   });
 
   it('uses other seeds for further repetitions', async () => {
@@ -54,7 +42,7 @@ describe('dtest replay and shrink in the sim world', () => {
     expect([after.operations <= 15, after.faults <= 3]).toEqual([true, true]);
     expect(existsSync(join(directory, run.path, 'operations.jsonl'))).toBe(true);
     expect(run.command).toBe(`dtest replay ${run.path}`);
-    const again = await dtest(...run.command.split(' ').slice(1));
+    const again = await dtest(run.command.replace('dtest ', ''));
     expect([again.exitCode, again.stdout]).toEqual([1, expect.stringContaining('byte for byte')]);
   });
 

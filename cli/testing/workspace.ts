@@ -1,0 +1,49 @@
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { afterAll, beforeAll, expect } from 'vitest';
+import { inProcess } from './in-process.ts';
+
+export const { skipReports } = createRequire(import.meta.url)(
+  './skip-reports.ts',
+) as typeof import('./skip-reports.ts');
+
+/**
+ * Creates a directory for the tests of a file, and functions that run `dtest` there with `inProcess`.
+ * They split `line` at spaces, and pass the other arguments as they are.
+ */
+export function createWorkspace({ hasReports = true } = {}) {
+  const directory = realpathSync(mkdtempSync(join(tmpdir(), 'dtest-cli-')));
+  const cleanup = new DisposableStack();
+  cleanup.defer(() => rmSync(directory, { recursive: true }));
+  if (!hasReports) beforeAll(async () => void cleanup.use(await skipReports()));
+  afterAll(() => cleanup.dispose());
+  const dtest = (line: string, ...args: readonly string[]) =>
+    inProcess(directory, [...line.split(' '), ...args]);
+  return {
+    directory,
+    dtest,
+    /** Resolves with the output of `--json`. */
+    json: async <Shape = JsonOutput>(line: string, ...args: readonly string[]): Promise<Shape> => {
+      const { stdout, stderr } = await dtest(line, ...args, '--json');
+      expect(stdout, stderr).not.toBe('');
+      return JSON.parse(stdout) as Shape;
+    },
+    read: (...path: readonly string[]): string => readFileSync(resolve(directory, ...path), 'utf8'),
+    /** Returns the name. */
+    write: (name: string, text: string): string => {
+      mkdirSync(dirname(join(directory, name)), { recursive: true });
+      writeFileSync(join(directory, name), text);
+      return name;
+    },
+  };
+}
+
+/** The fields of `run`, `replay` and `campaign` that most tests read. */
+interface JsonOutput {
+  readonly valid: string;
+  readonly reason: string;
+  readonly path: string;
+  readonly notes: readonly string[];
+}
