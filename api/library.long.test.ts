@@ -1,16 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { createSuiteDirectory } from '../core/testing/temporary-directory.ts';
 import { UsageError, check, replay, run, shrink } from '../index.ts';
 
-let store = '';
-beforeAll(() => {
-  store = mkdtempSync(join(tmpdir(), 'dtest-library-'));
-});
-afterAll(() => {
-  rmSync(store, { recursive: true });
-});
+const store = createSuiteDirectory();
 
 const small = { world: 'sim', nodes: 3, rate: 40, time: '3s', nemesis: 'none', seed: 5 } as const;
 

@@ -1,14 +1,10 @@
 import { expect, it } from 'vitest';
-import { getBundledParts } from '../api/registry/parts.ts';
-import { createPlan } from '../api/run/plan.ts';
-import { defaultRunOptions } from '../api/run/options.ts';
 import { simulate } from '../api/run/simulate.ts';
+import { planBundled } from '../api/testing/plans.ts';
 import type { HistoryEvent } from '../core/event.ts';
-import type { Plan } from '../core/run.ts';
 import { createExplicitPlan } from './explicit-plan.ts';
 
-const plan: Plan = createPlan(getBundledParts('register', 'raft'), 'sim', {
-  ...defaultRunOptions,
+const plan = planBundled({
   rate: 30,
   time: '20s',
   timeout: '2s',

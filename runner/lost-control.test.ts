@@ -1,13 +1,8 @@
 import { expect, it } from 'vitest';
-import type { Json } from '../core/json.ts';
-import { apply, runScript } from './testing/scripted-cluster.ts';
+import { runScript, createStore } from './testing/scripted-cluster.ts';
 
 function runUntil(controlLostMs: number, nemesis: string) {
-  const data = new Map<unknown, Json>();
-  return runScript(
-    { respond: (_, op) => apply(data, op), controlLostMs },
-    { time: '10s', rate: 20, nemesis },
-  );
+  return runScript({ ...createStore(), controlLostMs }, { time: '10s', rate: 20, nemesis });
 }
 
 it('a run that keeps control of its cluster is valid', async () => {

@@ -1,11 +1,9 @@
 import { expect, it } from 'vitest';
-import { createSearchPlanner } from '../scripts/bugs/search.ts';
+import { planCommand } from '../api/testing/plans.ts';
 import { simulate } from '../api/run/simulate.ts';
 
 async function livenessOf(commandLine: string, seed: number) {
-  const plan = createSearchPlanner({ system: 'raft', bug: null, words: commandLine.split(' ') })(
-    seed,
-  );
+  const plan = planCommand(`${commandLine} --seed ${seed}`);
   const { parts = [] } = (await simulate(plan)).results.verdict;
   return parts.find(({ checker }) => checker === 'liveness')?.valid;
 }
@@ -32,3 +30,13 @@ it.each([1, 2, 3, 4])(
     expect(await livenessOf(commandLine, seed)).toBe('valid');
   },
 );
+
+it('a cluster is not reported as stuck because its only client is bound to a follower', async () => {
+  const commandLine = 'register --forward off -c 1 --rate 5 --time 2s --nemesis none';
+  const verdicts = new Set<string>();
+  for (let seed = 1; seed <= 10; seed++) {
+    verdicts.add((await simulate(planCommand(`${commandLine} --seed ${seed}`))).results.valid);
+  }
+  expect(verdicts).not.toContain('invalid');
+  expect(verdicts).toContain('valid');
+});

@@ -7,18 +7,20 @@ import { parseLeadership } from '../systems/custom/leadership.ts';
 import { listFaultScopes } from './faults/fault-scopes.ts';
 import { listFaultWindows } from './faults/fault-windows.ts';
 import { type Observer, isSettled } from './observer.ts';
-import { type Scene, type Script, apply, rejected, runScript } from './testing/scripted-cluster.ts';
+import {
+  type Scene,
+  type Script,
+  apply,
+  rejected,
+  runScript,
+  createStore,
+} from './testing/scripted-cluster.ts';
 
 const toStatus = (node: string, reported: unknown) => parseLeadership(node, reported, String);
 
 function role(name: string, kind: RoleKind, nodes: readonly string[]): Role {
   const nodeNames = nodes.map((_, at) => (nodes.length === 1 ? name : `${name}-${at + 1}`));
   return { name, kind, nodes, nodeNames, dependsOn: [], hasClients: true, hasFaults: true };
-}
-
-function createStore(): Pick<Script, 'respond'> {
-  const data = new Map<unknown, Json>();
-  return { respond: (_, op) => apply(data, op) };
 }
 
 /** n1 and n2 lead one shard each, in unrelated terms. n3 replaces either after 3 s of isolation. */
@@ -38,49 +40,16 @@ function createShardReports(): (node: string, scene: Scene) => ReturnType<typeof
 }
 
 describe('a cluster with a leader per shard', () => {
+  const claim = (shard: string, leader = true) => ({ shard, leader });
+
   it.each([
-    [
-      'every shard has a leader',
-      [
-        { shard: 'a', leader: true },
-        { shard: 'b', leader: true },
-      ],
-      true,
-    ],
-    [
-      'one shard has two',
-      [
-        { shard: 'a', leader: true },
-        { shard: 'a', leader: true },
-      ],
-      false,
-    ],
-    [
-      'one shard has none',
-      [
-        { shard: 'a', leader: true },
-        { shard: 'b', leader: false },
-      ],
-      false,
-    ],
-    ['a node knows no shard', [['n1'], []], false],
-    [
-      'the nodes agree',
-      [
-        ['n1', 'n2'],
-        ['n1', 'n2'],
-      ],
-      true,
-    ],
-    [
-      'the nodes disagree',
-      [
-        ['n1', 'n2'],
-        ['n1', 'n1'],
-      ],
-      false,
-    ],
-  ])('is settled or not if %s', (_, [first, second], expected) => {
+    ['every shard has a leader', claim('a'), claim('b'), true],
+    ['one shard has two', claim('a'), claim('a'), false],
+    ['one shard has none', claim('a'), claim('b', false), false],
+    ['a node knows no shard', ['n1'], [], false],
+    ['the nodes agree', ['n1', 'n2'], ['n1', 'n2'], true],
+    ['the nodes disagree', ['n1', 'n2'], ['n1', 'n1'], false],
+  ])('is settled or not if %s', (_, first, second, expected) => {
     const statuses = { n1: toStatus('n1', first), n2: toStatus('n2', second) };
     expect(isSettled({ timeNs: 0, statuses })).toBe(expected);
   });

@@ -1,22 +1,17 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { Run } from '../../core/run.ts';
-import { run } from '../run/run.ts';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
+import type { RunResult } from '../run/run-result.ts';
+import { type RunOptions, run } from '../run/run.ts';
 
-async function runOf(options: Parameters<typeof run>[0]): Promise<Run> {
-  const store = await mkdtemp(join(tmpdir(), 'via-balancer-'));
-  try {
-    return (await run({ world: 'local', nodes: 3, seed: 1, store, ...options })).run;
-  } finally {
-    await rm(store, { recursive: true });
-  }
+const store = createSuiteDirectory();
+
+function runLocally(options: RunOptions): Promise<RunResult> {
+  return run({ world: 'local', nodes: 3, seed: 1, store, ...options });
 }
 
 describe.concurrent('a run through a load balancer', () => {
   it('passes a correct system while nodes are killed and restarted', async () => {
-    const { results } = await runOf({
+    const results = await runLocally({
       workload: 'register',
       time: '8s',
       viaBalancer: 'two-choices',
@@ -28,7 +23,7 @@ describe.concurrent('a run through a load balancer', () => {
   });
 
   it('detects an incorrect system', async () => {
-    const { results } = await runOf({
+    const results = await runLocally({
       workload: 'register',
       // The run stops at the first stale read, however few operations the machine manages per second.
       time: '8m',
@@ -41,7 +36,7 @@ describe.concurrent('a run through a load balancer', () => {
   });
 
   it('also works with an HAProxy that the definition starts beside each node', async () => {
-    const { results } = await runOf({
+    const results = await runLocally({
       system: './systems/custom/testing/haproxy.system.ts',
       time: '6s',
       nemesis: 'kill',
@@ -59,7 +54,7 @@ describe.concurrent('a run through a load balancer', () => {
     ['haproxy', 'quorum'],
     ['nginx', 'quorum'],
   ])('by %s reaches every node of %s', async (viaBalancer, system) => {
-    const { results } = await runOf({
+    const results = await runLocally({
       system,
       viaBalancer,
       time: '3s',

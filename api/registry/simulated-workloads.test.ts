@@ -1,14 +1,10 @@
 import { expect, it } from 'vitest';
 import { smallRunArgs } from '../../campaign/testing/small-plan.ts';
-import { parseArguments } from '../options/arguments.ts';
-import { runOptions } from '../run/options.ts';
-import { createPlan } from '../run/plan.ts';
 import { simulate } from '../run/simulate.ts';
-import { getBundledParts } from './parts.ts';
+import { planCommand } from '../testing/plans.ts';
 
 async function resultsOf(workload: string, commandLine: string, seed: number) {
-  const options = parseArguments(runOptions, [...smallRunArgs, ...commandLine.split(' ')]);
-  const plan = createPlan(getBundledParts(workload, options.system), 'sim', { ...options, seed });
+  const plan = planCommand(`${workload} ${smallRunArgs.join(' ')} ${commandLine} --seed ${seed}`);
   return (await simulate(plan)).results;
 }
 

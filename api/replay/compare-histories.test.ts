@@ -1,17 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { compareHistories } from './compare-histories.ts';
 
-const made: string[] = [];
-afterAll(() => {
-  for (const directory of made) rmSync(directory, { recursive: true });
-});
+const root = createSuiteDirectory();
 
 function directoryWith(...lines: readonly string[]): string {
-  const directory = mkdtempSync(join(tmpdir(), 'dtest-histories-'));
-  made.push(directory);
+  const directory = mkdtempSync(join(root, 'run-'));
   writeFileSync(join(directory, 'history.jsonl'), lines.map((line) => `${line}\n`).join(''));
   return directory;
 }

@@ -1,16 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { inProcess } from '../../cli/testing/in-process.ts';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 
-let directory = '';
-beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'dtest-elsewhere-'));
-});
-afterAll(() => {
-  rmSync(directory, { recursive: true });
-});
+const directory = createSuiteDirectory();
 
 interface Json {
   readonly path: string;

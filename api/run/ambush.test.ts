@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { createSearchPlanner } from '../../scripts/bugs/search.ts';
+import { planCommand } from '../testing/plans.ts';
 import { simulate } from './simulate.ts';
 
-function planFor(shape: string) {
-  const commandLine = `register -n 3 --rate 30 --time 6s --set snapshotEntries=10 --nemesis-interval 700ms --nemesis ambush:${shape},transfer`;
-  return createSearchPlanner({ system: 'raft', bug: null, words: commandLine.split(' ') });
+function planFor(shape: string, seed: number) {
+  return planCommand(
+    `register -n 3 --rate 30 --time 6s --set snapshotEntries=10 --nemesis-interval 700ms --nemesis ambush:${shape},transfer --seed ${seed}`,
+  );
 }
 
 describe.each([
@@ -20,7 +21,7 @@ describe.each([
     const logs: string[] = [];
     const onLog = (_: string, log: string) => Promise.resolve(void logs.push(log));
     for (const seed of [1, 2, 3]) {
-      const { results } = await simulate(planFor(shape)(seed), { watcher: { onLog } });
+      const { results } = await simulate(planFor(shape, seed), { watcher: { onLog } });
       expect(results.valid, results.reason).toBe('valid');
     }
     expect(logs.join()).toMatch(moment);
@@ -28,7 +29,7 @@ describe.each([
 
   it('gives the same history when every event waits for pending promises', async () => {
     const eventsOf = async (isUnoptimized: boolean) => [
-      ...(await simulate(planFor(shape)(1), { isUnoptimized })).execution.history.events(),
+      ...(await simulate(planFor(shape, 1), { isUnoptimized })).execution.history.events(),
     ];
     expect(await eventsOf(true)).toEqual(await eventsOf(false));
   });

@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { run } from '../../index.ts';
 
+const store = createSuiteDirectory();
+
 it('an async node has its connections and files in containers', async () => {
-  const store = mkdtempSync(join(tmpdir(), 'dtest-async-node-'));
-  onTestFinished(() => rmSync(store, { recursive: true }));
   const system = join(
     import.meta.dirname,
     '../../systems/bundled/async-node/testing/relay.node.js',

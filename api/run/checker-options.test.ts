@@ -6,14 +6,11 @@ import { smallPlan } from '../../campaign/testing/small-plan.ts';
 import { parseArguments } from '../options/arguments.ts';
 import { findSystem } from '../registry/find-system.ts';
 import { getBundledParts, resolveParts } from '../registry/parts.ts';
+import { planCommand } from '../testing/plans.ts';
 import { formatRunCommand } from './command-line.ts';
 import { runOptions } from './options.ts';
 import { createPlan } from './plan.ts';
 import { simulate } from './simulate.ts';
-
-function planBundled(workload: string, args: readonly string[]): Plan {
-  return createPlan(getBundledParts(workload, 'raft'), 'sim', parseArguments(runOptions, args));
-}
 
 async function planCustom(
   checkerOptions: NonNullable<SystemDefinition['checkerOptions']>,
@@ -38,10 +35,10 @@ it.each([
   ['txn-rw-register', '--assume linearizable-keys', { assume: ['linearizable-keys'] }],
   ['bank', '--negative-balances allow --total 7', { negativeBalances: 'allow', total: 7 }],
 ])('%s %s is saved in the plan and in its command', (workload, commandLine, expected) => {
-  const plan = planBundled(workload, commandLine.split(' '));
+  const plan = planCommand(`${workload} ${commandLine}`);
   expect(plan.checkerOptions).toEqual(expected);
   const command = formatRunCommand(plan, getBundledParts(workload, 'raft').system);
-  expect(planBundled(workload, command.split(' ').slice(3)).checkerOptions).toEqual(expected);
+  expect(planCommand(command.replace('dtest run ', '')).checkerOptions).toEqual(expected);
 });
 
 it.each([
@@ -52,7 +49,7 @@ it.each([
   ['register', '--stale-reads allow --settle none', '--settle'],
   ['register', '--stale-reads allow --fail-fast', 'leave out --fail-fast'],
 ])('%s %s is rejected before the run', (workload, commandLine, message) => {
-  expect(() => planBundled(workload, commandLine.split(' '))).toThrow(message);
+  expect(() => planCommand(`${workload} ${commandLine}`)).toThrow(message);
 });
 
 it('a system states its guarantee, and flags override it', async () => {

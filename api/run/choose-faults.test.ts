@@ -1,15 +1,9 @@
 import { expect, it } from 'vitest';
 import { getBundledSystem } from '../registry/find-system.ts';
-import { resolveParts } from '../registry/parts.ts';
+import { type PlanChoices, planBundled } from '../testing/plans.ts';
 import { formatRunCommand } from './command-line.ts';
-import { type RunChoices, defaultRunOptions } from './options.ts';
-import { createPlan } from './plan.ts';
 
-const planned = (choices: Partial<RunChoices>) =>
-  createPlan(resolveParts(undefined, getBundledSystem(choices.system ?? 'raft')), 'local', {
-    ...defaultRunOptions,
-    ...choices,
-  });
+const planned = (choices: PlanChoices) => planBundled(choices, 'local');
 
 it('the command that reproduces a run includes its intensity and upgrade target', () => {
   const plan = planned({
@@ -36,7 +30,7 @@ it('all omits faults that may need a privilege or a second version', () => {
   expect(planned({ nemesis: 'all' }).nemesis.join()).not.toMatch(/power|disk|clock|limit|upgrade/);
 });
 
-it.each<[Partial<RunChoices>, string]>([
+it.each<[PlanChoices, string]>([
   [{ nemesis: 'upgrade' }, 'add --upgrade-to'],
   [{ upgradeTo: ['preVote=off'] }, 'add --nemesis upgrade'],
   [{ nemesis: 'upgrade', upgradeTo: ['app:2'] }, 'expected --upgrade-to'],

@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { bank } from '../../workloads/bank.ts';
 import { checkerOptions } from '../check/checker-options.ts';
 import { toFlagName } from '../options/accept.ts';
@@ -12,10 +12,9 @@ import { readFaultSchedule } from './fault-schedule.ts';
 import { runOptions } from './options.ts';
 import { createPlan } from './plan.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'dtest-command-'));
+const directory = createSuiteDirectory();
 const schedule = join(directory, 'faults.json');
 writeFileSync(schedule, JSON.stringify([{ at: '1s', for: '2s', fault: 'kill' }]));
-afterAll(() => rmSync(directory, { recursive: true }));
 
 /** The options that do not affect the plan. */
 const unplanned = ['context', 'helperImage', 'store', 'keep'];

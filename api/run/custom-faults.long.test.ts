@@ -1,7 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import {
   type FaultEvent,
   type HistoryEvent,
@@ -14,8 +14,7 @@ import {
 import { everyAction } from '../../systems/custom/testing/every-action.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
 
-const store = mkdtempSync(join(tmpdir(), 'dtest-custom-faults-'));
-afterAll(() => rmSync(store, { recursive: true }));
+const store = createSuiteDirectory();
 
 const cwd = resolve(import.meta.dirname, '../../systems/custom/testing');
 

@@ -1,8 +1,8 @@
 import Docker from 'dockerode';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { ensureImages } from '../../docker/images/index.ts';
 import { everyAction } from '../../systems/custom/testing/every-action.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
@@ -10,9 +10,8 @@ import { run } from '../../index.ts';
 
 const program = resolve(import.meta.dirname, '../../systems/custom/testing/kv-service.ts');
 
-let directory = '';
+const directory = createSuiteDirectory();
 beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'dtest-own-docker-'));
   // Any image with Node.js will do.
   const images = await ensureImages(new Docker(), { kind: 'bundled' }, () => undefined);
   const common = [
@@ -30,9 +29,6 @@ beforeAll(async () => {
     service('beside', `healthcheck: { test: [CMD, node, -e, "${check}"], interval: 1s }`),
   ];
   writeFileSync(join(directory, 'compose.yml'), `services:\n${services.join('\n')}\n`);
-});
-afterAll(() => {
-  rmSync(directory, { recursive: true });
 });
 
 function defineComposed() {

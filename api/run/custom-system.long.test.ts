@@ -1,19 +1,12 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import type { Operations } from '../../systems/custom/operations.ts';
 import { program } from '../../systems/custom/program.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
 import { UsageError, run } from '../../index.ts';
 
-let store = '';
-beforeAll(() => {
-  store = mkdtempSync(join(tmpdir(), 'dtest-own-system-'));
-});
-afterAll(() => {
-  rmSync(store, { recursive: true });
-});
+const store = createSuiteDirectory();
 
 const directory = resolve(import.meta.dirname, '../../systems/custom/testing');
 const file = join(directory, 'kv.system.ts');

@@ -1,15 +1,11 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { resolve } from 'node:path';
+import { expect, it } from 'vitest';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { http } from '../../systems/custom/http-requests.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
 import { run } from '../../index.ts';
 
-const store = mkdtempSync(join(tmpdir(), 'dtest-default-faults-'));
-afterAll(() => {
-  rmSync(store, { recursive: true });
-});
+const store = createSuiteDirectory();
 
 const system = { ...smallKv, cwd: resolve(import.meta.dirname, '../../systems/custom/testing') };
 const options = { store, world: 'local', time: '3s', concurrency: 3 } as const;

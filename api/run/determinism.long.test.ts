@@ -3,18 +3,18 @@ import { describe, expect, it } from 'vitest';
 import type { Plan } from '../../core/run.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { bundledSystems as systems } from '../../systems/index.ts';
-import { formatDifference, runTwice } from '../../worlds/simulator/run-twice.ts';
-import { getBundledSystem } from '../registry/find-system.ts';
-import { resolveParts } from '../registry/parts.ts';
-import { createPlan } from './plan.ts';
+import {
+  type DeterminismResult,
+  formatDifference,
+  runTwice,
+} from '../../worlds/simulator/run-twice.ts';
+import { type PlanChoices, planBundled } from '../testing/plans.ts';
 import { simulate } from './simulate.ts';
-import { type RunChoices, defaultRunOptions } from './options.ts';
 import { verifyPlan } from './verify.ts';
 
-function planFor(system: string, seed: number, other: Partial<RunChoices> = {}): Plan {
+function planFor(system: string, seed: number, other: PlanChoices = {}): Plan {
   const common = { rate: 20, time: '5s', nemesis: 'all', nemesisInterval: '1s' };
-  const parts = resolveParts(undefined, getBundledSystem(system));
-  return createPlan(parts, 'sim', { ...defaultRunOptions, ...common, seed, ...other });
+  return planBundled({ ...common, system, seed, ...other });
 }
 
 async function fingerprintOf(plan: Plan): Promise<string> {
@@ -24,43 +24,42 @@ async function fingerprintOf(plan: Plan): Promise<string> {
   return hash.digest('hex').slice(0, 16);
 }
 
-const seeds = tries(12);
+/**
+ * The simulator waits for pending promises only after events that are not marked quiet. The second
+ * run also waits after every event, and copies the messages that bundled nodes otherwise share.
+ */
+function compareWithUnoptimized(plan: Plan): Promise<DeterminismResult> {
+  let runs = 0;
+  return runTwice((trace) => simulate(plan, { trace, isUnoptimized: runs++ > 0 }));
+}
 
-describe.each(Object.keys(systems))('%s', (system) => {
-  it(`repeats every event and draw of ${seeds} seeds`, async () => {
+function expectSameRuns({ difference, events }: DeterminismResult, seed: number): void {
+  expect(difference && formatDifference(difference), `seed ${seed}`).toBeNull();
+  expect(events, `seed ${seed}`).toBeGreaterThan(500);
+}
+
+const seeds = tries(6);
+
+describe.each(Object.keys(systems))('%s repeats every event and draw', (system) => {
+  it(`of ${seeds} seeds without quiet events and shared messages`, async () => {
     for (let seed = 1; seed <= seeds; seed++) {
-      const { difference, events } = await verifyPlan(planFor(system, seed));
-      expect(difference && `seed ${seed}: ${formatDifference(difference)}`).toBeNull();
-      expect(events).toBeGreaterThan(500);
+      const plan = planFor(system, seed, { nemesisInterval: '500ms' });
+      expectSameRuns(await compareWithUnoptimized(plan), seed);
+    }
+  });
+
+  it(`of ${seeds} other seeds`, async () => {
+    for (let seed = seeds + 1; seed <= 2 * seeds; seed++) {
+      expectSameRuns(await verifyPlan(planFor(system, seed)), seed);
     }
   });
 });
 
-/**
- * The simulator waits for pending promises only after events that are not marked quiet. These tests
- * also wait after every event, and copy the messages that bundled nodes otherwise share.
- */
-async function differenceOfUnoptimized(plan: Plan): Promise<string | null> {
-  let runs = 0;
-  const { difference } = await runTwice((trace) =>
-    simulate(plan, { trace, isUnoptimized: runs++ > 0 }),
-  );
-  return difference && formatDifference(difference);
-}
-
-describe('quiet events and shared messages', () => {
-  it.each(Object.keys(systems))('of %s do not change the run', async (system) => {
-    for (let seed = 1; seed <= tries(6); seed++) {
-      const planned = planFor(system, seed, { nemesisInterval: '500ms' });
-      expect(await differenceOfUnoptimized(planned), `seed ${seed}`).toBeNull();
-    }
-  });
-
-  it('do not change a run that stops at its first invariant violation', async () => {
-    const planned = planFor('raft', 1, { bug: 'raft-quorum-half' });
-    expect((await simulate(planned)).results.valid).toBe('invalid');
-    expect(await differenceOfUnoptimized(planned)).toBeNull();
-  });
+it('quiet events and shared messages do not change a run that stops at an invariant violation', async () => {
+  const plan = planFor('raft', 1, { bug: 'raft-quorum-half' });
+  expect((await simulate(plan)).results.valid).toBe('invalid');
+  const { difference } = await compareWithUnoptimized(plan);
+  expect(difference && formatDifference(difference)).toBeNull();
 });
 
 // Faults are named, so that a new kind of fault does not change this plan.
@@ -90,18 +89,12 @@ const legacy: Readonly<Record<string, string>> = {
   chain: '5d04a64d3d3b2076',
 };
 
+// These follow the runs of every system above, so they also detect state that leaks between runs.
 describe('seed 42', () => {
   it.each(Object.keys(recorded))('of %s has the recorded history', async (system) => {
     const found = await fingerprintOf(planFor(system, 42, recordedPlan));
     const advice = `the history of seed 42 of ${system} is another one now. Was that meant? Then record ${found} in api/run/determinism.long.test.ts`;
     expect(found, advice).toBe(recorded[system]);
-  });
-
-  it('is the same after runs of every system', async () => {
-    for (const other of Object.keys(systems)) await simulate(planFor(other, 1));
-    for (const [system, hash] of Object.entries(recorded)) {
-      expect(await fingerprintOf(planFor(system, 42, recordedPlan)), system).toBe(hash);
-    }
   });
 
   it.each(Object.keys(legacy))(

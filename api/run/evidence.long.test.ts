@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { afterAll, beforeAll, describe, it } from 'vitest';
+import { describe, it } from 'vitest';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { reservePorts } from '../../worlds/local/ports.ts';
 import { formatSummary } from '../../reports/summary.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
@@ -10,13 +10,7 @@ import { type RunResult, type RunOptions, defineSystem, http, run } from '../../
 import type { ScheduledFault } from './fault-schedule.ts';
 import type { Behavior } from './testing/scripted-service.ts';
 
-let store = '';
-beforeAll(() => {
-  store = mkdtempSync(join(tmpdir(), 'dtest-evidence-'));
-});
-afterAll(() => {
-  rmSync(store, { recursive: true });
-});
+const store = createSuiteDirectory();
 
 const service = join(import.meta.dirname, 'testing', 'scripted-service.ts');
 const client = http(

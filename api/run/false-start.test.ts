@@ -1,32 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import type { Protocol } from '../../core/protocol.ts';
 import { historyOf } from '../../core/history.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import { formatExplanation } from '../../reports/explanation/text.ts';
-import { getBundledParts } from '../registry/parts.ts';
-import { defaultRunOptions } from './options.ts';
-import { createPlan } from './plan.ts';
-import { simulate } from './simulate.ts';
+import { overrideProtocol } from '../../runner/testing/changed-systems.ts';
+import { simulateChanged } from '../testing/plans.ts';
 
-type AnyProtocol = Protocol<unknown, unknown>;
-
-async function resultsWith(change: (raft: AnyProtocol) => Partial<AnyProtocol>) {
-  const { system, workload } = getBundledParts('register', 'raft');
-  const options = {
-    ...defaultRunOptions,
-    nodes: 3,
-    rate: 20,
-    time: '1s',
-    nemesis: 'none',
-    seed: 1,
-  };
-  const plan = createPlan({ system, workload }, 'sim', options);
-  const raft = system.simulation!.createProtocol!(plan.settings);
-  const changed = {
-    ...system,
-    simulation: { ...system.simulation, createProtocol: () => ({ ...raft, ...change(raft) }) },
-  };
-  return (await simulate(plan, { parts: { workload, system: changed } })).results;
+function resultsWith(override: Parameters<typeof overrideProtocol>[0]) {
+  const choices = { nodes: 3, rate: 20, time: '1s', nemesis: 'none', seed: 1 };
+  return simulateChanged(overrideProtocol(override), choices);
 }
 
 describe('a simulated run is invalid, rather than an internal error,', () => {

@@ -1,25 +1,15 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { WorldName } from '../../core/cluster.ts';
+import { describe, expect, it } from 'vitest';
 import { type FaultEvent, isFaultEvent } from '../../core/event.ts';
 import type { Plan } from '../../core/run.ts';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { createExplicitPlan } from '../../runner/explicit-plan.ts';
-import { getBundledSystem } from '../registry/find-system.ts';
-import { resolveParts } from '../registry/parts.ts';
+import { type PlanChoices, planBundled } from '../testing/plans.ts';
 import { readFaultSchedule } from './fault-schedule.ts';
-import { defaultRunOptions } from './options.ts';
-import { createPlan } from './plan.ts';
 import { simulate } from './simulate.ts';
 
-let directory = '';
-beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'dtest-schedule-'));
-});
-afterAll(() => {
-  rmSync(directory, { recursive: true });
-});
+const directory = createSuiteDirectory();
 
 const fileWith = (text: string, name = 'faults.json'): string => {
   const path = join(directory, name);
@@ -27,21 +17,10 @@ const fileWith = (text: string, name = 'faults.json'): string => {
   return path;
 };
 
-interface Choices {
-  readonly world?: WorldName;
-  readonly system?: string;
-  readonly seed?: number;
-  readonly mode?: 'liveness';
-}
-
-const planned = async (
-  faults: unknown,
-  { world = 'sim', system = 'raft', ...others }: Choices = {},
-): Promise<Plan> => {
+const planned = async (faults: unknown, choices: PlanChoices = {}): Promise<Plan> => {
   const text = typeof faults === 'string' ? faults : JSON.stringify(faults);
   const schedule = await readFaultSchedule(fileWith(text));
-  const options = { ...defaultRunOptions, time: '20s', rate: 20, seed: 1, ...others, schedule };
-  return createPlan(resolveParts(undefined, getBundledSystem(system)), world, options);
+  return planBundled({ time: '20s', rate: 20, seed: 1, ...choices, schedule });
 };
 
 const listInjections = async (plan: Plan): Promise<readonly FaultEvent[]> => {
@@ -116,7 +95,7 @@ describe('a fault schedule', () => {
     expect(await readFaultSchedule(marked)).toEqual({ path: marked, faults });
   });
 
-  it.each<[string, unknown, string, Choices?]>([
+  it.each<[string, unknown, string, PlanChoices?]>([
     ['an object', { faults: [] }, 'expected an array of faults, such as [{'],
     ['no fault at all', [], 'got an empty one'],
     ['a comma too many', '[{ "fault": "kill" },]', 'expected JSON in'],

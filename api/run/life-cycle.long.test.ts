@@ -1,8 +1,8 @@
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, it } from 'vitest';
+import { describe, it } from 'vitest';
 import { containsPath } from '../../core/contains-path.ts';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import {
   type RunOptions,
   type RunResult,
@@ -18,13 +18,7 @@ import { formatSummary } from '../../reports/summary.ts';
 import type { ScheduledFault } from './fault-schedule.ts';
 import { BrokenOff } from './saved-run.ts';
 
-let store = '';
-beforeAll(() => {
-  store = mkdtempSync(join(tmpdir(), 'dtest-life-cycle-'));
-});
-afterAll(() => {
-  rmSync(store, { recursive: true });
-});
+const store = createSuiteDirectory();
 
 const service = join(import.meta.dirname, 'testing', 'life-cycle-service.ts');
 

@@ -1,16 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { run } from '../../index.ts';
 
-let store = '';
-beforeAll(() => {
-  store = mkdtempSync(join(tmpdir(), 'dtest-links-'));
-});
-afterAll(() => {
-  rmSync(store, { recursive: true });
-});
+const store = createSuiteDirectory();
 
 it('raft is valid on lossy, slow and cut links', async () => {
   const { valid, reason, faults } = await run({

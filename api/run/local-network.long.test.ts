@@ -1,4 +1,4 @@
-import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { chmod, writeFile, mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa, execaSync } from 'execa';
@@ -23,27 +23,24 @@ function canUserIsolateNodes(): boolean {
 }
 
 async function runPartition(prefix: readonly string[], network: string) {
-  const cwd = await mkdtemp(join(tmpdir(), 'dtest-local-network-'));
-  try {
-    await chmod(cwd, 0o777);
-    const faults = [{ fault: 'partition', nodes: ['n1'], at: '1s', for: '6s' }];
-    await writeFile(join(cwd, 'faults.json'), JSON.stringify(faults));
-    const flags = '--world local --nemesis-file faults.json --time 7s --rate 60 --seed 3 --json';
-    const [file = '', ...args] = [
-      ...prefix,
-      process.execPath,
-      dtest,
-      'run',
-      '--system',
-      system,
-      ...flags.split(' '),
-    ];
-    const env = { HOME: cwd, TMPDIR: cwd, DTEST_LOCAL_NETWORK: network };
-    const { exitCode, stdout } = await execa(file, args, { cwd, env, reject: false });
-    return { exitCode, stdout, facts: (JSON.parse(stdout) as { facts: object }).facts };
-  } finally {
-    await rm(cwd, { recursive: true });
-  }
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'dtest-local-network-'));
+  const cwd = directory.path;
+  await chmod(cwd, 0o777);
+  const faults = [{ fault: 'partition', nodes: ['n1'], at: '1s', for: '6s' }];
+  await writeFile(join(cwd, 'faults.json'), JSON.stringify(faults));
+  const flags = '--world local --nemesis-file faults.json --time 7s --rate 60 --seed 3 --json';
+  const [file = '', ...args] = [
+    ...prefix,
+    process.execPath,
+    dtest,
+    'run',
+    '--system',
+    system,
+    ...flags.split(' '),
+  ];
+  const env = { HOME: cwd, TMPDIR: cwd, DTEST_LOCAL_NETWORK: network };
+  const { exitCode, stdout } = await execa(file, args, { cwd, env, reject: false });
+  return { exitCode, stdout, facts: (JSON.parse(stdout) as { facts: object }).facts };
 }
 
 describe.concurrent('a service whose nodes advertise their addresses', () => {

@@ -6,47 +6,14 @@ import type { OpEvent } from '../../core/event.ts';
 import { historyOf } from '../../core/history.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import type { Execution } from '../../runner/execute.ts';
-import { everyPhasePassed } from '../../runner/testing/phase-outcomes.ts';
+import { calmPlan, emptyExecution } from '../../runner/testing/finished-run.ts';
 import { checkRun } from './saved-run.ts';
-
-const plan: Plan = {
-  workload: 'register',
-  system: 'raft',
-  settings: {},
-  world: 'local',
-  nodes: 3,
-  concurrency: 1,
-  rate: 0,
-  timeMs: 1000,
-  ops: 0,
-  keys: 1,
-  opsPerKey: 100,
-  readRatio: 0.5,
-  timeoutMs: 1000,
-  nemesis: [],
-  nemesisIntervalMs: 1000,
-  seed: 1,
-  faults: [],
-  thresholds: [],
-};
 
 const read = { timeNs: 0, process: 0, op: 'read', key: 0, value: null };
 const events: readonly OpEvent[] = [
   { ...read, index: 0, phase: 'invoke' },
   { ...read, index: 1, phase: 'ok' },
 ];
-
-const execution: Execution = {
-  history: historyOf(events),
-  statusSamples: [],
-  mainEndNs: 1e9,
-  facts: {},
-  phases: everyPhasePassed,
-  outside: [],
-  cutShort: null,
-  unissued: 0,
-  invariantViolations: [],
-};
 
 let path = '';
 beforeEach(() => {
@@ -58,7 +25,8 @@ afterEach(() => {
 
 function evaluate(more: Partial<Plan> = {}, seen: Partial<Execution> = {}): Promise<Results> {
   const directory = { path, name: 'register-raft', timestamp: 'now' };
-  return checkRun({ ...plan, ...more }, { ...execution, ...seen }, { directory });
+  const execution = { ...emptyExecution, history: historyOf(events), ...seen };
+  return checkRun({ ...calmPlan, ...more }, execution, { directory });
 }
 
 function log(node: string, text: string): void {

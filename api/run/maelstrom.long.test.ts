@@ -1,18 +1,11 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { maelstromWorkloads } from '../../workloads/maelstrom/index.ts';
 import { run } from '../../index.ts';
 import { expectVerdictsToAgree } from '../testing/verdict-agreement.ts';
 
-let store = '';
-beforeAll(() => {
-  store = mkdtempSync(join(tmpdir(), 'dtest-maelstrom-'));
-});
-afterAll(() => {
-  rmSync(store, { recursive: true });
-});
+const store = createSuiteDirectory();
 
 const root = resolve(import.meta.dirname, '../..');
 const node = join(root, 'systems/maelstrom/testing/node.ts');

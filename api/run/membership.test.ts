@@ -1,16 +1,13 @@
 import { expect, it } from 'vitest';
 import { isFaultEvent } from '../../core/event.ts';
-import { createSearchPlanner } from '../../scripts/bugs/search.ts';
+import { planCommand } from '../testing/plans.ts';
 import { simulate } from './simulate.ts';
 
 it.each(['one', 'halfway', 'churn'])(
   'membership:%s heals to all members, however soon the next one follows',
   async (shape) => {
     const commandLine = `set -n 4 --rate 20 --time 4s --nemesis-interval 200ms --nemesis membership:${shape}`;
-    const plan = createSearchPlanner({ system: 'raft', bug: null, words: commandLine.split(' ') })(
-      1,
-    );
-    const { results, execution } = await simulate(plan);
+    const { results, execution } = await simulate(planCommand(`${commandLine} --seed 1`));
     expect(results.valid, results.reason).toBe('valid');
     const ends = [...execution.history.events()]
       .filter(isFaultEvent)
@@ -25,8 +22,7 @@ it.each(['raft', 'ring'])(
   async (system) => {
     const commandLine =
       'set -n 5 --set members=n1,n2,n3 --rate 10 --time 4s --nemesis-interval 200ms --nemesis kill:leader,membership:swap';
-    const plan = createSearchPlanner({ system, bug: null, words: commandLine.split(' ') })(1);
-    const { execution } = await simulate(plan);
+    const { execution } = await simulate(planCommand(`${commandLine} --system ${system} --seed 1`));
     const ends = [...execution.history.events()]
       .filter(isFaultEvent)
       .filter(({ fault, phase }) => fault === 'membership' && phase === 'end');

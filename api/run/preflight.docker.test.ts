@@ -1,17 +1,11 @@
-import { mkdtempSync, readFileSync, rmSync, globSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, globSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { run } from '../../index.ts';
 
-let store = '';
-beforeEach(() => {
-  store = mkdtempSync(join(tmpdir(), 'dtest-preflight-'));
-});
-afterEach(() => {
-  vi.unstubAllEnvs();
-  rmSync(store, { recursive: true });
-});
+const store = createSuiteDirectory();
+afterEach(() => vi.unstubAllEnvs());
 
 it('a fault that cannot work on this program is refused before the first operation', async () => {
   vi.stubEnv('DTEST_WALL_CLOCK', 'libfaketime');

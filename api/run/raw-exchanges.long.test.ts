@@ -1,14 +1,13 @@
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { readFileSync, readdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { type RunResult, check, defineSystem, http, run } from '../../index.ts';
 
-const store = mkdtempSync(join(tmpdir(), 'dtest-raw-'));
-afterAll(() => rmSync(store, { recursive: true }));
+const store = createSuiteDirectory();
 
 /** Doubles of this size are 1024 apart. */
 const base = 2n ** 62n;

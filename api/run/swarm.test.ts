@@ -1,17 +1,18 @@
 import { hash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { type PlanChoices, planBundled } from '../testing/plans.ts';
 import { formatRunCommand, listRunArguments } from './command-line.ts';
 import { parseArguments } from '../options/arguments.ts';
 import { progressBoundMs } from '../../runner/verdict/liveness.ts';
 import { getBundledParts } from '../registry/parts.ts';
 import { createPlan } from './plan.ts';
-import { type RunChoices, defaultRunOptions, runOptions } from './options.ts';
+import { defaultRunOptions, runOptions } from './options.ts';
 import { systems } from '../../systems/index.ts';
 
 const raft = getBundledParts('register', 'raft');
 
-const plan = (seed: number, more: Partial<RunChoices> = {}) =>
-  createPlan(raft, 'sim', { ...defaultRunOptions, nemesis: 'all', swarm: 'on', seed, ...more });
+const plan = (seed: number, more: PlanChoices = {}) =>
+  planBundled({ nemesis: 'all', swarm: 'on', seed, ...more });
 
 const seeds = Array.from({ length: 60 }, (_, seed) => seed);
 /** Enough for several seeds of each range of a wide swarm. */
@@ -19,16 +20,12 @@ const manySeeds = Array.from({ length: 200 }, (_, seed) => seed);
 
 describe('a swarm', () => {
   it('keeps a setting that the workload needs, unless the user changes it', () => {
-    const forward = (workload: string, more: Partial<RunChoices> = {}) =>
+    const forward = (workload: string, more: PlanChoices = {}) =>
       new Set(
         seeds.map(
           (seed) =>
-            createPlan(getBundledParts(workload, 'chain'), 'sim', {
-              ...defaultRunOptions,
-              swarm: 'wide',
-              seed,
-              ...more,
-            }).settings.forward,
+            planBundled({ workload, system: 'chain', swarm: 'wide', seed, ...more }).settings
+              .forward,
         ),
       );
     expect(forward('register')).toEqual(new Set(['on', 'off']));
@@ -37,14 +34,11 @@ describe('a swarm', () => {
   });
 
   it('checks a weaker mode at its own level, unless the user chose the mode or the level', () => {
-    const shards = getBundledParts('txn-list-append', 'shards');
-    const modes = (more: Partial<RunChoices> & { revision?: number }) => {
+    const shards = { workload: 'txn-list-append', system: 'shards', swarm: 'wide' } as const;
+    const modes = (more: PlanChoices) => {
       const drawn = seeds.map((seed) => {
-        const options = { ...defaultRunOptions, swarm: 'wide', seed, ...more } as const;
-        const { settings, checkerOptions } = createPlan(shards, 'sim', options);
-        return [settings.isolation, (checkerOptions?.consistency ?? 'default') as string].join(
-          ' as ',
-        );
+        const { settings, checkerOptions } = planBundled({ ...shards, seed, ...more });
+        return `${settings.isolation} as ${(checkerOptions?.consistency ?? 'default') as string}`;
       });
       return [...new Set(drawn)].sort();
     };
@@ -145,9 +139,8 @@ describe('a swarm', () => {
 
   it('gives a system with more round trips longer timeouts on slow links', () => {
     const shortest = (system: string): number => {
-      const parts = getBundledParts('register', system);
       const timeoutsMs = seeds
-        .map((seed) => createPlan(parts, 'sim', { ...defaultRunOptions, swarm: 'wide', seed }))
+        .map((seed) => planBundled({ workload: 'register', system, swarm: 'wide', seed }))
         .filter(({ conditions }) => conditions?.network.delayMs[1] === 20)
         .map(({ timeoutMs }) => timeoutMs);
       return Math.min(...timeoutsMs);
@@ -157,16 +150,10 @@ describe('a swarm', () => {
   });
 
   it('keeps the choices of the first revision', () => {
-    const options = { ...defaultRunOptions, nemesis: 'all', swarm: 'wide', revision: 1 } as const;
     const choices = [1, 2, 3].map((seed) => {
-      const drawn = createPlan(raft, 'sim', { ...options, seed });
-      return [
-        drawn.nodes,
-        drawn.rate,
-        drawn.timeoutMs,
-        drawn.nemesisIntervalMs,
-        drawn.faults.length,
-      ];
+      const drawn = plan(seed, { swarm: 'wide', revision: 1 });
+      const { nodes, rate, timeoutMs, nemesisIntervalMs, faults } = drawn;
+      return [nodes, rate, timeoutMs, nemesisIntervalMs, faults.length];
     });
     expect(choices).toEqual([
       [4, 100, 200, 2500, 11],
@@ -228,13 +215,9 @@ describe('a swarm', () => {
   });
 
   it('gives a hash table dozens of nodes, but only in the simulator', () => {
-    const chord = getBundledParts('dht', 'chord');
+    const chord = { workload: 'dht', system: 'chord', swarm: 'wide' } as const;
     const most = (world: 'sim' | 'local') =>
-      Math.max(
-        ...seeds.map(
-          (seed) => createPlan(chord, world, { ...defaultRunOptions, swarm: 'wide', seed }).nodes,
-        ),
-      );
+      Math.max(...seeds.map((seed) => planBundled({ ...chord, seed }, world).nodes));
     expect([most('sim'), most('local')]).toEqual([40, 5]);
   });
 
@@ -332,9 +315,8 @@ describe('liveness mode', () => {
   });
 
   it('rejects faults that affect a majority, and real-time worlds', () => {
-    const refusing = (more: Partial<RunChoices>) => () => plan(1, { mode: 'liveness', ...more });
+    const refusing = (more: PlanChoices) => () => plan(1, { mode: 'liveness', ...more });
     expect(refusing({ nemesis: 'power:all' })).toThrow('can hit a majority');
-    const elsewhere = { ...defaultRunOptions, mode: 'liveness', seed: 1 } as const;
-    expect(() => createPlan(raft, 'local', elsewhere)).toThrow('virtual time');
+    expect(() => planBundled({ mode: 'liveness' }, 'local')).toThrow('virtual time');
   });
 });

@@ -1,12 +1,8 @@
 import { expect, it } from 'vitest';
-import { getBundledSystem } from '../registry/find-system.ts';
-import { resolveParts } from '../registry/parts.ts';
-import { defaultRunOptions } from './options.ts';
-import { createPlan } from './plan.ts';
+import { planBundled } from '../testing/plans.ts';
 import { simulate } from './simulate.ts';
 
 const choices = {
-  ...defaultRunOptions,
   nodes: 1000,
   rate: 50,
   time: '3s',
@@ -18,8 +14,7 @@ const choices = {
 it.each(['chord', 'kademlia'])(
   'a thousand nodes of %s find every key in log₂ n steps at most while some die',
   async (system) => {
-    const parts = resolveParts(undefined, getBundledSystem(system));
-    const { results } = await simulate(createPlan(parts, 'sim', choices));
+    const { results } = await simulate(planBundled({ ...choices, system }));
     // The checker verifies the number of steps.
     expect(results).toMatchObject({ valid: 'valid' });
     expect(results.verdict.summary).toContain('steps to owners');

@@ -2,16 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { isFaultEvent } from '../../core/event.ts';
 import { historyOf } from '../../core/history.ts';
 import type { Run } from '../../core/run.ts';
-import { getBundledParts } from '../registry/parts.ts';
-import { createPlan } from './plan.ts';
-import { type RunChoices, defaultRunOptions } from './options.ts';
+import { type PlanChoices, planBundled } from '../testing/plans.ts';
 import { simulate } from './simulate.ts';
 import { traceViolationMessages } from './trace-messages.ts';
 
-async function simulated(choices: Partial<RunChoices>): Promise<Run> {
-  const common = { time: '2s', rate: 200, nemesis: 'none', seed: 7 };
-  const flags = { ...defaultRunOptions, ...common, ...choices };
-  const plan = createPlan(getBundledParts('register', 'raft'), 'sim', flags);
+async function simulated(choices: PlanChoices): Promise<Run> {
+  const plan = planBundled({ time: '2s', rate: 200, nemesis: 'none', seed: 7, ...choices });
   const { execution, results } = await simulate(plan);
   const { history } = execution;
   return { name: 'x', path: 'x', startedAt: 'x', command: 'x', plan, facts: {}, history, results };

@@ -1,10 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { inProcess } from '../../cli/testing/in-process.ts';
 import { rngOf } from '../../core/rng.ts';
 import type { Run } from '../../core/run.ts';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import type { Validity } from '../../core/verdict.ts';
 import { startStagingCluster } from '../../worlds/existing/testing/staging-cluster.ts';
 import { createSimulatedWorld } from '../../worlds/simulator/world.ts';
@@ -18,10 +18,7 @@ import { runOptions } from './options.ts';
 import { createPlan } from './plan.ts';
 import { recordRun } from './saved-run.ts';
 
-const store = mkdtempSync(join(tmpdir(), 'dtest-agreement-'));
-afterAll(() => {
-  rmSync(store, { recursive: true });
-});
+const store = createSuiteDirectory();
 
 const small = '--world sim --nodes 3 --rate 60 --time 4s --nemesis-interval 1s --invariants off';
 const losesWrites =

@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Cluster } from '../../core/cluster.ts';
 import type { Nemesis } from '../../core/nemesis.ts';
-import type { PlannedFault } from '../../core/run.ts';
 import { createSimulation } from '../../worlds/simulator/virtual-time.ts';
-import { createFaultLoop } from './fault-loop.ts';
-import { createRecorder } from '../recorder.ts';
+import { type FaultLoopOptions, createFaultLoop } from './fault-loop.ts';
+import { createRecorder, noSink } from '../recorder.ts';
 
 /** Only the parts of a cluster that the loop itself uses. */
 const cluster = {
@@ -23,12 +22,11 @@ const observer = {
 };
 
 /** A kind of fault that `heal` heals. */
-function nemesisOf(name: string, heal: () => Promise<object>, isPatient = false): Nemesis {
+function nemesisOf(name: string, heal = (): Promise<void> => Promise.resolve()): Nemesis {
   return {
     name,
     summary: '',
     variants: ['one'],
-    effects: { needsQuorumToHeal: isPatient },
     unsupportedReason: () => null,
     choose: (variant) => ({ kind: name, variant, targets: [], summary: name, data: {} }),
     inject: () => Promise.resolve({}),
@@ -36,48 +34,46 @@ function nemesisOf(name: string, heal: () => Promise<object>, isPatient = false)
   };
 }
 
-interface Played {
-  readonly outcome: string | null;
-  readonly phases: readonly string[];
+type Fault = readonly [nemesis: Nemesis, atMs: number, durationMs: number];
+
+/** Creates a loop on virtual time. `phases` gets the fault events that it records. */
+function createLoop(faults: readonly Fault[], options: Partial<FaultLoopOptions> = {}) {
+  const time = createSimulation();
+  const phases: string[] = [];
+  const loop = createFaultLoop({
+    plan: faults.map(([{ name: kind }, atMs, durationMs]) => {
+      return { kind, variant: 'one', draw: 1, atMs, durationMs };
+    }),
+    nemeses: new Map(faults.map(([nemesis]) => [nemesis.name, nemesis])),
+    cluster,
+    observer,
+    clock: time.clock,
+    recorder: createRecorder(noSink, time.clock, (event) => {
+      if ('fault' in event) phases.push(`${event.fault} ${event.phase}`);
+    }),
+    signal: new AbortController().signal,
+    ...options,
+  });
+  return { time, loop, phases };
 }
 
 /** A fault that the cluster must heal, beside one that lasts from 1 to 5 s. */
-async function play(cure: (active: readonly string[]) => Promise<object>): Promise<Played> {
-  const time = createSimulation();
-  const phases: string[] = [];
-  const recorder = createRecorder(
-    { append: () => undefined, flush: () => Promise.resolve() },
-    time.clock,
-    (event) => {
-      if ('fault' in event) phases.push(`${event.fault} ${event.phase}`);
-    },
-  );
-  const nemeses = new Map([
-    ['cut', nemesisOf('cut', () => Promise.resolve({}))],
-    ['members', nemesisOf('members', () => cure(loop.active()), true)],
+async function play(heal: (active: readonly string[]) => Promise<void>) {
+  const members: Nemesis = {
+    ...nemesisOf('members', () => heal(loop.active())),
+    effects: { needsQuorumToHeal: true },
+  };
+  const { time, loop, phases } = createLoop([
+    [nemesisOf('cut'), 1000, 4000],
+    [members, 2000, 1000],
   ]);
-  const common = { variant: 'one', draw: 1 };
-  const plan: PlannedFault[] = [
-    { ...common, kind: 'cut', atMs: 1000, durationMs: 4000 },
-    { ...common, kind: 'members', atMs: 2000, durationMs: 1000 },
-  ];
-  const { signal } = new AbortController();
-  const loop = createFaultLoop({
-    plan,
-    nemeses,
-    cluster,
-    observer,
-    recorder,
-    signal,
-    clock: time.clock,
-  });
   return { outcome: await time.run(() => loop.run()), phases };
 }
 
 describe('a fault that the cluster must heal', () => {
   it('is healed again when no other fault is active', async () => {
     const { outcome, phases } = await play((active) =>
-      active.includes('cut') ? Promise.reject(new Error('no quorum')) : Promise.resolve({}),
+      active.includes('cut') ? Promise.reject(new Error('no quorum')) : Promise.resolve(),
     );
     expect(outcome).toBe(null);
     expect(phases.slice(-3)).toEqual(['cut end', 'members heal', 'members end']);
@@ -94,21 +90,10 @@ describe('a fault that the cluster must heal', () => {
 
 describe('a fault that cannot be healed', () => {
   const run = (isRunning: boolean): Promise<string | null> => {
-    const time = createSimulation();
-    const node = { id: 'n1', isRunning: () => Promise.resolve(isRunning) };
-    const loop = createFaultLoop({
-      plan: [{ kind: 'kill', variant: 'one', draw: 1, atMs: 0, durationMs: 100 }],
-      nemeses: new Map([['kill', nemesisOf('kill', () => Promise.reject(new Error('torn log')))]]),
-      cluster: { ...cluster, nodes: [node] } as unknown as Cluster,
-      observer,
-      recorder: createRecorder(
-        { append: () => undefined, flush: () => Promise.resolve() },
-        time.clock,
-        () => undefined,
-      ),
-      signal: new AbortController().signal,
-      clock: time.clock,
-    });
+    const nodes = [{ id: 'n1', isRunning: () => Promise.resolve(isRunning) }];
+    const kill = nemesisOf('kill', () => Promise.reject(new Error('torn log')));
+    const options = { cluster: { ...cluster, nodes } as unknown as Cluster };
+    const { time, loop } = createLoop([[kill, 0, 100]], options);
     return time.run(() => loop.run());
   };
 
@@ -122,30 +107,12 @@ describe('a fault that cannot be healed', () => {
 });
 
 it('a kind of fault is pending until one has been injected', async () => {
-  const time = createSimulation();
-  const recorder = createRecorder(
-    { append: () => undefined, flush: () => Promise.resolve() },
-    time.clock,
-    () => undefined,
-  );
-  const common = { variant: 'one', draw: 1, durationMs: 1000 };
   let hasRoom = false;
-  const late = nemesisOf('late', () => Promise.resolve({}));
-  const loop = createFaultLoop({
-    plan: [
-      { ...common, kind: 'cut', atMs: 1000 },
-      { ...common, kind: 'late', atMs: 1000 },
-    ],
-    nemeses: new Map([
-      ['cut', nemesisOf('cut', () => Promise.resolve({}))],
-      ['late', { ...late, choose: (...asked) => (hasRoom ? late.choose(...asked) : null) }],
-    ]),
-    cluster,
-    observer,
-    recorder,
-    signal: new AbortController().signal,
-    clock: time.clock,
-  });
+  const late = nemesisOf('late');
+  const { time, loop } = createLoop([
+    [nemesisOf('cut'), 1000, 1000],
+    [{ ...late, choose: (...asked) => (hasRoom ? late.choose(...asked) : null) }, 1000, 1000],
+  ]);
   const owed: boolean[] = [];
   await time.run(async () => {
     const over = loop.run();
@@ -161,56 +128,24 @@ it('a kind of fault is pending until one has been injected', async () => {
 });
 
 it('a fault that waited for another of its kind until the run ended is not reported as failed', async () => {
-  const time = createSimulation();
-  const phases: string[] = [];
-  const recorder = createRecorder(
-    { append: () => undefined, flush: () => Promise.resolve() },
-    time.clock,
-    ({ phase }) => phases.push(phase),
-  );
-  const common = { kind: 'flush', variant: 'one', draw: 1, durationMs: 5000 };
   const ended = new AbortController();
-  const loop = createFaultLoop({
-    plan: [
-      { ...common, atMs: 1000 },
-      { ...common, atMs: 2000 },
-    ],
-    nemeses: new Map([['flush', nemesisOf('flush', () => Promise.resolve({}))]]),
-    cluster,
-    observer,
-    recorder,
-    signal: ended.signal,
-    clock: time.clock,
-  });
+  const faults = [1000, 2000].map((atMs): Fault => [nemesisOf('flush'), atMs, 5000]);
+  const { time, loop, phases } = createLoop(faults, { signal: ended.signal });
   await time.run(async () => {
     const over = loop.run();
     await time.clock.sleep(4000);
     ended.abort();
     await over;
   });
-  expect(phases).toEqual(['begin', 'active', 'heal', 'end']);
+  expect(phases).toEqual(['flush begin', 'flush active', 'flush heal', 'flush end']);
 });
 
 it('the time spent healing is counted, also while healing is in progress', async () => {
-  const time = createSimulation();
-  const { clock } = time;
-  const common = { kind: 'slow', variant: 'one', draw: 1, durationMs: 1000 };
-  const loop = createFaultLoop({
-    plan: [0, 10_000].map((atMs) => ({ ...common, atMs })),
-    nemeses: new Map([['slow', nemesisOf('slow', () => clock.sleep(3000).then(() => ({})))]]),
-    recorder: createRecorder(
-      { append: () => undefined, flush: () => Promise.resolve() },
-      clock,
-      () => undefined,
-    ),
-    cluster,
-    observer,
-    clock,
-    signal: new AbortController().signal,
-  });
+  const slow: Nemesis = nemesisOf('slow', () => time.clock.sleep(3000));
+  const { time, loop } = createLoop([0, 10_000].map((atMs) => [slow, atMs, 1000]));
   await time.run(async () => {
     const over = loop.run();
-    await clock.sleep(3000);
+    await time.clock.sleep(3000);
     expect(loop.delayNs()).toBe(2e9);
     await over;
   });

@@ -1,17 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../core/json.ts';
 import { createExplicitPlan } from '../explicit-plan.ts';
-import { type Script, apply, rejected, runScript } from '../testing/scripted-cluster.ts';
+import {
+  type Script,
+  apply,
+  rejected,
+  runScript,
+  createStore,
+} from '../testing/scripted-cluster.ts';
 
 const partition = { nemesis: 'partition', time: '6s', opsPerKey: 10 };
 
 describe('after healing', () => {
   it.each([1, 3, 7])('%i clients read every written key on every node', async (concurrency) => {
-    const data = new Map<unknown, Json>();
-    const run = await runScript(
-      { respond: (_, op) => apply(data, op) },
-      { ...partition, concurrency },
-    );
+    const run = await runScript(createStore(), { ...partition, concurrency });
     const written = new Set(
       run.operations.filter(({ op }) => op === 'write').map(({ key }) => key),
     );
@@ -112,11 +114,7 @@ describe('the restart of all nodes', () => {
   });
 
   it('is followed by reads of every key before any write', async () => {
-    const data = new Map<unknown, Json>();
-    const run = await runScript(
-      { respond: (_, op) => apply(data, op), storesData: true },
-      { time: '6s' },
-    );
+    const run = await runScript({ ...createStore(), storesData: true }, { time: '6s' });
     const restartIndex = run.faultEvents.at(-1)!.index;
     const after = run.operations.filter(
       ({ index, phase }) => index > restartIndex && phase === 'ok',

@@ -12,6 +12,7 @@ import type { NodeStatus, System, World, WorldOptions } from '../../core/system.
 import type { Workload } from '../../core/workload.ts';
 import { createSimulation } from '../../worlds/simulator/virtual-time.ts';
 import { executeTest } from '../execute.ts';
+import { noSink } from '../recorder.ts';
 import { evaluateRun } from '../verdict/evaluate.ts';
 
 /** The state of the cluster as a script sees it. */
@@ -52,6 +53,12 @@ export const rejected: Outcome = { phase: 'fail', reason: 'refused', error: 'not
 export function apply(data: Map<unknown, Json>, { op, key, value }: Op): Outcome {
   if (op === 'write') data.set(key, value);
   return { phase: 'ok', value: data.get(key) ?? null };
+}
+
+/** Creates a correct store of registers that all nodes share. */
+export function createStore(): Pick<Script, 'respond'> {
+  const data = new Map<unknown, Json>();
+  return { respond: (_, op) => apply(data, op) };
 }
 
 /**
@@ -150,9 +157,8 @@ export async function runScript(
   };
   const world = { name: 'local', start } as unknown as World;
   const test = createTest({ plan, parts, world, keep: false }, { runId: 'script', workDir: '' });
-  const sink = { append: () => undefined, flush: () => Promise.resolve() };
   const execution = await time.run(() =>
-    executeTest({ ...test, clock }, sink, script.signal ? { signal: script.signal } : {}),
+    executeTest({ ...test, clock }, noSink, script.signal ? { signal: script.signal } : {}),
   );
   const results = await evaluateRun(plan, execution, createChecker(plan, workload), {});
   const events = [...execution.history.events()];

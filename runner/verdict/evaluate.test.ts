@@ -5,29 +5,8 @@ import { historyOf } from '../../core/history.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { type PhaseOutcomes, unfinished } from '../phases/outcomes.ts';
-import { everyPhasePassed } from '../testing/phase-outcomes.ts';
+import { everyPhasePassed, calmPlan, emptyExecution } from '../testing/finished-run.ts';
 import { evaluateRun } from './evaluate.ts';
-
-const plan: Plan = {
-  workload: 'register',
-  system: 'raft',
-  settings: {},
-  world: 'local',
-  nodes: 3,
-  concurrency: 1,
-  rate: 0,
-  timeMs: 1000,
-  ops: 0,
-  keys: 1,
-  opsPerKey: 100,
-  readRatio: 0.5,
-  timeoutMs: 1000,
-  nemesis: [],
-  nemesisIntervalMs: 1000,
-  seed: 1,
-  faults: [],
-  thresholds: [],
-};
 
 const content: Checker = {
   name: 'content',
@@ -40,18 +19,8 @@ function evaluate(
   more: Partial<Plan> = {},
   { others = [], phases = everyPhasePassed }: { others?: Checker[]; phases?: PhaseOutcomes } = {},
 ): Promise<Results> {
-  const execution = {
-    history: historyOf(events),
-    statusSamples: [],
-    mainEndNs: 1e9,
-    facts: {},
-    phases,
-    outside: [],
-    cutShort: null,
-    unissued: 0,
-    invariantViolations: [],
-  };
-  return evaluateRun({ ...plan, ...more }, execution, content, { others });
+  const execution = { ...emptyExecution, history: historyOf(events), phases };
+  return evaluateRun({ ...calmPlan, ...more }, execution, content, { others });
 }
 
 function operation(op: string, phase: OpEvent['phase'], at: number): HistoryEvent[] {
@@ -60,6 +29,21 @@ function operation(op: string, phase: OpEvent['phase'], at: number): HistoryEven
     { ...common, index: 2 * at, timeNs: 2 * at, phase: 'invoke' },
     { ...common, index: 2 * at + 1, timeNs: 2 * at + 1, phase },
   ];
+}
+
+/** Evaluates a run that requested kills and pauses, and had one kill during these operations. */
+function evaluateKill(operations: readonly HistoryEvent[]): Promise<Results> {
+  const fault = { atMs: 0.000_001, durationMs: 1, kind: 'kill', variant: 'one', draw: 0 };
+  const common = { process: 'nemesis' as const, fault: 'kill', faultId: 0, value: null };
+  const end = operations.length + 2;
+  return evaluate(
+    [
+      { ...common, index: 0, timeNs: 1, phase: 'active' },
+      ...operations,
+      { ...common, index: end, timeNs: end, phase: 'end' },
+    ],
+    { nemesis: ['kill', 'pause'], faults: [fault] },
+  );
 }
 
 describe('a log checker', () => {
@@ -147,32 +131,16 @@ describe('a run is unknown', () => {
   });
 
   it('only because of the kinds of faults that were scheduled and had no effect', async () => {
-    const fault = { atMs: 0.000_001, durationMs: 1, kind: 'kill', variant: 'one', draw: 0 };
-    const common = { process: 'nemesis' as const, fault: 'kill', faultId: 0, value: null };
-    const results = await evaluate(
-      [
-        { ...common, index: 0, timeNs: 1, phase: 'active' },
-        ...operation('read', 'ok', 1),
-        { ...common, index: 4, timeNs: 4, phase: 'end' },
-      ],
-      { nemesis: ['kill', 'pause'], faults: [fault] },
-    );
+    const results = await evaluateKill(operation('read', 'ok', 1));
     expect(results.reason).toBe('none of 1 faults of kind "kill" had any effect');
   });
 });
 
 it('a kind of fault that was never scheduled is named, and does not invalidate the effect of others', async () => {
-  const fault = { atMs: 0.000_001, durationMs: 1, kind: 'kill', variant: 'one', draw: 0 };
-  const common = { process: 'nemesis' as const, fault: 'kill', faultId: 0, value: null };
-  const results = await evaluate(
-    [
-      { ...common, index: 0, timeNs: 1, phase: 'active' },
-      ...operation('read', 'ok', 1),
-      ...operation('read', 'info', 2),
-      { ...common, index: 6, timeNs: 6, phase: 'end' },
-    ],
-    { nemesis: ['kill', 'pause'], faults: [fault] },
-  );
+  const results = await evaluateKill([
+    ...operation('read', 'ok', 1),
+    ...operation('read', 'info', 2),
+  ]);
   expect(results.valid).toBe('valid');
   const vacuity = results.verdict.parts?.find(({ checker }) => checker === 'vacuity');
   expect(vacuity?.summary).toBe('faults that had an effect: kill 1 of 1; never scheduled: pause');

@@ -5,31 +5,10 @@ import type { StatusSample } from '../../core/nemesis.ts';
 import type { Plan } from '../../core/run.ts';
 import type { Execution } from '../execute.ts';
 import { type RecoveryPhase, finishPhase } from '../phases/outcomes.ts';
-import { everyPhasePassed } from '../testing/phase-outcomes.ts';
+import { everyPhasePassed, calmPlan, emptyExecution } from '../testing/finished-run.ts';
 import { checkLiveness } from './liveness.ts';
 
-const plan: Plan = {
-  workload: 'register',
-  system: 'raft',
-  settings: {},
-  world: 'sim',
-  mode: 'liveness',
-  nodes: 3,
-  concurrency: 3,
-  rate: 0,
-  timeMs: 60_000,
-  ops: 0,
-  keys: 1,
-  opsPerKey: 100,
-  readRatio: 0.5,
-  timeoutMs: 1000,
-  nemesis: [],
-  nemesisIntervalMs: 1000,
-  seed: 1,
-  faults: [],
-  thresholds: [],
-};
-
+const plan: Plan = { ...calmPlan, world: 'sim', mode: 'liveness', concurrency: 3, timeMs: 60_000 };
 const mainEndNs = 60e9;
 
 type Timed = readonly [seconds: number, event: object];
@@ -60,18 +39,7 @@ function evaluate(
   const history = [...events]
     .sort(([one], [other]) => one - other)
     .map(([at, event], index) => ({ ...event, index, timeNs: at * 1e9 }) as HistoryEvent);
-  const execution: Execution = {
-    history: historyOf(history),
-    statusSamples: [],
-    mainEndNs,
-    facts: {},
-    unissued: 0,
-    phases: everyPhasePassed,
-    outside: [],
-    cutShort: null,
-    invariantViolations: [],
-    ...more,
-  };
+  const execution = { ...emptyExecution, history: historyOf(history), mainEndNs, ...more };
   return checkLiveness({ ...plan, ...changed }, execution);
 }
 

@@ -26,6 +26,15 @@ function checkEvents(name: string, done: readonly Done[]) {
   return workload.checker(options).check(historyOf(events));
 }
 
+/** A poll of the log k0 from its beginning, with the offsets and messages that it returned. */
+function poll(...pairs: readonly (readonly [offset: number, message: number])[]): Done {
+  return ['n2', 'poll', { k0: 0 }, { k0: pairs }];
+}
+
+function send(message: number, offset: number): Done {
+  return ['n1', 'send', message, offset, 'k0'];
+}
+
 const cases: readonly (readonly [string, string, Validity, readonly Done[]])[] = [
   ['echo', 'the same text', 'valid', [['n1', 'echo', 'a', 'a']]],
   ['echo', 'another text', 'invalid', [['n1', 'echo', 'a', 'b']]],
@@ -107,91 +116,17 @@ const cases: readonly (readonly [string, string, Validity, readonly Done[]])[] =
       ['n1', 'txn', [['r', 1, null]], [['r', 1, null]]],
     ],
   ],
-  [
-    'kafka',
-    'offsets with gaps',
-    'valid',
-    [
-      ['n1', 'send', 7, 0, 'k0'],
-      ['n1', 'send', 8, 5, 'k0'],
-      [
-        'n2',
-        'poll',
-        { k0: 0 },
-        {
-          k0: [
-            [0, 7],
-            [5, 8],
-          ],
-        },
-      ],
-    ],
-  ],
-  [
-    'kafka',
-    'a message left out',
-    'invalid',
-    [
-      ['n1', 'send', 7, 0, 'k0'],
-      ['n1', 'send', 8, 1, 'k0'],
-      ['n2', 'poll', { k0: 0 }, { k0: [[1, 8]] }],
-    ],
-  ],
-  [
-    'kafka',
-    'two messages at one offset',
-    'invalid',
-    [
-      ['n1', 'send', 7, 0, 'k0'],
-      ['n1', 'send', 8, 0, 'k0'],
-      ['n2', 'poll', { k0: 0 }, { k0: [[0, 8]] }],
-    ],
-  ],
-  [
-    'kafka',
-    'a message at two offsets',
-    'invalid',
-    [
-      ['n1', 'send', 7, 0, 'k0'],
-      [
-        'n2',
-        'poll',
-        { k0: 0 },
-        {
-          k0: [
-            [0, 7],
-            [1, 7],
-          ],
-        },
-      ],
-    ],
-  ],
-  [
-    'kafka',
-    'messages in no order',
-    'invalid',
-    [
-      ['n1', 'send', 7, 0, 'k0'],
-      ['n1', 'send', 8, 1, 'k0'],
-      [
-        'n2',
-        'poll',
-        { k0: 0 },
-        {
-          k0: [
-            [1, 8],
-            [0, 7],
-          ],
-        },
-      ],
-    ],
-  ],
+  ['kafka', 'offsets with gaps', 'valid', [send(7, 0), send(8, 5), poll([0, 7], [5, 8])]],
+  ['kafka', 'a message left out', 'invalid', [send(7, 0), send(8, 1), poll([1, 8])]],
+  ['kafka', 'two messages at one offset', 'invalid', [send(7, 0), send(8, 0), poll([0, 8])]],
+  ['kafka', 'a message at two offsets', 'invalid', [send(7, 0), poll([0, 7], [1, 7])]],
+  ['kafka', 'messages in no order', 'invalid', [send(7, 0), send(8, 1), poll([1, 8], [0, 7])]],
   [
     'kafka',
     'more committed than any client did',
     'invalid',
     [
-      ['n1', 'send', 7, 0, 'k0'],
+      send(7, 0),
       ['n1', 'commit_offsets', { k0: 0 }, { k0: 0 }],
       ['n2', 'list_committed_offsets', ['k0'], { k0: 4 }],
     ],

@@ -1,38 +1,20 @@
 import { describe, expect, it } from 'vitest';
-import { getBundledParts } from '../../../api/registry/parts.ts';
-import { defaultRunOptions } from '../../../api/run/options.ts';
-import { createPlan } from '../../../api/run/plan.ts';
 import { simulate } from '../../../api/run/simulate.ts';
+import { type PlanChoices, planBundled, simulateChanged } from '../../../api/testing/plans.ts';
 import type { BalancerState } from '../../../bundled/protocols/balancer/state.ts';
 import type { QuorumState } from '../../../bundled/protocols/quorum/state.ts';
-import type { AnyProtocol } from '../../../bundled/protocols/store.ts';
 import type { Op, Outcome } from '../../../core/event.ts';
 import type { Results } from '../../../core/run.ts';
-import type { Settings } from '../../../core/settings.ts';
 import type { Driver, System } from '../../../core/system.ts';
+import { interceptRequests, overrideProtocol, timeout } from '../../testing/changed-systems.ts';
 
-interface Scenario {
-  readonly workload?: string;
-  readonly system?: string;
-  readonly nemesis?: string;
-  readonly nodes?: number;
-  readonly seed?: number;
-  readonly set?: string[];
+interface Scenario extends PlanChoices {
   readonly change?: (system: System) => System;
 }
 
-async function run(scenario: Scenario): Promise<Results> {
-  const {
-    workload = 'register',
-    system = 'raft',
-    change = (each: System) => each,
-    ...options
-  } = scenario;
-  const bundled = getBundledParts(workload, system);
-  const parts = { ...bundled, system: change(bundled.system) };
+function run({ change = (system) => system, ...choices }: Scenario): Promise<Results> {
   const load = { nodes: 3, concurrency: 5, rate: 50, time: '2s', nemesisInterval: '500ms' };
-  const choices = { ...defaultRunOptions, ...load, nemesis: 'none', seed: 1, ...options };
-  return (await simulate(createPlan(parts, 'sim', choices), { parts })).results;
+  return simulateChanged(change, { ...load, nemesis: 'none', seed: 1, ...choices });
 }
 
 async function expectValid(scenario: Scenario): Promise<void> {
@@ -46,25 +28,15 @@ async function expectInvalid(scenario: Scenario, pattern: RegExp): Promise<void>
   expect(valid).toBe('invalid');
 }
 
-const timeout: Outcome = { phase: 'info', reason: 'timeout', error: 'no reply' };
 const rejection: Outcome = { phase: 'fail', reason: 'refused', error: 'not now' };
 
 /** Makes the requests that match end with an outcome, without sending them. */
 function failing(matches: (node: string, op: Op) => boolean, outcome: Outcome) {
-  return (system: System): System => {
-    const connect: Driver['connect'] = async (node, options) => {
-      const client = await system.driver.connect(node, options);
-      return {
-        async invoke(op) {
-          if (!matches(node.id, op)) return client.invoke(op);
-          await options.clock.sleep(outcome === timeout ? options.timeoutMs : 1);
-          return outcome;
-        },
-        [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
-      };
-    };
-    return { ...system, driver: { ...system.driver, connect } };
-  };
+  return interceptRequests(async ({ node, op, clock, timeoutMs, send }) => {
+    if (!matches(node, op)) return send();
+    await clock.sleep(outcome === timeout ? timeoutMs : 1);
+    return outcome;
+  });
 }
 
 type Administer = NonNullable<Driver['administer']>;
@@ -73,14 +45,6 @@ function administering(wrap: (administer: Administer) => Administer) {
   return (system: System): System => {
     const administer = wrap(system.driver.administer!.bind(system.driver));
     return { ...system, driver: { ...system.driver, administer } };
-  };
-}
-
-function withProtocol(wrap: (protocol: AnyProtocol) => AnyProtocol) {
-  return (system: System): System => {
-    const simulation = system.simulation!;
-    const createProtocol = (settings: Settings) => wrap(simulation.createProtocol!(settings));
-    return { ...system, simulation: { ...simulation, createProtocol } };
   };
 }
 
@@ -179,17 +143,13 @@ describe('administrative requests', () => {
   const balancer = { workload: 'set', system: 'balancer' };
 
   it('a restarted node learns the last change by gossip before it is asked for the next', async () => {
-    const parts = getBundledParts('set', 'balancer');
     const choices = { swarm: 'wide', nemesis: 'all', time: '10s', seed: 7_400_561 } as const;
-    const { results } = await simulate(
-      createPlan(parts, 'sim', { ...defaultRunOptions, ...choices, revision: 2 }),
-    );
+    const { results } = await simulate(planBundled({ ...balancer, ...choices, revision: 2 }));
     expect(results.valid, results.reason).toBe('valid');
   });
 
   it('a change must be acknowledged, and not only a repetition of it', () => {
-    const dropsAcknowledgement = withProtocol((protocol) => ({
-      ...protocol,
+    const dropsAcknowledgement = overrideProtocol((protocol) => ({
       step(state, input, nowMs) {
         const before = protocol.status(state).members!.join();
         const effects = protocol.step(state, input, nowMs);
@@ -206,8 +166,7 @@ describe('administrative requests', () => {
   });
 
   it('a membership change must survive a restart of all nodes', async () => {
-    const change = withProtocol((protocol) => ({
-      ...protocol,
+    const change = overrideProtocol((protocol) => ({
       init(options) {
         const state = protocol.init(options) as BalancerState;
         for (const backend of state.pool.backends) backend.isDraining = false;

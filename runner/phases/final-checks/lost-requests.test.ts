@@ -1,10 +1,7 @@
 import { expect, it } from 'vitest';
-import { getBundledParts } from '../../../api/registry/parts.ts';
-import { defaultRunOptions } from '../../../api/run/options.ts';
-import { createPlan } from '../../../api/run/plan.ts';
-import { simulate } from '../../../api/run/simulate.ts';
+import { simulateChanged } from '../../../api/testing/plans.ts';
 import type { Results } from '../../../core/run.ts';
-import type { Driver } from '../../../core/system.ts';
+import { interceptRequests, timeout } from '../../testing/changed-systems.ts';
 
 interface Behavior {
   /** How long a request takes that arrives while `inFlight` others wait on the same node. */
@@ -13,28 +10,18 @@ interface Behavior {
 }
 
 /** Simulates Raft with delayed requests. One whose delay exceeds the timeout is never sent. */
-async function runWith({ delayMs, revision = 2 }: Behavior): Promise<Results> {
-  const { workload, system } = getBundledParts('register', 'raft');
+function runWith({ delayMs, revision = 2 }: Behavior): Promise<Results> {
   const inFlight = new Map<string, number>();
-  const connect: Driver['connect'] = async (node, options) => {
-    const client = await system.driver.connect(node, options);
-    return {
-      async invoke(op) {
-        const others = inFlight.get(node.id) ?? 0;
-        const waitMs = Math.min(delayMs(others), options.timeoutMs);
-        inFlight.set(node.id, others + 1);
-        await options.clock.sleep(waitMs);
-        inFlight.set(node.id, inFlight.get(node.id)! - 1);
-        if (waitMs < options.timeoutMs) return client.invoke(op);
-        return { phase: 'info', reason: 'timeout', error: 'no reply' };
-      },
-      [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
-    };
-  };
-  const parts = { workload, system: { ...system, driver: { ...system.driver, connect } } };
-  const options = { nodes: 3, concurrency: 9, time: '1s', nemesis: 'none', seed: 1, revision };
-  const plan = createPlan(parts, 'sim', { ...defaultRunOptions, ...options });
-  return (await simulate(plan, { parts })).results;
+  const delay = interceptRequests(async ({ node, clock, timeoutMs, send }) => {
+    const others = inFlight.get(node) ?? 0;
+    const waitMs = Math.min(delayMs(others), timeoutMs);
+    inFlight.set(node, others + 1);
+    await clock.sleep(waitMs);
+    inFlight.set(node, inFlight.get(node)! - 1);
+    return waitMs < timeoutMs ? send() : timeout;
+  });
+  const choices = { nodes: 3, concurrency: 9, time: '1s', nemesis: 'none', seed: 1, revision };
+  return simulateChanged(delay, choices);
 }
 
 const dropsThird = (inFlight: number): number => (inFlight < 2 ? 20 : Infinity);

@@ -1,29 +1,16 @@
 import { expect, it } from 'vitest';
-import { getBundledParts } from '../../../api/registry/parts.ts';
-import { defaultRunOptions } from '../../../api/run/options.ts';
-import { createPlan } from '../../../api/run/plan.ts';
-import { simulate } from '../../../api/run/simulate.ts';
-import type { Op, Outcome } from '../../../core/event.ts';
+import { simulateChanged } from '../../../api/testing/plans.ts';
+import type { Op } from '../../../core/event.ts';
 import type { Results } from '../../../core/run.ts';
-import type { Driver } from '../../../core/system.ts';
-
-const timeout: Outcome = { phase: 'info', reason: 'timeout', error: 'no reply' };
+import { interceptRequests, timeout } from '../../testing/changed-systems.ts';
 
 /** Simulates Raft with clients whose selected operations time out. */
-async function runWith(isLost: (op: Op, nowMs: number) => boolean, revision = 2): Promise<Results> {
-  const { workload, system } = getBundledParts('register', 'raft');
-  const connect: Driver['connect'] = async (node, options) => {
-    const client = await system.driver.connect(node, options);
-    return {
-      invoke: (op) =>
-        isLost(op, options.clock.nowNs() / 1e6) ? Promise.resolve(timeout) : client.invoke(op),
-      [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
-    };
-  };
-  const parts = { workload, system: { ...system, driver: { ...system.driver, connect } } };
-  const options = { nodes: 3, rate: 20, keys: 2, time: '3s', nemesis: 'none', seed: 1, revision };
-  const plan = createPlan(parts, 'sim', { ...defaultRunOptions, ...options });
-  return (await simulate(plan, { parts })).results;
+function runWith(isLost: (op: Op, nowMs: number) => boolean, revision = 2): Promise<Results> {
+  const lose = interceptRequests(({ op, clock, send }) =>
+    isLost(op, clock.nowNs() / 1e6) ? Promise.resolve(timeout) : send(),
+  );
+  const choices = { nodes: 3, rate: 20, keys: 2, time: '3s', nemesis: 'none', seed: 1, revision };
+  return simulateChanged(lose, choices);
 }
 
 const isWriteOfKey1 = ({ op, key }: Op): boolean => op === 'write' && key === 1;
