@@ -52,6 +52,15 @@ export interface Workload {
    * longer follow from responses.
    */
   isMisused?(options: WorkloadOptions, history: History): boolean;
+  /**
+   * @internal Lists what its operations did not test, for "not tried". `outages` has the times at
+   * which nodes with state were stopped and started again.
+   */
+  readonly listUntried?: (
+    options: WorkloadOptions,
+    history: History,
+    outages: readonly { readonly stopNs: number; readonly startNs: number }[],
+  ) => readonly string[];
   /** @internal Its generator is a user's. It may end, stop using some operations, or assume an empty system. */
   readonly hasCustomGenerator?: boolean;
   /** @internal Its checker is a user's, and may need the final phase. */
@@ -131,7 +140,13 @@ export interface WorkloadOptions {
 export interface WorkloadDefinition extends Partial<
   Omit<
     Workload,
-    'operations' | 'checker' | 'checkerSpec' | 'dialect' | 'hasCustomGenerator' | 'hasCustomChecker'
+    | 'operations'
+    | 'checker'
+    | 'checkerSpec'
+    | 'dialect'
+    | 'listUntried'
+    | 'hasCustomGenerator'
+    | 'hasCustomChecker'
   >
 > {
   readonly name: string;

@@ -1,5 +1,5 @@
-import { type Key, isFaultEvent } from '../core/event.ts';
-import type { History } from '../core/history.ts';
+import { type Key, type OpEvent, isFaultEvent } from '../core/event.ts';
+import { type History, operationsOf } from '../core/history.ts';
 import type { Workload, WorkloadOptions } from '../core/workload.ts';
 import { checkedBy } from './checked-by.ts';
 import {
@@ -25,7 +25,41 @@ export const lock: Workload = {
   smokeTest: (options) => createLockTest(getSectionOptions(options), { renews: false }),
   ...checkedBy('lock', (options) => ({ lease: getSectionOptions(options).leaseMs })),
   isMisused: releasesOthers,
+  // Without fencing tokens, a restart that forgets locks shows only in a lock that is held across it.
+  listUntried(options, history, outages) {
+    if (getSectionOptions(options).isFenced || outages.length === 0) return [];
+    const isTested = listContestedHolds(history).some(({ fromNs, toNs }) =>
+      outages.some(({ stopNs, startNs }) => fromNs < stopNs && startNs < toNs),
+    );
+    return isTested
+      ? []
+      : ['a lock held across a restart (none was requested again in time; use a longer --lease)'];
+  },
 };
+
+/** Lists the periods from a grant to the response to another request for that lock within the lease. */
+function listContestedHolds(
+  history: History,
+): { readonly fromNs: number; readonly toNs: number }[] {
+  const holds = [];
+  const grants = new Map<OpEvent['key'], OpEvent>();
+  for (const { invoke, complete } of operationsOf(history)) {
+    // An indeterminate acquisition may have taken a forgotten lock, and hide that it was free.
+    if (invoke.op === 'release' || complete?.phase === 'info') grants.delete(invoke.key);
+    if (invoke.op !== 'acquire' || complete === undefined) continue;
+    if (complete.phase !== 'ok' && complete.reason !== 'mismatch') continue;
+    const grant = grants.get(invoke.key);
+    if (grant !== undefined && complete.timeNs < getExpiryNs(grant)) {
+      holds.push({ fromNs: grant.timeNs, toNs: complete.timeNs });
+    }
+    if (complete.phase === 'ok') grants.set(invoke.key, invoke);
+  }
+  return holds;
+}
+
+function getExpiryNs({ timeNs, value }: OpEvent): number {
+  return timeNs + (value as { readonly leaseMs: number }).leaseMs * 1e6;
+}
 
 /** Whether a client released a lock with another client's token, which any system allows. */
 function releasesOthers({ concurrency }: WorkloadOptions, history: History): boolean {

@@ -238,6 +238,7 @@ export async function checkRun(
     unsupported: listUnsupported(plan, found, execution.facts),
     hasNoLeader: system.traits?.hasNoLeader,
     reads: workload.reads,
+    workload,
   });
   const counterexample = findCounterexample({ history: execution.history, results });
   return counterexample === null ? results : { ...results, witness: counterexample.witness };

@@ -43,6 +43,7 @@ export async function simulate(
   const execution = await time.run(() => executeTest(test, createTraceSink(trace), watcher));
   const results = await evaluateRun(plan, execution, found.workload.checker(plan), {
     hasNoLeader: test.system.traits?.hasNoLeader,
+    workload: test.workload,
   });
   const ended = { execution, results, virtualNs: time.nowNs(), events: time.events() };
   const { simulation: { coveragePoints = [] } = {} } = test.system;

@@ -160,7 +160,7 @@ export async function runScript(
   const execution = await time.run(() =>
     executeTest({ ...test, clock }, noSink, script.signal ? { signal: script.signal } : {}),
   );
-  const results = await evaluateRun(plan, execution, createChecker(plan, workload), {});
+  const results = await evaluateRun(plan, execution, createChecker(plan, workload), { workload });
   const events = [...execution.history.events()];
   return {
     ...results,

@@ -4,24 +4,19 @@ import { type Verdict, mergeValidity } from '../../core/verdict.ts';
 import { checkConditions } from './conditions.ts';
 import { listExitWarnings } from './crashes.ts';
 import type { Execution } from '../execute.ts';
-import { summarizeExercised } from './exercised.ts';
+import { type ExercisedOptions, summarizeExercised } from './exercised.ts';
 import { exitCodeOf } from '../../core/exit-codes.ts';
 import { addSettling } from './settling.ts';
 import { computeRunStats } from './stats.ts';
 import { checkThreshold, parseThreshold } from './thresholds.ts';
 import { assessFaults } from './fault-effects.ts';
 
-export interface EvaluationContext extends CheckContext {
+export interface EvaluationContext
+  extends CheckContext, Partial<Omit<ExercisedOptions, 'assessment'>> {
   /** Checkers of the nodes' logs. */
   readonly others?: readonly Checker[];
   /** The handled errors in the nodes' logs. */
   readonly logWarnings?: readonly RunWarning[];
-  /** The workload's read operations, if they are not named `read`. */
-  readonly reads?: readonly string[] | undefined;
-  /** What the system or the world ruled out before the run began, for "not tried". */
-  readonly unsupported?: readonly string[];
-  /** See `SystemTraits.hasNoLeader`. */
-  readonly hasNoLeader?: boolean | undefined;
 }
 
 /**
@@ -38,6 +33,7 @@ export async function evaluateRun(
     reads,
     unsupported = [],
     hasNoLeader,
+    workload,
     ...context
   }: EvaluationContext,
 ): Promise<Results> {
@@ -72,6 +68,7 @@ export async function evaluateRun(
       reads,
       unsupported,
       hasNoLeader,
+      workload,
     }),
     ...(warnings.length === 0 ? {} : { warnings }),
     stats,

@@ -4,7 +4,9 @@ import { historyOf } from '../../core/history.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import type { Exercised, Plan } from '../../core/run.ts';
+import { lock } from '../../workloads/lock.ts';
 import type { Execution } from '../execute.ts';
+import { calmPlan, emptyExecution } from '../testing/finished-run.ts';
 import { summarizeExercised } from './exercised.ts';
 import { assessFaults } from './fault-effects.ts';
 
@@ -109,4 +111,28 @@ describe('what was not tried', () => {
       noRestart,
     ]);
   });
+});
+
+it.each([
+  { leaseMs: 10, isTested: true },
+  { leaseMs: 4, isTested: false },
+])('a restart without a kill tests a held lock within its lease: %j', ({ leaseMs, isTested }) => {
+  const acquire = { op: 'acquire', key: 0, value: { leaseMs } };
+  const steps: Step[] = [
+    { ...acquire, process: 0, phase: 'invoke' },
+    { ...acquire, process: 0, phase: 'ok' },
+    { ...acquire, process: 1, phase: 'invoke' },
+    { ...acquire, process: 1, phase: 'fail', reason: 'mismatch' },
+  ];
+  const history = historyOf(steps.map((step, index) => ({ ...step, index, timeNs: index * 2e6 })));
+  const lifetimes = [
+    { node: 'n1', startNs: -1, endNs: 3e6 },
+    { node: 'n1', startNs: 5e6, endNs: Infinity },
+  ];
+  const { notTried } = summarizeExercised(
+    { ...calmPlan, checkerOptions: { fencing: 'none' } },
+    { ...emptyExecution, history, lifetimes },
+    { assessment: { faults: [], effective: [] }, reads: [], unsupported: [], workload: lock },
+  );
+  expect(notTried.join().includes('a lock held across a restart')).toBe(!isTested);
 });

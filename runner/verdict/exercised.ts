@@ -1,11 +1,14 @@
 import { isFaultEvent } from '../../core/event.ts';
 import type { History } from '../../core/history.ts';
+import type { NodeId } from '../../core/node-id.ts';
+import { listRoles } from '../../core/roles.ts';
 import type { Exercised, Plan } from '../../core/run.ts';
+import type { Workload } from '../../core/workload.ts';
 import { listReads } from '../clients/operation-kinds.ts';
 import type { Execution } from '../execute.ts';
+import type { Lifetime } from './crashes.ts';
 import { findResponder, observeFailovers } from './failovers.ts';
 import { type FaultWindow, listFaultWindows } from '../faults/fault-windows.ts';
-import { describeMissedHeldLock } from './held-locks.ts';
 import { findIdleNodes } from './idle-nodes.ts';
 import { listUntried } from './untried.ts';
 import type { FaultAssessment } from './fault-effects.ts';
@@ -18,22 +21,24 @@ export interface ExercisedOptions {
   readonly unsupported: readonly string[];
   /** Whether the system has no leader, and so no failover to test. Default: false. */
   readonly hasNoLeader?: boolean | undefined;
+  readonly workload?: Workload | undefined;
 }
 
 /** Summarizes what a run exercised and what it did not. */
 export function summarizeExercised(
   plan: Plan,
   execution: Execution,
-  { assessment, reads, unsupported, hasNoLeader = false }: ExercisedOptions,
+  { assessment, reads, unsupported, hasNoLeader = false, workload }: ExercisedOptions,
 ): Exercised {
   const { history, lifetimes, crashes = [], recovery, kubeletRestarts } = execution;
   const windows = listFaultWindows(history);
   const observed = observeFailovers(execution, reads);
   const { failovers, failoverEvidence } = observed;
-  const restarts =
-    lifetimes?.filter(({ startNs }) => startNs > 0).length ?? countRestartedTargets(windows);
+  const restarts = lifetimes ? listProcessRestarts(lifetimes) : listRestartedTargets(windows);
   const mayHaveRestarted =
-    restarts > 0 || (lifetimes === undefined && windows.some(restartsAtUnknownTimes));
+    restarts.length > 0 || (lifetimes === undefined && windows.some(restartsAtUnknownTimes));
+  const stateful = listRoles(plan).flatMap(({ kind, nodes }) => (kind === 'replicas' ? [] : nodes));
+  const outages = restarts.filter(({ node }) => stateful.includes(node));
   const untried = listUntried({
     plan,
     windows,
@@ -47,12 +52,16 @@ export function summarizeExercised(
   return {
     failovers,
     ...(failoverEvidence === undefined ? {} : { failoverEvidence }),
-    restarts,
+    restarts: restarts.length,
     ...(kubeletRestarts === undefined ? {} : { kubeletRestarts }),
     expectedExits: crashes.filter(({ excuse }) => excuse !== undefined).length,
     ...countSuccesses(history),
     idleNodes: findIdleNodes(history, listReads(reads)),
-    notTried: [...untried, ...describeMissedHeldLock(plan, history, windows), ...unsupported],
+    notTried: [
+      ...untried,
+      ...(workload?.listUntried?.(plan, history, outages) ?? []),
+      ...unsupported,
+    ],
   };
 }
 
@@ -62,14 +71,30 @@ function listFaultIds(history: History): ReadonlySet<number> {
   return ids;
 }
 
+interface Restart {
+  readonly node: NodeId;
+  readonly stopNs: number;
+  readonly startNs: number;
+}
+
+/** Lists the processes that started after the workload began, whatever ended their predecessors. */
+function listProcessRestarts(lifetimes: readonly Lifetime[]): Restart[] {
+  return lifetimes.flatMap(({ node, startNs }, at) => {
+    const previous = lifetimes.slice(0, at).findLast((other) => other.node === node);
+    return startNs > 0 ? { node, stopNs: previous?.endNs ?? startNs, startNs } : [];
+  });
+}
+
 const restartingFaults = new Set(['kill', 'power', 'wipe', 'corrupt']);
 
 /** For the simulator and for existing clusters, which have no record of processes. */
-function countRestartedTargets(windows: readonly FaultWindow[]): number {
+function listRestartedTargets(windows: readonly FaultWindow[]): Restart[] {
   return windows
     .filter((window) => restartingFaults.has(window.fault) && !restartsAtUnknownTimes(window))
     .filter(({ activeNs, endNs }) => activeNs !== undefined && endNs < Infinity)
-    .reduce((sum, { targets }) => sum + targets.length, 0);
+    .flatMap(({ targets, beginNs, healNs = Infinity }) =>
+      targets.map((node) => ({ node, stopNs: beginNs, startNs: healNs })),
+    );
 }
 
 /** These faults restart a node whenever it reaches some state, which the history does not record. */
