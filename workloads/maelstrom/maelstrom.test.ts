@@ -37,7 +37,7 @@ function send(message: number, offset: number): Done {
 
 const cases: readonly (readonly [string, string, Validity, readonly Done[]])[] = [
   ['echo', 'the same text', 'valid', [['n1', 'echo', 'a', 'a']]],
-  ['echo', 'another text', 'invalid', [['n1', 'echo', 'a', 'b']]],
+  ['echo', 'the text inside an object', 'invalid', [['n1', 'echo', 'a', { echo: 'a' }]]],
   [
     'unique-ids',
     'an identifier twice',
@@ -135,6 +135,13 @@ const cases: readonly (readonly [string, string, Validity, readonly Done[]])[] =
 
 it.each(cases)('%s: %s is %s', async (name, _, valid, done) => {
   expect((await checkEvents(name, done)).valid).toBe(valid);
+});
+
+it('echo reports another text under the field names of saved runs', async () => {
+  expect(await checkEvents('echo', [['n1', 'echo', 'a', 'b']])).toMatchObject({
+    valid: 'invalid',
+    details: { changed: { count: 1, examples: [{ index: 1, sent: 'a', got: 'b' }] } },
+  });
 });
 
 describe('the final reads of a grow-only set', () => {
