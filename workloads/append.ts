@@ -2,7 +2,7 @@ import type { Workload } from '../core/workload.ts';
 import { checkedByModel } from './checked-by.ts';
 import { listKeyReads } from './final-reads.ts';
 import { probeCollection } from './probes.ts';
-import { rotatingKeys } from './rotating-keys.ts';
+import { mixReadsWith } from './rotating-keys.ts';
 
 /**
  * Append-only lists. A read shows every append in order, so it exposes what a register would hide:
@@ -12,14 +12,7 @@ export const append: Workload = {
   name: 'append',
   summary: 'append and read on append-only lists, checked for linearizability',
   operations: ['append', 'read'],
-  generator: (options) =>
-    rotatingKeys(options, {
-      op: ({ key }, fresh, rng) =>
-        rng.float() < options.readRatio
-          ? { op: 'read', key, value: null }
-          : { op: 'append', key, value: fresh },
-      seen: () => null,
-    }),
+  generator: mixReadsWith('append'),
   finalReads: (_, history) => listKeyReads(history),
   probe: probeCollection('append'),
   ...checkedByModel('append-list'),

@@ -3,6 +3,7 @@ import type { OpGenerator } from '../core/generator.ts';
 import type { Workload, WorkloadOptions } from '../core/workload.ts';
 import { checkedBy } from './checked-by.ts';
 import { listWrittenKeys } from './final-reads.ts';
+import { endless } from './generators/combinators.ts';
 
 const openingBalance = 100;
 const maxAmount = 10;
@@ -62,18 +63,11 @@ function openAccounts(bank: Bank): OpGenerator {
 }
 
 function generateTransfers({ options, accounts }: Bank): OpGenerator {
-  const self: OpGenerator = {
-    next({ rng }) {
-      if (rng.float() < options.readRatio) {
-        return { kind: 'op', draw: { op: readOf(accounts) }, then: self };
-      }
-      const [from = 0, to = 0] = rng.shuffle(accounts);
-      const value = { from, to, amount: rng.int(1, maxAmount) };
-      return { kind: 'op', draw: { op: { op: 'transfer', value } }, then: self };
-    },
-    update: () => self,
-  };
-  return self;
+  return endless((rng) => {
+    if (rng.float() < options.readRatio) return readOf(accounts);
+    const [from = 0, to = 0] = rng.shuffle(accounts);
+    return { op: 'transfer', value: { from, to, amount: rng.int(1, maxAmount) } };
+  });
 }
 
 function readOf(accounts: readonly number[]): Op {

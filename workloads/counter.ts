@@ -2,7 +2,7 @@ import type { Workload } from '../core/workload.ts';
 import { checkedAsCounters } from './checked-by.ts';
 import { listKeyReads } from './final-reads.ts';
 import { probeCounter } from './probes.ts';
-import { rotatingKeys } from './rotating-keys.ts';
+import { mixReadsWith } from './rotating-keys.ts';
 
 /**
  * Counters whose increments return the new sum, which exposes an increment that took effect twice.
@@ -11,14 +11,7 @@ export const counter: Workload = {
   name: 'counter',
   summary: 'increments and reads of counters, checked for linearizability or convergence',
   operations: ['add-and-get', 'read'],
-  generator: (options) =>
-    rotatingKeys(options, {
-      op: ({ key }, _fresh, rng) =>
-        rng.float() < options.readRatio
-          ? { op: 'read', key, value: null }
-          : { op: 'add-and-get', key, value: 1 },
-      seen: () => null,
-    }),
+  generator: mixReadsWith('add-and-get', 1),
   finalReads: (_, history) => listKeyReads(history),
   probe: probeCounter,
   ...checkedAsCounters(),

@@ -3,6 +3,7 @@ import type { GeneratorContext, OpGenerator } from '../core/generator.ts';
 import type { Json } from '../core/json.ts';
 import type { Rng } from '../core/rng.ts';
 import { toToken } from './fencing-token.ts';
+import { pending } from './generators/combinators.ts';
 
 /** The default lease: how long a lock is held if its holder does not release it. */
 export const leaseMs = 1000;
@@ -84,9 +85,7 @@ function sections(
         const following = sections(options, stages.with(worker, then), longLockDueNs);
         return { kind: 'op', draw, then: following };
       }
-      return untilNs === Infinity
-        ? { kind: 'pending', then: self }
-        : { kind: 'pending', untilNs, then: self };
+      return pending(untilNs, self);
     },
     update(event) {
       if (isFaultEvent(event) || event.phase === 'invoke') return self;

@@ -1,5 +1,5 @@
 import { formatGiven } from '../core/definitions.ts';
-import { type HistoryEvent, type Op, isFaultEvent } from '../core/event.ts';
+import type { Op } from '../core/event.ts';
 import type { OpGenerator } from '../core/generator.ts';
 import { historyOf } from '../core/history.ts';
 import { type Json, isObject } from '../core/json.ts';
@@ -63,13 +63,8 @@ function createDefaultGenerator(
         const draw = { fresh, random, answers: answersIn(slot) };
         return { op, key: slot.key, value: typeof value === 'function' ? value(draw) : value };
       },
-      seen: answered,
+      seen: ({ op, value }, seen) => ({ ...answersIn({ seen }), [op]: value }),
     });
-}
-
-/** Adds an event's result to the latest results by operation. */
-function answered(event: HistoryEvent, before: Json): Json {
-  return isFaultEvent(event) ? before : { ...answersIn({ seen: before }), [event.op]: event.value };
 }
 
 function answersIn({ seen }: Pick<Slot, 'seen'>): Readonly<Record<string, Json>> {

@@ -27,7 +27,6 @@ export const dht: Workload = {
           if (rng.float() >= options.readRatio) return { op: 'put', key, value: fresh };
           return { op: rng.float() < lookupShare ? 'lookup' : 'get', key, value: null };
         },
-        seen: () => null,
       },
     ),
   // The value marks the reads as issued at rest, so that the checker may expect more of them.

@@ -1,5 +1,6 @@
 import { type Key, type OpEvent, isFaultEvent } from '../core/event.ts';
 import type { OpGenerator } from '../core/generator.ts';
+import { pending } from './generators/combinators.ts';
 
 /** The queues that a worker still has to drain, the current one first. */
 interface Turn {
@@ -47,9 +48,7 @@ function turns(all: readonly Turn[]): OpGenerator {
           then: turns(all.with(worker, { ...turn, isBusy: true })),
         };
       }
-      return untilNs === Infinity
-        ? { kind: 'pending', then: self }
-        : { kind: 'pending', untilNs, then: self };
+      return pending(untilNs, self);
     },
     update(event) {
       if (isFaultEvent(event) || event.phase === 'invoke') return self;

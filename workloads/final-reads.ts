@@ -7,6 +7,15 @@ type WrittenKey = Omit<KeyRead, 'op'>;
 
 const certainty: Readonly<Record<KeyRead['written'], number>> = { fail: 0, info: 1, ok: 2 };
 
+/** Lists the keys of all operations, in the order of their first use. */
+export function listUsedKeys(history: History): readonly Key[] {
+  const keys = new Set<Key>();
+  for (const event of history.events()) {
+    if (!isFaultEvent(event) && event.key !== undefined) keys.add(event.key);
+  }
+  return [...keys];
+}
+
 /** Lists the keys that clients tried to write, most recently written first. */
 export function listWrittenKeys(
   history: History,

@@ -16,8 +16,7 @@ import { queue } from './queue.ts';
 import { register } from './register.ts';
 import { rw } from './rw.ts';
 import { set } from './set.ts';
-import { txnListAppend } from './txn-list-append.ts';
-import { txnRwRegister } from './txn-rw-register.ts';
+import { txnListAppend, txnRwRegister } from './transactions.ts';
 import { watch } from './watch.ts';
 import { writeSkew } from './write-skew.ts';
 

@@ -1,4 +1,3 @@
-import { isFaultEvent } from '../core/event.ts';
 import type { Workload } from '../core/workload.ts';
 import { checkedAsRegisters } from './checked-by.ts';
 import { listKeyReads } from './final-reads.ts';
@@ -25,8 +24,7 @@ export const kvCas: Workload = {
           return { op: 'cas', key, value: [guessValue(slot, fresh, options), fresh] };
         return { op: 'delete', key, value: null };
       },
-      seen: (event, before) =>
-        isFaultEvent(event) || event.op === 'delete' ? before : (getValueAfter(event) ?? before),
+      seen: (event, before) => (event.op === 'delete' ? before : (getValueAfter(event) ?? before)),
     }),
   finalReads: (_, history) => listKeyReads(history),
   probe: probeCasRegister,

@@ -1,5 +1,3 @@
-import { type HistoryEvent, isFaultEvent } from '../core/event.ts';
-import type { Json } from '../core/json.ts';
 import type { Workload } from '../core/workload.ts';
 import { checkedAsRegisters } from './checked-by.ts';
 import { listKeyReads } from './final-reads.ts';
@@ -21,13 +19,8 @@ export const kv: Workload = {
         if (rng.float() < 0.6) return { op: 'write', key, value: fresh };
         return { op: 'delete', key, value: null };
       },
-      seen: valueSeen,
     }),
   finalReads: (_, history) => listKeyReads(history),
   probe: probeRegister,
   ...checkedAsRegisters('kv'),
 };
-
-function valueSeen(event: HistoryEvent): Json {
-  return isFaultEvent(event) ? null : event.value;
-}

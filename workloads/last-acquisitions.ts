@@ -3,6 +3,7 @@ import type { OpGenerator } from '../core/generator.ts';
 import type { Json } from '../core/json.ts';
 import type { SectionOptions } from './critical-sections.ts';
 import { toToken } from './fencing-token.ts';
+import { pending } from './generators/combinators.ts';
 
 /** A lock that has yet to be acquired or released, and the worker that tries next. */
 interface Attempt {
@@ -34,10 +35,8 @@ function turns(all: readonly Attempt[], options: SectionOptions): OpGenerator {
       if (all.length === 0) return { kind: 'done' };
       const possible = all.filter(({ worker }) => free.includes(worker));
       const turn = possible.find(({ fromNs }) => fromNs <= timeNs);
-      if (turn === undefined) {
-        const untilNs = Math.min(...possible.map(({ fromNs }) => fromNs));
-        return { kind: 'pending', ...(untilNs < Infinity && { untilNs }), then: self };
-      }
+      if (turn === undefined)
+        return pending(Math.min(...possible.map(({ fromNs }) => fromNs)), self);
       const { key, worker, token } = turn;
       const op =
         token === undefined

@@ -1,8 +1,7 @@
 import type { Op } from '../core/event.ts';
 import type { Workload } from '../core/workload.ts';
 import { checkedBy } from './checked-by.ts';
-import { endless } from './generators/combinators.ts';
-import { withDefaultRateLimit } from './generators/default-rate.ts';
+import { endless, withDefaultRateLimit } from './generators/combinators.ts';
 
 const query: Op = { op: 'leader', value: null };
 

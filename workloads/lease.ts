@@ -5,6 +5,7 @@ import type { Json } from '../core/json.ts';
 import type { Rng } from '../core/rng.ts';
 import type { Workload } from '../core/workload.ts';
 import { type SectionOptions, prioritizeHolders } from './critical-sections.ts';
+import { pending } from './generators/combinators.ts';
 import { createLockTest } from './lock-smoke-test.ts';
 import { lock, getSectionOptions } from './lock.ts';
 
@@ -57,10 +58,7 @@ function holders(options: SectionOptions, all: readonly Holder[]): OpGenerator {
       const worker = prioritizeHolders(context, options, readySinceNs).find(
         (each) => dueOf(each) <= timeNs,
       );
-      if (worker === undefined) {
-        const untilNs = Math.min(...free.map(dueOf));
-        return { kind: 'pending', ...(untilNs < Infinity && { untilNs }), then: self };
-      }
+      if (worker === undefined) return pending(Math.min(...free.map(dueOf)), self);
       const before = all[worker] ?? outside;
       const holder = before.steps.length > 0 ? before : newHolder(options, rng);
       const then = holders(options, all.with(worker, { ...holder, fromNs: Infinity }));

@@ -7,6 +7,7 @@ import {
   criticalSections,
   leaseMs as defaultLeaseMs,
 } from './critical-sections.ts';
+import { listUsedKeys } from './final-reads.ts';
 import { createLockTest } from './lock-smoke-test.ts';
 import { lastAcquisitions } from './last-acquisitions.ts';
 
@@ -21,7 +22,7 @@ export const lock: Workload = {
   optional: { operations: ['guarded-write'], otherwise: { fencing: 'none' } },
   generator: (options) => criticalSections(reserveLongLock(getSectionOptions(options))),
   finalGenerator: (options, history) =>
-    lastAcquisitions({ ...getSectionOptions(options), locks: locksIn(history) }),
+    lastAcquisitions({ ...getSectionOptions(options), locks: listUsedKeys(history) }),
   smokeTest: (options) => createLockTest(getSectionOptions(options), { renews: false }),
   ...checkedBy('lock', (options) => ({ lease: getSectionOptions(options).leaseMs })),
   isMisused: releasesOthers,
@@ -102,12 +103,4 @@ function reserveLongLock(options: SectionOptions): SectionOptions {
 function locksOf({ keys, concurrency }: WorkloadOptions): readonly Key[] {
   const count = Math.max(1, Math.min(keys, Math.floor(concurrency / clientsPerLock)));
   return Array.from({ length: count }, (_, at) => at);
-}
-
-function locksIn(history: History): readonly Key[] {
-  const locks = new Set<Key>();
-  for (const event of history.events()) {
-    if (!isFaultEvent(event) && event.key !== undefined) locks.add(event.key);
-  }
-  return [...locks];
 }

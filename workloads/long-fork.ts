@@ -2,6 +2,7 @@ import type { OpGenerator } from '../core/generator.ts';
 import type { Workload, WorkloadOptions } from '../core/workload.ts';
 import { createNamedChecker } from './checked-by.ts';
 import { listTransactionReads } from './final-reads.ts';
+import { unfold } from './generators/combinators.ts';
 import { probeTransaction } from './probes.ts';
 
 /**
@@ -13,7 +14,7 @@ export const longFork: Workload = {
   summary:
     'single writes and reads of groups of keys: all readers must see the writes in one order',
   operations: ['txn'],
-  generator: (options) => traffic(options, 0),
+  generator: generateTraffic,
   finalReads: (options, history) => listTransactionReads(history, groupSize(options)),
   probe: probeTransaction('w'),
   checker: () => createNamedChecker('long-fork'),
@@ -23,21 +24,16 @@ function groupSize({ keys }: WorkloadOptions): number {
   return Math.max(2, keys);
 }
 
-function traffic(options: WorkloadOptions, written: number): OpGenerator {
+function generateTraffic(options: WorkloadOptions): OpGenerator {
   const size = groupSize(options);
-  const self: OpGenerator = {
-    next({ rng }) {
-      if (rng.float() >= options.readRatio) {
-        const op = { op: 'txn', value: [['w', written, 1]] };
-        return { kind: 'op', draw: { op }, then: traffic(options, written + 1) };
-      }
-      // A fork needs two concurrent writes in a group, so readers stay with a group until the next
-      // has two.
-      const first = size * Math.floor(Math.max(0, written - 2) / size);
-      const value = Array.from({ length: size }, (_, at) => ['r', first + at, null]);
-      return { kind: 'op', draw: { op: { op: 'txn', value } }, then: self };
-    },
-    update: () => self,
-  };
-  return self;
+  return unfold(0, (written, rng) => {
+    if (rng.float() >= options.readRatio) {
+      return [{ op: 'txn', value: [['w', written, 1]] }, written + 1];
+    }
+    // A fork needs two concurrent writes in a group, so readers stay with a group until the next
+    // has two.
+    const first = size * Math.floor(Math.max(0, written - 2) / size);
+    const value = Array.from({ length: size }, (_, at) => ['r', first + at, null]);
+    return [{ op: 'txn', value }, written];
+  });
 }

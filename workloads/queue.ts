@@ -1,9 +1,9 @@
-import { type Key, isFaultEvent } from '../core/event.ts';
 import type { OpGenerator } from '../core/generator.ts';
-import type { History } from '../core/history.ts';
 import type { Workload, WorkloadOptions } from '../core/workload.ts';
 import { checkedBy } from './checked-by.ts';
 import { drainQueues } from './drain-queues.ts';
+import { listUsedKeys } from './final-reads.ts';
+import { unfold } from './generators/combinators.ts';
 import { createQueueTest } from './queue-smoke-test.ts';
 
 /** By default, duplicates are allowed and losses are not: most queues deliver at least once. */
@@ -11,10 +11,10 @@ export const queue: Workload = {
   name: 'queue',
   summary: 'enqueue and dequeue, checked for at-least-once, exactly-once or at-most-once delivery',
   operations: ['enqueue', 'dequeue'],
-  generator: (options) => traffic(options, options.firstValue ?? 1),
+  generator: generateTraffic,
   smokeTest: createQueueTest,
   finalGenerator: ({ concurrency }, history) =>
-    drainQueues({ queues: queuesIn(history), workers: concurrency }),
+    drainQueues({ queues: listUsedKeys(history), workers: concurrency }),
   ...checkedBy('total-queue', () => ({ delivery: 'at-least-once' })),
 };
 
@@ -24,23 +24,11 @@ export const queue: Workload = {
  */
 const enqueueShare = 0.6;
 
-function traffic(options: WorkloadOptions, fresh: number): OpGenerator {
-  const self: OpGenerator = {
-    next({ rng }) {
-      const key = rng.int(0, options.keys - 1);
-      const isNew = rng.float() < enqueueShare;
-      const op = isNew ? { op: 'enqueue', key, value: fresh } : { op: 'dequeue', key, value: null };
-      return { kind: 'op', draw: { op }, then: traffic(options, isNew ? fresh + 1 : fresh) };
-    },
-    update: () => self,
-  };
-  return self;
-}
-
-function queuesIn(history: History): readonly Key[] {
-  const queues = new Set<Key>();
-  for (const event of history.events()) {
-    if (!isFaultEvent(event) && event.key !== undefined) queues.add(event.key);
-  }
-  return [...queues];
+function generateTraffic({ keys, firstValue = 1 }: WorkloadOptions): OpGenerator {
+  return unfold(firstValue, (fresh, rng) => {
+    const key = rng.int(0, keys - 1);
+    return rng.float() < enqueueShare
+      ? [{ op: 'enqueue', key, value: fresh }, fresh + 1]
+      : [{ op: 'dequeue', key, value: null }, fresh];
+  });
 }

@@ -1,4 +1,4 @@
-import { type HistoryEvent, isFaultEvent } from '../core/event.ts';
+import type { OpEvent } from '../core/event.ts';
 import type { Json } from '../core/json.ts';
 import type { Workload, WorkloadOptions } from '../core/workload.ts';
 import { checkedAsRegisters } from './checked-by.ts';
@@ -44,7 +44,6 @@ export function guessValue(
 }
 
 /** Returns the register's value after a successful operation. */
-export function getValueAfter(event: HistoryEvent): Json {
-  if (isFaultEvent(event)) return null;
+export function getValueAfter(event: OpEvent): Json {
   return event.op === 'cas' ? ((event.value as readonly Json[])[1] ?? null) : event.value;
 }

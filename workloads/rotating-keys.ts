@@ -1,8 +1,8 @@
-import { type HistoryEvent, type Op, isFaultEvent } from '../core/event.ts';
+import { type HistoryEvent, type Op, type OpEvent, isFaultEvent } from '../core/event.ts';
 import type { OpGenerator } from '../core/generator.ts';
 import type { Json } from '../core/json.ts';
 import type { Rng } from '../core/rng.ts';
-import type { WorkloadOptions } from '../core/workload.ts';
+import type { WorkloadOptions, Workload } from '../core/workload.ts';
 
 /** One of the keys in use. */
 export interface Slot {
@@ -18,8 +18,8 @@ export interface Slot {
 export interface Draws {
   /** Generates the next operation on a key. `fresh` is a number that has not been used before. */
   readonly op: (slot: Slot, fresh: number, rng: Rng) => Op;
-  /** Returns the observed value after a successful operation, given the previous one. */
-  readonly seen: (event: HistoryEvent, before: Json) => Json;
+  /** Returns the observed value after a successful operation, if `op` needs it. */
+  readonly seen?: (event: OpEvent, before: Json) => Json;
 }
 
 interface State {
@@ -43,6 +43,17 @@ export function rotatingKeys(options: WorkloadOptions, draws: Draws): OpGenerato
     nextKey: options.keys,
     nextFresh: options.firstValue ?? 1,
   });
+}
+
+/** Creates a generator of reads and one kind of update, whose argument is unique by default. */
+export function mixReadsWith(update: string, value?: Json): Workload['generator'] {
+  return (options) =>
+    rotatingKeys(options, {
+      op: ({ key }, fresh, rng) =>
+        rng.float() < options.readRatio
+          ? { op: 'read', key, value: null }
+          : { op: update, key, value: value ?? fresh },
+    });
 }
 
 function freshSlot(key: number): Slot {
@@ -73,7 +84,7 @@ function issue(state: State, at: number, previous: Op): State {
 }
 
 function see(state: State, event: HistoryEvent): State {
-  if (isFaultEvent(event) || event.phase !== 'ok') return state;
+  if (state.draws.seen === undefined || isFaultEvent(event) || event.phase !== 'ok') return state;
   const at = state.slots.findIndex((slot) => slot.key === event.key);
   const slot = state.slots[at];
   if (slot === undefined) return state;

@@ -1,6 +1,6 @@
 import { maxSmokeValue } from '../core/smoke-test.ts';
 import type { Workload, WorkloadOptions } from '../core/workload.ts';
-import { withDefaultRateLimit } from './generators/default-rate.ts';
+import { withDefaultRateLimit } from './generators/combinators.ts';
 
 /**
  * Adapts a workload to a client that ignores keys: all operations use one key, which is never

@@ -1,8 +1,9 @@
-import type { OpGenerator } from '../core/generator.ts';
+import type { Op } from '../core/event.ts';
+import type { Rng } from '../core/rng.ts';
 import type { Workload } from '../core/workload.ts';
-import { checkedBy } from './checked-by.ts';
-import { getConsistencyOption } from './consistency.ts';
+import { checkedBy, getConsistencyOption } from './checked-by.ts';
 import { listTransactionReads } from './final-reads.ts';
+import { unfold } from './generators/combinators.ts';
 import { probeTransaction } from './probes.ts';
 
 /** Every transaction writes a new key, so the final reads take several at a time. */
@@ -16,23 +17,16 @@ export const writeSkew: Workload = {
   name: 'write-skew',
   summary: 'pairs of transactions that read two keys and write one each: one must see the other',
   operations: ['txn'],
-  generator: () => writerOf(0),
+  generator: () => unfold(0, drawWriter),
   finalReads: (_, history) => listTransactionReads(history, keysPerFinalRead),
   probe: probeTransaction('w'),
   ...checkedBy('rw-register', getConsistencyOption),
 };
 
-function writerOf(key: number): OpGenerator {
-  const self: OpGenerator = {
-    next({ rng }) {
-      const first = key - (key % 2);
-      // A key of an earlier pair as well: where one of each pair is aborted, no other read finds a value.
-      const earlier = first === 0 ? [] : [rng.int(0, first - 1)];
-      const reads = [first, first + 1, ...earlier].map((each) => ['r', each, null]);
-      const op = { op: 'txn', value: [...reads, ['w', key, 1]] };
-      return { kind: 'op', draw: { op }, then: writerOf(key + 1) };
-    },
-    update: () => self,
-  };
-  return self;
+function drawWriter(key: number, rng: Rng): [Op, nextKey: number] {
+  const first = key - (key % 2);
+  // A key of an earlier pair as well: where one of each pair is aborted, no other read finds a value.
+  const earlier = first === 0 ? [] : [rng.int(0, first - 1)];
+  const reads = [first, first + 1, ...earlier].map((each) => ['r', each, null]);
+  return [{ op: 'txn', value: [...reads, ['w', key, 1]] }, key + 1];
 }

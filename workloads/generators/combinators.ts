@@ -1,5 +1,5 @@
 import { type HistoryEvent, type Op, isFaultEvent } from '../../core/event.ts';
-import type { GeneratorContext, OpGenerator } from '../../core/generator.ts';
+import type { OpGenerator, Next } from '../../core/generator.ts';
 import type { Rng } from '../../core/rng.ts';
 
 /** The empty generator. */
@@ -12,6 +12,26 @@ export function endless(draw: (rng: Rng) => Op): OpGenerator {
     update: () => self,
   };
   return self;
+}
+
+/** Generates an endless stream of operations that depend on earlier ones, but not on any result. */
+export function unfold<State>(
+  state: State,
+  draw: (state: State, rng: Rng) => readonly [op: Op, next: State],
+): OpGenerator {
+  const self: OpGenerator = {
+    next({ rng }) {
+      const [op, next] = draw(state, rng);
+      return { kind: 'op', draw: { op }, then: unfold(next, draw) };
+    },
+    update: () => self,
+  };
+  return self;
+}
+
+/** Waits for the next event, or until a time if that is finite. */
+export function pending(untilNs: number, then: OpGenerator): Next {
+  return { kind: 'pending', ...(untilNs < Infinity && { untilNs }), then };
 }
 
 /** Generates these operations once, in order. */
@@ -32,11 +52,15 @@ function sequenceFrom(ops: readonly Op[], from: number): OpGenerator {
 /** Limits a generator to at most `count` operations. */
 export function limit(count: number, inner: OpGenerator): OpGenerator {
   if (count <= 0) return none;
-  return wrap(
-    inner,
-    (then) => limit(count - 1, then),
-    (then) => limit(count, then),
-  );
+  const self: OpGenerator = {
+    next(context) {
+      const next = inner.next(context);
+      if (next.kind === 'done') return next;
+      return { ...next, then: limit(next.kind === 'op' ? count - 1 : count, next.then) };
+    },
+    update: (event) => updated(self, inner, event, (then) => limit(count, then)),
+  };
+  return self;
 }
 
 /** Chooses a random generator for each operation. Finished generators drop out. */
@@ -53,7 +77,7 @@ export function mix(parts: readonly OpGenerator[]): OpGenerator {
         if (next.kind === 'pending') untilNs = Math.min(untilNs, next.untilNs ?? Infinity);
       }
       if (after.every((part) => part === none)) return { kind: 'done' };
-      return { kind: 'pending', ...(untilNs < Infinity && { untilNs }), then: rest() };
+      return pending(untilNs, rest());
     },
     update(event) {
       const after = parts.map((part) => part.update(event));
@@ -125,7 +149,7 @@ function byWorker(copies: readonly OpGenerator[]): OpGenerator {
       // `done` has no successor, so the other workers would not learn that this one has finished.
       if (after.every((copy) => copy === none))
         return { kind: 'pending', untilNs: context.timeNs, then: none };
-      return { kind: 'pending', ...(untilNs < Infinity && { untilNs }), then: byWorker(after) };
+      return pending(untilNs, byWorker(after));
     },
     update(event) {
       if (isFaultEvent(event)) return self;
@@ -222,22 +246,6 @@ export function untilOk(op: Op): OpGenerator {
   return trying;
 }
 
-function wrap(
-  inner: OpGenerator,
-  afterOp: (then: OpGenerator) => OpGenerator,
-  otherwise: (then: OpGenerator) => OpGenerator,
-): OpGenerator {
-  const self: OpGenerator = {
-    next(context: GeneratorContext) {
-      const next = inner.next(context);
-      if (next.kind === 'done') return next;
-      return { ...next, then: next.kind === 'op' ? afterOp(next.then) : otherwise(next.then) };
-    },
-    update: (event) => updated(self, inner, event, otherwise),
-  };
-  return self;
-}
-
 /**
  * Updates the inner generator. If it is unchanged, so is the wrapper, and waiting workers need not
  * poll it again.
@@ -250,4 +258,12 @@ function updated(
 ): OpGenerator {
   const after = inner.update(event);
   return after === inner ? self : around(after);
+}
+
+/**
+ * Limits a generator to 100 operations per second unless `--rate` is set, for workloads to which a
+ * closed loop adds only cost, such as those whose reads return everything ever added.
+ */
+export function withDefaultRateLimit(inner: OpGenerator): OpGenerator {
+  return arrivals({ opsPerSecond: 100, poisson: false, startNs: 0, inner });
 }

@@ -1,4 +1,4 @@
-import { none } from './combinators.ts';
+import { none, pending } from './combinators.ts';
 import type { Draw, GeneratorContext, Next, OpGenerator } from '../../core/generator.ts';
 import type { PlannedOperation } from '../../core/run.ts';
 
@@ -48,7 +48,7 @@ function fromQueues(
         const then = fromQueues(queues, heads.with(worker, at + 1), left - 1);
         return { kind: 'op', draw: head.draw, then };
       }
-      return { kind: 'pending', ...(untilNs === Infinity ? {} : { untilNs }), then: self };
+      return pending(untilNs, self);
     },
     update: () => self,
   };

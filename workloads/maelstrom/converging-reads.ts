@@ -1,4 +1,4 @@
-import { type HistoryEvent, type Op, isFaultEvent } from '../../core/event.ts';
+import { type Op, isFaultEvent } from '../../core/event.ts';
 import type { OpGenerator } from '../../core/generator.ts';
 import type { Json } from '../../core/json.ts';
 
@@ -46,7 +46,7 @@ function reads(state: State): OpGenerator {
       return { kind: 'pending', untilNs, then: self };
     },
     update(event) {
-      if (!isReadOver(event)) return self;
+      if (isFaultEvent(event) || event.op !== 'read' || event.phase === 'invoke') return self;
       const worker = event.process % workers;
       if (event.phase !== 'ok' || !isComplete(event.value)) {
         return reads({ ...state, dueNs: dueNs.with(worker, event.timeNs + retryDelayNs) });
@@ -55,8 +55,4 @@ function reads(state: State): OpGenerator {
     },
   };
   return self;
-}
-
-function isReadOver(event: HistoryEvent): event is Exclude<HistoryEvent, { process: 'nemesis' }> {
-  return !isFaultEvent(event) && event.op === 'read' && event.phase !== 'invoke';
 }

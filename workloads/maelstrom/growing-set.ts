@@ -1,23 +1,39 @@
 import type { Checker } from '../../core/checker.ts';
-import { type Op, isFaultEvent } from '../../core/event.ts';
+import { isFaultEvent } from '../../core/event.ts';
 import type { OpGenerator } from '../../core/generator.ts';
 import { type History, historyOf } from '../../core/history.ts';
 import type { Json } from '../../core/json.ts';
 import type { Workload, WorkloadOptions } from '../../core/workload.ts';
 import { createNamedChecker } from '../checked-by.ts';
+import { withDefaultRateLimit, unfold } from '../generators/combinators.ts';
 import { convergingReads } from './converging-reads.ts';
 import { onEveryNode } from './every-node.ts';
-import { withDefaultRateLimit } from '../generators/default-rate.ts';
+
+/**
+ * Every node must eventually receive every message. Each first gets its neighbors in a `topology`
+ * message.
+ */
+export const broadcast: Workload = {
+  ...growingSet('broadcast'),
+  name: 'broadcast',
+  summary: 'messages sent to one node, which every node must eventually receive',
+};
+
+export const gSet: Workload = {
+  ...growingSet('add'),
+  name: 'g-set',
+  summary: 'a grow-only set, on which all nodes must converge',
+};
 
 /**
  * Creates a workload on one shared set, to which clients add integers with the operation `adding`.
  */
-export function growingSet(
-  adding: string,
-): Pick<Workload, 'operations' | 'generator' | 'finalGenerator' | 'checker'> {
+function growingSet(adding: string): Omit<Workload, 'name' | 'summary'> {
   return {
     operations: [adding, 'read'],
-    generator: (options) => withDefaultRateLimit(additions(adding, options, 0)),
+    dialect: 'maelstrom',
+    defaultFaults: ['partition'],
+    generator: (options) => withDefaultRateLimit(additions(adding, options)),
     finalGenerator({ concurrency }, history) {
       const added = acknowledged(history, adding);
       return convergingReads(concurrency, (value) => hasAll(value, added));
@@ -26,20 +42,12 @@ export function growingSet(
   };
 }
 
-function additions(adding: string, options: WorkloadOptions, next: number): OpGenerator {
-  const self: OpGenerator = {
-    next({ rng }) {
-      const isRead = rng.float() < options.readRatio;
-      const op: Op = isRead ? { op: 'read', value: null } : { op: adding, value: next };
-      return {
-        kind: 'op',
-        draw: { op },
-        then: additions(adding, options, isRead ? next : next + 1),
-      };
-    },
-    update: () => self,
-  };
-  return self;
+function additions(adding: string, { readRatio }: WorkloadOptions): OpGenerator {
+  return unfold(0, (next, rng) =>
+    rng.float() < readRatio
+      ? [{ op: 'read', value: null }, next]
+      : [{ op: adding, value: next }, next + 1],
+  );
 }
 
 function acknowledged(history: History, adding: string): ReadonlySet<Json> {

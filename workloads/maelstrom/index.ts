@@ -1,7 +1,6 @@
 import type { Workload } from '../../core/workload.ts';
-import { broadcast } from './broadcast.ts';
 import { echo } from './echo.ts';
-import { gSet } from './g-set.ts';
+import { broadcast, gSet } from './growing-set.ts';
 import { kafka } from './kafka.ts';
 import { linKv } from './lin-kv.ts';
 import { gCounter, pnCounter } from './pn-counter.ts';

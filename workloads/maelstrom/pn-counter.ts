@@ -3,9 +3,8 @@ import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.
 import { type History, historyOf, operationsOf } from '../../core/history.ts';
 import type { Workload } from '../../core/workload.ts';
 import { createNamedChecker } from '../checked-by.ts';
-import { endless } from '../generators/combinators.ts';
+import { endless, withDefaultRateLimit } from '../generators/combinators.ts';
 import { convergingReads } from './converging-reads.ts';
-import { withDefaultRateLimit } from '../generators/default-rate.ts';
 
 const maxDelta = 5;
 
