@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import type { Completed, Option, Options, SeveralOption } from '../api/options/option.ts';
+import { storeOption } from '../api/options/store.ts';
 import { runOptions } from '../api/run/options.ts';
 import { trustValuesOption } from '../api/saved-data/trust-option.ts';
 import { queueOption } from './queue/queue-url.ts';
@@ -159,13 +160,7 @@ export const campaignOptions = {
       'Resume a campaign: its directory, or latest. If dtest does not trust one of its systems, name it with --systems.',
   },
   trustValues: trustValuesOption,
-  store: {
-    kind: 'text',
-    default: 'store',
-    group: 'Output',
-    valueName: 'DIR',
-    description: 'Results directory.',
-  },
+  store: storeOption,
 } as const satisfies Options;
 
 /** The campaign options with defaults applied. */

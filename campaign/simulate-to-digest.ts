@@ -43,7 +43,7 @@ async function simulateOnce(plan: Plan): Promise<Digest> {
     return Promise.resolve();
   };
   try {
-    const run = await simulate(plan, { watcher: { onLog } });
+    const run = await simulate(plan, { listener: { onLog } });
     const ended = { ...run, history: run.execution.history };
     return createDigest(ended, thrown[0] ?? null);
   } catch (error) {

@@ -33,8 +33,7 @@ import { recoverWithRestarts } from './faults/restarts.ts';
 import { countInDoubt } from './in-doubt.ts';
 import type { RunContext } from './run-context.ts';
 import { checkStart } from './phases/start-check.ts';
-import type { LoadBalancer } from './load-balancer.ts';
-import type { EventSink, RunListener, Test } from './test.ts';
+import type { EventSink, RunListener, Test, LoadBalancer } from './test.ts';
 import { findUnusedKeys } from './clients/unused-keys.ts';
 import { createWorkers } from './clients/workers.ts';
 import { runFinalChecks } from './phases/final-checks/final-checks.ts';
@@ -171,7 +170,14 @@ async function runClients(
   const recorder = createRecorder(sink, clock, stopConditions.see);
   // The run's clock starts after the baseline.
   for (const event of baselineEvents) recorder.append({ ...event, timeNs: 0 });
-  await using observer = startObserver({ test, cluster, recorder, listener });
+  await using observer = observe({
+    cluster,
+    system,
+    clock,
+    nowNs: recorder.nowNs,
+    intervalMs: inspectIntervalMs,
+    onSample: listener.onSample,
+  });
   return await runPhases({ ...ready, recorder, observer, workers, readsAbsentKeys }, balancer);
 }
 
@@ -261,34 +267,20 @@ async function verifyHealingIfPossible(
   });
 }
 
-function startObserver({
-  test: { system, clock },
-  cluster,
-  recorder: { nowNs },
-  listener: { onSample },
-}: Pick<RunContext, 'test' | 'cluster' | 'recorder' | 'listener'>): RunContext['observer'] {
-  const listener = onSample === undefined ? {} : { onSample };
-  return observe({ cluster, system, clock, nowNs, intervalMs: inspectIntervalMs, ...listener });
-}
-
 function createEmptyExecution(
   { facts, thrown }: Cluster,
   { invariantViolations }: StopConditions,
   why: string,
 ): Execution {
-  const nothing = {
+  return {
     history: historyOf([]),
     statusSamples: [],
     mainEndNs: 0,
     unissued: 0,
     outside: [],
-  };
-  const cutShort = 'ended before clients began';
-  return {
-    ...nothing,
     facts,
     phases: { ...noPhaseFinished, healing: finishPhase(why) },
-    cutShort,
+    cutShort: 'ended before clients began',
     invariantViolations,
     thrown,
   };

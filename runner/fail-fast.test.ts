@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Checker } from '../core/checker.ts';
 import type { OpEvent } from '../core/event.ts';
 import type { Verdict } from '../core/verdict.ts';
-import { startLiveCheck, skipLiveCheck } from './fail-fast.ts';
+import { startLiveCheck } from './fail-fast.ts';
 
 const invalid: Verdict = { checker: 'no-seven', valid: 'invalid', summary: 'there was a 7' };
 
@@ -29,13 +29,10 @@ function event(value: number): OpEvent {
 }
 
 describe('a live check', () => {
-  it('aborts with the verdict at the first violation, and then stops checking', () => {
+  it('reports the first violation, and then stops checking', () => {
     const checker = noSeven();
-    const lookout = startLiveCheck(checker);
-    for (const value of [5, 6]) lookout.see(event(value));
-    expect(lookout.violated.aborted).toBe(false);
-    for (const value of [7, 8, 7]) lookout.see(event(value));
-    expect(lookout.violated.reason).toBe(invalid);
+    const results = [5, 6, 7, 8, 7].map(event).map(startLiveCheck(checker));
+    expect(results).toEqual([false, false, true, true, true]);
     expect(checker.seen()).toBe(3);
   });
 
@@ -44,11 +41,5 @@ describe('a live check', () => {
     expect(() => startLiveCheck(whole)).toThrow(
       'the checker "no-seven" needs the whole history; leave out --fail-fast',
     );
-  });
-
-  it('that is disabled never aborts', () => {
-    const lookout = skipLiveCheck();
-    lookout.see(event(7));
-    expect(lookout.violated.aborted).toBe(false);
   });
 });

@@ -33,7 +33,7 @@ export interface ObserverOptions {
   readonly nowNs: () => number;
   readonly intervalMs: number;
   /** Called with each new sample. It must not throw. */
-  readonly onSample?: (statusSample: StatusSample) => void;
+  readonly onSample?: ((statusSample: StatusSample) => void) | undefined;
 }
 
 const ignore = (): void => undefined;

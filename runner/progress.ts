@@ -24,6 +24,7 @@ export function createProgressMeter(
   { onProgress }: RunListener,
 ): ProgressMeter {
   if (onProgress === undefined) {
+    const ignore = (): void => undefined;
     return { enter: ignore, say: ignore, [Symbol.dispose]: ignore };
   }
   const startNs = clock.nowNs();
@@ -78,8 +79,4 @@ export function createProgressMeter(
     },
     [Symbol.dispose]: () => ended.abort(),
   };
-}
-
-function ignore(): void {
-  // There is no listener.
 }

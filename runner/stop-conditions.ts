@@ -1,6 +1,6 @@
 import type { HistoryEvent } from '../core/event.ts';
 import type { InvariantViolation, ReportedViolation } from '../core/invariant.ts';
-import { type LiveCheck, startLiveCheck, skipLiveCheck } from './fail-fast.ts';
+import { startLiveCheck } from './fail-fast.ts';
 import type { Test, RunListener } from './test.ts';
 
 /** The conditions that can end a run early, and their state. */
@@ -32,23 +32,17 @@ export function createStopConditions(
   { plan, workload, clock }: Test,
   { signal }: RunListener,
 ): StopConditions {
-  const liveCheck: LiveCheck =
-    plan.failFast === true ? startLiveCheck(workload.checker(plan)) : skipLiveCheck();
   const violationSeen = new AbortController();
+  const checkLive = plan.failFast === true ? startLiveCheck(workload.checker(plan)) : undefined;
   const controlLost = new AbortController();
   const invariantViolations: InvariantViolation[] = [];
   /** The run's time starts at its first event, long after the clock's. */
   let startNs: number | null = null;
   let suffix = '';
   const given = signal === undefined ? [] : [signal];
-  const violated = (): boolean => liveCheck.violated.aborted || violationSeen.signal.aborted;
+  const violated = (): boolean => violationSeen.signal.aborted;
   return {
-    signal: AbortSignal.any([
-      liveCheck.violated,
-      violationSeen.signal,
-      controlLost.signal,
-      ...given,
-    ]),
+    signal: AbortSignal.any([violationSeen.signal, controlLost.signal, ...given]),
     violated,
     why() {
       if (violated()) return 'ended at the first violation';
@@ -57,7 +51,7 @@ export function createStopConditions(
     },
     see(event) {
       startNs ??= clock.nowNs() - event.timeNs;
-      liveCheck.see(event);
+      if (checkLive?.(event) === true) violationSeen.abort();
     },
     onInvariantViolation(violation) {
       const timeNs = startNs === null ? 0 : clock.nowNs() - startNs;

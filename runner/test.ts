@@ -1,11 +1,11 @@
 import type { Clock } from '../core/clock.ts';
+import type { Node } from '../core/cluster.ts';
 import type { HistoryEvent } from '../core/event.ts';
 import type { Nemesis, StatusSample } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
-import type { Plan } from '../core/run.ts';
+import type { Plan, RunStats } from '../core/run.ts';
 import type { System, World, WorldOptions } from '../core/system.ts';
 import type { Workload } from '../core/workload.ts';
-import type { OpenLoadBalancer } from './load-balancer.ts';
 
 /** A test as a value: its components, and the plan that says how to use them. */
 export interface Test {
@@ -53,13 +53,26 @@ export interface Progress {
 
 /** The callbacks and the abort signal of a run. */
 export interface RunListener {
-  readonly onProgress?: (progress: Progress) => void;
+  readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** Called with each line that the user should see immediately. */
-  readonly onNote?: (line: string) => void;
+  readonly onNote?: ((line: string) => void) | undefined;
   /** Called whenever the nodes' status has changed. It must not throw. */
   readonly onSample?: (statusSample: StatusSample) => void;
   /** Called with each node's log before the cluster stops, however the run ends. */
   readonly onLog?: (node: NodeId, log: string) => Promise<void>;
   /** Ends the main phase early. Faults are still healed, and the history is checked. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
+
+/** A load balancer between the clients and the nodes. */
+export interface LoadBalancer extends AsyncDisposable {
+  /** The only node that clients see. Faults never target it. */
+  readonly node: Node;
+  /**
+   * Resolves with the bytes, requests or connections sent to each node. Called once, after the last
+   * operation.
+   */
+  readonly shares: () => Promise<NonNullable<RunStats['shares']>>;
+}
+
+export type OpenLoadBalancer = (nodes: readonly Node[]) => Promise<LoadBalancer>;

@@ -1,13 +1,12 @@
 import { once } from 'node:events';
-import type { Server } from 'node:net';
+import { type Server, type Socket, createServer } from 'node:net';
 import { createBalancerNode } from '../../core/balancer-node.ts';
 import type { Address, Node } from '../../core/cluster.ts';
 import { type Policy, createPool } from '../../bundled/protocols/balancer/pool.ts';
-import type { LoadBalancer } from '../../runner/load-balancer.ts';
-import { createBackendConnections } from './backend-connections.ts';
+import type { LoadBalancer } from '../../runner/test.ts';
+import { type BackendConnections, createBackendConnections } from './backend-connections.ts';
 import { startHealthChecks } from './health-checks.ts';
 import { serveHttp } from './serve-http.ts';
-import { serveTcp } from './serve-tcp.ts';
 
 export interface LoadBalancerOptions {
   readonly nodes: readonly Node[];
@@ -61,4 +60,28 @@ async function closeServer(server: Server): Promise<void> {
   if ('closeAllConnections' in server)
     (server as { closeAllConnections(): void }).closeAllConnections();
   await once(server, 'close');
+}
+
+/**
+ * Creates a server that forwards each client connection to one node. Retrying is up to the client:
+ * data sent to one node is never sent to another.
+ */
+function serveTcp(links: BackendConnections, port: string): Server {
+  return createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
+    client.on('error', () => client.destroy());
+    void forward(links, client, port);
+  });
+}
+
+async function forward(links: BackendConnections, client: Socket, port: string): Promise<void> {
+  const server = await links.open(`${client.remoteAddress}:${client.remotePort}`, port);
+  if (server === null || server.destroyed || client.destroyed) {
+    server?.destroy();
+    client.destroy();
+    return;
+  }
+  client.once('close', () => server.destroy());
+  server.once('close', () => client.destroy());
+  client.pipe(server);
+  server.pipe(client);
 }

@@ -1,5 +1,6 @@
 import { kubernetesOptions } from '../options/kubernetes.ts';
 import type { Options } from '../options/option.ts';
+import { storeOption } from '../options/store.ts';
 import { trustValuesOption } from '../saved-data/trust-option.ts';
 
 export const replayOptions = {
@@ -36,11 +37,5 @@ export const replayOptions = {
     description: 'Value of a secret setting, which the saved run does not have. Repeatable.',
   },
   trustValues: trustValuesOption,
-  store: {
-    kind: 'text',
-    default: 'store',
-    group: 'Output',
-    valueName: 'DIR',
-    description: 'Results directory.',
-  },
+  store: storeOption,
 } as const satisfies Options;

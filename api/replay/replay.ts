@@ -56,26 +56,28 @@ export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
       parts.system,
       options,
     );
-    const planned = planRepetition(saved, { parts, world, turn });
-    assertValuesTrusted(planned.plan, parts.system, { ...options, origin: saved.origin });
-    if (turn === 1) notes.push(...planned.left.map((what) => `not carried over: ${what}`));
+    const repetition = planRepetition(saved, { parts, world, turn });
+    assertValuesTrusted(repetition.plan, parts.system, { ...options, origin: saved.origin });
+    if (turn === 1) notes.push(...repetition.left.map((what) => `not carried over: ${what}`));
     onNote?.(
-      [formatHeading(planned, { saved, turn, options }), ...(turn === 1 ? notes : [])].join('\n'),
+      [formatHeading(repetition, { saved, turn, options }), ...(turn === 1 ? notes : [])].join(
+        '\n',
+      ),
     );
     const request = {
-      plan: { ...planned.plan, ...(parts.system.file && { systemFile: parts.system.file }) },
+      plan: { ...repetition.plan, ...(parts.system.file && { systemFile: parts.system.file }) },
       parts,
       world,
       store: options.store,
       keep: false,
       facts: {
         replayOf: saved.directory.path,
-        ...(planned.left.length === 0 ? {} : { notCarriedOver: planned.left }),
+        ...(repetition.left.length === 0 ? {} : { notCarriedOver: repetition.left }),
       },
     };
     const finished = await cleanAndRun(request, { signal, onProgress, onNote });
     runs.push(finished);
-    if (planned.isExact) notes.push(compareHistories(saved.directory.path, finished.path));
+    if (repetition.isExact) notes.push(compareHistories(saved.directory.path, finished.path));
   }
   return summarizeReplays(runs, notes);
 }

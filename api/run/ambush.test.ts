@@ -21,7 +21,7 @@ describe.each([
     const logs: string[] = [];
     const onLog = (_: string, log: string) => Promise.resolve(void logs.push(log));
     for (const seed of [1, 2, 3]) {
-      const { results } = await simulate(planFor(shape, seed), { watcher: { onLog } });
+      const { results } = await simulate(planFor(shape, seed), { listener: { onLog } });
       expect(results.valid, results.reason).toBe('valid');
     }
     expect(logs.join()).toMatch(moment);

@@ -80,9 +80,9 @@ type Choices = Completed<typeof runCheckerOptions>;
 export function planCheckerOptions(
   { workload, system }: { readonly workload: Workload; readonly system: System },
   given: Choices,
-  run: WorkloadOptions & Pick<Plan, 'settings' | 'world'>,
+  plan: WorkloadOptions & Pick<Plan, 'settings' | 'world'>,
 ): Pick<Plan, 'checkerOptions'> {
-  const { settings } = run;
+  const { settings } = plan;
   const declared = system.traits?.checkerOptions?.({ workload: workload.name, settings }) ?? {};
   let fromSystem: PlannedCheckerOptions;
   try {
@@ -95,7 +95,7 @@ export function planCheckerOptions(
     ...parseChoices(workload, given),
   });
   const settleMs =
-    chosen.settleMs ?? chooseDeadline(workload, system, { ...run, checkerOptions: chosen });
+    chosen.settleMs ?? chooseDeadline(workload, system, { ...plan, checkerOptions: chosen });
   const options = settleMs === undefined ? chosen : { ...chosen, settleMs };
   return Object.keys(options).length === 0 ? {} : { checkerOptions: options };
 }
@@ -123,12 +123,12 @@ function addImpliedOptions(
 function chooseDeadline(
   workload: Workload,
   { simulation }: System,
-  run: WorkloadOptions & Pick<Plan, 'world'>,
+  plan: WorkloadOptions & Pick<Plan, 'world'>,
 ): number | undefined {
-  if (run.world === 'sim' && simulation?.pollsUntilSettled !== true) {
-    return run.checkerOptions?.staleReads === 'allow' ? defaultSettleMs : undefined;
+  if (plan.world === 'sim' && simulation?.pollsUntilSettled !== true) {
+    return plan.checkerOptions?.staleReads === 'allow' ? defaultSettleMs : undefined;
   }
-  return workload.guarantee?.(run).mayHoldLater === undefined ? undefined : defaultDeadlineMs;
+  return workload.guarantee?.(plan).mayHoldLater === undefined ? undefined : defaultDeadlineMs;
 }
 
 function parseChoices(workload: Workload, choices: Choices): PlannedCheckerOptions {

@@ -60,11 +60,11 @@ type FaultDraft = Pick<
 /** Creates the fault fields of a plan. */
 export function chooseFaults(
   options: FaultOptions,
-  frame: FaultPlanContext,
+  context: FaultPlanContext,
 ): FaultDraft & Pick<Plan, 'nemesisIntensity' | 'upgrade'> {
-  const draft = draftFaults(options, frame);
-  const upgrade = chooseUpgrade(options.upgradeTo ?? [], frame.parts.system, {
-    ...frame,
+  const draft = draftFaults(options, context);
+  const upgrade = chooseUpgrade(options.upgradeTo ?? [], context.parts.system, {
+    ...context,
     ...draft,
   });
   const intensity = intensities.find((each) => each === options.nemesisIntensity);
@@ -74,10 +74,10 @@ export function chooseFaults(
 }
 
 /** The faults of a run: the user's schedule, the requested kinds, or the defaults. */
-function draftFaults(options: FaultOptions, frame: FaultPlanContext): FaultDraft {
+function draftFaults(options: FaultOptions, context: FaultPlanContext): FaultDraft {
   const { schedule } = options;
-  const { parts, timeMs, seed, swarm } = frame;
-  const scope = createScope(frame);
+  const { parts, timeMs, seed, swarm } = context;
+  const scope = createScope(context);
   if (schedule !== undefined) {
     const hasNoLeader = parts.system.traits?.hasNoLeader === true;
     const rng = rngOf(seed, 'schedule');
@@ -95,30 +95,30 @@ function draftFaults(options: FaultOptions, frame: FaultPlanContext): FaultDraft
   // Maelstrom's exercises assume that nodes never crash.
   const usesTopology =
     nemesis === undefined &&
-    frame.world !== 'sim' &&
+    context.world !== 'sim' &&
     parts.system.driver.dialect !== 'maelstrom' &&
     parts.workload.defaultFaults?.includes('partition') !== false;
   // A campaign generates its own schedule.
   const isTargeted = options.nemesisInterval === undefined && swarm === null;
   if (usesTopology && (isTargeted || hasFaultsByRole(scope.topology))) {
-    return draftDefaultFaults(frame, scope, isTargeted);
+    return draftDefaultFaults(context, scope, isTargeted);
   }
   const named = chooseNemeses(nemesis, {
     ...scope,
-    hasNoLeader: omitsLeaderFaults(frame, swarm !== null),
+    hasNoLeader: omitsLeaderFaults(context, swarm !== null),
   });
   const kinds = nemesis?.trim() === 'all' ? (swarm?.faults(named) ?? named) : named;
   if (kinds.length > 0) assertMajorityRemains(scope);
-  return { nemesis: nameFaults(kinds, scope), faults: planFaults(toPlanOptions(kinds, frame)) };
+  return { nemesis: nameFaults(kinds, scope), faults: planFaults(toPlanOptions(kinds, context)) };
 }
 
 /** Targeted faults also force a failover in a quorum, and end with a restart of all nodes. */
 function draftDefaultFaults(
-  frame: FaultPlanContext,
+  context: FaultPlanContext,
   scope: NemesisScope,
   isTargeted: boolean,
 ): FaultDraft {
-  const { system, workload } = frame.parts;
+  const { system, workload } = context.parts;
   const { topology } = scope;
   const usual = [...new Set(['partition', ...(workload.defaultFaults ?? []), 'kill'])];
   const isByRole = hasFaultsByRole(topology);
@@ -133,10 +133,10 @@ function draftDefaultFaults(
     (targets('partition') || targets('kill'));
   // dtest cannot see whether an existing cluster stores its data.
   const restarts =
-    targets('kill') && frame.world !== 'there' && system.traits?.fullRestart !== false;
+    targets('kill') && context.world !== 'there' && system.traits?.fullRestart !== false;
   // Roles have more kinds of faults to get through.
-  const intervalMs = isByRole && isTargeted ? frame.intervalMs / 2 : frame.intervalMs;
-  const options = { ...toPlanOptions(kinds, frame), intervalMs };
+  const intervalMs = isByRole && isTargeted ? context.intervalMs / 2 : context.intervalMs;
+  const options = { ...toPlanOptions(kinds, context), intervalMs };
   const plan = isByRole ? (each: FaultPlanOptions) => planRoleFaults(each, topology) : planFaults;
   return {
     nemesis: nameFaults(kinds, scope),
@@ -159,8 +159,8 @@ function omitsLeaderFaults(
   return system.traits?.hasNoLeader === true && revision >= 3 && !hasPublishedSeeds;
 }
 
-function createScope(frame: FaultPlanContext): NemesisScope {
-  const { parts, world, mode, nodes, settings, swarm } = frame;
+function createScope(context: FaultPlanContext): NemesisScope {
+  const { parts, world, mode, nodes, settings, swarm } = context;
   const { system, workload } = parts;
   return {
     known: getNemeses(system),
@@ -170,7 +170,7 @@ function createScope(frame: FaultPlanContext): NemesisScope {
     databases: system.launch.databases,
     aims: swarm?.isWide === true,
     // The command that reproduces a run has no swarm, and its names must select the same variants.
-    hasNoLeader: omitsLeaderFaults(frame, false),
+    hasNoLeader: omitsLeaderFaults(context, false),
     hasPacketLinks: () => world === 'local' && usesNamespaces(system),
     outside: (kind) => system.constraints?.violatedAssumption?.(kind, settings) ?? null,
     impossible: (kind) => whyFaultUnsupported(system, kind, world) ?? whyTooFewNodes(kind, nodes),

@@ -6,6 +6,7 @@ import type { NodeId } from '../../core/node-id.ts';
 import type { Plan } from '../../core/run.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { type Execution, executeTest } from '../../runner/execute.ts';
+import { noSink } from '../../runner/recorder.ts';
 import type { Test, RunListener } from '../../runner/test.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { type Journal, openJournal } from '../../results/journal.ts';
@@ -92,10 +93,7 @@ async function executeInVirtualTime(
   if (time === undefined) throw new Error('expected a world with virtual time');
   const logs = new Map<NodeId, string>();
   const events: HistoryEvent[] = [];
-  const memory = {
-    append: (event: HistoryEvent) => void events.push(event),
-    flush: () => Promise.resolve(),
-  };
+  const memory = { ...noSink, append: (event: HistoryEvent) => void events.push(event) };
   const keepLog = (node: NodeId, log: string): Promise<void> => {
     logs.set(node, log);
     return Promise.resolve();

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { extname, resolve } from 'node:path';
+import { isObject } from '../../core/json.ts';
 import { assertKnown } from '../../core/nearest.ts';
 import { type Intensity, intensities } from '../../core/nemesis.ts';
 import { UsageError, messageOf } from '../failure.ts';
@@ -115,7 +116,7 @@ function parseJson(text: string, path: string): unknown {
 const stringFields = ['fault', 'at', 'for', 'every', 'until'];
 
 function parseEntry(value: unknown): ScheduledFault {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+  if (!isObject(value)) {
     throw new Error(`expected an object, got ${describeValue(value)}`);
   }
   const entries = Object.entries(value).filter(([, each]) => each !== undefined);

@@ -10,6 +10,7 @@ import { formatDuration } from '../durations.ts';
 import { validateOptions } from '../options/accept.ts';
 import { kubernetesOptions } from '../options/kubernetes.ts';
 import type { Completed, Given } from '../options/option.ts';
+import { storeOption } from '../options/store.ts';
 import { runCheckerOptions } from './checker-options.ts';
 import {
   formatNemesisFileFlag,
@@ -325,15 +326,7 @@ export const runOptions = describeFallbacks({
     campaign: 'none',
     format: ({ seed }) => seed,
   },
-  store: {
-    kind: 'text',
-    default: 'store',
-    group: 'Output',
-    valueName: 'DIR',
-    description: 'Results directory.',
-    campaign: 'none',
-    format: null,
-  },
+  store: { ...storeOption, campaign: 'none', format: null },
   keep: {
     kind: 'switch',
     group: 'Execution',

@@ -102,7 +102,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     seed,
     revision,
     faults,
-    thresholds: planThresholds(options),
+    thresholds: planThresholds(options.threshold),
     ...(options.expectedExit?.length ? { expectedExits: options.expectedExit } : {}),
     ...planLogViolations(world, options.logViolation),
     failFast: options.failFast,
@@ -173,11 +173,6 @@ function planLoad(options: Choices, swarm: Swarm | null, minClients: number): Lo
     keys: options.keys ?? keys,
     readRatio: options.readRatio ?? readRatio,
   };
-}
-
-function planThresholds({ threshold = [] }: Choices): Plan['thresholds'] {
-  checkThresholds(threshold);
-  return threshold;
 }
 
 function planSimulation(seed: number, mode: Mode): Pick<Plan, 'mode' | 'conditions'> {
@@ -279,7 +274,7 @@ function planSettings(
   return { settings, consistency: mode.consistency };
 }
 
-function checkThresholds(texts: readonly string[]): void {
+function planThresholds(texts: readonly string[] = []): Plan['thresholds'] {
   for (const text of texts) {
     try {
       parseThreshold(text);
@@ -287,6 +282,7 @@ function checkThresholds(texts: readonly string[]): void {
       throw new UsageError(messageOf(error));
     }
   }
+  return texts;
 }
 
 function planLogViolations(

@@ -37,11 +37,7 @@ export async function cleanAndRun(
 ): Promise<RunResult> {
   for (const warning of request.parts.system.warnings ?? []) onNote?.(`warning: ${warning}`);
   for (const line of await removeLeftovers(request.world)) onNote?.(line);
-  const { run, problems } = await executeAndKeepData(request, {
-    ...(signal && { signal }),
-    ...(onProgress && { onProgress }),
-    ...(onNote && { onNote }),
-  });
+  const { run, problems } = await executeAndKeepData(request, { signal, onProgress, onNote });
   const { name, path, startedAt, command, plan, facts, results } = run;
   return {
     ...results,

@@ -38,12 +38,7 @@ export interface RunOptions extends Omit<RunFlags, 'system' | 'nemesis'>, Progre
  */
 export async function run(call: RunOptions = {}): Promise<RunResult> {
   const { signal, onProgress, ...options } = call;
-  const { onNote } = options;
-  return cleanAndRun(await createRunRequest(options), {
-    ...(signal && { signal }),
-    ...(onProgress && { onProgress }),
-    ...(onNote && { onNote }),
-  });
+  return cleanAndRun(await createRunRequest(options), { signal, onProgress, onNote: call.onNote });
 }
 
 /** Validates the options of a run, loads its system, chooses a world and creates its plan. */
@@ -56,14 +51,14 @@ export async function createRunRequest(
   const options = { ...accepted, schedule };
   const parts = resolveParts(workload, await findSystem(wanted ?? options.system));
   // Validate the options before any slow work.
-  const first = createPlan(parts, guessWorld(options.world, parts.system), options);
+  const draft = createPlan(parts, guessWorld(options.world, parts.system), options);
   try {
-    assertGeneratorsWork(parts.workload, first);
+    assertGeneratorsWork(parts.workload, draft);
   } catch (error) {
-    throw new UsageError(`the workload "${first.workload}": ${messageOf(error)}`);
+    throw new UsageError(`the workload "${draft.workload}": ${messageOf(error)}`);
   }
   const { world, why } = await chooseWorld(options.world, parts.system, options);
-  const plan = createPlan(parts, world.name, { ...options, seed: first.seed });
+  const plan = createPlan(parts, world.name, { ...options, seed: draft.seed });
   const { bug = 'none' } = plan.settings;
   const planted = bug === 'none' ? '' : ` with ${bug}`;
   onNote?.(

@@ -3,10 +3,13 @@ import { relative, resolve } from 'node:path';
 import type { Plan } from '../../core/run.ts';
 import type { Workload } from '../../core/workload.ts';
 import { workloads } from '../../workloads/index.ts';
-import { findPlannedWorkload } from '../registry/parts.ts';
+import { UsageError } from '../failure.ts';
+import { findSystem } from '../registry/find-system.ts';
+import { findPlannedWorkload, getWorkload } from '../registry/parts.ts';
+import { supportsWorkload } from '../registry/workload-support.ts';
 import { getCurrentProject } from '../saved-data/project.ts';
 import { type Origin, admitSystem, admitSystemFile, findOwnFile } from '../saved-data/trust.ts';
-import { replaceSystem } from './replace-system.ts';
+import { resolveSettings } from './settings.ts';
 
 /** A plan as `test.json` stores it, which has no path that is specific to one checkout. */
 export interface PortablePlan {
@@ -72,4 +75,26 @@ export async function findSavedWorkload(
   const needsNoSystem = named === undefined && Object.hasOwn(workloads, saved.plan.workload);
   const plan = needsNoSystem ? saved.plan : await admitPlan(saved, origin, named);
   return { plan, workload: await findPlannedWorkload(plan) };
+}
+
+/**
+ * Replaces the system of a saved plan with the one that `--system` names. Throws `UsageError` if
+ * that system cannot run the plan.
+ */
+async function replaceSystem(plan: Plan, name: string): Promise<Plan> {
+  const system = await findSystem(name);
+  if (!supportsWorkload(system, getWorkload(plan.workload, system))) {
+    throw new UsageError(
+      `expected a --system that supports the run's workload "${plan.workload}", got ${name}, which has ${system.driver.operations.join(', ')}`,
+    );
+  }
+  const { systemFile: saved, ...rest } = plan;
+  // The saved hash lets a replay report that the file differs from the one that the run used.
+  const systemFile = system.file && { ...system.file, ...(saved && { sha256: saved.sha256 }) };
+  return {
+    ...rest,
+    system: system.name,
+    ...(systemFile && { systemFile }),
+    settings: resolveSettings(system, Object.entries(plan.settings)),
+  };
 }

@@ -22,7 +22,7 @@ export interface SimulationResult {
 export interface SimulateOptions {
   /** The plan's workload and system, if they are already resolved. */
   readonly parts?: Parts;
-  readonly watcher?: RunListener;
+  readonly listener?: RunListener;
   readonly trace?: Trace;
   /** See `SimulationOptions`. */
   readonly isUnoptimized?: boolean;
@@ -31,7 +31,7 @@ export interface SimulateOptions {
 /** Simulates and checks a plan in memory, for campaigns, shrinking and benchmarks. */
 export async function simulate(
   plan: Plan,
-  { parts, watcher = {}, trace, isUnoptimized = false }: SimulateOptions = {},
+  { parts, listener = {}, trace, isUnoptimized = false }: SimulateOptions = {},
 ): Promise<SimulationResult> {
   const found = parts ?? (await loadParts(plan));
   const world = createSimulatedWorld({ trace, isUnoptimized });
@@ -40,7 +40,7 @@ export async function simulate(
     { plan, parts: found, world, keep: false },
     { runId: 'simulated', workDir: '' },
   );
-  const execution = await time.run(() => executeTest(test, createTraceSink(trace), watcher));
+  const execution = await time.run(() => executeTest(test, createTraceSink(trace), listener));
   const results = await evaluateRun(plan, execution, found.workload.checker(plan), {
     hasNoLeader: test.system.traits?.hasNoLeader,
     workload: test.workload,

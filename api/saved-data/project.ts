@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, sep } from 'node:path';
+import { containsPath } from '../../core/contains-path.ts';
 
 /** The root of the repository that contains a directory, or else of the nearest package. */
 export function findProjectRoot(start: string): string | undefined {
@@ -20,7 +21,7 @@ export function getCurrentProject(): string {
  * run does not say where its project began, so every suffix of the path is tried.
  */
 export function listMatchingFiles(path: string, project: string): readonly string[] {
-  const directories = listAncestors(process.cwd()).filter((each) => isInside(project, each));
+  const directories = listAncestors(process.cwd()).filter((each) => containsPath(project, each));
   const segments = path.split(sep).filter((segment) => segment !== '' && segment !== '..');
   const suffixes = segments.map((_, index) => segments.slice(index).join(sep));
   return [path, ...suffixes]
@@ -47,11 +48,6 @@ export function isTracked(file: string, project: string): boolean | undefined {
   } catch {
     return undefined;
   }
-}
-
-/** Whether a path is a directory itself or lies below it. */
-export function isInside(directory: string, path: string): boolean {
-  return relative(directory, path).split(sep)[0] !== '..';
 }
 
 export function isFile(path: string): boolean {

@@ -1,5 +1,6 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
+import { containsPath } from '../../core/contains-path.ts';
 import type { Plan } from '../../core/run.ts';
 import { type Settings, defaultOf } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
@@ -12,7 +13,6 @@ import {
   findProjectRoot,
   getCurrentProject,
   isFile,
-  isInside,
   isTracked,
   listMatchingFiles,
 } from './project.ts';
@@ -73,10 +73,10 @@ export function admitSystemFile(saved: string, origin: Origin, base = process.cw
  */
 export function findOwnFile(saved: string, { directories }: Origin): string | undefined {
   const project = getCurrentProject();
-  if (directories.some((directory) => isInside(directory, project))) return undefined;
+  if (directories.some((directory) => containsPath(directory, project))) return undefined;
   return listMatchingFiles(saved, project).find(
     (file) =>
-      isInside(project, file) &&
+      containsPath(project, file) &&
       (isTracked(file, project) ?? isApartFromDownloads(file, project, directories)),
   );
 }
@@ -95,7 +95,7 @@ function isApartFromDownloads(file: string, project: string, saved: readonly str
   if (findProjectRoot(dirname(file)) === undefined || segments.includes('node_modules'))
     return false;
   return saved
-    .filter((directory) => isInside(project, directory))
+    .filter((directory) => containsPath(project, directory))
     .map(toSegments)
     .every((download) => download.length >= savedDepth && download[0] !== segments[0]);
 }

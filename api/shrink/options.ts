@@ -1,4 +1,5 @@
 import type { Options } from '../options/option.ts';
+import { storeOption } from '../options/store.ts';
 import { trustValuesOption } from '../saved-data/trust-option.ts';
 
 export const shrinkOptions = {
@@ -18,11 +19,5 @@ export const shrinkOptions = {
     description: 'System file of the run, if it has moved or dtest does not trust it.',
   },
   trustValues: trustValuesOption,
-  store: {
-    kind: 'text',
-    default: 'store',
-    group: 'Output',
-    valueName: 'DIR',
-    description: 'Results directory.',
-  },
+  store: storeOption,
 } as const satisfies Options;

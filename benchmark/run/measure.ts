@@ -255,7 +255,7 @@ async function withFault(
   });
   const planned = { ...fault.planned, atMs: fault.planned.atMs + fromNs / 1e6 };
   const faults: FaultLoop = createFaultLoop({
-    plan: [planned],
+    faults: [planned],
     nemeses: new Map([[planned.kind, fault.nemesis]]),
     cluster,
     observer,

@@ -1,5 +1,6 @@
 import { kubernetesOptions } from '../../api/options/kubernetes.ts';
 import type { Completed, Options } from '../../api/options/option.ts';
+import { storeOption } from '../../api/options/store.ts';
 import { conclusionOptions } from '../compare/command/options.ts';
 
 /** The options that `--quick` stands for. */
@@ -195,13 +196,7 @@ export const benchOptions = {
       "Exit with code 3 on a regression, such as 'throughput<-5%,p99>+10%', relative to --baseline or else to the first system.",
   },
   ...conclusionOptions,
-  store: {
-    kind: 'text',
-    default: 'store',
-    group: 'Output',
-    valueName: 'DIR',
-    description: 'Results directory.',
-  },
+  store: storeOption,
 } as const satisfies Options;
 
 /** Benchmark options with defaults applied. */

@@ -48,7 +48,9 @@ export async function findWriters(
   for (;;) {
     const leader = observer.leaders().find((node) => nodes.includes(node));
     if (leader !== undefined) return { candidates: [leader], isLeader: true };
-    const writes = areWritersHidden(context) ? [] : listWrites(recorder.since(0), context);
+    const writes = areWritersHidden(context)
+      ? []
+      : createWriteCollector(context)(recorder.since(0));
     const located = writes.flatMap(({ node, latencyNs }) =>
       node !== undefined && nodes.includes(node) ? { node, latencyNs } : [],
     );
@@ -135,10 +137,6 @@ interface Write {
   readonly node: NodeId | undefined;
   readonly timeNs: number;
   readonly latencyNs: number;
-}
-
-function listWrites(events: readonly HistoryEvent[], context: FailoverContext): readonly Write[] {
-  return createWriteCollector(context)(events);
 }
 
 /** Returns a function that finds acknowledged writes in consecutive parts of a history. */

@@ -41,7 +41,7 @@ function createLoop(faults: readonly Fault[], options: Partial<FaultLoopOptions>
   const time = createSimulation();
   const phases: string[] = [];
   const loop = createFaultLoop({
-    plan: faults.map(([{ name: kind }, atMs, durationMs]) => {
+    faults: faults.map(([{ name: kind }, atMs, durationMs]) => {
       return { kind, variant: 'one', draw: 1, atMs, durationMs };
     }),
     nemeses: new Map(faults.map(([nemesis]) => [nemesis.name, nemesis])),

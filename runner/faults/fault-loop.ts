@@ -32,7 +32,7 @@ export interface FaultLoop {
 }
 
 export interface FaultLoopOptions {
-  readonly plan: readonly PlannedFault[];
+  readonly faults: readonly PlannedFault[];
   readonly nemeses: ReadonlyMap<string, Nemesis>;
   readonly cluster: Cluster;
   readonly observer: Observer;
@@ -67,7 +67,7 @@ export function createFaultLoop(options: FaultLoopOptions): FaultLoop {
       waiting.delete(planned);
     };
     let lastSerial: Promise<void> | undefined;
-    const executions = options.plan.map((planned, index) => {
+    const executions = options.faults.map((planned, index) => {
       const id = (options.firstId ?? 0) + index;
       if (planned.isSerial !== true) return start(planned, id);
       return (lastSerial = start(planned, id, lastSerial));
@@ -142,7 +142,7 @@ async function injectAndHeal(planned: PlannedFault, id: number, loop: Loop): Pro
   if (loop.failover !== undefined) {
     await loop.failover;
     // The postponed faults would all begin at once, so only the first of each kind is kept.
-    if (loop.options.plan.find(({ kind }) => kind === planned.kind) !== planned) return false;
+    if (loop.options.faults.find(({ kind }) => kind === planned.kind) !== planned) return false;
     await clock.sleep(pauseAfterFailoverMs, signal);
   }
   if (isOver(signal) || !(await areElectionsOver(planned, id, loop))) return false;
@@ -240,7 +240,7 @@ async function forceFailover(planned: PlannedFault, id: number, loop: Loop): Pro
       const variant = planned.kind === 'partition' ? 'isolate-one' : 'one';
       const aimed = isLeader ? planned : { ...planned, variant, nodes: [node] };
       // Further isolations are not in the plan, and take the ids after its last.
-      const faultId = turn === 0 ? id : options.plan.length + turn - 1;
+      const faultId = turn === 0 ? id : options.faults.length + turn - 1;
       const before = observer.statusSamples.at(-1);
       const injected = await loop.oneAtATime(() => inject(aimed, faultId, loop));
       if (typeof injected === 'string') return turn > 0;

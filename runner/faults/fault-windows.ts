@@ -42,14 +42,9 @@ const aftermathNs = 1e9;
 
 /** Lists the time span of each fault in a history. */
 export function listFaultWindows(history: History): readonly FaultWindow[] {
-  const events = new Map<number, FaultEvent[]>();
-  for (const event of history.events()) {
-    if (!isFaultEvent(event)) continue;
-    const own = events.get(event.faultId) ?? [];
-    events.set(event.faultId, own);
-    own.push(event);
-  }
-  return [...events.values()].map(createWindow);
+  const events: FaultEvent[] = [];
+  for (const event of history.events()) if (isFaultEvent(event)) events.push(event);
+  return [...Map.groupBy(events, ({ faultId }) => faultId).values()].map(createWindow);
 }
 
 /** Lists the targets of the faults of certain kinds. */
@@ -87,11 +82,14 @@ function createWindow(events: readonly FaultEvent[]): FaultWindow {
     dropped: droppedBetween(active, of('end')),
     impaired: countImpairedBetween(active, of('end')),
     tally: sumCounters(events),
-    reportsEffect: hasEffect(active?.value ?? null),
+    reportsEffect: readSeen(active).effect !== undefined,
   };
 }
 
-type Seen = Pick<FaultWindow, 'hasData' | 'failover'>;
+type Seen = Pick<FaultWindow, 'hasData' | 'failover'> & {
+  readonly tally?: Tally;
+  readonly effect?: Json;
+};
 
 /** Returns what the nemesis reported with this event. */
 function readSeen(event: FaultEvent | undefined): Seen {
@@ -124,17 +122,8 @@ function readImpaired(value: Json): ImpairmentCounts | null {
 }
 
 function sumCounters(events: readonly FaultEvent[]): Tally | null {
-  const all = events
-    .map(
-      ({ value }) => (value as { readonly seen?: { readonly tally?: Tally } } | null)?.seen?.tally,
-    )
-    .filter((tally) => tally !== undefined);
+  const all = events.map((event) => readSeen(event).tally).filter((tally) => tally !== undefined);
   return all.length === 0 ? null : sumTallies(all);
-}
-
-function hasEffect(value: Json): boolean {
-  const { seen } = (value ?? {}) as { readonly seen?: { readonly effect?: Json } };
-  return seen?.effect !== undefined;
 }
 
 /** Returns whether a time lies within a fault window, inclusive. */

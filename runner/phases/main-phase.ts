@@ -25,7 +25,7 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   const { plan, clock, nemeses } = test;
   const ended = new AbortController();
   const faults = createFaultLoop({
-    plan: plan.faults,
+    faults: plan.faults,
     nemeses,
     cluster,
     observer,

@@ -7,13 +7,7 @@ import { type FaultLoop, createFaultLoop } from '../faults/fault-loop.ts';
 import { type KeyReadResult, readKeysOnEveryNode } from './key-reads.ts';
 import { runLegacyFinalReads } from './legacy-final-reads.ts';
 import { listViolatedAssumptions } from '../faults/violated-assumptions.ts';
-import {
-  type PhaseOutcome,
-  type PhaseOutcomes,
-  finishPhase,
-  inapplicable,
-  unfinished,
-} from './outcomes.ts';
+import { type PhaseOutcomes, finishPhase, inapplicable, unfinished } from './outcomes.ts';
 import { withStartOrder } from '../faults/start-order.ts';
 import { recoverWithRestarts } from '../faults/restarts.ts';
 import { type ResumeResult, resumeDeadlineMs, resumeWorkload } from './resume.ts';
@@ -106,12 +100,8 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
     return { phases: listPhases({ finalReads }), settling };
   }
   const recovery = createVerdict(context, { resumed, reads, restarted, settling });
-  const phases = listPhases({ resume: toPhaseOutcome(recovery), finalReads });
-  return { phases, recovery, settling };
-}
-
-function toPhaseOutcome({ valid, summary }: Verdict): PhaseOutcome {
-  return finishPhase(valid === 'valid' ? null : summary);
+  const resume = finishPhase(recovery.valid === 'valid' ? null : recovery.summary);
+  return { phases: listPhases({ resume, finalReads }), recovery, settling };
 }
 
 /** Nodes that keep their data in memory are expected to lose it if all of them stop. */
@@ -189,7 +179,7 @@ function createRestart(context: RunContext, targets: Pick<PlannedFault, 'nodes'>
   const { test, cluster, recorder, observer, stopConditions } = context;
   const { plan, clock, nemeses } = test;
   return createFaultLoop({
-    plan: [
+    faults: [
       { kind: 'kill', variant: 'all', atMs: 0, durationMs: restartDowntimeMs, draw: 0, ...targets },
     ],
     firstId: Math.max(plan.faults.length, findLastFault(context).maxId + 1),

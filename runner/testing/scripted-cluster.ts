@@ -158,7 +158,7 @@ export async function runScript(
   const world = { name: 'local', start } as unknown as World;
   const test = createTest({ plan, parts, world, keep: false }, { runId: 'script', workDir: '' });
   const execution = await time.run(() =>
-    executeTest({ ...test, clock }, noSink, script.signal ? { signal: script.signal } : {}),
+    executeTest({ ...test, clock }, noSink, { signal: script.signal }),
   );
   const results = await evaluateRun(plan, execution, createChecker(plan, workload), { workload });
   const events = [...execution.history.events()];

@@ -1,12 +1,12 @@
 import type { CheckContext, Checker } from '../../core/checker.ts';
 import type { Plan, Results, RunStats, RunWarning } from '../../core/run.ts';
 import { type Verdict, mergeValidity } from '../../core/verdict.ts';
+import type { Settling } from '../phases/settle.ts';
 import { checkConditions } from './conditions.ts';
 import { listExitWarnings } from './crashes.ts';
 import type { Execution } from '../execute.ts';
 import { type ExercisedOptions, summarizeExercised } from './exercised.ts';
 import { exitCodeOf } from '../../core/exit-codes.ts';
-import { addSettling } from './settling.ts';
 import { computeRunStats } from './stats.ts';
 import { checkThreshold, parseThreshold } from './thresholds.ts';
 import { assessFaults } from './fault-effects.ts';
@@ -102,4 +102,23 @@ function describeValidRun({ nodes }: Plan, { summary }: Verdict, { cutShort }: E
 
 function describeProblem({ summary }: Verdict, { outside }: Execution): string {
   return outside.length === 0 ? summary : `outside assumptions (${outside.join(', ')}): ${summary}`;
+}
+
+/** Adds how the wait for convergence ended to the reason for a run's verdict, if that is about the history. */
+function addSettling(reason: string, history: Verdict, settling?: Settling): string {
+  if (settling === undefined || !reason.includes(history.summary)) return reason;
+  const { outcome, afterMs, polls, isStrict } = settling;
+  if (isStrict === true && outcome === 'timed-out') return reason;
+  if (outcome === 'abandoned' || (outcome === 'converged') !== (history.valid === 'valid')) {
+    return reason;
+  }
+  const after = `${(afterMs / 1000).toFixed(afterMs < 1000 ? 2 : 1)} s after the workload ended`;
+  switch (outcome) {
+    case 'converged':
+      return `${reason}; converged ${polls === 1 ? 'at once' : after}`;
+    case 'timed-out':
+      return `${reason}; still so at the deadline, ${after} (raise --settle if the system needs longer)`;
+    case 'interrupted':
+      return `${reason}; the wait for convergence was interrupted ${after}`;
+  }
 }

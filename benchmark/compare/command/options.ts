@@ -1,4 +1,5 @@
 import type { Options } from '../../../api/options/option.ts';
+import { storeOption } from '../../../api/options/store.ts';
 
 /** Options that `bench` and `compare` share. */
 export const conclusionOptions = {
@@ -37,11 +38,5 @@ export const compareOptions = {
     description:
       'Metrics to compare, comma-separated, or all. Without --fail-on, the headline covers these. Default: throughput, p50, p99, errors and the costs of faults.',
   },
-  store: {
-    kind: 'text',
-    default: 'store',
-    group: 'Output',
-    valueName: 'DIR',
-    description: 'Results directory.',
-  },
+  store: storeOption,
 } as const satisfies Options;

@@ -9,8 +9,7 @@ import {
   sendToLeader,
   waitForEffect,
 } from './admin-requests.ts';
-import type { CheckContext } from './check-context.ts';
-import { chooseProbedNodes } from './members.ts';
+import { type CheckContext, chooseProbedNodes } from './check-context.ts';
 import { findServiceFailure } from './serving.ts';
 
 /** One attempt may reach a leader that is just being replaced. */

@@ -1,5 +1,7 @@
 import type { Node } from '../../../core/cluster.ts';
+import type { StatusSample } from '../../../core/nemesis.ts';
 import type { Rng } from '../../../core/rng.ts';
+import { findMembers } from '../../observer.ts';
 import type { RunContext } from '../../run-context.ts';
 import type { Prober } from './probes.ts';
 
@@ -9,4 +11,19 @@ export interface CheckContext extends RunContext {
   readonly members: readonly Node[];
   readonly prober: Prober;
   readonly rng: Rng;
+}
+
+/** Probing more nodes than this would take a large part of a run's time. */
+const maxProbedNodes = 7;
+
+/** Lists the nodes that are members according to the leader, or to any node if there is none. */
+export function listMembers({ cluster }: RunContext, sample: StatusSample): readonly Node[] {
+  const [anyStatus] = Object.values(sample.statuses);
+  const members = findMembers(sample) ?? anyStatus?.members;
+  return cluster.nodes.filter(({ id }) => members?.includes(id) ?? true);
+}
+
+/** Returns the nodes, or a random sample of them in a large cluster. */
+export function chooseProbedNodes(nodes: readonly Node[], rng: Rng): readonly Node[] {
+  return nodes.length <= maxProbedNodes ? nodes : rng.shuffle(nodes).slice(0, maxProbedNodes);
 }

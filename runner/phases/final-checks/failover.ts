@@ -1,7 +1,6 @@
 import type { Link, Node } from '../../../core/cluster.ts';
 import { listLeaders } from '../../observer.ts';
-import type { CheckContext } from './check-context.ts';
-import { chooseProbedNodes } from './members.ts';
+import { type CheckContext, chooseProbedNodes } from './check-context.ts';
 import { findServiceFailure } from './serving.ts';
 
 /** A failure that is never healed: a dead node, an isolated node, or one broken link. */

@@ -1,0 +1,9 @@
+import type { Option } from './option.ts';
+
+export const storeOption = {
+  kind: 'text',
+  default: 'store',
+  group: 'Output',
+  valueName: 'DIR',
+  description: 'Results directory.',
+} as const satisfies Option;
