@@ -2,7 +2,7 @@ import type { Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { chooseAmount } from './intensity.ts';
 import { countRunning, isReal, tallyEvidence } from './tally.ts';
-import { allNodesHave, chooseHealthy, requireNode } from './targets.ts';
+import { allNodesHave, requireNode, listHealthyNodes } from './targets.ts';
 
 const serverClock = 'the monotonic clock of the bundled server';
 
@@ -25,8 +25,9 @@ export const clock: Nemesis = {
       ? null
       : 'only the monotonic clocks of bundled systems can be set; use wall-clock',
   choose(variant, context) {
-    const target = chooseHealthy(context);
-    if (target === null) return null;
+    const healthy = listHealthyNodes(context);
+    if (healthy.length === 0) return null;
+    const target = context.rng.pick(healthy);
     const common = { kind: 'clock', variant, targets: [] };
     if (variant === 'jump') {
       const forwardMs = chooseAmount(context, [10, 100, 1000, 10_000]);

@@ -2,7 +2,7 @@ import type { FaultContext, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { damageFiles, repairFiles, startOnDamage } from './damage-files.ts';
 import { chooseAmount } from './intensity.ts';
-import { nodesWithDisks } from './simulated-machines.ts';
+import { hasSimulatedDisks, requireDiskControl } from './simulated-machines.ts';
 import { fileMechanisms } from './storage.ts';
 import { isReal } from './tally.ts';
 import { chooseOne, formatNodes } from './targets.ts';
@@ -28,7 +28,7 @@ export const corrupt: Nemesis = {
     violatesAssumption: 'disks give back other bits than were synced',
   },
   unsupportedReason: (cluster) =>
-    !isReal(cluster) && nodesWithDisks(cluster) === null
+    !isReal(cluster) && !hasSimulatedDisks(cluster)
       ? `the ${cluster.world} world cannot corrupt disks`
       : null,
   choose(variant, context) {
@@ -50,7 +50,7 @@ export const corrupt: Nemesis = {
     if (isReal(cluster)) return damageFiles(fault, cluster);
     const { targets, data } = fault;
     let flipped = 0;
-    for (const node of nodesWithDisks(cluster, targets) ?? []) {
+    for (const node of requireDiskControl(cluster, targets)) {
       await node.kill();
       for (let bit = 0; bit < Number(data.bits); bit++) flipped += (await node.flipBit()) ? 1 : 0;
     }
@@ -60,7 +60,7 @@ export const corrupt: Nemesis = {
   async heal(fault, cluster) {
     if (isReal(cluster)) return repairFiles(fault, cluster);
     const { targets } = fault;
-    for (const node of nodesWithDisks(cluster, targets) ?? []) await node.start();
+    for (const node of requireDiskControl(cluster, targets)) await node.start();
     return { started: targets };
   },
 };

@@ -4,7 +4,7 @@ import type { JsonObject } from '../core/json.ts';
 import type { Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { chooseAmount } from './intensity.ts';
-import { nodesWithDisks, requireDiskControl } from './simulated-machines.ts';
+import { requireDiskControl, hasSimulatedDisks } from './simulated-machines.ts';
 import {
   hasStoredData,
   diskMechanisms,
@@ -35,7 +35,7 @@ export const disk: Nemesis = {
   },
   effects: { mayCrashNodes: true },
   unsupportedReason: (cluster) =>
-    nodesWithDisks(cluster) !== null ? null : explainNoDiskFaults(cluster),
+    hasSimulatedDisks(cluster) ? null : explainNoDiskFaults(cluster),
   async preflight(_cluster, variant, { tryMechanism }) {
     if (variant === 'slow') await tryMechanism('disk-throttle');
   },

@@ -69,7 +69,7 @@ export interface LinkSelection {
   readonly targets: readonly NodeId[];
   readonly links: readonly Link[];
   /** For example `the links to n3 (leader)`. */
-  readonly words: string;
+  readonly description: string;
 }
 
 /**
@@ -87,22 +87,26 @@ export function chooseLinks(context: FaultContext): LinkSelection | null {
   const out = targets.flatMap((from) => others.map((to) => ({ from, to })));
   const back = out.map(({ from, to }) => ({ from: to, to: from }));
   const links = { from: out, to: back, of: [...out, ...back] }[direction];
-  return { targets, links, words: `the links ${direction} ${formatNodes(targets, leader)}` };
+  return { targets, links, description: `the links ${direction} ${formatNodes(targets, leader)}` };
 }
 
 /** A request that took effect and whose reply is lost or late is the hardest case for its sender. */
 function selectReplyLinks(targets: readonly NodeId[], peers: readonly NodeId[]): LinkSelection {
   const links = targets.flatMap((to) => peers.map((from) => ({ from, to })));
-  return { targets, links, words: `the links from ${peers.join(' ')} to ${targets.join(' ')}` };
+  return {
+    targets,
+    links,
+    description: `the links from ${peers.join(' ')} to ${targets.join(' ')}`,
+  };
 }
 
 /** Creates a fault that applies the same impairments to all selected links. */
 export function createImpairmentFault(
-  { targets, links, words }: LinkSelection,
+  { targets, links, description }: LinkSelection,
   impairments: LinkImpairments,
   about: { readonly kind: string; readonly variant: string; readonly does: string },
 ): Fault {
   const { kind, variant, does } = about;
   const data = { links: links.map((link) => ({ ...link, ...impairments })) };
-  return { kind, variant, targets, summary: `${words} ${does}`, data };
+  return { kind, variant, targets, summary: `${description} ${does}`, data };
 }

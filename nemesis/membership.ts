@@ -1,11 +1,11 @@
 import type { Link } from '../core/cluster.ts';
 import type { FaultCluster } from '../core/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
-import type { Fault, FaultContext, Nemesis } from '../core/nemesis.ts';
+import type { Fault, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { chooseChange } from './member-changes.ts';
 import { tallyEvidence } from './tally.ts';
-import { nodeVariants } from './targets.ts';
+import { nodeVariants, linksBetween } from './targets.ts';
 
 type Administer = NonNullable<FaultCluster['administer']>;
 
@@ -89,13 +89,7 @@ function isolateGroup(
   { nodes }: FaultCluster,
 ): { readonly cut: readonly Link[] } {
   const rest = nodes.map(({ id }) => id).filter((id) => !side.includes(id));
-  const pairs = side.flatMap((one) => rest.map((other) => [one, other] as const));
-  return {
-    cut: pairs.flatMap(([one, other]) => [
-      { from: one, to: other },
-      { from: other, to: one },
-    ]),
-  };
+  return { cut: linksBetween(side, rest) };
 }
 
 function getMembers({ data }: Fault, when: 'before' | 'after' | 'side'): readonly NodeId[] {
@@ -122,18 +116,4 @@ export function administer(
 /** Returns why the cluster does not support membership changes, or null if it does. */
 export function explainNotAdministrable(cluster: FaultCluster): string | null {
   return cluster.administer !== undefined ? null : 'the system does not support membership changes';
-}
-
-/**
- * Picks a random member other than the leader as the next leader, preferring those that satisfy
- * `isWanted`. Returns null if there is no other member.
- */
-export function chooseSuccessor(
-  { nodes, leader, members = nodes, rng }: FaultContext,
-  isWanted: (node: NodeId) => boolean,
-): NodeId | null {
-  const others = members.filter((node) => node !== leader);
-  const wanted = others.filter(isWanted);
-  if (others.length === 0) return null;
-  return rng.pick(wanted.length === 0 ? others : wanted);
 }

@@ -2,7 +2,7 @@ import type { Link } from '../core/cluster.ts';
 import type { Fault, FaultContext, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { chooseAmount } from './intensity.ts';
-import { chooseNodes, listLinkedNodes } from './targets.ts';
+import { chooseNodes, listLinkedNodes, linksBetween } from './targets.ts';
 
 /** Partitions the network in topologies that are known to break distributed systems. */
 export const partition: Nemesis = {
@@ -43,19 +43,17 @@ export const partition: Nemesis = {
   },
   unsupportedReason: ({ nodes }) =>
     nodes.length < 2 ? 'a partition needs at least 2 nodes' : null,
-  choose,
+  choose(variant, context) {
+    const chooser = choosersByVariant[variant];
+    if (chooser === undefined) throw new Error(`expected a variant of partition, got ${variant}`);
+    return chooser(context);
+  },
   async inject(fault, cluster) {
     const cut = fault.data.cut as unknown as readonly Link[];
     return { ...(await cluster.network.apply({ cut })) };
   },
   heal: async (_fault, cluster) => ({ ...(await cluster.network.apply({ cut: [] })) }),
 };
-
-function choose(variant: string, context: FaultContext): Fault | null {
-  const chooser = choosersByVariant[variant];
-  if (chooser === undefined) throw new Error(`expected a variant of partition, got ${variant}`);
-  return chooser(context);
-}
 
 type ChoosePartition = (context: FaultContext) => Fault | null;
 
@@ -92,8 +90,8 @@ const choosersByVariant: Readonly<Record<string, ChoosePartition>> = {
     const { nodes, rng } = context;
     if (nodes.length <= 3) return bridge('ring', context);
     const circle = rng.shuffle(nodes);
-    const neighbours = Math.floor(circle.length / 2);
-    const reach = Math.ceil(neighbours / 2);
+    const neighbors = Math.floor(circle.length / 2);
+    const reach = Math.ceil(neighbors / 2);
     const distance = (a: number, b: number): number =>
       Math.min(Math.abs(a - b), circle.length - Math.abs(a - b));
     const cut = circle.flatMap((from, a) =>
@@ -194,18 +192,7 @@ function without(left: readonly NodeId[], nodes: readonly NodeId[]): readonly No
 }
 
 function pickHealthy(context: FaultContext): NodeId | null {
-  const { nodes, afflicted: faulted, maxAfflicted: maxFaulted, rng, named = nodes } = context;
-  const healthy = named.filter((node) => !faulted.has(node));
-  return healthy.length === 0 || faulted.size >= maxFaulted ? null : rng.pick(healthy);
-}
-
-function linksBetween(left: readonly NodeId[], right: readonly NodeId[]): Link[] {
-  return left.flatMap((a) =>
-    right.flatMap((b): Link[] => [
-      { from: a, to: b },
-      { from: b, to: a },
-    ]),
-  );
+  return chooseNodes('one', context)?.[0] ?? null;
 }
 
 function partitionFault(options: {

@@ -25,16 +25,8 @@ export function requirePowerControl(
   });
 }
 
-/**
- * Returns the targets (default: all nodes), or null if one of them does not support disk faults.
- */
-export function nodesWithDisks(
-  { nodes }: FaultCluster,
-  targets?: readonly NodeId[],
-): (FaultNode & DiskControl)[] | null {
-  const chosen = nodes.filter(({ id }) => targets?.includes(id) ?? true);
-  const found = chosen.filter(hasDiskControl);
-  return found.length === chosen.length ? found : null;
+export function hasSimulatedDisks({ nodes }: FaultCluster): boolean {
+  return nodes.every(hasDiskControl);
 }
 
 /** Returns the target nodes. Throws if one of them has no simulated disk. */

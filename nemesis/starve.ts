@@ -3,7 +3,7 @@ import { chooseAllowance } from './intensity.ts';
 import { tallyEvidence } from './tally.ts';
 import { allNodesHave, chooseNodes, formatNodes, nodeVariants, requireNode } from './targets.ts';
 
-/** Throttles the CPU of nodes, as noisy neighbours do: they keep running, but slowly. */
+/** Throttles the CPU of nodes, as noisy neighbors do: they keep running, but slowly. */
 export const starve: Nemesis = {
   name: 'starve',
   summary: 'throttles nodes to a small fraction of one CPU',

@@ -1,3 +1,4 @@
+import type { Link } from '../core/cluster.ts';
 import type { FaultCluster, FaultNode } from '../core/fault-cluster.ts';
 import type { Fault, FaultContext } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
@@ -34,16 +35,9 @@ export function chooseOne(context: FaultContext): readonly NodeId[] | null {
  * Returns null if no node is available.
  */
 export function chooseNodes(variant: string, context: FaultContext): readonly NodeId[] | null {
-  const {
-    nodes,
-    leader,
-    afflicted: faulted,
-    maxAfflicted: maxFaulted,
-    rng,
-    named = nodes,
-  } = context;
-  const healthy = named.filter((node) => !faulted.has(node));
-  const room = Math.min(healthy.length, maxFaulted - faulted.size);
+  const { leader, rng } = context;
+  const healthy = listHealthyNodes(context);
+  const room = Math.min(healthy.length, context.maxAfflicted - context.afflicted.size);
   if (room <= 0) return null;
   switch (variant) {
     case 'one':
@@ -62,15 +56,19 @@ export function chooseNodes(variant: string, context: FaultContext): readonly No
   }
 }
 
-/** Chooses a node without an active fault, or returns null if there is none. */
-export function chooseHealthy({
-  nodes,
-  afflicted: faulted,
-  rng,
-  named = nodes,
-}: FaultContext): NodeId | null {
-  const healthy = named.filter((node) => !faulted.has(node));
-  return healthy.length === 0 ? null : rng.pick(healthy);
+/** Lists the possible targets that have no active fault. */
+export function listHealthyNodes({ nodes, afflicted, named = nodes }: FaultContext): NodeId[] {
+  return named.filter((node) => !afflicted.has(node));
+}
+
+/** Lists the links between two groups of nodes, in both directions. */
+export function linksBetween(left: readonly NodeId[], right: readonly NodeId[]): Link[] {
+  return left.flatMap((a) =>
+    right.flatMap((b): Link[] => [
+      { from: a, to: b },
+      { from: b, to: a },
+    ]),
+  );
 }
 
 /** Returns the nodes that can be at the other end of a target's link, in any role. */

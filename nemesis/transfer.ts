@@ -1,7 +1,6 @@
 import type { Nemesis } from '../core/nemesis.ts';
 import {
   administer,
-  chooseSuccessor,
   createEvidence,
   requestMechanisms,
   explainNotAdministrable,
@@ -23,11 +22,12 @@ export const transfer: Nemesis = {
     prerequisites: 'a system that supports leader transfer',
   },
   unsupportedReason: explainNotAdministrable,
-  choose(variant, context) {
-    const wantsFaulted = variant === 'afflicted';
-    const to = chooseSuccessor(context, (node) => context.afflicted.has(node) === wantsFaulted);
-    if (to === null) return null;
-    const summary = `${context.leader ?? 'the leader'} asked to hand over to ${to}`;
+  choose(variant, { nodes, leader, members = nodes, afflicted, rng }) {
+    const others = members.filter((node) => node !== leader);
+    if (others.length === 0) return null;
+    const wanted = others.filter((node) => afflicted.has(node) === (variant === 'afflicted'));
+    const to = rng.pick(wanted.length === 0 ? others : wanted);
+    const summary = `${leader ?? 'the leader'} asked to hand over to ${to}`;
     return { kind: 'transfer', variant, targets: [], summary, data: { to } };
   },
   async inject({ data }, cluster) {

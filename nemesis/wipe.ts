@@ -2,7 +2,7 @@ import type { FaultCluster } from '../core/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
 import { messageOf } from '../core/message-of.ts';
 import type { Nemesis } from '../core/nemesis.ts';
-import { nodesWithDisks } from './simulated-machines.ts';
+import { hasSimulatedDisks, requireDiskControl } from './simulated-machines.ts';
 import { hasStoredData, fileMechanisms, requireStorage } from './storage.ts';
 import { isReal, tallyEvidence } from './tally.ts';
 import { chooseNodes, formatNodes, nodeVariants, startNodes } from './targets.ts';
@@ -18,7 +18,7 @@ export const wipe: Nemesis = {
   requires: { mechanisms: fileMechanisms, changes: 'files' },
   effects: { mayCrashNodes: true, violatesAssumption: 'disks lose everything that was synced' },
   unsupportedReason: (cluster) =>
-    !isReal(cluster) && nodesWithDisks(cluster) === null
+    !isReal(cluster) && !hasSimulatedDisks(cluster)
       ? `the ${cluster.world} world cannot wipe disks`
       : null,
   choose(variant, context) {
@@ -29,7 +29,7 @@ export const wipe: Nemesis = {
   },
   async inject({ targets }, cluster) {
     if (isReal(cluster)) return wipeReal(cluster, targets);
-    for (const node of nodesWithDisks(cluster, targets) ?? []) {
+    for (const node of requireDiskControl(cluster, targets)) {
       await node.kill();
       await node.wipeDisk();
     }
@@ -41,7 +41,7 @@ export const wipe: Nemesis = {
       return startNodes(cluster, targets).catch((error: unknown) => ({
         refused: messageOf(error),
       }));
-    for (const node of nodesWithDisks(cluster, targets) ?? []) await node.start();
+    for (const node of requireDiskControl(cluster, targets)) await node.start();
     return { running: targets };
   },
 };
