@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
-import type { RunResult } from '../run/run-result.ts';
 import { type RunOptions, run } from '../run/run.ts';
+import { type RecordedResult, runWithoutReports } from '../testing/run-without-reports.ts';
 
 const store = createSuiteDirectory();
 
-function runLocally(options: RunOptions): Promise<RunResult> {
-  return run({ world: 'local', nodes: 3, seed: 1, store, ...options });
+function runLocally(options: RunOptions): Promise<RecordedResult> {
+  return runWithoutReports({ world: 'local', nodes: 3, seed: 1, store, ...options });
 }
 
 describe.concurrent('a run through a load balancer', () => {
@@ -14,6 +14,7 @@ describe.concurrent('a run through a load balancer', () => {
     const results = await runLocally({
       workload: 'register',
       time: '8s',
+      rate: 100,
       viaBalancer: 'two-choices',
       nemesis: 'kill,pause',
       nemesisInterval: '2s',
@@ -39,6 +40,7 @@ describe.concurrent('a run through a load balancer', () => {
     const results = await runLocally({
       system: './systems/custom/testing/haproxy.system.ts',
       time: '6s',
+      rate: 100,
       nemesis: 'kill',
       nemesisInterval: '2s',
     });

@@ -5,6 +5,7 @@ import type { Operations } from '../../systems/custom/operations.ts';
 import { program } from '../../systems/custom/program.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
 import { UsageError, run } from '../../index.ts';
+import { runWithoutReports } from '../testing/run-without-reports.ts';
 
 const store = createSuiteDirectory();
 
@@ -12,11 +13,12 @@ const directory = resolve(import.meta.dirname, '../../systems/custom/testing');
 const file = join(directory, 'kv.system.ts');
 const calm = { world: 'local', nemesis: 'none', ops: 120, concurrency: 3 } as const;
 
-describe('a custom system', () => {
+// The baseline of the misspelled field waits for its deadline, while the other tests run.
+describe.concurrent('a custom system', () => {
   it('is tested from its file', async () => {
-    const right = await run({ ...calm, system: file, store });
+    const right = await runWithoutReports({ ...calm, system: file, store });
     expect([right.valid, right.run.plan.systemFile?.path]).toEqual(['valid', file]);
-    const wrong = await run({ ...calm, system: file, set: ['reads=own'], store });
+    const wrong = await runWithoutReports({ ...calm, system: file, set: ['reads=own'], store });
     expect(wrong.valid).toBe('invalid');
   });
 
@@ -32,7 +34,7 @@ describe('a custom system', () => {
       },
     };
     const system = { ...smallKv, cwd: directory, client };
-    const blind = await run({ ...calm, workload: 'rw', system, store });
+    const blind = await runWithoutReports({ ...calm, workload: 'rw', system, store });
     expect(blind.valid).toBe('unknown');
     expect(blind.reason).toMatch(
       /^baseline failed.*was not understood.*the answer has no such field/,
@@ -42,7 +44,7 @@ describe('a custom system', () => {
   it('may be passed as a value, with a client in another program', async () => {
     const client = program([process.execPath, 'kv-client.ts']);
     const system = { ...smallKv, cwd: directory, client };
-    expect((await run({ ...calm, system, store })).valid).toBe('valid');
+    expect((await runWithoutReports({ ...calm, system, store })).valid).toBe('valid');
   });
 
   it.each([

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, it } from 'vitest';
@@ -7,6 +7,7 @@ import { reservePorts } from '../../worlds/local/ports.ts';
 import { formatSummary } from '../../reports/summary.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { type RunResult, type RunOptions, defineSystem, http, run } from '../../index.ts';
+import { type RecordedResult, runWithoutReports } from '../testing/run-without-reports.ts';
 import type { ScheduledFault } from './fault-schedule.ts';
 import type { Behavior } from './testing/scripted-service.ts';
 
@@ -24,17 +25,14 @@ interface Scenario extends RunOptions {
 }
 
 /** Without faults, a run ends after a number of operations, so that a slow machine does the same. */
-function chooseLength(directory: string, faults: Scenario['faults']): RunOptions {
-  if (faults === undefined) return { nemesis: 'none', ops: 90 };
-  const nemesisFile = join(directory, 'faults.json');
-  writeFileSync(nemesisFile, JSON.stringify(faults));
-  return { nemesisFile, time: '3s', rate: 60 };
+function chooseLength(faults: Scenario['faults']): RunOptions {
+  return faults ? { nemesis: faults, time: '3s', rate: 60 } : { nemesis: 'none', ops: 90 };
 }
 
-function runService(
+function createOptions(
   behavior: Behavior,
   { definition, faults, ...options }: Scenario = {},
-): Promise<RunResult> {
+): RunOptions {
   const directory = mkdtempSync(join(store, 'marks-'));
   const system = defineSystem({
     name: behavior,
@@ -51,10 +49,14 @@ function runService(
     ...definition,
   });
   const common = { world: 'local', concurrency: 3, seed: 5, store: directory };
-  return run({ ...common, ...chooseLength(directory, faults), system, ...options });
+  return { ...common, ...chooseLength(faults), system, ...options };
 }
 
-function readReport({ path }: RunResult, name: string): string {
+function runService(behavior: Behavior, scenario?: Scenario): Promise<RecordedResult> {
+  return runWithoutReports(createOptions(behavior, scenario));
+}
+
+function readReport({ run: { path } }: RecordedResult, name: string): string {
   return readFileSync(join(path, name), 'utf8');
 }
 
@@ -62,7 +64,7 @@ const killN2 = { fault: 'kill', nodes: ['n2'], at: '1s', for: '200ms' };
 
 describe.concurrent('a node that dtest did not stop', () => {
   it('makes the run invalid, although a later kill restarted it', async ({ expect }) => {
-    const result = await runService('throws', { faults: [killN2] });
+    const result = await run(createOptions('throws', { faults: [killN2] }));
     expect(result.exitCode).toBe(1);
     expect(result.reason).toMatch(
       /^node crash: n2 exited with code 1 at .*: RangeError: slot 12 is before the snapshot$/,
@@ -123,7 +125,7 @@ describe.concurrent('a node that dtest did not stop', () => {
 
 describe.concurrent('what a run exercised', () => {
   it('is in the terminal, the reports and the JSON', async ({ expect }) => {
-    const result = await runService('silent', { faults: [killN2] });
+    const result = await run(createOptions('silent', { faults: [killN2] }));
     const { exercised } = JSON.parse(readReport(result, 'results.json')) as RunResult;
     expect(result.valid, result.reason).toBe('valid');
     expect(exercised).toMatchObject({ failovers: 0, restarts: 1, expectedExits: 0 });
@@ -201,7 +203,12 @@ describe.concurrent('a fault counts only on its own evidence', () => {
       { fault: 'kill', nodes: ['n1'], at: '1s', for: '1s' },
       { fault: 'partition', nodes: ['n2'], at: '1200ms', for: '500ms' },
     ];
-    const result = await run({ system, store, ...chooseLength(store, faults), concurrency: 3 });
+    const result = await runWithoutReports({
+      system,
+      store,
+      ...chooseLength(faults),
+      concurrency: 3,
+    });
     const effective = result.faults.map(({ fault, bit }) => [fault, bit]);
     expect(Object.fromEntries(effective)).toEqual({ kill: 1, partition: 0 });
     expect(result.valid).toBe('unknown');

@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
 import { run } from '../../index.ts';
+import { runWithoutReports } from '../testing/run-without-reports.ts';
 import { trySystem } from '../try/try-system.ts';
 
 let store = '';
@@ -46,14 +47,22 @@ it('neither `try` nor repeated runs modify existing rows', async () => {
   expect(Math.min(...written())).toBe(100_001);
   for (const first of [200_000, 300_000]) {
     const before = written().length;
-    expect((await run({ ...calm, system, store, ops: 200, opsPerKey: 10 })).valid).toBe('valid');
+    expect(
+      (await runWithoutReports({ ...calm, system, store, ops: 200, opsPerKey: 10 })).valid,
+    ).toBe('valid');
     expect(Math.min(...written().slice(before))).toBe(first);
   }
 });
 
 it('a run leaves an existing row alone, even far beyond its first keys', async () => {
   const { system, written } = shopWith([150]);
-  const { valid, stats } = await run({ ...calm, system, store, ops: 1000, opsPerKey: 4 });
+  const { valid, stats } = await runWithoutReports({
+    ...calm,
+    system,
+    store,
+    ops: 1000,
+    opsPerKey: 4,
+  });
   expect(valid).toBe('valid');
   expect(stats.reasons?.refused).toBeGreaterThan(0);
   expect(Math.max(...written())).toBeGreaterThan(150);

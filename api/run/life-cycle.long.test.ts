@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'vitest';
 import { containsPath } from '../../core/contains-path.ts';
@@ -15,6 +15,7 @@ import {
   trySystem,
 } from '../../index.ts';
 import { formatSummary } from '../../reports/summary.ts';
+import { type RecordedResult, runWithoutReports } from '../testing/run-without-reports.ts';
 import type { ScheduledFault } from './fault-schedule.ts';
 import { BrokenOff } from './saved-run.ts';
 
@@ -54,14 +55,20 @@ function defineService({ definition, variables }: Scenario): SystemDefinition<un
   });
 }
 
-function runService(scenario: Scenario): Promise<RunResult> {
+function createOptions(scenario: Scenario): RunOptions {
   const { definition: _, variables: __, faults, ...options } = scenario;
-  const directory = mkdtempSync(join(store, 'run-'));
-  const nemesisFile = join(directory, 'faults.json');
-  writeFileSync(nemesisFile, JSON.stringify(faults ?? []));
-  const length = faults ? { nemesisFile, time: '2s', rate: 30 } : { nemesis: 'none', ops: 40 };
-  const common = { world: 'local', concurrency: 2, seed: 1, store: directory };
-  return run({ ...common, ...length, system: defineService(scenario), ...options });
+  const length = faults ? { nemesis: faults, time: '2s', rate: 30 } : { nemesis: 'none', ops: 40 };
+  const common = {
+    world: 'local',
+    concurrency: 2,
+    seed: 1,
+    store: mkdtempSync(join(store, 'run-')),
+  };
+  return { ...common, ...length, system: defineService(scenario), ...options };
+}
+
+function runService(scenario: Scenario): Promise<RecordedResult> {
+  return runWithoutReports(createOptions(scenario));
 }
 
 function readLog({ path }: Pick<RunResult, 'path'>, node: string): string {
@@ -102,7 +109,7 @@ describe.concurrent('each start', () => {
     expect(result.valid, result.reason).not.toBe('invalid');
     expect(attempts).toBe(2);
     expect(unsealed.sort()).toEqual(['n1 first', 'n1 restart', 'n2 first', 'n2 wiped']);
-    const listStarts = (node: string) => readLog(result, node).match(/(?<=started with ).*/g);
+    const listStarts = (node: string) => readLog(result.run, node).match(/(?<=started with ).*/g);
     expect(listStarts('n1')).toEqual(['first first first', 'restart restart restart']);
     expect(listStarts('n2')).toEqual(['first first first', 'wiped wiped wiped']);
     expect(peerDirectories.get('n2')).toMatch(/work\/n1\/data$/);
@@ -140,7 +147,7 @@ describe.concurrent('a first start that fails', () => {
 
 describe.concurrent('a handled error in a log', () => {
   it('is a warning', async ({ expect }) => {
-    const { valid, warnings, dataPath } = await runService({});
+    const { valid, warnings, dataPath } = await run(createOptions({}));
     expect(valid).toBe('valid');
     expect(warnings).toMatchObject([{ log: [expect.stringContaining('AssertionError')] }]);
     expect(dataPath).toBeUndefined();
@@ -177,11 +184,9 @@ describe.concurrent('an exit after `corrupt`', () => {
 it('data that a client reports as gone makes the run invalid, and the rest is kept', async ({
   expect,
 }) => {
-  const result = await runService({
-    variables: () => ({ LOSES_DATA: 1 }),
-    faults: [kill('n1', '1s', '100ms')],
-    opsPerKey: 10,
-  });
+  const faults = [kill('n1', '1s', '100ms')];
+  const variables = () => ({ LOSES_DATA: 1 });
+  const result = await run(createOptions({ variables, faults, opsPerKey: 10 }));
   const { reason, path, dataPath = '' } = result;
   expect(reason).toMatch(/^data loss: .* on n1 reported that data is gone.*the volume is gone/);
   expect(formatSummary(result.run)).toContain(`node data  ${dataPath}`);

@@ -2,7 +2,7 @@ import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { maelstromWorkloads } from '../../workloads/maelstrom/index.ts';
-import { run } from '../../index.ts';
+import { runWithoutReports } from '../testing/run-without-reports.ts';
 import { expectVerdictsToAgree } from '../testing/verdict-agreement.ts';
 
 const store = createSuiteDirectory();
@@ -19,9 +19,14 @@ describe.concurrent('Maelstrom’s workloads', () => {
     async (workload) => {
       const system = (manner: string): string =>
         `maelstrom:${process.execPath} ${node} ${manner} ${workload}`;
-      const right = await run({ ...calm, workload, system: system('primary'), store });
+      const right = await runWithoutReports({
+        ...calm,
+        workload,
+        system: system('primary'),
+        store,
+      });
       expect(right.valid, right.reason).toBe('valid');
-      const wrong = await run({ ...calm, workload, system: system('alone'), store });
+      const wrong = await runWithoutReports({ ...calm, workload, system: system('alone'), store });
       expect(wrong.valid).toBe(workload === 'echo' ? 'valid' : 'invalid');
       for (const finished of [right, wrong]) await expectVerdictsToAgree(finished.run);
     },
@@ -34,7 +39,7 @@ describe.concurrent('Maelstrom’s workloads', () => {
     'partitions distinguish the example from its buggy variant: broadcast.js%s',
     async (flag, valid) => {
       const program = join(root, 'examples/maelstrom/broadcast.js');
-      const finished = await run({
+      const finished = await runWithoutReports({
         workload: 'broadcast',
         system: `maelstrom:${process.execPath} ${program}${flag}`,
         store,
