@@ -6,6 +6,7 @@ import { bank } from '../../workloads/bank.ts';
 import { checkerOptions } from '../check/checker-options.ts';
 import { toFlagName } from '../options/accept.ts';
 import { parseArguments } from '../options/arguments.ts';
+import type { Option } from '../options/option.ts';
 import { getBundledParts } from '../registry/parts.ts';
 import { formatRunCommand, listRunArguments } from './command-line.ts';
 import { readFaultSchedule } from './fault-schedule.ts';
@@ -19,30 +20,23 @@ writeFileSync(schedule, JSON.stringify([{ at: '1s', for: '2s', fault: 'kill' }])
 /** The options that do not affect the plan. */
 const unplanned = ['context', 'helperImage', 'store', 'keep'];
 
-/** For every other option: a value that is not its default, and the arguments that it needs. */
-const samples: Record<string, readonly [value: string | null, context?: string]> = {
+/** A value that is not the option's default, and the arguments that it needs. */
+type Sample = readonly [value: string | null, context?: string];
+
+/** The samples that `deriveSample` cannot provide. */
+const samples: Record<string, Sample> = {
   system: ['paxos'],
   bug: ['raft-stale-leader-read'],
   world: ['local'],
-  nodes: ['7'],
-  concurrency: ['3'],
-  rate: ['40'],
   time: ['1500ms'],
-  ops: ['90'],
-  keys: ['2'],
-  opsPerKey: ['30'],
   readRatio: ['90%'],
   timeout: ['750ms'],
   viaBalancer: ['haproxy', 'register --world local'],
   nemesis: ['pause:leader,flaky'],
   nemesisInterval: ['5s', 'register --mode liveness'],
-  nemesisIntensity: ['high'],
   upgradeTo: ['reads=lease', 'register --world local --nemesis upgrade --upgrade-to maxBatch=4'],
   nemesisFile: [schedule],
-  mode: ['liveness'],
-  invariants: ['off'],
   swarm: ['wide'],
-  reads: ['local'],
   forward: ['off'],
   transport: ['grpc', 'register --world local'],
   set: ['maxBatch=8'],
@@ -67,9 +61,13 @@ const samples: Record<string, readonly [value: string | null, context?: string]>
   threshold: ['p99<50ms'],
   logViolation: ['term \\d{1,3} went back', 'register --world=local'],
   expectedExit: ['--verbose is unknown'],
-  failFast: [null],
-  seed: ['8'],
 };
+
+function deriveSample(option: Option): Sample {
+  if (option.kind === 'switch') return [null];
+  if (option.kind === 'number') return ['7'];
+  return [(option.kind === 'text' ? option.values?.at(-1) : undefined) ?? "it's a text"];
+}
 
 async function plan([workload = '', ...args]: readonly string[]) {
   const options = parseArguments(runOptions, ['--world', 'sim', '--seed', '1', ...args]);
@@ -89,11 +87,10 @@ function findParts(name: string, system: string) {
 }
 
 describe('the command that reproduces a run', () => {
-  const names = Object.keys(runOptions).filter((name) => !unplanned.includes(name));
+  const options = Object.entries<Option>(runOptions).filter(([name]) => !unplanned.includes(name));
 
-  it.each(names)('gives the same plan if %s is set', async (name) => {
-    expect(samples, 'a new option needs a sample').toHaveProperty(name);
-    const [value, context = 'register'] = samples[name]!;
+  it.each(options)('gives the same plan if %s is set', async (name, option) => {
+    const [value, context = 'register'] = samples[name] ?? deriveSample(option);
     const flag = `--${toFlagName(name)}${value === null ? '' : `=${value}`}`;
     const given = await plan([...context.split(' '), flag]);
     expect(given.plan).not.toEqual((await plan(context.split(' '))).plan);
