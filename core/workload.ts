@@ -53,7 +53,7 @@ export interface Workload {
    */
   isMisused?(options: WorkloadOptions, history: History): boolean;
   /**
-   * @internal Lists what its operations did not test, for "not tried". `outages` has the times at
+   * Lists what its operations did not test, for "not tried". `outages` has the times at
    * which nodes with state were stopped and started again.
    */
   readonly listUntried?: (
@@ -140,13 +140,7 @@ export interface WorkloadOptions {
 export interface WorkloadDefinition extends Partial<
   Omit<
     Workload,
-    | 'operations'
-    | 'checker'
-    | 'checkerSpec'
-    | 'dialect'
-    | 'listUntried'
-    | 'hasCustomGenerator'
-    | 'hasCustomChecker'
+    'operations' | 'checker' | 'checkerSpec' | 'dialect' | 'hasCustomGenerator' | 'hasCustomChecker'
   >
 > {
   readonly name: string;

@@ -46,6 +46,7 @@ const optional: Record<Exclude<keyof WorkloadDefinition, keyof typeof required>,
   smokeTest: shapes.function,
   optional: shapes.object,
   isMisused: shapes.function,
+  listUntried: shapes.function,
 };
 
 /** Defines a custom workload for `workloads` of `defineSystem`. Throws if the definition is invalid. */
