@@ -24,18 +24,13 @@ function withoutInvariants(search: BugSearch): BugSearch {
   return { ...search, words: [...search.words, '--invariants', 'off'] };
 }
 
+/** Other bugs violate these workloads, or no bundled system runs them. */
+const withoutLostWrites = ['bank', 'placement', 'dht', 'queue', 'leader', 'kafka'];
+
 const searches: readonly BugSearch[] = [
-  ...['register', 'kv', 'kv-cas', 'rw', 'append', 'set', 'counter', 'lock', 'lease', 'watch'].map(
-    (workload) => loseWrites(workload),
-  ),
-  ...[
-    'unique-ids',
-    'monotonic',
-    'txn-list-append',
-    'txn-rw-register',
-    'write-skew',
-    'long-fork',
-  ].map((workload) => loseWrites(workload)),
+  ...Object.values(workloads)
+    .filter(({ name, dialect }) => dialect !== 'maelstrom' && !withoutLostWrites.includes(name))
+    .map(({ name }) => loseWrites(name)),
   loseWrites('register', '--fail-fast'),
   plantBug('raft', 'raft-stale-leader-read'),
   plantBug('raft', 'raft-vote-not-durable'),

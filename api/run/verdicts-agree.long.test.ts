@@ -9,7 +9,6 @@ import type { Validity } from '../../core/verdict.ts';
 import { startStagingCluster } from '../../worlds/existing/testing/staging-cluster.ts';
 import { createSimulatedWorld } from '../../worlds/simulator/world.ts';
 import { workloads } from '../../workloads/index.ts';
-import { maelstromWorkloads } from '../../workloads/maelstrom/index.ts';
 import { run } from '../../index.ts';
 import { parseArguments } from '../options/arguments.ts';
 import { getBundledParts } from '../registry/parts.ts';
@@ -25,8 +24,11 @@ const losesWrites =
   '--system primary-backup --set replication=async --nemesis partition:isolate-leader';
 const readsStale = '--system raft --reads local --nemesis partition';
 
-/** For each workload that the simulator can run: a correct system, and one that violates it on some seeds. */
-const systems: Readonly<Record<string, readonly [correct: string, broken: string]>> = {
+/** A correct system for a workload, and one that violates it on some seeds. */
+type Systems = readonly [correct: string, broken: string];
+
+const defaultSystems: Systems = ['--system raft', losesWrites];
+const systems: Readonly<Record<string, Systems>> = {
   register: ['--system raft', readsStale],
   kv: ['--system paxos', readsStale],
   rw: [
@@ -36,22 +38,14 @@ const systems: Readonly<Record<string, readonly [correct: string, broken: string
   'kv-cas': ['--system raft', readsStale],
   append: ['--system chain', losesWrites],
   set: ['--system raft --reads local --stale-reads allow', losesWrites],
-  counter: ['--system raft', losesWrites],
-  lock: ['--system raft', losesWrites],
-  lease: ['--system raft', losesWrites],
   bank: ['--system raft --keys 3', '--system raft --bug client-txn-in-steps'],
   placement: [
     '--system ring --nodes 5',
     '--system ring --nodes 5 --bug ring-modulo --nemesis membership',
   ],
   dht: ['--system chord --nodes 8', '--system chord --nodes 8 --bug chord-no-handover'],
-  'unique-ids': ['--system raft', losesWrites],
   'txn-list-append': ['--system raft --consistency serializable', losesWrites],
-  'txn-rw-register': ['--system raft', losesWrites],
   'write-skew': ['--system raft --consistency snapshot-isolation', losesWrites],
-  'long-fork': ['--system raft', losesWrites],
-  monotonic: ['--system raft', losesWrites],
-  watch: ['--system raft', losesWrites],
 };
 
 const maxSeeds = 40;
@@ -73,24 +67,17 @@ async function saveRun(workload: string, words: string, wanted: Validity): Promi
   throw new Error(`expected a seed for which ${workload} ${words} is ${wanted}, found none`);
 }
 
-it('every workload is covered here, or in maelstrom.long.test.ts', () => {
-  const covered = [
-    ...Object.keys(systems),
-    'queue',
-    'leader',
-    ...maelstromWorkloads.map(({ name }) => name),
-  ];
-  expect(covered).toEqual(expect.arrayContaining(Object.keys(workloads)));
-});
-
-it.for(Object.entries(systems))(
-  'run, check and report agree on %s',
-  async ([workload, [correct, broken]]) => {
-    const valid = await expectVerdictsToAgree(await saveRun(workload, correct, 'valid'));
-    const invalid = await expectVerdictsToAgree(await saveRun(workload, broken, 'invalid'));
-    expect([valid.valid, invalid.valid]).toEqual(['valid', 'invalid']);
-  },
+// No bundled system has a queue or the operation `leader`; maelstrom.long.test.ts has Maelstrom's workloads.
+const simulated = Object.values(workloads).filter(
+  ({ name, dialect }) => dialect !== 'maelstrom' && !['queue', 'leader', 'kafka'].includes(name),
 );
+
+it.for(simulated.map(({ name }) => name))('run, check and report agree on %s', async (workload) => {
+  const [correct, broken] = systems[workload] ?? defaultSystems;
+  const valid = await expectVerdictsToAgree(await saveRun(workload, correct, 'valid'));
+  const invalid = await expectVerdictsToAgree(await saveRun(workload, broken, 'invalid'));
+  expect([valid.valid, invalid.valid]).toEqual(['valid', 'invalid']);
+});
 
 it.for([
   [undefined, 'valid'],
