@@ -128,10 +128,6 @@ export interface ClockControl {
   setClockRate(rate: number): Promise<void>;
 }
 
-export function hasClockControl(node: Node): node is Node & ClockControl {
-  return 'jumpClock' in node;
-}
-
 /** A node whose wall clock can be skewed. */
 export interface WallClockControl {
   /**
@@ -141,10 +137,6 @@ export interface WallClockControl {
   setWallClock(aheadMs: number): Promise<number>;
 }
 
-export function hasWallClockControl(node: Node): node is Node & WallClockControl {
-  return 'setWallClock' in node;
-}
-
 /** A node whose CPU usage can be limited. */
 export interface CpuLimit {
   /**
@@ -152,10 +144,6 @@ export interface CpuLimit {
    * times that the previous limit throttled it.
    */
   limitCpu(share: number | null): Promise<number>;
-}
-
-export function hasCpuLimit(node: Node): node is Node & CpuLimit {
-  return 'limitCpu' in node;
 }
 
 /** The faults of a machine's disk. */

@@ -1,12 +1,7 @@
 import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import {
-  type Cluster,
-  type Node,
-  type Pausable,
-  hasCpuLimit,
-  hasWallClockControl,
-} from '../core/cluster.ts';
+import type { Cluster, Node, Pausable } from '../core/cluster.ts';
+import type { FaultNode } from '../core/fault-cluster.ts';
 import { eventually } from '../core/testing/eventually.ts';
 import { itAsRoot } from '../core/testing/root.ts';
 import type { ContainerNode } from './container-node.ts';
@@ -16,7 +11,7 @@ import { freshRunId } from './testing/leftovers.ts';
 
 describe('a node', () => {
   let cluster: Cluster;
-  let node: Node & Pausable;
+  let node: FaultNode & Pausable;
   const runId = freshRunId();
   beforeAll(async () => {
     cluster = await startChatter({ ...chatterOptions(runId), nodes: ['n1', 'n2'] });
@@ -89,7 +84,7 @@ describe('a node', () => {
   });
 
   it('can be paused while it waits for CPU', async () => {
-    if (!hasCpuLimit(node)) throw new Error('expected a node whose processor can be rationed');
+    if (!node.limitCpu) throw new Error('expected a node whose processor can be rationed');
     await node.kill();
     // It is busy starting up.
     await node.start();
@@ -120,7 +115,7 @@ describe('a node', () => {
   });
 
   it('is throttled to its CPU quota until the limit is lifted', async () => {
-    if (!hasCpuLimit(node)) throw new Error('expected a node whose processor can be limited');
+    if (!node.limitCpu) throw new Error('expected a node whose processor can be limited');
     const { docker } = await connectEngine();
     const own = async () => {
       const all = await docker.listContainers({ filters: { name: [`${runId}-n1$`] } });
@@ -147,7 +142,7 @@ describe('a node', () => {
 
   itAsRoot('sees a skewed wall clock until it is corrected', async () => {
     // This also requires x86-64 and a local Docker daemon.
-    if (!hasWallClockControl(node)) return;
+    if (!node.setWallClock) return;
     const aheadMs = async () => (await answer()).wallMs - Date.now();
     await node.setWallClock(3_600_000);
     expect(Math.abs((await aheadMs()) - 3_600_000)).toBeLessThan(600_000);

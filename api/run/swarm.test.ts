@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { type PlanChoices, planBundled } from '../testing/plans.ts';
+import { type PlanChoices, planBundled, planCommand } from '../testing/plans.ts';
 import { formatRunCommand, listRunArguments } from './command-line.ts';
 import { parseArguments } from '../options/arguments.ts';
 import { progressBoundMs } from '../../runner/verdict/liveness.ts';
@@ -264,23 +264,9 @@ describe('a swarm', () => {
   it('is recorded in the plan, so that the reproducing command needs no swarm', () => {
     for (const seed of seeds) {
       const drawn = plan(seed);
-      const command = formatRunCommand(drawn, raft.system);
-      expect(command).not.toContain('swarm');
-      const repeated = plan(seed, {
-        swarm: 'off',
-        nodes: drawn.nodes,
-        concurrency: drawn.concurrency,
-        rate: drawn.rate,
-        keys: drawn.keys,
-        readRatio: drawn.readRatio,
-        timeout: `${drawn.timeoutMs}ms`,
-        nemesisInterval: `${drawn.nemesisIntervalMs}ms`,
-        nemesis: drawn.nemesis.join(),
-        set: Object.entries(drawn.settings)
-          .filter(([name]) => name !== 'members' && name !== 'bug')
-          .map(([name, value]) => `${name}=${value}`),
-      });
-      expect(repeated).toEqual(drawn);
+      const commandLine = listRunArguments(drawn, raft.system).join(' ');
+      expect(commandLine).not.toContain('swarm');
+      expect(planCommand(commandLine)).toEqual(drawn);
     }
   });
 });

@@ -5,11 +5,12 @@ import { expect, it } from 'vitest';
 import { ownerMark } from '../../api/owner.ts';
 import { realClock } from '../../api/real-clock.ts';
 import { resolveSettings } from '../../api/run/settings.ts';
-import { healthyDisk, hasClockControl } from '../../core/cluster.ts';
+import { healthyDisk } from '../../core/cluster.ts';
 import { hasStorage } from '../../core/real-node.ts';
 import type { World } from '../../core/system.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import { raft } from '../../systems/bundled/raft.ts';
+import { requireNode } from '../targets.ts';
 
 /** Tests the clock and storage layer of the bundled server in a world with real processes. */
 export function testServerFaults(world: World): void {
@@ -39,7 +40,7 @@ export function testServerFaults(world: World): void {
     };
     const aheadMs = async () =>
       Number([...(await node.logs()).matchAll(/"clockAheadMs":(\d+)/g)].at(-1)?.[1]);
-    const clock = cluster.nodes.find(hasClockControl)!;
+    const clock = requireNode(cluster, node.id, 'jumpClock', 'setClockRate');
     await clock.jumpClock(3_600_000);
     expect(await aheadMs()).toBe(3_600_000);
     await clock.setClockRate(2);

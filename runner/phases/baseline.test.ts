@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../core/json.ts';
-import { type Script, apply, rejected, runScript } from '../testing/scripted-cluster.ts';
+import {
+  type Script,
+  apply,
+  rejected,
+  runScript,
+  createStore,
+} from '../testing/scripted-cluster.ts';
 
 const unclear = { phase: 'fail', reason: 'unclear', error: 'no field "value"' } as const;
 const brief = { nemesis: 'none', time: '1s' };
@@ -65,8 +71,7 @@ describe('the baseline gives UNKNOWN and shows the exchange', () => {
   });
 
   it('if the client takes a failed comparison for a success', async () => {
-    const script = withData((data) => (_, op) => apply(data, op));
-    const run = await runScript(script, { ...brief, workload: 'register' });
+    const run = await runScript(createStore(), { ...brief, workload: 'register' });
     expect([run.valid, run.reason]).toEqual([
       'unknown',
       expect.stringContaining('a cas that does not match'),

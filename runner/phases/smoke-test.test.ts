@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Op, Outcome } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
+import type { Workload } from '../../core/workload.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { createExplicitPlan } from '../explicit-plan.ts';
 import { type Script, rejected, runScript } from '../testing/scripted-cluster.ts';
@@ -34,6 +35,18 @@ function createStore(
   };
 }
 
+async function expectUnknown(
+  script: Script,
+  workload: string | Workload,
+  message: string | RegExp,
+) {
+  const { valid, reason } = await (typeof workload === 'string'
+    ? runScript(script, { ...brief, workload })
+    : runScript({ ...script, workload }, brief));
+  expect(reason).toMatch(message);
+  expect(valid).toBe('unknown');
+}
+
 describe('a service without keys', () => {
   it.each(['counter', 'set', 'append', 'queue'])(
     'is valid with the workload %s',
@@ -65,8 +78,7 @@ describe('a service without keys', () => {
 
   it('is not written to if it already has data', async () => {
     const script = createStore({ ignoresKeys: true }, [1, 1]);
-    const { valid, reason } = await runScript(script, { ...brief, workload: 'counter' });
-    expect([valid, reason]).toEqual(['unknown', expect.stringMatching(/was read as 2 .*`setup`/)]);
+    await expectUnknown(script, 'counter', /was read as 2 .*`setup`/);
   });
 });
 
@@ -82,17 +94,12 @@ describe('the baseline of a queue', () => {
   ])('gives UNKNOWN if the client reads %s', async (_, change, message) => {
     const present = ({ op }: Op, result: Json): Json =>
       op === 'dequeue' ? change(result) : result;
-    const { valid, reason } = await runScript(createStore({ present }), {
-      ...brief,
-      workload: 'queue',
-    });
-    expect([valid, reason]).toEqual(['unknown', expect.stringMatching(message)]);
+    await expectUnknown(createStore({ present }), 'queue', message);
   });
 
   it('gives UNKNOWN if a client that is assumed to use keys does not', async () => {
     const script = { ...createStore({ ignoresKeys: true }), ignoresKeys: false };
-    const { valid, reason } = await runScript(script, { ...brief, workload: 'queue' });
-    expect([valid, reason]).toEqual(['unknown', expect.stringContaining('`hasKeys: false`')]);
+    await expectUnknown(script, 'queue', '`hasKeys: false`');
   });
 
   it('leaves the loss of some elements to the run', async () => {
@@ -135,11 +142,7 @@ describe('the baseline on several nodes', () => {
     ['set', () => createStore({ ignoresKeys: true })],
     ['lock', createLock],
   ])('finds a node that has not joined, with the workload %s', async (workload, create) => {
-    const { valid, reason } = await runScript(split(create), { ...brief, workload });
-    expect([valid, reason]).toEqual([
-      'unknown',
-      expect.stringMatching(/do not form one cluster.*n2.*n1/),
-    ]);
+    await expectUnknown(split(create), workload, /do not form one cluster.*n2.*n1/);
   });
 
   it('accepts nodes that share a lock', async () => {
@@ -156,14 +159,7 @@ describe('the baseline on several nodes', () => {
     const store = createStore();
     const respond: Script['respond'] = (node, op, ...rest) =>
       node === 'n2' && op.op === 'enqueue' ? ok(null) : store.respond('n3', op, ...rest);
-    const { valid, reason } = await runScript(
-      { ...store, respond },
-      { ...brief, workload: 'queue' },
-    );
-    expect([valid, reason]).toEqual([
-      'unknown',
-      expect.stringContaining('n2 acknowledged each enqueue'),
-    ]);
+    await expectUnknown({ ...store, respond }, 'queue', 'n2 acknowledged each enqueue');
   });
 });
 
@@ -177,8 +173,7 @@ describe('the baseline of a lock', () => {
       operations: ['acquire', 'release', ...more],
       respond: () => ok(results[count++] ?? null),
     };
-    const { valid, reason } = await runScript(script, { ...brief, workload: 'lock' });
-    expect([valid, reason]).toEqual(['unknown', expect.stringMatching(message)]);
+    await expectUnknown(script, 'lock', message);
   });
 
   it('leaves a lock that is granted twice to the run', async () => {
@@ -203,30 +198,19 @@ describe('a custom workload', () => {
   });
 
   it('is UNKNOWN if a client that is assumed to use keys does not', async () => {
-    const { valid, reason } = await run({
-      ...createStore({ ignoresKeys: true }),
-      ignoresKeys: false,
-    });
-    expect([valid, reason]).toEqual(['unknown', expect.stringContaining('`hasKeys: false`')]);
+    const script: Script = { ...createStore({ ignoresKeys: true }), ignoresKeys: false };
+    await expectUnknown(script, custom, '`hasKeys: false`');
   });
 
   it('is UNKNOWN if its model rejects the first results of the client', async () => {
     const present = ({ op }: Op, result: Json): Json =>
       op === 'read' && Array.isArray(result) ? result.map(String) : result;
-    const { valid, reason } = await run(createStore({ present }));
-    expect([valid, reason]).toEqual([
-      'unknown',
-      expect.stringContaining('first results of a single client'),
-    ]);
+    const script: Script = createStore({ present });
+    await expectUnknown(script, custom, 'first results of a single client');
   });
 
   it('is UNKNOWN if no update succeeds', async () => {
-    const { valid, reason } = await run({
-      respond: (_, { op }) => (op === 'read' ? ok([]) : rejected),
-    });
-    expect([valid, reason]).toEqual([
-      'unknown',
-      expect.stringMatching(/no append succeeded.*not the primary/),
-    ]);
+    const script: Script = { respond: (_, { op }) => (op === 'read' ? ok([]) : rejected) };
+    await expectUnknown(script, custom, /no append succeeded.*not the primary/);
   });
 });
