@@ -1,5 +1,5 @@
 import { type HistoryEvent, type Op, isFaultEvent } from '../../core/event.ts';
-import type { OpGenerator, Next } from '../../core/generator.ts';
+import type { OpGenerator } from '../../core/generator.ts';
 import type { Rng } from '../../core/rng.ts';
 
 /** The empty generator. */
@@ -30,7 +30,7 @@ export function unfold<State>(
 }
 
 /** Waits for the next event, or until a time if that is finite. */
-export function pending(untilNs: number, then: OpGenerator): Next {
+export function pending(untilNs: number, then: OpGenerator): ReturnType<OpGenerator['next']> {
   return { kind: 'pending', ...(untilNs < Infinity && { untilNs }), then };
 }
 
