@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { packageRoot } from '../../../api/package-root.ts';
 import { measure } from '../command/measure.ts';
-import { describeMachine, thisMachine } from '../machine.ts';
+import { describeMachine } from '../machine.ts';
 import { readScriptFlags } from '../script-flags.ts';
 
 const usage = `Usage: npm run bench:node -- [flags]
@@ -24,7 +24,7 @@ const { dtest, seeds, workers } = readScriptFlags(
   { dtest: join(packageRoot, 'bin/dtest.js'), seeds: 500, workers: '' },
   ['seeds'],
 );
-process.stdout.write(`${describeMachine(thisMachine())}\n`);
+process.stdout.write(`${describeMachine()}\n`);
 const store = await mkdtemp(join(tmpdir(), 'dtest-bench-'));
 try {
   const campaign = [

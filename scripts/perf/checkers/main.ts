@@ -1,6 +1,6 @@
 import { textTable } from '../../../reports/text-table.ts';
 import type { HistoryOptions } from '../histories/history-options.ts';
-import { describeMachine, thisMachine } from '../machine.ts';
+import { describeMachine } from '../machine.ts';
 import { readScriptFlags } from '../script-flags.ts';
 import { median } from '../statistics.ts';
 import { cases, describeCase } from './cases.ts';
@@ -31,7 +31,7 @@ if (selected.length === 0) {
   );
 }
 
-const machine = describeMachine(thisMachine());
+const machine = describeMachine();
 const rows: string[][] = [];
 for (const options of selected) {
   process.stderr.write(`[${rows.length + 1}/${selected.length}] ${describeCase(options)}\n`);

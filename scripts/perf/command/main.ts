@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import type { CheckedFile } from '../../../api/check/check-source.ts';
 import { textTable } from '../../../reports/text-table.ts';
-import { describeMachine, thisMachine } from '../machine.ts';
+import { describeMachine } from '../machine.ts';
 import { readScriptFlags } from '../script-flags.ts';
 import { layouts, writeHistory } from './large-history.ts';
 import { type Command, type Cost, measureInAlternation } from './measure.ts';
@@ -55,7 +55,7 @@ const porcupineSuites = [
 ];
 
 const rows: string[][] = [];
-process.stdout.write(`${describeMachine(thisMachine())}\n\n`);
+process.stdout.write(`${describeMachine()}\n\n`);
 if (flags.porcupine !== '') await measurePorcupineSuites();
 if (flags.operations > 0) await measureLargeHistories();
 const titles = ['work', 'dtest CPU', 'memory', 'baseline CPU', 'memory', 'CPU ratio'];

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defineShop, schema } from '../../../api/explore/testing/shop-system.ts';
 import { explore, postgres } from '../../../index.ts';
+import { median } from '../statistics.ts';
 
 const maxOverheadMs = 100;
 
@@ -22,8 +23,6 @@ try {
     // The other faults restart a process or wait on purpose.
     { faults: 'reset,close,idle-close,failover,conflict', time: '5m', store },
   );
-  const median = (values: readonly number[]): number =>
-    values.toSorted((one, other) => one - other)[Math.floor(values.length / 2)] ?? NaN;
   const scenarioMs = median(runs.map(({ startMs, endMs }) => endMs - startMs));
   const overheadMs = median(
     runs.slice(1).map(({ startMs }, at) => startMs - (runs[at]?.endMs ?? NaN)),

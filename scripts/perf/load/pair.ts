@@ -1,10 +1,11 @@
 import { mkdir } from 'node:fs/promises';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { measurePeriod } from '../../../benchmark/load/metrics/measurement.ts';
 import { type LoadGenerator, createLoadGenerator } from '../../../benchmark/load/generator.ts';
 import type { LoadJob } from '../../../benchmark/load/job.ts';
+import { allocateAddresses } from '../../../bundled/server/testing/ports.ts';
+import type { Address } from '../../../core/cluster.ts';
 
 const keys = 1000;
 const valueBytes = 16;
@@ -26,7 +27,7 @@ export interface Pair extends AsyncDisposable {
  * with redis-benchmark. Requires redis-server and redis-benchmark on the PATH.
  */
 export async function startPair(directory: string): Promise<Pair> {
-  const port = await freePort();
+  const [{ port }] = (await allocateAddresses(1)) as [Address];
   const args = ['--port', `${port}`, '--bind', '127.0.0.1', '--save', '', '--appendonly', 'no'];
   const server = execa('redis-server', args, { stdout: 'ignore' });
   server.catch(() => undefined);
@@ -39,25 +40,10 @@ export async function startPair(directory: string): Promise<Pair> {
   return {
     async redisBenchmark(clients, seconds) {
       const requests = Math.max(1000, Math.round((perSecond * seconds) / 2));
-      const { stdout } = await execa(
-        'redis-benchmark',
-        [
-          '-p',
-          `${port}`,
-          '-c',
-          `${clients}`,
-          '-n',
-          `${requests}`,
-          '-t',
-          'set,get',
-          '-d',
-          `${valueBytes}`,
-          '-r',
-          `${keys}`,
-          '--csv',
-        ],
-        { timeout: 120_000 },
-      );
+      const load = `-p ${port} -c ${clients} -n ${requests} -t set,get -d ${valueBytes} -r ${keys}`;
+      const { stdout } = await execa('redis-benchmark', [...load.split(' '), '--csv'], {
+        timeout: 120_000,
+      });
       const rates = [...stdout.matchAll(/^"(?:SET|GET)","([\d.]+)"/gm)].map(([, rate]) =>
         Number(rate),
       );
@@ -105,13 +91,4 @@ async function measure(
   const { counts } = measurePeriod(columns, fromNs, untilNs);
   const cpuMs = threads.reduce((sum, { health }) => sum + health.cpuMs, 0);
   return { throughput: counts.ok / seconds, cpuUs: (cpuMs * 1000) / counts.ok };
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const address = server.address();
-  await new Promise((resolve) => server.close(resolve));
-  if (address === null || typeof address === 'string') throw new Error('expected a port');
-  return address.port;
 }

@@ -5,7 +5,9 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { type CampaignOptions, campaign, merge } from '../../../index.ts';
 import { type TestRedis, startTestRedis } from '../../../campaign/queue/testing/redis.ts';
+import { print } from '../print.ts';
 import { readScriptFlags } from '../script-flags.ts';
+import { median } from '../statistics.ts';
 import { idleWorker } from './idle-worker.ts';
 
 const usage = `Usage: npm run bench:queue -- [flags]
@@ -18,7 +20,9 @@ takes to merge a million results.
   --rounds N    of one worker against two, in turn; default 3
 `;
 
-const { seeds, kills, rounds } = readScriptFlags(usage, { seeds: 20_000, kills: 50, rounds: 3 });
+const { seeds, kills, rounds } = readScriptFlags(usage, { seeds: 20_000, kills: 50, rounds: 3 }, [
+  'rounds',
+]);
 const directory = await mkdtemp(join(tmpdir(), 'dtest-bench-queue-'));
 const bin = join(import.meta.dirname, '../../../bin/dtest.js');
 
@@ -92,8 +96,7 @@ async function compareWorkerCounts(): Promise<void> {
     ratios.push(both / alone);
     print(`one worker ${alone.toFixed(1)} runs/s, two ${both.toFixed(1)}`);
   }
-  const median = ratios.sort((a, b) => a - b)[Math.floor(ratios.length / 2)] ?? Number.NaN;
-  print(`two workers do ${median.toFixed(2)} times the work of one (median of ${rounds})`);
+  print(`two workers do ${median(ratios).toFixed(2)} times the work of one (median of ${rounds})`);
 }
 
 /**
@@ -144,13 +147,9 @@ async function measureDispatchRate(): Promise<string> {
 /** Merges with a heap smaller than the results file, and fails if that is not enough. */
 async function mergeInLittleMemory(path: string): Promise<void> {
   const heapMb = 96;
-  const words = ['merge', path, '--json', '--store', join(directory, 'merged')];
+  const args = ['merge', path, '--json', '--store', join(directory, 'merged')];
   const limit = `--max-old-space-size=${heapMb}`;
-  const { stdout, durationMs } = await execa(process.execPath, [limit, bin, ...words]);
+  const { stdout, durationMs } = await execa(process.execPath, [limit, bin, ...args]);
   const { done } = JSON.parse(stdout) as { readonly done: number };
   print(`${done} results merge in ${(durationMs / 1000).toFixed(1)} s, in a heap of ${heapMb} MB`);
-}
-
-function print(line: string): void {
-  process.stdout.write(`${line}\n`);
 }

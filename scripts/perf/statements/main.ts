@@ -3,7 +3,8 @@ import { execa } from 'execa';
 import type { Address } from '../../../core/cluster.ts';
 import { postgres, redis } from '../../../systems/databases/roles.ts';
 import { startProxiedCluster } from '../../../worlds/statements/testing/cluster.ts';
-import { describeMachine, thisMachine } from '../machine.ts';
+import { describeMachine } from '../machine.ts';
+import { print } from '../print.ts';
 import { readScriptFlags } from '../script-flags.ts';
 import { median } from '../statistics.ts';
 
@@ -23,7 +24,7 @@ const flags = readScriptFlags(usage, defaults, ['rounds', 'seconds', 'requests',
 const minRatio = 0.5;
 const maxMemoryMb = 200;
 
-print(describeMachine(thisMachine()));
+print(describeMachine());
 await using cluster = await startProxiedCluster({ sql: postgres(), cache: redis() });
 const [sql, cache] = cluster.nodes.map(({ id, addresses: { port: direct } }) => {
   const proxied = cluster.statements.getClientAddress(id);
@@ -39,10 +40,6 @@ await compare('pgbench, tpcb-like', sql, (at) => runPgbench(at, 'tpcb-like'));
 await compare('redis-benchmark, GET', cache, (at) => runRedisBenchmark(at, 'get'));
 await compare('redis-benchmark, SET', cache, (at) => runRedisBenchmark(at, 'set'));
 await measureCopies(sql.proxied);
-
-function print(line: string): void {
-  process.stdout.write(`${line}\n`);
-}
 
 function report(isMet: boolean, line: string): void {
   if (!isMet) process.exitCode = 1;

@@ -3,7 +3,8 @@ import { resolve } from 'node:path';
 import { packageRoot } from '../../../../api/package-root.ts';
 import { rngOf } from '../../../../core/rng.ts';
 import { type BugSearch, listSearches, withDefaultArguments } from '../../../bugs/search.ts';
-import { describeMachine, thisMachine } from '../../machine.ts';
+import { describeMachine } from '../../machine.ts';
+import { print } from '../../print.ts';
 import { readScriptFlags } from '../../script-flags.ts';
 import { median } from '../../statistics.ts';
 import { type RunRequest, openCheckout } from './checkout.ts';
@@ -34,7 +35,7 @@ const flags = readScriptFlags(
   ['seconds'],
 );
 
-/** The run of `npm run bench:sim`. */
+/** Five Raft nodes, ten clients and about 1,000 operations in a minute. */
 const referenceRun: BugSearch = {
   system: 'raft',
   bug: null,
@@ -59,7 +60,7 @@ using baseline = openCheckout(resolve(flags.baseline));
 using current = openCheckout(packageRoot);
 const checkouts = [baseline, current];
 
-print(`${describeMachine(thisMachine())}, --seed ${flags.seed}\n`);
+print(`${describeMachine()}, --seed ${flags.seed}\n`);
 await compareEventRates('the reference run', [referenceRun]);
 await compareEventRates(`${mixedRuns.length} systems in turn`, mixedRuns);
 if (flags.bugs > 0) await compareDetectionTimes();
@@ -103,8 +104,4 @@ function printRatio(title: string, [before = NaN, now = NaN]: readonly number[])
 
 function format(value: number): string {
   return Number.isFinite(value) ? Math.round(value).toLocaleString('en') : 'missed';
-}
-
-function print(line: string): void {
-  process.stdout.write(`${line}\n`);
 }
