@@ -42,10 +42,10 @@ const { only, workers, ...flags } = readScriptFlags(usage, {
 const journal = openResultJournal<SearchResult>(flags.journal);
 const runAll = (
   some: readonly BugSearch[],
-  bounds: SearchLimits,
+  limits: SearchLimits,
 ): Promise<readonly SearchResult[]> =>
   runSearches(some, {
-    bounds,
+    limits,
     workers,
     earlier: (search) => journal.get(search),
     onResult(result) {
@@ -57,19 +57,15 @@ const runAll = (
 
 const { seeds, seconds, sample } = flags;
 const searches = listSearches(new RegExp(only));
-const bounds: SearchLimits = { seeds, seconds, sample };
-const targeted = await runAll(searches, bounds);
+const limits: SearchLimits = { seeds, seconds, sample };
+const targeted = await runAll(searches, limits);
 const blackBoxLimits: SearchLimits = { seeds, seconds: flags.dark, sample: 1 };
 const blackBox = await runAll(listBlackBoxSearches(targeted), blackBoxLimits);
-const byDefault = await runAll(searches.map(withDefaultArguments), { ...bounds, sample: 1 });
+const byDefault = await runAll(searches.map(withDefaultArguments), { ...limits, sample: 1 });
 const correct: SearchLimits = { seeds: flags.correct, seconds: Infinity, sample: flags.correct };
 const controls = await runAll(listControlSearches(searches), correct);
 if (only === '') {
-  const page = renderBugsPage(
-    { bags: targeted, byDefault, dark: blackBox, controls },
-    bounds,
-    blackBoxLimits,
-  );
+  const page = renderBugsPage({ targeted, byDefault, blackBox, controls }, limits, blackBoxLimits);
   await writeFile('docs/appendix/bugs.md', page);
 }
 const isRight = targeted.every(({ first }) => first !== null) && controls.every(isClean);
@@ -81,13 +77,13 @@ function isClean({ invalid, broken }: SearchResult): boolean {
 
 function printResult(result: SearchResult): void {
   const { search, seeds, invalid, unknown, broken, breakdown, seconds, first } = result;
-  const isBlind = search.isBlind === true;
-  const isAsWanted = search.bug === null ? isClean(result) : isBlind || first !== null;
+  const isBlackBox = search.isBlackBox === true;
+  const isAsWanted = search.bug === null ? isClean(result) : isBlackBox || first !== null;
   const about = `${String(invalid)} invalid and ${String(unknown)} unknown of ${String(seeds)} seeds in ${seconds.toFixed(1)} s`;
   const why = first === null ? '' : `; seed ${String(first.seed)}: ${first.reason.slice(0, 200)}`;
   const errors = breakdown === null ? '' : `; ${String(broken)} broke down, ${breakdown}`;
-  const sight = `${isBlind ? ', blind' : ''}${search.words.includes('--swarm') ? ', by default' : ''}`;
-  const what = `${search.bug ?? `nothing: ${search.words.join(' ')}`}${sight}`;
+  const mode = `${isBlackBox ? ', without invariants' : ''}${search.words.includes('--swarm') ? ', by default' : ''}`;
+  const what = `${search.bug ?? `nothing: ${search.words.join(' ')}`}${mode}`;
   process.stdout.write(
     `${isAsWanted ? '✓' : '✗'} ${search.system} ${what}: ${about}${why}${errors}\n`,
   );

@@ -2,12 +2,12 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { entryUrl } from '../../core/entry-point.ts';
 import type { SearchResult, SearchLimits, BugSearch } from './search.ts';
-import type { SearchTask, SearchResponse } from './thread.ts';
+import type { SearchTask } from './thread.ts';
 
 export interface RunSearchesOptions {
-  readonly bounds: SearchLimits;
+  readonly limits: SearchLimits;
   readonly workers: number;
-  readonly onResult: (bag: SearchResult) => void;
+  readonly onResult: (result: SearchResult) => void;
   /** Returns the earlier result of a search, from which it continues. */
   readonly earlier: (search: BugSearch) => SearchResult | undefined;
 }
@@ -18,7 +18,7 @@ export interface RunSearchesOptions {
  */
 export async function runSearches(
   searches: readonly BugSearch[],
-  { bounds, workers, onResult, earlier }: RunSearchesOptions,
+  { limits, workers, onResult, earlier }: RunSearchesOptions,
 ): Promise<readonly SearchResult[]> {
   const results = new Map<BugSearch, SearchResult>();
   const left = searches.values();
@@ -26,13 +26,12 @@ export async function runSearches(
     const worker = new Worker(entryUrl('scripts/bugs/thread.ts'));
     try {
       for (const search of left) {
-        worker.postMessage({ search, bounds, earlier: earlier(search) } satisfies SearchTask);
-        const [answer] = (await once(worker, 'message')) as [SearchResponse];
-        if (answer.kind === 'error') {
-          throw new Error(`the search for ${search.bug ?? 'nothing'} failed: ${answer.stack}`);
-        }
-        results.set(search, answer.bag);
-        onResult(answer.bag);
+        worker.postMessage({ search, limits, earlier: earlier(search) } satisfies SearchTask);
+        const [result] = (await once(worker, 'message').catch((cause: unknown) => {
+          throw new Error(`the search for ${search.bug ?? 'nothing'} failed`, { cause });
+        })) as [SearchResult];
+        results.set(search, result);
+        onResult(result);
       }
     } finally {
       await worker.terminate();

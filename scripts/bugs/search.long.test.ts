@@ -61,9 +61,9 @@ describe('bug searches', () => {
 
   it.each(selected)('detect $bug within ten seeds', async (search) => {
     const skipped = (firstSeeds[search.bug ?? ''] ?? 1) - 1;
-    const bounds = { seeds: skipped + 10, seconds: Infinity, sample: 1 };
-    const empty = await runSearch(search, { ...bounds, seeds: 0 });
-    const { first, broken } = await runSearch(search, bounds, { ...empty, seeds: skipped });
+    const limits = { seeds: skipped + 10, seconds: Infinity, sample: 1 };
+    const empty = await runSearch(search, { ...limits, seeds: 0 });
+    const { first, broken } = await runSearch(search, limits, { ...empty, seeds: skipped });
     expect(first).not.toBeNull();
     expect(first?.command).toContain(`--bug ${search.bug ?? ''}`);
     expect(broken).toBe(0);
@@ -71,18 +71,18 @@ describe('bug searches', () => {
 
   it('distinguish detection by an invariant from detection without invariants', async () => {
     const search = selected.find(({ bug }) => bug === 'raft-quorum-half')!;
-    const bounds = { seeds: 10, seconds: Infinity, sample: 1 };
-    const bag = await runSearch(search, bounds);
-    expect(bag.first?.by).toBe('invariant: justified messages');
-    const [blind] = listBlackBoxSearches([bag]);
-    expect((await runSearch(blind!, bounds)).first?.by).toBe('linearizable');
+    const limits = { seeds: 10, seconds: Infinity, sample: 1 };
+    const result = await runSearch(search, limits);
+    expect(result.first?.by).toBe('invariant: message preconditions');
+    const [withoutInvariants] = listBlackBoxSearches([result]);
+    expect((await runSearch(withoutInvariants!, limits)).first?.by).toBe('linearizable');
   });
 
   it.each(listControlSearches(selected))(
     'find no violation in the correct system: $system $words',
     async (search) => {
-      const bounds = { seeds: 1, seconds: Infinity, sample: 1 };
-      const { invalid, broken, first } = await runSearch(search, bounds);
+      const limits = { seeds: 1, seconds: Infinity, sample: 1 };
+      const { invalid, broken, first } = await runSearch(search, limits);
       expect(first?.reason).toBeUndefined();
       expect([invalid, broken]).toEqual([0, 0]);
     },

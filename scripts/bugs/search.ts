@@ -1,4 +1,5 @@
 import type { Bug } from '../../core/bug.ts';
+import { labelInvariant } from '../../core/display-labels.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import { nemeses } from '../../nemesis/index.ts';
 import { classifyFailure } from '../../runner/verdict/failure-kind.ts';
@@ -18,7 +19,7 @@ export interface BugSearch {
   readonly bug: string | null;
   readonly words: readonly string[];
   /** Disables internal invariants, so that only externally visible behavior is checked. */
-  readonly isBlind?: boolean;
+  readonly isBlackBox?: boolean;
 }
 
 export interface SearchLimits {
@@ -48,7 +49,7 @@ export interface Detection {
   /** CPU-seconds up to and including this seed. */
   readonly seconds: number;
   readonly reason: string;
-  /** The name of the checker or invariant that detected the bug. */
+  /** The name of the checker, or the label of the invariant, that detected the bug. */
   readonly by: string;
   /** The command that reproduces the run. */
   readonly command: string;
@@ -73,7 +74,7 @@ export function listBlackBoxSearches(searchResults: readonly SearchResult[]): re
     .map(({ search }) => ({
       ...search,
       words: findBug(search)?.blackBoxReproArgs ?? search.words,
-      isBlind: true,
+      isBlackBox: true,
     }));
 }
 
@@ -136,7 +137,7 @@ export async function runSearch(
   } = earlier ?? {};
   while (tried < (first === null ? seeds : sample) && spent() < seconds) {
     const drawn = planFor(++tried);
-    const plan: Plan = search.isBlind === true ? { ...drawn, invariants: 'off' } : drawn;
+    const plan: Plan = search.isBlackBox === true ? { ...drawn, invariants: 'off' } : drawn;
     const results = await trySimulate(plan);
     if (typeof results === 'string') {
       broken++;
@@ -175,16 +176,16 @@ function findDetector({ verdict }: Results): string {
   const kind = classifyFailure(verdict);
   if (kind === null) return 'none';
   return kind.signature.startsWith(byInvariant)
-    ? `invariant: ${kind.signature.slice(byInvariant.length)}`
+    ? `invariant: ${labelInvariant(kind.signature.slice(byInvariant.length))}`
     : kind.checker;
 }
 
 /** Returns a function that creates the search's plan for a seed. */
 export function createSearchPlanner({ system, bug, words }: BugSearch): (seed: number) => Plan {
-  const [workload = '', ...flagWords] = words;
+  const [workload = '', ...flags] = words;
   const planted = bug === null ? [] : ['--bug', bug];
   const options = parseArguments(runOptions, [
-    ...flagWords,
+    ...flags,
     '--system',
     system,
     '--world',

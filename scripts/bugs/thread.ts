@@ -4,22 +4,11 @@ import { type SearchResult, type SearchLimits, type BugSearch, runSearch } from 
 /** A task for a worker thread, which handles one at a time. */
 export interface SearchTask {
   readonly search: BugSearch;
-  readonly bounds: SearchLimits;
+  readonly limits: SearchLimits;
   readonly earlier: SearchResult | undefined;
 }
 
-export type SearchResponse =
-  | { readonly kind: 'bag'; readonly bag: SearchResult }
-  | { readonly kind: 'error'; readonly stack: string };
-
-parentPort?.on('message', ({ search, bounds, earlier }: SearchTask) => {
-  runSearch(search, bounds, earlier).then(
-    (bag) => post({ kind: 'bag', bag }),
-    (error: unknown) =>
-      post({ kind: 'error', stack: error instanceof Error ? (error.stack ?? '') : String(error) }),
-  );
+// If a search rejects, the thread ends with that error.
+parentPort?.on('message', ({ search, limits, earlier }: SearchTask) => {
+  void runSearch(search, limits, earlier).then((result) => parentPort?.postMessage(result));
 });
-
-function post(answer: SearchResponse): void {
-  parentPort?.postMessage(answer);
-}
