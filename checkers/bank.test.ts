@@ -1,14 +1,11 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { historyOf, operationsOf } from '../core/history.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { type BankOptions, bank } from './bank.ts';
-import { getFormat } from './formats/index.ts';
 import { anyHistory } from './testing/any-history.ts';
 import { brief } from './testing/brief.ts';
-import { corpus } from './testing/corpus.ts';
+import { hasCorpus, readCorpusHistory } from './testing/corpus.ts';
 
 const check = (text: string, options: BankOptions = {}) =>
   bank(options).check(historyOf(brief(text))) as Verdict;
@@ -117,15 +114,12 @@ it('agrees with comparing every pair of reads', () => {
   );
 });
 
-const published = join(corpus, 'elle-cli');
-
-describe.skipIf(!existsSync(published))('published runs (skipped without the corpus)', () => {
+describe.skipIf(!hasCorpus)('published runs (skipped without the corpus)', () => {
   it.each([
     ['bank.edn', 'jepsen-edn', 'valid'],
     ['bank-negative-balances.json', 'jepsen-json', 'invalid'],
   ] as const)('%s in %s is %s', (file, format, expected) => {
-    const text = readFileSync(join(published, file), 'utf8');
-    const events = [...getFormat(format).read([text], { file })];
-    expect(bank({ total: 100 }).check(historyOf(events))).toMatchObject({ valid: expected });
+    const history = readCorpusHistory({ file: `elle-cli/${file}`, format });
+    expect(bank({ total: 100 }).check(history)).toMatchObject({ valid: expected });
   });
 });

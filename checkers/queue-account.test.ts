@@ -1,18 +1,15 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { OpEvent } from '../core/event.ts';
 import { historyOf, operationsOf } from '../core/history.ts';
 import type { Verdict } from '../core/verdict.ts';
-import { getFormat } from './formats/index.ts';
 import { isLinearizable } from './testing/brute-force.ts';
 import { createBundledModel } from './models/index.ts';
 import { anyHistory } from './testing/any-history.ts';
 import { brief } from './testing/brief.ts';
 import { type QueueOptions, totalQueue } from './total-queue.ts';
 import { unorderedQueue } from './unordered-queue.ts';
-import { corpus } from './testing/corpus.ts';
+import { hasCorpus, readCorpusHistory } from './testing/corpus.ts';
 
 const total = (events: readonly OpEvent[], options: QueueOptions = {}) =>
   totalQueue(options).check(historyOf(events)) as Verdict;
@@ -184,7 +181,7 @@ it('accepts every linearizable history', () => {
   expect(violations).toBeGreaterThan(10);
 });
 
-describe.skipIf(!existsSync(corpus))('recorded queues (skipped without the corpus)', () => {
+describe.skipIf(!hasCorpus)('recorded queues (skipped without the corpus)', () => {
   it.each([
     ['adversarial/queue-crashed-dequeue-once.jsonl', 'invalid'],
     ['adversarial/queue-empty-lie.jsonl', 'valid'],
@@ -195,8 +192,7 @@ describe.skipIf(!existsSync(corpus))('recorded queues (skipped without the corpu
     ['synthetic/queue-n1000-c10-x3.jsonl', 'valid'],
     ['synthetic/queue-n1000-c10-fifo.jsonl', 'valid'],
   ] as const)('%s is %s', (file, expected) => {
-    const text = readFileSync(join(corpus, file), 'utf8');
-    const events = [...getFormat('jsonl').read([text], { file })];
-    expect(unorderedQueue().check(historyOf(events))).toMatchObject({ valid: expected });
+    const history = readCorpusHistory({ file, format: 'jsonl' });
+    expect(unorderedQueue().check(history)).toMatchObject({ valid: expected });
   });
 });

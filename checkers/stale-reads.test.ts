@@ -1,38 +1,13 @@
 import { expect, it } from 'vitest';
-import type { OpEvent } from '../core/event.ts';
-import { historyOf } from '../core/history.ts';
 import type { Json } from '../core/json.ts';
 import { linearizable } from './linearizability/index.ts';
 import { createBundledModel } from './models/index.ts';
 import { allowStaleReads } from './stale-reads.ts';
-
-/** One operation, which completes before the next is invoked. */
-interface Step extends Pick<OpEvent, 'op' | 'value' | 'stage'> {
-  readonly phase?: 'ok' | 'fail' | 'info';
-  readonly afterMs?: number;
-}
+import { type Step, createHistory, final, read } from './testing/steps.ts';
 
 const write = (value: Json, phase: Step['phase'] = 'ok'): Step => ({ op: 'write', value, phase });
 const cas = (from: Json, to: Json): Step => ({ op: 'cas', value: [from, to] });
 const remove: Step = { op: 'delete', value: null };
-const read = (value: Json): Step => ({ op: 'read', value });
-const final = (value: Json, afterMs = 100): Step => ({
-  ...read(value),
-  stage: 'recovery',
-  afterMs,
-});
-
-function createEvents(steps: readonly Step[]): OpEvent[] {
-  let timeNs = 0;
-  return steps.flatMap(({ phase = 'ok', afterMs = 1, value, ...rest }, process) => {
-    timeNs += afterMs * 1e6;
-    const common = { ...rest, process, key: 'k', timeNs };
-    return [
-      { ...common, index: 2 * process, phase: 'invoke', value: rest.op === 'read' ? null : value },
-      { ...common, index: 2 * process + 1, phase, value },
-    ];
-  });
-}
 
 it.each([
   ['stale reads', 'valid', [write(1), write(2), read(1), read(null), final(2)]],
@@ -68,6 +43,7 @@ it.each([
     settleMs: 100,
     init: null,
   });
-  const { valid, summary } = await checker.check(historyOf(createEvents(steps)));
+  const history = createHistory(steps.map((step) => ({ ...step, key: 'k' })));
+  const { valid, summary } = await checker.check(history);
   expect(valid, summary).toBe(expected);
 });

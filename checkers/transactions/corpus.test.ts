@@ -1,56 +1,49 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { type History, historyOf } from '../../core/history.ts';
 import type { JsonObject } from '../../core/json.ts';
-import type { Validity } from '../../core/verdict.ts';
-import { getFormat } from '../formats/index.ts';
+import { hasCorpus, listCorpus, readCorpusHistory } from '../testing/corpus.ts';
+import { isolation } from './isolation.ts';
 import { listAppend } from './list-append.ts';
-import { corpus } from '../testing/corpus.ts';
+import { longFork } from './long-fork.ts';
+import { rwRegister } from './rw-register.ts';
 
-/** Published and generated histories with known verdicts, which are not part of this repository. */
+const all = listCorpus();
+const lists = all.filter(({ model }) => model === 'list-append');
+const registers = all.filter(
+  ({ model, format }) => ['rw-register', 'multi-register'].includes(model) && format === 'jsonl',
+);
 
-interface Entry {
-  readonly file: string;
-  readonly format: string;
-  readonly model: string;
-  readonly expected: Validity;
-  readonly levels?: Readonly<Record<string, boolean>>;
-  readonly anomalies?: readonly string[];
-}
-
-function entries(): readonly Entry[] {
-  const path = join(corpus, 'manifest.json');
-  if (!existsSync(path)) return [];
-  const manifest = JSON.parse(readFileSync(path, 'utf8')) as { histories: readonly Entry[] };
-  return manifest.histories.filter(({ model }) => model === 'list-append');
-}
-
-function historyIn({ file, format }: Entry): History {
-  const text = readFileSync(join(corpus, file), 'utf8');
-  return historyOf([...getFormat(format).read([text], { file })]);
-}
-
-/** Long fork: two readers see two writes in opposite orders. Elle names it after its cycle. */
-const shapes: readonly string[] = ['long-fork'];
-
-const all = entries();
-
-describe.skipIf(all.length === 0)('the corpus (skipped when absent)', () => {
-  it.each(all)(
+describe.skipIf(!hasCorpus)('the corpus (skipped when absent)', () => {
+  it.each([...lists, ...registers])(
     'has the expected verdict, levels and anomalies of $file ($expected)',
     async (entry) => {
-      const history = historyIn(entry);
-      const verdict = await listAppend().check(history);
+      const isList = lists.includes(entry);
+      const createChecker = isList ? listAppend : rwRegister;
+      const history = readCorpusHistory(entry);
+      const verdict = await createChecker().check(history);
       expect(verdict.valid).toBe(entry.expected);
       for (const [consistency, holds] of Object.entries(entry.levels ?? {})) {
-        const asked = await listAppend({ consistency }).check(history);
+        const asked = await createChecker({ consistency }).check(history);
         expect([consistency, asked.valid]).toEqual([consistency, holds ? 'valid' : 'invalid']);
       }
       const found = Object.keys(verdict.details?.anomalies as JsonObject);
-      const expected = entry.anomalies?.filter((each) => !shapes.includes(each)) ?? [];
+      // Elle names a long fork of lists after its cycle.
+      const expected = entry.anomalies?.filter((each) => !isList || each !== 'long-fork') ?? [];
       expect(found).toEqual(expect.arrayContaining(expected));
       expect(found.length > 0).toBe(entry.expected === 'invalid');
     },
   );
+
+  it("has the expected levels of AWDIT's cases", async () => {
+    const entries = all.filter(({ family }) => family === 'awdit');
+    for (const entry of entries) {
+      const { details } = await isolation().check(readCorpusHistory(entry));
+      expect(details?.levels, entry.file).toEqual(entry.levels);
+    }
+    expect(entries.length).toBeGreaterThan(8);
+  });
+
+  it("has the long fork of Elle's case", async () => {
+    const history = readCorpusHistory({ file: 'elle-cli/long-fork.edn', format: 'jepsen-edn' });
+    expect((await longFork.check(history)).valid).toBe('invalid');
+  });
 });

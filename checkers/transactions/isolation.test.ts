@@ -1,14 +1,10 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { historyOf } from '../../core/history.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import { getFormat } from '../formats/index.ts';
 import { brief } from '../testing/brief.ts';
 import { isolation } from './isolation.ts';
 import { briefTransactions } from './testing/brief-transactions.ts';
 import { type WeakLevel, weakLevels } from './weak-levels.ts';
-import { corpus } from '../testing/corpus.ts';
 
 const checkHistory = (text: string, consistency: WeakLevel = 'causal') =>
   isolation({ consistency }).check(briefTransactions(text)) as Verdict;
@@ -107,30 +103,4 @@ it('accepts another initial value', () => {
 
 it('lists the known levels when asked for an unknown one', () => {
   expect(() => isolation({ consistency: 'none' })).toThrow('got "none"');
-});
-
-/** Published cases, which are not part of this repository. */
-
-interface Entry {
-  readonly file: string;
-  readonly family: string;
-  readonly format: string;
-  readonly levels: Readonly<Record<WeakLevel, boolean>>;
-}
-
-describe.skipIf(!existsSync(corpus))('the AWDIT cases in the corpus (skipped when absent)', () => {
-  it('have the levels listed in the manifest', () => {
-    const text = readFileSync(join(corpus, 'manifest.json'), 'utf8');
-    const { histories } = JSON.parse(text) as { histories: readonly Entry[] };
-    const entries = histories.filter(({ family }) => family === 'awdit');
-    const found = entries.map(({ file, format }) => {
-      const events = getFormat(format).read([readFileSync(join(corpus, file), 'utf8')], {
-        file,
-      });
-      const verdict = isolation().check(historyOf([...events])) as Verdict;
-      return { file, levels: verdict.details?.levels };
-    });
-    expect(found).toEqual(entries.map(({ file, levels }) => ({ file, levels })));
-    expect(found.length).toBeGreaterThan(8);
-  });
 });

@@ -6,6 +6,7 @@ import type { Json } from '../../core/json.ts';
 import { rngOf } from '../../core/rng.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { listAppend } from './list-append.ts';
+import { strongLevels } from './testing/agreement.ts';
 import { type ReferenceLevel, levelsByBruteForce } from './testing/brute-force.ts';
 import { listEvents } from './testing/list-store.ts';
 import {
@@ -13,21 +14,6 @@ import {
   randomTransactions,
   stores,
 } from './testing/random-transactions.ts';
-
-/**
- * The levels at which all transactions see one order of appends. At weaker levels, the reference
- * implementation lets a reader see some appends and miss those between them. Adya's model, in which
- * a version is a whole list, does not allow that.
- */
-const exact: readonly ReferenceLevel[] = [
-  'parallel-snapshot-isolation',
-  'snapshot-isolation',
-  'serializable',
-  'strong-session-snapshot-isolation',
-  'strong-session-serializable',
-  'strong-snapshot-isolation',
-  'strict-serializable',
-];
 
 /**
  * Shortens the last read of a transaction, so that it may miss something of a transaction that it
@@ -68,6 +54,11 @@ function shapeOf(seed: number): TransactionsShape {
   };
 }
 
+/**
+ * At the strong levels, all transactions see one order of appends. At weaker levels, the reference
+ * implementation lets a reader see some appends and miss those between them. Adya's model, in which
+ * a version is a whole list, does not allow that.
+ */
 describe('list-append against exhaustive search', () => {
   it('never rules out a level that some order gives, and finds every violation if all lists were read', async () => {
     const broken = new Map<string, number>();
@@ -75,25 +66,22 @@ describe('list-append against exhaustive search', () => {
     for (let seed = 0; seed < tries(10_000); seed++) {
       const history = historyOf(randomTransactions(shapeOf(seed)));
       const verdict = await listAppend().check(history);
-      const possible = levelsByBruteForce(history, exact);
+      const possible = levelsByBruteForce(history, strongLevels);
       const ruledOut = levelsIn(verdict);
       const wrong = ruledOut.filter((level) => possible.has(level as ReferenceLevel));
-      expect([seed, 'wrongly ruled out', wrong, verdict.summary]).toEqual([
-        seed,
-        'wrongly ruled out',
-        [],
-        verdict.summary,
-      ]);
-      for (const level of exact) {
+      expect(wrong, `wrongly ruled out for seed ${seed}: ${verdict.summary}`).toEqual([]);
+      for (const level of strongLevels) {
         if (!possible.has(level)) broken.set(level, (broken.get(level) ?? 0) + 1);
       }
       if (verdict.details?.unread !== 0) continue;
       checkedWhole++;
-      const missed = exact.filter((level) => !possible.has(level) && !ruledOut.includes(level));
+      const missed = strongLevels.filter(
+        (level) => !possible.has(level) && !ruledOut.includes(level),
+      );
       expect([seed, 'missed', missed]).toEqual([seed, 'missed', []]);
     }
     expect(checkedWhole).toBeGreaterThan(tries(1000));
-    for (const level of exact)
+    for (const level of strongLevels)
       expect([level, broken.get(level)! > tries(100)]).toEqual([level, true]);
   });
 

@@ -1,16 +1,11 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { historyOf } from '../../core/history.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import { bank } from '../bank.ts';
-import { getFormat } from '../formats/index.ts';
 import { brief } from '../testing/brief.ts';
 import { longFork } from './long-fork.ts';
 import { rwRegister } from './rw-register.ts';
 import { briefTransactions } from './testing/brief-transactions.ts';
-import { corpus } from '../testing/corpus.ts';
 
 const checkHistory = (text: string) => longFork.check(briefTransactions(text)) as Verdict;
 
@@ -83,17 +78,3 @@ it('agrees with comparing all pairs, and accepts every snapshot isolation histor
 });
 
 /** Published cases, which are not part of this repository. */
-
-describe.skipIf(!existsSync(corpus))("Elle's cases in the corpus (skipped when absent)", () => {
-  it.each([
-    ['elle-cli/long-fork.edn', 'jepsen-edn', longFork, 'invalid'],
-    ['elle-cli/bank.edn', 'jepsen-edn', bank({ total: 100 }), 'valid'],
-    ['elle-cli/bank-negative-balances.json', 'jepsen-json', bank({ total: 100 }), 'invalid'],
-  ] as const)(
-    '%s has the verdict listed in the manifest',
-    async (file, format, checker, expected) => {
-      const read = getFormat(format).read([readFileSync(join(corpus, file), 'utf8')], { file });
-      expect((await checker.check(historyOf([...read]))).valid).toBe(expected);
-    },
-  );
-});

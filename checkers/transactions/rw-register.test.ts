@@ -1,14 +1,10 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { historyOf } from '../../core/history.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import { getFormat } from '../formats/index.ts';
 import { brief } from '../testing/brief.ts';
 import { assumptions, rwRegister } from './rw-register.ts';
 import { briefTransactions } from './testing/brief-transactions.ts';
 import { randomTransactions } from './testing/random-transactions.ts';
-import { corpus } from '../testing/corpus.ts';
 
 const checkHistory = (text: string, consistency = 'strict-serializable', assume: string[] = []) =>
   rwRegister({ consistency, assume }).check(briefTransactions(text)) as Verdict;
@@ -201,39 +197,4 @@ it('accepts another initial value', () => {
   const history = historyOf(brief('0 invoke txn [["r","x",null]] \n 0 ok txn [["r","x",0]]'));
   expect((rwRegister().check(history) as Verdict).valid).toBe('invalid');
   expect((rwRegister({ init: 0 }).check(history) as Verdict).valid).toBe('valid');
-});
-
-/** Recorded and generated histories, which are not part of this repository. */
-
-interface Entry {
-  readonly file: string;
-  readonly model: string;
-  readonly format: string;
-  readonly expected: string;
-  readonly levels?: Readonly<Record<string, boolean>>;
-  readonly anomalies?: readonly string[];
-}
-
-describe.skipIf(!existsSync(corpus))('in the corpus (skipped when absent)', () => {
-  const text = existsSync(corpus) ? readFileSync(join(corpus, 'manifest.json'), 'utf8') : '{}';
-  const { histories = [] } = JSON.parse(text) as { histories?: readonly Entry[] };
-  const named = (model: string) =>
-    histories.filter((each) => each.model === model && each.format === 'jsonl');
-
-  it.each(
-    [...named('rw-register'), ...named('multi-register')].map((each) => [each.file, each] as const),
-  )(
-    '%s has the verdict listed in the manifest',
-    (file, { format, expected, levels = {}, anomalies = [] }) => {
-      const read = getFormat(format).read([readFileSync(join(corpus, file), 'utf8')], { file });
-      const history = historyOf([...read]);
-      const verdict = rwRegister().check(history) as Verdict;
-      expect(verdict.valid).toBe(expected);
-      for (const anomaly of anomalies) expect(verdict.details?.anomalies).toHaveProperty(anomaly);
-      for (const [level, holds] of Object.entries(levels)) {
-        const { valid } = rwRegister({ consistency: level }).check(history) as Verdict;
-        expect([level, valid]).toEqual([level, holds ? 'valid' : 'invalid']);
-      }
-    },
-  );
 });

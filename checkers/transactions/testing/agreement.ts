@@ -55,8 +55,8 @@ function compareIsolation(seed: number): TransactionAgreement {
   };
 }
 
-/** The levels of `rw-register` that the reference implementation also supports. */
-const strongLevels = [
+/** The levels of `rw-register` and `list-append` that the reference implementation also supports. */
+export const strongLevels = [
   'parallel-snapshot-isolation',
   'snapshot-isolation',
   'serializable',

@@ -90,7 +90,10 @@ export function levelsByBruteForce(
     });
     const sources = committed.map((one) => sourcesOf(one, committed));
     if (sources.some((each) => each === null)) continue;
-    tryOrders({ committed, sources: sources as readonly number[][], wanted, holding }, []);
+    for (const level of wanted) {
+      const search = { committed, sources: sources as number[][], axioms: axiomsOf[level] };
+      if (!holding.has(level) && canFinish(search, [], [])) holding.add(level);
+    }
   }
   return holding;
 }
@@ -149,56 +152,55 @@ function sourcesOf(one: Transaction, committed: readonly Transaction[]): number[
 interface Search {
   readonly committed: readonly Transaction[];
   readonly sources: readonly (readonly number[])[];
-  readonly wanted: readonly ReferenceLevel[];
-  readonly holding: Set<ReferenceLevel>;
+  readonly axioms: Axioms;
 }
 
 const join = (masks: readonly number[]): number => masks.reduce((all, mask) => all | mask, 0);
 
-function tryOrders(search: Search, order: readonly number[]): void {
-  const { committed, sources, wanted, holding } = search;
-  if (wanted.every((level) => holding.has(level))) return;
-  if (order.length === committed.length) {
-    for (const level of wanted) {
-      if (!holding.has(level) && explains(search, order, axiomsOf[level])) holding.add(level);
-    }
-    return;
-  }
-  const placed = join(order.map((each) => 1 << each));
-  for (let next = 0; next < committed.length; next++) {
-    // At every level, a transaction commits before its readers.
-    if ((placed & (1 << next)) !== 0 || (join(sources[next]!) & ~placed) !== 0) continue;
-    tryOrders(search, [...order, next]);
-  }
+const maskOf = (transactions: readonly number[]): number =>
+  join(transactions.map((each) => 1 << each));
+
+/**
+ * Whether the beginning of a commit order can be extended to one that explains all reads. `visible`
+ * has a mask for each transaction in `order`.
+ */
+function canFinish(search: Search, order: readonly number[], visible: readonly number[]): boolean {
+  if (order.length === search.committed.length) return true;
+  return search.committed.some((_, now) => {
+    if (order.includes(now)) return false;
+    const mask = findVisible(search, { order, now }, visible);
+    if (mask === null || !readsRight(search, { order, now }, mask)) return false;
+    return canFinish(search, [...order, now], [...visible, mask]);
+  });
 }
 
-/** Whether a commit order explains all reads at a level. */
-function explains(search: Search, order: readonly number[], axioms: Axioms): boolean {
-  const { committed, sources } = search;
-  const visible: number[] = [];
-  let placed = 0;
-  for (const now of order) {
-    const before = committed.map((other, at) =>
-      comesBefore(axioms, other, committed[now]!) ? 1 << at : 0,
-    );
-    if ((join(before) & ~placed) !== 0) return false;
-    let mask = join(sources[now]!) | join(before);
-    if (axioms.total === true) mask = placed;
-    if (axioms.noConflict === true) {
-      for (const other of order.slice(0, order.indexOf(now))) {
-        if (haveWriteConflict(committed[other]!, committed[now]!)) mask |= 1 << other;
-      }
-    }
-    for (const other of order.slice(0, order.indexOf(now)).toReversed()) {
-      if ((mask & (1 << other)) === 0) continue;
-      if (axioms.transitive === true) mask |= visible[other]!;
-      if (axioms.prefix === true) mask |= prefixOf(order, other);
-    }
-    visible[now] = mask;
-    if (!readsRight(search, { order, now, mask, axioms })) return false;
-    placed |= 1 << now;
+/** The transaction `now` commits directly after those in `order`. */
+interface Moment {
+  readonly order: readonly number[];
+  readonly now: number;
+}
+
+/** Returns a mask of what a transaction must see, or null if some of that has not committed. */
+function findVisible(
+  { committed, sources, axioms }: Search,
+  { order, now }: Moment,
+  visible: readonly number[],
+): number | null {
+  const before = committed.map((other, at) =>
+    comesBefore(axioms, other, committed[now]!) ? 1 << at : 0,
+  );
+  let mask = join(sources[now]!) | join(before);
+  if ((mask & ~maskOf(order)) !== 0) return null;
+  if (axioms.total === true) return maskOf(order);
+  if (axioms.noConflict === true) {
+    mask |= maskOf(order.filter((other) => haveWriteConflict(committed[other]!, committed[now]!)));
   }
-  return true;
+  for (let at = order.length - 1; at >= 0; at--) {
+    if ((mask & (1 << order[at]!)) === 0) continue;
+    if (axioms.transitive === true) mask |= visible[at]!;
+    if (axioms.prefix === true) mask |= maskOf(order.slice(0, at));
+  }
+  return mask;
 }
 
 function comesBefore({ before }: Axioms, one: Transaction, other: Transaction): boolean {
@@ -213,18 +215,12 @@ function haveWriteConflict(one: Transaction, other: Transaction): boolean {
   );
 }
 
-const prefixOf = (order: readonly number[], until: number): number =>
-  join(order.slice(0, order.indexOf(until)).map((each) => 1 << each));
-
-interface Moment {
-  readonly order: readonly number[];
-  readonly now: number;
-  readonly mask: number;
-  readonly axioms: Axioms;
-}
-
 /** Runs one transaction on what it sees: the visible writes in commit order, then its own. */
-function readsRight({ committed, sources }: Search, { order, now, mask, axioms }: Moment): boolean {
+function readsRight(
+  { committed, sources, axioms }: Search,
+  { order, now }: Moment,
+  mask: number,
+): boolean {
   const { micros } = committed[now]!;
   return micros.every(({ kind, key, value }, at) => {
     if (kind !== 'r') return true;

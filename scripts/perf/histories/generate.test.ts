@@ -1,12 +1,10 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { historyOf } from '../../../core/history.ts';
 import { createChecker } from './checker.ts';
 import { generateEvents, generateLines } from './generate.ts';
 import { type HistoryOptions, type Mutation, kinds } from './history-options.ts';
-import { corpus } from '../../../checkers/testing/corpus.ts';
+import { type CorpusEntry, hasCorpus, listCorpus } from '../../../checkers/testing/corpus.ts';
 
 const small = { operations: 60, clients: 4, keys: 3, crashed: 3 } as const;
 
@@ -77,9 +75,7 @@ it('lists stop growing when their keys are retired', () => {
 });
 
 /** A generated history in the manifest of the corpus. */
-interface Entry {
-  readonly file: string;
-  readonly sha256: string;
+interface Entry extends CorpusEntry {
   readonly generator?: {
     readonly kind: HistoryOptions['kind'];
     readonly n: number;
@@ -94,12 +90,10 @@ interface Entry {
   };
 }
 
-it.skipIf(!existsSync(corpus))(
+it.skipIf(!hasCorpus)(
   'reproduces every generated history of the corpus byte for byte (skipped when absent)',
   () => {
-    const { histories } = JSON.parse(readFileSync(join(corpus, 'manifest.json'), 'utf8')) as {
-      readonly histories: readonly Entry[];
-    };
+    const histories: readonly Entry[] = listCorpus();
     const generated = histories.flatMap(({ file, sha256, generator }) =>
       generator === undefined ? [] : [{ file, sha256, ...generator }],
     );
