@@ -332,29 +332,10 @@ describe('invariants', () => {
         appliedIndex,
         machine: { values: new Map([['k', value]]), sessions: { byId: new Map() } },
       }) as never;
-    expect(
-      watch?.atRest?.(
-        new Map([
-          ['n1', at(5, 'a')],
-          ['n2', at(5, 'a')],
-        ]),
-      ),
-    ).toBeNull();
-    expect(
-      watch?.atRest?.(
-        new Map([
-          ['n1', at(5, 'a')],
-          ['n2', at(4, 'b')],
-        ]),
-      ),
-    ).toBeNull();
-    expect(
-      watch?.atRest?.(
-        new Map([
-          ['n1', at(5, 'a')],
-          ['n2', at(5, 'b')],
-        ]),
-      ),
-    ).toBe('at index 5 n1 and n2 differ: key k is "a" and "b"');
+    const compareWith = (other: never) =>
+      watch?.atRest?.(new Map<string, never>().set('n1', at(5, 'a')).set('n2', other));
+    expect(compareWith(at(5, 'a'))).toBeNull();
+    expect(compareWith(at(4, 'b'))).toBeNull();
+    expect(compareWith(at(5, 'b'))).toBe('at index 5 n1 and n2 differ: key k is "a" and "b"');
   });
 });

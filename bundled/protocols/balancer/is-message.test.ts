@@ -1,8 +1,9 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, it } from 'vitest';
 import type { Request } from '../../../core/protocol.ts';
 import { balancer } from './balancer.ts';
 import type { BalancerMessage } from './messages.ts';
+import { expectFieldsChecked, expectSingleReplies } from '../testing/messages.ts';
 
 const named = { life: 'n2/a', id: 3 };
 
@@ -18,12 +19,7 @@ const all: readonly BalancerMessage[] = [
 
 describe('isMessage', () => {
   it.each(all)('accepts $kind, and rejects it if a field is missing or invalid', (message) => {
-    expect(balancer.isMessage(message)).toBe(true);
-    for (const field of Object.keys(message)) {
-      for (const wrong of [undefined, -1, 1.5, {}]) {
-        expect(balancer.isMessage({ ...message, [field]: wrong })).toBe(false);
-      }
-    }
+    expectFieldsChecked((value) => balancer.isMessage(value), message);
   });
 
   it('rejects any other value', () => {
@@ -49,32 +45,16 @@ const anyRequest: fc.Arbitrary<Request> = fc.oneof(
 describe('any value that isMessage accepts', () => {
   it('is handled by step without throwing, and no request gets two replies', () => {
     const input = fc.oneof(anyMessage, anyRequest, fc.constantFrom('tick', 'persisted' as const));
-    let answeredInAll = 0;
-    const property = fc.property(fc.array(input, { maxLength: 60, size: 'max' }), (inputs) => {
-      const options = { self: 'n1', nodes: ['n1', 'n2', 'n3'], durable: { records: [] }, seed: 1 };
-      const state = balancer.init({ ...options, nowMs: 0, settings: {} });
-      const answered: number[] = [];
-      let nowMs = 0;
-      let id = 0;
-      const step = (given: Parameters<typeof balancer.step>[1]): void => {
-        for (const effect of balancer.step(state, given, nowMs)) {
-          if (effect.kind === 'reply') answered.push(effect.id);
-        }
-      };
-      for (const each of inputs) {
-        nowMs += 100;
-        if (each === 'tick') step({ kind: each });
-        else if (each === 'persisted') step({ kind: each, number: state.persists });
-        else if ('op' in each) step({ kind: 'request', id: id++, request: each });
-        else {
-          const life = each.life === 'mine' ? state.life : each.life;
-          step({ kind: 'message', from: 'n2', message: { ...each, life } as BalancerMessage });
-        }
-      }
-      expect(new Set(answered).size).toBe(answered.length);
-      answeredInAll += answered.length;
+    expectSingleReplies(balancer, {
+      actions: fc.array(input, { maxLength: 60, size: 'max' }),
+      runs: 500,
+      start: (state) => (action, id) => {
+        if (action === 'tick') return [{ kind: action }];
+        if (action === 'persisted') return [{ kind: action, number: state.persists }];
+        if ('op' in action) return [{ kind: 'request', id, request: action }];
+        const life = action.life === 'mine' ? state.life : action.life;
+        return [{ kind: 'message', from: 'n2', message: { ...action, life } }];
+      },
     });
-    fc.assert(property, { numRuns: 500 });
-    expect(answeredInAll).toBeGreaterThan(500);
   });
 });

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createTestCluster } from '../testing/cluster.ts';
-import type { TestCluster } from '../testing/cluster-types.ts';
+import { TestCluster } from '../testing/cluster.ts';
 import type { ViewMessage } from '../views/messages.ts';
 import type { ViewState } from '../views/state.ts';
 import { chain } from './chain.ts';
@@ -17,7 +16,7 @@ interface Chain {
 /** A stable three-node chain in which every node serves reads. */
 function settledChain(seed = 1): Chain {
   let key = '';
-  const cluster = createTestCluster<ViewState, ViewMessage>({
+  const cluster = new TestCluster<ViewState, ViewMessage>({
     consensus: {
       ...chain,
       step: (state, input, nowMs) =>
@@ -51,13 +50,13 @@ describe('a chain in which every node serves reads (CRAQ)', () => {
     const { cluster, members, isClean, write } = settledChain();
     const [head = '', middle = '', tail = ''] = members;
     for (const node of members) expect(isClean(node, 'x')).toBe(true);
-    cluster.links.cut(middle, tail);
+    cluster.cut(middle, tail);
     write(1, 'x');
     cluster.runFor(10);
     for (const node of [head, middle]) {
       expect([isClean(node, 'x'), isClean(node, 'y')]).toEqual([false, true]);
     }
-    cluster.links.heal(middle, tail);
+    cluster.heal(middle, tail);
     cluster.runFor(1000);
     for (const node of members) expect(isClean(node, 'x')).toBe(true);
   });
@@ -65,11 +64,11 @@ describe('a chain in which every node serves reads (CRAQ)', () => {
   it('continues without a node only after that node has stopped serving reads', () => {
     const { cluster, members, isClean, write } = settledChain();
     const [head = '', middle = '', tail = ''] = members;
-    cluster.split([tail], [head, middle]);
+    cluster.isolate(tail, [head, middle]);
     write(1, 'x');
     let answered = 0;
     const isWritten = (): boolean => (cluster.node(head).state?.commitIndex ?? 0) > 0;
-    while (!isWritten() && cluster.nowMs() < 10_000) {
+    while (!isWritten() && cluster.nowMs < 10_000) {
       cluster.runFor(5);
       if (isClean(tail, 'x') && !isWritten()) answered += 1;
     }
@@ -84,7 +83,7 @@ it('a chain whose head cannot reach its tail continues in a stable view', () => 
   for (let seed = 1; seed <= 6; seed++) {
     const { cluster, members } = settledChain(seed);
     const [head = '', middle = '', tail = ''] = members;
-    cluster.split([head], [tail]);
+    cluster.isolate(head, [tail]);
     cluster.runFor(5000);
     const { view } = cluster.node(middle).state!;
     const [primary = ''] = view.members;

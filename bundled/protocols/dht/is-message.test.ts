@@ -7,6 +7,7 @@ import { kademlia } from '../kademlia/kademlia.ts';
 import type { KademliaMessage } from '../kademlia/messages.ts';
 import { type Dht, createDht } from './distribute.ts';
 import type { StoreMessage } from './messages.ts';
+import { expectFieldsChecked, expectSingleReplies } from '../testing/messages.ts';
 
 const cell = { count: 1, writer: 'n2/a', value: 'x' };
 
@@ -83,20 +84,14 @@ function testMessages<Inner extends { readonly numbers: number }, Message extend
   anyOverlayMessage: fc.Arbitrary<object>,
 ): void {
   describe(`isMessage of ${protocol.name}`, () => {
+    const isMessage = (value: unknown): boolean => protocol.isMessage(value);
+
     it.each([...ofStore, ...ofOverlay.map((message) => ({ kind: 'overlay', message }) as const)])(
-      'accepts %j, and rejects it if a field has the wrong type or range',
+      'accepts %j, and rejects it if a field is missing or invalid',
       (message) => {
-        expect(protocol.isMessage(message)).toBe(true);
-        for (const wrong of [undefined, -1, 1.5, NaN, 2 ** 60, {}]) {
-          for (const field of Object.keys(message)) {
-            expect(protocol.isMessage({ ...message, [field]: wrong })).toBe(false);
-          }
-          if (message.kind !== 'overlay') continue;
-          for (const field of Object.keys(message.message)) {
-            const inner = { ...message.message, [field]: wrong };
-            expect(protocol.isMessage({ ...message, message: inner })).toBe(false);
-          }
-        }
+        expectFieldsChecked(isMessage, message);
+        if (message.kind !== 'overlay') return;
+        expectFieldsChecked((inner) => isMessage({ ...message, message: inner }), message.message);
       },
     );
 
@@ -115,49 +110,30 @@ function testMessages<Inner extends { readonly numbers: number }, Message extend
         { weight: 2, arbitrary: anyRequest.map((request) => ({ to: 'client', request }) as const) },
         { weight: 2, arbitrary: fc.constant({ to: 'clock' } as const) },
       );
-      const answeredInAll = { count: 0 };
-      const property = fc.property(
-        fc.array(input, { maxLength: 60, size: 'max' }),
-        node,
-        (inputs, from) => {
-          const options = {
-            self: 'n1',
-            nodes: ['n1', 'n2', 'n3'],
-            durable: { records: [] },
-            seed: 1,
-          };
-          const state = protocol.init({ ...options, nowMs: 0, settings: {} });
+      const inputs = fc.array(input, { maxLength: 60, size: 'max' });
+      expectSingleReplies(protocol, {
+        actions: fc
+          .tuple(inputs, node)
+          .map(([all, from]) => all.map((each) => ({ ...each, from }))),
+        runs: 1000,
+        start(state) {
           const first = { keys: state.numbers, ring: state.overlay.numbers };
-          const answered: number[] = [];
-          let nowMs = 0;
-          let requests = 0;
-          const step = (given: Parameters<typeof protocol.step>[1]): void => {
-            for (const effect of protocol.step(state, given, nowMs)) {
-              if (effect.kind === 'reply') answered.push(effect.id);
+          return function* (action, id) {
+            if (action.to === 'clock') {
+              yield { kind: 'tick' };
+              yield { kind: 'persisted', number: state.persists };
+            } else if (action.to === 'client') {
+              yield { kind: 'request', id, request: action.request };
+            } else {
+              const own =
+                'id' in action.message ? { id: first[action.to] + action.message.id } : {};
+              const inner = { ...action.message, ...own };
+              const message = action.to === 'keys' ? inner : { kind: 'overlay', message: inner };
+              yield { kind: 'message', from: action.from, message };
             }
           };
-          for (const each of inputs) {
-            nowMs += 100;
-            if (each.to === 'clock') {
-              step({ kind: 'tick' });
-              step({ kind: 'persisted', number: state.persists });
-            } else if (each.to === 'client') {
-              step({ kind: 'request', id: requests++, request: each.request });
-            } else {
-              const own = 'id' in each.message ? { id: first[each.to] + each.message.id } : {};
-              const inner = { ...each.message, ...own };
-              const message: unknown =
-                each.to === 'keys' ? inner : { kind: 'overlay', message: inner };
-              expect(protocol.isMessage(message)).toBe(true);
-              if (protocol.isMessage(message)) step({ kind: 'message', from, message });
-            }
-          }
-          expect(new Set(answered).size).toBe(answered.length);
-          answeredInAll.count += answered.length;
         },
-      );
-      fc.assert(property, { numRuns: 1000 });
-      expect(answeredInAll.count).toBeGreaterThan(1000);
+      });
     });
   });
 }

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { isPaxosMessage } from './is-message.ts';
 import type { PaxosMessage } from './messages.ts';
 import { paxos } from './paxos.ts';
+import { expectFieldsChecked, firstOfThree, wrongValues } from '../testing/messages.ts';
 
 const ballot = { round: 3, node: 'n2' };
 
@@ -33,23 +34,8 @@ const messages: readonly PaxosMessage[] = [
 ];
 
 describe('isMessage', () => {
-  it.each(messages)('accepts $kind', (message) => {
-    expect(isPaxosMessage(message)).toBe(true);
-  });
-
-  it.each(messages)('rejects $kind with a missing field', (message) => {
-    for (const field of Object.keys(message)) {
-      const { [field as 'kind']: _, ...rest } = message;
-      expect(isPaxosMessage(rest)).toBe(false);
-    }
-  });
-
-  it.each(messages)('rejects $kind with a field of the wrong type or range', (message) => {
-    for (const field of Object.keys(message)) {
-      for (const wrong of [undefined, null, -1, 1.5, NaN, 2 ** 60, {}, 'x'.repeat(300)]) {
-        expect(isPaxosMessage({ ...message, [field]: wrong })).toBe(false);
-      }
-    }
+  it.each(messages)('accepts $kind, and rejects it if a field is missing or invalid', (message) => {
+    expectFieldsChecked(isPaxosMessage, message, [...wrongValues, null, 'x'.repeat(300)]);
   });
 
   it.each([
@@ -122,16 +108,7 @@ describe('any value that passes isMessage', () => {
       },
     );
     const property = fc.property(fc.array(input, { maxLength: 60 }), (inputs) => {
-      const nodes = ['n1', 'n2', 'n3'];
-      const durable = { records: [] };
-      const state = paxos.init({
-        self: 'n1',
-        nodes,
-        durable,
-        seed: 1,
-        nowMs: 0,
-        settings: { alpha: '3' },
-      });
+      const state = paxos.init({ ...firstOfThree, settings: { alpha: '3' } });
       let nowMs = 0;
       for (const each of inputs) {
         nowMs += 100;

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createTestCluster } from '../testing/cluster.ts';
-import type { TestCluster } from '../testing/cluster-types.ts';
+import { TestCluster } from '../testing/cluster.ts';
 import { type Paxos, paxosBugs } from './bugs/index.ts';
 import type { PaxosMessage } from './messages.ts';
 import { paxos } from './paxos.ts';
@@ -9,7 +8,7 @@ import type { PaxosState } from './state.ts';
 type Cluster = TestCluster<PaxosState, PaxosMessage>;
 
 function clusterOf(consensus: Paxos, settings: Record<string, string>, nodes = 3): Cluster {
-  return createTestCluster({ consensus, nodes, seed: 3, settings, linearizableReads: false });
+  return new TestCluster({ consensus, nodes, seed: 3, settings, linearizableReads: false });
 }
 
 function electedLeader(cluster: Cluster): string {
@@ -32,15 +31,14 @@ function isStale(cluster: Cluster, node: string): boolean {
 function newLeaderBehindTheOldOnesBack(consensus: Paxos): boolean {
   const cluster = clusterOf(consensus, { reads: 'lease', heartbeatMs: '100', electionMs: '300' });
   const old = electedLeader(cluster);
-  const others = cluster.ids.filter((id) => id !== old);
-  const [candidate = ''] = others;
+  const [candidate = ''] = cluster.others(old);
   const before = cluster.node(old).status()?.term ?? 0;
-  cluster.split([old], [candidate]);
+  cluster.isolate(old, [candidate]);
   const leads = (): boolean =>
     (cluster.node(candidate).status()?.term ?? 0) > before && cluster.leader() === candidate;
   // Correct acceptors reject the candidate until their leader is isolated.
   for (let waitedMs = 0; waitedMs < 1000 && !leads(); waitedMs++) cluster.runFor(1);
-  cluster.split([old], others);
+  cluster.isolate(old);
   cluster.runUntil('a new leader', () => cluster.leader() !== old, 3000);
   const proposal = cluster.propose(cluster.leader() ?? '', 'new');
   cluster.runUntil('the new command to be chosen', () => proposal.applied, 1000);
@@ -53,13 +51,12 @@ function newLeaderBehindTheOldOnesBack(consensus: Paxos): boolean {
 function answersReadLate(consensus: Paxos): boolean {
   const cluster = clusterOf(consensus, { reads: 'lease', heartbeatMs: '50', electionMs: '300' });
   const old = electedLeader(cluster);
-  const others = cluster.ids.filter((id) => id !== old);
   const beats = (): number => cluster.node(old).counters().heartbeats ?? 0;
   const before = beats();
   cluster.runUntil('a heartbeat', () => beats() > before, 200);
   cluster.node(old).pause();
   cluster.runFor(10);
-  cluster.split([old], others);
+  cluster.isolate(old);
   cluster.runUntil('a new leader', () => cluster.leader() !== old, 3000);
   const proposal = cluster.propose(cluster.leader() ?? '', 'new');
   cluster.runUntil('the new command to be chosen', () => proposal.applied, 1000);
@@ -82,9 +79,9 @@ describe('lease reads', () => {
   it('need no message while the lease lasts', () => {
     const cluster = clusterOf(paxos, { reads: 'lease' });
     const leader = electedLeader(cluster);
-    const sent = cluster.links.counts.sent;
+    const sent = cluster.sent.length;
     expect(cluster.read(leader).phase).toBe('readable');
-    expect(cluster.links.counts.sent).toBe(sent);
+    expect(cluster.sent.length).toBe(sent);
   });
 
   it('make a restarted acceptor wait out any lease that it may have granted', () => {
@@ -102,10 +99,7 @@ describe('index reads', () => {
   it('are rejected once the leader loses its quorum', () => {
     const cluster = clusterOf(paxos, {});
     const leader = electedLeader(cluster);
-    cluster.split(
-      [leader],
-      cluster.ids.filter((id) => id !== leader),
-    );
+    cluster.isolate(leader);
     const reading = cluster.read(leader);
     cluster.runUntil('an answer', () => reading.phase !== 'asked', 700);
     expect(reading.phase).toBe('rejected');
@@ -114,11 +108,11 @@ describe('index reads', () => {
   it('that arrive together share a round', () => {
     const cluster = clusterOf(paxos, {});
     const leader = electedLeader(cluster);
-    const sent = cluster.links.counts.sent;
+    const sent = cluster.sent.length;
     const readings = Array.from({ length: 100 }, () => cluster.read(leader));
     cluster.runFor(10);
     expect(readings.every(({ phase }) => phase === 'readable')).toBe(true);
-    expect(cluster.links.counts.sent - sent).toBeLessThan(20);
+    expect(cluster.sent.length - sent).toBeLessThan(20);
   });
 
   it('beyond the limit are rejected as overloaded', () => {
@@ -133,10 +127,7 @@ it('local reads are served by any node, and may be stale', () => {
   const cluster = clusterOf(paxos, { reads: 'local' });
   const leader = electedLeader(cluster);
   const lonely = cluster.ids.find((id) => id !== leader) ?? '';
-  cluster.split(
-    [lonely],
-    cluster.ids.filter((id) => id !== lonely),
-  );
+  cluster.isolate(lonely);
   const proposal = cluster.propose(leader, 'x');
   cluster.runUntil('x to be chosen', () => proposal.applied, 1000);
   expect(cluster.read(lonely)).toMatchObject({ phase: 'readable', index: 0, floor: 1 });

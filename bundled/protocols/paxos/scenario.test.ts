@@ -1,7 +1,7 @@
-import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { playScenario } from '../testing/scenario.ts';
+import { describeScenarios, playScenario } from '../testing/scenario.ts';
 import { createPaxosText } from './testing/transcript-text.ts';
 import { paxosBugs } from './bugs/index.ts';
 import { paxos } from './paxos.ts';
@@ -10,14 +10,7 @@ import { withSafetyOracle } from './testing/safety-oracle.ts';
 const directory = join(import.meta.dirname, 'scenarios');
 const read = (name: string): string => readFileSync(join(directory, name), 'utf8');
 
-describe('scenarios (DTEST_UPDATE=1 rewrites them)', () => {
-  it.each(readdirSync(directory))('%s matches its transcript', (name) => {
-    const written = read(name);
-    const played = playScenario(written, createPaxosText(withSafetyOracle(paxos)));
-    if (process.env.DTEST_UPDATE === '1') writeFileSync(join(directory, name), played);
-    else expect(played).toBe(written);
-  });
-});
+describeScenarios(directory, () => createPaxosText(withSafetyOracle(paxos)));
 
 /**
  * Bugs too rare for random testing. Each is detected by a script that the correct protocol passes.

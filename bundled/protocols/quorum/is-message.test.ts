@@ -4,6 +4,7 @@ import type { Request } from '../../../core/protocol.ts';
 import { isQuorumMessage } from './is-message.ts';
 import type { BatchItem } from './messages.ts';
 import { quorum } from './quorum.ts';
+import { expectFieldsChecked, expectSingleReplies, wrongValues } from '../testing/messages.ts';
 
 const named = { life: 'n2/a', id: 3 };
 const cell = { count: 1, writer: 'n2/a', value: 'x' };
@@ -17,18 +18,9 @@ const all: readonly BatchItem[] = [
 ];
 
 describe('isMessage', () => {
-  it.each(all)('accepts $kind', (item) => {
-    expect(isQuorumMessage({ said: [item] })).toBe(true);
-  });
-
-  it.each(all)('rejects $kind if a field is missing or has the wrong type or range', (item) => {
-    for (const field of Object.keys(item)) {
-      const { [field as 'kind']: _, ...rest } = item;
-      expect(isQuorumMessage({ said: [rest] })).toBe(false);
-      for (const wrong of [undefined, null, -1, 1.5, NaN, 2 ** 60, {}]) {
-        expect(isQuorumMessage({ said: [{ ...item, [field]: wrong }] })).toBe(false);
-      }
-    }
+  it.each(all)('accepts $kind, and rejects it if a field is missing or invalid', (item) => {
+    const isItem = (value: unknown): boolean => isQuorumMessage({ said: [value] });
+    expectFieldsChecked(isItem, item, [...wrongValues, null]);
   });
 
   it.each([
@@ -72,34 +64,16 @@ describe('any value that isMessage accepts', () => {
       { weight: 2, arbitrary: anyRequest },
       { weight: 2, arbitrary: fc.constantFrom('tick', 'persisted' as const) },
     );
-    const answeredInAll = { count: 0 };
-    const property = fc.property(fc.array(input, { maxLength: 60, size: 'max' }), (inputs) => {
-      const options = { self: 'n1', nodes: ['n1', 'n2', 'n3'], durable: { records: [] }, seed: 1 };
-      const state = quorum.init({ ...options, nowMs: 0, settings: {} });
-      const answered: number[] = [];
-      let nowMs = 0;
-      let id = 0;
-      const step = (given: Parameters<typeof quorum.step>[1]): void => {
-        for (const effect of quorum.step(state, given, nowMs)) {
-          if (effect.kind === 'reply') answered.push(effect.id);
-        }
-      };
-      for (const each of inputs) {
-        nowMs += 100;
-        if (each === 'tick') step({ kind: each });
-        else if (each === 'persisted') step({ kind: each, number: state.persists });
-        else if ('op' in each) step({ kind: 'request', id: id++, request: each });
-        else {
-          const item = { ...each, life: each.life === 'mine' ? state.life : each.life };
-          const message: unknown = { said: [item] };
-          expect(quorum.isMessage(message)).toBe(true);
-          if (quorum.isMessage(message)) step({ kind: 'message', from: 'n2', message });
-        }
-      }
-      expect(new Set(answered).size).toBe(answered.length);
-      answeredInAll.count += answered.length;
+    expectSingleReplies(quorum, {
+      actions: fc.array(input, { maxLength: 60, size: 'max' }),
+      runs: 1000,
+      start: (state) => (action, id) => {
+        if (action === 'tick') return [{ kind: action }];
+        if (action === 'persisted') return [{ kind: action, number: state.persists }];
+        if ('op' in action) return [{ kind: 'request', id, request: action }];
+        const life = action.life === 'mine' ? state.life : action.life;
+        return [{ kind: 'message', from: 'n2', message: { said: [{ ...action, life }] } }];
+      },
     });
-    fc.assert(property, { numRuns: 1000 });
-    expect(answeredInAll.count).toBeGreaterThan(1000);
   });
 });

@@ -5,6 +5,7 @@ import { isRaftMessage } from './is-message.ts';
 import { lastIndexOf } from './log.ts';
 import type { RaftMessage } from './messages.ts';
 import { raft } from './raft.ts';
+import { firstOfThree } from '../testing/messages.ts';
 
 const index = fc.oneof(fc.nat(8), fc.nat(), fc.constant(2 ** 48));
 const term = fc.oneof(fc.integer({ min: 1, max: 6 }), fc.constant(2 ** 40));
@@ -134,10 +135,8 @@ describe('a node that receives arbitrary messages', () => {
   it('does not crash, stays consistent and sends only valid messages', () => {
     fc.assert(
       fc.property(inputs, fc.constantFrom('index', 'lease'), (script, reads) => {
-        const nodes = ['n1', 'n2', 'n3'];
         const settings = { reads, snapshotChunk: '2', keepEntries: '1' };
-        const durable = { records: [] };
-        const state = raft.init({ self: 'n1', nodes, durable, seed: 1, nowMs: 0, settings });
+        const state = raft.init({ ...firstOfThree, settings });
         let nowMs = 0;
         let written = 0;
         let applied = 0;
@@ -155,7 +154,7 @@ describe('a node that receives arbitrary messages', () => {
           expect(raft.wakeAt(state)).toBeGreaterThan(nowMs - 1);
         };
         script.forEach((each, id) => {
-          const from = nodes[1 + (id % 2)] ?? 'n2';
+          const from = id % 2 === 0 ? 'n2' : 'n3';
           if (each === 'tick') nowMs = Math.max(nowMs, raft.wakeAt(state));
           if (each === 'tick') take({ kind: 'tick' });
           else if (each === 'compact') take({ kind: 'compact', index: applied, machine: 'state' });
@@ -170,9 +169,7 @@ describe('a node that receives arbitrary messages', () => {
   });
 
   it('ignores unknown senders', () => {
-    const nodes = ['n1', 'n2', 'n3'];
-    const durable = { records: [] };
-    const state = raft.init({ self: 'n1', nodes, durable, seed: 1, nowMs: 0, settings: {} });
+    const state = raft.init(firstOfThree);
     const message = { kind: 'vote', term: 9, lastIndex: 9, lastTerm: 8, handover: true } as const;
     for (const from of ['n9', 'n1', '__proto__']) {
       expect(raft.step(state, { kind: 'message', from, message }, 1)).toEqual([]);

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ClusterOptions, SentMessage, TestCluster } from '../testing/cluster-types.ts';
-import { createTestCluster } from '../testing/cluster.ts';
+import { type ClusterOptions, TestCluster } from '../testing/cluster.ts';
 import { raftInvariants } from './invariants.ts';
 import type { RaftMessage } from './messages.ts';
 import { raft } from './raft.ts';
@@ -13,7 +12,7 @@ function elected(options: Partial<ClusterOptions<RaftState, RaftMessage>> = {}):
   readonly leader: string;
 } {
   const base = { consensus: raft, nodes: 3, seed: 1, invariants: raftInvariants };
-  const cluster = createTestCluster({ ...base, ...options });
+  const cluster = new TestCluster({ ...base, ...options });
   cluster.runUntil('a leader', () => cluster.leader() !== undefined, 3000);
   cluster.runFor(100);
   return { cluster, leader: cluster.leader() ?? '' };
@@ -24,24 +23,22 @@ describe('Raft', () => {
     for (const nodes of [1, 2, 3, 4, 5, 7]) {
       for (let seed = 0; seed < 10; seed++) {
         const { cluster } = elected({ nodes, seed });
-        expect(cluster.nowMs()).toBeLessThan(2500);
+        expect(cluster.nowMs).toBeLessThan(2500);
       }
     }
   });
 
   it('sends only heartbeats and their responses while idle', () => {
-    const sent: SentMessage<RaftMessage>[] = [];
     const steps: string[] = [];
     const { cluster } = elected({
-      onSend: (each) => sent.push(each),
       invariants: [
         { name: 'count', watch: () => ({ check: (_n, _s, input) => (steps.push(input), null) }) },
       ],
     });
-    sent.length = 0;
+    cluster.sent.length = 0;
     steps.length = 0;
     cluster.runFor(10_000);
-    const kinds = new Set(sent.map(({ message }) => message.kind));
+    const kinds = new Set(cluster.sent.map(({ message }) => message.kind));
     expect([...kinds].sort()).toEqual(['heartbeat', 'heartbeat-reply']);
     expect(steps.filter((input) => input === 'tick').length).toBeLessThanOrEqual(201);
     expect(steps.length).toBeLessThanOrEqual(5 * 201);
@@ -75,14 +72,10 @@ describe('Raft', () => {
   });
 
   it('serves lease reads without sending a message', () => {
-    const sent: SentMessage<RaftMessage>[] = [];
-    const { cluster, leader } = elected({
-      settings: { reads: 'lease' },
-      onSend: (each) => sent.push(each),
-    });
-    sent.length = 0;
+    const { cluster, leader } = elected({ settings: { reads: 'lease' } });
+    cluster.sent.length = 0;
     expect(cluster.read(leader).phase).toBe('readable');
-    expect(sent).toEqual([]);
+    expect(cluster.sent).toEqual([]);
   });
 
   it('allows stale reads with reads=local', () => {
@@ -90,11 +83,8 @@ describe('Raft', () => {
       settings: { reads: 'local' },
       linearizableReads: false,
     });
-    const [lagging = ''] = cluster.ids.filter((id) => id !== leader);
-    cluster.split(
-      [lagging],
-      cluster.ids.filter((id) => id !== lagging),
-    );
+    const [lagging = ''] = cluster.others(leader);
+    cluster.isolate(lagging);
     const proposal = cluster.propose(leader, 'x');
     cluster.runUntil('the command', () => proposal.applied, 100);
     const reading = cluster.read(lagging);
@@ -103,7 +93,7 @@ describe('Raft', () => {
 
   it('redirects a client from a follower to the leader', () => {
     const { cluster, leader } = elected();
-    const [other = ''] = cluster.ids.filter((id) => id !== leader);
+    const [other = ''] = cluster.others(leader);
     expect(cluster.propose(other, 'x').phase).toBe('rejected');
     expect(cluster.node(other).status()?.leader).toBe(leader);
   });
@@ -119,7 +109,7 @@ describe('Raft', () => {
   it('catches up a long-absent follower with a snapshot', () => {
     const settings = { keepEntries: '10', snapshotChunk: '100' };
     const { cluster, leader } = elected({ settings, compactEvery: 50 });
-    const [away = ''] = cluster.ids.filter((id) => id !== leader);
+    const [away = ''] = cluster.others(leader);
     cluster.node(away).crash();
     for (let at = 0; at < 500; at++) cluster.propose(leader, `command-${String(at)}`);
     cluster.runFor(500);

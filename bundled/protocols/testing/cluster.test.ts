@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Consensus, ConsensusEffect } from '../consensus.ts';
-import { createTestCluster } from './cluster.ts';
+import { TestCluster } from './cluster.ts';
 import { type SequencerMessage, type SequencerState, sequencer } from './sequencer.ts';
 
 type Sequencer = Consensus<SequencerState, SequencerMessage>;
@@ -8,7 +8,7 @@ type Effects = ConsensusEffect<SequencerMessage>[];
 
 /** Proposes and reads 30 times, and waits until a follower has applied every command. */
 function exercise(consensus: Sequencer): void {
-  const cluster = createTestCluster({ consensus, nodes: 3, seed: 1 });
+  const cluster = new TestCluster({ consensus, nodes: 3, seed: 1 });
   const commands = 30;
   for (let at = 0; at < commands; at++) {
     cluster.propose('n1', `c${at}`);
@@ -98,7 +98,7 @@ describe('a node', () => {
   const options = { consensus: sequencer, nodes: 3, seed: 1 } as const;
 
   it('loses unsynced writes on power loss, and keeps synced ones', () => {
-    const cluster = createTestCluster({ ...options, fsyncMs: [5, 5] });
+    const cluster = new TestCluster({ ...options, fsyncMs: [5, 5] });
     cluster.propose('n1', 'kept');
     cluster.runFor(6);
     cluster.propose('n1', 'lost');
@@ -109,7 +109,7 @@ describe('a node', () => {
   });
 
   it('may keep some unsynced records', () => {
-    const cluster = createTestCluster({ ...options, fsyncMs: [5, 5] });
+    const cluster = new TestCluster({ ...options, fsyncMs: [5, 5] });
     cluster.propose('n1', 'one');
     cluster.propose('n1', 'two');
     cluster.node('n1').crash(1);
@@ -119,7 +119,7 @@ describe('a node', () => {
   });
 
   it('defers inputs while it is paused', () => {
-    const cluster = createTestCluster(options);
+    const cluster = new TestCluster(options);
     cluster.node('n2').pause();
     cluster.propose('n1', 'x');
     cluster.runFor(100);
@@ -130,14 +130,14 @@ describe('a node', () => {
   });
 
   it('serves all waiting writes with one sync', () => {
-    const cluster = createTestCluster({ ...options, fsyncMs: [5, 5] });
+    const cluster = new TestCluster({ ...options, fsyncMs: [5, 5] });
     for (let at = 0; at < 10; at++) cluster.propose('n1', at);
     cluster.runFor(11);
     expect(cluster.node('n1').machine.appliedIndex).toBe(10);
   });
 
   it('reports what it was waiting for when a deadline passes', () => {
-    const cluster = createTestCluster(options);
+    const cluster = new TestCluster(options);
     expect(() => cluster.runUntil('a miracle', () => false, 50)).toThrow(
       'expected a miracle within 50 ms',
     );

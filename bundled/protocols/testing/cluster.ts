@@ -1,168 +1,186 @@
 import { type NodeId, nodeIds } from '../../../core/node-id.ts';
-import { rngOf } from '../../../core/rng.ts';
-import { createEventQueue } from './event-queue.ts';
-import { type Proposal, createLedger } from './ledger.ts';
-import { createLinks } from './links.ts';
-import { createTestNode } from './node.ts';
-import type {
-  ClusterOptions,
-  ReadRequest,
-  SentMessage,
-  ClusterContext,
-  TestCluster,
-  TestNode,
-} from './cluster-types.ts';
+import type { Administration } from '../../../core/protocol.ts';
+import { type Rng, rngOf } from '../../../core/rng.ts';
+import type { Command } from '../consensus.ts';
+import { Ledger, type Proposal, type ReadRequest } from './ledger.ts';
+import { type NodeOptions, type RangeMs, type SentMessage, TestNode } from './node.ts';
 import { InvariantViolation } from './violation.ts';
 
-interface Run<State, Message> extends ClusterContext<State, Message> {
-  readonly nodes: Map<NodeId, TestNode<State, Message>>;
-  clockMs: number;
-  asked: number;
+/** Options of a test cluster. By default, a message and a sync take 1 ms each. */
+export interface ClusterOptions<State, Message> extends NodeOptions<State, Message> {
+  readonly nodes: number;
+  readonly delayMs?: RangeMs;
+  /**
+   * Whether to check that reads are linearizable. Disable it for deliberately unsafe reads.
+   * Default: true.
+   */
+  readonly linearizableReads?: boolean;
+  /** Protocol-specific invariants. */
+  readonly invariants?: readonly StepInvariant<State>[];
 }
 
 /**
- * Creates an in-memory cluster of a consensus protocol on virtual time, with seeded links and
- * disks.
+ * A property that must hold after every step. The invariants of `core/invariant.ts` fit this
+ * interface.
  */
-export function createTestCluster<State, Message>(
-  options: ClusterOptions<State, Message>,
-): TestCluster<State, Message> {
-  const rng = rngOf(options.seed, 'cluster');
-  const watchers: ClusterContext<State, Message>['check'][] = [];
-  const run: Run<State, Message> = {
-    options,
-    rng,
-    queue: createEventQueue(),
-    ids: nodeIds(options.nodes),
-    ledger: createLedger(),
-    links: createLinks(options.delayMs ?? [1, 1], rng.split('links')),
-    proposals: new Map(),
-    readings: new Map(),
-    adminRequests: new Set(),
-    nodes: new Map(),
-    clockMs: 0,
-    asked: 0,
-    nowMs: () => run.clockMs,
-    send(sent) {
-      options.onSend?.(sent);
-      const atMs = run.links.arrivalMs(sent.from, sent.to, run.clockMs);
-      if (atMs !== null) run.queue.add(atMs, () => deliver(run, sent));
-    },
-    check: (...step) => watchers.forEach((watcher) => watcher(...step)),
-  };
-  for (const invariant of options.invariants ?? []) {
-    const watch = invariant.watch();
-    watchers.push((...step) => {
-      const violation = watch.check(...step);
-      if (violation !== null)
-        throw new InvariantViolation(invariant.name, `${violation} at ${run.clockMs} ms`);
-    });
-  }
-  for (const id of run.ids) run.nodes.set(id, createTestNode(id, run));
-  for (const node of run.nodes.values()) node.start();
-  return createClusterApi(run);
-}
-
-function createClusterApi<State, Message>(run: Run<State, Message>): TestCluster<State, Message> {
-  const { ids, links, proposals, readings } = run;
-  return {
-    ids,
-    links,
-    proposals,
-    readings,
-    ledger: run.ledger,
-    nowMs: () => run.clockMs,
-    node: (id) => nodeOf(run, id),
-    leader: () => leaderOf(run),
-    propose(node, command) {
-      run.asked += 1;
-      const proposal: Proposal = { id: run.asked, node, command, phase: 'asked', applied: false };
-      proposals.set(proposal.id, proposal);
-      run.ledger.asked(proposal);
-      nodeOf(run, node).input({ kind: 'propose', id: proposal.id, command });
-      return proposal;
-    },
-    read(node) {
-      run.asked += 1;
-      const floor = committed(run);
-      const reading: ReadRequest = { id: run.asked, node, floor, phase: 'asked' };
-      readings.set(reading.id, reading);
-      nodeOf(run, node).input({ kind: 'read', id: reading.id });
-      return reading;
-    },
-    administer(node, request) {
-      run.asked += 1;
-      run.adminRequests.add(run.asked);
-      nodeOf(run, node).input({ kind: 'administer', id: run.asked, request });
-    },
-    runFor(durationMs) {
-      const untilMs = run.clockMs + durationMs;
-      while (runNext(run, untilMs));
-    },
-    runUntil(awaited, reached, withinMs) {
-      const untilMs = run.clockMs + withinMs;
-      while (!reached()) {
-        if (runNext(run, untilMs)) continue;
-        throw new InvariantViolation('progress', `expected ${awaited} within ${withinMs} ms`);
-      }
-    },
-    split(left, right) {
-      for (const one of left) {
-        for (const other of right) {
-          links.cut(one, other);
-          links.cut(other, one);
-        }
-      }
-    },
-  };
-}
-
-function nodeOf<State, Message>(run: Run<State, Message>, id: NodeId): TestNode<State, Message> {
-  const node = run.nodes.get(id);
-  if (node === undefined) throw new Error(`expected one of ${run.ids.join(', ')}, got ${id}`);
-  return node;
-}
-
-function leaderOf<State, Message>(run: Run<State, Message>): NodeId | undefined {
-  let best: { readonly id: NodeId; readonly term: number } | undefined;
-  for (const node of run.nodes.values()) {
-    const status = node.status();
-    if (status?.role !== 'leader' || status.term <= (best?.term ?? -1)) continue;
-    best = { id: node.id, term: status.term };
-  }
-  return best?.id;
-}
-
-function committed<State, Message>(run: Run<State, Message>): number {
-  let highest = run.ledger.height;
-  for (const node of run.nodes.values()) {
-    highest = Math.max(highest, node.status()?.commitIndex ?? 0);
-  }
-  return highest;
-}
-
-function deliver<State, Message>(
-  run: Run<State, Message>,
-  { from, to, message }: SentMessage<Message>,
-): void {
-  if (!run.links.isCut(from, to)) nodeOf(run, to).input({ kind: 'message', from, message });
+interface StepInvariant<State> {
+  readonly name: string;
+  /**
+   * Starts checking one run. `check` is called after each step of any node with the kind of input,
+   * and returns a violation or null. It must not modify the state.
+   */
+  watch(): { check(node: NodeId, state: State, input: string): string | null };
 }
 
 /** Stops a protocol whose messages multiply without bound. */
 const maxPendingEvents = 100_000;
 
-/** Runs the next event. If none is due by `untilMs`, advances the clock to it and returns false. */
-function runNext<State, Message>(run: Run<State, Message>, untilMs: number): boolean {
-  if (run.queue.nextMs() > untilMs) {
-    run.clockMs = untilMs;
-    return false;
+/**
+ * An in-memory cluster of a consensus protocol on virtual time, in which a seed determines the
+ * execution. Its links are directed and preserve order, like TCP.
+ */
+export class TestCluster<State, Message> {
+  readonly options: ClusterOptions<State, Message>;
+  readonly ids: readonly NodeId[];
+  readonly ledger: Ledger;
+  /** Every message so far, including those that were dropped. */
+  readonly sent: SentMessage<Message>[] = [];
+  nowMs = 0;
+  /** In the order of time. Simultaneous events run in insertion order. */
+  readonly #events: { readonly atMs: number; readonly action: () => void }[] = [];
+  readonly #cutLinks = new Set<string>();
+  readonly #lastArrivalMs = new Map<string, number>();
+  readonly #linkRng: Rng;
+  readonly #watches;
+  readonly #nodes: readonly TestNode<State, Message>[];
+
+  constructor(options: ClusterOptions<State, Message>) {
+    const { seed, nodes, invariants = [], linearizableReads = true } = options;
+    const rng = rngOf(seed, 'cluster');
+    this.options = options;
+    this.ids = nodeIds(nodes);
+    this.ledger = new Ledger({ linearizableReads });
+    this.#linkRng = rng.split('links');
+    this.#watches = invariants.map((each) => ({ name: each.name, watch: each.watch() }));
+    this.#nodes = this.ids.map((id) => new TestNode(id, this, rng.split(id)));
+    for (const node of this.#nodes) node.start();
   }
-  if (run.queue.size > maxPendingEvents) {
-    const detail = `expected at most ${maxPendingEvents} events under way, got ${run.queue.size}`;
-    throw new InvariantViolation('bounded traffic', detail);
+
+  node(id: NodeId): TestNode<State, Message> {
+    const node = this.#nodes.find((each) => each.id === id);
+    if (node === undefined) throw new Error(`expected one of ${this.ids.join(', ')}, got ${id}`);
+    return node;
   }
-  const event = run.queue.take();
-  run.clockMs = Math.max(run.clockMs, event?.atMs ?? untilMs);
-  event?.action();
-  return true;
+
+  others(id: NodeId): readonly NodeId[] {
+    return this.ids.filter((each) => each !== id);
+  }
+
+  /** Returns the running leader with the highest term, or undefined. */
+  leader(): NodeId | undefined {
+    let best: { readonly id: NodeId; readonly term: number } | undefined;
+    for (const node of this.#nodes) {
+      const status = node.status();
+      if (status?.role !== 'leader' || status.term <= (best?.term ?? -1)) continue;
+      best = { id: node.id, term: status.term };
+    }
+    return best?.id;
+  }
+
+  propose(node: NodeId, command: Command): Proposal {
+    const proposal = this.ledger.addProposal(command);
+    this.node(node).input({ kind: 'propose', id: proposal.id, command });
+    return proposal;
+  }
+
+  read(node: NodeId): ReadRequest {
+    const commitIndexes = this.#nodes.map((each) => each.status()?.commitIndex ?? 0);
+    const read = this.ledger.addRead(node, Math.max(this.ledger.height, ...commitIndexes));
+    this.node(node).input({ kind: 'read', id: read.id });
+    return read;
+  }
+
+  /** Requests a membership change or leadership transfer. The response is ignored. */
+  administer(node: NodeId, request: Administration): void {
+    this.node(node).input({ kind: 'administer', id: this.ledger.addAdminRequest(), request });
+  }
+
+  /** Cuts a directed link. Its messages are dropped, including those in flight. */
+  cut(from: NodeId, to: NodeId): void {
+    this.#cutLinks.add(linkName(from, to));
+  }
+
+  heal(from: NodeId, to: NodeId): void {
+    this.#cutLinks.delete(linkName(from, to));
+  }
+
+  /** Cuts the links between a node and these others, or all others, in both directions. */
+  isolate(node: NodeId, others = this.others(node)): void {
+    for (const other of others) {
+      this.cut(node, other);
+      this.cut(other, node);
+    }
+  }
+
+  runFor(durationMs: number): void {
+    const untilMs = this.nowMs + durationMs;
+    while (this.#runNext(untilMs));
+  }
+
+  /** Runs until the condition holds. Throws, naming what was awaited, if the deadline passes first. */
+  runUntil(awaited: string, reached: () => boolean, withinMs: number): void {
+    const untilMs = this.nowMs + withinMs;
+    while (!reached()) {
+      if (this.#runNext(untilMs)) continue;
+      throw new InvariantViolation('progress', `expected ${awaited} within ${withinMs} ms`);
+    }
+  }
+
+  schedule(atMs: number, action: () => void): void {
+    const place = this.#events.findLastIndex((event) => event.atMs <= atMs) + 1;
+    this.#events.splice(place, 0, { atMs, action });
+  }
+
+  send(sent: SentMessage<Message>): void {
+    const { from, to, message } = sent;
+    const link = linkName(from, to);
+    this.sent.push(sent);
+    if (this.#cutLinks.has(link)) return;
+    const [lowMs, highMs] = this.options.delayMs ?? [1, 1];
+    const delayMs = lowMs + this.#linkRng.float() * (highMs - lowMs);
+    const atMs = Math.max(this.nowMs + delayMs, this.#lastArrivalMs.get(link) ?? 0);
+    this.#lastArrivalMs.set(link, atMs);
+    this.schedule(atMs, () => {
+      if (!this.#cutLinks.has(link)) this.node(to).input({ kind: 'message', from, message });
+    });
+  }
+
+  checkInvariants(node: NodeId, state: State, input: string): void {
+    for (const { name, watch } of this.#watches) {
+      const violation = watch.check(node, state, input);
+      if (violation !== null)
+        throw new InvariantViolation(name, `${violation} at ${this.nowMs} ms`);
+    }
+  }
+
+  /** Runs the next event. If none is due by `untilMs`, advances the clock to it and returns false. */
+  #runNext(untilMs: number): boolean {
+    const [event] = this.#events;
+    if (event === undefined || event.atMs > untilMs) {
+      this.nowMs = untilMs;
+      return false;
+    }
+    if (this.#events.length > maxPendingEvents) {
+      const detail = `expected at most ${maxPendingEvents} pending events, got ${this.#events.length}`;
+      throw new InvariantViolation('bounded traffic', detail);
+    }
+    this.#events.shift();
+    this.nowMs = Math.max(this.nowMs, event.atMs);
+    event.action();
+    return true;
+  }
+}
+
+function linkName(from: NodeId, to: NodeId): string {
+  return `${from}>${to}`;
 }

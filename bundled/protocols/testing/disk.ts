@@ -1,6 +1,4 @@
-import type { ConsensusEffect, ConsensusOptions, ConsensusSnapshot } from '../consensus.ts';
-
-type Durable = ConsensusOptions['durable'];
+import type { ConsensusEffect, ConsensusOptions } from '../consensus.ts';
 
 /** A `persist` or a `compact`. */
 export type DiskWrite = Extract<ConsensusEffect<unknown>, { readonly kind: 'persist' | 'compact' }>;
@@ -9,75 +7,48 @@ export type DiskWrite = Extract<ConsensusEffect<unknown>, { readonly kind: 'pers
  * One node's disk: numbered writes, of which only synced ones survive a crash. A sync covers all
  * writes pending at its start (group commit).
  */
-export interface Disk {
-  /** The numbers of the last write and the last durable write, counted from the node's start. */
-  readonly written: number;
-  readonly synced: number;
-  write(effect: DiskWrite): number;
+export class Disk {
+  durable: ConsensusOptions['durable'] = { records: [] };
+  /** The number of the last durable write, counted from the node's start. */
+  synced = 0;
+  readonly #pending: DiskWrite[] = [];
+
+  /** The number of the last write. */
+  get written(): number {
+    return this.synced + this.#pending.length;
+  }
+
+  write(effect: DiskWrite): void {
+    this.#pending.push(effect);
+  }
+
   /** Makes every write up to this number durable. */
-  sync(number: number): void;
+  sync(number: number): void {
+    for (const effect of this.#pending.splice(0, number - this.synced)) this.#store(effect);
+    this.synced = Math.max(this.synced, number);
+  }
+
   /**
    * Simulates a crash. Unsynced records are lost, except the first `keep`: a disk may write data
    * before it is synced, and a crash may fall between two records of one persist. A compaction is
    * atomic and counts as one record.
    */
-  crash(keep: number): void;
-  durable(): Durable;
-}
+  crash(keep: number): void {
+    const pieces = this.#pending
+      .splice(0)
+      .flatMap((effect): DiskWrite[] =>
+        effect.kind === 'compact'
+          ? [effect]
+          : effect.records.map((each) => ({ ...effect, records: [each] })),
+      );
+    for (const piece of pieces.slice(0, keep)) this.#store(piece);
+    this.synced = 0;
+  }
 
-/** Creates an in-memory disk whose writes become durable only when they are synced. */
-export function createDisk(): Disk {
-  let snapshot: ConsensusSnapshot | undefined;
-  let records: unknown[] = [];
-  let waiting: { readonly number: number; readonly effect: DiskWrite }[] = [];
-  let written = 0;
-  let synced = 0;
-
-  const store = (effect: DiskWrite): void => {
-    if (effect.kind === 'persist') {
-      for (const record of effect.records) records.push(record);
-    } else {
-      snapshot = effect.snapshot;
-      records = [...effect.records];
-    }
-  };
-
-  return {
-    get written() {
-      return written;
-    },
-    get synced() {
-      return synced;
-    },
-    write(effect) {
-      written += 1;
-      waiting.push({ number: written, effect });
-      return written;
-    },
-    sync(number) {
-      for (const write of waiting) if (write.number <= number) store(write.effect);
-      waiting = waiting.filter((write) => write.number > number);
-      synced = Math.max(synced, number);
-    },
-    crash(keep) {
-      let left = keep;
-      for (const { effect } of waiting) {
-        if (left <= 0) break;
-        store(
-          effect.kind === 'persist'
-            ? { ...effect, records: effect.records.slice(0, left) }
-            : effect,
-        );
-        left -= recordCount(effect);
-      }
-      waiting = [];
-      written = 0;
-      synced = 0;
-    },
-    durable: () => ({ ...(snapshot === undefined ? {} : { snapshot }), records: [...records] }),
-  };
-}
-
-function recordCount(effect: DiskWrite): number {
-  return effect.kind === 'persist' ? effect.records.length : 1;
+  #store(effect: DiskWrite): void {
+    this.durable =
+      effect.kind === 'compact'
+        ? { snapshot: effect.snapshot, records: effect.records }
+        : { ...this.durable, records: [...this.durable.records, ...effect.records] };
+  }
 }

@@ -1,116 +1,149 @@
 import type { NodeId } from '../../../core/node-id.ts';
 import type { AppliedEntry, Command } from '../consensus.ts';
+import type { ConsensusResponse } from './host.ts';
+import { formatCommand } from './machine.ts';
 import { InvariantViolation } from './violation.ts';
 
 /** A command proposed to a node, and its status. All commands of a run are distinct. */
 export interface Proposal {
   readonly id: number;
-  readonly node: NodeId;
-  readonly command: Command;
+  readonly key: string;
   phase: 'asked' | 'proposed' | 'rejected';
   index?: number;
   /** Whether the command is in the committed log. */
   applied: boolean;
 }
 
-/**
- * The committed log as a global observer sees it. It checks state machine safety (Raft §5.4.3): no
- * two nodes apply different commands at one index, and each node applies all indexes in order.
- */
-export interface Ledger {
-  /** The highest index that any node has applied. */
-  readonly height: number;
-  commandAt(index: number): Command;
-  /** Records that a node applied this entry after `appliedIndex`. */
-  applied(node: NodeId, entry: AppliedEntry, appliedIndex: number): void;
-  /** Records that a node restored a snapshot of these commands, starting at index 1. */
-  restored(node: NodeId, commands: readonly Command[], appliedIndex: number): void;
-  asked(proposal: Proposal): void;
-  /** Records a change of the proposal's `phase` or `index`. */
-  answered(proposal: Proposal): void;
+/** A linearizable read. When it began, some node knew all entries up to `floor` to be committed. */
+export interface ReadRequest {
+  readonly id: number;
+  readonly node: NodeId;
+  readonly floor: number;
+  phase: 'asked' | 'readable' | 'rejected';
+  index?: number;
 }
 
-interface LedgerState {
-  readonly log: { readonly key: string; readonly command: Command; readonly node: NodeId }[];
+/**
+ * The requests and the committed log as a global observer sees them. It checks state machine safety
+ * (Raft §5.4.3): no two nodes apply different commands at one index, and each node applies all
+ * indexes in order. It also checks each response against the log.
+ */
+export class Ledger {
+  readonly #linearizableReads: boolean;
+  readonly #log: { readonly key: string; readonly node: NodeId }[] = [];
   /** The log index of each command. */
-  readonly indexes: Map<string, number>;
-  readonly proposals: Map<string, Proposal>;
-}
+  readonly #indexes = new Map<string, number>();
+  readonly #proposals = new Map<string, Proposal>();
+  /** By id, which counts from 1. */
+  readonly #requests = new Map<number, Proposal | ReadRequest | 'admin'>();
 
-/**
- * Creates a record of applied commands, which checks that all nodes apply the same ones in order.
- */
-export function createLedger(): Ledger {
-  const state: LedgerState = { log: [], indexes: new Map(), proposals: new Map() };
-  const { log } = state;
-  return {
-    get height() {
-      return log.length;
-    },
-    commandAt: (index) => log[index - 1]?.command,
-    applied(node, entry, appliedIndex) {
-      assertInOrder(node, entry.index === appliedIndex + 1, `${entry.index} after ${appliedIndex}`);
-      compare(state, node, entry.index, entry.command);
-    },
-    restored(node, commands, appliedIndex) {
-      assertInOrder(
-        node,
-        commands.length >= appliedIndex,
-        `${commands.length} after ${appliedIndex}`,
+  constructor({ linearizableReads }: { readonly linearizableReads: boolean }) {
+    this.#linearizableReads = linearizableReads;
+  }
+
+  /** The highest index that any node has applied. */
+  get height(): number {
+    return this.#log.length;
+  }
+
+  addProposal(command: Command): Proposal {
+    const key = formatCommand(command);
+    if (this.#proposals.has(key)) throw new Error(`expected distinct commands, got ${key} twice`);
+    const proposal: Proposal = { id: this.#requests.size + 1, key, phase: 'asked', applied: false };
+    this.#proposals.set(key, proposal);
+    this.#requests.set(proposal.id, proposal);
+    return proposal;
+  }
+
+  addRead(node: NodeId, floor: number): ReadRequest {
+    const read: ReadRequest = { id: this.#requests.size + 1, node, floor, phase: 'asked' };
+    this.#requests.set(read.id, read);
+    return read;
+  }
+
+  /** Returns the id for an administrative request. */
+  addAdminRequest(): number {
+    return this.#requests.set(this.#requests.size + 1, 'admin').size;
+  }
+
+  /** Records that a node applied this entry after `appliedIndex`. */
+  recordApplied(node: NodeId, { index, command }: AppliedEntry, appliedIndex: number): void {
+    assertInOrder(node, index === appliedIndex + 1, `${index} after ${appliedIndex}`);
+    this.#compare(node, index, formatCommand(command));
+  }
+
+  /** Records that a node restored a snapshot of these commands, starting at index 1. */
+  recordRestored(node: NodeId, commands: readonly Command[], appliedIndex: number): void {
+    const { length } = commands;
+    assertInOrder(node, length >= appliedIndex, `${length} after ${appliedIndex}`);
+    for (const [at, command] of commands.entries())
+      this.#compare(node, at + 1, formatCommand(command));
+  }
+
+  recordResponse(response: ConsensusResponse): void {
+    const { id, kind } = response;
+    const request = this.#requests.get(id);
+    if (request === 'admin') return;
+    const mismatch = `expected a response that matches a request, got ${kind} for ${id}`;
+    if (request === undefined || kind === 'administered') throw new Error(mismatch);
+    if (request.phase !== 'asked') {
+      throw new InvariantViolation(
+        'one answer',
+        `${id} was answered ${request.phase}, then ${kind}`,
       );
-      commands.forEach((command, at) => {
-        compare(state, node, at + 1, command);
-      });
-    },
-    asked(proposal) {
-      const key = keyOf(proposal.command);
-      if (state.proposals.has(key)) throw new Error(`expected distinct commands, got ${key} twice`);
-      state.proposals.set(key, proposal);
-    },
-    answered(proposal) {
-      checkProposal(state, keyOf(proposal.command));
-    },
-  };
-}
-
-function compare(state: LedgerState, node: NodeId, index: number, command: Command): void {
-  const known = state.log[index - 1];
-  if (known === undefined) {
-    extend(state, node, command);
-    return;
+    }
+    if ('key' in request && kind !== 'readable') {
+      request.phase = kind;
+      if (kind === 'proposed') request.index = response.index;
+      this.#checkProposal(request.key);
+    } else if ('floor' in request && kind !== 'proposed') {
+      request.phase = kind;
+      if (kind === 'readable') request.index = response.index;
+      this.#checkRead(request);
+    } else {
+      throw new Error(mismatch);
+    }
   }
-  if (known.command === command || known.key === keyOf(command)) return;
-  const detail = `index ${index} is ${known.key} at ${known.node}, ${keyOf(command)} at ${node}`;
-  throw new InvariantViolation('state machine safety', detail);
-}
 
-function extend(state: LedgerState, node: NodeId, command: Command): void {
-  const key = keyOf(command);
-  const earlier = state.indexes.get(key);
-  state.log.push({ key, command, node });
-  if (earlier !== undefined && state.proposals.has(key)) {
-    const detail = `${node} applied ${key} at ${state.log.length}, it stands at ${earlier} already`;
-    throw new InvariantViolation('fate of proposals', detail);
+  #compare(node: NodeId, index: number, key: string): void {
+    const known = this.#log[index - 1];
+    if (known === undefined) this.#extend(node, key);
+    else if (known.key !== key) {
+      const detail = `index ${index} is ${known.key} at ${known.node}, ${key} at ${node}`;
+      throw new InvariantViolation('state machine safety', detail);
+    }
   }
-  state.indexes.set(key, state.log.length);
-  checkProposal(state, key);
-}
 
-/** Checks that a command is applied only at its proposed index, and never if it was rejected. */
-function checkProposal(state: LedgerState, key: string): void {
-  const proposal = state.proposals.get(key);
-  const index = state.indexes.get(key);
-  if (proposal === undefined || index === undefined) return;
-  proposal.applied = true;
-  if (proposal.phase !== 'rejected' && (proposal.index ?? index) === index) return;
-  const output = proposal.phase === 'rejected' ? 'rejected' : `proposed at ${proposal.index ?? 0}`;
-  throw new InvariantViolation('fate of proposals', `${key} was ${output}, applied at ${index}`);
+  #extend(node: NodeId, key: string): void {
+    const earlier = this.#indexes.get(key);
+    const index = this.#log.push({ key, node });
+    if (earlier !== undefined && this.#proposals.has(key)) {
+      const detail = `${node} applied ${key} at ${index}, but it is already at ${earlier}`;
+      throw new InvariantViolation('fate of proposals', detail);
+    }
+    this.#indexes.set(key, index);
+    this.#checkProposal(key);
+  }
+
+  /** Checks that a command is applied only at its proposed index, and never if it was rejected. */
+  #checkProposal(key: string): void {
+    const proposal = this.#proposals.get(key);
+    const index = this.#indexes.get(key);
+    if (proposal === undefined || index === undefined) return;
+    proposal.applied = true;
+    if (proposal.phase !== 'rejected' && (proposal.index ?? index) === index) return;
+    const output =
+      proposal.phase === 'rejected' ? 'rejected' : `proposed at ${proposal.index ?? 0}`;
+    throw new InvariantViolation('fate of proposals', `${key} was ${output}, applied at ${index}`);
+  }
+
+  #checkRead({ node, floor, index }: ReadRequest): void {
+    if (!this.#linearizableReads || index === undefined || index >= floor) return;
+    const detail = `${node} answered at ${index}, ${floor} was committed`;
+    throw new InvariantViolation('linearizable reads', detail);
+  }
 }
 
 function assertInOrder(node: NodeId, holds: boolean, detail: string): void {
   if (!holds) throw new InvariantViolation('apply order', `${node} applied ${detail}`);
-}
-
-function keyOf(command: Command): string {
-  return typeof command === 'string' ? command : JSON.stringify(command);
 }

@@ -1,206 +1,193 @@
-import { pack, unpack } from 'msgpackr';
 import type { NodeId } from '../../../core/node-id.ts';
+import type { Counters, ProtocolStatus } from '../../../core/protocol.ts';
 import type { Rng } from '../../../core/rng.ts';
-import { recordResponse } from './responses.ts';
-import { type Disk, createDisk } from './disk.ts';
-import { type Host, createHost } from './host.ts';
-import { type Machine, machine } from './machine.ts';
-import type { ClusterContext, TestNode } from './cluster-types.ts';
+import type { Consensus, ConsensusInput } from '../consensus.ts';
+import { Disk } from './disk.ts';
+import { Host } from './host.ts';
+import type { Ledger } from './ledger.ts';
+import { Machine } from './machine.ts';
 import { InvariantViolation } from './violation.ts';
 
-interface NodeState<State, Message> {
+/** An inclusive range of milliseconds to sample from. */
+export type RangeMs = readonly [low: number, high: number];
+
+export interface NodeOptions<State, Message> {
+  readonly consensus: Consensus<State, Message>;
+  readonly seed: number;
+  readonly settings?: Readonly<Record<string, string>>;
+  readonly fsyncMs?: RangeMs;
+  /** Number of applied entries between compactions. Default: never. */
+  readonly compactEvery?: number;
+}
+
+export interface SentMessage<Message> {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly message: Message;
+}
+
+/** What a node needs from its cluster. */
+interface Cluster<State, Message> {
+  readonly options: NodeOptions<State, Message>;
+  readonly ids: readonly NodeId[];
+  readonly ledger: Ledger;
+  readonly nowMs: number;
+  schedule(atMs: number, action: () => void): void;
+  send(sent: SentMessage<Message>): void;
+  /** Called after each step. `input` is the kind of its input. */
+  checkInvariants(node: NodeId, state: State, input: string): void;
+}
+
+/** A node of the test cluster, with its own clock. Its disk survives crashes. */
+export class TestNode<State, Message> {
   readonly id: NodeId;
-  readonly world: ClusterContext<State, Message>;
-  readonly rng: Rng;
-  readonly disk: Disk;
+  machine = new Machine();
+  readonly #cluster: Cluster<State, Message>;
+  readonly #rng: Rng;
+  readonly #disk = new Disk();
   /** How far the node's clock is ahead of the cluster's. */
-  readonly offsetMs: number;
-  machine: Machine;
-  host: Host<State, Message> | undefined;
-  starts: number;
-  paused: boolean;
-  /** Actions deferred while the node is paused. */
-  held: (() => void)[];
-  syncing: boolean;
+  readonly #offsetMs: number;
+  #host: Host<State, Message> | undefined;
+  /** The actions that wait until the node resumes, or null if it is not paused. */
+  #deferred: (() => void)[] | null = null;
+  #isSyncing = false;
   /** When the next tick is due on the node's clock. */
-  tickAtMs: number;
+  #tickAtMs = Infinity;
   /** The wake-up time of the last tick, or -Infinity if it was for deferred work. */
-  tickedForMs: number;
+  #tickedForMs = 0;
   /** The latest time that the node's clock has shown. Rounding must not move it backwards. */
-  shownMs: number;
-}
+  #shownMs = 0;
 
-/**
- * Creates a node of the in-memory test cluster, with its own disk, clock and state machine.
- * It does not run until `start` is called.
- */
-export function createTestNode<State, Message>(
-  id: NodeId,
-  world: ClusterContext<State, Message>,
-): TestNode<State, Message> {
-  const rng = world.rng.split(id);
-  const node: NodeState<State, Message> = {
-    id,
-    world,
-    rng,
-    offsetMs: 1000 * rng.int(0, 1000),
-    disk: createDisk(),
-    machine: machine(),
-    host: undefined,
-    starts: 0,
-    paused: false,
-    held: [],
-    syncing: false,
-    tickAtMs: Infinity,
-    tickedForMs: 0,
-    shownMs: 0,
-  };
-  const { consensus } = world.options;
-  return {
-    id,
-    get state() {
-      return node.host?.state;
-    },
-    get machine() {
-      return node.machine;
-    },
-    status: () => node.host && consensus.status(node.host.state),
-    counters: () => (node.host === undefined ? {} : consensus.counters(node.host.state)),
-    localMs: () => localMs(node),
-    input: (input) => whileUp(node, (host) => host.input(input))(),
-    start: () => start(node),
-    crash: (keepRecords = 0) => crash(node, keepRecords),
-    pause: () => void (node.paused = node.host !== undefined),
-    resume() {
-      node.paused = false;
-      for (const action of node.held.splice(0)) world.queue.add(world.nowMs(), action);
-    },
-  };
-}
-
-function localMs<State, Message>(node: NodeState<State, Message>): number {
-  node.shownMs = Math.max(node.shownMs, node.offsetMs + node.world.nowMs());
-  return node.shownMs;
-}
-
-/** Wraps an action so that it is dropped after a crash, and deferred while the node is paused. */
-function whileUp<State, Message>(
-  node: NodeState<State, Message>,
-  action: (host: Host<State, Message>) => void,
-): () => void {
-  const { starts } = node;
-  const guarded = (): void => {
-    if (node.host === undefined || starts !== node.starts) return;
-    if (node.paused) node.held.push(guarded);
-    else action(node.host);
-  };
-  return guarded;
-}
-
-function start<State, Message>(node: NodeState<State, Message>): void {
-  if (node.host !== undefined) return;
-  const { id, world, disk } = node;
-  const { consensus, settings = {}, seed, compactEvery = 0 } = world.options;
-  const durable = roundTrip(disk.durable());
-  node.starts += 1;
-  const fresh = machine();
-  node.machine = fresh;
-  if (durable.snapshot !== undefined) fresh.restore(durable.snapshot);
-  const state = consensus.init({
-    self: id,
-    nodes: world.ids,
-    durable,
-    settings,
-    nowMs: localMs(node),
-    seed: seed * 1000 + node.rng.int(0, 999),
-  });
-  world.ledger.restored(id, fresh.commands, 0);
-  node.host = createHost<State, Message>({
-    consensus,
-    state,
-    disk,
-    machine: fresh,
-    compactEvery,
-    copy: roundTrip,
-    outlets: {
-      nowMs: () => localMs(node),
-      send(to, message) {
-        const copied: unknown = roundTrip(message);
-        if (!consensus.isMessage(copied)) {
-          throw new Error(`expected a message by isMessage, got ${JSON.stringify(copied)}`);
-        }
-        world.send({ from: id, to, message: copied });
-      },
-      wrote: () => beginSync(node),
-      applied: (entry, appliedIndex) => world.ledger.applied(id, entry, appliedIndex),
-      restored: (_, appliedIndex) => world.ledger.restored(id, fresh.commands, appliedIndex),
-      answered: (answer) => recordResponse(world, answer),
-      stepped: (input) => afterStep(node, state, input),
-    },
-  });
-  scheduleTick(node, state);
-}
-
-function crash<State, Message>(node: NodeState<State, Message>, keepRecords: number): void {
-  if (node.host === undefined) return;
-  node.host = undefined;
-  node.disk.crash(keepRecords);
-  node.held = [];
-  node.paused = false;
-  node.syncing = false;
-  node.tickAtMs = Infinity;
-}
-
-/** Only one sync runs at a time. Writes made meanwhile share the next. */
-function beginSync<State, Message>(node: NodeState<State, Message>): void {
-  const { disk, world, rng } = node;
-  if (node.syncing || disk.synced === disk.written) return;
-  node.syncing = true;
-  const number = disk.written;
-  const [lowMs, highMs] = world.options.fsyncMs ?? [1, 1];
-  const done = whileUp(node, (host) => {
-    node.syncing = false;
-    host.synced(number);
-    beginSync(node);
-  });
-  world.queue.add(world.nowMs() + lowMs + rng.float() * (highMs - lowMs), done);
-}
-
-function afterStep<State, Message>(
-  node: NodeState<State, Message>,
-  state: State,
-  input: string,
-): void {
-  const { world, id } = node;
-  const wakeAtMs = world.options.consensus.wakeAt(state);
-  // A tick may defer work to the end of the turn, which does not count as a timer.
-  const isDue = wakeAtMs !== -Infinity && wakeAtMs <= localMs(node);
-  if (input === 'tick' && node.tickedForMs !== -Infinity && isDue) {
-    const detail = `${id} was ticked at ${localMs(node)} and asks again for ${wakeAtMs}`;
-    throw new InvariantViolation('wake-up', detail);
+  constructor(id: NodeId, cluster: Cluster<State, Message>, rng: Rng) {
+    this.id = id;
+    this.#cluster = cluster;
+    this.#rng = rng;
+    this.#offsetMs = 1000 * rng.int(0, 1000);
   }
-  scheduleTick(node, state);
-  world.check(id, state, input);
-}
 
-/** Schedules a tick. If it is obsolete when it fires, it schedules the next one. */
-function scheduleTick<State, Message>(node: NodeState<State, Message>, state: State): void {
-  const { world, offsetMs } = node;
-  const { consensus } = world.options;
-  const wakeAtMs = consensus.wakeAt(state);
-  if (wakeAtMs >= node.tickAtMs || wakeAtMs === Infinity) return;
-  node.tickAtMs = wakeAtMs;
-  const tick = whileUp(node, (host) => {
-    if (node.tickAtMs !== wakeAtMs) return;
-    node.tickAtMs = Infinity;
-    node.tickedForMs = wakeAtMs;
-    node.shownMs = Math.max(node.shownMs, wakeAtMs);
-    if (consensus.wakeAt(state) <= localMs(node)) host.input({ kind: 'tick' });
-    else scheduleTick(node, state);
-  });
-  world.queue.add(Math.max(world.nowMs(), wakeAtMs - offsetMs), tick);
-}
+  /** Undefined while the node is down. */
+  get state(): State | undefined {
+    return this.#host?.state;
+  }
 
-function roundTrip<T>(value: T): T {
-  return unpack(pack(value)) as T;
+  status(): ProtocolStatus | undefined {
+    return this.#host && this.#cluster.options.consensus.status(this.#host.state);
+  }
+
+  counters(): Counters {
+    return this.#host ? this.#cluster.options.consensus.counters(this.#host.state) : {};
+  }
+
+  /** Returns the time on the node's clock. */
+  localMs(): number {
+    this.#shownMs = Math.max(this.#shownMs, this.#offsetMs + this.#cluster.nowMs);
+    return this.#shownMs;
+  }
+
+  /** Delivers an input. It is lost if the node is down, and deferred while it is paused. */
+  input(input: ConsensusInput<Message>): void {
+    this.#whileUp((host) => host.input(input))();
+  }
+
+  /** Starts the node from its durable state, if it is down. */
+  start(): void {
+    if (this.#host !== undefined) return;
+    const { id } = this;
+    const { options, ids, ledger } = this.#cluster;
+    const { consensus, settings = {}, seed, compactEvery = Infinity } = options;
+    this.#host = new Host<State, Message>({
+      consensus,
+      settings,
+      compactEvery,
+      self: id,
+      nodes: ids,
+      seed: seed * 1000 + this.#rng.int(0, 999),
+      disk: this.#disk,
+      callbacks: {
+        nowMs: () => this.localMs(),
+        send: (to, message) => this.#cluster.send({ from: id, to, message }),
+        wrote: () => this.#beginSync(),
+        applied: (entry, after) => ledger.recordApplied(id, entry, after),
+        restored: (_, after) => ledger.recordRestored(id, this.machine.commands, after),
+        answered: (response) => ledger.recordResponse(response),
+        stepped: (state, input) => this.#afterStep(state, input),
+      },
+    });
+    this.machine = this.#host.machine;
+    ledger.recordRestored(id, this.machine.commands, 0);
+    this.#scheduleTick(this.#host.state);
+  }
+
+  /** Crashes the node. Unsynced records are lost, except the first `keepRecords`. */
+  crash(keepRecords = 0): void {
+    this.#host = undefined;
+    this.#disk.crash(keepRecords);
+    this.#deferred = null;
+    this.#isSyncing = false;
+    this.#tickAtMs = Infinity;
+  }
+
+  pause(): void {
+    this.#deferred ??= [];
+  }
+
+  resume(): void {
+    for (const action of this.#deferred ?? []) this.#cluster.schedule(this.#cluster.nowMs, action);
+    this.#deferred = null;
+  }
+
+  /** Wraps an action so that it is dropped after a crash, and deferred while the node is paused. */
+  #whileUp(action: (host: Host<State, Message>) => void): () => void {
+    const host = this.#host;
+    const guarded = (): void => {
+      if (host === undefined || host !== this.#host) return;
+      if (this.#deferred === null) action(host);
+      else this.#deferred.push(guarded);
+    };
+    return guarded;
+  }
+
+  /** Only one sync runs at a time. Writes made meanwhile share the next. */
+  #beginSync(): void {
+    const { synced, written } = this.#disk;
+    if (this.#isSyncing || synced === written) return;
+    this.#isSyncing = true;
+    const { nowMs, options } = this.#cluster;
+    const [lowMs, highMs] = options.fsyncMs ?? [1, 1];
+    const finish = this.#whileUp((host) => {
+      this.#isSyncing = false;
+      host.sync(written);
+      this.#beginSync();
+    });
+    this.#cluster.schedule(nowMs + lowMs + this.#rng.float() * (highMs - lowMs), finish);
+  }
+
+  #afterStep(state: State, input: string): void {
+    const wakeAtMs = this.#cluster.options.consensus.wakeAt(state);
+    // A tick may defer work to the end of the turn, which does not count as a timer.
+    const isDue = wakeAtMs !== -Infinity && wakeAtMs <= this.localMs();
+    if (input === 'tick' && this.#tickedForMs !== -Infinity && isDue) {
+      const detail = `${this.id} was ticked at ${this.localMs()} and asks again for ${wakeAtMs}`;
+      throw new InvariantViolation('wake-up', detail);
+    }
+    this.#scheduleTick(state);
+    this.#cluster.checkInvariants(this.id, state, input);
+  }
+
+  /** Schedules a tick. If it is obsolete when it fires, it schedules the next one. */
+  #scheduleTick(state: State): void {
+    const { nowMs, options } = this.#cluster;
+    const wakeAtMs = options.consensus.wakeAt(state);
+    if (wakeAtMs >= this.#tickAtMs) return;
+    this.#tickAtMs = wakeAtMs;
+    const tick = this.#whileUp((host) => {
+      if (this.#tickAtMs !== wakeAtMs) return;
+      this.#tickAtMs = Infinity;
+      this.#tickedForMs = wakeAtMs;
+      this.#shownMs = Math.max(this.#shownMs, wakeAtMs);
+      if (options.consensus.wakeAt(state) <= this.localMs()) host.input({ kind: 'tick' });
+      else this.#scheduleTick(state);
+    });
+    this.#cluster.schedule(Math.max(nowMs, wakeAtMs - this.#offsetMs), tick);
+  }
 }

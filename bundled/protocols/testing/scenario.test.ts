@@ -1,7 +1,6 @@
-import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { playScenario } from './scenario.ts';
+import { describeScenarios } from './scenario.ts';
 import { type SequencerMessage, type SequencerState, sequencer } from './sequencer.ts';
 import type { TranscriptText } from './scripted-cluster.ts';
 import { replay } from './transcript.ts';
@@ -14,13 +13,7 @@ const text: TranscriptText<SequencerState, SequencerMessage> = {
   state: ({ log }) => [`holds ${log.join(' ')}`],
 };
 
-it("the sequencer's scenario matches its transcript (DTEST_UPDATE=1 rewrites it)", () => {
-  const path = join(import.meta.dirname, 'scenarios', 'sequencer.txt');
-  const written = readFileSync(path, 'utf8');
-  const played = playScenario(written, text);
-  if (process.env.DTEST_UPDATE === '1') writeFileSync(path, played);
-  else expect(played).toBe(written);
-});
+describeScenarios(join(import.meta.dirname, 'scenarios'), () => text);
 
 it('a transcript keeps its comments and replaces the outputs', () => {
   const transcript = '# why\nadd 1 2 by=3\n----\nold\nlines\n\nfail\n';

@@ -1,11 +1,24 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Administration } from '../../../core/protocol.ts';
-import {
-  type TranscriptText,
-  type ScriptedCluster,
-  createScriptedCluster,
-} from './scripted-cluster.ts';
-import { type Command, replay } from './transcript.ts';
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { ScriptedCluster, type TranscriptText } from './scripted-cluster.ts';
+import { replay } from './transcript.ts';
+
+/** Defines a test for each transcript in a directory. */
+export function describeScenarios<State, Message>(
+  directory: string,
+  createText: () => TranscriptText<State, Message>,
+): void {
+  describe('a scenario matches its transcript (DTEST_UPDATE=1 rewrites it)', () => {
+    it.each(readdirSync(directory))('%s', (name) => {
+      const path = join(directory, name);
+      const written = readFileSync(path, 'utf8');
+      const played = playScenario(written, createText());
+      if (process.env.DTEST_UPDATE === '1') writeFileSync(path, played);
+      else expect(played).toBe(written);
+    });
+  });
+}
 
 /**
  * Runs a transcript against a new cluster and returns it with the actual outputs. The commands are:
@@ -30,127 +43,12 @@ export function playScenario<State, Message>(
   text: TranscriptText<State, Message>,
 ): string {
   let cluster: ScriptedCluster<State, Message> | undefined;
-  let requestCount = 0;
-  const play = (command: Command): readonly string[] => {
+  return replay(transcript, (command) => {
     if (command.verb === 'nodes') {
-      cluster = createScriptedCluster(text, Number(command.words[0]), command.named);
-      requestCount = 0;
-      return cluster.takeLines();
+      cluster = new ScriptedCluster(text, Number(command.words[0]), command.named);
+      return [];
     }
     if (cluster === undefined) throw new Error('expected `nodes` as the first command');
-    requestCount = executeCommand(cluster, text, command, requestCount);
-    return cluster.takeLines();
-  };
-  return replay(transcript, play);
-}
-
-/** Executes a command. Returns the number of requests made so far. */
-function executeCommand<State, Message>(
-  cluster: ScriptedCluster<State, Message>,
-  text: TranscriptText<State, Message>,
-  command: Command,
-  previousCount: number,
-): number {
-  const [node = '', ...rest] = command.words;
-  let requestCount = previousCount;
-  switch (command.verb) {
-    case 'tick':
-      cluster.tick(node);
-      break;
-    case 'wait':
-      cluster.wait(Number(node));
-      break;
-    case 'propose':
-      for (const each of rest)
-        cluster.input(node, { kind: 'propose', id: ++requestCount, command: each });
-      break;
-    case 'read':
-      cluster.input(node, { kind: 'read', id: ++requestCount });
-      break;
-    case 'members':
-    case 'transfer':
-      cluster.input(node, {
-        kind: 'administer',
-        id: ++requestCount,
-        request: toAdminRequest(command.verb, rest),
-      });
-      break;
-    case 'deliver':
-    case 'drop':
-    case 'repeat':
-      routeMessages(cluster, command, node);
-      break;
-    case 'sync':
-      cluster.sync(node);
-      break;
-    case 'stabilize':
-      stabilize(cluster, command.words.length === 0 ? cluster.ids : command.words);
-      break;
-    case 'crash':
-      cluster.crash(node, Number(command.named.keep ?? 0));
-      break;
-    case 'start':
-      cluster.start(node);
-      break;
-    case 'compact':
-      cluster.compact(node);
-      break;
-    case 'show':
-      show(cluster, text, command.words.length === 0 ? cluster.ids : command.words);
-      break;
-    case 'mail':
-      for (const { from, to, message } of cluster.mail) {
-        cluster.say(`${from} > ${to} ${text.message(message)}`);
-      }
-      break;
-    default:
-      throw new Error(`expected a command of scenario.ts, got ${command.verb}`);
-  }
-  return requestCount;
-}
-
-function toAdminRequest(verb: 'members' | 'transfer', words: readonly string[]): Administration {
-  return verb === 'members' ? { op: verb, nodes: words } : { op: verb, to: words[0] ?? '' };
-}
-
-function routeMessages<State, Message>(
-  cluster: ScriptedCluster<State, Message>,
-  command: Command,
-  to: NodeId,
-): void {
-  const { from, count = 'Infinity' } = command.named;
-  const wanted = cluster.mail.filter(
-    (each) => each.to === to && (from === undefined || each.from === from),
-  );
-  for (const envelope of wanted.slice(0, Number(count))) {
-    if (command.verb === 'repeat') cluster.copy(envelope);
-    cluster.take(envelope, command.verb !== 'drop');
-  }
-}
-
-/** Syncs and delivers in rounds. Throws if the protocol never becomes idle. */
-function stabilize<State, Message>(
-  cluster: ScriptedCluster<State, Message>,
-  ids: readonly NodeId[],
-): void {
-  const maxRounds = 1000;
-  for (let round = 0; round < maxRounds; round++) {
-    let acted = false;
-    for (const id of ids) if (cluster.isUp(id) && cluster.sync(id)) acted = true;
-    const mail = cluster.mail.filter(({ from, to }) => ids.includes(from) && ids.includes(to));
-    for (const envelope of mail) cluster.take(envelope, true);
-    if (!acted && mail.length === 0) return;
-  }
-  throw new Error(`expected the nodes to come to rest within ${maxRounds} rounds, they did not`);
-}
-
-function show<State, Message>(
-  cluster: ScriptedCluster<State, Message>,
-  text: TranscriptText<State, Message>,
-  ids: readonly NodeId[],
-): void {
-  for (const id of ids) {
-    if (!cluster.isUp(id)) cluster.say(`${id} down`);
-    else for (const line of text.state(cluster.state(id))) cluster.say(`${id} ${line}`);
-  }
+    return cluster.execute(command);
+  });
 }

@@ -1,8 +1,11 @@
 import { type NodeId, nodeIds } from '../../../core/node-id.ts';
+import type { Administration } from '../../../core/protocol.ts';
 import type { Consensus, ConsensusInput } from '../consensus.ts';
-import { type Disk, type DiskWrite, createDisk } from './disk.ts';
-import { type ConsensusResponse, type Host, type HostCallbacks, createHost } from './host.ts';
-import { type Machine, machine } from './machine.ts';
+import { Disk, type DiskWrite } from './disk.ts';
+import { type ConsensusResponse, Host } from './host.ts';
+import { formatCommand } from './machine.ts';
+import type { SentMessage } from './node.ts';
+import type { Command } from './transcript.ts';
 
 /** Formats a protocol's messages, records and state for transcripts. */
 export interface TranscriptText<State, Message> {
@@ -13,218 +16,228 @@ export interface TranscriptText<State, Message> {
   state(state: State): readonly string[];
 }
 
-export interface Envelope<Message> {
-  readonly from: NodeId;
-  readonly to: NodeId;
-  readonly message: Message;
-}
-
 interface ScriptedNode<State, Message> {
   readonly disk: Disk;
-  machine: Machine;
   host: Host<State, Message> | undefined;
 }
 
 /**
- * A manually driven cluster: nothing is delivered, synced or ticked without a command. Everything
- * that happens is recorded as output lines.
+ * A manually driven cluster: nothing is delivered, synced or ticked without one of the commands that
+ * `scenario.ts` lists. Everything that happens is recorded as output lines.
  */
-export interface ScriptedCluster<State, Message> {
-  readonly ids: readonly NodeId[];
-  /** In-flight messages, oldest first. */
-  readonly mail: readonly Envelope<Message>[];
-  say(line: string): void;
-  /** Returns the output since the last call. */
-  takeLines(): readonly string[];
-  state(id: NodeId): State;
-  isUp(id: NodeId): boolean;
-  input(id: NodeId, input: ConsensusInput<Message>): void;
-  /** Advances the shared clock to the node's next timer, and ticks only that node. */
-  tick(id: NodeId): void;
-  wait(durationMs: number): void;
-  /** Removes an in-flight message, and delivers it if `deliver` is set. */
-  take(envelope: Envelope<Message>, deliver: boolean): void;
-  /** Duplicates an in-flight message. */
-  copy(envelope: Envelope<Message>): void;
-  /** Makes all of the node's writes durable. Returns false if there were none pending. */
-  sync(id: NodeId): boolean;
-  crash(id: NodeId, keepRecords: number): void;
-  start(id: NodeId): void;
-  compact(id: NodeId): void;
-}
+export class ScriptedCluster<State, Message> {
+  readonly #text: TranscriptText<State, Message>;
+  readonly #settings: Command['named'];
+  readonly #ids: readonly NodeId[];
+  readonly #nodes = new Map<NodeId, ScriptedNode<State, Message>>();
+  readonly #lines: string[] = [];
+  /** Oldest first. */
+  readonly #inFlight: SentMessage<Message>[] = [];
+  #nowMs = 0;
+  #requestCount = 0;
 
-interface ClusterState<State, Message> {
-  readonly text: TranscriptText<State, Message>;
-  readonly settings: Readonly<Record<string, string>>;
-  readonly ids: readonly NodeId[];
-  readonly actors: Map<NodeId, ScriptedNode<State, Message>>;
-  readonly lines: string[];
-  readonly mail: Envelope<Message>[];
-  nowMs: number;
-}
-
-/** Creates a cluster that the commands of a scenario transcript drive step by step. */
-export function createScriptedCluster<State, Message>(
-  text: TranscriptText<State, Message>,
-  nodes: number,
-  settings: Readonly<Record<string, string>>,
-): ScriptedCluster<State, Message> {
-  const ids = nodeIds(nodes);
-  const actors = new Map<NodeId, ScriptedNode<State, Message>>();
-  const cluster = { text, settings, ids, actors, lines: [], mail: [], nowMs: 0 };
-  for (const id of ids) {
-    actors.set(id, { disk: createDisk(), machine: machine(), host: undefined });
-    start(cluster, id);
-  }
-  return createCommands(cluster);
-}
-
-function createCommands<State, Message>(
-  cluster: ClusterState<State, Message>,
-): ScriptedCluster<State, Message> {
-  const { ids, mail, lines } = cluster;
-  const up = (id: NodeId): Host<State, Message> => getRunningHost(cluster, id);
-  return {
-    ids,
-    mail,
-    say: (line) => void lines.push(line),
-    takeLines: () => lines.splice(0),
-    state: (id) => up(id).state,
-    isUp: (id) => getNode(cluster, id).host !== undefined,
-    input: (id, input) => inTurn(cluster, id, (host) => host.input(input)),
-    tick(id) {
-      const wakeAtMs = cluster.text.consensus.wakeAt(up(id).state);
-      if (wakeAtMs === Infinity)
-        throw new Error(`expected ${id} to wait for something, it does not`);
-      cluster.nowMs = Math.max(cluster.nowMs, wakeAtMs);
-      up(id).input({ kind: 'tick' });
-    },
-    wait: (durationMs) => void (cluster.nowMs += durationMs),
-    take(envelope, deliver) {
-      mail.splice(mail.indexOf(envelope), 1);
-      const { from, to, message } = envelope;
-      const line = `${from} > ${to} ${cluster.text.message(message)}`;
-      const host = getNode(cluster, to).host;
-      if (!deliver || host === undefined) lines.push(`${line} (${deliver ? 'down' : 'dropped'})`);
-      else {
-        lines.push(line);
-        inTurn(cluster, to, () => host.input({ kind: 'message', from, message }));
-      }
-    },
-    copy: (envelope) => void mail.push({ ...envelope }),
-    sync(id) {
-      const { disk } = getNode(cluster, id);
-      if (disk.synced === disk.written) return false;
-      lines.push(`${id} synced ${disk.written}`);
-      inTurn(cluster, id, (host) => host.synced(disk.written));
-      return true;
-    },
-    crash(id, keepRecords) {
-      const node = getNode(cluster, id);
-      node.host = undefined;
-      node.disk.crash(keepRecords);
-    },
-    start: (id) => start(cluster, id),
-    compact(id) {
-      const { machine: kept } = getNode(cluster, id);
-      up(id).input({ kind: 'compact', index: kept.appliedIndex, machine: kept.snapshot() });
-    },
-  };
-}
-
-function getNode<State, Message>(
-  cluster: ClusterState<State, Message>,
-  id: NodeId,
-): ScriptedNode<State, Message> {
-  const node = cluster.actors.get(id);
-  if (node === undefined) throw new Error(`expected one of ${cluster.ids.join(', ')}, got ${id}`);
-  return node;
-}
-
-function getRunningHost<State, Message>(
-  cluster: ClusterState<State, Message>,
-  id: NodeId,
-): Host<State, Message> {
-  const { host } = getNode(cluster, id);
-  if (host === undefined) throw new Error(`expected ${id} to be up, it is down`);
-  return host;
-}
-
-/**
- * Runs a command on a node, then flushes the work that the protocol deferred to the end of the
- * turn.
- */
-function inTurn<State, Message>(
-  cluster: ClusterState<State, Message>,
-  id: NodeId,
-  act: (host: Host<State, Message>) => void,
-): void {
-  const host = getRunningHost(cluster, id);
-  act(host);
-  if (cluster.text.consensus.wakeAt(host.state) === -Infinity) host.input({ kind: 'tick' });
-}
-
-function start<State, Message>(cluster: ClusterState<State, Message>, id: NodeId): void {
-  const { consensus } = cluster.text;
-  const node = getNode(cluster, id);
-  if (node.host !== undefined) throw new Error(`expected ${id} to be down, it is up`);
-  const durable = node.disk.durable();
-  node.machine = machine();
-  if (durable.snapshot !== undefined) node.machine.restore(durable.snapshot);
-  const { settings, ids: nodes, nowMs } = cluster;
-  const state = consensus.init({ self: id, nodes, durable, seed: 1, nowMs, settings });
-  const { disk, machine: kept } = node;
-  const outlets = createCallbacks(cluster, id);
-  const copy = <T>(value: T): T => structuredClone(value);
-  node.host = createHost({ consensus, state, disk, machine: kept, compactEvery: 0, copy, outlets });
-}
-
-function createCallbacks<State, Message>(
-  cluster: ClusterState<State, Message>,
-  id: NodeId,
-): HostCallbacks<Message> {
-  const { text, mail } = cluster;
-  const say = (output: string): void => void cluster.lines.push(`  ${id} ${output}`);
-  return {
-    nowMs: () => cluster.nowMs,
-    send(to, message) {
-      mail.push({ from: id, to, message: structuredClone(message) });
-      say(`sends ${to} ${text.message(message)}`);
-    },
-    wrote: (effect) => say(formatWrite(text, effect)),
-    applied: ({ index, term, command }) =>
-      say(`applies ${index}/${term} ${formatCommand(command)}`),
-    restored: ({ index, machine: held }) => say(`restores ${index} ${held}`),
-    answered: (answer) => say(formatResponse(answer)),
-    stepped: () => undefined,
-  };
-}
-
-function formatWrite<State, Message>(
-  text: TranscriptText<State, Message>,
-  effect: DiskWrite,
-): string {
-  const records = effect.records.map((record) => text.record(record)).join(', ');
-  return effect.kind === 'persist'
-    ? `writes ${records}`
-    : `compacts to ${effect.snapshot.index}, keeps ${records}`;
-}
-
-function formatResponse(answer: ConsensusResponse): string {
-  switch (answer.kind) {
-    case 'proposed':
-      return `proposed ${answer.id} at ${answer.index}/${answer.term}`;
-    case 'rejected':
-      return `rejected ${answer.id}: ${answer.reason}${answer.leader === undefined ? '' : `, ask ${answer.leader}`}`;
-    case 'administered': {
-      const { kind } = answer.reply;
-      return `answers ${answer.id}: ${kind === 'ok' ? 'done' : answer.reply.reason}`;
+  constructor(text: TranscriptText<State, Message>, nodes: number, settings: Command['named']) {
+    this.#text = text;
+    this.#settings = settings;
+    this.#ids = nodeIds(nodes);
+    for (const id of this.#ids) {
+      this.#nodes.set(id, { disk: new Disk(), host: undefined });
+      this.#start(id);
     }
-    case 'readable':
-      return `readable ${answer.id} at ${answer.index}`;
+  }
+
+  /** Executes a command, and returns its output. */
+  execute(command: Command): readonly string[] {
+    const [node = '', ...rest] = command.words;
+    const nodesOrAll = node === '' ? this.#ids : command.words;
+    switch (command.verb) {
+      case 'tick':
+        this.#tick(node);
+        break;
+      case 'wait':
+        this.#nowMs += Number(node);
+        break;
+      case 'propose':
+        for (const each of rest) {
+          this.#input(node, { kind: 'propose', id: ++this.#requestCount, command: each });
+        }
+        break;
+      case 'read':
+        this.#input(node, { kind: 'read', id: ++this.#requestCount });
+        break;
+      case 'members':
+        this.#administer(node, { op: 'members', nodes: rest });
+        break;
+      case 'transfer':
+        this.#administer(node, { op: 'transfer', to: rest[0] ?? '' });
+        break;
+      case 'deliver':
+      case 'drop':
+      case 'repeat':
+        this.#route(node, command);
+        break;
+      case 'sync':
+        this.#sync(node);
+        break;
+      case 'stabilize':
+        this.#stabilize(nodesOrAll);
+        break;
+      case 'crash':
+        this.#getNode(node).host = undefined;
+        this.#getNode(node).disk.crash(Number(command.named.keep ?? 0));
+        break;
+      case 'start':
+        this.#start(node);
+        break;
+      case 'compact':
+        this.#getHost(node).compact();
+        break;
+      case 'show':
+        return nodesOrAll.flatMap((id) => this.#formatState(id));
+      case 'mail':
+        return this.#inFlight.map((sent) => this.#formatMessage(sent));
+      default:
+        throw new Error(`expected a command of scenario.ts, got ${command.verb}`);
+    }
+    return this.#lines.splice(0);
+  }
+
+  #getNode(id: NodeId): ScriptedNode<State, Message> {
+    const node = this.#nodes.get(id);
+    if (node === undefined) throw new Error(`expected one of ${this.#ids.join(', ')}, got ${id}`);
+    return node;
+  }
+
+  #getHost(id: NodeId): Host<State, Message> {
+    const { host } = this.#getNode(id);
+    if (host === undefined) throw new Error(`expected ${id} to be up, it is down`);
+    return host;
+  }
+
+  #start(id: NodeId): void {
+    const node = this.#getNode(id);
+    if (node.host !== undefined) throw new Error(`expected ${id} to be down, it is up`);
+    const print = (output: string): void => void this.#lines.push(`  ${id} ${output}`);
+    node.host = new Host<State, Message>({
+      consensus: this.#text.consensus,
+      settings: this.#settings,
+      compactEvery: Infinity,
+      self: id,
+      nodes: this.#ids,
+      seed: 1,
+      disk: node.disk,
+      callbacks: {
+        nowMs: () => this.#nowMs,
+        send: (to, message) => {
+          this.#inFlight.push({ from: id, to, message });
+          print(`sends ${to} ${this.#text.message(message)}`);
+        },
+        wrote: (effect) => print(this.#formatWrite(effect)),
+        applied: ({ index, term, command }) =>
+          print(`applies ${index}/${term} ${formatCommand(command)}`),
+        restored: ({ index, machine }) => print(`restores ${index} ${machine}`),
+        answered: (response) => print(formatResponse(response)),
+      },
+    });
+  }
+
+  /** Advances the shared clock to the node's next timer, and ticks only that node. */
+  #tick(id: NodeId): void {
+    const host = this.#getHost(id);
+    const wakeAtMs = this.#text.consensus.wakeAt(host.state);
+    if (wakeAtMs === Infinity) throw new Error(`expected ${id} to wait for something, it does not`);
+    this.#nowMs = Math.max(this.#nowMs, wakeAtMs);
+    host.input({ kind: 'tick' });
+  }
+
+  #input(id: NodeId, input: ConsensusInput<Message>): void {
+    this.#getHost(id).input(input);
+    this.#endTurn(id);
+  }
+
+  #administer(id: NodeId, request: Administration): void {
+    this.#input(id, { kind: 'administer', id: ++this.#requestCount, request });
+  }
+
+  /** Makes all of the node's writes durable. Returns false if there were none pending. */
+  #sync(id: NodeId): boolean {
+    const { synced, written } = this.#getNode(id).disk;
+    if (synced === written) return false;
+    this.#lines.push(`${id} synced ${written}`);
+    this.#getHost(id).sync(written);
+    this.#endTurn(id);
+    return true;
+  }
+
+  /** Flushes the work that the protocol deferred to the end of the turn. */
+  #endTurn(id: NodeId): void {
+    const host = this.#getHost(id);
+    if (this.#text.consensus.wakeAt(host.state) === -Infinity) host.input({ kind: 'tick' });
+  }
+
+  #route(to: NodeId, { verb, named: { from, count = 'Infinity' } }: Command): void {
+    const wanted = this.#inFlight.filter(
+      (each) => each.to === to && (from === undefined || each.from === from),
+    );
+    for (const sent of wanted.slice(0, Number(count))) {
+      if (verb === 'repeat') this.#inFlight.push({ ...sent });
+      this.#take(sent, verb === 'drop');
+    }
+  }
+
+  /** Removes an in-flight message, and delivers or drops it. */
+  #take(sent: SentMessage<Message>, isDropped = false): void {
+    const { from, to, message } = sent;
+    const line = this.#formatMessage(sent);
+    this.#inFlight.splice(this.#inFlight.indexOf(sent), 1);
+    if (isDropped || this.#getNode(to).host === undefined) {
+      this.#lines.push(`${line} (${isDropped ? 'dropped' : 'down'})`);
+      return;
+    }
+    this.#lines.push(line);
+    this.#input(to, { kind: 'message', from, message });
+  }
+
+  /** Syncs and delivers in rounds. Throws if the protocol never becomes idle. */
+  #stabilize(ids: readonly NodeId[]): void {
+    const maxRounds = 1000;
+    for (let round = 0; round < maxRounds; round++) {
+      const synced = ids.filter((id) => this.#sync(id));
+      const among = this.#inFlight.filter(({ from, to }) => ids.includes(from) && ids.includes(to));
+      for (const sent of among) this.#take(sent);
+      if (synced.length === 0 && among.length === 0) return;
+    }
+    throw new Error(`expected the nodes to come to rest within ${maxRounds} rounds, they did not`);
+  }
+
+  #formatState(id: NodeId): readonly string[] {
+    const { host } = this.#getNode(id);
+    const lines = host === undefined ? ['down'] : this.#text.state(host.state);
+    return lines.map((line) => `${id} ${line}`);
+  }
+
+  #formatMessage({ from, to, message }: SentMessage<Message>): string {
+    return `${from} > ${to} ${this.#text.message(message)}`;
+  }
+
+  #formatWrite(effect: DiskWrite): string {
+    const records = effect.records.map((record) => this.#text.record(record)).join(', ');
+    return effect.kind === 'persist'
+      ? `writes ${records}`
+      : `compacts to ${effect.snapshot.index}, keeps ${records}`;
   }
 }
 
-function formatCommand(command: unknown): string {
-  return typeof command === 'string' ? command : JSON.stringify(command);
+function formatResponse(response: ConsensusResponse): string {
+  const { id } = response;
+  switch (response.kind) {
+    case 'proposed':
+      return `proposed ${id} at ${response.index}/${response.term}`;
+    case 'rejected':
+      return `rejected ${id}: ${response.reason}${response.leader === undefined ? '' : `, ask ${response.leader}`}`;
+    case 'administered':
+      return `answers ${id}: ${response.reply.kind === 'ok' ? 'done' : response.reply.reason}`;
+    case 'readable':
+      return `readable ${id} at ${response.index}`;
+  }
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { isViewMessage } from './is-message.ts';
 import type { ViewMessage } from './messages.ts';
+import { expectFieldsChecked, wrongValues } from '../testing/messages.ts';
 
 /** One minimal message of each kind. */
 const messages: readonly ViewMessage[] = [
@@ -24,18 +25,8 @@ const messages: readonly ViewMessage[] = [
 ];
 
 describe('isViewMessage', () => {
-  it.each(messages)('accepts $kind', (message) => {
-    expect(isViewMessage(message)).toBe(true);
-  });
-
-  it.each(messages)('rejects $kind if a field is missing or has the wrong type', (message) => {
-    for (const field of Object.keys(message)) {
-      const { [field as 'kind']: _, ...rest } = message;
-      expect(isViewMessage(rest)).toBe(false);
-      for (const wrong of [undefined, null, -1, 1.5, NaN, 2 ** 60, {}]) {
-        expect(isViewMessage({ ...message, [field]: wrong }), field).toBe(false);
-      }
-    }
+  it.each(messages)('accepts $kind, and rejects it if a field is missing or invalid', (message) => {
+    expectFieldsChecked(isViewMessage, message, [...wrongValues, null]);
   });
 
   it.each([
