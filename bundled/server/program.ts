@@ -23,7 +23,9 @@ export const exitCodes = {
 } as const;
 
 /** Protocol factories, by name. */
-export type ProtocolIndex = Readonly<Record<string, (settings: Settings) => AnyProtocol>>;
+export type ProtocolIndex = Readonly<
+  Record<string, (settings: Settings) => AnyProtocol | Promise<AnyProtocol>>
+>;
 
 const stopTimeoutMs = 10_000;
 
@@ -34,22 +36,23 @@ export async function runProgram(
 ): Promise<void> {
   // The reader of the log may exit first, which must not crash the node.
   process.stdout.on('error', () => undefined);
-  // Node.js saves its compile cache only on a clean exit, and most nodes are killed.
-  flushCompileCache();
   const log = stdoutLog;
   try {
     const config = parseConfig(argument);
-    const protocol = Object.hasOwn(protocols, config.protocol)
+    const createProtocol = Object.hasOwn(protocols, config.protocol)
       ? protocols[config.protocol]
       : undefined;
-    if (protocol === undefined) {
+    if (createProtocol === undefined) {
       const known = Object.keys(protocols).join(', ');
       throw new ConfigError(`expected protocol to be one of ${known}, got ${config.protocol}`);
     }
+    const protocol = await createProtocol(config.settings);
+    // Node.js saves its compile cache only on a clean exit, and most nodes are killed.
+    flushCompileCache();
     const host = await startHost({
       config,
       log,
-      protocol: protocol(config.settings),
+      protocol,
       onStorageFailure: (failure) => exit(exitCodes.failedDisk, failure.message, log),
       onCrash: (crash) => exit(exitCodes.crashed, formatCrash(crash), log),
     });
