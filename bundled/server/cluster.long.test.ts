@@ -73,17 +73,14 @@ async function expectKept(host: HostProcess, keys: readonly string[]): Promise<v
 const sharing = Object.keys(stores).filter((name) => name !== 'balancer' && name !== 'ring');
 
 describe.each(sharing)('three nodes of %s', (protocol) => {
-  it('serve clients at every node', async () => {
+  it('serve clients at every node, and keep acknowledged writes when the leader or all nodes are killed', async () => {
     await start(protocol);
     await leaderAmong(hosts);
     for (const [at, host] of hosts.entries()) {
       await confirm(host, command('SET', 'key', String(at)), '+OK\r\n');
       for (const other of hosts) await confirm(other, command('GET', 'key'), `$1\r\n${at}\r\n`);
     }
-  });
 
-  it('keep acknowledged writes when the leader is killed under load, and when all nodes are', async () => {
-    await start(protocol);
     const leader = await leaderAmong(hosts);
     const { role } = await leader.status();
     await confirm(leader, command('SET', 'first', '1'), '+OK\r\n');

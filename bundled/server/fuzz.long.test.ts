@@ -60,24 +60,24 @@ async function recordPeer({ peerPort }: HostProcess, transport: TransportName): 
   return relay.sent();
 }
 
-const doors = ['client', 'http', 'peer over tcp', 'peer over grpc', 'peer over http'] as const;
-type Door = (typeof doors)[number];
+const portNames = ['client', 'http', 'peer over tcp', 'peer over grpc', 'peer over http'] as const;
+type PortName = (typeof portNames)[number];
 
-function transportOf(door: Door): TransportName {
-  return transportSetting.values.find((each) => door.endsWith(` ${each}`)) ?? 'tcp';
+function transportOf(port: PortName): TransportName {
+  return transportSetting.values.find((each) => port.endsWith(` ${each}`)) ?? 'tcp';
 }
 
-function hostBehind(door: Door): HostProcess {
-  return hosts.get(transportOf(door))!;
+function hostOf(port: PortName): HostProcess {
+  return hosts.get(transportOf(port))!;
 }
 
-function portOf(door: Door): number {
-  const { clientPort, httpPort, peerPort } = hostBehind(door);
-  return door === 'client' ? clientPort : door === 'http' ? httpPort : peerPort;
+function portOf(port: PortName): number {
+  const { clientPort, httpPort, peerPort } = hostOf(port);
+  return port === 'client' ? clientPort : port === 'http' ? httpPort : peerPort;
 }
 
 /** Checks that both ports still work and that memory use is low. */
-async function expectWell(
+async function expectHealthy(
   host: HostProcess,
   rssBefore: number,
   growthBytes: number,
@@ -94,7 +94,7 @@ function first(socket: Socket, ...events: readonly string[]): Promise<void> {
   });
 }
 
-async function dial(port: Door): Promise<Socket> {
+async function dial(port: PortName): Promise<Socket> {
   const socket = connect(portOf(port), '127.0.0.1');
   socket.on('error', () => undefined).resume();
   await first(socket, 'connect', 'close');
@@ -102,7 +102,7 @@ async function dial(port: Door): Promise<Socket> {
 }
 
 /** Sends data and disconnects, ignoring the response. */
-async function blurt(port: Door, bytes: Uint8Array): Promise<void> {
+async function sendAndClose(port: PortName, bytes: Uint8Array): Promise<void> {
   const socket = await dial(port);
   socket.end(bytes);
   if (!socket.destroyed) await first(socket, 'end', 'close');
@@ -130,14 +130,14 @@ const starts: Readonly<Record<'client' | 'http', readonly Uint8Array[]>> = {
   ],
 };
 
-function startsOf(door: Door): readonly Uint8Array[] {
-  if (door === 'client' || door === 'http') return starts[door];
-  const output = conversations.get(transportOf(door)) ?? new Uint8Array(0);
+function startsOf(port: PortName): readonly Uint8Array[] {
+  if (port === 'client' || port === 'http') return starts[port];
+  const output = conversations.get(transportOf(port)) ?? new Uint8Array(0);
   return [output, ...['7fffffff06', 'ffffffff', '00000001'].map((hex) => Buffer.from(hex, 'hex'))];
 }
 
 /** The incomplete request that an idle connection leaves behind. */
-const pieces: Readonly<Record<Door, string>> = {
+const pieces: Readonly<Record<PortName, string>> = {
   client: '*3\r\n$3\r\nSET\r\n$100\r\nx',
   http: 'GET /status HTTP/1.1\r\nX: y',
   'peer over tcp': '\0\0\0\x50\x01',
@@ -145,10 +145,10 @@ const pieces: Readonly<Record<Door, string>> = {
   'peer over http': 'POST /messages HTTP/1.1\r\nX: y',
 };
 
-describe.each(doors)('the port: %s', (port) => {
+describe.each(portNames)('the port: %s', (port) => {
   it(`outlives random bytes and broken starts (seed ${seed})`, async () => {
     const rng = rngOf(seed, port);
-    const host = hostBehind(port);
+    const host = hostOf(port);
     const rssBefore = host.rssBytes();
     for (let round = 0; round < 30; round++) {
       await Promise.all(
@@ -158,35 +158,37 @@ describe.each(doors)('the port: %s', (port) => {
           const bytes = Buffer.concat([start, garbage]);
           // Mutations of valid input reach the deepest code.
           if (rng.float() < 0.5) bytes[rng.int(0, start.length)] = rng.int(0, 255);
-          await blurt(port, bytes);
+          await sendAndClose(port, bytes);
         }),
       );
     }
-    await expectWell(host, rssBefore, 150 << 20);
+    await expectHealthy(host, rssBefore, 150 << 20);
   });
 
   it('survives requests truncated at every byte', async () => {
     const [whole = new Uint8Array(0)] = startsOf(port);
-    const host = hostBehind(port);
+    const host = hostOf(port);
     const rssBefore = host.rssBytes();
     for (let length = 0; length <= whole.length; length++) {
-      await blurt(port, whole.subarray(0, length));
+      await sendAndClose(port, whole.subarray(0, length));
     }
-    await expectWell(host, rssBefore, 100 << 20);
+    await expectHealthy(host, rssBefore, 100 << 20);
   });
 
   it('survives megabytes of garbage', async () => {
-    const host = hostBehind(port);
+    const host = hostOf(port);
     const rssBefore = host.rssBytes();
     await Promise.all(
-      Array.from({ length: 5 }, (_, at) => blurt(port, Buffer.alloc(20 << 20, 'A*\n$'.charAt(at)))),
+      Array.from({ length: 5 }, (_, at) =>
+        sendAndClose(port, Buffer.alloc(20 << 20, 'A*\n$'.charAt(at))),
+      ),
     );
-    await expectWell(host, rssBefore, 200 << 20);
+    await expectHealthy(host, rssBefore, 200 << 20);
   });
 });
 
 describe('a client that sends very slowly', () => {
-  it.each(doors.slice(1))('is disconnected at the port: %s', async (port) => {
+  it.concurrent.each(portNames.slice(1))('is disconnected at the port: %s', async (port) => {
     const socket = await dial(port);
     const dribble = setInterval(() => socket.write(pieces[port].charAt(0)), 500);
     socket.write(pieces[port]);
@@ -197,16 +199,16 @@ describe('a client that sends very slowly', () => {
 
 const fileLimit = Number(execFileSync('sh', ['-c', 'ulimit -n']).toString()) || 1024;
 /** This process owns the other end of each connection. */
-const crowd = Math.min(10_000, fileLimit - 1500);
+const idleCount = Math.min(10_000, fileLimit - 1500);
 
-describe(`${crowd} idle connections, each with a piece of garbage`, () => {
+describe(`${idleCount} idle connections, each with a piece of garbage`, () => {
   it('leave the node serving, with low memory use and no leaked file descriptors', async () => {
-    const host = hostBehind('client');
+    const host = hostOf('client');
     const rssBefore = host.rssBytes();
     const filesBefore = host.openFiles();
     const sockets: Socket[] = [];
     for (const [port, count] of [
-      ['client', crowd],
+      ['client', idleCount],
       ['peer over tcp', 400],
       ['http', 400],
     ] as const) {
@@ -216,12 +218,12 @@ describe(`${crowd} idle connections, each with a piece of garbage`, () => {
         sockets.push(...some);
       }
     }
-    await eventually('the crowd to be let in', async () => {
-      return ((await host.status()).counters.respClients ?? 0) >= crowd;
+    await eventually('the idle connections to be accepted', async () => {
+      return ((await host.status()).counters.respClients ?? 0) >= idleCount;
     });
-    await expectWell(host, rssBefore, 400 << 20);
+    await expectHealthy(host, rssBefore, 400 << 20);
     for (const socket of sockets) socket.destroy();
     await eventually('the files to be closed', () => host.openFiles() <= filesBefore + 20);
-    await expectWell(host, rssBefore, 400 << 20);
+    await expectHealthy(host, rssBefore, 400 << 20);
   });
 });

@@ -27,75 +27,67 @@ function others(cluster: LocalCluster, node: Node): readonly [Node, Node] {
   return [one!, other!];
 }
 
-/** The systems that have a leader and a log. */
-const agreeing = Object.entries(systems).filter(
-  ([
-    ,
-    {
-      driver: { operations },
-    },
-  ]) => operations.includes('txn'),
-);
-
-describe.each(agreeing)('%s, as three processes,', (name, system) => {
-  const has = (setting: string): boolean => system.settings.some((each) => each.name === setting);
-
-  it('serves every operation through every node', async () => {
-    await using cluster = await localCluster(system);
-    await cluster.leader();
-    for (const node of cluster.nodes) {
-      await insist(cluster, node, op('read'));
-      await using client = await cluster.client(node);
-      const key = `of ${node.id} ☃`;
-      const results = [];
-      const steps: [string, Json][] = [
-        ['read', null],
-        ['cas', [null, 1]],
-        ['cas', [null, 2]],
-        ['cas', [1, { a: 'é' }]],
-        ['cas', [1, 2]],
-        ['read', null],
-        ['write', 7],
-        ['add-and-get', 1],
-        ['read', null],
-        ['delete', null],
-        ['append', 'x'],
-        ['append', [1]],
-        ['read', null],
-        ['add-and-get', 1],
-        [
-          'txn',
-          [
-            ['w', key, 'y'],
-            ['append', `${key}'s`, 1],
-            ['r', key, null],
-          ],
-        ],
-      ] as [string, Json][];
-      for (const [each, value] of steps) results.push(await client.invoke(op(each, value, key)));
-      expect(results.map((each) => (each.phase === 'ok' ? each.value : each.error))).toEqual([
-        null,
-        [null, 1],
-        'CASFAIL the key exists',
-        [1, { a: 'é' }],
-        'CASFAIL the value is not the expected one',
-        { a: 'é' },
-        7,
-        8,
-        8,
-        null,
-        'x',
-        [1],
-        ['x', [1]],
-        'WRONGTYPE the value is not an integer in range',
+async function expectEveryOperationServed(cluster: LocalCluster): Promise<void> {
+  await cluster.leader();
+  for (const node of cluster.nodes) {
+    await insist(cluster, node, op('read'));
+    await using client = await cluster.client(node);
+    const key = `of ${node.id} ☃`;
+    const results = [];
+    const steps: [string, Json][] = [
+      ['read', null],
+      ['cas', [null, 1]],
+      ['cas', [null, 2]],
+      ['cas', [1, { a: 'é' }]],
+      ['cas', [1, 2]],
+      ['read', null],
+      ['write', 7],
+      ['add-and-get', 1],
+      ['read', null],
+      ['delete', null],
+      ['append', 'x'],
+      ['append', [1]],
+      ['read', null],
+      ['add-and-get', 1],
+      [
+        'txn',
         [
           ['w', key, 'y'],
           ['append', `${key}'s`, 1],
-          ['r', key, 'y'],
+          ['r', key, null],
         ],
-      ]);
-    }
-  });
+      ],
+    ] as [string, Json][];
+    for (const [each, value] of steps) results.push(await client.invoke(op(each, value, key)));
+    expect(results.map((each) => (each.phase === 'ok' ? each.value : each.error))).toEqual([
+      null,
+      [null, 1],
+      'CASFAIL the key exists',
+      [1, { a: 'é' }],
+      'CASFAIL the value is not the expected one',
+      { a: 'é' },
+      7,
+      8,
+      8,
+      null,
+      'x',
+      [1],
+      ['x', [1]],
+      'WRONGTYPE the value is not an integer in range',
+      [
+        ['w', key, 'y'],
+        ['append', `${key}'s`, 1],
+        ['r', key, 'y'],
+      ],
+    ]);
+  }
+}
+
+/** The systems that have a leader and a log. */
+const logSystems = Object.values(systems).filter(({ driver }) => driver.operations.includes('txn'));
+
+describe.each(logSystems)('$name, as three processes,', (system) => {
+  const has = (setting: string): boolean => system.settings.some((each) => each.name === setting);
 
   it('survives the loss of its leader, which catches up after a restart', async () => {
     await using cluster = await localCluster(system);
@@ -115,8 +107,10 @@ describe.each(agreeing)('%s, as three processes,', (name, system) => {
     });
   });
 
-  it('keeps acknowledged writes when all nodes are killed', async () => {
+  it('serves every operation through every node, and keeps acknowledged writes when all nodes are killed', async () => {
     await using cluster = await localCluster(system, { snapshotEntries: '20' });
+    await expectEveryOperationServed(cluster);
+
     const [first] = cluster.nodes;
     await insist(cluster, first!, op('write', 0));
     {
@@ -135,8 +129,7 @@ describe.each(agreeing)('%s, as three processes,', (name, system) => {
   it.runIf(has('sessions'))(
     'counts every increment of a session once while leaders are killed',
     async () => {
-      const patient = { sessions: 'on' };
-      await using cluster = await localCluster(systems[name]!, patient);
+      await using cluster = await localCluster(system, { sessions: 'on' });
       await cluster.leader();
       const counts = cluster.nodes.map(() => ({ ok: 0, open: 0 }));
       let isOver = false;
