@@ -7,7 +7,19 @@ export type Fields<Kind extends string> = {
 };
 
 /** Whether the value is a non-negative safe integer. */
-export const isNatural: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
+export function isNatural(value: unknown): value is number {
+  return Number.isSafeInteger(value) && (value as number) >= 0;
+}
+
+/** Larger than any real counter, and small enough that sums of a few stay exact. */
+const maxCounter = 2 ** 48;
+
+/** Whether the value is a plausible index, term or other counter. */
+export function isCounter(value: unknown): value is number {
+  return isNatural(value) && value <= maxCounter;
+}
+
+export const isPositive = (value: unknown): value is number => isCounter(value) && value !== 0;
 export const isBoolean: Check = (value) => typeof value === 'boolean';
 export const isString: Check = (value) => typeof value === 'string';
 export const isStringArray: Check = (value) => Array.isArray(value) && value.every(isString);

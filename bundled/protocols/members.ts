@@ -37,3 +37,7 @@ export function isValidMembership(listed: readonly NodeId[], nodes: readonly Nod
   if (distinct.size !== listed.length || listed.length === 0) return false;
   return listed.every((each) => nodes.includes(each));
 }
+
+export function isSameSet(one: readonly NodeId[], other: readonly NodeId[]): boolean {
+  return one.length === other.length && one.every((each) => other.includes(each));
+}

@@ -1,6 +1,7 @@
 import type { Reply } from '../../../core/protocol.ts';
 import { type KvMachine, emptyMachine, sizeOf } from './machine.ts';
 import type { Session } from './sessions.ts';
+import { isNatural } from '../fields.ts';
 
 const header = 'dtest-kv-1';
 const checksumLength = 8;
@@ -99,7 +100,7 @@ function nextSession(reader: Reader): [number, Session] {
   const parsed = parseJson(text);
   if (Array.isArray(parsed) && parsed.length === 3) {
     const [id, sequence, reply] = parsed as unknown[];
-    if (isCount(id) && isCount(sequence) && isReply(reply)) return [id, { sequence, reply }];
+    if (isNatural(id) && isNatural(sequence) && isReply(reply)) return [id, { sequence, reply }];
   }
   throw corruptionError(at, 'a session as [id, sequence, reply]', text);
 }
@@ -110,10 +111,6 @@ function parseJson(text: string): unknown {
   } catch {
     return undefined;
   }
-}
-
-function isCount(value: unknown): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= 0;
 }
 
 /** Accepts only replies that the state machine can give to a write. */

@@ -1,3 +1,4 @@
+import { isObject } from '../../../core/json.ts';
 import { isNodeIdList } from './membership.ts';
 import type { PaxosMessage } from './messages.ts';
 import { batchLimit } from './settings.ts';
@@ -68,17 +69,13 @@ const validators: Readonly<Record<PaxosMessage['kind'], Validator>> = {
 
 /** Returns whether an untrusted value is a valid Paxos message. */
 export function isPaxosMessage(value: unknown): value is PaxosMessage {
-  if (!isFields(value)) return false;
+  if (!isObject(value)) return false;
   const { kind } = value;
   return typeof kind === 'string' && isKind(kind) && validators[kind](value);
 }
 
 function isKind(kind: string): kind is PaxosMessage['kind'] {
   return Object.hasOwn(validators, kind);
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function isIntegerBetween(value: unknown, low: number, high: number): value is number {
@@ -95,7 +92,7 @@ function isBoundedArray(value: unknown): value is readonly unknown[] {
 
 /** Round 0 is allowed only where a field can mean "no ballot". */
 function isBallot(value: unknown, lowestRound = 1): boolean {
-  return isFields(value) && isBallotParts(value.round, value.node, lowestRound);
+  return isObject(value) && isBallotParts(value.round, value.node, lowestRound);
 }
 
 function isBallotParts(round: unknown, node: unknown, lowestRound: number): boolean {
@@ -112,7 +109,7 @@ function isBallotValue(value: unknown): boolean {
 function areChosenMembers(value: readonly unknown[], through: number): boolean {
   let lowest = 0;
   for (const each of value) {
-    if (!isFields(each) || !isIntegerBetween(each.slot, lowest, through)) return false;
+    if (!isObject(each) || !isIntegerBetween(each.slot, lowest, through)) return false;
     if (!isNodeIdList(each.members)) return false;
     lowest = each.slot + 1;
   }

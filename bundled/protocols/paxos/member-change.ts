@@ -1,12 +1,7 @@
 import type { NodeId } from '../../../core/node-id.ts';
-import { isValidMembership } from '../members.ts';
+import { isSameSet, isValidMembership } from '../members.ts';
 import { isKnownActive } from './leadership-transfer.ts';
-import {
-  activeConfiguration,
-  isReconfiguration,
-  isSameSet,
-  latestConfiguration,
-} from './membership.ts';
+import { activeConfiguration, isReconfiguration, latestConfiguration } from './membership.ts';
 import { proposeAsLeader, hasPendingCommand } from './proposer.ts';
 import { startHeartbeatRound } from './heartbeats.ts';
 import type { MembershipChange, Leading } from './leading.ts';

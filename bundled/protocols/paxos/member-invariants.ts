@@ -1,6 +1,6 @@
 import type { Invariant } from '../../../core/invariant.ts';
 import type { NodeId } from '../../../core/node-id.ts';
-import { isSameSet } from './membership.ts';
+import { isSameSet } from '../members.ts';
 import type { Leading } from './leading.ts';
 import type { PaxosState } from './state.ts';
 

@@ -141,7 +141,3 @@ export function listSnapshotConfigurations(
     .filter(({ slot }) => slot <= through)
     .map(({ slot, members }) => ({ slot, members }));
 }
-
-export function isSameSet(one: readonly NodeId[], other: readonly NodeId[]): boolean {
-  return one.length === other.length && one.every((each) => other.includes(each));
-}

@@ -1,17 +1,11 @@
 import type { Cell } from '../cell.ts';
-import { type Check, type Fields, hasFields, isBoolean, isObject, isString } from '../fields.ts';
+import { type Fields, hasFields, isBoolean, isCounter, isObject, isString } from '../fields.ts';
 import type { QuorumMessage, BatchItem } from './messages.ts';
-
-// Larger than any real counter, and small enough that incrementing it stays exact.
-const maxCounter = 2 ** 48;
-
-const isNatural: Check = (value) =>
-  Number.isSafeInteger(value) && (value as number) >= 0 && (value as number) <= maxCounter;
 
 function isCell(value: unknown): value is Cell {
   return (
     isObject(value) &&
-    isNatural(value.count) &&
+    isCounter(value.count) &&
     isString(value.writer) &&
     (value.value === null || isString(value.value))
   );
@@ -31,5 +25,5 @@ export function isQuorumMessage(value: unknown): value is QuorumMessage {
 }
 
 function isBatchItem(value: unknown): value is BatchItem {
-  return isObject(value) && isString(value.life) && isNatural(value.id) && hasFields(value, fields);
+  return isObject(value) && isString(value.life) && isCounter(value.id) && hasFields(value, fields);
 }

@@ -1,19 +1,11 @@
-import { isObject } from '../fields.ts';
+import { type Check, isBoolean, isCounter, isObject, isPositive, isString } from '../fields.ts';
 import type { RaftMessage } from './messages.ts';
 
-type Check = (value: unknown) => boolean;
 type Unchecked = Readonly<Record<string, unknown>>;
 
-// Unreachable in practice, and small enough that sums of a few such numbers are exact.
-const maxInteger = 2 ** 48;
 /** A snapshot must fit in one string. */
 const maxSnapshotLength = 2 ** 29 - 32;
 
-const isNatural = (value: unknown): value is number =>
-  Number.isSafeInteger(value) && (value as number) >= 0 && (value as number) <= maxInteger;
-const isPositive = (value: unknown): value is number => isNatural(value) && value !== 0;
-const isBoolean: Check = (value) => typeof value === 'boolean';
-const isString: Check = (value) => typeof value === 'string';
 const areNames: Check = (value) =>
   Array.isArray(value) && value.length > 0 && value.every(isString);
 const isConfiguration: Check = (value) =>
@@ -30,32 +22,32 @@ export function isRaftMessage(value: unknown): value is RaftMessage {
   const { term } = value;
   const kind = value.kind as RaftMessage['kind'];
   const isTermValid =
-    kind === 'pre-vote-reply' || kind === 'heartbeat-reply' ? isNatural : isPositive;
+    kind === 'pre-vote-reply' || kind === 'heartbeat-reply' ? isCounter : isPositive;
   if (!isTermValid(term)) return false;
   switch (kind) {
     case 'heartbeat':
-      return isNatural(value.commitIndex) && isNatural(value.round);
+      return isCounter(value.commitIndex) && isCounter(value.round);
     case 'heartbeat-reply':
-      return isNatural(value.round);
+      return isCounter(value.round);
     case 'append':
       return isAppend(value, term);
     case 'append-reply':
-      return isNatural(value.matchIndex);
+      return isCounter(value.matchIndex);
     case 'append-refusal':
       return isAppendRefusal(value);
     case 'commit':
-      return isNatural(value.index);
+      return isCounter(value.index);
     case 'pre-vote':
-      return isNatural(value.lastIndex) && isNatural(value.lastTerm);
+      return isCounter(value.lastIndex) && isCounter(value.lastTerm);
     case 'vote':
-      return isNatural(value.lastIndex) && isNatural(value.lastTerm) && isBoolean(value.handover);
+      return isCounter(value.lastIndex) && isCounter(value.lastTerm) && isBoolean(value.handover);
     case 'pre-vote-reply':
     case 'vote-reply':
       return isBoolean(value.granted);
     case 'snapshot':
       return isSnapshot(value, term);
     case 'snapshot-reply':
-      return isPositive(value.index) && isNatural(value.offset);
+      return isPositive(value.index) && isCounter(value.offset);
     case 'timeout-now':
       return true;
     default:
@@ -66,20 +58,20 @@ export function isRaftMessage(value: unknown): value is RaftMessage {
 
 function isAppend(message: Unchecked, term: number): boolean {
   const { previousIndex, previousTerm, entries, commitIndex } = message;
-  if (!isNatural(previousIndex) || !isNatural(previousTerm) || !isNatural(commitIndex))
+  if (!isCounter(previousIndex) || !isCounter(previousTerm) || !isCounter(commitIndex))
     return false;
   return Array.isArray(entries) && areEntries(entries, previousTerm, term);
 }
 
 function isAppendRefusal({ previousIndex, hintIndex, hintTerm }: Unchecked): boolean {
-  if (!isNatural(previousIndex) || !isNatural(hintIndex) || !isNatural(hintTerm)) return false;
+  if (!isCounter(previousIndex) || !isCounter(hintIndex) || !isCounter(hintTerm)) return false;
   return hintIndex <= previousIndex;
 }
 
 function isSnapshot(message: Unchecked, term: number): boolean {
   const { index, indexTerm, configuration, size, offset, chunk } = message;
   if (!isPositive(index) || !isPositive(indexTerm) || !isConfiguration(configuration)) return false;
-  if (!isNatural(size) || !isNatural(offset) || typeof chunk !== 'string') return false;
+  if (!isCounter(size) || !isCounter(offset) || typeof chunk !== 'string') return false;
   return (
     indexTerm <= term &&
     size <= maxSnapshotLength &&

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../core/node-id.ts';
-import { isValidMembership } from '../members.ts';
-import { type IndexedConfiguration, isSameSet, isVoter, votersOf } from './membership.ts';
+import { isSameSet, isValidMembership } from '../members.ts';
+import { type IndexedConfiguration, isVoter, votersOf } from './membership.ts';
 import { transferToBestFollower } from './leadership-transfer.ts';
 import { activeConfiguration, lastIndexOf } from './log.ts';
 import { createProgress } from './progress.ts';

@@ -75,7 +75,3 @@ function quorumValue({ voters, count }: Quorum, valueOf: (node: NodeId) => numbe
   }
   return count > voters.length ? -Infinity : (descending[count - 1] as number);
 }
-
-export function isSameSet(one: readonly NodeId[], other: readonly NodeId[]): boolean {
-  return one.length === other.length && one.every((each) => other.includes(each));
-}

@@ -1,66 +1,60 @@
-import { isObject } from '../fields.ts';
+import {
+  type Fields,
+  hasFields,
+  isBoolean,
+  isCounter,
+  isObject,
+  isPositive,
+  isString,
+  isStringArray,
+} from '../fields.ts';
 import { isRaftMessage } from '../raft/is-message.ts';
 import type { ViewMessage } from './messages.ts';
 
-type Check = (value: unknown) => boolean;
-
-// Larger than any real counter, and small enough that sums of a few stay exact.
-const maxCounter = 2 ** 48;
 /** A snapshot must fit in one string. */
 const maxSnapshotLength = 2 ** 29 - 32;
 
-const isNatural: Check = (value) =>
-  Number.isSafeInteger(value) && (value as number) >= 0 && (value as number) <= maxCounter;
-const isPositive: Check = (value) => isNatural(value) && value !== 0;
-const isBoolean: Check = (value) => typeof value === 'boolean';
-const isText: Check = (value) => typeof value === 'string';
-const areNames: Check = (value) => Array.isArray(value) && value.every(isText);
-
 /** The exact fields of each message kind, apart from `kind`. */
-const fields: { readonly [Kind in ViewMessage['kind']]: Readonly<Record<string, Check>> } = {
+const fields: Fields<ViewMessage['kind']> = {
   register: { message: isRaftMessage },
   report: {
-    view: isNatural,
-    startedIn: isNatural,
+    view: isCounter,
+    startedIn: isCounter,
     isSettled: isBoolean,
-    silent: areNames,
-    ready: areNames,
+    silent: isStringArray,
+    ready: isStringArray,
   },
   feed: {
     view: isPositive,
-    previousIndex: isNatural,
-    previousView: isNatural,
+    previousIndex: isCounter,
+    previousView: isCounter,
     entries: Array.isArray,
-    floorIndex: isNatural,
+    floorIndex: isCounter,
   },
-  held: { view: isPositive, index: isNatural },
+  held: { view: isPositive, index: isCounter },
   differs: {
     view: isPositive,
     previousIndex: isPositive,
-    hintIndex: isNatural,
-    hintView: isNatural,
+    hintIndex: isCounter,
+    hintView: isCounter,
   },
-  decided: { view: isPositive, index: isNatural },
+  decided: { view: isPositive, index: isCounter },
   ask: { view: isPositive, round: isPositive },
-  confirm: { view: isPositive, round: isPositive, index: isNatural },
+  confirm: { view: isPositive, round: isPositive, index: isCounter },
   snapshot: {
     view: isPositive,
     index: isPositive,
     indexView: isPositive,
-    size: isNatural,
-    offset: isNatural,
-    chunk: isText,
+    size: isCounter,
+    offset: isCounter,
+    chunk: isString,
   },
-  'snapshot-reply': { view: isPositive, index: isPositive, offset: isNatural },
+  'snapshot-reply': { view: isPositive, index: isPositive, offset: isCounter },
 };
 
 /** Checks that an untrusted value has the structure, types and ranges of a message. */
 export function isViewMessage(value: unknown): value is ViewMessage {
-  if (!isObject(value) || typeof value.kind !== 'string') return false;
-  if (!Object.hasOwn(fields, value.kind)) return false;
-  const checks = fields[value.kind as ViewMessage['kind']];
-  for (const name in checks) if (checks[name]?.(value[name]) !== true) return false;
-  return isCoherent(value as unknown as ViewMessage);
+  return hasFields(value, fields) && isCoherent(value as ViewMessage);
 }
 
 /** Checks the constraints between the fields of a message. */
@@ -87,8 +81,8 @@ function areEntries(entries: readonly unknown[], previousView: number, view: num
   let minView = previousView;
   for (const entry of entries) {
     if (!isObject(entry) || !isPositive(entry.view) || !('command' in entry)) return false;
-    if ((entry.view as number) < minView) return false;
-    minView = entry.view as number;
+    if (entry.view < minView) return false;
+    minView = entry.view;
   }
   return minView <= view;
 }

@@ -1,4 +1,4 @@
-import type { CommandSpec, CommandAction, ServerInfo } from './command.ts';
+import { type CommandSpec, type CommandAction, type ServerInfo, replyWith } from './command.ts';
 import { array, bulk, error, renderOk } from './reply-text.ts';
 
 /** Commands for membership changes and leadership transfer. */
@@ -28,8 +28,4 @@ function runMembers([verb = '', ...nodes]: readonly string[], server: ServerInfo
   return replyWith(
     error('ERR', 'syntax error: expected MEMBERS GET, or MEMBERS SET with names of nodes'),
   );
-}
-
-function replyWith(text: string): CommandAction {
-  return { kind: 'reply', text };
 }

@@ -9,6 +9,10 @@ export type CommandAction =
   | { readonly kind: 'quit'; readonly text: string }
   | { readonly kind: 'request'; readonly request: Request; readonly render: Render };
 
+export function replyWith(text: string): CommandAction {
+  return { kind: 'reply', text };
+}
+
 /** Per-connection state that persists between commands. */
 export interface Client {
   readonly id: number;

@@ -1,4 +1,4 @@
-import type { Client, CommandSpec, CommandAction } from './command.ts';
+import { type Client, type CommandSpec, type CommandAction, replyWith } from './command.ts';
 import { array, bulk, error, fields, integer, okText } from './reply-text.ts';
 
 /**
@@ -46,10 +46,6 @@ export const serverCommands: Readonly<Record<string, CommandSpec>> = {
   'host:': closeConnection,
   quit: { minArgs: 0, maxArgs: 0, run: () => ({ kind: 'quit', text: okText }) },
 };
-
-function replyWith(text: string): CommandAction {
-  return { kind: 'reply', text };
-}
 
 /** The settings that redis-benchmark queries at startup. */
 const configured: Readonly<Record<string, string>> = { save: '', appendonly: 'yes' };

@@ -1,6 +1,12 @@
 import type { Request, Step } from '../../../core/protocol.ts';
 import { defaultRequestLimits } from '../../../core/wire/resp-request.ts';
-import type { Client, CommandSpec, CommandAction, TransactionQueue } from './command.ts';
+import {
+  type Client,
+  type CommandSpec,
+  type CommandAction,
+  type TransactionQueue,
+  replyWith,
+} from './command.ts';
 import { array, error, okText, renderEach } from './reply-text.ts';
 
 const maxSteps = 1000;
@@ -77,8 +83,4 @@ function isStep(request: Request): request is Step {
 
 function withoutArguments(run: (client: Client) => CommandAction): CommandSpec {
   return { minArgs: 0, maxArgs: 0, run };
-}
-
-function replyWith(text: string): CommandAction {
-  return { kind: 'reply', text };
 }
