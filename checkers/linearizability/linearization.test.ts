@@ -11,8 +11,10 @@ import { brief } from '../testing/brief.ts';
 import { linearizable } from './linearizable.ts';
 
 async function linearize(model: Model, events: readonly OpEvent[], context: CheckContext) {
-  const { details } = await linearizable(model).check(historyOf(events), context);
-  return details?.linearization as unknown as readonly Linearization[] | undefined;
+  const verdict = await linearizable(model).check(historyOf(events), context);
+  // Reading the details of an invalid verdict would compute its counterexample.
+  if (verdict.valid === 'invalid') return undefined;
+  return verdict.details?.linearization as unknown as readonly Linearization[] | undefined;
 }
 
 function toModelOperation({ invoke, complete }: Operation): ModelOperation {
@@ -23,17 +25,20 @@ function toModelOperation({ invoke, complete }: Operation): ModelOperation {
 }
 
 /** Checks an order against the definition, with the model and the recorded events alone. */
-function expectLegalOrder(model: Model, order: readonly Operation[]): void {
+function findOrderProblem(model: Model, order: readonly Operation[]): string | null {
   let states: readonly unknown[] = [model.init];
   let latestCall = -1;
   for (const operation of order) {
     const { invoke, complete } = operation;
-    expect(complete?.phase).not.toBe('fail');
-    if (complete?.phase === 'ok') expect(complete.index).toBeGreaterThan(latestCall);
+    if (complete?.phase === 'fail') return `operation ${invoke.index} failed`;
+    if (complete?.phase === 'ok' && complete.index <= latestCall) {
+      return `operation ${invoke.index} returned before ${latestCall} was called`;
+    }
     latestCall = Math.max(latestCall, invoke.index);
     states = states.flatMap((state) => model.step(state, toModelOperation(operation)));
-    expect(states).not.toHaveLength(0);
+    if (states.length === 0) return `the model rejects operation ${invoke.index}`;
   }
+  return null;
 }
 
 it.each(Object.keys(models))('the linearization of a valid %s history is legal', async (name) => {
@@ -47,10 +52,15 @@ it.each(Object.keys(models))('the linearization of a valid %s history is legal',
     const unused = new Map(operationsOf(historyOf(events)).map((op) => [op.invoke.index, op]));
     for (const { order } of linearizations) {
       const operations = order!.map(({ index }) => unused.get(index)!);
-      for (const { index } of order!) expect(unused.delete(index)).toBe(true);
-      expectLegalOrder(model, operations);
+      const isEachUsedOnce = order!.every(({ index }) => unused.delete(index));
+      const problem = isEachUsedOnce
+        ? findOrderProblem(model, operations)
+        : 'an operation is unknown or repeated';
+      if (problem !== null) expect.fail(`seed ${seed}: ${problem}`);
     }
-    expect([...unused.values()].filter(({ complete }) => complete?.phase === 'ok')).toEqual([]);
+    const omitted = unused.values().find(({ complete }) => complete?.phase === 'ok');
+    if (omitted !== undefined)
+      expect.fail(`seed ${seed}: operation ${omitted.invoke.index} is omitted`);
   }
   expect(valid).toBeGreaterThan(15);
 });

@@ -3,8 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { EvidenceOperation } from '../../core/evidence.ts';
 import { historyOf } from '../../core/history.ts';
 import { createBundledModel } from '../models/index.ts';
-import { generatorsByModel } from '../testing/generators.ts';
-import { randomHistory } from '../testing/random-history.ts';
+import { generateHistory } from '../testing/generators.ts';
 import { createDecider } from './algorithm.ts';
 import { readKeyHistories } from './explain/key-history.ts';
 import { buildCounterexample } from './counterexample.ts';
@@ -30,7 +29,7 @@ describe.each(['cas-register', 'kv', 'fifo-queue', 'stack', 'priority-queue', 's
       let failed = 0;
       fc.assert(
         fc.property(shapes, (shape) => {
-          const events = randomHistory(model, generatorsByModel[name]!, shape);
+          const events = generateHistory(name, shape);
           for (const part of partitionHistory(historyOf(events), model)) {
             const decider = createDecider(model, part.operations, 'auto');
             if (decider.run(Infinity) === 'valid') continue;
@@ -66,7 +65,7 @@ describe.each(['cas-register', 'kv', 'fifo-queue', 'stack', 'priority-queue', 's
         createDecider(model, operations, 'porcupine').run(Infinity) === 'valid';
       fc.assert(
         fc.property(shapes, (shape) => {
-          const events = randomHistory(model, generatorsByModel[name]!, shape);
+          const events = generateHistory(name, shape);
           for (const part of partitionHistory(historyOf(events), model)) {
             const decider = createDecider(model, part.operations, 'search');
             if (decider.run(Infinity) === 'valid') continue;
@@ -88,7 +87,7 @@ describe.each(['cas-register', 'kv', 'fifo-queue', 'stack', 'priority-queue', 's
     it('is linearizable if the whole history is', () => {
       fc.assert(
         fc.property(shapes, fc.nat(), fc.nat(), (shape, pick, kind) => {
-          const events = randomHistory(model, generatorsByModel[name]!, { ...shape, mutations: 0 });
+          const events = generateHistory(name, { ...shape, mutations: 0 });
           for (const part of partitionHistory(historyOf(events), model)) {
             if (part.operations.length === 0) continue;
             const removable = findRemovableUnits(model, part);

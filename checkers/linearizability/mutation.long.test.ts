@@ -1,26 +1,19 @@
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { models } from '../models/index.ts';
-import { algorithms } from '../testing/agreement.ts';
-import { compareMutated, compareValid } from '../testing/mutated-agreement.ts';
-import { mutations } from '../testing/mutations.ts';
+import { compareLongHistories } from '../testing/mutated-agreement.ts';
 
-const seeds = Array.from({ length: 20 }, (_, seed) => seed);
-
-describe.each(Object.keys(models))('%s', (name) => {
-  it('is valid under every algorithm if a real object produced the history', () => {
-    const wrong = seeds.filter((seed) => !compareValid(name, seed).agree);
-    expect(wrong).toEqual([]);
-  });
-
-  it.each(mutations)(
-    'gets the same verdict from all algorithms after this mutation: $name',
-    (mutation) => {
-      const comparisons = seeds.map((seed) => compareMutated(name, mutation, seed));
-      const wrong = seeds.filter((seed) => comparisons[seed]?.agree === false);
-      expect(wrong).toEqual([]);
-      const tried = comparisons.filter((each) => each !== null);
-      const decided = tried.flatMap(({ found }) => found.filter((each) => each !== 'unknown'));
-      expect(decided.length).toBeGreaterThanOrEqual(tried.length * algorithms.length * 0.8);
-    },
-  );
-});
+it.each(Object.keys(models))(
+  'a long %s history is valid under every algorithm, and they agree after each mutation',
+  (name) => {
+    const comparisons = Array.from({ length: 20 }, (_, seed) =>
+      compareLongHistories(name, seed).map((comparison) => ({ ...comparison, seed })),
+    ).flat();
+    for (const [change, tried] of Map.groupBy(comparisons, (each) => each.change)) {
+      const wrongSeeds = tried.filter(({ agree }) => !agree).map(({ seed }) => seed);
+      expect(wrongSeeds, change).toEqual([]);
+      const verdicts = tried.flatMap(({ found }) => found);
+      const decided = verdicts.filter((each) => each !== 'unknown');
+      expect(decided.length, change).toBeGreaterThanOrEqual(verdicts.length * 0.8);
+    }
+  },
+);

@@ -1,14 +1,14 @@
 import type { OpEvent } from '../../core/event.ts';
-import { type History, historyOf } from '../../core/history.ts';
+import { historyOf } from '../../core/history.ts';
 import { rngOf } from '../../core/rng.ts';
 import type { Validity } from '../../core/verdict.ts';
 import { type Algorithm, createDecider } from '../linearizability/algorithm.ts';
 import { isLinearizable } from './brute-force.ts';
-import { type FailedCas, partitionHistory } from '../linearizability/partition.ts';
+import { type FailedCas, type Partition, partitionHistory } from '../linearizability/partition.ts';
 import { createBundledModel } from '../models/index.ts';
 import type { Model } from '../models/model.ts';
-import { generatorsByModel } from './generators.ts';
-import { type HistoryShape, randomHistory } from './random-history.ts';
+import { generateHistory } from './generators.ts';
+import type { HistoryShape } from './random-history.ts';
 
 /** Every algorithm but exhaustive search. */
 export const algorithms: readonly Algorithm[] = ['auto', 'search', 'porcupine'];
@@ -32,8 +32,6 @@ export interface Comparison {
  * also decides whether results are mutated, whether operations crash, and whether values repeat.
  */
 export function historyOfSeed(model: string, seed: number): readonly OpEvent[] {
-  const generator = generatorsByModel[model];
-  if (generator === undefined) throw new Error(`expected random questions for ${model}`);
   const rng = rngOf(seed, 'shape');
   const shape: HistoryShape = {
     seed,
@@ -43,7 +41,7 @@ export function historyOfSeed(model: string, seed: number): readonly OpEvent[] {
     mutations: rng.pick([0, 1, 1, 2, 3]),
     values: rng.pick([0, 0, 1, 2, 3]),
   };
-  return randomHistory(createBundledModel(model), generator, shape);
+  return generateHistory(model, shape);
 }
 
 /**
@@ -65,10 +63,7 @@ export function compare(
   const history = historyOf(events);
   const linearizable = isLinearizable(history, model, failedCas);
   const expected = linearizable ? 'valid' : 'invalid';
-  const answers = algorithms.map((algorithm) => ({
-    algorithm,
-    ...decide(model, history, { algorithm, failedCas }),
-  }));
+  const answers = decideWithEach(model, partitionHistory(history, model, failedCas));
   return {
     model: name,
     failedCas,
@@ -83,28 +78,31 @@ export function compare(
   };
 }
 
-interface DecideOptions {
+interface Decision {
   readonly algorithm: Algorithm;
-  readonly failedCas: FailedCas;
-  readonly maxSteps?: number;
+  readonly valid: Validity;
+  /** The names of the deciders that the algorithm used. */
+  readonly by: readonly string[];
 }
 
-/** Runs an algorithm. Returns its verdict and the names of the deciders that it used. */
-export function decide(
+/** Runs each of `algorithms` on the partitions of a history. */
+export function decideWithEach(
   model: Model,
-  history: History,
-  { algorithm, failedCas, maxSteps = Infinity }: DecideOptions,
-): { readonly valid: Validity; readonly by: readonly string[] } {
-  const by: string[] = [];
-  let valid: Validity = 'valid';
-  for (const { operations } of partitionHistory(history, model, failedCas)) {
-    const decider = createDecider(model, operations, algorithm);
-    by.push(decider.name);
-    const answer = decider.run(maxSteps);
-    if (answer === 'invalid') return { valid: 'invalid', by };
-    if (answer === null) valid = 'unknown';
-  }
-  return { valid, by };
+  parts: readonly Partition[],
+  maxSteps = Infinity,
+): readonly Decision[] {
+  return algorithms.map((algorithm): Decision => {
+    const by: string[] = [];
+    let valid: Validity = 'valid';
+    for (const { operations } of parts) {
+      const decider = createDecider(model, operations, algorithm);
+      by.push(decider.name);
+      const answer = decider.run(maxSteps);
+      if (answer === 'invalid') return { algorithm, valid: 'invalid', by };
+      if (answer === null) valid = 'unknown';
+    }
+    return { algorithm, valid, by };
+  });
 }
 
 /** Removes operations as long as the algorithms still disagree. */

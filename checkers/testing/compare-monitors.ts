@@ -1,5 +1,4 @@
 import fc from 'fast-check';
-import { expect } from 'vitest';
 import { historyOf } from '../../core/history.ts';
 import { isLinearizable } from './brute-force.ts';
 import type { Monitor } from '../linearizability/monitors/index.ts';
@@ -14,8 +13,8 @@ import { createPorcupine } from '../linearizability/porcupine/porcupine.ts';
 import type { Model } from '../models/model.ts';
 import { createBundledModel } from '../models/index.ts';
 import type { OperationGenerator } from './generated-operation.ts';
-import { generatorsByModel } from './generators.ts';
-import { type HistoryShape, randomHistory } from './random-history.ts';
+import { generateHistory } from './generators.ts';
+import type { HistoryShape } from './random-history.ts';
 
 /** A monitor to be tested, and the model for its histories. */
 export interface MonitorCase {
@@ -48,9 +47,7 @@ export function randomParts(
   });
   return shape.map((drawn) => {
     const made = createBundledModel(model);
-    const generator = monitorCase.generator ?? generatorsByModel[model];
-    if (generator === undefined) throw new Error(`expected random questions for ${model}`);
-    const history = historyOf(randomHistory(made, generator, drawn));
+    const history = historyOf(generateHistory(model, drawn, monitorCase.generator));
     return { model: made, history, parts: partitionHistory(history, made) };
   });
 }
@@ -79,9 +76,7 @@ export function compareWithExhaustive(
       else if (answer !== 'declined' && decider.run(Infinity) === 'invalid') answer = 'invalid';
     }
     seen[answer]++;
-    if (answer !== 'declined') {
-      expect(answer).toBe(isLinearizable(history, model) ? 'valid' : 'invalid');
-    }
+    return answer === 'declined' || (answer === 'valid') === isLinearizable(history, model);
   });
   fc.assert(property, { numRuns });
   return seen;
@@ -124,13 +119,19 @@ export function assertAgreement(
   if (decider === null) return 'declined';
   const search = createPorcupine(model, operations);
   const answer = search.run(Infinity);
-  expect(decider.run(Infinity)).toBe(answer);
+  assertSame('the verdict', decider.run(Infinity), answer);
   const stuck = decider.stuck();
   if (answer === 'invalid' && stuck !== null) {
     const returns = [stuck, search.stuck() ?? -1].map((at) => operations.returns[at]);
-    expect(returns[0]).toBe(returns[1]);
+    assertSame('the first impossible return', returns[0], returns[1]);
   }
   return answer === 'valid' ? 'valid' : 'invalid';
+}
+
+/** This runs too often for `expect`, which is slow. */
+function assertSame(what: string, actual: unknown, expected: unknown): void {
+  if (actual !== expected)
+    throw new Error(`expected ${what} to be ${String(expected)}, got ${String(actual)}`);
 }
 
 /** Rounds times down, so that events have equal times. */

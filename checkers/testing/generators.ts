@@ -9,6 +9,8 @@ import { parseSum } from '../models/value.ts';
 import type { Versioned } from '../models/versioned-register.ts';
 import { createGenericGenerator } from './any-operations.ts';
 import type { GeneratedOperation, OperationGenerator } from './generated-operation.ts';
+import type { OpEvent } from '../../core/event.ts';
+import { type HistoryShape, randomHistory } from './random-history.ts';
 
 /** An operation whose output is its input, such as a write. */
 function command(op: string, value: Json): GeneratedOperation {
@@ -275,3 +277,13 @@ export const generatorsByModel: Readonly<Record<string, OperationGenerator>> = O
     dedicatedGenerators[name] ?? createGenericGenerator(createBundledModel(name)),
   ]),
 );
+
+/** Generates a random history of a bundled model. */
+export function generateHistory(
+  model: string,
+  shape: HistoryShape,
+  generator = generatorsByModel[model],
+): OpEvent[] {
+  if (generator === undefined) throw new Error(`expected a generator of operations for ${model}`);
+  return randomHistory(createBundledModel(model), generator, shape);
+}

@@ -2,14 +2,16 @@ import type { OpEvent } from '../../core/event.ts';
 import { historyOf } from '../../core/history.ts';
 import { rngOf } from '../../core/rng.ts';
 import type { Validity } from '../../core/verdict.ts';
+import { partitionHistory } from '../linearizability/partition.ts';
 import { createBundledModel } from '../models/index.ts';
-import { algorithms, decide } from './agreement.ts';
-import type { Consequence, Mutation } from './mutations.ts';
-import { generatorsByModel } from './generators.ts';
-import { randomHistory } from './random-history.ts';
+import { decideWithEach } from './agreement.ts';
+import { type Mutation, mutations } from './mutations.ts';
+import { generateHistory } from './generators.ts';
 
 /** The verdicts of all algorithms on a history that is too long for exhaustive search. */
 export interface LongComparison {
+  /** The name of the mutation. */
+  readonly change: string;
   readonly events: readonly OpEvent[];
   /** One for each of `algorithms`; `unknown` if the search took too long. */
   readonly found: readonly Validity[];
@@ -20,12 +22,15 @@ export interface LongComparison {
 /** A search that needs more steps counts as `unknown`. */
 const maxSteps = 50_000;
 
+const unchanged: Mutation = {
+  name: 'nothing',
+  apply: (events) => ({ events, consequence: 'valid' }),
+};
+
 /** Generates a linearizable history of 50 to 300 operations, few of them indeterminate. */
-export function generateValidHistory(model: string, seed: number): readonly OpEvent[] {
-  const generator = generatorsByModel[model];
-  if (generator === undefined) throw new Error(`expected random questions for ${model}`);
+function generateValidHistory(model: string, seed: number): readonly OpEvent[] {
   const rng = rngOf(seed, 'true-history');
-  return randomHistory(createBundledModel(model), generator, {
+  return generateHistory(model, {
     seed,
     operations: rng.int(50, rng.pick([100, 300])),
     clients: rng.int(2, 5),
@@ -35,40 +40,21 @@ export function generateValidHistory(model: string, seed: number): readonly OpEv
   });
 }
 
-/** Compares the linearizability algorithms on a generated valid history. */
-export function compareValid(model: string, seed: number): LongComparison {
-  return compareLong(model, generateValidHistory(model, seed), 'valid');
-}
-
 /**
- * Compares the algorithms on a mutated valid history. Returns null if the mutation does not apply
- * to it.
+ * Compares the linearizability algorithms on the valid history of a seed, and after each mutation
+ * that applies to it.
  */
-export function compareMutated(
-  model: string,
-  mutation: Mutation,
-  seed: number,
-): LongComparison | null {
-  const rng = rngOf(seed, mutation.name);
-  const mutated = mutation.apply(generateValidHistory(model, seed), rng, createBundledModel(model));
-  return mutated === null ? null : compareLong(model, mutated.events, mutated.consequence);
-}
-
-function compareLong(
-  name: string,
-  changed: readonly OpEvent[],
-  consequence: Consequence,
-): LongComparison {
-  const events = changed.map((event, index) => ({ ...event, index }));
-  const found = algorithms.map(
-    (algorithm) =>
-      decide(createBundledModel(name), historyOf(events), {
-        algorithm,
-        failedCas: 'drop',
-        maxSteps,
-      }).valid,
-  );
-  const decided = new Set<Validity>(found.filter((each) => each !== 'unknown'));
-  if (consequence !== 'open') decided.add(consequence);
-  return { events, found, agree: decided.size < 2 };
+export function compareLongHistories(name: string, seed: number): LongComparison[] {
+  const model = createBundledModel(name);
+  const valid = generateValidHistory(name, seed);
+  return [unchanged, ...mutations].flatMap((mutation) => {
+    const mutated = mutation.apply(valid, rngOf(seed, mutation.name), model);
+    if (mutated === null) return [];
+    const events = mutated.events.map((event, index) => ({ ...event, index }));
+    const parts = partitionHistory(historyOf(events), model, 'drop');
+    const found = decideWithEach(model, parts, maxSteps).map((decision) => decision.valid);
+    const decided = new Set<Validity>(found.filter((each) => each !== 'unknown'));
+    if (mutated.consequence !== 'open') decided.add(mutated.consequence);
+    return [{ change: mutation.name, events, found, agree: decided.size < 2 }];
+  });
 }

@@ -130,3 +130,8 @@ function explainRealTimeEdge(
   const began = formatTime(transactions, transactions.callNs[to] ?? 0);
   return `${one} ended at ${over}, before ${other} began at ${began}`;
 }
+
+/** The error of an explainer that cannot justify an edge of the dependency graph. */
+export function missingReason(): Error {
+  return new Error('expected a reason for a dependency, found none; this is a bug in dtest');
+}

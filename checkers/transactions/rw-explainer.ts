@@ -1,5 +1,5 @@
 import { formatValue } from '../models/value.ts';
-import { type Explainer, describeTransaction } from './evidence.ts';
+import { type Explainer, describeTransaction, missingReason } from './evidence.ts';
 import { type Grouping, range, groupRows } from './grouping.ts';
 import {
   type RegisterLink,
@@ -116,8 +116,4 @@ function explainVersionOrder(
     case 'realtime':
       return `${witness} saw ${then}, and ${first} was written before it began`;
   }
-}
-
-function missingReason(): Error {
-  return new Error('expected a reason for a dependency, found none; this is a bug in dtest');
 }

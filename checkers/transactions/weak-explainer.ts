@@ -1,6 +1,6 @@
 import { formatValue } from '../models/value.ts';
 import { type DependencyGraph, kindBit } from './dependency-graph.ts';
-import { type Explainer, describeTransaction } from './evidence.ts';
+import { type Explainer, describeTransaction, missingReason } from './evidence.ts';
 import {
   type RegisterLink,
   formatRegisterKey,
@@ -76,10 +76,6 @@ function explainSkippedWrite(
     }
   }
   throw missingReason();
-}
-
-function missingReason(): Error {
-  return new Error('expected a reason for a dependency, found none; this is a bug in dtest');
 }
 
 function createVisibility(

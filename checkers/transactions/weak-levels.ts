@@ -1,17 +1,11 @@
 import type { Work } from '../work.ts';
 import { inferCausalOrder } from './causal-order.ts';
-import {
-  type DependencyGraph,
-  createGraphBuilder,
-  allKindsMask,
-  estimateGraphCost,
-} from './dependency-graph.ts';
+import { type DependencyGraph, createGraphBuilder, estimateGraphCost } from './dependency-graph.ts';
 import { indexLastWrites } from './last-writes.ts';
 import { addProcessOrder } from './order-edges.ts';
 import { type FaultyRead, classifyReads } from './register-reads.ts';
 import type { Registers } from './registers.ts';
 import { buildSessions } from './sessions.ts';
-import { findStrongComponents } from './strong-components.ts';
 import {
   type Accesses,
   type SkippedWriteHandler,
@@ -21,6 +15,7 @@ import {
   inferReadCommittedOrder,
   inferSessionOrder,
 } from './weak-order.ts';
+import { isCyclic } from './rw-cycles.ts';
 
 /** The levels that reads and sessions alone decide, the weakest first. */
 export const weakLevels = ['read-committed', 'read-atomic', 'causal'] as const;
@@ -104,8 +99,4 @@ function buildLevelGraph(
   addReadsFrom(builder, accesses);
   order((skipped) => addSkippedWriteEdge(builder, accesses.registers, skipped));
   return builder.build();
-}
-
-function isCyclic(graph: DependencyGraph): boolean {
-  return findStrongComponents(graph, allKindsMask).count < graph.nodes;
 }

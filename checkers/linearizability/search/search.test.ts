@@ -4,8 +4,8 @@ import { historyOf } from '../../../core/history.ts';
 import type { Model } from '../../models/model.ts';
 import { createBundledModel } from '../../models/index.ts';
 import { brief } from '../../testing/brief.ts';
-import { generatorsByModel } from '../../testing/generators.ts';
-import { randomHistory } from '../../testing/random-history.ts';
+import { generateHistory, generatorsByModel } from '../../testing/generators.ts';
+import { type HistoryShape, randomHistory } from '../../testing/random-history.ts';
 import { isLinearizable } from '../../testing/brute-force.ts';
 import { type Operations, operationsFrom } from '../operations.ts';
 import { partitionHistory } from '../partition.ts';
@@ -20,9 +20,9 @@ const shapes = fc.record({
   mutations: fc.integer({ min: 0, max: 2 }),
 });
 
-function registerOperations(shape: Parameters<typeof randomHistory>[2]): Operations {
+function registerOperations(shape: HistoryShape): Operations {
   const model = createBundledModel('cas-register');
-  const events = randomHistory(model, generatorsByModel['cas-register']!, shape);
+  const events = generateHistory('cas-register', shape);
   return partitionHistory(historyOf(events), model)[0]?.operations ?? operationsFrom([]);
 }
 

@@ -6,7 +6,7 @@ import type { Model } from '../../models/model.ts';
 import { createBundledModel, models } from '../../models/index.ts';
 import { brief } from '../../testing/brief.ts';
 import type { OperationGenerator } from '../../testing/generated-operation.ts';
-import { generatorsByModel } from '../../testing/generators.ts';
+import { generateHistory } from '../../testing/generators.ts';
 import { randomHistory } from '../../testing/random-history.ts';
 import { isLinearizable } from '../../testing/brute-force.ts';
 import { cutAt } from '../minimise.ts';
@@ -49,30 +49,29 @@ function bare<State>(model: Model<State>): Model {
 }
 
 describe.each(Object.keys(models))('%s', (name) => {
-  it('gets the same result from breadth-first, depth-first, alternating and exhaustive search', () => {
-    fc.assert(
-      fc.property(shapes, failedCasOf, (shape, failedCas) => {
-        const model = createBundledModel(name);
-        const events = randomHistory(model, generatorsByModel[name]!, shape);
-        const expected = isLinearizable(historyOf(events), model, failedCas);
-        expect(answers(model, events, failedCas)).toEqual([expected, expected, expected, expected]);
-      }),
-      { numRuns: 400 },
-    );
-  });
+  const model = createBundledModel(name);
 
-  it("gets the same result without the model's optional hooks", () => {
-    fc.assert(
-      fc.property(shapes, failedCasOf, (shape, failedCas) => {
-        const model = createBundledModel(name);
-        const events = randomHistory(model, generatorsByModel[name]!, shape);
-        const expected = isLinearizable(historyOf(events), model, failedCas);
-        const found = answers(bare(model), events, failedCas);
-        expect(found).toEqual([expected, expected, expected, expected]);
-      }),
-      { numRuns: 150 },
-    );
-  });
+  it.each([
+    ['with', model, 400],
+    ['without', bare(model), 150],
+  ])(
+    "gets the same result from every search, %s the model's optional hooks",
+    (_, searched, numRuns) => {
+      fc.assert(
+        fc.property(shapes, failedCasOf, (shape, failedCas) => {
+          const events = generateHistory(name, shape);
+          const expected = isLinearizable(historyOf(events), model, failedCas);
+          expect(answers(searched, events, failedCas)).toEqual([
+            expected,
+            expected,
+            expected,
+            expected,
+          ]);
+        }),
+        { numRuns },
+      );
+    },
+  );
 });
 
 /**
@@ -144,7 +143,7 @@ describe('the search', () => {
     let invalid = 0;
     fc.assert(
       fc.property(longer, (shape) => {
-        const events = randomHistory(model, generatorsByModel['cas-register']!, shape);
+        const events = generateHistory('cas-register', shape);
         const [part] = partitionHistory(historyOf(events), model);
         if (part === undefined) return;
         const stuck = ways.map((strategy) => {
@@ -171,7 +170,7 @@ describe('the search', () => {
     fc.assert(
       fc.property(longer, fc.integer({ min: 1, max: 700 }), (shape, piece) => {
         const crowded = { ...shape, operations: 4 * shape.operations, crashes: 0.2 };
-        const events = randomHistory(model, generatorsByModel['cas-register']!, crowded);
+        const events = generateHistory('cas-register', crowded);
         const operations =
           partitionHistory(historyOf(events), model)[0]?.operations ?? operationsFrom([]);
         const whole = createSearch(model, operations);

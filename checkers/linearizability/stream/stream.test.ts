@@ -5,8 +5,8 @@ import type { HistoryEvent, OpEvent } from '../../../core/event.ts';
 import { historyOf } from '../../../core/history.ts';
 import { createBundledModel, models } from '../../models/index.ts';
 import { brief } from '../../testing/brief.ts';
-import { generatorsByModel } from '../../testing/generators.ts';
-import { type HistoryShape, randomHistory } from '../../testing/random-history.ts';
+import { generateHistory } from '../../testing/generators.ts';
+import type { HistoryShape } from '../../testing/random-history.ts';
 import { isLinearizable } from '../../testing/brute-force.ts';
 import type { LinearizabilityEvidence } from '../evidence.ts';
 import { type FailedCas } from '../partition.ts';
@@ -47,7 +47,7 @@ describe.each(Object.keys(models))('%s, streamed', (name) => {
         shapes,
         fc.constantFrom('drop' as const, 'assert' as const),
         (shape, failedCas) => {
-          const events = randomHistory(createBundledModel(name), generatorsByModel[name]!, shape);
+          const events = generateHistory(name, shape);
           const expected = isLinearizable(historyOf(events), createBundledModel(name), failedCas);
           const { verdict } = streamed(name, events, { failedCas });
           expect(verdict.valid).toBe(expected ? 'valid' : 'invalid');
@@ -60,9 +60,8 @@ describe.each(Object.keys(models))('%s, streamed', (name) => {
 
 /** Random histories on three keys, interleaved. Each has more values than a search keeps. */
 function longEvents(seed: number, shape: Partial<HistoryShape>): OpEvent[] {
-  const model = createBundledModel('cas-register');
   const all = [0, 1, 2].map((key) =>
-    randomHistory(model, generatorsByModel['cas-register']!, {
+    generateHistory('cas-register', {
       seed: seed + key,
       operations: 700,
       clients: 4,
