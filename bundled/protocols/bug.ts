@@ -23,10 +23,8 @@ export interface ConsensusMutation<State, Message> {
   ) => ConsensusEffect<Message>[];
 }
 
-/** Returns a function that wraps a consensus protocol with the given hooks. */ export function mutateConsensus<
-  State,
-  Message,
->({
+/** Returns a function that wraps a consensus protocol with the given hooks. */
+export function mutateConsensus<State, Message>({
   init,
   before,
   after,

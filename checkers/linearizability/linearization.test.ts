@@ -58,7 +58,7 @@ it.each(Object.keys(models))('the linearization of a valid %s history is legal',
         : 'an operation is unknown or repeated';
       if (problem !== null) expect.fail(`seed ${seed}: ${problem}`);
     }
-    const omitted = unused.values().find(({ complete }) => complete?.phase === 'ok');
+    const omitted = [...unused.values()].find(({ complete }) => complete?.phase === 'ok');
     if (omitted !== undefined)
       expect.fail(`seed ${seed}: operation ${omitted.invoke.index} is omitted`);
   }
