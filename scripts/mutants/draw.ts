@@ -80,7 +80,7 @@ function listMutants(file: string, systems: readonly string[]): Mutant[] {
 /** Ids determine the draw and identify the labels, so they do not follow renames in the code. */
 function withOriginalNames(change: string): string {
   if (!/^bundled\/protocols\/(?:raft|paxos|replica)\//u.test(change)) {
-    return change.replaceAll(/(?<=neighb)or/giu, 'our');
+    return change.replaceAll('neighbor', 'neighbour').replaceAll('Neighbor', 'Neighbour');
   }
   return change.replace('step-context.ts', 'turn.ts').replaceAll(/\bcontext\b/gu, 'turn');
 }
