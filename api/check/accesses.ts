@@ -1,5 +1,5 @@
 import { isMicroOperation } from '../../checkers/formats/transactions.ts';
-import type { Key, OpEvent } from '../../core/event.ts';
+import { type HistoryEvent, type Key, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 
 /** One value that an operation wrote or read. */
@@ -83,4 +83,26 @@ function listMicroOperations({ value }: OpEvent, wanted: 'read' | 'write'): read
       key: typeof key === 'number' || typeof key === 'string' ? key : JSON.stringify(key),
       value: own,
     }));
+}
+
+/** Whether a result shows no value. */
+export function isEmpty(value: Json): boolean {
+  return value === null || value === '' || (Array.isArray(value) && value.length === 0);
+}
+
+/** Whether any event of an operation passes a test. */
+export function someEvent(
+  events: Iterable<HistoryEvent>,
+  test: (event: OpEvent) => boolean,
+): boolean {
+  for (const event of events) if (!isFaultEvent(event) && test(event)) return true;
+  return false;
+}
+
+/** Converts the events of operations, and keeps those of faults. */
+export function* mapEvents(
+  events: Iterable<HistoryEvent>,
+  convert: (event: OpEvent) => OpEvent,
+): Generator<HistoryEvent> {
+  for (const event of events) yield isFaultEvent(event) ? event : convert(event);
 }

@@ -3,11 +3,11 @@
 import type { Layout } from '../../checkers/formats/mapping/layout.ts';
 import { minRecordedOperations } from '../../checkers/formats/record.ts';
 import type { CheckerOptions } from '../../checkers/index.ts';
-import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
+import type { HistoryEvent, OpEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { valueKey } from '../../checkers/models/value.ts';
 import { shellQuote } from '../shell-quote.ts';
-import { isRead } from './accesses.ts';
+import { isRead, mapEvents, someEvent } from './accesses.ts';
 import type { Alternative } from './alternative.ts';
 import type { ChosenChecker } from './choose-checker.ts';
 import { inferFirstValues, insertInitialWrites } from './first-values.ts';
@@ -117,13 +117,12 @@ function* listOmittedZeros(events: Iterable<HistoryEvent>): Generator<Alternativ
       advice: `if a cas without an expected value expects ${JSON.stringify(init)}, convert it with --write-mapping`,
       flags: '--write-mapping',
       options: { init },
-      *rewrite(some) {
-        for (const event of some) {
-          yield isFaultEvent(event) || !lacksExpected(event)
-            ? event
-            : { ...event, value: (event.value as readonly Json[]).with(0, init) };
-        }
-      },
+      rewrite: (some) =>
+        mapEvents(some, (event) =>
+          lacksExpected(event)
+            ? { ...event, value: (event.value as readonly Json[]).with(0, init) }
+            : event,
+        ),
     };
   }
 }
@@ -223,17 +222,14 @@ function* listIncrementResults(events: Iterable<HistoryEvent>): Generator<Altern
     isSpeculative: true,
     advice: `if ${condition}, convert it with --write-mapping`,
     flags: '--write-mapping',
-    *rewrite(some) {
+    rewrite(some) {
       const inputs = new Map<number, Json>();
-      for (const event of some) {
-        if (isFaultEvent(event) || !isIncrement(event)) {
-          yield event;
-          continue;
-        }
+      return mapEvents(some, (event) => {
+        if (!isIncrement(event)) return event;
         if (event.phase === 'invoke') inputs.set(event.process, event.value);
         const [input, output] = convert(inputs.get(event.process) ?? null, event.value);
-        yield { ...event, value: event.phase === 'ok' ? output : input };
-      }
+        return { ...event, value: event.phase === 'ok' ? output : input };
+      });
     },
   });
   yield reinterpret('an increment returns the previous value', (input, output) => [
@@ -249,11 +245,6 @@ function* listIncrementResults(events: Iterable<HistoryEvent>): Generator<Altern
 function isUpdateWithoutEffect({ op, phase, value }: OpEvent): boolean {
   const result = Array.isArray(value) ? (value[1] as Json) : value;
   return phase === 'ok' && (op === 'add' || op === 'remove') && result === false;
-}
-
-function someEvent(events: Iterable<HistoryEvent>, test: (event: OpEvent) => boolean): boolean {
-  for (const event of events) if (!isFaultEvent(event) && test(event)) return true;
-  return false;
 }
 
 /**

@@ -1,10 +1,12 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { formatEdn } from '../../checkers/formats/edn/print.ts';
-import { isObject } from '../../checkers/formats/json.ts';
-import type { Json, JsonObject } from '../../core/json.ts';
+import { type Json, type JsonObject, isObject } from '../../core/json.ts';
 import { tries } from '../../core/testing/tries.ts';
-import { checkText } from '../testing/check-text.ts';
+import { checkOne } from '../testing/check-text.ts';
 import { toJsonLines } from '../testing/records.ts';
 import { isInputError } from './input-errors.ts';
 
@@ -199,10 +201,25 @@ function mutate(records: readonly JsonObject[], mutation: Mutation): readonly Js
   });
 }
 
+const directory = mkdtempSync(join(tmpdir(), 'dtest-field-mutations-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+/** All layouts share their reference histories, and many mutations change nothing. */
+const results = new Map<string, Promise<string>>();
+
+function findResult(file: string, records: readonly JsonObject[]): Promise<string> {
+  const text = syntaxes[file]?.(records) ?? '';
+  const result =
+    results.get(file + text) ?? checkFile(join(directory, `${results.size}${file}`), text);
+  results.set(file + text, result);
+  return result;
+}
+
 /** `message` means a result that reports unrecognized input. */
-async function findResult(file: string, records: readonly JsonObject[]): Promise<string> {
+async function checkFile(path: string, text: string): Promise<string> {
+  writeFileSync(path, text);
   try {
-    const { verdict } = await checkText(file, syntaxes[file]?.(records) ?? '');
+    const { verdict } = await checkOne({ files: path });
     if (verdict.checker === 'input') return 'message';
     // In a custom layout, a value that was never written also gets a question.
     return verdict.details?.choices === undefined ? verdict.valid : 'invalid';

@@ -5,6 +5,7 @@ import {
   createReadStream,
   createWriteStream,
   existsSync,
+  fstatSync,
   openSync,
   readSync,
   readdirSync,
@@ -18,7 +19,6 @@ import { isLinux } from '../../core/platform.ts';
 import { historyFile } from '../../results/run-directory.ts';
 import { isRoundDirectory, roundHistory } from '../../results/op-log/round-history.ts';
 import { UsageError, messageOf } from '../failure.ts';
-import { lacksFinalPolls } from './lossy-edn.ts';
 
 /** The display name of `-`. */
 export const standardInput = 'standard input';
@@ -117,7 +117,7 @@ function listClientHistories(argument: string): readonly string[] {
 }
 
 /** Lists the `client-N` directories of an etcd robustness report; empty for any other path. */
-export function listClientDirectories(path: string): readonly string[] {
+function listClientDirectories(path: string): readonly string[] {
   if (!isDirectory(path)) return [];
   return readdirSync(path).filter(
     (name) => /^client-\d+$/.test(name) && statSync(join(path, name)).isDirectory(),
@@ -198,4 +198,42 @@ async function copyToTemporaryFile(
     throw new UsageError(`expected ${what} at ${name}: ${messageOf(cause)}`);
   }
   return { name, path, bytes: statSync(path).size, [Symbol.asyncDispose]: remove };
+}
+
+const tailBytes = 64 * 1024;
+
+/**
+ * Whether a `history.edn` lacks the results of its final polls. Maelstrom's Kafka workload writes them
+ * with the value of the invocation; the `history.txt` beside it has the real results.
+ */
+function lacksFinalPolls(path: string): boolean {
+  const file = openSync(path, 'r');
+  try {
+    const tail = Buffer.alloc(tailBytes);
+    const start = Math.max(0, fstatSync(file).size - tailBytes);
+    const length = readSync(file, tail, 0, tailBytes, start);
+    return /:type :ok,.*:value \[\[:poll\]\]/.test(tail.toString('utf8', 0, length));
+  } finally {
+    closeSync(file);
+  }
+}
+
+const maxNamedFiles = 10;
+
+/**
+ * Names the files of an etcd robustness report that the verdict does not cover. Of each client, only
+ * `operations.json` is checked.
+ */
+export function describeSkippedFiles(path: string): readonly string[] {
+  const skipped = listClientDirectories(path).flatMap((client) =>
+    readdirSync(join(path, client))
+      .filter((name) => name !== 'operations.json')
+      .map((name) => `${client}/${name}`),
+  );
+  if (skipped.length === 0) return [];
+  const rest = skipped.length - maxNamedFiles;
+  const names = skipped.slice(0, maxNamedFiles).join(', ');
+  return [
+    `not checked: ${names}${rest > 0 ? ` and ${rest} more` : ''}; the verdict covers only each client's operations.json, and no watch guarantees`,
+  ];
 }

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { findGaps, gapMarker } from '../../checkers/formats/draft/source-text.ts';
-import { isObject, parseJson } from '../../checkers/formats/json.ts';
+import { parseJson } from '../../checkers/formats/json.ts';
 import type { MappingFunction } from '../../checkers/formats/mapping-function.ts';
 import {
   type Mapping,
@@ -11,7 +11,7 @@ import {
 } from '../../checkers/formats/mapping/mapping.ts';
 import { type TimeUnit, timeUnits } from '../../checkers/formats/times.ts';
 import { parseExactJson } from '../../core/exact-json.ts';
-import type { Json } from '../../core/json.ts';
+import { type Json, isObject } from '../../core/json.ts';
 import { UsageError, messageOf } from '../failure.ts';
 
 /** The options that describe the fields of a history. */

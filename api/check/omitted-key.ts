@@ -4,19 +4,19 @@ import {
   findBest,
   isFilled,
   listColumns,
+  type Exchange,
+  toExchange,
 } from '../../checkers/formats/draft/columns.ts';
 import type { MappingFunction } from '../../checkers/formats/mapping-function.ts';
 import { formatValue } from '../../checkers/formats/mapping/mapping.ts';
-import { type HistoryRecord, sampleRecords } from '../../checkers/formats/record.ts';
+import { sampleRecords } from '../../checkers/formats/record.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { countUnexplainedReads } from './advice.ts';
 import { ensureOrdered } from './in-order.ts';
 import type { OpenedHistory } from './opened-history.ts';
 
 /** The record of an operation or an invocation, and what the mapping made of it. */
-interface Sample {
-  readonly call: HistoryRecord;
-  readonly reply: HistoryRecord;
+interface Sample extends Exchange {
   readonly mapped: JsonObject;
 }
 
@@ -47,8 +47,7 @@ function collectSamples(history: OpenedHistory, mapping: MappingFunction): reado
   const observe: MappingFunction = (record, source) => {
     const result = mapping(record, source);
     if (samples.length < sampleRecords && startsOperation(result)) {
-      const call = createRecord({ ...record }, source);
-      samples.push({ call, reply: call, mapped: result as unknown as JsonObject });
+      samples.push({ ...wrap({ ...record }), mapped: result as unknown as JsonObject });
     }
     return result;
   };
@@ -74,8 +73,7 @@ function addKey(mapping: MappingFunction, column: Column): MappingFunction {
   return (record, source) => {
     const result = mapping(record, source);
     if (!isSingle(result)) return result;
-    const call = createRecord(record, source);
-    const key = JSON.stringify([result.key, column.get({ call, reply: call })]);
+    const key = JSON.stringify([result.key, column.get(wrap(record))]);
     return { ...result, key: startsOperation(result) ? key : undefined };
   };
 }
@@ -90,9 +88,7 @@ function startsOperation(result: Mapped): boolean {
   return isSingle(result) && (!('type' in result) || result.type === 'invoke');
 }
 
-function createRecord(
-  fields: JsonObject,
-  { line, text }: Parameters<MappingFunction>[1],
-): HistoryRecord {
-  return { fields, text, where: { file: '', line } };
+/** A column reads only the fields. */
+function wrap(fields: JsonObject): Exchange {
+  return toExchange({ fields, text: '', where: { file: '', line: 0 } });
 }

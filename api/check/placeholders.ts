@@ -5,7 +5,7 @@ import { formatValue, valueKey } from '../../checkers/models/value.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { shellQuote } from '../shell-quote.ts';
-import { isRead, listWrites } from './accesses.ts';
+import { isRead, listWrites, mapEvents } from './accesses.ts';
 import type { Alternative } from './alternative.ts';
 
 /** One for "nothing", and a few for errors. More values that were never written are data. */
@@ -50,18 +50,16 @@ export function* listPlaceholders(
     .map(([value]) => value);
   if (placeholders.length === 0) return;
   const subject = placeholders.map(formatValue).join(' and ');
+  const isPlaceholder = ({ phase, value }: OpEvent): boolean =>
+    phase === 'ok' && placeholders.includes(value);
   yield {
     effect: 'doubt',
     advice: `${subject} was read but never written; if that means "nothing" or an error, convert it`,
     choices: listChoices(events, placeholders, layout),
-    *rewrite(some) {
-      for (const event of some) {
-        const isResult = !isFaultEvent(event) && event.phase === 'ok';
-        yield isResult && placeholders.includes(event.value)
-          ? { ...event, phase: 'info', value: null }
-          : event;
-      }
-    },
+    rewrite: (some) =>
+      mapEvents(some, (event) =>
+        isPlaceholder(event) ? { ...event, phase: 'info', value: null } : event,
+      ),
   };
 }
 

@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { checkText } from '../testing/check-text.ts';
 import type { CheckedFile } from './check-source.ts';
 import { type CheckOptions, check } from './check.ts';
 
@@ -11,14 +12,12 @@ afterAll(() => rmSync(directory, { recursive: true }));
 type Row = readonly [f: string, input: string, type: string, output?: string, extra?: string];
 
 /** Checks a Jepsen history whose operations run one after the other, each in a new process. */
-async function checkRows(rows: readonly Row[], options: CheckOptions = {}): Promise<CheckedFile> {
+function checkRows(rows: readonly Row[], options: CheckOptions = {}): Promise<CheckedFile> {
   const lines = rows.flatMap(([f, input, type, output = input, extra = ''], process) => [
     `{:process ${process}, :type :invoke, :f :${f}, :value ${input}${extra}}`,
     `{:process ${process}, :type :${type}, :f :${f}, :value ${output}${extra}}`,
   ]);
-  const file = join(directory, 'history.edn');
-  writeFileSync(file, lines.join('\n'));
-  return (await check({ ...options, files: file })).files[0] as CheckedFile;
+  return checkText('history.edn', lines.join('\n'), options);
 }
 
 const read = (output: string): Row => ['read', 'nil', 'ok', output];

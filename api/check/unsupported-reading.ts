@@ -5,7 +5,14 @@ import { minRecordedOperations } from '../../checkers/formats/record.ts';
 import { formatValue, valueKey } from '../../checkers/models/value.ts';
 import { type HistoryEvent, type Key, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
-import { type Access, hasMicroOperations, isRead, listReads, listWrites } from './accesses.ts';
+import {
+  type Access,
+  hasMicroOperations,
+  isEmpty,
+  isRead,
+  listReads,
+  listWrites,
+} from './accesses.ts';
 import { inferFirstValues } from './first-values.ts';
 
 const maxEvents = 200_000;
@@ -113,10 +120,6 @@ function collectResults(
 
 function listExpected({ key, value }: OpEvent): readonly Access[] {
   return Array.isArray(value) ? [{ key, value: (value as readonly Json[])[0] ?? null }] : [];
-}
-
-function isEmpty(value: Json): boolean {
-  return value === null || value === '' || (Array.isArray(value) && value.length === 0);
 }
 
 /** The values that operations have tried to write so far. */

@@ -1,10 +1,18 @@
 // Clients and their logs often return a value in another form than the one that was written.
-import { isObject, parseJson } from '../../checkers/formats/json.ts';
+import { parseJson } from '../../checkers/formats/json.ts';
 import { isMicroOperation } from '../../checkers/formats/transactions.ts';
 import { formatValue, valueKey } from '../../checkers/models/value.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
-import type { Json, JsonObject } from '../../core/json.ts';
-import { hasMicroOperations, isRead, listReads, listWrites } from './accesses.ts';
+import { type Json, type JsonObject, isObject } from '../../core/json.ts';
+import {
+  hasMicroOperations,
+  isEmpty,
+  isRead,
+  listReads,
+  listWrites,
+  mapEvents,
+  someEvent,
+} from './accesses.ts';
 import type { Alternative } from './alternative.ts';
 
 /** Longer strings are rarely converted, and slow to compare. */
@@ -28,9 +36,10 @@ export function* listValueConversions(
       .find((value) => !isWritten(value) && isWritten(convert(value)));
     if (sample === undefined) continue;
     const original = convert(sample);
+    const problem = `${formatValue(original)} was written as a ${typeof original} and read as the ${typeof sample} ${formatValue(sample)}`;
     yield {
       effect: isGuessed ? 'doubt' : 'hint',
-      advice: `${formatValue(original)} was written as a ${typeof original} and read as the ${typeof sample} ${formatValue(sample)}; if these are the same value, convert the results with --write-mapping`,
+      advice: `${problem}; if these are the same value, convert the results with --write-mapping`,
       flags: '--write-mapping',
       rewrite: convertResults((result) => (isList(result) ? result.map(convert) : convert(result))),
     };
@@ -89,13 +98,7 @@ function collectValues(events: Iterable<HistoryEvent>): {
 }
 
 function isOnlyOverwritten(events: Iterable<HistoryEvent>): boolean {
-  let hasOverwrite = false;
-  for (const event of events) {
-    if (isFaultEvent(event)) continue;
-    if (event.op === 'append') return false;
-    hasOverwrite ||= isOverwrite(event);
-  }
-  return hasOverwrite;
+  return someEvent(events, isOverwrite) && !someEvent(events, ({ op }) => op === 'append');
 }
 
 function isOverwrite({ op }: OpEvent): boolean {
@@ -104,11 +107,10 @@ function isOverwrite({ op }: OpEvent): boolean {
 
 /** Whether the history is of a queue or a stack that is never read as a whole. */
 function returnsSingleElements(events: Iterable<HistoryEvent>): boolean {
-  for (const event of events) {
-    if (isFaultEvent(event) || isInsertion(event)) continue;
-    if (event.op !== 'dequeue' && event.op !== 'pop') return false;
-  }
-  return true;
+  return !someEvent(
+    events,
+    (event) => !isInsertion(event) && !['dequeue', 'pop'].includes(event.op),
+  );
 }
 
 function isInsertion({ op }: OpEvent): boolean {
@@ -131,12 +133,10 @@ function convertValues(
   applies: (event: OpEvent) => boolean,
   convert: (value: Json, event: OpEvent) => Json,
 ): NonNullable<Alternative['rewrite']> {
-  return function* (events) {
-    for (const event of events) {
-      const isConverted = !isFaultEvent(event) && applies(event);
-      yield isConverted ? { ...event, value: convert(event.value, event) } : event;
-    }
-  };
+  return (events) =>
+    mapEvents(events, (event) =>
+      applies(event) ? { ...event, value: convert(event.value, event) } : event,
+    );
 }
 
 function selectPart(value: Json, name: string): Json {
@@ -155,10 +155,6 @@ function findPart(
   });
   const byName = [...Map.groupBy(found, ({ name }) => name).values()];
   return byName.sort((one, other) => other.length - one.length)[0]?.[0] ?? null;
-}
-
-function isEmpty(value: Json): boolean {
-  return value === null || value === '' || (isList(value) && value.length === 0);
 }
 
 function isList(value: Json): value is readonly Json[] {

@@ -162,7 +162,8 @@ function byTransactions(traits: Traits): CheckerGuess | null {
     return {
       kind: 'unknown',
       reason:
-        'transactions have a key besides those that they access; if each such key is a separate object, use --model multi-register, and otherwise choose --checker rw-register or list-append, which ignore it',
+        'transactions have a key besides those that they access; ' +
+        'if each such key is a separate object, use --model multi-register, and otherwise choose --checker rw-register or list-append, which ignore it',
     };
   }
   if (microOperations.has('append')) return known('list-append');

@@ -3,7 +3,7 @@ import { createEdnParser } from './edn/parse.ts';
 import type { HistoryFormat, ReadOptions } from './format.ts';
 import { splitForms } from './forms.ts';
 import { convertRecords } from './history-events.ts';
-import { isObject } from './json.ts';
+import { isObject } from '../../core/json.ts';
 import type { HistoryRecord } from './record.ts';
 
 /** Jepsen's `history.edn`, and the key-value logs that Porcupine is tested with. */

@@ -1,10 +1,10 @@
-import type { Json, JsonObject } from '../../core/json.ts';
+import { type Json, type JsonObject, isObject } from '../../core/json.ts';
 import { BadInput, type SourceLocation } from './bad-input.ts';
 import { Batches, batchSize } from './batches.ts';
 import type { ReadOptions } from './format.ts';
 import { FlatJsonParser } from './flat-json.ts';
 import { splitForms } from './forms.ts';
-import { isObject, parseJson } from './json.ts';
+import { parseJson } from './json.ts';
 import { LineSplitter } from './lines.ts';
 import { quote } from './mapping/findings.ts';
 import { type HistoryRecord, lazily } from './record.ts';

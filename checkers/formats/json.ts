@@ -1,5 +1,5 @@
 import { isLargeInteger } from '../../core/exact-json.ts';
-import type { Json, JsonObject } from '../../core/json.ts';
+import type { Json } from '../../core/json.ts';
 import { BadInput, type SourceLocation } from './bad-input.ts';
 
 /** Deeper nesting is rejected, as in EDN, so that no input can overflow the stack. */
@@ -22,10 +22,6 @@ export function parseJson(text: string, where?: SourceLocation): Json | undefine
     throw new BadInput(where, `at most ${maxDepth} levels of nesting`, text);
   }
   return value;
-}
-
-export function isObject(value: Json | undefined): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function isWithin(value: Json | undefined, levels: number): boolean {

@@ -115,7 +115,9 @@ export function findKeyedConflict(events: readonly HistoryEvent[]): Unrecognized
   if (read === undefined) return null;
   return {
     field: 'value',
-    problem: `event ${read.index} reads ${quote(read.value)}, which looks like a [key value] pair, but not every operation has such a pair with one key (--keyed no is right only if the history has one object, whose values are pairs)`,
+    problem:
+      `event ${read.index} reads ${quote(read.value)}, which looks like a [key value] pair, but not every operation has such a pair with one key ` +
+      '(--keyed no is right only if the history has one object, whose values are pairs)',
   };
 }
 

@@ -1,8 +1,8 @@
-import type { Json, JsonObject } from '../../core/json.ts';
+import { type Json, type JsonObject, isObject } from '../../core/json.ts';
 import type { SourceLocation } from './bad-input.ts';
 import type { HistoryFormat, ReadOptions } from './format.ts';
 import { convertRecords } from './history-events.ts';
-import { isObject, parseJson } from './json.ts';
+import { parseJson } from './json.ts';
 import { splitLines } from './lines.ts';
 import type { HistoryRecord } from './record.ts';
 

@@ -11,7 +11,9 @@ export default class Check extends BaseCommand {
   static override readonly summary = 'Check existing histories, without a cluster.';
 
   static override readonly description = [
-    "Reads dtest's history.jsonl; Jepsen's history.edn, history.txt and logs; Porcupine's KV logs, operations and events; JSON Lines and JSON arrays as elle-cli reads them; CSV and TSV; and the sessions of AWDIT, Plume, PolySI and dbcop. Files may be compressed with gzip. The file name - means standard input.",
+    "Reads dtest's history.jsonl; Jepsen's history.edn, history.txt and logs; Porcupine's KV logs, operations and events; " +
+      'JSON Lines and JSON arrays as elle-cli reads them; CSV and TSV; and the sessions of AWDIT, Plume, PolySI and dbcop. ' +
+      'Files may be compressed with gzip. The file name - means standard input.',
     'dtest infers the format, the fields, the checker and the model, and prints each inference. If an unrecognized field could change the verdict, the result is unknown.',
     'Exit codes: 0 valid, 1 invalid, 2 unknown, 254 unreadable input.',
   ].join('\n\n');

@@ -1,7 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { checkers } from '../../checkers/index.ts';
 import type { Validity } from '../../core/verdict.ts';
 import { checkFiles } from './check-files.ts';
 import { checkFlagsFor, filesOf } from '../testing/check-flags-for.ts';
@@ -35,18 +34,13 @@ const provesNothing = new Set([
   'knossos/cas-register/good/mongodb-v0-ack-rollback-9.edn',
 ]);
 
-/** The index may not list the checker that the operations of a file require. */
-const withoutChecker = new Set(
-  Object.hasOwn(checkers, 'long-fork') ? [] : ['elle-cli/long-fork.edn'],
-);
-
 function entries(): readonly Entry[] {
   const path = join(corpus, 'manifest.json');
   if (!existsSync(path)) return [];
   const manifest = JSON.parse(readFileSync(path, 'utf8')) as { histories: readonly Entry[] };
-  return manifest.histories
-    .filter(({ file }) => !withoutChecker.has(file))
-    .map((entry) => (provesNothing.has(entry.file) ? { ...entry, expected: 'unknown' } : entry));
+  return manifest.histories.map((entry) =>
+    provesNothing.has(entry.file) ? { ...entry, expected: 'unknown' } : entry,
+  );
 }
 
 const families = [...new Set(entries().map(({ family }) => family))];

@@ -8,6 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
 import { isLinux } from '../../core/platform.ts';
+import { inProcess } from '../testing/in-process.ts';
 
 const bin = join(import.meta.dirname, '../../bin/dtest.js');
 const cwd = mkdtempSync(join(tmpdir(), 'dtest-limits-'));
@@ -39,12 +40,15 @@ export default defineModel({
 const check = (args: readonly string[], input: PassThrough | string = '') =>
   execa(process.execPath, [bin, 'check', '--json', ...args], { cwd, input, reject: false });
 
+/** For the tests that need neither standard input nor a signal. */
+const checkInProcess = (args: readonly string[]) => inProcess(cwd, ['check', '--json', ...args]);
+
 const blocking = ['--model', './model.mjs'];
 
 describe('--timeout', () => {
   it('stops a check that never yields, and the next file is still checked', async () => {
     const files = ['endless.jsonl', 'quick.jsonl'];
-    const { stdout, exitCode } = await check([...files, ...blocking, '--timeout', '2s']);
+    const { stdout, exitCode } = await checkInProcess([...files, ...blocking, '--timeout', '2s']);
     const summary = 'stopped because the time limit of 2000 ms ran out while checking';
     expect(JSON.parse(stdout)).toMatchObject({
       files: [
@@ -55,20 +59,14 @@ describe('--timeout', () => {
     expect(exitCode).toBe(2);
   });
 
-  it.runIf(isLinux())('stops waiting for a pipe without a writer', async () => {
-    await execa('mkfifo', ['silent'], { cwd });
-    const { stdout } = await check(['silent', '--timeout', '100ms']);
-    expect(JSON.parse(stdout)).toMatchObject({ files: [{ stoppedBy: 'timeout' }] });
-  });
-
-  it('stops reading standard input that is never closed', async () => {
+  it('stops waiting for standard input that is never closed, and for a pipe without a writer', async () => {
+    const pipes = isLinux() ? ['silent'] : [];
+    for (const pipe of pipes) await execa('mkfifo', [pipe], { cwd });
     const input = new PassThrough();
     input.write(formatWrite('quick'));
-    const { stdout } = await check(['-', '--timeout', '100ms'], input);
-    expect(JSON.parse(stdout)).toMatchObject({
-      valid: 'unknown',
-      files: [{ file: 'standard input', stoppedBy: 'timeout' }],
-    });
+    const { stdout } = await check(['-', ...pipes, '--timeout', '100ms'], input);
+    const files = ['standard input', ...pipes].map((file) => ({ file, stoppedBy: 'timeout' }));
+    expect(JSON.parse(stdout)).toMatchObject({ valid: 'unknown', files });
   });
 });
 
@@ -115,7 +113,7 @@ if (process.send) {
 });
 
 it('the subprocess draws the page of --html', async () => {
-  await check(['quick.jsonl', '--html', 'quick.html', '--timeout', '10m']);
+  await checkInProcess(['quick.jsonl', '--html', 'quick.html', '--timeout', '10m']);
   expect(readFileSync(join(cwd, 'quick.html'), 'utf8')).toContain('quick.jsonl');
 });
 

@@ -6,7 +6,9 @@ import { modelledCheckers } from '../../api/check/checker-options.ts';
 import { shellQuote } from '../../api/shell-quote.ts';
 import { escapeLine } from '../../reports/markup/terminal.ts';
 import { formatEvidenceLines } from './evidence-lines.ts';
-import { formatLinearizations } from './linearization-lines.ts';
+import type { Linearization } from '../../core/evidence.ts';
+import { listLinearizations } from '../../reports/evidence/linearizations.ts';
+import { shorten } from '../../reports/markup/visible.ts';
 import { standardInput } from '../../api/check/history-source.ts';
 
 interface TextOptions {
@@ -31,7 +33,7 @@ export function formatFileResult(
     ...(verdict.valid === 'invalid' ? [] : describeCoverage(checked)),
     ...notes.map((note) => `  note: ${note}`),
     ...(evidence.length === 0 ? [] : ['', ...evidence, '']),
-    ...(linearization === true ? formatLinearizations(verdict) : []),
+    ...(linearization === true ? listLinearizations(verdict).flatMap(formatLinearization) : []),
     ...suggestNextSteps(checked, command).map((line) => `  next: ${line}`),
   ]
     .map(escapeLine)
@@ -111,4 +113,18 @@ export function formatTotals(
     .filter(({ number }) => number > 0)
     .map(({ kind, number }) => `${count(number)} ${kind}`);
   return `${plural(outcomes.length, 'file')}: ${parts.join(', ')}`;
+}
+
+/** Formats the linearization of one key, one line per operation. */
+function formatLinearization({ key, order }: Linearization): readonly string[] {
+  const heading = key === null ? 'linearization' : `linearization of key ${shorten(key, 80)}`;
+  if (order === null) {
+    return ['', `  ${heading}: not found within --max-steps and --timeout`];
+  }
+  const width = String(order.length).length;
+  const steps = order.map(({ label, process, index, state }, position) => {
+    const number = String(position + 1).padStart(width);
+    return `    ${number}  ${shorten(label, 120)} (process ${process}, event ${index}), state ${shorten(state, 120)}`;
+  });
+  return ['', `  ${heading}:`, ...steps];
 }

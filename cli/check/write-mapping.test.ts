@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { toJsonLines } from '../../api/testing/records.ts';
 import { checkFlagsFor } from '../testing/check-flags-for.ts';
 import { checkFiles } from './check-files.ts';
 import { writeMapping } from './write-mapping.ts';
@@ -13,7 +14,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 function save(name: string, rows: readonly object[]): { file: string; output: string } {
   const records = rows.map((row, at) => ({ start: 10 * at, end: 10 * at + 5, ...row }));
   const file = join(directory, `${name}.jsonl`);
-  writeFileSync(file, records.map((record) => `${JSON.stringify(record)}\n`).join(''));
+  writeFileSync(file, toJsonLines(records));
   return { file, output: join(directory, `${name}.ts`) };
 }
 

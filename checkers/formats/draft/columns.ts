@@ -1,5 +1,5 @@
-import type { Json, JsonObject } from '../../../core/json.ts';
-import { isObject, parseJson } from '../json.ts';
+import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
+import { parseJson } from '../json.ts';
 import {
   conventionalNames,
   isNotFoundWord,
@@ -18,6 +18,10 @@ import { formatLiteral } from './source-text.ts';
 export interface Exchange {
   readonly call: HistoryRecord;
   readonly reply: HistoryRecord | undefined;
+}
+
+export function toExchange(record: HistoryRecord): Exchange {
+  return { call: record, reply: record };
 }
 
 /** A place in the records of an operation, with the code that reads it. */
@@ -97,14 +101,6 @@ function listChildren(parent: Column, values: readonly Json[]): readonly Column[
     const join = (time: JsonObject): string =>
       `${formatValue(time[seconds])}.${formatValue(time[nanos] ?? 0).padStart(9, '0')}`;
     return [derive('', `(${code})`, (value) => (isObject(value) ? join(value) : null))];
-  }
-  if (
-    values.length > 0 &&
-    values.every((value) => typeof value === 'string' && /^https?:/.test(value))
-  ) {
-    // Clients of different nodes name one key with different URLs.
-    const code = `new URL(${parent.code}).pathname`;
-    return [derive('*', code, (value) => URL.parse(formatValue(value))?.pathname)];
   }
   if (isTagged(objects, names) && (!isRoot || names.length > 1)) {
     return [

@@ -16,6 +16,7 @@ import {
   isFilled,
   isWithin,
   listColumns,
+  toExchange,
 } from './columns.ts';
 import { findEventPairing } from './event-pairing.ts';
 import { type Interval, findInterval } from './interval.ts';
@@ -45,7 +46,7 @@ export function draftMapping(roots: readonly HistoryRecord[], options: DraftOpti
   const frame = { command: options.command, marker };
   const hints = new Hints(tryInferLayout(records, options.mapping), options.rename);
   const pairing = findEventPairing(records, hints);
-  const all = pairing?.exchanges ?? records.map((record) => ({ call: record, reply: record }));
+  const all = pairing?.exchanges ?? records.map(toExchange);
   const columns = [
     ...(pairing === undefined ? [] : listColumns(all, 'call')),
     ...listColumns(all, 'reply'),

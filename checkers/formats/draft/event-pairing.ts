@@ -19,6 +19,7 @@ import {
   listWordColumns,
   splitName,
   switchColumns,
+  toExchange,
 } from './columns.ts';
 import type { Hints } from './hints.ts';
 import { findInterval } from './interval.ts';
@@ -53,7 +54,7 @@ export function findEventPairing(
   hints: Hints,
 ): EventPairing | undefined {
   if (haveNamedInterval(records, hints)) return undefined;
-  const singles = records.map((record) => ({ call: record, reply: record }));
+  const singles = records.map(toExchange);
   const all = listColumns(singles, 'reply');
   const columns = all.filter((each) => isFilled(each, singles, 0.6));
   const distinct = columns.filter(

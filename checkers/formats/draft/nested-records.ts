@@ -1,8 +1,7 @@
 // Finds operations inside records, such as a list for each thread, key or test.
-import type { Json, JsonObject } from '../../../core/json.ts';
-import { isObject } from '../json.ts';
+import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
 import type { HistoryRecord } from '../record.ts';
-import { listColumns } from './columns.ts';
+import { listColumns, toExchange } from './columns.ts';
 import { Hints } from './hints.ts';
 import { findInterval } from './interval.ts';
 
@@ -46,7 +45,7 @@ function listItems(value: Json | undefined): readonly JsonObject[] {
 }
 
 function haveInterval(records: readonly HistoryRecord[]): boolean {
-  const singles = records.map((record) => ({ call: record, reply: record }));
+  const singles = records.map(toExchange);
   const columns = listColumns(singles, 'reply').filter(({ path }) => !/\.-?\d+\./.test(path));
   return (
     records.length >= minUntimedItems &&

@@ -392,23 +392,21 @@ function mergePositions(rules: readonly Rule[]): readonly Rule[] {
 }
 
 function mergeGaps(rules: readonly Rule[]): readonly Rule[] {
-  const merge = (some: readonly Rule[], min: number, toGroup: (value: Json) => Json): Rule[] => {
-    const groups = Map.groupBy(some, (rule) => {
-      const scope = rule.isScoped ? formatScope(rule.replies.map(({ draft }) => draft)) : '';
-      const group = JSON.stringify([rule.column.code, scope, toGroup(rule.values[0] ?? null)]);
-      return rule.outcome === undefined && rule.isArray !== true ? group : rule;
-    });
-    return [...groups.values()].flatMap((group) =>
-      group.length < min
-        ? group
-        : {
-            ...(group[0] as Rule),
-            values: group.flatMap(({ values }) => values),
-            replies: group.flatMap(({ replies }) => replies),
-          },
-    );
-  };
-  return merge(merge(rules, maxSeparateGaps, findStem), maxSeparateGaps + 1, () => null);
+  const groups = Map.groupBy(rules, (rule) => {
+    const scope = rule.isScoped ? formatScope(rule.replies.map(({ draft }) => draft)) : '';
+    return rule.outcome === undefined && rule.isArray !== true
+      ? `${rule.column.code} ${scope}`
+      : rule;
+  });
+  return [...groups.values()].flatMap((group) =>
+    group.length <= maxSeparateGaps
+      ? group
+      : {
+          ...(group[0] as Rule),
+          values: group.flatMap(({ values }) => values),
+          replies: group.flatMap(({ replies }) => replies),
+        },
+  );
 }
 
 function formatList(values: readonly Json[]): string {
@@ -425,12 +423,7 @@ function formatScope(drafts: readonly KindDraft[]): string {
 
 function formatTest({ code }: Column, values: readonly Json[]): string {
   const [value = null] = values;
-  const stem = findStem(value);
-  if (values.length > 1) {
-    return values.every((each) => findStem(each) === stem)
-      ? `String(${code}).startsWith(${formatLiteral(stem)})`
-      : `${formatList(values)}.includes(${code})`;
-  }
+  if (values.length > 1) return `${formatList(values)}.includes(${code})`;
   if (value === null) return `(${code} ?? '') === ''`;
   return typeof value === 'object'
     ? `JSON.stringify(${code}) === ${formatLiteral(JSON.stringify(value))}`

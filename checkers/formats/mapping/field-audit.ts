@@ -1,5 +1,4 @@
-import type { Json, JsonObject } from '../../../core/json.ts';
-import { isObject } from '../json.ts';
+import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
 import { etcdNames, irrelevantNames, normalizeName } from './conventions.ts';
 import { type Findings, quote } from './findings.ts';
 import { type Field, type Layout, isBlank } from './layout.ts';

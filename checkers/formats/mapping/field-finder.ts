@@ -1,5 +1,4 @@
-import type { Json, JsonObject } from '../../../core/json.ts';
-import { isObject } from '../json.ts';
+import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
 import { normalizeName, parseEventType, standardNames } from './conventions.ts';
 import { type Field, compileGetter, readPath } from './layout.ts';
 import { type Mapping, type Role, roles } from './mapping.ts';

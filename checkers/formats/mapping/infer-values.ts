@@ -1,7 +1,6 @@
 // Finds the operation, key, input, output and outcome of a record, at the top level or in request
 // and response objects.
-import type { Json } from '../../../core/json.ts';
-import { isObject } from '../json.ts';
+import { type Json, isObject } from '../../../core/json.ts';
 import { findStandardOpName } from '../op-names.ts';
 import {
   conventionalNames,

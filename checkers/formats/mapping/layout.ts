@@ -1,6 +1,5 @@
-import type { Json, JsonObject } from '../../../core/json.ts';
+import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
 import { compileFunction, isPlainName } from '../compile-function.ts';
-import { isObject } from '../json.ts';
 import { type Mapping, type Role, type ValueMap, formatValue } from './mapping.ts';
 
 /** A field that has a role. */

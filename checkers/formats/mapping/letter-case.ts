@@ -1,6 +1,5 @@
-import type { Json, JsonObject } from '../../../core/json.ts';
+import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
 import { BadInput } from '../bad-input.ts';
-import { isObject } from '../json.ts';
 import type { HistoryRecord } from '../record.ts';
 import { quote } from './findings.ts';
 import { type Mapping, type ValueMap, splitScope } from './mapping.ts';

@@ -1,7 +1,6 @@
 // Requests and responses that are tuples or tagged unions have no field names to map. They are
 // expanded to objects first.
-import type { Json, JsonObject } from '../../../core/json.ts';
-import { isObject } from '../json.ts';
+import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
 import { findStandardOpName } from '../op-names.ts';
 import { queries } from './conventions.ts';
 
