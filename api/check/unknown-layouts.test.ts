@@ -229,6 +229,9 @@ it.each<[string, (history: readonly RecordedOperation[]) => readonly object[]]>(
       { tests: [listBy(history, 'key').map((own) => own.map((each) => ({ ...each, key: null })))] },
     ],
   ],
+  ['an array of arrays', (history) => [listBy(history, 'client')]],
+  ['tuples in an object', (history) => [{ calls: history.map(Object.values) }]],
+  ['operations by id', (history) => [Object.fromEntries(history.entries())]],
   [
     'a line for each client',
     (history) => listBy(history, 'client').map((ops, thread) => ({ thread, ops })),

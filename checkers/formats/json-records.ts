@@ -108,20 +108,32 @@ function findWrappedHistory(
   return list.map((item) => ({ item }));
 }
 
+type NamedList<Item> = readonly [name: string, items: readonly Item[]];
+
+function listArrays(object: JsonObject): readonly NamedList<Json>[] {
+  return Object.entries(object).flatMap(([name, value]) => {
+    if (isObject(value)) return listArrays(value);
+    return Array.isArray(value) ? [[name, value as readonly Json[]] as const] : [];
+  });
+}
+
+/** Fewer arrays may be the steps of a single transaction. */
+const minTuples = 10;
+
 /**
  * In a file that is one object, the records are in its longest array of objects, and in the arrays beside
  * it that have the same fields, such as one for each client.
  */
-function findLists(
-  { fields }: HistoryRecord,
-  { onNote }: ReadOptions,
-): readonly InnerRecord[] | null {
-  const visit = (object: JsonObject): readonly (readonly [string, readonly JsonObject[]])[] =>
-    Object.entries(object).flatMap(([name, value]) => {
-      if (isObject(value)) return visit(value);
-      return Array.isArray(value) && value.every(isObject) ? [[name, value] as const] : [];
-    });
-  const lists = visit(fields).toSorted(([, one], [, other]) => other.length - one.length);
+function findLists({ fields }: HistoryRecord, options: ReadOptions): readonly InnerRecord[] | null {
+  const arrays = listArrays(fields).toSorted(([, one], [, other]) => other.length - one.length);
+  const hasObjects = (named: NamedList<Json>): named is NamedList<JsonObject> =>
+    named[1].every(isObject);
+  const wrapTuples = ([name, list]: NamedList<Json>): NamedList<Json> => [
+    name,
+    list.length < minTuples ? list : list.map((each, at) => wrapArray(each, at, options) ?? null),
+  ];
+  const hasRecords = arrays.filter(hasObjects).some(([, list]) => list.length >= minTuples);
+  const lists = (hasRecords ? arrays : arrays.map(wrapTuples)).filter(hasObjects);
   const [model, next] = lists[0]?.[1] ?? [];
   if (model === undefined || next === undefined) return null;
   const names = Object.keys(model);
@@ -137,7 +149,7 @@ function findLists(
       .map(([name]) => quote(name))
       .join(', ');
   const rest = others.length === 0 ? '' : `, and not in ${format(others)}`;
-  onNote?.(`guessed that the records are in ${format(used)}${rest}`);
+  options.onNote?.(`guessed that the records are in ${format(used)}${rest}`);
   return used.flatMap(([name, list]) =>
     list.map((item) => ({ list: used.length === 1 ? undefined : name, item })),
   );
@@ -201,10 +213,17 @@ function toRecord(fields: Json | undefined, where: SourceLocation, text: string)
 }
 
 function* fromForms(chunks: Iterable<string>, options: ReadOptions): Generator<HistoryRecord> {
+  let index = 0;
   for (const { text, line } of splitForms(chunks, { ...options, language: 'json' })) {
     const where = { file: options.file, line };
-    yield toRecord(parseJson(text, where), where, text);
+    yield toRecord(wrapArray(parseJson(text, where), index++, options), where, text);
   }
+}
+
+/** Only a mapping function can read an array in place of a record: a tuple, or a list of records. */
+function wrapArray(value: Json | undefined, index: number, options: ReadOptions): Json | undefined {
+  const isMapped = options.mappingFunction !== undefined;
+  return isMapped && Array.isArray(value) ? { index, items: value as readonly Json[] } : value;
 }
 
 /** Python and JavaScript literals that are not valid JSON. */
@@ -212,6 +231,7 @@ const foreignWord = /[:[,]\s*([-+]?(?:NaN|Infinity|undefined|None|True|False))\s
 
 function createNotAnObjectError(text: string, where: SourceLocation): BadInput {
   const [, word] = foreignWord.exec(text) ?? [];
-  const but = word === undefined ? '' : ` (${word} is not JSON)`;
+  const advice = /^\s*\[/.test(text) ? ' (for arrays, use --write-mapping)' : '';
+  const but = word === undefined ? advice : ` (${word} is not JSON)`;
   return new BadInput(where, `an event as one JSON object${but}`, text);
 }

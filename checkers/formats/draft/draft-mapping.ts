@@ -109,7 +109,8 @@ export function draftMapping(roots: readonly HistoryRecord[], options: DraftOpti
   };
   const drafts = [...transactions, ...draftKinds(singles, search)];
   const hasNames = kindColumn?.parent !== undefined || drafts.some(({ op }) => op !== undefined);
-  const isOpaque = !hasNames || (stepLists.length === 0 && areTransactions(kinds));
+  const isOpaque =
+    !hasNames || records.length === 1 || (stepLists.length === 0 && areTransactions(kinds));
   if (isOpaque && pairing === undefined) return renderOutline(frame, records, interval);
   const used = [...structural, ...interval.columns];
   const free = new Map(drafts.map((draft) => [draft, listFree(draft, columns, used)]));

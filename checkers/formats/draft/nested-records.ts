@@ -37,11 +37,12 @@ export function findNestedRecords(
   return findNestedRecords(roots, records) ?? (areOperations ? { marker, records } : undefined);
 }
 
-/** The outermost objects that are elements of arrays. */
+/** The outermost objects that are elements of arrays, or values of a long map such as one by id. */
 function listItems(value: Json | undefined): readonly JsonObject[] {
-  if (isObject(value)) return Object.values(value).flatMap(listItems);
-  if (!Array.isArray(value)) return [];
-  return (value as readonly Json[]).flatMap((each) => (isObject(each) ? each : listItems(each)));
+  if (typeof value !== 'object' || value === null) return [];
+  const parts = Object.values(value as JsonObject);
+  const isList = Array.isArray(value) || parts.filter(isObject).length > minUntimedItems;
+  return parts.flatMap((each) => (isList && isObject(each) ? each : listItems(each)));
 }
 
 function haveInterval(records: readonly HistoryRecord[]): boolean {
