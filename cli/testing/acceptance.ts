@@ -16,7 +16,7 @@ interface RunJson extends Results {
 
 /** A duration that a test never reaches, because something else stops the run. */
 const longMs = 300_000;
-const longCalm = ['-t', `${longMs}ms`, '--nemesis', 'none'];
+const longCalm = `-n 3 -t ${longMs}ms --nemesis none`;
 
 /**
  * Defines the end-to-end tests that every non-simulated cluster environment (`world`) must pass.
@@ -37,13 +37,8 @@ export function acceptance(
     it.each(systems)('%s survives partitions, kills and pauses', async (system) => {
       const { directory, run } = createWorkspace(home, world);
       // Other variants may cut only a link between followers, which can be idle for as long as the cut lasts.
-      const faults = [
-        '--nemesis',
-        'partition:isolate-leader,kill,pause',
-        '--nemesis-interval',
-        '2s',
-      ];
-      const json = await run('register', '-s', system, '-n', '3', '-t', '8s', ...faults);
+      const faults = '--nemesis partition:isolate-leader,kill,pause --nemesis-interval 2s';
+      const json = await run(`register -s ${system} -n 3 -t 8s ${faults}`);
       expect(json.valid, json.reason).toBe('valid');
       for (const { fault, injected, bit } of json.faults) {
         expect([fault, injected > 0, bit > 0]).toEqual([fault, true, true]);
@@ -57,8 +52,7 @@ export function acceptance(
 
     it('leaves a kept cluster up where it says, until dtest clean', async () => {
       const { directory, dtest, run } = createWorkspace(home, world);
-      const args = ['-n', '3', '-t', '2s', '--nemesis', 'none', '--keep'];
-      const { facts, path } = await run(...args);
+      const { facts, path } = await run('-n 3 -t 2s --rate 200 --nemesis none --keep');
       const health = await fetch(`http://${facts.kept?.n1?.http ?? ''}/healthz`);
       expect(await health.text()).toContain('ok');
       expect((await dtest('clean')).exitCode).toBe(0);
@@ -67,7 +61,7 @@ export function acceptance(
 
     it('ends early, in order and with a verdict on Ctrl-C', async () => {
       const { directory, dtest } = createWorkspace(home, world);
-      const child = dtest('run', '-w', world, '-n', '3', ...longCalm);
+      const child = dtest(`run -w ${world} ${longCalm}`);
       await waitUntilRunning(child.stderr);
       await waitForSuccesses(join(directory, 'store/latest/history.jsonl'));
       child.kill('SIGINT');
@@ -78,16 +72,16 @@ export function acceptance(
 
     it('what a kill -9 leaves is found and removed, and its history can be checked', async () => {
       const { directory, dtest } = createWorkspace(home, world);
-      const child = dtest('run', '-w', world, '-n', '3', ...longCalm);
+      const child = dtest(`run -w ${world} ${longCalm}`);
       await waitUntilRunning(child.stderr);
       await waitForSuccesses(join(directory, 'store/latest/history.jsonl'));
       child.kill('SIGKILL');
       await child;
       // Another test's kept cluster must not be removed.
-      const clean = await dtest('clean', '--leave-kept');
+      const clean = await dtest('clean --leave-kept');
       expect(clean.exitCode, clean.stderr).toBe(0);
       expect(await leftBehind(join(directory, 'store/latest'))).toEqual([]);
-      const report = await dtest('report', 'latest', '--json');
+      const report = await dtest('report latest --json');
       const { valid, stats } = JSON.parse(report.stdout) as RunJson;
       expect([valid, stats.counts.ok > 0]).toEqual(['unknown', true]);
     });
@@ -99,8 +93,9 @@ export function acceptance(
       '%s is right while nodes are killed',
       async (workload) => {
         const { run } = createWorkspace(home, world);
-        const faults = ['--nemesis', 'kill', '--nemesis-interval', '2s'];
-        const json = await run(workload, '-n', '3', '-t', '5s', ...faults);
+        const json = await run(
+          `${workload} -n 3 -t 5s --rate 200 --nemesis kill --nemesis-interval 2s`,
+        );
         expect(json.valid, json.reason).toBe('valid');
       },
     );
@@ -110,16 +105,17 @@ export function acceptance(
       // A healthy follower may keep up, but an isolated one cannot.
       const isolation = { fault: 'partition', nodes: ['n3'], at: '0s', for: '6s' };
       writeFileSync(join(directory, 'faults.json'), JSON.stringify([isolation]));
-      const args = ['--reads', 'local', '-n', '3', '--rate', '200', '-t', '7s'];
-      const json = await run('register', ...args, '--nemesis-file', 'faults.json');
+      const json = await run(
+        'register --reads local -n 3 --rate 200 -t 7s --nemesis-file faults.json',
+      );
       expect(json.valid).toBe('invalid');
       expect(json.exitCode).toBe(1);
       expect(readFileSync(join(directory, json.path, 'report.html'), 'utf8')).toContain(
         'cannot be linearized',
       );
-      const again = await dtest('check', json.path);
+      const again = await dtest(`check ${json.path}`);
       expect([again.exitCode, again.stdout.includes('INVALID')]).toEqual([1, true]);
-      const replayed = await dtest('replay', json.path, '--times', '2', '--json');
+      const replayed = await dtest(`replay ${json.path} --times 2 --json`);
       const { times, failures } = JSON.parse(replayed.stdout) as {
         times: number;
         failures: number;
@@ -132,8 +128,7 @@ export function acceptance(
 
     it('ends at the first violation when asked, long before its time', async () => {
       const { directory, run } = createWorkspace(home, world);
-      const args = ['--reads', 'local', '-n', '3', ...longCalm];
-      const { valid, stats, path } = await run('register', ...args, '--fail-fast');
+      const { valid, stats, path } = await run(`register --reads local ${longCalm} --fail-fast`);
       expect([valid, stats.durationMs < longMs]).toEqual(['invalid', true]);
       expect(await leftBehind(join(directory, path))).toEqual([]);
     });
@@ -143,10 +138,10 @@ export function acceptance(
 /** Creates a directory for one test, and functions that run `dtest` in it. */
 function createWorkspace(home: string, world: string) {
   const directory = mkdtempSync(join(home, 'test-'));
-  const dtest = (...args: readonly string[]) =>
-    execa(process.execPath, [bin, ...args], { cwd: directory, reject: false });
-  const run = async (...args: readonly string[]) => {
-    const { exitCode, stdout, stderr } = await dtest('run', '-w', world, '--json', ...args);
+  const dtest = (line: string) =>
+    execa(process.execPath, [bin, ...line.split(' ')], { cwd: directory, reject: false });
+  const run = async (flags: string) => {
+    const { exitCode, stdout, stderr } = await dtest(`run -w ${world} --json ${flags}`);
     expect(stdout, stderr).not.toBe('');
     const json = JSON.parse(stdout) as RunJson;
     expect(json.exitCode).toBe(exitCode);

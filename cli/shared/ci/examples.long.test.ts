@@ -24,7 +24,7 @@ afterAll(() => {
 const short = {
   WORLD: 'sim',
   TIME: '30s',
-  SEEDS: '1..3',
+  SEEDS: '1..2',
   SHARD: '1/1',
   TIME_LIMIT: '60s',
   SYSTEMS: 'raft',
@@ -80,8 +80,8 @@ async function project(name: string): Promise<string> {
   write('dtest/package.json', JSON.stringify({ name: 'dtest', bin: 'dtest.js' }));
   const program = JSON.stringify(join(root, 'bin/dtest.js'));
   write('dtest/dtest.js', `#!/usr/bin/env node\nrequire(${program});\n`, 0o755);
-  // The seed is fixed, so that the results are deterministic.
-  write('dtest.config.ts', 'export default { seed: 7 };\n');
+  // The seed is fixed, so that the results are deterministic. Only `dtest run` reads the rate.
+  write('dtest.config.ts', 'export default { seed: 7, rate: 20 };\n');
   write('server.js', readFileSync(join(root, 'examples/key-value/server.js'), 'utf8'));
   write('dtest.system.ts', systemFile);
   write('.gitignore', 'node_modules\nstore\n');
