@@ -2,7 +2,7 @@ import { ChartJSNodeCanvas } from 'chartjs-node-canvas';
 import { fontPath } from '../package-files.ts';
 import { buildChartConfig } from './chart-kit.ts';
 import type { ChartDefinition } from './definition.ts';
-import { type Theme, lightTheme } from './theme.ts';
+import { lightTheme } from './theme.ts';
 
 export interface PictureSize {
   readonly width: number;
@@ -22,20 +22,20 @@ const canvasModule = await import('canvas').catch(() => undefined);
 /** Whether this installation can render PNGs. Interactive charts do not need this. */
 export const canDraw = canvasModule !== undefined;
 
+/** Creating a renderer loads chart.js anew, which takes longer than drawing a chart. */
+const renderersBySize = new Map<PictureSize, ChartJSNodeCanvas>();
+
 /**
  * Renders a chart as a PNG without a browser. A chart without data is drawn empty. Throws if the
  * canvas binary or the font is missing.
  */
-export function renderPng(
-  definition: ChartDefinition,
-  { width, height, scale }: PictureSize = pictureSize,
-  theme: Theme = lightTheme,
-): Uint8Array {
-  registerFont(theme.font);
-  const canvas = new ChartJSNodeCanvas({ width, height });
-  const config = buildChartConfig(definition, { ...theme, devicePixelRatio: scale });
+export function renderPng(definition: ChartDefinition, size = pictureSize): Uint8Array {
+  registerFont(lightTheme.font);
+  const renderer = renderersBySize.get(size) ?? new ChartJSNodeCanvas(size);
+  renderersBySize.set(size, renderer);
+  const config = buildChartConfig(definition, { ...lightTheme, devicePixelRatio: size.scale });
   // The asynchronous variant uses a callback API that this canvas does not support.
-  return canvas.renderToBufferSync(config);
+  return renderer.renderToBufferSync(config);
 }
 
 /** Registers the bundled font under a unique name, so that system fonts do not affect the image. */

@@ -5,7 +5,6 @@ import { columnAt } from '../charts/observations.ts';
 import { type ChartData, describeOperationCount, getChartData } from '../charts/chart-data.ts';
 import { count } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
-import { base64 } from '../page/policy.ts';
 import type { ReportInput } from '../records.ts';
 import { type OperationSelection, selectOperations } from './choose.ts';
 import { inferConcurrency } from './clients.ts';
@@ -151,7 +150,11 @@ function write({ history }: ReportInput, { indexes }: OperationSelection) {
     bytes.add(Math.max(0, Math.trunc(invoke.process)));
     for (const each of tables.indexesOf(invoke, complete)) bytes.add(each);
   });
-  return { columns: base64(bytes.finish()), tables: tables.finish(), placeOf };
+  return {
+    columns: Buffer.from(bytes.finish()).toString('base64'),
+    tables: tables.finish(),
+    placeOf,
+  };
 }
 
 interface Row {

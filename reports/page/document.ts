@@ -1,6 +1,5 @@
 import { type Markup, markup, trusted } from '../markup/markup.ts';
 import { shorten } from '../markup/visible.ts';
-import { cspHash } from './policy.ts';
 import { style } from './style.ts';
 
 /** A section with its navigation link. It is omitted if it has no content. */
@@ -62,4 +61,10 @@ ${scripts}
 </body>
 </html>
 `.markup;
+}
+
+/** Computes the hash by which a content security policy allows a script or style. */
+async function cspHash(text: string): Promise<string> {
+  const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text));
+  return `sha256-${Buffer.from(digest).toString('base64')}`;
 }

@@ -3,7 +3,6 @@ import type { ChartDefinition } from '../charts/definition.ts';
 import { type PictureSize, canDraw, renderPng } from '../charts/png.ts';
 import { type Markup, inlineJson, markup, trusted } from '../markup/markup.ts';
 import { type Page, renderDocument } from './document.ts';
-import { base64 } from './policy.ts';
 import { pageScript } from './script.ts';
 import type { PageData } from './scripts/page-data.ts';
 
@@ -29,14 +28,14 @@ const stillSize: PictureSize = { width: 960, height: 470, scale: 1 };
  */
 export function chartFigure(
   chart: ChartDefinition,
-  { still, within = '' }: { readonly still: boolean; readonly within?: string } = { still: true },
+  { still, within }: { readonly still: boolean; readonly within: string },
 ): Markup {
   const { subtitle } = chart;
   // Drop the prefix that the heading above already shows.
   const caption = subtitle.startsWith(`${within}; `) ? subtitle.slice(within.length + 2) : subtitle;
   const picture =
     still && canDraw
-      ? markup`<img alt="" src="data:image/png;base64,${trusted(base64(renderPng(chart, stillSize)))}">`
+      ? markup`<img alt="" src="data:image/png;base64,${trusted(Buffer.from(renderPng(chart, stillSize)).toString('base64'))}">`
       : null;
   return markup`<figure><figcaption><h3>${chart.title}</h3><span class="small faint value">${caption}</span> <span class="small window-words"></span></figcaption>
 <div class="plot" data-chart="${chart.name}" tabindex="0" role="img" aria-label="${chart.description}">${picture}<canvas></canvas></div></figure>`;
