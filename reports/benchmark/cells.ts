@@ -1,6 +1,7 @@
 import { formatWorld } from '../../core/cluster.ts';
 import { countErrors } from '../../core/errors.ts';
 import type { Bench, BenchCell, BenchRound, Load } from '../../core/bench.ts';
+import { type MarkName, type Series, getLineMark } from '../charts/definition.ts';
 import { count, plural, rate } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import { describeMix } from './cell-labels.ts';
@@ -11,6 +12,8 @@ import { type Latencies, mergeRoundLatencies } from './latencies.ts';
 export interface MeasuredCell {
   readonly cell: BenchCell;
   readonly rounds: readonly BenchRound[];
+  /** The line style of its system, which is the same in all charts. */
+  readonly mark: MarkName;
   /** Successful operations per second. */
   readonly throughput: Summary | null;
   readonly p50Ms: Summary | null;
@@ -41,12 +44,16 @@ export function summarizeCells(bench: Bench): readonly MeasuredCell[] {
   const cached = cache.get(bench);
   if (cached !== undefined) return cached;
   const byCell = Map.groupBy(bench.rounds, ({ cell }) => cell);
-  const measured = bench.cells.map((cell) => measure(cell, byCell.get(cell.id) ?? []));
+  const subjects = [...new Set(bench.cells.map(({ subject }) => subject))];
+  const measured = bench.cells.map((cell) => ({
+    ...measure(cell, byCell.get(cell.id) ?? []),
+    mark: getLineMark(subjects.indexOf(cell.subject)),
+  }));
   cache.set(bench, measured);
   return measured;
 }
 
-function measure(cell: BenchCell, rounds: readonly BenchRound[]): MeasuredCell {
+function measure(cell: BenchCell, rounds: readonly BenchRound[]): Omit<MeasuredCell, 'mark'> {
   const each = rounds.map((round) => mergeRoundLatencies([round]));
   const over = (percentile: number): Summary | null =>
     summarizeValues(
@@ -124,8 +131,13 @@ export function medianLoad({ cells }: Group): number {
 }
 
 /** Groups cells by subject, each sorted by load. */
-export function groupBySubject({ cells }: Group): [subject: string, cells: MeasuredCell[]][] {
-  const sorted = [...cells].sort((a, b) => loadSize(a.cell.load) - loadSize(b.cell.load));
-  const groups = Map.groupBy(sorted, ({ cell }) => cell.subject);
-  return listSubjectNames(cells).map((subject) => [subject, groups.get(subject) ?? []]);
+export function groupBySubject(cells: readonly MeasuredCell[]): MeasuredCell[][] {
+  return [...Map.groupBy(cells, ({ cell }) => cell.subject).values()].map((own) =>
+    own.sort((a, b) => loadSize(a.cell.load) - loadSize(b.cell.load)),
+  );
+}
+
+/** Returns the label and the line style for a series of one subject's cells. */
+export function identifySeries([first]: readonly MeasuredCell[]): Pick<Series, 'label' | 'mark'> {
+  return { label: shorten(first?.cell.subject ?? '', 40), mark: first?.mark ?? 'kind0' };
 }

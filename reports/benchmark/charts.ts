@@ -1,27 +1,23 @@
 import type { Bench } from '../../core/bench.ts';
+import { roundLatency, listValues, buildLatencyAxis, buildRateAxis } from '../charts/axes.ts';
+import { listNines, buildPercentileChart } from '../charts/overlays.ts';
 import { plural } from '../format.ts';
-import {
-  type ChartDefinition,
-  type MarkName,
-  type Series,
-  roundValue,
-} from '../charts/definition.ts';
-import { computeLogRange } from '../charts/latency-range.ts';
+import { type ChartDefinition, type Series, roundValue } from '../charts/definition.ts';
 import { shorten } from '../markup/visible.ts';
 import {
   type Group,
+  type MeasuredCell,
   groupBySubject,
   medianLoad,
-  type MeasuredCell,
   groupCells,
   formatLoad,
   loadSize,
   formatLoadShort,
   summarizeCells,
-  listSubjectNames,
+  identifySeries,
 } from './cells.ts';
 import { buildCostCharts } from './cost-charts.ts';
-import { type MarkOf, markBySubject } from './marks.ts';
+import type { Summary } from './summary.ts';
 import { buildTimeCharts } from './time-charts.ts';
 
 /** A benchmark with many parameters would otherwise produce an unreadable number of charts. */
@@ -42,18 +38,17 @@ export interface ChartSection {
 /** Builds all charts of a benchmark, group by group, starting with latency against throughput. */
 export function buildBenchCharts(bench: Bench): BenchCharts {
   const measured = summarizeCells(bench);
-  const marksOf = markBySubject(measured);
   const sections = [
     ...groupCells(measured).map((group, at) => ({
       name: group.name,
       charts: [
-        ...throughputLatency(group, at + 1, marksOf),
-        ...distribution(group, at + 1, marksOf),
-        ...buildTimeCharts(group, at + 1, marksOf),
-        ...buildCostCharts(group, at + 1, marksOf),
+        ...throughputLatency(group, at + 1),
+        ...distribution(group, at + 1),
+        ...buildTimeCharts(group, at + 1),
+        ...buildCostCharts(group, at + 1),
       ],
     })),
-    { name: 'scaling with nodes', charts: scaling(measured, marksOf) },
+    { name: 'scaling with nodes', charts: scaling(measured) },
   ].filter(({ charts }) => charts.length > 0);
   let room = maxCharts;
   const kept = sections.map(({ name, charts }) => {
@@ -69,30 +64,21 @@ export function buildBenchCharts(bench: Bench): BenchCharts {
 }
 
 /** Builds the hockey-stick charts: as the load grows, throughput saturates and latency rises. */
-function throughputLatency(group: Group, number: number, markOf: MarkOf): ChartDefinition[] {
-  const isCurve = groupBySubject(group).some(([, cells]) => cells.length > 1);
-  if (!isCurve) return [];
+function throughputLatency(group: Group, number: number): ChartDefinition[] {
+  const subjects = groupBySubject(group.cells);
+  if (subjects.every((cells) => cells.length === 1)) return [];
   return (['p99Ms', 'p50Ms'] as const).map((metric) => {
     const quantile = metric === 'p99Ms' ? 'p99' : 'median';
-    const series = groupBySubject(group).map(([subject, cells]) =>
-      buildCurve(subject, cells, { figure: metric, mark: markOf(subject) }),
-    );
-    const bounds = series.flatMap(({ low = [], high = [] }) => [...low, ...high]);
-    const values = bounds.filter((each) => each !== null);
-    const range = computeLogRange(Math.min(...values), Math.max(...values));
+    const series = subjects.map((cells) => buildCurve(cells, metric));
     return {
       name: `throughput-${quantile}-${String(number)}`,
       title: `Throughput and ${quantile} latency as the load grows`,
       subtitle: `${group.name}; labels: ${group.cells[0]?.cell.load.kind === 'open' ? 'offered rate' : 'clients'}; ${explainMarks(series)}`,
-      description: `${quantile} latency against throughput. ${describeCurves(group, metric)}`,
+      description: `${quantile} latency against throughput. ${subjects.map((cells) => describeCurve(cells, metric)).join(' ')}`,
       xAxis: 'linear',
       xLabel: 'successful operations per second',
       xMax: Math.max(1, ...series.flatMap(({ x }) => x)) * 1.06,
-      yLabel: `${quantile} latency (ms)`,
-      yUnit: 'ms',
-      yScale: 'logarithmic',
-      yMin: range.minMs,
-      yMax: range.maxMs,
+      ...buildLatencyAxis(`${quantile} latency (ms)`, listValues(series)),
       series,
       faults: [],
     };
@@ -107,20 +93,17 @@ function explainMarks(series: readonly Series[]): string {
 
 type LatencyMetric = 'p50Ms' | 'p99Ms';
 
-function buildCurve(
-  subject: string,
-  cells: readonly MeasuredCell[],
-  { figure: metric, mark }: { readonly figure: LatencyMetric; readonly mark: MarkName },
-): Series {
+function buildCurve(cells: readonly MeasuredCell[], metric: LatencyMetric): Series {
   const values = cells.filter((each) => each.throughput !== null && each[metric] !== null);
+  const listLatencies = (statistic: keyof Summary): number[] =>
+    values.map((each) => roundLatency(each[metric]?.[statistic] ?? 0));
   return {
-    label: shorten(subject, 40),
-    mark,
+    ...identifySeries(cells),
     drawn: 'line',
     x: values.map(({ throughput }) => roundValue(throughput?.mean ?? 0)),
-    y: values.map((each) => roundValue(Math.max(0.001, each[metric]?.mean ?? 0))),
-    low: values.map((each) => boundOf(each[metric]?.min)),
-    high: values.map((each) => boundOf(each[metric]?.max)),
+    y: listLatencies('mean'),
+    low: listLatencies('min'),
+    high: listLatencies('max'),
     names: values.map(({ cell, limitedBy }) =>
       limitedBy === null
         ? formatLoad(cell.load)
@@ -132,69 +115,39 @@ function buildCurve(
   };
 }
 
-function boundOf(value: number | undefined): number | null {
-  return value === undefined ? null : roundValue(Math.max(0.001, value));
+function describeCurve(cells: readonly MeasuredCell[], metric: LatencyMetric): string {
+  const points = cells.map(
+    (each) =>
+      `${formatLoad(each.cell.load)}: ${String(roundValue(each.throughput?.mean ?? 0))}/s at ${String(roundValue(each[metric]?.mean ?? 0))} ms`,
+  );
+  return `${identifySeries(cells).label}: ${points.slice(0, 12).join('; ')}.`;
 }
 
-function describeCurves(group: Group, metric: LatencyMetric): string {
-  return groupBySubject(group)
-    .map(([subject, cells]) => {
-      const points = cells.map(
-        (each) =>
-          `${formatLoad(each.cell.load)}: ${String(roundValue(each.throughput?.mean ?? 0))}/s at ${String(roundValue(each[metric]?.mean ?? 0))} ms`,
-      );
-      return `${shorten(subject, 40)}: ${points.slice(0, 12).join('; ')}.`;
-    })
-    .join(' ');
-}
-
-/** Builds the latency percentile chart, up to five nines, with equal space for each nine. */
-function distribution(group: Group, number: number, markOf: MarkOf): ChartDefinition[] {
+/** Builds the chart of latency by percentile, at the median load. */
+function distribution(group: Group, number: number): ChartDefinition[] {
   const load = medianLoad(group);
   const cells = group.cells.filter(
     ({ cell, latencies }) => loadSize(cell.load) === load && latencies !== null,
   );
   const [first] = cells;
   if (first === undefined) return [];
-  const series = cells.map(({ cell, latencies }): Series => {
-    const nines = Array.from({ length: 40 }, (_, at) => (at + 1) / 8).filter(
-      // Skip percentiles for which there are too few operations.
-      (each) => 10 ** each <= (latencies?.count ?? 0),
-    );
-    return {
-      label: shorten(cell.subject, 40),
-      mark: markOf(cell.subject),
-      drawn: 'line',
-      x: nines,
-      y: nines.map((each) =>
-        roundValue(Math.max(0.001, latencies?.at(100 - 100 / 10 ** each) ?? 0)),
-      ),
-    };
+  const series = cells.map((measured): Series => {
+    const x = listNines(measured.latencies?.count ?? 0);
+    const y = x.map((nines) => roundLatency(measured.latencies?.at(100 - 100 / 10 ** nines) ?? 0));
+    return { ...identifySeries([measured]), drawn: 'line', x, y };
   });
-  const drawn = series.flatMap(({ y }) => y.filter((each) => each !== null));
-  const range = computeLogRange(Math.min(...drawn), Math.max(...drawn));
   const at = formatLoad(first.cell.load);
   const percentiles = cells.map(({ cell, latencies }) => {
     const format = (percentile: number): string => `${String(latencies?.at(percentile))} ms`;
     return `${shorten(cell.subject, 40)} median ${format(50)}, p99 ${format(99)}, p99.9 ${format(99.9)}`;
   });
   return [
-    {
+    buildPercentileChart(series, {
       name: `latency-distribution-${String(number)}`,
       title: `Latency by percentile at ${at}`,
       subtitle: `${group.name}; all rounds combined, measured from each due time`,
       description: `Latency by percentile at ${at}: ${percentiles.join('; ')}.`,
-      xAxis: 'nines',
-      xLabel: 'percentile',
-      xMax: Math.max(1, ...series.flatMap(({ x }) => x)) + 0.05,
-      yLabel: 'latency (ms)',
-      yUnit: 'ms',
-      yScale: 'logarithmic',
-      yMin: range.minMs,
-      yMax: range.maxMs,
-      series,
-      faults: [],
-    },
+    }),
   ];
 }
 
@@ -202,7 +155,7 @@ function distribution(group: Group, number: number, markOf: MarkOf): ChartDefini
 const subjectOffset = 0.05;
 
 /** Builds charts of each subject's peak throughput by cluster size. */
-function scaling(measured: readonly MeasuredCell[], markOf: MarkOf): ChartDefinition[] {
+function scaling(measured: readonly MeasuredCell[]): ChartDefinition[] {
   const withoutNodes = ({ cell }: MeasuredCell): string => {
     const { world, mix, keys, valueBytes, fault, load } = cell;
     return JSON.stringify([world, mix.name, keys, valueBytes, fault, load.kind]);
@@ -211,12 +164,9 @@ function scaling(measured: readonly MeasuredCell[], markOf: MarkOf): ChartDefini
     const sizes = [...new Set(cells.map(({ cell }) => cell.nodes))].sort((a, b) => a - b);
     const [first] = groupCells(cells);
     if (sizes.length < 2 || first === undefined) return [];
-    const subjects = listSubjectNames(cells);
-    const series = subjects.map((subject, index) => {
-      const aside = subjectOffset * (index - (subjects.length - 1) / 2);
-      return bestBySize(subject, cells, { sizes, aside, mark: markOf(subject) });
-    });
-    const highest = series.flatMap(({ y, high = [] }) => [...y, ...high]).map((each) => each ?? 0);
+    const series = groupBySubject(cells).map((own, index, { length }) =>
+      bestBySize(own, sizes, subjectOffset * (index - (length - 1) / 2)),
+    );
     const results = series.map(({ label, x, y }) => {
       const points = x.map((size, index) => `${Math.round(size)} nodes ${String(y[index])}/s`);
       return `${label} ${points.join(', ')}`;
@@ -231,11 +181,7 @@ function scaling(measured: readonly MeasuredCell[], markOf: MarkOf): ChartDefini
         xLabel: 'nodes',
         xMin: Math.max(0, Math.min(...sizes) - 1),
         xMax: Math.max(...sizes) + 1,
-        yLabel: 'successful operations per second',
-        yUnit: 'ops/s',
-        yScale: 'linear',
-        yMin: 0,
-        yMax: Math.max(1, ...highest) * 1.08,
+        ...buildRateAxis(series),
         series,
         faults: [],
       },
@@ -243,27 +189,20 @@ function scaling(measured: readonly MeasuredCell[], markOf: MarkOf): ChartDefini
   });
 }
 
-interface SeriesLayout {
-  readonly sizes: readonly number[];
-  readonly aside: number;
-  readonly mark: MarkName;
-}
-
 function bestBySize(
-  subject: string,
   cells: readonly MeasuredCell[],
-  { sizes, aside, mark }: SeriesLayout,
+  sizes: readonly number[],
+  offset: number,
 ): Series {
   const best = sizes.flatMap((nodes) => {
-    const matching = cells.filter(({ cell }) => cell.subject === subject && cell.nodes === nodes);
+    const matching = cells.filter(({ cell }) => cell.nodes === nodes);
     const [top] = matching.sort((a, b) => (b.throughput?.mean ?? 0) - (a.throughput?.mean ?? 0));
     return top === undefined ? [] : [top];
   });
   return {
-    label: shorten(subject, 40),
-    mark,
+    ...identifySeries(cells),
     drawn: 'line',
-    x: best.map(({ cell }) => cell.nodes + aside),
+    x: best.map(({ cell }) => cell.nodes + offset),
     y: best.map(({ throughput }) => roundValue(throughput?.mean ?? 0)),
     low: best.map(({ throughput }) => throughput?.min ?? null),
     high: best.map(({ throughput }) => throughput?.max ?? null),

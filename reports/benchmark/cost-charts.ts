@@ -1,8 +1,14 @@
+import { listValues } from '../charts/axes.ts';
 import { type ChartDefinition, type Series, roundValue } from '../charts/definition.ts';
-import { shorten } from '../markup/visible.ts';
-import { type Group, type MeasuredCell, formatLoad, loadSize, groupBySubject } from './cells.ts';
+import {
+  type Group,
+  type MeasuredCell,
+  formatLoad,
+  loadSize,
+  groupBySubject,
+  identifySeries,
+} from './cells.ts';
 import { summarizeValues } from './summary.ts';
-import type { MarkOf } from './marks.ts';
 
 const metrics = [
   { name: 'server-cpu', title: 'Server CPU time per operation', unit: 'µs' },
@@ -12,26 +18,23 @@ const metrics = [
 ] as const;
 
 /** Builds charts of the cluster-wide cost per operation at each load. */
-export function buildCostCharts(group: Group, number: number, markOf: MarkOf): ChartDefinition[] {
+export function buildCostCharts(group: Group, number: number): ChartDefinition[] {
   const loads = new Map(
     [...group.cells]
       .sort((a, b) => loadSize(a.cell.load) - loadSize(b.cell.load))
       .map(({ cell }) => [loadSize(cell.load), formatLoad(cell.load)]),
   );
   return metrics.flatMap(({ name, title, unit }): ChartDefinition | [] => {
-    const series = groupBySubject(group).flatMap(([subject, cells]): Series[] => {
+    const series = groupBySubject(group.cells).flatMap((cells): Series[] => {
       const means = [...loads.keys()].map((load) => {
         const found = cells.find(({ cell }) => loadSize(cell.load) === load);
         return found === undefined ? null : meanOf(found, name);
       });
       if (means.every((each) => each === null)) return [];
-      const label = shorten(subject, 40);
-      return [
-        { label, mark: markOf(subject), drawn: 'bars', x: means.map((_, at) => at), y: means },
-      ];
+      return [{ ...identifySeries(cells), drawn: 'bars', x: means.map((_, at) => at), y: means }];
     });
     if (series.length === 0) return [];
-    const max = Math.max(0, ...series.flatMap(({ y }) => y.map((each) => each ?? 0)));
+    const max = Math.max(0, ...listValues(series));
     return {
       name: `${name}-${String(number)}`,
       title,

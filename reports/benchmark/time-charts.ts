@@ -1,17 +1,23 @@
 import type { BenchRound, FaultCost } from '../../core/bench.ts';
 import { type ChartDefinition, type Series, roundTime, roundValue } from '../charts/definition.ts';
-import { type FaultBand, assignLanes } from '../charts/fault-bands.ts';
-import { computeLogRange } from '../charts/latency-range.ts';
+import { type FaultBand, type Band, assignLanes, createBand } from '../charts/fault-bands.ts';
+import { buildChartsOverTime } from '../charts/overlays.ts';
 import { formatWindowWidth } from '../charts/windows.ts';
 import { shorten } from '../markup/visible.ts';
-import { type Group, type MeasuredCell, formatLoad, loadSize, medianLoad } from './cells.ts';
-import type { MarkOf } from './marks.ts';
+import {
+  type Group,
+  type MeasuredCell,
+  formatLoad,
+  loadSize,
+  medianLoad,
+  identifySeries,
+} from './cells.ts';
 
 /**
  * Builds charts of throughput and p99 latency over one round of each benchmarked system, with
  * faults and the warm-up shaded.
  */
-export function buildTimeCharts(group: Group, number: number, markOf: MarkOf): ChartDefinition[] {
+export function buildTimeCharts(group: Group, number: number): ChartDefinition[] {
   const load = medianLoad(group);
   const plotted = group.cells.flatMap((measured) => {
     const round = loadSize(measured.cell.load) === load ? medianRound(measured) : null;
@@ -19,49 +25,19 @@ export function buildTimeCharts(group: Group, number: number, markOf: MarkOf): C
   });
   const [first] = plotted;
   if (first === undefined) return [];
-  const bands = bandsOf(plotted);
-  const endS = Math.max(
-    ...plotted.map(({ round }) => (round.windows.length * round.windowMs) / 1000),
-  );
   const width = formatWindowWidth(first.round.windowMs / 1000);
   const at = formatLoad(first.measured.cell.load);
-  const common = {
+  const rates = seriesOf(plotted, ({ ok }, widthS) => roundValue(ok / widthS));
+  const p99s = seriesOf(plotted, ({ p99Ms }) => (p99Ms > 0 ? roundValue(p99Ms) : null));
+  return buildChartsOverTime({
+    rates: { name: `rate-over-time-${number}`, series: rates },
+    p99s: { name: `p99-over-time-${number}`, series: p99s },
     subtitle: `${group.name}; at ${at}, median round by throughput; windows of ${width}`,
+    details: `in windows of ${width}. ${describeRoundFaults(plotted)}`,
     xLabel: 'time in the round (s)',
-    xMax: endS,
-    faults: bands,
-  };
-  const rates = seriesOf(plotted, markOf, ({ ok }, widthS) => roundValue(ok / widthS));
-  const waits = seriesOf(plotted, markOf, ({ p99Ms }) => (p99Ms > 0 ? roundValue(p99Ms) : null));
-  const latencies = waits.flatMap(({ y }) => y.filter((each) => each !== null));
-  const range = computeLogRange(Math.min(...latencies), Math.max(...latencies));
-  const faults = describeRoundFaults(plotted);
-  return [
-    {
-      name: `rate-over-time-${String(number)}`,
-      title: 'Throughput over time',
-      ...common,
-      description: `Successful operations per second in windows of ${width}. ${faults}`,
-      yLabel: 'successful operations per second',
-      yUnit: 'ops/s',
-      yScale: 'linear',
-      yMin: 0,
-      yMax: Math.max(1, ...rates.flatMap(({ y }) => y.map((each) => each ?? 0))) * 1.08,
-      series: rates,
-    },
-    {
-      name: `p99-over-time-${String(number)}`,
-      title: 'p99 latency over time',
-      ...common,
-      description: `p99 latency of successful operations in windows of ${width}. ${faults}`,
-      yLabel: 'p99 latency (ms)',
-      yUnit: 'ms',
-      yScale: 'logarithmic',
-      yMin: range.minMs,
-      yMax: range.maxMs,
-      series: waits,
-    },
-  ];
+    xMax: Math.max(...plotted.map(({ round }) => (round.windows.length * round.windowMs) / 1000)),
+    faults: bandsOf(plotted),
+  });
 }
 
 interface PlottedRound {
@@ -71,12 +47,10 @@ interface PlottedRound {
 
 function seriesOf(
   plotted: readonly PlottedRound[],
-  markOf: MarkOf,
   pick: (window: BenchRound['windows'][number], widthS: number) => number | null,
 ): Series[] {
-  return plotted.map(({ measured: { cell }, round }) => ({
-    label: shorten(cell.subject, 40),
-    mark: markOf(cell.subject),
+  return plotted.map(({ measured, round }) => ({
+    ...identifySeries([measured]),
     drawn: 'line',
     x: round.windows.map(({ atMs }) => roundTime((atMs + round.windowMs / 2) / 1000)),
     y: round.windows.map((window) => pick(window, round.windowMs / 1000)),
@@ -93,42 +67,22 @@ function medianRound({ rounds }: MeasuredCell): BenchRound | null {
   return sorted[Math.floor(sorted.length / 2)] ?? null;
 }
 
-type Band = Omit<FaultBand, 'lane'>;
-
 /** Builds a band for each fault of each subject, and one for the warm-up. */
 function bandsOf(plotted: readonly PlottedRound[]): FaultBand[] {
   const common = commonBand(plotted);
-  const ofFaults =
-    common !== null
-      ? [common]
-      : plotted.flatMap(({ measured: { cell }, round }) =>
-          round.faults.map((fault): Band => {
-            const kind = shorten(fault.kind, 24);
-            const subject = shorten(cell.subject, 30);
-            return {
-              kind,
-              beginS: fault.beginMs / 1000,
-              activeS: fault.beginMs / 1000,
-              labels: [`${subject}: ${shorten(fault.summary, 50)}`, `${subject}: ${kind}`, subject],
-              healS: fault.endMs / 1000,
-              endS: fault.endMs / 1000,
-              failed: false,
-            };
-          }),
-        );
+  const ofFaults = common === null ? plotted.flatMap(listFaultBands) : [common];
   const warmUpMs = Math.max(0, ...plotted.map(({ round }) => round.warmUpMs));
-  if (warmUpMs === 0) return assignLanes(ofFaults);
-  const endS = warmUpMs / 1000;
-  const warmUp: Band = {
-    kind: 'warm-up',
-    labels: ['warm-up, not counted', 'warm-up'],
-    beginS: 0,
-    activeS: 0,
-    healS: endS,
-    endS,
-    failed: false,
-  };
-  return assignLanes([warmUp, ...ofFaults]);
+  const warmUp = createBand('warm-up', ['warm-up, not counted', 'warm-up'], 0, warmUpMs / 1000);
+  return assignLanes(warmUpMs === 0 ? ofFaults : [warmUp, ...ofFaults]);
+}
+
+function listFaultBands({ measured, round }: PlottedRound): Band[] {
+  const subject = shorten(measured.cell.subject, 30);
+  return round.faults.map((fault) => {
+    const kind = shorten(fault.kind, 24);
+    const labels = [`${subject}: ${shorten(fault.summary, 50)}`, `${subject}: ${kind}`, subject];
+    return createBand(kind, labels, fault.beginMs / 1000, fault.endMs / 1000);
+  });
 }
 
 /**
@@ -150,7 +104,7 @@ function commonBand(plotted: readonly PlottedRound[]): Band | null {
   const endS = Math.max(...all.map(({ endMs }) => endMs)) / 1000;
   const who = plotted.length === 1 ? '' : ', in each system';
   const labels = [`${kind}: ${shorten(first.summary, 50)}${who}`, `${kind}${who}`, kind];
-  return { kind, labels, beginS, activeS: beginS, healS: endS, endS, failed: false };
+  return createBand(kind, labels, beginS, endS);
 }
 
 function describeRoundFaults(plotted: readonly PlottedRound[]): string {

@@ -20,8 +20,6 @@ export function toBarChartConfig(
         label: series.label,
         data: series.y,
         backgroundColor: theme.marks[series.mark].color,
-        borderColor: theme.text,
-        borderWidth: series.limited?.map((each) => (each ? 2 : 0)) ?? 0,
         maxBarThickness: 64,
       })),
     },

@@ -70,12 +70,8 @@ export function chartConfig(
 /** Builds the x axis. On a percentile axis, each nine takes the same space. */
 function buildXAxis(definition: ChartDefinition, theme: Theme) {
   const kind = definition.xAxis ?? 'time';
-  const range = { min: definition.xMin ?? 0, max: definition.xMax };
-  const axis = buildAxis(
-    definition.xLabel,
-    { ...range, logarithmic: kind === 'logarithmic' },
-    theme,
-  );
+  const range = { min: definition.xMin ?? 0, max: definition.xMax, logarithmic: false };
+  const axis = buildAxis(definition.xLabel, range, theme);
   if (kind === 'whole') return { ...axis, ticks: { ...axis.ticks, precision: 0 } };
   const { idlePeriods = [] } = definition;
   if (kind === 'time' && idlePeriods.length > 0) return withIdlePeriods(axis, idlePeriods);

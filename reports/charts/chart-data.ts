@@ -3,7 +3,14 @@ import type { Plan } from '../../core/run.ts';
 import { count, duration, plural } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import type { ReportInput } from '../records.ts';
-import { type FaultBand, buildFaultBands, assignLanes, maxBands } from './fault-bands.ts';
+import {
+  type FaultBand,
+  type Band,
+  buildFaultBands,
+  assignLanes,
+  maxBands,
+  createBand,
+} from './fault-bands.ts';
 import { findIdlePeriods } from './find-idle-periods.ts';
 import { type IdlePeriod, toAxisPosition } from './idle-periods.ts';
 import { type Observations, observe } from './observations.ts';
@@ -61,7 +68,9 @@ function gather(run: ReportInput): ChartData {
   const counted = countedIn(seen, durationMs * 1e6);
   const endS = seen.lastNs > 0 ? seen.lastNs / 1e9 : 0.001;
   const idlePeriods = findIdlePeriods(seen, bands, endS);
-  const after = counted === seen.length ? [] : [finalReadsBand(run, seen)];
+  const labels = ['healed; final reads, not counted', 'final reads'];
+  const after =
+    counted === seen.length ? [] : [createBand('final reads', labels, durationMs / 1000, endS)];
   return {
     seen,
     bands,
@@ -96,27 +105,7 @@ function countedIn({ callNs, length }: Observations, loadEndNs: number): number 
   return first === -1 ? length : first;
 }
 
-function finalReadsBand(
-  { results }: ReportInput,
-  { lastNs }: Observations,
-): Omit<FaultBand, 'lane'> {
-  const beginS = results.stats.durationMs / 1000;
-  const endS = lastNs / 1e9;
-  return {
-    kind: 'final reads',
-    labels: ['healed; final reads, not counted', 'final reads'],
-    beginS,
-    activeS: beginS,
-    healS: endS,
-    endS,
-    failed: false,
-  };
-}
-
-function buildShades(
-  bands: readonly Omit<FaultBand, 'lane'>[],
-  idlePeriods: readonly IdlePeriod[],
-): FaultBand[] {
+function buildShades(bands: readonly Band[], idlePeriods: readonly IdlePeriod[]): FaultBand[] {
   const place = (timeS: number): number => toAxisPosition(timeS, idlePeriods);
   const moved = [...bands, ...idlePeriods.map(idleBand)].map((band) => ({
     ...band,
@@ -128,17 +117,10 @@ function buildShades(
   return assignLanes(moved);
 }
 
-function idleBand({ fromS, toS }: IdlePeriod): Omit<FaultBand, 'lane'> {
+function idleBand({ fromS, toS }: IdlePeriod): Band {
   const lasted = duration((toS - fromS) * 1000);
-  return {
-    kind: 'idle',
-    labels: [`no operation for ${lasted}, compressed`, `no operation for ${lasted}`, lasted],
-    beginS: fromS,
-    activeS: fromS,
-    healS: toS,
-    endS: toS,
-    failed: false,
-  };
+  const labels = [`no operation for ${lasted}, compressed`, `no operation for ${lasted}`, lasted];
+  return createBand('idle', labels, fromS, toS);
 }
 
 /** Formats the operation counts: `14,623 operations and 110 final reads`. */
@@ -151,8 +133,7 @@ export function describeOperationCount({ seen, counted }: ChartData): string {
 /** Formats the faults for a chart description: `Faults: partition 3 times, kill 1 time.` */
 export function describeFaultBands(bands: readonly FaultBand[]): string {
   if (bands.length === 0) return 'No faults.';
-  const counts = new Map<string, number>();
-  for (const { kind } of bands) counts.set(kind, (counts.get(kind) ?? 0) + 1);
-  const words = [...counts].map(([kind, times]) => `${kind} ${plural(times, 'time')}`);
-  return `Faults: ${words.join(', ')}.`;
+  const byKind = Map.groupBy(bands, ({ kind }) => kind);
+  const counts = [...byKind].map(([kind, own]) => `${kind} ${plural(own.length, 'time')}`);
+  return `Faults: ${counts.join(', ')}.`;
 }

@@ -21,7 +21,7 @@ export interface ChartDefinition {
    * - `whole`: integers.
    * - `names`: the categories in `names`.
    */
-  readonly xAxis?: 'time' | 'linear' | 'whole' | 'logarithmic' | 'nines' | 'names';
+  readonly xAxis?: 'time' | 'linear' | 'whole' | 'nines' | 'names';
   /** Default: 0. */
   readonly xMin?: number;
   readonly xMax: number;
@@ -71,29 +71,17 @@ export interface Series {
   readonly limited?: readonly boolean[];
 }
 
-export type MarkName =
-  | 'ok'
-  | 'mismatch'
-  | 'fail'
-  | 'info'
-  | 'p50'
-  | 'p90'
-  | 'p99'
-  | 'max'
-  | 'kind0'
-  | 'kind1'
-  | 'kind2'
-  | 'kind3'
-  | 'kind4'
-  | 'kind5'
-  | 'kind6'
-  | 'kind7'
-  | 'kind8'
-  | 'leader'
-  | 'candidate'
-  | 'follower'
-  | 'other'
-  | 'silent';
+type OutcomeMark = 'ok' | 'mismatch' | 'fail' | 'info';
+type QuantileMark = 'p50' | 'p90' | 'p99' | 'max';
+export type RoleMark = 'leader' | 'candidate' | 'follower' | 'other' | 'silent';
+/** For lines that have no meaning of their own, such as systems or operation types. */
+type LineMark = `kind${0 | 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8}`;
+export type MarkName = OutcomeMark | QuantileMark | RoleMark | LineMark;
+
+/** Returns a distinct line style for each of the first nine lines of a chart. */
+export function getLineMark(index: number): MarkName {
+  return `kind${index % 9}` as LineMark;
+}
 
 /** Rounds a time in seconds to 0.1 ms, which keeps the chart JSON small without a visible loss. */
 export function roundTime(seconds: number): number {

@@ -1,6 +1,6 @@
 import { findMin } from '../../core/arrays.ts';
 import type { FaultEvent } from '../../core/event.ts';
-import type { Json, JsonObject } from '../../core/json.ts';
+import { isObject } from '../../core/json.ts';
 import { shorten } from '../markup/visible.ts';
 
 /**
@@ -21,6 +21,19 @@ export interface FaultBand {
   readonly lane: number | null;
 }
 
+/** A band that has no lane yet. */
+export type Band = Omit<FaultBand, 'lane'>;
+
+/** Creates a band that is in effect from its beginning to its end. */
+export function createBand(
+  kind: string,
+  labels: readonly string[],
+  beginS: number,
+  endS: number,
+): Band {
+  return { kind, labels, beginS, activeS: beginS, healS: endS, endS, failed: false };
+}
+
 /** Kinds of band that are not faults. */
 export const nonFaultKinds: readonly string[] = ['warm-up', 'final reads', 'idle'];
 
@@ -33,20 +46,15 @@ const maxLanes = 5;
  * an end lasts until `lastNs`.
  */
 export function buildFaultBands(events: readonly FaultEvent[], lastNs: number): FaultBand[] {
-  const byId = new Map<number, FaultEvent[]>();
-  for (const event of events) {
-    const known = byId.get(event.faultId);
-    if (known !== undefined) known.push(event);
-    else if (byId.size < maxBands) byId.set(event.faultId, [event]);
-  }
-  return assignLanes([...byId.values()].map((all) => buildBand(all, lastNs)));
+  const byId = Map.groupBy(events, ({ faultId }) => faultId);
+  return assignLanes([...byId.values()].slice(0, maxBands).map((all) => buildBand(all, lastNs)));
 }
 
 /**
  * Sorts the time ranges of faults by start time and assigns each the first free label row (lane),
  * or null if all rows are taken.
  */
-export function assignLanes(bands: readonly Omit<FaultBand, 'lane'>[]): FaultBand[] {
+export function assignLanes(bands: readonly Band[]): FaultBand[] {
   const freeFromS = Array<number>(maxLanes).fill(-Infinity);
   return [...bands]
     .sort((a, b) => a.beginS - b.beginS)
@@ -88,7 +96,7 @@ export function labelLimitS(band: FaultBand, bands: readonly FaultBand[]): numbe
   return findMin(later.map(({ beginS }) => beginS));
 }
 
-function buildBand(events: readonly FaultEvent[], lastNs: number): Omit<FaultBand, 'lane'> {
+function buildBand(events: readonly FaultEvent[], lastNs: number): Band {
   const timeOf = (phase: FaultEvent['phase']): number | undefined =>
     events.find((event) => event.phase === phase)?.timeNs;
   const first = events[0];
@@ -120,8 +128,4 @@ function labelsOf(kind: string, events: readonly FaultEvent[], failed: boolean):
     `${kind}${mark}`,
     kind,
   ];
-}
-
-function isObject(value: Json): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,6 +1,5 @@
-import { findMax, findMin } from '../../core/arrays.ts';
+import { findQuantile, listValues, buildLatencyAxis } from './axes.ts';
 import { type ChartDefinition, type Series, roundTime, roundValue } from './definition.ts';
-import { floorMs, computeLogRange } from './latency-range.ts';
 import { columnAt, ok, scheduleDelayMs, serviceTimeMs } from './observations.ts';
 import { type ChartData, describeFaultBands } from './chart-data.ts';
 import { type Windows, getFinerWindows, formatWindowWidth, divideIntoWindows } from './windows.ts';
@@ -20,8 +19,7 @@ export function buildQuantileChart(subject: ChartData): ChartDefinition {
   const windows = divideIntoWindows(subject.drawnS);
   const series = seriesOf(subject, windows);
   const hasDelay = series.length > quantiles.length;
-  const drawn = series.flatMap(({ y }) => y).filter((value) => value !== null);
-  const range = computeLogRange(findMin(drawn), findMax(drawn));
+  const openLoopLabel = `service time${hasDelay ? ' and delay' : ''} (ms)`;
   const width = formatWindowWidth(windows.widthS);
   return {
     name: 'latency-quantiles',
@@ -31,13 +29,7 @@ export function buildQuantileChart(subject: ChartData): ChartDefinition {
     xLabel: 'time at which the operation was sent (s)',
     xMax: subject.drawnS,
     idlePeriods: subject.idlePeriods,
-    yLabel: subject.isOpenLoop
-      ? `service time${hasDelay ? ' and delay' : ''} (ms)`
-      : 'latency (ms)',
-    yUnit: 'ms',
-    yScale: 'logarithmic',
-    yMin: range.minMs,
-    yMax: range.maxMs,
+    ...buildLatencyAxis(subject.isOpenLoop ? openLoopLabel : 'latency (ms)', listValues(series)),
     series,
     finer: getFinerWindows(subject.drawnS).map((each) => ({
       widthS: each.widthS,
@@ -55,7 +47,7 @@ function seriesOf(subject: ChartData, windows: Windows): Series[] {
     mark,
     drawn: 'line',
     x,
-    y: sorted.map((values) => quantile(values, fraction)),
+    y: sorted.map((values) => findQuantile(values, fraction)),
   }));
   const delays = findMaxDelays(subject, windows);
   if (delays.every((delay) => delay < minDrawnDelayMs)) return series;
@@ -71,12 +63,6 @@ function findMaxDelays({ seen, counted, toPosition }: ChartData, windows: Window
     if (window >= 0) delays[window] = Math.max(delays[window] ?? 0, scheduleDelayMs(seen, at));
   }
   return delays;
-}
-
-/** Returns the nearest-rank quantile, or `null` for an empty array. */
-function quantile(sorted: Float64Array, fraction: number): number | null {
-  const value = sorted[Math.max(0, Math.ceil(fraction * sorted.length) - 1)];
-  return value === undefined ? null : roundValue(Math.max(value, floorMs));
 }
 
 /** Returns the sorted latencies of each window, as views of one array. */

@@ -1,9 +1,9 @@
+import { type YAxis, floorMs, roundLatency, buildLatencyAxis } from './axes.ts';
 import { nonFaultKinds } from './fault-bands.ts';
 import { count } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
-import { type ChartDefinition, type Series, roundTime, roundValue } from './definition.ts';
+import { type ChartDefinition, type Series, roundTime } from './definition.ts';
 import { type Observations, columnAt, serviceTimeMs, outcomes } from './observations.ts';
-import { type LatencyRange, floorMs, computeLogRange } from './latency-range.ts';
 import { downsample } from './sampling.ts';
 import { type ChartData, describeFaultBands, describeOperationCount } from './chart-data.ts';
 
@@ -20,8 +20,9 @@ const markOfOutcome = outcomes.map((outcome) =>
 /** Builds the scatter chart of each operation's service time against the time at which it was sent. */
 export function buildLatencyChart(subject: ChartData): ChartDefinition {
   const { seen } = subject;
-  const range = latencyRange(seen);
-  const chosen = downsample(buildPointCloud(subject, range), maxPoints);
+  const yLabel = subject.isOpenLoop ? 'service time (ms)' : 'latency (ms)';
+  const axis = buildLatencyAxis(yLabel, findExtremes(seen));
+  const chosen = downsample(buildPointCloud(subject, axis), maxPoints);
   const drawn =
     chosen.length === seen.total
       ? `all ${describeOperationCount(subject)} drawn`
@@ -34,11 +35,7 @@ export function buildLatencyChart(subject: ChartData): ChartDefinition {
     xLabel: 'time at which the operation was sent (s)',
     xMax: subject.drawnS,
     idlePeriods: subject.idlePeriods,
-    yLabel: subject.isOpenLoop ? 'service time (ms)' : 'latency (ms)',
-    yUnit: 'ms',
-    yScale: 'logarithmic',
-    yMin: range.minMs,
-    yMax: range.maxMs,
+    ...axis,
     series: marks
       .map((_, at) => seriesOf(subject, chosen, at))
       .filter(({ mark, x }) => mark !== 'mismatch' || x.length > 0),
@@ -63,7 +60,7 @@ function seriesOf({ seen, toPosition }: ChartData, chosen: Uint32Array, wanted: 
     mark,
     drawn: 'points',
     x: indexes.map((at) => roundTime(toPosition(columnAt(seen.callNs, at) / 1e9))),
-    y: indexes.map((at) => roundValue(Math.max(serviceTimeMs(seen, at), floorMs))),
+    y: indexes.map((at) => roundLatency(serviceTimeMs(seen, at))),
     names: seen.ops.map((name) => shorten(name, 40)),
     nameOf: indexes.map((at) => columnAt(seen.op, at)),
   };
@@ -73,7 +70,8 @@ function markOf(seen: Observations, at: number): number {
   return markOfOutcome[columnAt(seen.outcome, at)] ?? 0;
 }
 
-function latencyRange(seen: Observations): LatencyRange {
+/** Returns the lowest and the highest latency, if there is any. */
+function findExtremes(seen: Observations): number[] {
   let lowestMs = Infinity;
   let highestMs = 0;
   for (let at = 0; at < seen.length; at++) {
@@ -81,10 +79,10 @@ function latencyRange(seen: Observations): LatencyRange {
     lowestMs = Math.min(lowestMs, latency);
     highestMs = Math.max(highestMs, latency);
   }
-  return computeLogRange(lowestMs, highestMs);
+  return lowestMs <= highestMs ? [lowestMs, highestMs] : [];
 }
 
-function buildPointCloud(subject: ChartData, { minMs, maxMs }: LatencyRange) {
+function buildPointCloud(subject: ChartData, { yMin: minMs, yMax: maxMs }: YAxis) {
   const { seen, shades, drawnS, toPosition } = subject;
   const faults = shades.filter(({ kind }) => !nonFaultKinds.includes(kind));
   const marginS = Math.max(0.5, drawnS * 0.02);

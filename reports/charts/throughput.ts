@@ -1,17 +1,18 @@
-import { findMax } from '../../core/arrays.ts';
 import { shorten } from '../markup/visible.ts';
+import { buildRateAxis } from './axes.ts';
 import {
   type ChartDefinition,
   type MarkName,
   type Series,
   roundTime,
   roundValue,
+  getLineMark,
 } from './definition.ts';
 import { columnAt, fail, info, mismatch, ok, open, outcomes } from './observations.ts';
 import { type ChartData, describeFaultBands } from './chart-data.ts';
 import { type Windows, getFinerWindows, formatWindowWidth, divideIntoWindows } from './windows.ts';
 
-const kindMarks: readonly MarkName[] = ['kind0', 'kind1', 'kind2', 'kind3', 'kind4'];
+const maxKinds = 5;
 
 /**
  * Builds the chart of completions per second: successes by operation type, and the rest by outcome.
@@ -19,7 +20,6 @@ const kindMarks: readonly MarkName[] = ['kind0', 'kind1', 'kind2', 'kind3', 'kin
 export function buildThroughputChart(subject: ChartData): ChartDefinition {
   const windows = divideIntoWindows(subject.drawnS);
   const series = seriesOf(subject, windows);
-  const max = Math.max(1, findMax(series.flatMap((each) => each.y.map((value) => value ?? 0))));
   const width = formatWindowWidth(windows.widthS);
   return {
     name: 'throughput',
@@ -33,11 +33,7 @@ export function buildThroughputChart(subject: ChartData): ChartDefinition {
     xLabel: 'completion of the operation (s)',
     xMax: subject.drawnS,
     idlePeriods: subject.idlePeriods,
-    yLabel: 'operations per second',
-    yUnit: 'ops/s',
-    yScale: 'linear',
-    yMin: 0,
-    yMax: max * 1.08,
+    ...buildRateAxis(series, 'operations per second'),
     series,
     finer: getFinerWindows(subject.drawnS).map((each) => ({
       widthS: each.widthS,
@@ -71,7 +67,7 @@ function seriesOf(subject: ChartData, windows: Windows): Series[] {
     ),
   });
   return [
-    ...kinds.map((kind, at) => line(`${kind} ok`, kindMarks[at] ?? 'kind4', byKind[at])),
+    ...kinds.map((kind, at) => line(`${kind} ok`, getLineMark(at), byKind[at])),
     ...(seen.outcome.includes(mismatch)
       ? [line('any mismatch', 'mismatch', byOutcome[mismatch])]
       : []),
@@ -87,10 +83,10 @@ function kindsOf({ seen }: ChartData): { kinds: string[]; rowOf: (op: number) =>
     const entry = counts[columnAt(seen.op, at)];
     if (entry !== undefined) entry.count += 1;
   }
-  const fits = counts.length <= kindMarks.length;
+  const fits = counts.length <= maxKinds;
   const top = [...counts]
     .sort((a, b) => b.count - a.count)
-    .slice(0, fits ? kindMarks.length : kindMarks.length - 1)
+    .slice(0, fits ? maxKinds : maxKinds - 1)
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const rows = new Map(top.map(({ op }, row) => [op, row]));
   return {

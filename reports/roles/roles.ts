@@ -2,8 +2,8 @@ import type { StatusSample } from '../../core/nemesis.ts';
 import type { NodeStatus } from '../../core/system.ts';
 import {
   type ChartDefinition,
-  type MarkName,
   type Series,
+  type RoleMark,
   roundTime,
 } from '../charts/definition.ts';
 import { type ChartData, describeFaultBands } from '../charts/chart-data.ts';
@@ -13,14 +13,12 @@ import { shorten } from '../markup/visible.ts';
 /** A period in which a node reported the same role. */
 export interface RoleSpan {
   readonly node: string;
-  readonly role: Role;
+  readonly role: RoleMark;
   /** The Raft term or Paxos ballot round of a leader or candidate, otherwise `null`. */
   readonly term: number | null;
   readonly fromS: number;
   readonly toS: number;
 }
-
-type Role = Extract<MarkName, 'leader' | 'candidate' | 'follower' | 'other' | 'silent'>;
 
 /** Maximum number of spans to draw. The subtitle notes if there are more. */
 const maxSpans = 4000;
@@ -58,7 +56,7 @@ function toRoleAndTerm(status: NodeStatus | null): Pick<RoleSpan, 'role' | 'term
   return { role, term: role === 'leader' || role === 'candidate' ? term : null };
 }
 
-const series: readonly { readonly role: Role; readonly label: string }[] = [
+const series: readonly { readonly role: RoleMark; readonly label: string }[] = [
   { role: 'leader', label: 'leader (L, with its term)' },
   { role: 'candidate', label: 'candidate' },
   { role: 'follower', label: 'follower' },
@@ -107,7 +105,7 @@ interface Rows {
   readonly toPosition: ChartData['toPosition'];
 }
 
-function seriesOf(role: Role, label: string, { spans, rows, toPosition }: Rows): Series[] {
+function seriesOf(role: RoleMark, label: string, { spans, rows, toPosition }: Rows): Series[] {
   const matching = spans.filter((span) => span.role === role);
   if (matching.length === 0) return [];
   const names = [...new Set(matching.map(nameOf))];
