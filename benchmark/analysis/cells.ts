@@ -28,24 +28,15 @@ export interface Axes {
  * run back to back and machine drift affects them equally.
  */
 export function buildCells(axes: Axes): readonly BenchCell[] {
+  const { world, keys } = axes;
   const cells: BenchCell[] = [];
   for (const fault of axes.faults)
     for (const nodes of axes.nodes)
       for (const valueBytes of axes.valueBytes)
         for (const mix of axes.mixes)
           for (const load of axes.loads)
-            for (const subject of axes.subjects) {
-              const rest = {
-                world: axes.world,
-                nodes,
-                load,
-                mix,
-                keys: axes.keys,
-                valueBytes,
-                fault,
-              };
-              cells.push(createCell(subject, rest));
-            }
+            for (const subject of axes.subjects)
+              cells.push(createCell(subject, { world, nodes, load, mix, keys, valueBytes, fault }));
   return cells;
 }
 

@@ -2,8 +2,8 @@ import { errorPercent } from '../../core/errors.ts';
 import type { Bench, BenchCell, BenchRound, FailedRound } from '../../core/bench.ts';
 import { mergeValidity } from '../../core/verdict.ts';
 import { describeCell, describeSubjectCell } from '../../reports/benchmark/cell-labels.ts';
+import { decodeLatencies } from '../../reports/benchmark/latencies.ts';
 import { quantiles } from './metrics.ts';
-import { mergeHistograms } from './histogram.ts';
 import type { Rounds, Side } from './sides.ts';
 
 export interface BenchSideOptions {
@@ -34,7 +34,7 @@ export function benchToSide(bench: Bench, { label, path, subject, named }: Bench
       return {
         name: subject === undefined ? cell.id : conditionsOf(cell),
         label: (named ? describeSubjectCell : describeCell)(cell, bench.cells),
-        key: keyOf(cell, named),
+        key: getCellKey(cell, named),
         rounds: metricsByRound(own, lastRound),
         caveats: collectCaveats(
           own,
@@ -51,14 +51,14 @@ export function listSubjects({ cells }: Bench): readonly string[] {
   return [...new Set(cells.map(({ subject }) => subject))];
 }
 
-/**
- * Builds the matching key of a cell from its parameters. The subject is included only if `named`.
- */
-function keyOf(
-  { subject, world, nodes, load, mix, keys, ...rest }: BenchCell,
-  named: boolean,
-): string {
-  const { valueBytes, fault } = rest;
+/** Returns whether cells are matched by subject too, because a benchmark has several. */
+export function hasSeveralSubjects(benches: readonly Bench[]): boolean {
+  return benches.some((bench) => listSubjects(bench).length > 1);
+}
+
+/** Builds the matching key of a cell from its parameters, with its subject only if `named`. */
+export function getCellKey(cell: BenchCell, named: boolean): string {
+  const { subject, world, nodes, load, mix, keys, valueBytes, fault } = cell;
   const conditions = [world, nodes, load, mix.shares, keys, valueBytes, fault];
   return JSON.stringify(named ? [subject, ...conditions] : conditions);
 }
@@ -97,8 +97,8 @@ function roundMetrics(round: BenchRound): RoundMetrics {
 }
 
 function latencyMetrics(prefix: string, encoded: readonly string[]): RoundMetrics {
-  const result = mergeHistograms(encoded);
-  if (result === null) return {};
+  const result = decodeLatencies(encoded);
+  if (result.count === 0) return {};
   const percentiles = Object.entries(quantiles).map(([name, percentile]) => [
     `${prefix}${name}`,
     result.percentileMs(percentile),
@@ -121,35 +121,30 @@ function collectCaveats(
   rounds: readonly BenchRound[],
   failures: readonly FailedRound[],
 ): readonly string[] {
-  const count = (is: (round: BenchRound) => boolean): number => rounds.filter(is).length;
-  const limited = rounds.find(({ generator }) => generator.limitedBy !== null);
-  const invalid = rounds.find(({ verdict }) => verdict.valid === 'invalid');
-  const parts: readonly (readonly [number, string])[] = [
-    [
-      count(({ generator }) => generator.limitedBy !== null),
-      `limited by the load generator (${limited?.generator.limitedBy ?? ''})`,
-    ],
-    [
-      count(({ verdict }) => verdict.valid === 'invalid'),
-      `failed the check (${invalid?.verdict.reason ?? ''})`,
-    ],
-    [
-      count(({ unissued }) => unissued > 0),
+  const describe = (is: (round: BenchRound) => boolean, what: string): string[] => {
+    const { length } = rounds.filter(is);
+    return length === 0 ? [] : [`${length} of ${rounds.length} rounds ${what}`];
+  };
+  const isLimited = ({ generator }: BenchRound): boolean => generator.limitedBy !== null;
+  const isInvalid = ({ verdict }: BenchRound): boolean => verdict.valid === 'invalid';
+  const limit = rounds.find(isLimited)?.generator.limitedBy ?? '';
+  const result = [
+    ...describe(isLimited, `limited by the load generator (${limit})`),
+    ...describe(isInvalid, `failed the check (${rounds.find(isInvalid)?.verdict.reason ?? ''})`),
+    ...describe(
+      ({ unissued }) => unissued > 0,
       'did not send all operations that were due, so their real latencies are worse than shown',
-    ],
-    [
-      count(({ faults }) => faults.some(({ recoveredAfterMs }) => recoveredAfterMs === null)),
+    ),
+    ...describe(
+      ({ faults }) => faults.some(({ recoveredAfterMs }) => recoveredAfterMs === null),
       'never recovered to 90 % of the pre-fault throughput',
-    ],
-    [
-      count(({ hasIntegerValues }) => hasIntegerValues === true),
+    ),
+    ...describe(
+      ({ hasIntegerValues }) => hasIntegerValues === true,
       'used small integers instead of values of the given size',
-    ],
-    [count(({ counts }) => counts.ok === 0), 'had no successful operation'],
+    ),
+    ...describe(({ counts }) => counts.ok === 0, 'had no successful operation'),
   ];
-  const result = parts
-    .filter(([number]) => number > 0)
-    .map(([number, what]) => `${number} of ${rounds.length} rounds ${what}`);
   if (failures.length === 0) return result;
   const attempts = rounds.length + failures.length;
   const why = failures[0]?.why ?? '';

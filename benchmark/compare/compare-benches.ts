@@ -1,7 +1,7 @@
 import type { Bench } from '../../core/bench.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
-import { benchToSide, listSubjects } from './bench-side.ts';
-import { type Basis, pairCells } from './compare-sides.ts';
+import { benchToSide, listSubjects, getCellKey, hasSeveralSubjects } from './bench-side.ts';
+import type { Basis } from './compare-sides.ts';
 import {
   type ComparisonCriteria,
   type ComparisonRequest,
@@ -97,7 +97,7 @@ export function compareBenches(
 ): Comparison {
   const [first, ...others] = saved;
   if (others.length === 0) return compareSubjects(first, criteria);
-  const several = saved.some(({ bench }) => listSubjects(bench).length > 1);
+  const several = hasSeveralSubjects(saved.map(({ bench }) => bench));
   const side = ({ bench, path, label }: SavedBench): Side =>
     benchToSide(bench, { label, path, named: several });
   return buildComparison({
@@ -112,11 +112,9 @@ export function compareBenches(
 
 /** Returns whether two benchmarks have a cell with the same parameters. */
 export function haveCommonCell(one: Bench, other: Bench): boolean {
-  const named = [one, other].some((bench) => listSubjects(bench).length > 1);
-  const [side, beside] = [one, other].map((bench) =>
-    benchToSide({ ...bench, rounds: [] }, { label: '', path: '', named }),
-  );
-  return side !== undefined && beside !== undefined && pairCells(side, beside).length > 0;
+  const named = hasSeveralSubjects([one, other]);
+  const keys = new Set(one.cells.map((cell) => getCellKey(cell, named)));
+  return other.cells.some((cell) => keys.has(getCellKey(cell, named)));
 }
 
 function compareSubjects({ bench, path }: SavedBench, criteria: ComparisonCriteria): Comparison {

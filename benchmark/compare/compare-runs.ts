@@ -1,4 +1,3 @@
-import type { JsonObject } from '../../core/json.ts';
 import type { PlannedFault, Run, RunStats } from '../../core/run.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import type { Basis } from './compare-sides.ts';
@@ -113,9 +112,7 @@ function haveSameFaults(one: Run, other: Run): boolean {
 /** Warns if runs given as repetitions have different plans. */
 function repetitionWarnings(groups: readonly RunGroup[]): readonly string[] {
   return groups.flatMap(({ label, runs: [first, ...others] }) => {
-    const differing = new Set(
-      others.flatMap(({ plan }) => listPlanDifferences(dataOf(first.plan), dataOf(plan))),
-    );
+    const differing = new Set(others.flatMap(({ plan }) => listPlanDifferences(first.plan, plan)));
     if (differing.size === 0) return [];
     return [`the runs of ${label} differ from each other in ${[...differing].join(', ')}`];
   });
@@ -125,13 +122,9 @@ function differences(one: RunGroup, other: RunGroup): readonly string[] {
   const before = one.runs[0];
   const after = other.runs[0];
   const differing = [
-    ...listPlanDifferences(dataOf(before.plan), dataOf(after.plan)),
+    ...listPlanDifferences(before.plan, after.plan),
     ...listFactDifferences(before.facts, after.facts),
   ];
   if (differing.length === 0) return [];
   return [`${other.label} differs from the baseline in ${differing.join(', ')}`];
-}
-
-function dataOf(plan: Run['plan']): JsonObject {
-  return plan as unknown as JsonObject;
 }

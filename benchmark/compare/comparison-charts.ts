@@ -1,6 +1,6 @@
-import type { Bench } from '../../core/bench.ts';
+import type { Bench, BenchCell } from '../../core/bench.ts';
 import { type BenchCharts, buildBenchCharts } from '../../reports/benchmark/charts.ts';
-import { benchToSide, listSubjects } from './bench-side.ts';
+import { getCellKey, hasSeveralSubjects } from './bench-side.ts';
 import type { SavedBench } from './compare-benches.ts';
 
 /**
@@ -18,13 +18,23 @@ function mergeBenches(saved: readonly SavedBench[]): Bench {
   const [first] = saved;
   if (first === undefined) throw new Error('expected a benchmark to draw, got none');
   if (saved.length === 1) return first.bench;
-  const several = saved.some(({ bench }) => listSubjects(bench).length > 1);
-  const names = shortenLabels(saved.map(({ label }) => label));
-  const shared = sharedKeys(saved.map(({ bench }) => keysOf(bench, several)));
-  const parts = saved.map(({ bench }, at) => {
-    const keys = keysOf(bench, several);
-    const cells = bench.cells.filter((_, place) => shared.has(keys[place] ?? ''));
-    return relabel({ ...bench, cells }, { label: names[at] ?? '', several });
+  const benches = saved.map(({ bench }) => bench);
+  const several = hasSeveralSubjects(benches);
+  const labels = shortenLabels(saved.map(({ label }) => label));
+  const keys = benches.map(({ cells }) => new Set(cells.map((cell) => getCellKey(cell, several))));
+  // A cell that only one benchmark has cannot be compared.
+  const isShared = (cell: BenchCell): boolean =>
+    keys.filter((own) => own.has(getCellKey(cell, several))).length > 1;
+  const parts = benches.map(({ cells, rounds }, at) => {
+    const label = labels[at] ?? '';
+    return {
+      cells: cells.filter(isShared).map((cell) => ({
+        ...cell,
+        id: `${label} ${cell.id}`,
+        subject: several ? `${label} ${cell.subject}` : label,
+      })),
+      rounds: rounds.map((round) => ({ ...round, cell: `${label} ${round.cell}` })),
+    };
   });
   return {
     ...first.bench,
@@ -48,39 +58,4 @@ export function shortenLabels(labels: readonly string[]): readonly string[] {
   const names = labels.map((label) => label.slice(day.length));
   const briefer = names.map((name) => name.replace(/\.\d{3}$/u, ''));
   return new Set(briefer).size === labels.length ? briefer : names;
-}
-
-/** Returns the matching key of each cell, in order. */
-function keysOf(bench: Bench, named: boolean): readonly string[] {
-  return benchToSide({ ...bench, rounds: [] }, { label: '', path: '', named }).cells.map(
-    ({ key }) => key,
-  );
-}
-
-/** Returns the keys that occur in more than one benchmark. Other cells cannot be compared. */
-function sharedKeys(all: readonly (readonly string[])[]): ReadonlySet<string> {
-  const counts = new Map<string, number>();
-  for (const key of all.flatMap((keys) => [...new Set(keys)])) {
-    counts.set(key, (counts.get(key) ?? 0) + 1);
-  }
-  return new Set([...counts].filter(([, count]) => count > 1).map(([key]) => key));
-}
-
-interface Naming {
-  readonly label: string;
-  /** Whether a benchmark has several systems, so that its label alone is ambiguous. */
-  readonly several: boolean;
-}
-
-function relabel(bench: Bench, { label, several }: Naming): Bench {
-  const idOf = (id: string): string => `${label} ${id}`;
-  return {
-    ...bench,
-    cells: bench.cells.map((cell) => ({
-      ...cell,
-      id: idOf(cell.id),
-      subject: several ? `${label} ${cell.subject}` : label,
-    })),
-    rounds: bench.rounds.map((round) => ({ ...round, cell: idOf(round.cell) })),
-  };
 }

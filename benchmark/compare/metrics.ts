@@ -19,14 +19,6 @@ export interface MetricSpec {
 /** Histograms keep three significant digits. */
 const histogramResolution = 0.002;
 
-const latency = (summary: string): MetricSpec => ({
-  unit: 'ms',
-  better: 'lower',
-  effect: 'ratio',
-  resolution: histogramResolution,
-  summary,
-});
-
 const cost = (summary: string, unit: MetricUnit = ''): MetricSpec => ({
   unit,
   better: 'lower',
@@ -34,6 +26,8 @@ const cost = (summary: string, unit: MetricUnit = ''): MetricSpec => ({
   resolution: histogramResolution,
   summary,
 });
+
+const latency = (summary: string): MetricSpec => cost(summary, 'ms');
 
 export const metricSpecs: Readonly<Record<string, MetricSpec>> = {
   throughput: {

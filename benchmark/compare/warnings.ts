@@ -1,4 +1,5 @@
 import type { Json, JsonObject } from '../../core/json.ts';
+import type { Plan } from '../../core/run.ts';
 import type { Side } from './sides.ts';
 import { pairCells } from './compare-sides.ts';
 
@@ -9,27 +10,31 @@ const facts = ['dtest', 'node', 'platform', 'cores'] as const;
  * Lists the differences between two plans, such as `system (raft → paxos)`. The seed and its random
  * choices are ignored.
  */
-export function listPlanDifferences(before: JsonObject, after: JsonObject): readonly string[] {
-  const one = flat(before);
-  const other = flat(after);
-  const names = new Set([...Object.keys(one), ...Object.keys(other)]);
-  return [...names]
-    .filter((name) => !ignoredFields.has(name))
-    .filter((name) => JSON.stringify(one[name]) !== JSON.stringify(other[name]))
-    .map((name) => `${name} (${formatValue(one[name])} → ${formatValue(other[name])})`);
+export function listPlanDifferences(before: Plan, after: Plan): readonly string[] {
+  const one = flatten(before);
+  const other = flatten(after);
+  const names = new Set([...Object.keys(one), ...Object.keys(other)]).difference(ignoredFields);
+  return listDifferences([...names], one, other);
 }
 
 const ignoredFields: ReadonlySet<string> = new Set(['seed', 'faults', 'operations', 'thresholds']);
 
 /** Moves the settings to the top level. */
-function flat({ settings, ...rest }: JsonObject): JsonObject {
-  const named = Object.entries((settings ?? {}) as JsonObject);
-  return { ...rest, ...Object.fromEntries(named.map(([name, value]) => [name, value])) };
+function flatten({ settings, ...rest }: Plan): JsonObject {
+  return { ...rest, ...settings } as unknown as JsonObject;
 }
 
 /** Lists the environment facts that differ, as `name (before → after)`. */
 export function listFactDifferences(before: JsonObject, after: JsonObject): readonly string[] {
-  return facts
+  return listDifferences(facts, before, after);
+}
+
+function listDifferences(
+  names: readonly string[],
+  before: JsonObject,
+  after: JsonObject,
+): string[] {
+  return names
     .filter((name) => JSON.stringify(before[name]) !== JSON.stringify(after[name]))
     .map((name) => `${name} (${formatValue(before[name])} → ${formatValue(after[name])})`);
 }

@@ -8,7 +8,7 @@ import { withTranslatingClients } from './translating-client.ts';
  * Looks up a bundled system by name, including the no-op systems that measure the load generator
  * itself. Throws if the name is unknown.
  */
-export function lookUpSystem(name: string): System {
+function lookUpSystem(name: string): System {
   const known: Readonly<Record<string, System>> = { ...nullSystems, ...systems };
   const system = Object.hasOwn(known, name) ? known[name] : undefined;
   if (system !== undefined) return system;

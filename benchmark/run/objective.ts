@@ -1,7 +1,7 @@
 import type { BenchCell, BenchRound, ObjectiveFound } from '../../core/bench.ts';
 import type { LatencyStats, OpStats, RunStats } from '../../core/run.ts';
+import { type Latencies, decodeLatencies } from '../../reports/benchmark/latencies.ts';
 import { digits } from '../../reports/format.ts';
-import { type Latencies, decodeLatencies, mergeLatencies } from '../load/metrics/latencies.ts';
 import { type Threshold, checkThreshold } from '../../runner/verdict/thresholds.ts';
 
 /**
@@ -35,13 +35,10 @@ function shortfall(
 /** Converts a round to the statistics format of a run. */
 export function toRunStats(round: BenchRound): RunStats {
   const { counts, reasons, measuredMs, unissued } = round;
-  const byName = Object.entries(round.latencies).map(
-    ([name, encoded]) => [name, decodeLatencies(encoded)] as const,
-  );
-  const byOp = byName.map(([name, histogram]): [string, OpStats] => [
-    name,
-    { ok: histogram.count, fail: 0, info: 0, latencyMs: latencyStats(histogram) },
-  ]);
+  const byOp = Object.entries(round.latencies).map(([name, encoded]): [string, OpStats] => {
+    const own = decodeLatencies([encoded]);
+    return [name, { ok: own.count, fail: 0, info: 0, latencyMs: latencyStats(own) }];
+  });
   return {
     durationMs: measuredMs,
     counts,
@@ -49,7 +46,7 @@ export function toRunStats(round: BenchRound): RunStats {
     unissued,
     byOp: Object.fromEntries(byOp),
     throughput: (counts.ok * 1000) / measuredMs,
-    latencyMs: latencyStats(mergeLatencies(byName.map(([, histogram]) => histogram))),
+    latencyMs: latencyStats(decodeLatencies(Object.values(round.latencies))),
   };
 }
 

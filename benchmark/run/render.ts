@@ -26,7 +26,10 @@ export async function renderReport(
   }
 }
 
-/** Compares the systems of a benchmark with the first one. Returns `null` for a single system, and for a rate search, whose rates have one round each. */
+/**
+ * Compares the systems of a benchmark with the first one. Returns `null` for a single system, and
+ * for a rate search, whose rates have one round each.
+ */
 export function compareSubjects(
   bench: Bench,
   path: string,

@@ -126,16 +126,12 @@ function parseNodeCounts(
 
 /** The load generator only reads and writes keys. */
 function assertKeyValueSystems(systems: readonly System[]): void {
-  for (const {
-    name,
-    driver: { operations },
-  } of systems) {
-    const missing = keyOperationsOf({ driver: { operations } }).filter(
-      (op) => !operations.includes(op),
-    );
+  for (const system of systems) {
+    const { operations } = system.driver;
+    const missing = keyOperationsOf(system).filter((op) => !operations.includes(op));
     if (missing.length === 0) continue;
     throw new UsageError(
-      `a benchmark reads and writes keys, and the system "${name}" has no ${missing.join(' and no ')} (it has ${operations.join(', ')})`,
+      `a benchmark reads and writes keys, and the system "${system.name}" has no ${missing.join(' and no ')} (it has ${operations.join(', ')})`,
     );
   }
 }

@@ -4,8 +4,8 @@ import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, expect, it } from 'vitest';
 import type { Bench } from '../../core/bench.ts';
-import { decodeLatencies } from '../../benchmark/load/metrics/latencies.ts';
 import { packageRoot } from '../../api/package-root.ts';
+import { decodeLatencies } from '../../reports/benchmark/latencies.ts';
 
 const dtest = [process.execPath, join(packageRoot, 'bin/dtest.js')] as const;
 const timeoutMs = 500_000;
@@ -75,8 +75,7 @@ it('two systems are interleaved, and every round is checked, counted and saved',
     expect(round.verdict).toMatchObject({ valid: 'valid' });
     expect(round.costs?.messages).toBeGreaterThan(1);
     expect(round.serverCpuPerOperationUs).toBeGreaterThan(1);
-    const all = Object.values(round.latencies).map((each) => decodeLatencies(each).count);
-    expect(all.reduce((sum, each) => sum + each, 0)).toBe(round.counts.ok);
+    expect(decodeLatencies(Object.values(round.latencies)).count).toBe(round.counts.ok);
     const inWindows = round.windows
       .filter(({ atMs }) => atMs >= round.warmUpMs)
       .reduce((sum, { ok }) => sum + ok, 0);

@@ -1,10 +1,11 @@
 import { Args } from '@oclif/core';
 import { benchOptions } from '../../benchmark/run/options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
+import { flagsFor, junitFlag, markdownFlag, quietFlag } from '../shared/flags.ts';
 import { type ParsedLine, givenOptions } from '../shared/given-options.ts';
 import { runFlags } from '../run/flags.ts';
-import { benchFlags } from './flags.ts';
 
+const { systems: systemsOption, ...otherOptions } = benchOptions;
 const inheritedOptions = ['nodes', 'quiet', 'seed', 'store', 'time', 'timeout'];
 
 export default class Bench extends BaseCommand {
@@ -42,7 +43,13 @@ export default class Bench extends BaseCommand {
     }),
   };
 
-  static override readonly flags = benchFlags;
+  static override readonly flags = {
+    // Systems are usually positional arguments; the flag adds to them.
+    ...flagsFor({ system: systemsOption, ...otherOptions }),
+    junit: junitFlag,
+    markdown: markdownFlag,
+    quiet: quietFlag,
+  };
 
   async run(): Promise<unknown> {
     const { withConfigFile } = await import('../shared/config-file.ts');

@@ -50,7 +50,7 @@ describe('benchmark charts', () => {
       ({ cell }) => cell.subject === 'raft' && cell.nodes === 3 && cell.fault === null,
     );
     expect(raft.x[0]).toBeCloseTo(cells[0]!.throughput!.mean, 0);
-    const p99s = cells[1]!.rounds.map((round) => mergeRoundLatencies([round])!.at(99));
+    const p99s = cells[1]!.rounds.map((round) => mergeRoundLatencies([round])!.percentileMs(99));
     expect(raft.low![1]).toBeCloseTo(Math.min(...p99s), 1);
     expect(raft.high![1]).toBeCloseTo(Math.max(...p99s), 1);
   });

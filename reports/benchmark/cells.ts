@@ -57,7 +57,7 @@ function measure(cell: BenchCell, rounds: readonly BenchRound[]): Omit<MeasuredC
   const each = rounds.map((round) => mergeRoundLatencies([round]));
   const over = (percentile: number): Summary | null =>
     summarizeValues(
-      each.flatMap((latencies) => (latencies === null ? [] : [latencies.at(percentile)])),
+      each.flatMap((latencies) => (latencies === null ? [] : [latencies.percentileMs(percentile)])),
     );
   let all = 0;
   let errors = 0;

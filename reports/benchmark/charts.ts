@@ -133,12 +133,15 @@ function distribution(group: Group, number: number): ChartDefinition[] {
   if (first === undefined) return [];
   const series = cells.map((measured): Series => {
     const x = listNines(measured.latencies?.count ?? 0);
-    const y = x.map((nines) => roundLatency(measured.latencies?.at(100 - 100 / 10 ** nines) ?? 0));
+    const y = x.map((nines) =>
+      roundLatency(measured.latencies?.percentileMs(100 - 100 / 10 ** nines) ?? 0),
+    );
     return { ...identifySeries([measured]), drawn: 'line', x, y };
   });
   const at = formatLoad(first.cell.load);
   const percentiles = cells.map(({ cell, latencies }) => {
-    const format = (percentile: number): string => `${String(latencies?.at(percentile))} ms`;
+    const format = (percentile: number): string =>
+      `${String(latencies?.percentileMs(percentile))} ms`;
     return `${shorten(cell.subject, 40)} median ${format(50)}, p99 ${format(99)}, p99.9 ${format(99.9)}`;
   });
   return [

@@ -1,32 +1,45 @@
-import { build, decodeFromCompressedBase64 } from 'hdr-histogram-js';
+import { type Histogram, build, decodeFromCompressedBase64 } from 'hdr-histogram-js';
 import type { BenchRound } from '../../core/bench.ts';
 import { getPercentile } from '../../core/percentile.ts';
 
-/** Latencies of successful operations. */
+/** Latencies of successful operations. All figures are 0 if there are none. */
 export interface Latencies {
   readonly count: number;
   readonly meanMs: number;
   readonly maxMs: number;
-  /** Returns the latency in milliseconds at a percentile from 0 to 100. */
-  at(percentile: number): number;
+  /** Returns the latency at a percentile from 0 to 100. */
+  percentileMs(percentile: number): number;
 }
 
 /** An hour, in microseconds. */
 const highestUs = 3600e6;
 
-/**
- * Merges the histograms of rounds. Returns `null` if they are empty, and throws if one is
- * malformed.
- */
-export function mergeRoundLatencies(rounds: readonly BenchRound[]): Latencies | null {
+/** Decodes and merges histograms of a saved benchmark. Throws if one is malformed. */
+export function decodeLatencies(encoded: readonly string[]): Latencies {
+  // Each histogram covers only its own maximum; the merged one must cover them all.
   const all = build({ highestTrackableValue: highestUs, numberOfSignificantValueDigits: 3 });
-  for (const { latencies } of rounds)
-    for (const text of Object.values(latencies)) all.add(decodeFromCompressedBase64(text, 64));
-  if (all.totalCount === 0) return null;
+  for (const text of encoded) all.add(decodeHistogram(text));
   return {
     count: all.totalCount,
     meanMs: all.mean / 1000,
     maxMs: all.maxValue / 1000,
-    at: (percentile) => getPercentile(all, percentile) / 1000,
+    percentileMs: (percentile) => getPercentile(all, percentile) / 1000,
   };
+}
+
+/** Merges the latencies of rounds. Returns `null` if no operation succeeded. */
+export function mergeRoundLatencies(rounds: readonly BenchRound[]): Latencies | null {
+  const all = decodeLatencies(rounds.flatMap(({ latencies }) => Object.values(latencies)));
+  return all.count === 0 ? null : all;
+}
+
+function decodeHistogram(text: string): Histogram {
+  try {
+    return decodeFromCompressedBase64(text, 64);
+  } catch (cause) {
+    throw new Error(
+      `expected a histogram (HDR V2, compressed, base64), got "${text.slice(0, 24)}…"; was the file written by dtest bench?`,
+      { cause },
+    );
+  }
 }

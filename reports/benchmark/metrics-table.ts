@@ -33,7 +33,10 @@ export function buildBenchTable(bench: Bench, rows: readonly MeasuredCell[]): Ta
       metric('range', ({ throughput }) => formatRange(throughput)),
       metric('p50', ({ p50Ms }) => describeDuration(p50Ms)),
       metric('p99', ({ p99Ms }) => describeDuration(p99Ms)),
-      { ...metric('p99.9', (each) => duration(each.latencies?.at(99.9) ?? NaN)), shown: 'in HTML' },
+      {
+        ...metric('p99.9', (each) => duration(each.latencies?.percentileMs(99.9) ?? NaN)),
+        shown: 'in HTML',
+      },
       metric('max', ({ latencies }) => duration(latencies?.maxMs ?? Number.NaN)),
       metric('errors', describeErrors),
       metric('server CPU/op', describeServerCpu),

@@ -5,7 +5,6 @@ import type { SavedBench } from '../compare-benches.ts';
 import type { RunGroup } from '../compare-runs.ts';
 import { listPlanDifferences } from '../warnings.ts';
 import type { Bench } from '../../../core/bench.ts';
-import type { JsonObject } from '../../../core/json.ts';
 import type { Results, Run, RunStats } from '../../../core/run.ts';
 import { repairLatest } from '../../../results/latest.ts';
 import {
@@ -196,11 +195,7 @@ async function readSiblingRuns(
     const other = (test as Partial<SavedTest> | null)?.plan;
     const stats = (results as Partial<Results> | null)?.stats;
     if (other === undefined || stats === undefined || found.length === maxSiblingRuns) continue;
-    const differing = listPlanDifferences(
-      plan as unknown as JsonObject,
-      other as unknown as JsonObject,
-    );
-    if (differing.length === 0) found.push(stats);
+    if (listPlanDifferences(plan, other).length === 0) found.push(stats);
   }
   return found;
 }

@@ -1,12 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { Reason } from '../../../core/reason.ts';
+import { decodeLatencies } from '../../../reports/benchmark/latencies.ts';
 import type { ThreadSummary } from '../job.ts';
 import { partFlag, preloadFlag, encodeTag } from '../../../results/op-log/codes.ts';
 import type { Columns } from '../../../results/op-log/columns.ts';
 import { decodeJournals } from '../../../results/op-log/decoder.ts';
 import { createJournalEncoder } from '../../../results/op-log/encoder.ts';
 import { summarizeHealth } from './generator-health.ts';
-import { decodeLatencies, createLatencies, mergeLatencies } from './latencies.ts';
+import { createLatencies } from './latencies.ts';
 import { measurePeriod } from './measurement.ts';
 import { listSuccessTimes, buildWindows } from './windows.ts';
 
@@ -122,7 +123,7 @@ it('histograms can be merged and decoded', () => {
   const one = createLatencies();
   const other = createLatencies();
   for (let ms = 1; ms <= 100; ms++) (ms % 2 === 0 ? one : other).add(ms * 1e6);
-  const merged = decodeLatencies(mergeLatencies([one, other]).encoded());
+  const merged = decodeLatencies([one.encoded(), other.encoded()]);
   expect(merged.count).toBe(100);
   expect(merged.percentileMs(50)).toBeCloseTo(50, 0);
   expect(merged.maxMs).toBeCloseTo(100, 0);

@@ -1,7 +1,10 @@
+import { readlinkSync } from 'node:fs';
+import { basename } from 'node:path';
 import { parentPort } from 'node:worker_threads';
+import { execa } from 'execa';
+import { procPath } from '../../../core/platform.ts';
 import type { ThreadCommand, ThreadReport, ThreadJob } from '../job.ts';
 import { loadJobSystem } from '../look-up-system.ts';
-import { pinThisThread } from './affinity.ts';
 import { type PreparedRound, prepareRound } from './round.ts';
 
 let round: PreparedRound | null = null;
@@ -49,4 +52,11 @@ async function prepare(job: ThreadJob): Promise<void> {
 function describe(error: Error): string {
   const { message, cause } = error;
   return cause instanceof Error ? `${message} (${cause.message})` : message;
+}
+
+/** Restricts the calling thread, and the threads that it starts later, to these CPUs. Linux only. */
+async function pinThisThread(cpus: readonly number[]): Promise<void> {
+  // An asynchronous call would run in the thread pool, and name one of its threads.
+  const threadId = basename(readlinkSync(procPath('thread-self')));
+  await execa('taskset', ['--pid', '--cpu-list', cpus.join(','), threadId]);
 }
