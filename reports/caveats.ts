@@ -1,22 +1,21 @@
-import { type FaultEvent, isFaultEvent } from '../core/event.ts';
-import { collectFaultSpans } from '../core/fault-spans.ts';
+import type { FaultSpan } from '../core/fault-spans.ts';
 import type { Run } from '../core/run.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { findCounterexample } from './evidence/witness.ts';
 
 /** Lists the ways in which a violation may come from the test's setup rather than from a bug. */
 export function listCaveats(run: Run): string[] {
-  const witness = findCounterexample(run)?.witness;
-  if (witness === undefined || findPart(run, 'crashes') !== undefined) return [];
-  const untilNs = witness.atNs ?? Infinity;
+  const counterexample = findCounterexample(run);
+  if (counterexample === null || findPart(run, 'crashes') !== undefined) return [];
+  const untilNs = counterexample.witness.atNs ?? Infinity;
   const recovery = findPart(run, 'recovery');
   const storesNoData = recovery?.valid === 'valid' && recovery.details?.restarted === false;
-  const faults = listFaultsUntil(run, untilNs);
+  const faults = counterexample.faults.filter(({ begin }) => begin.timeNs <= untilNs);
   // Replicas keep their state in other roles, so a kill must not lose any.
   const stateless = (run.plan.roles ?? []).flatMap(({ kind, nodes }) =>
     kind === 'replicas' ? nodes : [],
   );
-  const mayLoseData = ({ fault, value }: FaultEvent): boolean => {
+  const mayLoseData = ({ begin: { fault, value } }: FaultSpan): boolean => {
     const { targets } = (value ?? {}) as { readonly targets?: readonly string[] };
     return fault === 'kill' && targets?.every((node) => stateless.includes(node)) !== true;
   };
@@ -37,14 +36,6 @@ export function listCaveats(run: Run): string[] {
     ];
   }
   return [];
-}
-
-function listFaultsUntil({ history }: Run, timeNs: number): FaultEvent[] {
-  const events: FaultEvent[] = [];
-  for (const event of history.events()) if (isFaultEvent(event)) events.push(event);
-  return collectFaultSpans(events)
-    .filter(({ begin }) => begin.timeNs <= timeNs)
-    .map(({ begin }) => begin);
 }
 
 function findPart({ results }: Run, name: string): Verdict | undefined {

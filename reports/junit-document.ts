@@ -87,14 +87,7 @@ function caseElement(each: JunitCase, suitesClassName: string): Markup {
 
 function problemElement({ kind, type, message, text }: JunitProblem): Markup {
   const content = markup`message="${shorten(message, 1000)}" type="${type}">${clip(text, 50_000)}`;
-  switch (kind) {
-    case 'failure':
-      return markup`<failure ${content}</failure>`;
-    case 'error':
-      return markup`<error ${content}</error>`;
-    case 'skipped':
-      return markup`<skipped ${content}</skipped>`;
-  }
+  return markup`<${kind} ${content}</${kind}>`;
 }
 
 /**

@@ -28,15 +28,7 @@ const firstHarnessCode = 254;
 
 function junitXml(run: Run): string {
   const { plan, results } = run;
-  const {
-    settings,
-    faults,
-    conditions: _conditions,
-    operations: _operations,
-    seed,
-    roles,
-    ...rest
-  } = plan;
+  const { settings, faults, conditions: _, operations: __, seed, roles, ...rest } = plan;
   const named = Object.entries(settings).map(([name, value]) => [`settings.${name}`, value]);
   return junitDocument({
     name: run.name,

@@ -72,12 +72,12 @@ function formatCounts(stats: RunStats): string[] {
   const counts = `main phase: ${plural(total, 'operation')} in ${duration(stats.durationMs)}: ${formatOutcomes(stats)}; ${rate(stats.throughput)} ok`;
   return [
     ...(stats.durationMs > 0 ? [counts] : []),
-    ...errorsNote(stats),
+    formatErrors(stats),
     ...unissuedNote(stats),
     ...messagesNote(stats),
     ...sharesNote(stats),
-    ...[formatInDoubt(stats)].filter((note) => note !== ''),
-  ];
+    formatInDoubt(stats),
+  ].filter((line) => line !== '');
 }
 
 function formatMetrics({ results }: Run): string[] {
@@ -112,11 +112,6 @@ function formatWarnings(run: Run): string[] {
 function bugNote(run: Run): string[] {
   const note = plantedBugNote(run);
   return note === null ? [] : [`a bug is planted: ${oneLine(note, 300)}`];
-}
-
-function errorsNote(stats: RunStats): string[] {
-  const errors = formatErrors(stats);
-  return errors === '' ? [] : [errors];
 }
 
 function messagesNote({ messages, counts }: RunStats): string[] {

@@ -1,9 +1,8 @@
+import { type JsonObject, isObject } from '../../core/json.ts';
 import { formatBriefly, formatFields } from '../../core/state-summary.ts';
 import type { FollowedValue } from '../../reports/evidence/dependencies.ts';
 import type { Message } from '../../reports/explanation/trace.ts';
 import { encodeAppended, encodeValue, encodeKey } from '../../systems/json-bytes.ts';
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** Creates a function that describes a message of any protocol, and finds the followed values in it. */
 export function createMessageReader(
@@ -21,12 +20,12 @@ export function createMessageReader(
 
 /** The kind is that of the innermost message. */
 function describeMessage(message: unknown): Pick<Message, 'kind' | 'fields'> {
-  if (!isFields(message)) return { kind: 'message', fields: formatBriefly(message) };
+  if (!isObject(message)) return { kind: 'message', fields: formatBriefly(message) };
   const { kind, message: inner, ...rest } = message;
-  if (isFields(inner)) return describeMessage({ ...rest, ...inner });
+  if (isObject(inner)) return describeMessage({ ...rest, ...inner });
   const bundled = rest.messages ?? rest.said;
   const [only, second] = Array.isArray(bundled) ? (bundled as unknown[]) : [];
-  if (isFields(only) && second === undefined)
+  if (isObject(only) && second === undefined)
     return describeMessage({ ...rest, messages: undefined, said: undefined, ...only });
   return { kind: typeof kind === 'string' ? kind : 'message', fields: formatFields(rest) };
 }
@@ -36,12 +35,8 @@ function containsWrite(
   write: { readonly key: string; readonly bytes: string },
 ): boolean {
   if (typeof part !== 'object' || part === null) return false;
-  const { key, value, to, cell } = part as Fields;
-  if (key === write.key && (isFields(cell) ? cell.value : (value ?? to)) === write.bytes)
+  const { key, value, to, cell } = part as JsonObject;
+  if (key === write.key && (isObject(cell) ? cell.value : (value ?? to)) === write.bytes)
     return true;
   return Object.values(part).some((each) => containsWrite(each, write));
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -20,9 +20,9 @@ import {
   renderMark,
   renderValue,
   renderNote,
+  factList,
 } from '../page/elements.ts';
 import { renderPage } from '../page/frame.ts';
-import { factList } from '../page/facts.ts';
 import { type Column, type Cell, renderHtmlTable } from '../table.ts';
 import { type Mark, markVerdict } from '../verdict-marks.ts';
 import { type MeasuredCell, summarizeCells, listSubjectNames } from './cells.ts';

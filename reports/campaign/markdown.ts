@@ -1,11 +1,10 @@
 import { labelFailureKind } from '../../core/display-labels.ts';
 import { formatMarkdownTable } from '../table.ts';
 import { formatVerdictMarkdown } from '../verdict-marks.ts';
-import { formatSeedRange } from './seed-range.ts';
 import { count } from '../format.ts';
 import { cell, fenced } from '../markup/markdown-text.ts';
 import type { CampaignSummary, Group } from './campaign-summary.ts';
-import { buildCombinationTable, buildCampaignFaultTable } from './tables.ts';
+import { buildCombinationTable, buildCampaignFaultTable, formatSeedRange } from './tables.ts';
 import { formatTotals } from './text.ts';
 
 const maxGroups = 20;

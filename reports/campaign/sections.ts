@@ -7,10 +7,10 @@ import {
   renderNote,
   renderCodeBlock,
   renderDetails,
+  factList,
 } from '../page/elements.ts';
 import { type Column, renderHtmlTable } from '../table.ts';
 import { formatVerdictTitle } from '../verdict-marks.ts';
-import { formatSeedRange } from './seed-range.ts';
 import { count, digits, duration, plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip } from '../markup/visible.ts';
@@ -23,13 +23,13 @@ import {
   type OutcomeCounts,
   outcomes,
 } from './campaign-summary.ts';
-import { factList } from '../page/facts.ts';
 import {
   markOutcome,
   buildCombinationTable,
   buildCampaignFaultTable,
   buildCoverageTable,
   formatProgress,
+  formatSeedRange,
 } from './tables.ts';
 
 /** Maximum length of a displayed string. */

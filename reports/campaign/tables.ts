@@ -77,3 +77,8 @@ export function buildCoverageTable({ landmarks = [] }: CampaignSummary): Table<C
 function formatPercent(part: number, whole: number): string {
   return whole === 0 ? '–' : `${digits((100 * part) / whole)} %`;
 }
+
+/** Formats the seeds that a campaign covers: `seeds 1..1000, shard 3/16`. */
+export function formatSeedRange({ seeds, shard }: CampaignSummary): string {
+  return `seeds ${seeds}${shard === undefined ? '' : `, shard ${shard}`}`;
+}

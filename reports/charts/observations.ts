@@ -125,7 +125,8 @@ function growingColumns(bound: number) {
   };
 }
 
-function outcomeOf(event: OpEvent): number {
+/** Returns the index in `outcomes` of a completion's outcome. */
+export function outcomeOf(event: OpEvent): number {
   if (event.phase === 'ok') return ok;
   if (event.phase !== 'fail') return info;
   return reasonOf(event) === 'mismatch' ? mismatch : fail;

@@ -7,11 +7,6 @@ import { formatRanking, listOtherFindings } from './findings.ts';
 import { describeConfidence, markGate } from './format.ts';
 import { buildChangeTable } from './tables.ts';
 
-export interface ComparisonTextOptions {
-  /** Whether to use terminal colors. Default: false. */
-  readonly color?: boolean;
-}
-
 /** Formats the conclusion of a comparison: its summary, the other findings and the ranking. */
 function formatConclusion(comparison: Comparison): string {
   return [comparison.reason, ...listOtherFindings(comparison), formatRanking(comparison) ?? []]
@@ -21,10 +16,7 @@ function formatConclusion(comparison: Comparison): string {
 }
 
 /** Formats a comparison for the terminal: summary, table, gates, warnings and method. */
-export function formatComparison(
-  comparison: Comparison,
-  { color = false }: ComparisonTextOptions = {},
-): string {
+export function formatComparison(comparison: Comparison, { color = false } = {}): string {
   const { things, gates, warnings, basis } = comparison;
   const [baseline, ...candidates] = things;
   return [

@@ -9,17 +9,8 @@ import type {
   TransactionCycle,
 } from '../../core/evidence.ts';
 import type { InvariantViolation } from '../../core/invariant.ts';
-import type { Json } from '../../core/json.ts';
-import {
-  isFiniteNumber,
-  isObject,
-  isString,
-  listOf,
-  nullable,
-  objectOf,
-  oneOf,
-  optional,
-} from './json.ts';
+import { type Json, isObject } from '../../core/json.ts';
+import { isFiniteNumber, isString, listOf, nullable, objectOf, oneOf, optional } from './json.ts';
 
 /** Reads the request and response of an event. An imported history may have anything in that field. */
 export function readRaw(value: unknown): RawExchange | undefined {

@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from '../../core/json.ts';
+import { type Json, isObject } from '../../core/json.ts';
 
 /** Checks the shape of a value from an untrusted file. */
 export type Guard<T> = (value: unknown) => value is T;
@@ -6,10 +6,6 @@ export type Guard<T> = (value: unknown) => value is T;
 export const isString = (value: unknown): value is string => typeof value === 'string';
 export const isFiniteNumber = (value: unknown): value is number => Number.isFinite(value);
 export const isList = (value: unknown): value is readonly Json[] => Array.isArray(value);
-
-export function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 export function oneOf<const T>(...values: readonly T[]): Guard<T> {
   return (value): value is T => values.includes(value as T);

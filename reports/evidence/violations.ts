@@ -5,10 +5,10 @@ import type {
 } from '../../core/evidence.ts';
 import type { Operation } from '../../core/history.ts';
 import type { InvariantViolation } from '../../core/invariant.ts';
-import type { Json, JsonObject } from '../../core/json.ts';
+import { type Json, type JsonObject, isObject } from '../../core/json.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { isCycle, isFailure, isInvariantViolation } from './guards.ts';
-import { filterItems, isFiniteNumber, isList, isObject, isString, parseName } from './json.ts';
+import { filterItems, isFiniteNumber, isList, isString, parseName } from './json.ts';
 
 /** One violation in the details of a verdict, in the same terms for every checker. */
 export type Violation = {

@@ -2,7 +2,7 @@ import { type FaultEvent, type OpEvent, isFaultEvent } from '../../core/event.ts
 import type { History, Operation } from '../../core/history.ts';
 import { type FaultSpan, collectFaultSpans } from '../../core/fault-spans.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
-import type { Json } from '../../core/json.ts';
+import { type Json, isObject } from '../../core/json.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Witness, WitnessOperation } from '../../core/witness.ts';
 import { shorten } from '../markup/visible.ts';
@@ -15,7 +15,7 @@ import {
   listRecords,
 } from './dependencies.ts';
 import { readRaw } from './guards.ts';
-import { isList, isObject, parseName } from './json.ts';
+import { isList, parseName } from './json.ts';
 import { type Reference, type Violation, listViolations, selectViolation } from './violations.ts';
 import { selectFaults } from './witness-faults.ts';
 

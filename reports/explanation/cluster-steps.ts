@@ -5,8 +5,9 @@ import {
   readFaultField,
 } from '../../core/fault-spans.ts';
 import { type Operation, findRespondingNode } from '../../core/history.ts';
+import { isObject } from '../../core/json.ts';
 import { isRead } from '../evidence/accesses.ts';
-import { isList, isObject } from '../evidence/json.ts';
+import { isList } from '../evidence/json.ts';
 import { visitOperations } from '../evidence/witness.ts';
 import { plural } from '../format.ts';
 import { type Candidate, decay, formatSeconds, weights } from './explanation.ts';

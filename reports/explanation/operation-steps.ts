@@ -1,9 +1,10 @@
 import { type Operation, findRespondingNode } from '../../core/history.ts';
+import { isObject } from '../../core/json.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { countOccurrences, isRead, listResults } from '../evidence/accesses.ts';
 import { isEssential, listRecords } from '../evidence/dependencies.ts';
 import { readRaw } from '../evidence/guards.ts';
-import { isFiniteNumber, isList, isObject } from '../evidence/json.ts';
+import { isFiniteNumber, isList } from '../evidence/json.ts';
 import { createLabel, visitOperations } from '../evidence/witness.ts';
 import { count, duration } from '../format.ts';
 import { shorten } from '../markup/visible.ts';

@@ -1,11 +1,11 @@
 import { findMin } from '../../core/arrays.ts';
 import { type History, type Operation, findRespondingNode } from '../../core/history.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
-import type { Json } from '../../core/json.ts';
+import { type Json, isObject } from '../../core/json.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import { listKeys } from '../evidence/accesses.ts';
 import { type Member, isEssential } from '../evidence/dependencies.ts';
-import { isObject, parseName } from '../evidence/json.ts';
+import { parseName } from '../evidence/json.ts';
 import { type Counterexample, findCounterexample } from '../evidence/witness.ts';
 import { type RoleChange, listRoleChanges } from './roles.ts';
 import type { Focus, RunTrace } from './trace.ts';

@@ -7,7 +7,7 @@ import { operationsSource } from '../page/scripts/operations-source.ts';
 import { invalidRun } from '../testing/invalid-run.ts';
 import { sampleRun } from '../testing/sample-run.ts';
 import { operationBlock } from './block.ts';
-import { createVarintWriter } from './varints.ts';
+import { encodeVarints } from './varints.ts';
 
 const everything = { lanesBy: 'client', kind: null, outcome: null, text: '' } as const;
 
@@ -105,12 +105,10 @@ describe('variable-length integers', () => {
   it('survive a round trip', () => {
     fc.assert(
       fc.property(fc.array(fc.nat({ max: 2 ** 52 })), (values) => {
-        const bytes = createVarintWriter();
-        for (const value of values) bytes.add(value);
         const read: number[] = [];
         let value = 0;
         let scale = 1;
-        for (const byte of bytes.finish()) {
+        for (const byte of encodeVarints(values)) {
           value += (byte & 0x7f) * scale;
           scale *= 0x80;
           if (byte >= 0x80) continue;

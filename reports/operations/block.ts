@@ -1,7 +1,6 @@
 import { isFaultEvent, type OpEvent } from '../../core/event.ts';
-import { reasonOf } from '../../core/reason.ts';
 import type { FaultBand } from '../charts/fault-bands.ts';
-import { columnAt } from '../charts/observations.ts';
+import { columnAt, open as neverCompleted, outcomeOf } from '../charts/observations.ts';
 import { type ChartData, describeOperationCount, getChartData } from '../charts/chart-data.ts';
 import { count } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
@@ -10,7 +9,7 @@ import { type OperationSelection, selectOperations } from './choose.ts';
 import { inferConcurrency } from './clients.ts';
 import { formatOperationLabel } from './label.ts';
 import { type EvidenceRegion, findEvidenceRegions } from './evidence-regions.ts';
-import { createVarintWriter } from './varints.ts';
+import { encodeVarints } from './varints.ts';
 
 /**
  * The operations embedded in a page. `columns` is base64 of variable-length integers, ten per
@@ -50,25 +49,20 @@ export interface OperationBlock {
 }
 
 /** About one megabyte with labels of typical length. */
-export const maxOperations = 40_000;
+const maxOperations = 40_000;
 /** Total length of all labels. Beyond it, an operation is labeled only with its type. */
 const maxLabelText = 1_000_000;
 
-const cache = new WeakMap<ReportInput, OperationBlock>();
-
 /**
- * Selects up to `limit` operations of a run and encodes them for the report's interactive timeline;
- * the result is cached per run. It reads the history again for the labels, which the chart data
- * lacks.
+ * Selects up to `limit` operations of a run and encodes them for the report's interactive timeline.
+ * It reads the history again for the labels, which the chart data lacks.
  */
 export function operationBlock(run: ReportInput, limit = maxOperations): OperationBlock {
-  const cached = cache.get(run);
-  if (cached !== undefined) return cached;
   const subject = getChartData(run);
   const regions = findEvidenceRegions(run);
   const chosen = selectOperations(subject.seen, { regions, bands: subject.bands, limit });
   const written = write(run, chosen);
-  const block: OperationBlock = {
+  return {
     ...written.tables,
     columns: written.columns,
     length: chosen.indexes.length,
@@ -84,8 +78,6 @@ export function operationBlock(run: ReportInput, limit = maxOperations): Operati
     shown: describeSelection(subject, chosen),
     totals: chosen.rules.length === 0 ? [] : totalsOf(subject),
   };
-  cache.set(run, block);
-  return block;
 }
 
 const intervalCount = 1000;
@@ -138,20 +130,20 @@ function write({ history }: ReportInput, { indexes }: OperationSelection) {
     }
   }
   const placeOf = new Map<string, number>();
-  const bytes = createVarintWriter();
+  const integers: number[] = [];
   let lastUs = 0;
   rows.forEach(({ invoke, complete }, place) => {
     placeOf.set(nameOf(invoke.process, invoke.timeNs), place);
     const callUs = Math.max(lastUs, micros(invoke.timeNs));
-    bytes.add(callUs - lastUs);
+    integers.push(callUs - lastUs);
     lastUs = callUs;
-    bytes.add(complete === undefined ? 0 : Math.max(0, micros(complete.timeNs) - callUs) + 1);
-    bytes.add(Math.max(0, callUs - micros(invoke.dueNs ?? invoke.timeNs)));
-    bytes.add(Math.max(0, Math.trunc(invoke.process)));
-    for (const each of tables.indexesOf(invoke, complete)) bytes.add(each);
+    integers.push(complete === undefined ? 0 : Math.max(0, micros(complete.timeNs) - callUs) + 1);
+    integers.push(Math.max(0, callUs - micros(invoke.dueNs ?? invoke.timeNs)));
+    integers.push(Math.max(0, Math.trunc(invoke.process)));
+    integers.push(...tables.indexesOf(invoke, complete));
   });
   return {
-    columns: Buffer.from(bytes.finish()).toString('base64'),
+    columns: encodeVarints(integers).toString('base64'),
     tables: tables.finish(),
     placeOf,
   };
@@ -166,13 +158,6 @@ function micros(ns: number): number {
   return Math.round(ns / 1000);
 }
 
-const outcomes = { ok: 0, fail: 1, info: 2, invoke: 3, mismatch: 4 } as const;
-
-function outcomeOf(complete: OpEvent | undefined): number {
-  if (complete === undefined) return outcomes.invoke;
-  return outcomes[reasonOf(complete) === 'mismatch' ? 'mismatch' : complete.phase];
-}
-
 function tablesOf() {
   const kinds = table();
   const keys = table();
@@ -180,7 +165,7 @@ function tablesOf() {
   const labels = table();
   const errors = table();
   let room = maxLabelText;
-  const wordsOf = (invoke: OpEvent, complete: OpEvent | undefined): string => {
+  const labelOf = (invoke: OpEvent, complete: OpEvent | undefined): string => {
     const label = room > 0 ? formatOperationLabel(invoke, complete) : shorten(invoke.op, 24);
     room -= label.length;
     return label;
@@ -191,10 +176,10 @@ function tablesOf() {
       const error = complete?.error;
       return [
         kinds.indexOf(shorten(op, 24)),
-        outcomeOf(complete),
+        complete === undefined ? neverCompleted : outcomeOf(complete),
         key === undefined ? 0 : keys.indexOf(shorten(String(key), 24)) + 1,
         node === undefined ? 0 : nodes.indexOf(shorten(node, 24)) + 1,
-        labels.indexOf(wordsOf(invoke, complete)),
+        labels.indexOf(labelOf(invoke, complete)),
         error === undefined ? 0 : errors.indexOf(shorten(error, room > 0 ? 80 : 12)) + 1,
       ];
     },
@@ -215,8 +200,8 @@ function table() {
   return {
     names,
     indexOf(name: string): number {
-      const cache = numbers.get(name);
-      if (cache !== undefined) return cache;
+      const known = numbers.get(name);
+      if (known !== undefined) return known;
       numbers.set(name, names.length);
       return names.push(name) - 1;
     },

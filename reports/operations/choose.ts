@@ -38,48 +38,43 @@ export function selectOperations(
     return { indexes: Uint32Array.from({ length: seen.length }, (_, at) => at), rules: [] };
   }
   const taken = new Uint8Array(seen.length);
-  const capacity = { left: limit };
+  const selection: Selection = { seen, taken, room: limit };
+  const violations = regions.map((each): Span => [each.focusFromNs, each.focusToNs]);
+  const transitions = bands.flatMap(faultTransitions);
   const rules = [
-    ...selectViolatedKeys(seen, taken, capacity, regions),
-    ...selectAround(
-      { seen, taken, capacity, budget: 0.3 * limit },
-      regions.map((each) => [each.focusFromNs, each.focusToNs]),
-      'each violation',
-    ),
-    ...selectErrors(seen, taken, capacity, 0.25 * limit),
-    ...selectAround(
-      { seen, taken, capacity, budget: 0.25 * limit },
-      bands.flatMap(faultTransitions),
-      'the beginning and end of each fault',
-    ),
-    ...selectSlowest(seen, taken, capacity),
-    ...selectRest(seen, taken, capacity),
+    ...selectViolatedKeys(selection, regions),
+    ...selectAround(selection, 0.3 * limit, violations, 'each violation'),
+    ...selectErrors(selection, 0.25 * limit),
+    ...selectAround(selection, 0.25 * limit, transitions, 'the beginning and end of each fault'),
+    ...selectSlowest(selection),
+    ...selectRest(selection),
   ];
-  const indexes = new Uint32Array(limit - capacity.left);
+  const indexes = new Uint32Array(limit - selection.room);
   let next = 0;
   for (let at = 0; at < seen.length; at++) if (taken[at] === 1) indexes[next++] = at;
   return { indexes, rules };
 }
 
-interface Capacity {
-  left: number;
+/** A selection in progress. */
+interface Selection {
+  readonly seen: Observations;
+  /** 1 for each operation that is selected. */
+  readonly taken: Uint8Array;
+  /** How many more operations may be selected. */
+  room: number;
 }
 
-function take(taken: Uint8Array, capacity: Capacity, at: number): boolean {
-  if (taken[at] === 1) return true;
-  if (capacity.left === 0) return false;
-  taken[at] = 1;
-  capacity.left--;
+function take(selection: Selection, at: number): boolean {
+  if (selection.taken[at] === 1) return true;
+  if (selection.room === 0) return false;
+  selection.taken[at] = 1;
+  selection.room--;
   return true;
 }
 
 /** Selects all operations on a violated key for the duration of the violation. */
-function selectViolatedKeys(
-  seen: Observations,
-  taken: Uint8Array,
-  capacity: Capacity,
-  regions: readonly EvidenceRegion[],
-): string[] {
+function selectViolatedKeys(selection: Selection, regions: readonly EvidenceRegion[]): string[] {
+  const { seen } = selection;
   if (regions.length === 0) return [];
   const numbers = new Map([...seen.keys].map(([key, number]) => [String(key), number]));
   let complete = true;
@@ -88,7 +83,7 @@ function selectViolatedKeys(
     if (number === undefined) continue;
     for (let at = 0; at < seen.length; at++) {
       if (columnAt(seen.key, at) !== number || !touches(seen, at, fromNs, toNs)) continue;
-      complete = take(taken, capacity, at) && complete;
+      complete = take(selection, at) && complete;
     }
   }
   return complete ? ['all operations on the violated keys during the violation'] : [];
@@ -99,13 +94,6 @@ function touches(seen: Observations, at: number, fromNs: number, toNs: number): 
   return columnAt(seen.callNs, at) <= toNs && !(end < fromNs);
 }
 
-interface SelectionState {
-  readonly seen: Observations;
-  readonly taken: Uint8Array;
-  readonly capacity: Capacity;
-  readonly budget: number;
-}
-
 type Span = readonly [fromNs: number, toNs: number];
 
 /** Margins to try before and after a span, widest first, in milliseconds. */
@@ -113,12 +101,14 @@ const margins = [5000, 2000, 1000, 500, 200, 100, 50, 20, 10, 5, 2, 1, 0];
 
 /** Selects all operations near the spans, with the widest margin that fits the budget. */
 function selectAround(
-  { seen, taken, capacity, budget }: SelectionState,
+  selection: Selection,
+  budget: number,
   spans: readonly Span[],
   what: string,
 ): string[] {
   if (spans.length === 0) return [];
-  const max = Math.min(budget, capacity.left);
+  const { seen, taken } = selection;
+  const max = Math.min(budget, selection.room);
   for (const marginMs of margins) {
     const near = createOverlapTest(spans, marginMs * 1e6);
     const indexes: number[] = [];
@@ -127,7 +117,7 @@ function selectAround(
         indexes.push(at);
     }
     if (indexes.length > max) continue;
-    for (const at of indexes) take(taken, capacity, at);
+    for (const at of indexes) take(selection, at);
     return [marginMs === 0 ? `all during ${what}` : `all within ${duration(marginMs)} of ${what}`];
   }
   return [];
@@ -167,15 +157,10 @@ function faultTransitions({ beginS, activeS, healS, endS }: FaultBand): Span[] {
  * Selects failed and indeterminate operations, or an even sample of them. Mismatches are not
  * errors.
  */
-function selectErrors(
-  seen: Observations,
-  taken: Uint8Array,
-  capacity: Capacity,
-  budget: number,
-): string[] {
-  const isWanted = (at: number): boolean =>
-    taken[at] === 0 && ![ok, mismatch].includes(columnAt(seen.outcome, at));
-  const { found, every } = sampleEvenly(seen, { taken, capacity, budget, isWanted });
+function selectErrors(selection: Selection, budget: number): string[] {
+  const isError = (at: number): boolean =>
+    ![ok, mismatch].includes(columnAt(selection.seen.outcome, at));
+  const { found, every } = sampleEvenly(selection, budget, isError);
   if (found === 0) return [];
   return [every === 1 ? 'all errors' : `every ${ordinal(every)} error`];
 }
@@ -183,7 +168,8 @@ function selectErrors(
 const slowCells = 400;
 
 /** Selects the slowest operation of each interval, which even sampling would miss. */
-function selectSlowest(seen: Observations, taken: Uint8Array, capacity: Capacity): string[] {
+function selectSlowest(selection: Selection): string[] {
+  const { seen } = selection;
   const endNs = columnAt(seen.callNs, seen.length - 1) + 1;
   const best = new Int32Array(slowCells).fill(-1);
   for (let at = 0; at < seen.length; at++) {
@@ -195,31 +181,24 @@ function selectSlowest(seen: Observations, taken: Uint8Array, capacity: Capacity
     const known = best[cell] ?? -1;
     if (known < 0 || serviceTimeMs(seen, at) > serviceTimeMs(seen, known)) best[cell] = at;
   }
-  for (const at of best) if (at >= 0) take(taken, capacity, at);
+  for (const at of best) if (at >= 0) take(selection, at);
   return [`the slowest of each ${duration(endNs / slowCells / 1e6)}`];
 }
 
-function selectRest(seen: Observations, taken: Uint8Array, capacity: Capacity): string[] {
-  const isWanted = (at: number): boolean => taken[at] === 0;
-  const { found, every } = sampleEvenly(seen, { taken, capacity, budget: capacity.left, isWanted });
+function selectRest(selection: Selection): string[] {
+  const { found, every } = sampleEvenly(selection, selection.room, () => true);
   if (found === 0) return [];
   return [every === 1 ? 'all others' : `every ${ordinal(every)} of the others`];
 }
 
-interface SampleOptions {
-  readonly taken: Uint8Array;
-  readonly capacity: Capacity;
-  readonly budget: number;
-  readonly isWanted: (at: number) => boolean;
-}
-
-/** Selects every n-th matching operation, with n chosen to fit the budget. */
-function sampleEvenly(seen: Observations, { taken, capacity, budget, isWanted }: SampleOptions) {
+/** Selects every n-th matching operation of the remaining ones, with n chosen to fit the budget. */
+function sampleEvenly(selection: Selection, budget: number, isWanted: (at: number) => boolean) {
+  const { seen, taken } = selection;
   const wanted: number[] = [];
-  for (let at = 0; at < seen.length; at++) if (isWanted(at)) wanted.push(at);
-  const max = Math.floor(Math.min(budget, capacity.left));
+  for (let at = 0; at < seen.length; at++) if (taken[at] === 0 && isWanted(at)) wanted.push(at);
+  const max = Math.floor(Math.min(budget, selection.room));
   const every = max === 0 ? Infinity : Math.max(1, Math.ceil(wanted.length / max));
-  for (let at = 0; at < wanted.length; at += every) take(taken, capacity, wanted[at] ?? 0);
+  for (let at = 0; at < wanted.length; at += every) take(selection, wanted[at] ?? 0);
   return { found: every === Infinity ? 0 : wanted.length, every };
 }
 

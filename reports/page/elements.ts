@@ -1,4 +1,6 @@
 // Small pieces of HTML that several pages use.
+import type { JsonObject } from '../../core/json.ts';
+import { plainText } from '../format.ts';
 import { type Child, type Markup, markup } from '../markup/markup.ts';
 import { clip } from '../markup/visible.ts';
 import type { Mark, Tone } from '../verdict-marks.ts';
@@ -55,4 +57,15 @@ export function renderTiles(
         markup`<div class="${tone}"><dt>${title}</dt><dd>${value}</dd></div>`,
     );
   return markup`<dl class="tiles">${entries}</dl>`;
+}
+
+/** Renders an object as a definition list, truncating long values. */
+export function factList(facts: JsonObject): Markup {
+  const entries = Object.entries(facts).filter(([, value]) => value !== undefined);
+  return markup`<dl class="facts">${entries
+    .slice(0, 200)
+    .map(
+      ([name, value]) =>
+        markup`<dt class="value">${clip(name, 80)}</dt><dd class="value">${plainText(value, 2000)}</dd>`,
+    )}</dl>`;
 }

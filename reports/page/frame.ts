@@ -1,9 +1,11 @@
+import { entryUrl } from '../../core/entry-point.ts';
 import { darkTheme, lightTheme } from '../charts/theme.ts';
 import type { ChartDefinition } from '../charts/definition.ts';
 import { type PictureSize, canDraw, renderPng } from '../charts/png.ts';
 import { type Markup, inlineJson, markup, trusted } from '../markup/markup.ts';
+import { chartJsForBrowsers, moduleText } from '../package-files.ts';
 import { type Page, renderDocument } from './document.ts';
-import { pageScript } from './script.ts';
+import { joinModules } from './join-modules.ts';
 import type { PageData } from './scripts/page-data.ts';
 
 /** Renders a page with the script for its charts and timelines. */
@@ -57,4 +59,13 @@ export function chartControls(): Markup {
 <span class="faint">Shown: <span class="chart-range">whole run</span>.
 Drag over a chart to zoom all charts to that range, and double-click to reset.
 On a focused chart, the wheel and + − zoom, arrow keys pan and 0 resets.</span></div>`;
+}
+
+let cached: string | undefined;
+
+/** Returns the script of a report page: chart.js, followed by `scripts/main.ts` and its imports. */
+function pageScript(): string {
+  const main = entryUrl('reports/page/scripts/main.ts').href;
+  cached ??= `${chartJsForBrowsers()}\n${joinModules(main, moduleText)}`;
+  return cached;
 }

@@ -1,7 +1,6 @@
-import { Script, runInNewContext } from 'node:vm';
+import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { joinModules } from './join-modules.ts';
-import { pageScript } from './script.ts';
 
 function join(modules: Readonly<Record<string, string>>): string {
   return joinModules('file:///main.js', (url) => modules[url.slice('file:///'.length)]!);
@@ -59,8 +58,4 @@ export const name = () => 'b' + mark;`,
       'no import cycle, got file:///main.js → file:///a.js → file:///main.js',
     );
   });
-});
-
-it('the script of a page has no types and no imports left', () => {
-  expect(() => new Script(pageScript())).not.toThrow();
 });

@@ -22,8 +22,8 @@ import {
   renderNote,
   renderCodeBlock,
   renderDetails,
+  factList,
 } from './elements.ts';
-import { factList } from './facts.ts';
 import { plantedBugNote } from '../planted-bug.ts';
 import { listWarnings } from '../warnings.ts';
 

@@ -1,5 +1,4 @@
 import { startCharts } from './charts.ts';
-import { enableCopying } from './copying.ts';
 import { startCounterexample } from './counterexample.ts';
 import { startMessages } from './messages-stage.ts';
 import { startOperations } from './operations-stage.ts';
@@ -14,3 +13,20 @@ for (const failure of document.querySelectorAll('.failure')) startCounterexample
 const charts = startCharts(data);
 if (data.operations !== null) startOperations(data.operations, charts);
 data.messages.forEach(startMessages);
+
+/** Shows the copy buttons if the browser allows clipboard access. */
+function enableCopying(): void {
+  // Undefined on pages served over plain HTTP, despite its type.
+  const clipboard = navigator.clipboard as Clipboard | undefined;
+  if (clipboard === undefined) return;
+  for (const button of document.querySelectorAll<HTMLElement>('button[data-copy]')) {
+    button.hidden = false;
+    button.addEventListener('click', () => {
+      const text = document.querySelector(button.dataset.copy ?? '')?.textContent ?? '';
+      clipboard.writeText(text).then(
+        () => (button.textContent = 'Copied'),
+        () => (button.textContent = 'Select and copy by hand'),
+      );
+    });
+  }
+}
