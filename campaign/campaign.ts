@@ -20,13 +20,7 @@ export async function campaign(call: CampaignOptions = {}): Promise<CampaignSumm
   const { signal, onProgress, onNote, ...given } = call;
   const options = validateOptions(campaignOptions, given);
   const specified = Object.entries(given).filter(([, value]) => value !== undefined);
-  const request = await prepareCampaign(
-    options,
-    new Set(specified.map(([name]) => toPropertyName(name))),
-    {
-      signal,
-      onNote,
-    },
-  );
+  const names = new Set(specified.map(([name]) => toPropertyName(name)));
+  const request = await prepareCampaign(options, names, { signal, onNote });
   return writeSummary(await simulateSeeds(request, { signal, onProgress, onNote }));
 }

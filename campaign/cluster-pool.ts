@@ -6,7 +6,7 @@ import { loadParts } from '../api/registry/parts.ts';
 import { BrokenOff, executeRun } from '../api/run/saved-run.ts';
 import { loadWorld } from '../api/worlds/worlds.ts';
 import { type Digest, createHarnessErrorDigest, createDigest } from './digest.ts';
-import type { SaveResult, RunPool } from './simulator-pool.ts';
+import { type SaveResult, type RunPool, createUnsaved } from './simulator-pool.ts';
 
 /** The result of a run and its saved files. */
 interface ClusterRun {
@@ -50,9 +50,9 @@ export function createClusterPool({ atOnce, store, campaign }: ClusterOptions): 
       ),
     save(plan) {
       wanted.add(plan);
-      const ran = runsByPlan.get(plan);
-      const nothing = { path: null, failure: null, problems: ['a run could not be saved'] };
-      return Promise.resolve(ran?.saved ?? nothing);
+      return Promise.resolve(
+        runsByPlan.get(plan)?.saved ?? createUnsaved('a run could not be saved'),
+      );
     },
     [Symbol.asyncDispose]: () => Promise.resolve(),
   };

@@ -3,14 +3,11 @@ import { type HistoryEvent, isFaultEvent } from '../core/event.ts';
 import type { History } from '../core/history.ts';
 import type { Topology } from '../core/roles.ts';
 import type { Results } from '../core/run.ts';
-import type { Validity } from '../core/verdict.ts';
+import type { Outcome } from '../reports/campaign/campaign-summary.ts';
 import { createNodeNamer } from '../reports/node-names.ts';
 import { exceptionsChecker } from '../runner/verdict/exceptions.ts';
 import { classifyFailure, classifyReason } from '../runner/verdict/failure-kind.ts';
 import { messageOf } from '../api/failure.ts';
-
-/** The verdict of a run, or `crashed` if a node or dtest itself threw an exception. */
-export type Outcome = Validity | 'crashed';
 
 /** A summary of one run, small enough to keep for a million runs. */
 export interface Digest {
@@ -76,23 +73,13 @@ export function createDigest(ended: CompletedRun, threw: string | null): Digest 
       return { ...describeCrash(threw), ...metrics };
     const toViolation = countInvocations(history.events(), failure?.atNs ?? Infinity);
     const kind = failure?.signature ?? classifyReason(results.reason);
-    const reason = failure?.summary ?? results.reason;
-    return {
-      outcome: 'invalid',
-      kind,
-      ...truncateReason(nameNodes(reason)),
-      ...metrics,
-      toViolation,
-    };
+    const reason = truncateReason(nameNodes(failure?.summary ?? results.reason));
+    return { outcome: 'invalid', kind, reason, ...metrics, toViolation };
   }
   if (threw !== null) return { ...describeCrash(threw), ...metrics };
   if (results.valid === 'valid') return { outcome: 'valid', ...metrics };
-  return {
-    outcome: 'unknown',
-    kind: classifyReason(results.reason),
-    ...truncateReason(nameNodes(results.reason)),
-    ...metrics,
-  };
+  const reason = truncateReason(nameNodes(results.reason));
+  return { outcome: 'unknown', kind: classifyReason(results.reason), reason, ...metrics };
 }
 
 const emptyMetrics = { ok: 0, fail: 0, info: 0, faults: {}, virtualMs: 0, events: 0 } as const;
@@ -111,7 +98,7 @@ export function createCrashDigest(error: unknown): Digest {
 export function createNondeterminismDigest(failure: Digest, divergence: string): Digest {
   const { stack: _stack, toViolation: _toViolation, ...metrics } = failure;
   const kind = 'not deterministic: a seed failed, and then ran differently';
-  return { ...metrics, outcome: 'unknown', kind, ...truncateReason(`${kind}; ${divergence}`) };
+  return { ...metrics, outcome: 'unknown', kind, reason: truncateReason(`${kind}; ${divergence}`) };
 }
 
 /** Summarizes a run that exceeded its deadline. */
@@ -125,12 +112,8 @@ export function createTimeoutDigest(deadlineMs: number): Digest {
  */
 export function createHarnessErrorDigest(error: unknown): Digest {
   const reason = messageOf(error);
-  return {
-    outcome: 'unknown',
-    kind: classifyReason(reason),
-    ...truncateReason(reason),
-    ...emptyMetrics,
-  };
+  const kind = classifyReason(reason);
+  return { outcome: 'unknown', kind, reason: truncateReason(reason), ...emptyMetrics };
 }
 
 function describeCrash(text: string): Pick<Digest, 'outcome' | 'kind' | 'reason' | 'stack'> {
@@ -140,13 +123,13 @@ function describeCrash(text: string): Pick<Digest, 'outcome' | 'kind' | 'reason'
   return {
     outcome: 'crashed',
     kind: `${classifyReason(first)}${place}`,
-    ...truncateReason(first),
+    reason: truncateReason(first),
     stack: text.slice(0, maxStackLength),
   };
 }
 
-function truncateReason(text: string): { readonly reason: string } {
-  return { reason: text.length > maxReasonLength ? `${text.slice(0, maxReasonLength)}…` : text };
+function truncateReason(text: string): string {
+  return text.length > maxReasonLength ? `${text.slice(0, maxReasonLength)}…` : text;
 }
 
 function countInvocations(events: Iterable<HistoryEvent>, timeNs: number): number {

@@ -7,6 +7,7 @@ import type { ProgressOptions } from '../api/progress-options.ts';
 import { resultsFile } from './campaign-directory.ts';
 import { createClusterPool } from './cluster-pool.ts';
 import type { QueuedRuns } from './queue/queued-runs.ts';
+import type { RunId } from './run-order.ts';
 import {
   type CompletedRuns,
   type SavedProgress,
@@ -72,7 +73,7 @@ export async function simulateSeeds(
     pool: remote ?? pool,
     workers: () => remote?.workers() ?? [],
     saver,
-    watching: progress,
+    progress,
   });
   const sessionMs = performance.now() - startMs;
   return summarizeCampaign({
@@ -96,7 +97,7 @@ async function connectRemoteWorkers(
 ): Promise<QueuedRuns | null> {
   if (queue === undefined) return null;
   const { openQueuedRuns } = await import('./queue/queued-runs.ts');
-  return await openQueuedRuns({ url: queue, plan, onNote });
+  return await openQueuedRuns({ url: queue, combinations: plan.combinations, onNote });
 }
 
 function countThreads(workers: readonly WorkerStats[]): number {
@@ -106,7 +107,7 @@ function countThreads(workers: readonly WorkerStats[]): number {
 interface Executors extends Pick<QueuedRuns, 'workers'> {
   readonly pool: Pick<QueuedRuns, 'simulateAll'>;
   readonly saver: FailureSaver;
-  readonly watching: ProgressOptions<CampaignStep>;
+  readonly progress: ProgressOptions<CampaignStep>;
 }
 
 /**
@@ -116,7 +117,7 @@ interface Executors extends Pick<QueuedRuns, 'workers'> {
 async function runRemaining(
   request: CampaignRequest,
   { tally, groups, done }: SavedProgress,
-  { pool, workers, saver, watching: progress }: Executors,
+  { pool, workers, saver, progress }: Executors,
 ): Promise<string | null> {
   const { signal, onProgress, onNote } = progress;
   using stopCondition = createStopCondition(request.limits, signal);
@@ -169,11 +170,6 @@ function countRunsPerCombination({ seeds, shard, planners }: CampaignRequest): r
   return planners.map((_, combination) => countShardSeeds(shard, combination, countSeeds(seeds)));
 }
 
-interface Job extends SimulationJob {
-  readonly combination: number;
-  readonly seed: number;
-}
-
 /**
  * Yields jobs seed by seed across all combinations, so that an interrupted campaign has sampled
  * each of them.
@@ -181,7 +177,7 @@ interface Job extends SimulationJob {
 function* remainingJobs(
   { seeds, shard, planners }: CampaignRequest,
   done: CompletedRuns,
-): Generator<Job> {
+): Generator<SimulationJob & RunId> {
   let seedAt = 0;
   for (const seed of iterateSeeds(seeds)) {
     for (const [combination, planner] of planners.entries()) {

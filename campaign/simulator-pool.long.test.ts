@@ -1,9 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync, mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Digest } from './digest.ts';
-import { type SimulationJob, simulateMany, createSimulatorPool } from './simulator-pool.ts';
+import { type SimulationJob, createSimulatorPool } from './simulator-pool.ts';
 import { smallPlan } from './testing/small-plan.ts';
 
 async function digests(
@@ -14,17 +14,18 @@ async function digests(
   const onResult = ({ plan }: SimulationJob, digest: Digest): void => {
     found.set(plan.seed, digest);
   };
-  await simulateMany(jobs, { workers, onResult });
+  await using pool = createSimulatorPool(workers);
+  await pool.simulateAll(jobs, { onResult });
   return new Map([...found].sort(([one], [other]) => one - other));
 }
 
 const seeds = [1, 2, 3];
 
-function jobsOf(...words: readonly string[]): readonly SimulationJob[] {
-  return seeds.map((seed) => ({ plan: smallPlan(seed, ...words) }));
+function jobsOf(...args: readonly string[]): readonly SimulationJob[] {
+  return seeds.map((seed) => ({ plan: smallPlan(seed, ...args) }));
 }
 
-describe('simulateMany', () => {
+describe('the simulator pool', () => {
   it('gives the same result for a seed with any number of threads', async () => {
     const jobs = jobsOf();
     const one = await digests(jobs, 1);
@@ -65,7 +66,8 @@ describe('simulateMany', () => {
       seen.push(plan.seed);
       controller.abort();
     };
-    await simulateMany(endless(), { workers: 2, signal: controller.signal, onResult });
+    await using pool = createSimulatorPool(2);
+    await pool.simulateAll(endless(), { signal: controller.signal, onResult });
     expect(seen.sort()).toEqual([1, 2]);
   });
 
@@ -73,31 +75,25 @@ describe('simulateMany', () => {
     const onResult = (): never => {
       throw new Error('the disk is full');
     };
-    const jobs = jobsOf();
-    await expect(simulateMany(jobs, { workers: 2, onResult })).rejects.toThrow('the disk is full');
+    await using pool = createSimulatorPool(2);
+    await expect(pool.simulateAll(jobsOf(), { onResult })).rejects.toThrow('the disk is full');
   });
-});
 
-describe('the simulator pool', () => {
   it('reports why a run could not be saved', async () => {
-    await using crew = createSimulatorPool(1);
-    const saved = await crew.save(smallPlan(1), '/dev/null/store', {});
+    await using pool = createSimulatorPool(1);
+    const saved = await pool.save(smallPlan(1), '/dev/null/store', {});
     expect(saved.path).toBe(null);
     expect(saved.problems.join()).toContain('/dev/null/store');
   });
 
   it('saves the partial files of an aborted run, with the reason', async () => {
-    const store = mkdtempSync(join(tmpdir(), 'dtest-broken-'));
-    try {
-      await using crew = createSimulatorPool(1);
-      const plan = smallPlan(1);
-      const broken = { ...plan, settings: { ...plan.settings, heartbeatMs: '0' } };
-      const { path, problems } = await crew.save(broken, store, {});
-      expect(problems).toEqual([]);
-      expect(readFileSync(join(path ?? '', 'crash.txt'), 'utf8')).toContain('heartbeatMs');
-      expect(readFileSync(join(path ?? '', 'test.json'), 'utf8')).toContain('"heartbeatMs": "0"');
-    } finally {
-      rmSync(store, { recursive: true });
-    }
+    using store = mkdtempDisposableSync(join(tmpdir(), 'dtest-broken-'));
+    await using pool = createSimulatorPool(1);
+    const plan = smallPlan(1);
+    const broken = { ...plan, settings: { ...plan.settings, heartbeatMs: '0' } };
+    const { path, problems } = await pool.save(broken, store.path, {});
+    expect(problems).toEqual([]);
+    expect(readFileSync(join(path ?? '', 'crash.txt'), 'utf8')).toContain('heartbeatMs');
+    expect(readFileSync(join(path ?? '', 'test.json'), 'utf8')).toContain('"heartbeatMs": "0"');
   });
 });

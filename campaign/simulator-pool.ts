@@ -18,34 +18,23 @@ export interface SimulationJob {
   readonly plan: Plan;
 }
 
-export interface SimulateManyOptions<Job> {
-  /** Number of threads. At least 1. */
-  readonly workers: number;
+export interface SimulateAllOptions<Job> {
   /** On abort, no more runs are started and those in progress finish. */
   readonly signal?: AbortSignal;
   /** Called for each run in order of completion. `wallMs` is its wall-clock duration. */
   readonly onResult: (job: Job, digest: Digest, wallMs: number) => void;
 }
 
-/**
- * Simulates and checks many runs on worker threads, without saving them. Jobs are pulled lazily as
- * threads become free, so the iterable may be infinite or depend on earlier results. A run that
- * throws, kills its thread or times out still gets a result. Rejects only if `jobs` or `onResult`
- * throws.
- */
-export async function simulateMany<Job extends SimulationJob>(
-  jobs: Iterable<Job>,
-  { workers, ...options }: SimulateManyOptions<Job>,
-): Promise<void> {
-  await using pool = createSimulatorPool(workers);
-  await pool.simulateAll(jobs, options);
-}
-
 /** A pool that executes runs until it is disposed. */
 export interface RunPool extends AsyncDisposable {
+  /**
+   * Executes and checks runs. Jobs are pulled lazily, so the iterable may be infinite or depend on
+   * earlier results. A run that throws, kills its thread or times out still gets a result. Rejects
+   * only if `jobs` or `onResult` throws.
+   */
   simulateAll<Job extends SimulationJob>(
     jobs: Iterable<Job>,
-    options: Omit<SimulateManyOptions<Job>, 'workers'>,
+    options: SimulateAllOptions<Job>,
   ): Promise<void>;
   /** Reruns a plan and saves all its files, as `dtest run` would. */
   save(plan: Plan, store: string, facts: Readonly<Record<string, Json>>): Promise<SaveResult>;
@@ -57,6 +46,11 @@ export interface SaveResult {
   /** The kind of failure in the rerun, if any. */
   readonly failure: string | null;
   readonly problems: readonly string[];
+}
+
+/** The result of a save that failed. */
+export function createUnsaved(problem: string): SaveResult {
+  return { path: null, failure: null, problems: [problem] };
 }
 
 /** Creates a pool of worker threads that simulate and check runs. */
@@ -81,11 +75,7 @@ export function createSimulatorPool(workers: number): RunPool {
     async save(plan, store, facts) {
       const { answer } = await ask({ kind: 'save', plan, store, facts });
       if (answer.kind === 'saved') return answer;
-      return {
-        path: null,
-        failure: null,
-        problems: [`a run could not be saved: ${describeTaskFailure(answer)}`],
-      };
+      return createUnsaved(`a run could not be saved: ${describeTaskFailure(answer)}`);
     },
     async [Symbol.asyncDispose]() {
       await Promise.all(threads.map((each) => each.end()));

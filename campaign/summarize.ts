@@ -3,11 +3,10 @@ import type {
   CampaignSummary,
   CombinationSummary,
   Group,
-  OutcomeCounts,
 } from '../reports/campaign/campaign-summary.ts';
+import { describeCombination } from '../reports/campaign/tables.ts';
 import { count, plural } from '../reports/format.ts';
 import { exitCodes } from '../core/exit-codes.ts';
-import type { Validity } from '../core/verdict.ts';
 import { formatRunCommand } from '../api/run/command-line.ts';
 import { listCoveragePoints } from './coverage.ts';
 import {
@@ -39,7 +38,7 @@ export interface SummaryInput {
  * combination of options, and the groups of failures with commands that reproduce them.
  */
 export function summarizeCampaign(input: SummaryInput): CampaignSummary {
-  const { plan, planners, tally, groups, elapsedMs } = input;
+  const { plan, planners, tally, groups, elapsedMs, endedEarly } = input;
   const commandOf = ({ combination, seed }: ResultLine): string => {
     const planner = planners[combination];
     if (planner === undefined) throw new Error(`expected a combination ${combination}, found none`);
@@ -48,7 +47,8 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
   const combinations = planners.map((_, index) => combinationSummary(input, index));
   const failures = groups.list(['invalid', 'crashed'], commandOf);
   const unknowns = groups.list(['unknown'], commandOf);
-  const verdict = computeVerdict({ combinations, failures, unknowns, counts: tally.counts() });
+  const outcomes = tally.counts();
+  const { valid, reason } = computeVerdict({ combinations, failures, unknowns, outcomes });
   const { dtest, node, startedAt, command, seeds, shard } = plan;
   return {
     schema: 1,
@@ -60,11 +60,13 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
     seeds,
     ...(shard === undefined ? {} : { shard }),
     workers: input.workers,
-    ...withStopReason(verdict, input.endedEarly),
-    endedEarly: input.endedEarly,
+    valid,
+    reason: endedEarly === null ? reason : `${reason}; ${endedEarly}`,
+    exitCode: exitCodes[valid],
+    endedEarly,
     done: tally.done(),
     total: input.totals.reduce((sum, each) => sum + each, 0),
-    outcomes: tally.counts(),
+    outcomes,
     elapsedMs: Math.round(elapsedMs),
     seedsPerSecond: elapsedMs > 0 ? (1000 * tally.done()) / elapsedMs : 0,
     virtualMs: tally.virtualMs(),
@@ -104,35 +106,20 @@ function combinationSummary(
   };
 }
 
-interface VerdictInput {
-  readonly combinations: readonly CombinationSummary[];
-  readonly failures: readonly Group[];
-  readonly unknowns: readonly Group[];
-  readonly counts: OutcomeCounts;
-}
-
-interface CampaignVerdict {
-  readonly valid: Validity;
-  readonly reason: string;
-  readonly exitCode: number;
-}
-
 /**
  * Computes the campaign's verdict. One violation or exception makes it invalid. Otherwise it is
  * valid if every combination has at least one valid run, and unknown if not. Inconclusive runs are
  * counted in the reason.
  */
-function computeVerdict({
-  combinations,
-  failures,
-  unknowns,
-  counts,
-}: VerdictInput): CampaignVerdict {
+function computeVerdict(
+  summary: Pick<CampaignSummary, 'combinations' | 'failures' | 'unknowns' | 'outcomes'>,
+): Pick<CampaignSummary, 'valid' | 'reason'> {
+  const { combinations, failures, unknowns, outcomes: counts } = summary;
   const runs = totalRuns(counts);
   if (failures.length > 0) {
     const failed = counts.invalid + counts.crashed;
     const reason = `${count(failed)} of ${plural(runs, 'run')} failed, with ${plural(failures.length, 'kind')} of failure${describeSmallestFailure(failures)}`;
-    return { valid: 'invalid', reason, exitCode: exitCodes.invalid };
+    return { valid: 'invalid', reason };
   }
   const idle = combinations.filter(({ total, outcomes }) => total > 0 && outcomes.valid === 0);
   if (idle.length > 0 || runs === 0) {
@@ -140,23 +127,15 @@ function computeVerdict({
     const name = some === undefined ? '' : describeCombination(some);
     const why = unknowns[0]?.kind ?? 'none was run';
     const reason = `no run of ${name} was conclusive (${why})`;
-    return { valid: 'unknown', reason, exitCode: exitCodes.unknown };
+    return { valid: 'unknown', reason };
   }
   const rest = counts.unknown > 0 ? `; ${count(counts.unknown)} more inconclusive` : '';
   const reason = `no failure in ${plural(counts.valid, 'run')} of ${plural(combinations.length, 'combination')}${rest}`;
-  return { valid: 'valid', reason, exitCode: exitCodes.valid };
+  return { valid: 'valid', reason };
 }
 
 function describeSmallestFailure([first]: readonly Group[]): string {
   const size = first?.examples[0]?.operations ?? 0;
   const takes = size > 0 ? `; the smallest has ${plural(size, 'operation')}` : '';
   return `${takes}: ${labelFailureKind(first?.kind ?? '')}`;
-}
-
-function describeCombination({ workload, system, nemesis, settings }: CombinationSummary): string {
-  return [`${workload} on ${system}`, nemesis, settings].filter((part) => part !== '').join(', ');
-}
-
-function withStopReason(verdict: CampaignVerdict, endedEarly: string | null): CampaignVerdict {
-  return endedEarly === null ? verdict : { ...verdict, reason: `${verdict.reason}; ${endedEarly}` };
 }

@@ -46,8 +46,8 @@ export function createTally(combinations: number): Tally {
   }));
   const faults = new Map<string, MutableFault>();
   const operations = { ok: 0, fail: 0, info: 0, mismatch: 0 };
-  const perRun = createHistogram();
-  const bites = createHistogram();
+  const perRun: Histogram = [];
+  const effectiveFaults: Histogram = [];
   const total = { virtualMs: 0, events: 0 };
   return {
     add(line) {
@@ -65,8 +65,8 @@ export function createTally(combinations: number): Tally {
         operations[name] += line[name] ?? 0;
       }
       addFaults(faults, line);
-      perRun.add(countOperations(line));
-      bites.add(countEffectiveFaults(line));
+      addToHistogram(perRun, countOperations(line));
+      addToHistogram(effectiveFaults, countEffectiveFaults(line));
       total.virtualMs += line.virtualMs;
       total.events += line.events;
     },
@@ -81,8 +81,8 @@ export function createTally(combinations: number): Tally {
     },
     faults: () => [...faults.values()].map((each) => ({ ...each })),
     operations: () => ({ ...operations }),
-    operationsPerRun: () => perRun.buckets(),
-    bitesPerRun: () => bites.buckets(),
+    operationsPerRun: () => listBuckets(perRun),
+    bitesPerRun: () => listBuckets(effectiveFaults),
     reached: (index) => parts[index] ?? { surveyed: 0, coveragePoints: new Map() },
     virtualMs: () => total.virtualMs,
     events: () => total.events,
@@ -111,28 +111,21 @@ function addFaults(into: Map<string, MutableFault>, line: ResultLine): void {
   }
 }
 
-interface Histogram {
-  add(value: number): void;
-  /** Returns the buckets from the first non-empty one to the last. */
-  buckets(): readonly Bucket[];
+/** The number of runs in each bucket. Buckets start at 0, 1, 2, 5, 10, 20, 50 and so on. */
+type Histogram = number[];
+
+function addToHistogram(histogram: Histogram, value: number): void {
+  let at = 0;
+  while (bucketStart(at + 1) <= value) at++;
+  while (histogram.length <= at) histogram.push(0);
+  histogram[at] = (histogram[at] ?? 0) + 1;
 }
 
-/** Creates a histogram of integers with buckets that start at 0, 1, 2, 5, 10, 20, 50 and so on. */
-function createHistogram(): Histogram {
-  const runs: number[] = [];
-  return {
-    add(value) {
-      const at = bucketIndex(value);
-      while (runs.length <= at) runs.push(0);
-      runs[at] = (runs[at] ?? 0) + 1;
-    },
-    buckets() {
-      const first = runs.findIndex((each) => each > 0);
-      return runs
-        .map((each, at) => ({ from: bucketStart(at), to: bucketStart(at + 1) - 1, runs: each }))
-        .slice(Math.max(0, first));
-    },
-  };
+/** Returns the buckets from the first non-empty one to the last. */
+function listBuckets(histogram: Histogram): readonly Bucket[] {
+  return histogram
+    .map((runs, at) => ({ from: bucketStart(at), to: bucketStart(at + 1) - 1, runs }))
+    .slice(histogram.findIndex((runs) => runs > 0));
 }
 
 const steps = [1, 2, 5] as const;
@@ -141,10 +134,4 @@ function bucketStart(bucket: number): number {
   if (bucket === 0) return 0;
   const at = bucket - 1;
   return (steps[at % steps.length] ?? 1) * 10 ** Math.floor(at / steps.length);
-}
-
-function bucketIndex(value: number): number {
-  let at = 0;
-  while (bucketStart(at + 1) <= value) at++;
-  return at;
 }

@@ -150,13 +150,8 @@ function describeGaps(parts: readonly CampaignShard[]): readonly string[] {
   const missing = Array.from({ length: of }, (_, at) => at + 1).filter(
     (number) => !shards.some((shard) => shard.number === number),
   );
-  return [
-    ...(missing.length === 0
-      ? []
-      : [
-          `missing: ${missing.length === 1 ? 'shard' : 'shards'} ` +
-            `${missing.slice(0, maxListedShards).join(', ')}${missing.length > maxListedShards ? ` and ${missing.length - maxListedShards} more` : ''} of ${of}`,
-        ]),
-    ...cutOff.map(({ path }) => `cut off: ${path}`),
-  ];
+  const hidden = missing.length - maxListedShards;
+  const listed = `${missing.slice(0, maxListedShards).join(', ')}${hidden > 0 ? ` and ${hidden} more` : ''}`;
+  const gap = `missing: ${missing.length === 1 ? 'shard' : 'shards'} ${listed} of ${of}`;
+  return [...(missing.length === 0 ? [] : [gap]), ...cutOff.map(({ path }) => `cut off: ${path}`)];
 }

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Plan } from '../../core/run.ts';
 import type { Combination } from '../combinations.ts';
 import type { RunId } from '../run-order.ts';
-import type { SimulateManyOptions, SimulationJob } from '../simulator-pool.ts';
+import type { SimulateAllOptions, SimulationJob } from '../simulator-pool.ts';
 import type { BatchResponse, Batch } from './batch.ts';
 import type { PackedRun } from './packed-run.ts';
 
@@ -22,7 +22,7 @@ export interface Dispatcher {
 export interface DispatcherOptions<Job> {
   readonly campaign: string;
   readonly combinations: readonly Combination[];
-  readonly onResult: SimulateManyOptions<Job>['onResult'];
+  readonly onResult: SimulateAllOptions<Job>['onResult'];
   /** Called with the files of a returned run, before its result is reported. */
   readonly onRun: (plan: Plan, run: PackedRun) => void;
 }

@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
+import type { Plan } from '../../core/run.ts';
 import type { WorkerStats } from '../../results/campaign-progress.ts';
-import type { CampaignPlan } from '../campaign-plan.ts';
-import type { SimulateManyOptions, RunPool } from '../simulator-pool.ts';
+import type { Combination } from '../combinations.ts';
+import { type SimulateAllOptions, type RunPool, createUnsaved } from '../simulator-pool.ts';
 import {
   type BatchResponse,
   responseQueue,
@@ -11,13 +12,13 @@ import {
 } from './batch.ts';
 import { type Broker, connectBroker } from './broker.ts';
 import { type QueuedJob, createDispatcher } from './dispatcher.ts';
-import { createRunArchive } from './archive.ts';
+import { type PackedRun, unpackRun } from './packed-run.ts';
 
 /** Executes runs on remote workers, with the same interface as the local pool. */
 export interface QueuedRuns extends AsyncDisposable {
   simulateAll<Job extends QueuedJob>(
     jobs: Iterable<Job>,
-    options: Omit<SimulateManyOptions<Job>, 'workers'>,
+    options: SimulateAllOptions<Job>,
   ): Promise<void>;
   /** Saves a run that a worker returned to the results directory. */
   readonly save: RunPool['save'];
@@ -27,7 +28,7 @@ export interface QueuedRuns extends AsyncDisposable {
 
 export interface QueueOptions {
   readonly url: URL;
-  readonly plan: CampaignPlan;
+  readonly combinations: readonly Combination[];
   readonly onNote?: ((line: string) => void) | undefined;
 }
 
@@ -37,23 +38,32 @@ const pollIntervalMs = 5000;
  * Connects to a Redis queue, announces a campaign there, and returns a pool that executes its runs
  * on the queue's workers. Rejects if Redis is unreachable.
  */
-export async function openQueuedRuns({ url, plan, onNote }: QueueOptions): Promise<QueuedRuns> {
+export async function openQueuedRuns({
+  url,
+  combinations,
+  onNote,
+}: QueueOptions): Promise<QueuedRuns> {
   const broker = await connectBroker(url, onNote);
   const campaign = randomUUID();
   const name = presenceName('campaign', campaign);
   const workerStats = createWorkerStats();
   const warnNoWorkers = createNoWorkerWarning(broker, (line) => onNote?.(line));
-  const archive = createRunArchive();
+  /** The files that workers returned, until they are saved or their plans are garbage-collected. */
+  const returned = new WeakMap<Plan, PackedRun>();
   await broker.presence.announce(name);
   return {
-    save: archive.save,
+    async save(plan, store) {
+      const run = returned.get(plan);
+      if (run === undefined) return createUnsaved('the worker did not return the files of a run');
+      return { path: await unpackRun(run, store), failure: run.failure, problems: [] };
+    },
     workers: workerStats.all,
     async simulateAll(jobs, { signal, onResult }) {
       const dispatcher = createDispatcher(jobs, {
         campaign,
-        combinations: plan.combinations,
+        combinations,
         onResult,
-        onRun: archive.keep,
+        onRun: (plan, run) => returned.set(plan, run),
       });
       const over = Promise.withResolvers<undefined>();
       let isQuiet = false;

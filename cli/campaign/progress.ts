@@ -1,5 +1,5 @@
 import type { CampaignStep } from '../../campaign/simulate-seeds.ts';
-import { count, digits, plural } from '../../reports/format.ts';
+import { count, digits, plural, formatRoughDuration } from '../../reports/format.ts';
 import type { ProgressLine } from '../shared/progress-line.ts';
 
 /**
@@ -11,8 +11,8 @@ export function describeCampaign(step: CampaignStep): ProgressLine {
   const { done, total, seedsPerSecond, workload, system, seed, workers } = step;
   const parts = [`${count(done)}/${count(total)} runs`];
   if (seedsPerSecond > 0) {
-    const leftSeconds = (total - done) / seedsPerSecond;
-    parts.push(`${digits(seedsPerSecond)}/s`, `${formatTimeLeft(leftSeconds)} left`);
+    const leftMs = (1000 * (total - done)) / seedsPerSecond;
+    parts.push(`${digits(seedsPerSecond)}/s`, `${formatRoughDuration(leftMs)} left`);
   }
   if (workers.length > 0) parts.push(plural(workers.length, 'worker'));
   parts.push(countFailures(step) || 'all valid', `${workload} on ${system}, seed ${seed}`);
@@ -22,11 +22,4 @@ export function describeCampaign(step: CampaignStep): ProgressLine {
 function countFailures({ outcomes }: CampaignStep & { readonly phase: 'simulating' }): string {
   const bad = (['invalid', 'crashed', 'unknown'] as const).filter((name) => outcomes[name] > 0);
   return bad.map((name) => `${count(outcomes[name])} ${name}`).join(', ');
-}
-
-/** Formats a time in seconds, minutes or hours. */
-function formatTimeLeft(seconds: number): string {
-  if (seconds < 100) return `${Math.ceil(seconds)} s`;
-  if (seconds < 100 * 60) return `${Math.ceil(seconds / 60)} min`;
-  return `${digits(seconds / 3600)} h`;
 }

@@ -30,6 +30,7 @@ import {
   buildCoverageTable,
   formatProgress,
   formatSeedRange,
+  describeCombination,
 } from './tables.ts';
 
 /** Maximum length of a displayed string. */
@@ -106,7 +107,7 @@ function renderExample(
 ): Markup {
   const { seed, operations, reason, command, path, stack } = example;
   const combination = combinations[example.combination];
-  return markup`<div class="example"><p class="small faint">seed ${seed}, ${combination !== undefined && nameOf(combination)}, ${plural(operations, 'operation')}</p>
+  return markup`<div class="example"><p class="small faint">seed ${seed}, ${combination !== undefined && describeCombination(combination)}, ${plural(operations, 'operation')}</p>
 <p class="value">${clip(reason, textLimit)}</p>
 ${renderCodeBlock(command, 4000)}
 ${path !== null && markup`<p class="small">saved: ${savedLink(path, outcome)}</p>`}
@@ -120,10 +121,6 @@ function savedLink(path: string, outcome: Group['outcome']): Markup {
   if (directory === undefined) return shown;
   const file = outcome === 'crashed' ? 'crash.txt' : 'report.html';
   return markup`<a href="../../${directory}/${file}">${shown}</a>`;
-}
-
-function nameOf({ workload, system, nemesis, settings }: CombinationSummary): string {
-  return [`${workload} on ${system}`, nemesis, settings].filter((part) => part !== '').join(', ');
 }
 
 /** Renders the "Notes" section, which lists a campaign's problems. */

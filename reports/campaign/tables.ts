@@ -82,3 +82,13 @@ function formatPercent(part: number, whole: number): string {
 export function formatSeedRange({ seeds, shard }: CampaignSummary): string {
   return `seeds ${seeds}${shard === undefined ? '' : `, shard ${shard}`}`;
 }
+
+/** Describes a combination: `register on raft, kill, reads local`. */
+export function describeCombination({
+  workload,
+  system,
+  nemesis,
+  settings,
+}: CombinationSummary): string {
+  return [`${workload} on ${system}`, nemesis, settings].filter((part) => part !== '').join(', ');
+}
