@@ -1,13 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { CheckStream } from '../../core/checker.ts';
-import type { Plan } from '../../core/run.ts';
 import { isLoopback } from './server/guard.ts';
 import { type RunningServer, startServer } from './server/server.ts';
-import { workloads } from '../../workloads/index.ts';
-import { renderComparisonPage } from '../../reports/comparison/page.ts';
-import { buildComparisonCharts, compareSources } from '../../benchmark/compare/command/compare.ts';
-import { openSources } from '../../benchmark/compare/command/sources.ts';
 import { UsageError, messageOf } from '../../api/failure.ts';
 import { interruptible } from '../shared/interrupt.ts';
 import { openInBrowser } from '../shared/open-in-browser.ts';
@@ -58,21 +52,7 @@ function assertNotFile(store: string, text: string): void {
 
 async function listen({ host, port, remote }: ServeFlags, store: string): Promise<RunningServer> {
   try {
-    return await startServer({
-      store,
-      hostname: host,
-      port,
-      remote,
-      watch,
-      compare: async (directories) => {
-        const sources = await openSources(store, directories);
-        const comparison = compareSources(sources, { gates: [], metrics: [] });
-        return {
-          comparison,
-          page: () => renderComparisonPage(comparison, buildComparisonCharts(sources)),
-        };
-      },
-    });
+    return await startServer({ store, hostname: host, port, remote });
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'EADDRINUSE') {
@@ -82,11 +62,4 @@ async function listen({ host, port, remote }: ServeFlags, store: string): Promis
     }
     throw new Error(`expected to listen on ${host}:${port}, but could not`, { cause: error });
   }
-}
-
-/** Returns the streaming form of the workload's checker, if it has one. */
-function watch(value: unknown): CheckStream | null {
-  const plan = value as Plan;
-  const workload = Object.hasOwn(workloads, plan.workload) ? workloads[plan.workload] : undefined;
-  return workload?.checker(plan).stream?.() ?? null;
 }

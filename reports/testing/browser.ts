@@ -35,9 +35,9 @@ export function launchBrowser(executablePath: string): Promise<Browser> {
 export interface WatchedPage extends AsyncDisposable {
   readonly page: Page;
   /** Console messages, uncaught errors and content security policy violations. */
-  readonly complaints: readonly string[];
+  readonly complaints: string[];
   /** URLs that the page requested, including its own. */
-  readonly requests: readonly string[];
+  readonly requests: string[];
 }
 
 /** Opens a browser page that records its console messages, errors and requests. */

@@ -4,10 +4,18 @@ import { type Context, Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
 import { HTTPException } from 'hono/http-exception';
 import { streamSSE } from 'hono/streaming';
+import { entryUrl } from '../../../core/entry-point.ts';
 import { shellQuote } from '../../../api/shell-quote.ts';
 import { messageOf } from '../../../core/message-of.ts';
-import type { Comparison } from '../../../reports/comparison/comparison.ts';
+import {
+  buildComparisonCharts,
+  compareSources,
+} from '../../../benchmark/compare/command/compare.ts';
+import { openSources } from '../../../benchmark/compare/command/sources.ts';
+import { renderComparisonPage } from '../../../reports/comparison/page.ts';
 import { shorten } from '../../../reports/markup/visible.ts';
+import { moduleText } from '../../../reports/package-files.ts';
+import { joinModules } from '../../../reports/page/join-modules.ts';
 import { repairLatest } from '../../../results/latest.ts';
 import { savedFiles } from '../../../results/run-directory.ts';
 import { parseFilter, filterEntries, paginate } from './filter.ts';
@@ -15,16 +23,15 @@ import { type Token, isAllowedHost, isSameOrigin } from './guard.ts';
 import { commonHeaders, pagePolicy, reportPolicy } from './headers.ts';
 import { watchBench } from './live-bench.ts';
 import { watchCampaign } from './live-campaign.ts';
-import { type CreateCheckStream, watchRun } from './live.ts';
+import { watchRun } from './live.ts';
 import { renderComparePage } from './pages/compare-page.ts';
-import { renderEntryPage } from './pages/entry-page.ts';
+import { type EntryPage, renderEntryPage } from './pages/entry-page.ts';
 import { renderListPage } from './pages/list-page.ts';
-import { pageScript } from './pages/script.ts';
 import { serveStyle } from './pages/style.ts';
 import { renderTrendsPage } from './pages/trends-page.ts';
 import { detectEntryKind } from './entry.ts';
-import { resolveEntryDirectory, formatEntryId, parseEntryId } from './paths.ts';
-import { parseRequestedId, sendEntryNotFound, sendMessage } from './reply.ts';
+import { formatEntryId, parseEntryId } from './paths.ts';
+import { sendEntryNotFound, sendMessage, findRequested } from './reply.ts';
 import { sendFile, sendZip } from './send.ts';
 import { type StoreIndex, createStoreIndex } from './store-index.ts';
 
@@ -35,27 +42,19 @@ export interface AppOptions {
   /** Whether other machines may connect. */
   readonly remote: boolean;
   readonly token: Token;
-  /** Compares result directories with the first one. Rejects if they cannot be compared. */
-  readonly compare: (directories: readonly string[]) => Promise<ComparisonView>;
-  readonly watch: CreateCheckStream;
   /** Aborted when the server stops, to end open streams. */
   readonly signal: AbortSignal;
 }
 
-export interface ComparisonView {
-  readonly comparison: Comparison;
-  /** Renders the comparison as a self-contained page with charts. */
-  readonly page: () => Promise<string>;
-}
-
 /** Maximum number of concurrent live streams. */
 const maxLiveStreams = 8;
+const watchers = { run: watchRun, bench: watchBench, campaign: watchCampaign };
 
 /** Creates the web application of `dtest serve`. */
 export function createApp(options: AppOptions): Hono {
   const hono = new Hono();
   const index = createStoreIndex(options.store);
-  const script = pageScript();
+  const script = joinModules(entryUrl('cli/serve/server/pages/scripts/main.ts').href, moduleText);
   guardAll(hono, options);
   hono.get('/', (context) => showList(context, index, options));
   hono.get('/trends', (context) => showTrends(context, index));
@@ -149,10 +148,11 @@ async function showComparison(
   const ordered = known.sort((one, other) => (one.startedAt < other.startedAt ? -1 : 1));
   const directories = ordered.map((entry) => join(options.store, entry.name, entry.timestamp));
   try {
-    const { comparison, page } = await options.compare(directories);
+    const sources = await openSources(options.store, directories);
+    const comparison = compareSources(sources, { gates: [], metrics: [] });
     if (context.req.path.endsWith('/report')) {
       context.header('Content-Security-Policy', reportPolicy);
-      return await context.html(page());
+      return await context.html(renderComparisonPage(comparison, buildComparisonCharts(sources)));
     }
     const command = `dtest compare ${directories.map(shellQuote).join(' ')}`;
     const query = ordered
@@ -172,19 +172,15 @@ async function showEntry(
   index: StoreIndex,
   { store, token }: AppOptions,
 ): Promise<Response> {
-  const id = parseRequestedId(context);
-  const directory = id === null ? null : await resolveEntryDirectory(store, id);
-  const entry = id === null || directory === null ? null : await index.entry(id);
-  if (entry === null || directory === null) return sendEntryNotFound(context);
-  return context.html(
-    renderEntryPage({ entry, files: await listFiles(directory), token: token.text }),
-  );
+  const found = await findRequested(context, store);
+  const entry = found && (await index.entry(found));
+  if (found === null || entry === null) return sendEntryNotFound(context);
+  const files = await listFiles(found.directory);
+  return context.html(renderEntryPage({ entry, files, token: token.text }));
 }
 
 /** Lists the files of a result, including those in `charts/` and the node directories. */
-async function listFiles(
-  directory: string,
-): Promise<readonly { readonly path: string; readonly bytes: number }[]> {
+async function listFiles(directory: string): Promise<EntryPage['files']> {
   const found: { path: string; bytes: number }[] = [];
   const walk = async (relativeDir: string, depth: number): Promise<void> => {
     const children = await readdir(join(directory, relativeDir), { withFileTypes: true }).catch(
@@ -207,23 +203,14 @@ async function listFiles(
  * Creates the handler that sends one server-sent event per second while the run is in progress and
  * the page is open.
  */
-function createLiveHandler({
-  store,
-  watch,
-  signal,
-}: AppOptions): (context: Context) => Promise<Response> {
+function createLiveHandler({ store, signal }: AppOptions): (context: Context) => Promise<Response> {
   let open = 0;
   return async (context) => {
-    const id = parseRequestedId(context);
-    const directory = id === null ? null : await resolveEntryDirectory(store, id);
-    if (directory === null) return sendEntryNotFound(context);
+    const found = await findRequested(context, store);
+    if (found === null) return sendEntryNotFound(context);
     if (open >= maxLiveStreams) {
-      return sendMessage(
-        context,
-        429,
-        'Too many live pages',
-        `${maxLiveStreams} live pages are already open; close one.`,
-      );
+      const text = `${maxLiveStreams} live pages are already open; close one.`;
+      return sendMessage(context, 429, 'Too many live pages', text);
     }
     open++;
     return streamSSE(context, async (stream) => {
@@ -231,14 +218,8 @@ function createLiveHandler({
       stream.onAbort(() => gone.abort());
       const either = AbortSignal.any([gone.signal, signal]);
       try {
-        const about = { directory, signal: either, intervalMs: 1000 };
-        const kind = await detectEntryKind(directory);
-        const states = {
-          run: () => watchRun({ ...about, watch }),
-          bench: () => watchBench(about),
-          campaign: () => watchCampaign(about),
-        }[kind ?? 'run'];
-        for await (const state of states()) {
+        const watch = watchers[(await detectEntryKind(found.directory)) ?? 'run'];
+        for await (const state of watch(found.directory, either)) {
           await stream.writeSSE({ event: 'state', data: JSON.stringify(state) });
         }
         await stream.writeSSE({ event: 'end', data: '' });
@@ -262,15 +243,14 @@ async function deleteEntry(
       'The server was restarted after this page was loaded. Reload the page and try again.';
     return sendMessage(context, 403, 'Not deleted', text);
   }
-  const id = parseRequestedId(context);
-  const directory = id === null ? null : await resolveEntryDirectory(store, id);
-  const entry = id === null ? null : await index.entry(id);
-  if (id === null || directory === null || entry === null) return sendEntryNotFound(context);
+  const found = await findRequested(context, store);
+  const entry = found && (await index.entry(found));
+  if (found === null || entry === null) return sendEntryNotFound(context);
   if (entry.state === 'running') {
-    const text = `${formatEntryId(id)} is still running; stop it first.`;
+    const text = `${formatEntryId(entry)} is still running; stop it first.`;
     return sendMessage(context, 409, 'Not deleted', text);
   }
-  await removeEntry(store, directory);
+  await removeEntry(store, found.directory);
   return context.redirect('/', 303);
 }
 

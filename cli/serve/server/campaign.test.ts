@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { servedStore } from './testing/served-store.ts';
+import { serveSampleStore } from './testing/served-store.ts';
 
-const { store, server, request } = servedStore();
+const { store, request, follow } = await serveSampleStore();
 
-const standing = {
+const underWay = {
   schema: 1,
   done: 250,
   total: 1000,
@@ -12,9 +12,9 @@ const standing = {
   workers: [{ name: 'host-a:17', threads: 8, runs: 250, quietMs: 900 }],
 };
 
-function inFlight(id: string, progress: unknown = standing): string {
-  store().file(`${id}/campaign.json`, JSON.stringify({ seeds: '1..1000', command: 'dtest' }));
-  store().file(`${id}/progress.json`, JSON.stringify(progress));
+function inFlight(id: string, progress: unknown = underWay): string {
+  store.file(`${id}/campaign.json`, { seeds: '1..1000', command: 'dtest' });
+  store.file(`${id}/progress.json`, progress);
   return id;
 }
 
@@ -22,11 +22,9 @@ describe('a campaign in progress', () => {
   it('is followed until it ends, with its workers', async () => {
     const id = inFlight('campaign/2026-02-01T00-00-00.001');
     expect((await request(`/run/${id}`)).text).toContain('● running');
-    const answer = await fetch(`${server().url}run/${id}/live`);
     let text = '';
-    for await (const chunk of answer.body!.pipeThrough(new TextDecoderStream())) {
-      text += chunk;
-      store().file(`${id}/summary.json`, JSON.stringify({ valid: 'invalid', reason: '3 failed' }));
+    for await (text of follow(id)) {
+      store.file(`${id}/summary.json`, { valid: 'invalid', reason: '3 failed' });
     }
     expect(text).toContain('"done":"250 of 1,000"');
     expect(text).toContain('"left":"15 s"');
@@ -40,10 +38,8 @@ describe('a campaign in progress', () => {
     'is followed whatever its progress file contains: %j',
     async (progress) => {
       const id = inFlight('campaign/2026-02-01T00-00-00.002', progress);
-      const answer = await fetch(`${server().url}run/${id}/live`);
       let text = '';
-      for await (const chunk of answer.body!.pipeThrough(new TextDecoderStream())) {
-        text += chunk;
+      for await (text of follow(id)) {
         if (/"state":"\w+"/u.test(text)) break;
       }
       expect(text).toContain('"state":"running"');

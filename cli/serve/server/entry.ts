@@ -1,7 +1,9 @@
 import { readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { type JsonObject, isObject } from '../../../core/json.ts';
 import { quoteSavedCommand } from '../../../api/saved-data/saved-command.ts';
 import { benchToSide } from '../../../benchmark/compare/bench-side.ts';
+import { computeMean } from '../../../benchmark/compare/intervals.ts';
 import { runMetrics } from '../../../benchmark/compare/run-side.ts';
 import { describeSubjectCell } from '../../../reports/benchmark/cell-labels.ts';
 import type { Bench } from '../../../core/bench.ts';
@@ -66,29 +68,24 @@ export async function readEntry(path: string, nowMs: number): Promise<Entry | nu
   const kind = await detectEntryKind(path);
   if (kind === null) return null;
   const { start, end } = markers[kind];
-  const first = objectOf(await tryReadJson(join(path, start)));
-  const named = { kind, name: basename(dirname(path)), timestamp: basename(path) };
+  const first = await tryReadJson(join(path, start));
   const startedAt = parseStartTime(first?.startedAt, basename(path));
+  const named = { kind, name: basename(dirname(path)), timestamp: basename(path), startedAt };
   if (kind === 'bench') {
     const parsed = describeBench(first as unknown as Bench);
     const state = await getBenchState(path, nowMs);
-    if (parsed.valid === null) return { ...named, ...parsed, state: 'broken', startedAt };
-    return {
-      ...named,
-      state,
-      ...parsed,
-      valid: state === 'finished' ? parsed.valid : null,
-      startedAt,
-    };
+    if (parsed.valid === null) return { ...named, ...parsed, state: 'broken' };
+    const valid = state === 'finished' ? parsed.valid : null;
+    return { ...named, ...parsed, state, valid };
   }
-  const last = objectOf(await tryReadJson(join(path, end)));
+  const last = await tryReadJson(join(path, end));
   const parsed = describe(kind, first, last ?? {});
   if (parsed.workload === '' || (last !== null && parsed.valid === null)) {
     const reason = `its ${parsed.workload === '' ? start : end} cannot be read`;
-    return { ...named, ...parsed, state: 'broken', reason, startedAt };
+    return { ...named, ...parsed, state: 'broken', reason };
   }
   const state = last === null ? await stateOf(path, kind, nowMs) : 'finished';
-  return { ...named, state, ...parsed, startedAt };
+  return { ...named, state, ...parsed };
 }
 
 /**
@@ -129,34 +126,29 @@ async function stateOf(
   return 'unfinished';
 }
 
-type UnknownRecord = Readonly<Record<string, unknown>>;
-
-async function tryReadJson(path: string): Promise<unknown> {
+/** Returns null if the file is missing, and an empty object if it contains no usable one. */
+async function tryReadJson(path: string): Promise<JsonObject | null> {
   try {
     const { size } = await stat(path);
     if (size > maxFileBytes) return {};
-    return JSON.parse(await readFile(path, 'utf8')) as unknown;
+    const value: unknown = JSON.parse(await readFile(path, 'utf8'));
+    return value === null || isObject(value) ? value : {};
   } catch (error) {
     // A file that exists but is unreadable still marks the end.
     return (error as NodeJS.ErrnoException).code === 'ENOENT' ? null : {};
   }
 }
 
-function objectOf(value: unknown): UnknownRecord | null {
-  if (value === null) return null;
-  return typeof value === 'object' && !Array.isArray(value) ? (value as UnknownRecord) : {};
-}
-
 export type EntrySummary = Omit<Entry, 'kind' | 'name' | 'timestamp' | 'state' | 'startedAt'>;
 
 function describe(
   kind: 'run' | 'campaign',
-  first: UnknownRecord | null,
-  last: UnknownRecord,
+  first: JsonObject | null,
+  last: JsonObject,
 ): EntrySummary {
   switch (kind) {
     case 'run': {
-      const plan = objectOf(first?.plan ?? null) ?? {};
+      const plan = isObject(first?.plan) ? first.plan : {};
       return {
         system: systemText(plan),
         workload: text(plan.workload),
@@ -164,7 +156,7 @@ function describe(
         valid: isUnfoundedVerdict(last) ? 'unknown' : validityOf(last.valid),
         reason: text(last.reason),
         command: text(quoteSavedCommand(first?.command)),
-        metrics: finite(() => runMetrics(last.stats as RunStats)),
+        metrics: finite(() => runMetrics(last.stats as unknown as RunStats)),
         related: findCampaign(first?.facts),
       };
     }
@@ -187,7 +179,10 @@ export function describeBench(bench: Bench): EntrySummary {
   try {
     const side = benchToSide(bench, { label: '', path: '', named: true });
     const metrics = side.cells.flatMap(({ name, rounds }) =>
-      Object.entries(rounds).map(([figure, values]) => [`${text(name)} ${figure}`, meanOf(values)]),
+      Object.entries(rounds).map(([figure, values]) => [
+        `${text(name)} ${figure}`,
+        computeMean(values.filter((value) => value !== null)),
+      ]),
     );
     return {
       system: text([...new Set(bench.cells.map(({ subject }) => subject))].join(', ')),
@@ -228,15 +223,9 @@ function reasonOf(bench: Bench, valid: Validity): string {
   return text(`${size}${gaps}${wrong === undefined ? '' : `: ${wrong.verdict.reason}`}`);
 }
 
-function systemText(plan: UnknownRecord): string {
-  const settings = objectOf(plan.settings ?? null) ?? {};
-  const bug = text(settings.bug);
+function systemText(plan: JsonObject): string {
+  const bug = isObject(plan.settings) ? text(plan.settings.bug) : '';
   return bug === '' || bug === 'none' ? text(plan.system) : `${text(plan.system)} with ${bug}`;
-}
-
-function meanOf(values: readonly (number | null)[]): number {
-  const parsed = values.filter((value) => value !== null);
-  return parsed.reduce((sum, each) => sum + each, 0) / parsed.length;
 }
 
 /** Keeps the finite metrics. Malformed files yield none. */

@@ -13,7 +13,7 @@ export interface Filter {
   readonly page: number;
 }
 
-export const pageSize = 50;
+const pageSize = 50;
 
 export interface Page {
   readonly shown: readonly Entry[];

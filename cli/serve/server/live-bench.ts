@@ -1,13 +1,14 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Bench } from '../../../core/bench.ts';
+import { isObject } from '../../../core/json.ts';
 import type { Validity } from '../../../core/verdict.ts';
 import { benchFile, readJson } from '../../../results/run-directory.ts';
 import { type CellTable, buildCellTable } from './bench-metrics.ts';
 import type { BenchProgressFile } from '../../../results/bench-progress.ts';
 import { progressFile } from '../../../results/progress-file.ts';
 import { type Entry, type EntrySummary, getBenchState, describeBench } from './entry.ts';
+import { waitForNextPoll } from './live.ts';
 
 /** The state of a benchmark in progress, as sent to its page. */
 export interface LiveBench extends Pick<
@@ -18,12 +19,6 @@ export interface LiveBench extends Pick<
   /** The combined verdict of the rounds so far. */
   readonly verdict: { readonly valid: Validity; readonly summary: string };
   readonly metrics: CellTable;
-}
-
-export interface LiveBenchOptions {
-  readonly directory: string;
-  readonly signal: AbortSignal;
-  readonly intervalMs: number;
 }
 
 const noProgress = {
@@ -37,11 +32,10 @@ const noProgress = {
 } as const;
 
 /** Yields the state of a benchmark until it ends or the signal aborts. */
-export async function* watchBench({
-  directory,
-  signal,
-  intervalMs,
-}: LiveBenchOptions): AsyncGenerator<LiveBench> {
+export async function* watchBench(
+  directory: string,
+  signal: AbortSignal,
+): AsyncGenerator<LiveBench> {
   const metrics = createSummaryReader(directory);
   let last: Progress = noProgress;
   while (!signal.aborted) {
@@ -50,14 +44,9 @@ export async function* watchBench({
     last = (await readProgress(directory)) ?? last;
     const parsed = await metrics();
     if (parsed === null) return;
-    yield {
-      ...last,
-      state,
-      metrics: buildCellTable(parsed),
-      verdict: verdictOf(state, parsed),
-    };
+    yield { ...last, state, metrics: buildCellTable(parsed), verdict: verdictOf(state, parsed) };
     if (state !== 'running') return;
-    await sleep(intervalMs, undefined, { signal }).catch(() => undefined);
+    await waitForNextPoll(signal);
   }
 }
 
@@ -75,22 +64,21 @@ type Progress = Omit<LiveBench, 'state' | 'verdict' | 'metrics'>;
 
 /** Reads the progress file, replacing fields of the wrong type with defaults. */
 async function readProgress(directory: string): Promise<Progress | null> {
-  const found = await readJson(join(directory, progressFile)).catch(() => null);
-  if (typeof found !== 'object' || found === null) return null;
-  const parsed = found as Readonly<Record<string, unknown>>;
+  const parsed = await readJson(join(directory, progressFile)).catch(() => null);
+  if (!isObject(parsed)) return null;
   const number = (name: string): number => {
     const value = parsed[name];
     return typeof value === 'number' && Number.isFinite(value) ? value : 0;
   };
-  const word = (name: string): string => {
+  const text = (name: string): string => {
     const value = parsed[name];
     return typeof value === 'string' ? value.slice(0, 200) : '';
   };
   return {
     done: number('done'),
     rounds: number('rounds'),
-    cell: word('cellLabel') || word('cell'),
-    stage: word('stage'),
+    cell: text('cellLabel') || text('cell'),
+    stage: text('stage'),
     ok: number('ok'),
     errors: number('errors'),
     leftMs: number('leftMs'),

@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { count, plural, rate, formatRoughDuration } from '../../../reports/format.ts';
 import { shorten } from '../../../reports/markup/visible.ts';
 import type { CampaignProgressFile, WorkerStats } from '../../../results/campaign-progress.ts';
@@ -7,8 +6,7 @@ import { progressFile } from '../../../results/progress-file.ts';
 import { readJson } from '../../../results/run-directory.ts';
 import type { CellTable } from './bench-metrics.ts';
 import { type Entry, readEntry } from './entry.ts';
-import type { LiveBenchOptions } from './live-bench.ts';
-import type { LiveState } from './live.ts';
+import { type LiveState, waitForNextPoll } from './live.ts';
 
 /** The state of a campaign in progress, as sent to its page. */
 export interface LiveCampaign extends Pick<LiveState, 'state' | 'verdict'> {
@@ -21,11 +19,10 @@ export interface LiveCampaign extends Pick<LiveState, 'state' | 'verdict'> {
 }
 
 /** Yields the state of a campaign until it ends or the signal aborts. */
-export async function* watchCampaign({
-  directory,
-  signal,
-  intervalMs,
-}: LiveBenchOptions): AsyncGenerator<LiveCampaign> {
+export async function* watchCampaign(
+  directory: string,
+  signal: AbortSignal,
+): AsyncGenerator<LiveCampaign> {
   let last: CampaignProgressFile = noProgress;
   while (!signal.aborted) {
     const entry = await readEntry(directory, Date.now());
@@ -34,7 +31,7 @@ export async function* watchCampaign({
     last = (await readProgress(directory)) ?? last;
     yield buildStateSafely(entry, last);
     if (entry.state !== 'running') return;
-    await sleep(intervalMs, undefined, { signal }).catch(() => undefined);
+    await waitForNextPoll(signal);
   }
 }
 

@@ -6,8 +6,10 @@ import type { CheckStream } from '../../../core/checker.ts';
 import { type HistoryEvent, isFaultEvent } from '../../../core/event.ts';
 import { openFile } from '../../../core/open-file.ts';
 import { reasonOf } from '../../../core/reason.ts';
+import type { Plan } from '../../../core/run.ts';
 import type { Validity } from '../../../core/verdict.ts';
 import { historyFile, planFile, readJson } from '../../../results/run-directory.ts';
+import { workloads } from '../../../workloads/index.ts';
 import { type Entry, readEntry } from './entry.ts';
 
 /** The state of a run in progress, as sent to its page. */
@@ -27,29 +29,14 @@ export interface LiveState {
   readonly verdict: { readonly valid: Validity; readonly summary: string };
 }
 
-/** Creates a streaming check for a plan, or `null` if its workload's checker cannot stream. */
-export type CreateCheckStream = (plan: unknown) => CheckStream | null;
-
-export interface LiveOptions {
-  readonly directory: string;
-  readonly watch: CreateCheckStream;
-  readonly signal: AbortSignal;
-  readonly intervalMs: number;
-}
-
 /** Maximum bytes of the history to read per poll. */
 const maxReadBytes = 8 * 1024 * 1024;
 /** Longer lines are skipped to bound memory use. */
 const maxLineLength = 32 * 1024 * 1024;
 
 /** Follows a run from its first event and yields its state until it ends or the signal aborts. */
-export async function* watchRun({
-  directory,
-  watch,
-  signal,
-  intervalMs,
-}: LiveOptions): AsyncGenerator<LiveState> {
-  const tally = createTally(await streamFor(directory, watch));
+export async function* watchRun(directory: string, signal: AbortSignal): AsyncGenerator<LiveState> {
+  const tally = createTally(await createCheckStream(directory));
   const tail = createTail(join(directory, historyFile));
   while (!signal.aborted) {
     const more = await tail.read(maxReadBytes, (line) => tally.add(line));
@@ -57,14 +44,21 @@ export async function* watchRun({
     if (entry === null) return;
     yield tally.state(entry);
     if (entry.state !== 'running' && !more) return;
-    if (!more) await sleep(intervalMs, undefined, { signal }).catch(() => undefined);
+    if (!more) await waitForNextPoll(signal);
   }
 }
 
-async function streamFor(directory: string, watch: CreateCheckStream): Promise<CheckStream | null> {
+/** Waits for a second, or until the signal aborts. */
+export async function waitForNextPoll(signal: AbortSignal): Promise<void> {
+  await sleep(1000, undefined, { signal }).catch(() => undefined);
+}
+
+/** Returns the streaming form of the checker of the run's workload, if it has one. */
+async function createCheckStream(directory: string): Promise<CheckStream | null> {
   try {
-    const test = (await readJson(join(directory, planFile))) as { readonly plan?: unknown };
-    return watch(test.plan);
+    const { plan } = (await readJson(join(directory, planFile))) as { readonly plan: Plan };
+    const workload = Object.hasOwn(workloads, plan.workload) ? workloads[plan.workload] : undefined;
+    return workload?.checker(plan).stream?.() ?? null;
   } catch {
     return null;
   }

@@ -1,3 +1,5 @@
+import { type JsonObject, isObject } from '../../../core/json.ts';
+import { filterItems } from '../../../reports/evidence/json.ts';
 import { type EntryId, formatEntryId, parseEntryId } from './paths.ts';
 
 /** A link from an entry to a related saved result. */
@@ -7,11 +9,11 @@ export interface Related {
   readonly text: string;
 }
 
-type UnknownRecord = Readonly<Record<string, unknown>>;
-
 /** Lists the failed runs that a campaign saved, from its `summary.json`. */
-export function listSavedRuns(summary: UnknownRecord): readonly Related[] {
-  const examples = listOf(summary.failures).flatMap((group) => listOf(group.examples));
+export function listSavedRuns(summary: JsonObject): readonly Related[] {
+  const examples = filterItems(summary.failures, isObject).flatMap((group) =>
+    filterItems(group.examples, isObject),
+  );
   return examples.flatMap(({ path, seed, reason }) => {
     const id = idAt(path);
     if (id === null) return [];
@@ -25,7 +27,7 @@ export function listSavedRuns(summary: UnknownRecord): readonly Related[] {
  * run's `facts` name none.
  */
 export function findCampaign(facts: unknown): readonly Related[] {
-  const id = idAt((facts as UnknownRecord | null | undefined)?.campaign);
+  const id = isObject(facts) ? idAt(facts.campaign) : null;
   return id === null ? [] : [{ id: formatEntryId(id), text: 'The campaign that found it' }];
 }
 
@@ -36,9 +38,4 @@ export function findCampaign(facts: unknown): readonly Related[] {
 function idAt(path: unknown): EntryId | null {
   if (typeof path !== 'string') return null;
   return parseEntryId(path.split(/[\\/]/u).slice(-2).join('/'));
-}
-
-function listOf(value: unknown): readonly UnknownRecord[] {
-  if (!Array.isArray(value)) return [];
-  return value.filter((each): each is UnknownRecord => typeof each === 'object' && each !== null);
 }

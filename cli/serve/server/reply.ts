@@ -1,7 +1,7 @@
 import type { Context } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { renderMessagePage } from './pages/layout.ts';
-import { type EntryId, entryId } from './paths.ts';
+import { type EntryId, entryId, resolveEntryDirectory } from './paths.ts';
 
 /** Responds with a short message page. */
 export function sendMessage(
@@ -13,9 +13,14 @@ export function sendMessage(
   return context.html(renderMessagePage(title, text), status);
 }
 
-/** Parses the entry id in the request's path. Returns `null` if it is invalid. */
-export function parseRequestedId(context: Context): EntryId | null {
-  return entryId(context.req.param('name'), context.req.param('timestamp'));
+/** Finds the result that the request's path names. Returns `null` if it is invalid or missing. */
+export async function findRequested(
+  context: Context,
+  store: string,
+): Promise<(EntryId & { readonly directory: string }) | null> {
+  const id = entryId(context.req.param('name'), context.req.param('timestamp'));
+  const directory = id && (await resolveEntryDirectory(store, id));
+  return id === null || directory === null ? null : { ...id, directory };
 }
 
 /** Responds with 404 for a result that does not exist. */

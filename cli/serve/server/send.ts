@@ -3,8 +3,8 @@ import { lstat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import type { Context } from 'hono';
 import { filePolicy, reportPolicy } from './headers.ts';
-import { resolveEntryFile, resolveEntryDirectory } from './paths.ts';
-import { parseRequestedId, sendEntryNotFound } from './reply.ts';
+import { resolveEntryFile } from './paths.ts';
+import { sendEntryNotFound, findRequested } from './reply.ts';
 import { createZipStream } from './zip.ts';
 
 /**
@@ -12,11 +12,12 @@ import { createZipStream } from './zip.ts';
  * anything else as text or a download. Responds with 404 if there is no such file.
  */
 export async function sendFile(context: Context, store: string): Promise<Response> {
-  const id = parseRequestedId(context);
-  const directory = id === null ? null : await resolveEntryDirectory(store, id);
+  const found = await findRequested(context, store);
   const requested = restOfPath(context);
   const path =
-    directory === null || requested === null ? null : await resolveEntryFile(directory, requested);
+    found === null || requested === null
+      ? null
+      : await resolveEntryFile(found.directory, requested);
   if (path === null) return sendEntryNotFound(context);
   const { size } = await lstat(path);
   const type = typeOf(path);
@@ -53,11 +54,10 @@ function typeOf(path: string): { readonly contentType: string; readonly policy: 
 
 /** Sends an entry's directory as a zip archive. */
 export async function sendZip(context: Context, store: string): Promise<Response> {
-  const id = parseRequestedId(context);
-  const directory = id === null ? null : await resolveEntryDirectory(store, id);
-  if (id === null || directory === null) return sendEntryNotFound(context);
-  const name = `${id.name}-${id.timestamp}`;
+  const found = await findRequested(context, store);
+  if (found === null) return sendEntryNotFound(context);
+  const name = `${found.name}-${found.timestamp}`;
   context.header('Content-Type', 'application/zip');
   context.header('Content-Disposition', `attachment; filename="${name}.zip"`);
-  return context.body(await createZipStream(directory, name));
+  return context.body(await createZipStream(found.directory, name));
 }

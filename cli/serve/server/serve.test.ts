@@ -1,19 +1,19 @@
 // cspell:ignore fsecret fetc fpasswd بالعالم
-import { existsSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isAllowedHost, isLoopback, isSameOrigin, createCsrfToken } from './guard.ts';
 import { entryId, parseEntryId } from './paths.ts';
 import { sampleEvents, sampleStore } from './testing/sample-store.ts';
-import { serverOf, servedStore } from './testing/served-store.ts';
+import { serverOf, serveSampleStore } from './testing/served-store.ts';
 
-const { store, server, request } = servedStore();
+const { store, request, requestDeletion, follow } = await serveSampleStore();
 
 describe('the list', () => {
   it('shows the newest first, fifty at a time, and filters', async () => {
     for (let number = 0; number < 60; number++) {
-      store().run({
+      store.run({
         number,
         system: number % 3 === 0 ? 'paxos' : 'raft',
         valid: number === 7 ? 'invalid' : 'valid',
@@ -33,44 +33,45 @@ describe('the list', () => {
   });
 
   it('distinguishes a run in progress from one that died', async () => {
-    const going = store().run({ finished: false, system: 'etcd', number: 900 });
-    const dead = store().run({ finished: false, system: 'etcd', number: 901 });
+    const going = store.run({ finished: false, system: 'etcd', number: 900 });
+    const dead = store.run({ finished: false, system: 'etcd', number: 901 });
     const long = new Date(Date.now() - 3_600_000);
     for (const file of ['history.jsonl', 'test.json'])
-      utimesSync(join(store().path, dead, file), long, long);
+      utimesSync(join(store.path, dead, file), long, long);
     const { text } = await request('/?system=etcd');
     expect(text).toMatch(new RegExp(`${going}[^]*?● running`, 'u'));
     expect(text).toMatch(new RegExp(`${dead}[^]*?– unfinished`, 'u'));
   });
 
   it.each([
-    ['test.json', 'test.json', '{"schema":1,"plan":'],
-    ['test.json', 'test.json', '[]'],
-    ['results.json', 'results.json', '{"valid":'],
-  ])('does not show a run as in progress if its %s cannot be read', async (name, file, content) => {
-    const id = store().run({ finished: false, workload: 'torn' });
-    store().file(`${id}/${file}`, content);
+    ['test.json', '{"schema":1,"plan":'],
+    ['test.json', '[]'],
+    ['results.json', '{"valid":'],
+  ])('does not show a run as in progress if its %s cannot be read', async (file, content) => {
+    const id = store.run({ finished: false, workload: 'torn' });
+    store.file(`${id}/${file}`, content);
     const { text } = await request(`/run/${id}`);
     expect(text).toContain('– broken');
-    expect(text).toContain(`its ${name} cannot be read`);
+    expect(text).toContain(`its ${file} cannot be read`);
     expect(text).not.toContain('running');
   });
 
   it('links a campaign and its saved runs in both directions', async () => {
-    const id = store().run({ workload: 'found' });
+    const id = store.run({ workload: 'found' });
     const campaign = 'campaign/2026-02-01T00-00-00.000';
-    const test = JSON.parse(readFileSync(join(store().path, id, 'test.json'), 'utf8')) as object;
+    const test = JSON.parse(readFileSync(join(store.path, id, 'test.json'), 'utf8')) as object;
     const facts = { campaign: `elsewhere/store/${campaign}` };
-    store().file(`${id}/test.json`, JSON.stringify({ ...test, facts }));
+    store.file(`${id}/test.json`, { ...test, facts });
     const examples = [
       { seed: 5, reason: 'a stale read', path: `store/${id}` },
       { seed: 6, reason: 'not saved', path: null },
     ];
-    store().file(`${campaign}/campaign.json`, JSON.stringify({ seeds: '1..9', command: 'dtest' }));
-    store().file(
-      `${campaign}/summary.json`,
-      JSON.stringify({ valid: 'invalid', reason: 'two failed', failures: [{ examples }] }),
-    );
+    store.file(`${campaign}/campaign.json`, { seeds: '1..9', command: 'dtest' });
+    store.file(`${campaign}/summary.json`, {
+      valid: 'invalid',
+      reason: 'two failed',
+      failures: [{ examples }],
+    });
     const { text } = await request(`/run/${campaign}`);
     expect(text).toContain(`<a class="value" href="/run/${id}">`);
     expect(text).toContain('seed 5: a stale read');
@@ -81,10 +82,9 @@ describe('the list', () => {
   });
 
   it('shows new and changed results immediately', async () => {
-    const id = store().run({ system: 'new', reason: 'first words', number: 700 });
+    const id = store.run({ system: 'new', reason: 'first words', number: 700 });
     expect((await request('/?system=new')).text).toContain('first words');
-    const path = join(store().path, id, 'results.json');
-    writeFileSync(path, JSON.stringify({ valid: 'invalid', reason: 'other words, and longer' }));
+    store.file(`${id}/results.json`, { valid: 'invalid', reason: 'other words, and longer' });
     expect((await request('/?system=new')).text).toContain('other words');
   });
 
@@ -116,15 +116,15 @@ describe('no path escapes the store', () => {
     'file/',
     'file/..\\..\\secret',
   ])('%s', async (way) => {
-    const id = store().run({ number: 800, system: 'paths' });
-    writeFileSync(join(store().path, 'secret'), 'SECRET');
+    const id = store.run({ number: 800, system: 'paths' });
+    store.file('secret', 'SECRET');
     for (const [name, to] of [
-      [`${id}/leak`, join(store().path, 'secret')],
-      [`${id}/leaks`, store().path],
+      [`${id}/leak`, join(store.path, 'secret')],
+      [`${id}/leaks`, store.path],
     ] as const) {
-      if (!existsSync(join(store().path, name))) store().link(name, to);
+      if (!existsSync(join(store.path, name))) store.link(name, to);
     }
-    mkdirSync(join(store().path, id, 'nodes'), { recursive: true });
+    mkdirSync(join(store.path, id, 'nodes'), { recursive: true });
     const answer = await request(`/run/${id}/${way}`);
     expect([301, 400, 404]).toContain(answer.status);
     expect(answer.text).not.toContain('SECRET');
@@ -132,9 +132,9 @@ describe('no path escapes the store', () => {
   });
 
   it('through a name, a timestamp or a symbolic link', async () => {
-    const id = store().run({ number: 801, system: 'paths' });
-    store().link('latest', id);
-    store().link('register-paths/linked', '/etc');
+    const id = store.run({ number: 801, system: 'paths' });
+    store.link('latest', id);
+    store.link('register-paths/linked', '/etc');
     for (const path of [
       '/run/../secret',
       '/run/%2e%2e/store',
@@ -172,10 +172,9 @@ describe('values are never markup', () => {
   ].join(' ');
 
   it('in any string of a run', async () => {
-    const id = store().run({ number: 850, system: 'hostile', reason: hostile });
-    const path = join(store().path, id, 'test.json');
+    const id = store.run({ number: 850, system: 'hostile', reason: hostile });
     const plan = { workload: hostile, system: hostile, world: hostile, settings: { bug: hostile } };
-    writeFileSync(path, JSON.stringify({ schema: 1, startedAt: hostile, command: hostile, plan }));
+    store.file(`${id}/test.json`, { schema: 1, startedAt: hostile, command: hostile, plan });
     const pages = await Promise.all(
       [
         '/',
@@ -195,7 +194,7 @@ describe('values are never markup', () => {
   });
 
   it('and a 10 MB value is truncated', async () => {
-    const id = store().run({
+    const id = store.run({
       number: 851,
       system: 'large',
       reason: `<b>${'x'.repeat(10_000_000)}`,
@@ -207,9 +206,9 @@ describe('values are never markup', () => {
   });
 
   it('including a history file, which is served as sandboxed text', async () => {
-    const id = store().run({ number: 852, system: 'text' });
-    store().file(`${id}/history.jsonl`, '<script>alert(1)</script>\n');
-    store().file(`${id}/report.html`, '<script>fetch("/")</script>');
+    const id = store.run({ number: 852, system: 'text' });
+    store.file(`${id}/history.jsonl`, '<script>alert(1)</script>\n');
+    store.file(`${id}/report.html`, '<script>fetch("/")</script>');
     const history = await request(`/run/${id}/file/history.jsonl`);
     expect(history.headers['content-type']).toBe('text/plain; charset=utf-8');
     expect(history.headers['x-content-type-options']).toBe('nosniff');
@@ -220,13 +219,13 @@ describe('values are never markup', () => {
   });
 
   it('and malformed directories are listed or skipped without errors', async () => {
-    store().file('odd/2026-01-01T00-00-00.000/test.json', 'no json');
-    store().file('odd/2026-01-01T00-00-00.001/test.json', 'null');
-    store().file('odd/2026-01-01T00-00-00.002/bench.json', '{"cells": 7}');
-    store().file('odd/2026-01-01T00-00-00.003/campaign.json', '[]');
-    store().file('odd/2026-01-01T00-00-00.004/nothing', '');
-    store().file('odd/2026-01-01T00-00-00.005/test.json', '{"plan": []}');
-    store().file(
+    store.file('odd/2026-01-01T00-00-00.000/test.json', 'no json');
+    store.file('odd/2026-01-01T00-00-00.001/test.json', 'null');
+    store.file('odd/2026-01-01T00-00-00.002/bench.json', '{"cells": 7}');
+    store.file('odd/2026-01-01T00-00-00.003/campaign.json', '[]');
+    store.file('odd/2026-01-01T00-00-00.004/nothing', '');
+    store.file('odd/2026-01-01T00-00-00.005/test.json', '{"plan": []}');
+    store.file(
       'odd/2026-01-01T00-00-00.005/results.json',
       '{"valid": "maybe", "stats": {"byOp": 3}}',
     );
@@ -309,44 +308,23 @@ describe('access control', () => {
 });
 
 describe('deleting', () => {
-  const form = { 'content-type': 'application/x-www-form-urlencoded' };
-  const own = (): Record<string, string> => ({
-    ...form,
-    origin: server().url.slice(0, -1),
-    'sec-fetch-site': 'same-origin',
-  });
-  const tokenIn = (text: string): string => /name="token" value="(\w+)"/u.exec(text)?.[1] ?? '';
-
   it('accepts the form of a same-origin page and removes the directory', async () => {
-    const id = store().run({ number: 990, system: 'gone' });
-    const { text } = await request(`/run/${id}`);
-    const answer = await request(`/run/${id}/delete`, {
-      method: 'POST',
-      headers: own(),
-      body: `token=${tokenIn(text)}`,
-    });
-    expect(answer.status).toBe(303);
-    expect(existsSync(join(store().path, id))).toBe(false);
+    const id = store.run({ number: 990, system: 'gone' });
+    expect((await requestDeletion(id)).status).toBe(303);
+    expect(existsSync(join(store.path, id))).toBe(false);
     expect((await request(`/run/${id}`)).status).toBe(404);
   });
 
   it.each([
-    ['by a link', 'GET', {}, true],
-    ['from another page', 'POST', { origin: 'http://evil.example' }, true],
-    ['with an empty origin', 'POST', { origin: '' }, true],
-    ['from a page of another site', 'POST', { 'sec-fetch-site': 'cross-site' }, true],
-    ['without the token', 'POST', {}, false],
-  ])('is rejected %s', async (_, method, headers, withToken) => {
-    const id = store().run({ number: 991, system: 'kept' });
-    const { text } = await request(`/run/${id}`);
-    const body = withToken && method === 'POST' ? `token=${tokenIn(text)}` : '';
-    const answer = await request(`/run/${id}/delete`, {
-      method,
-      headers: { ...own(), ...headers },
-      body,
-    });
-    expect([403, 404]).toContain(answer.status);
-    expect(existsSync(join(store().path, id))).toBe(true);
+    ['by a link', { method: 'GET', body: '' }],
+    ['from another page', { headers: { origin: 'http://evil.example' } }],
+    ['with an empty origin', { headers: { origin: '' } }],
+    ['from a page of another site', { headers: { 'sec-fetch-site': 'cross-site' } }],
+    ['without the token', { body: '' }],
+  ])('is rejected %s', async (_, changes) => {
+    const id = store.run({ number: 991, system: 'kept' });
+    expect([403, 404]).toContain((await requestDeletion(id, changes)).status);
+    expect(existsSync(join(store.path, id))).toBe(true);
   });
 
   it.each([
@@ -358,30 +336,23 @@ describe('deleting', () => {
     ],
     ['an oversized body', 413, {}, `token=${'x'.repeat(10_000)}`],
   ])('is rejected with %s', async (_, status, headers, body) => {
-    const id = store().run({ number: 993, system: 'kept' });
-    const length = { 'content-length': String(body.length) };
-    const sent = { method: 'POST', headers: { ...own(), ...headers, ...length }, body };
-    expect((await request(`/run/${id}/delete`, sent)).status).toBe(status);
-    expect(existsSync(join(store().path, id))).toBe(true);
+    const id = store.run({ number: 993, system: 'kept' });
+    const sent = { headers: { ...headers, 'content-length': String(body.length) }, body };
+    expect((await requestDeletion(id, sent)).status).toBe(status);
+    expect(existsSync(join(store.path, id))).toBe(true);
   });
 
   it('keeps a run in progress', async () => {
-    const id = store().run({ number: 992, system: 'busy', finished: false });
-    const { text } = await request(`/run/${id}`);
-    const answer = await request(`/run/${id}/delete`, {
-      method: 'POST',
-      headers: own(),
-      body: `token=${tokenIn(text)}`,
-    });
-    expect(answer.status).toBe(409);
-    expect(existsSync(join(store().path, id))).toBe(true);
+    const id = store.run({ number: 992, system: 'busy', finished: false });
+    expect((await requestDeletion(id)).status).toBe(409);
+    expect(existsSync(join(store.path, id))).toBe(true);
   });
 });
 
 describe('a run', () => {
   it('is downloaded as a zip without following symbolic links', async () => {
-    const id = store().run({ number: 950, system: 'zip', events: sampleEvents(2000) });
-    store().link(`${id}/leak`, '/etc/hostname');
+    const id = store.run({ number: 950, system: 'zip', events: sampleEvents(2000) });
+    store.link(`${id}/leak`, '/etc/hostname');
     const { status, headers, body } = await request(`/run/${id}/zip`);
     expect(status).toBe(200);
     expect(headers['content-disposition']).toMatch(
@@ -395,24 +366,16 @@ describe('a run', () => {
   });
 
   it('is followed until it ends', async () => {
-    const id = store().run({
+    const id = store.run({
       number: 951,
       system: 'live',
       events: sampleEvents(2000),
       finished: false,
     });
-    const answer = await fetch(`${server().url}run/${id}/live`);
     let text = '';
-    for await (const chunk of answer.body!.pipeThrough(new TextDecoderStream())) {
-      text += chunk;
-      if (
-        text.includes('"state":"running"') &&
-        !existsSync(join(store().path, id, 'results.json'))
-      ) {
-        store().file(
-          `${id}/results.json`,
-          JSON.stringify({ valid: 'invalid', reason: 'a stale read' }),
-        );
+    for await (text of follow(id)) {
+      if (text.includes('"state":"running"') && !existsSync(join(store.path, id, 'results.json'))) {
+        store.file(`${id}/results.json`, { valid: 'invalid', reason: 'a stale read' });
       }
     }
     expect(text).toContain('"ok":1000');

@@ -4,10 +4,7 @@ import { serve } from '@hono/node-server';
 import { type AppOptions, createApp } from './app.ts';
 import { createCsrfToken } from './guard.ts';
 
-export interface ServerOptions extends Pick<
-  AppOptions,
-  'store' | 'hostname' | 'remote' | 'compare' | 'watch'
-> {
+export interface ServerOptions extends Pick<AppOptions, 'store' | 'hostname' | 'remote'> {
   /** 0 picks a free port. */
   readonly port: number;
 }

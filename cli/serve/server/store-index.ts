@@ -1,5 +1,6 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { forEachConcurrent } from '../../../core/concurrent/for-each-concurrent.ts';
 import { type Entry, markers, readEntry } from './entry.ts';
 import { type EntryId, entryId, resolveEntryDirectory, formatEntryId } from './paths.ts';
 
@@ -24,7 +25,7 @@ interface CachedEntry {
 }
 
 /** Creates a cached index of the runs, benchmarks and campaigns in the results directory. */
-export function createStoreIndex(store: string, nowMs: () => number = Date.now): StoreIndex {
+export function createStoreIndex(store: string): StoreIndex {
   const cache = new Map<string, CachedEntry>();
   const refresh = async (id: EntryId): Promise<Entry | null> => {
     const key = formatEntryId(id);
@@ -38,7 +39,7 @@ export function createStoreIndex(store: string, nowMs: () => number = Date.now):
     // Always reread a running entry: it becomes unfinished through inactivity, without any file
     // changing.
     if (cached?.stamp === stamp && cached.entry?.state !== 'running') return cached.entry;
-    const entry = await readEntry(path, nowMs());
+    const entry = await readEntry(path, Date.now());
     cache.set(key, { stamp, entry });
     return entry;
   };
@@ -95,12 +96,8 @@ async function mapConcurrent<Item, Result>(
   act: (item: Item) => Promise<Result>,
 ): Promise<Result[]> {
   const results: Result[] = [];
-  let next = 0;
-  const work = async (): Promise<void> => {
-    for (let at = next++; at < items.length; at = next++) {
-      results[at] = await act(items[at] as Item);
-    }
-  };
-  await Promise.all(Array.from({ length: Math.min(concurrency, items.length) }, work));
+  await forEachConcurrent(items.entries(), { workers: concurrency }, async ([at, item]) => {
+    results[at] = await act(item);
+  });
   return results;
 }

@@ -41,23 +41,14 @@ ${shape(valid, 0, 0)}</svg>${valid ?? 'unknown, or not finished'}</li>`,
   return markup`<svg class="trend" viewBox="0 0 ${width} ${height}" role="group" aria-label="${shorten(metric, 80)} of ${points.length} runs, the oldest first">
 ${grid}
 <polyline class="line" points="${line}"/>
-${points.map((point, at) => pointMarkup(point, { x: x(at), y: y(point.value) }, (value) => formatMetricValue(metric, value)))}
+${points.map((point, at) => drawPoint(point, metric, x(at), y(point.value)))}
 ${dates(points, x)}
 </svg>
 <ul class="key">${key}</ul>`;
 }
 
-interface Position {
-  readonly x: number;
-  readonly y: number;
-}
-
-function pointMarkup(
-  { entry, value }: TrendPoint,
-  { x, y }: Position,
-  text: (value: number) => string,
-): Markup {
-  const label = `${formatStartTime(entry.startedAt)}, ${entry.valid ?? entry.state}: ${text(value)}`;
+function drawPoint({ entry, value }: TrendPoint, metric: string, x: number, y: number): Markup {
+  const label = `${formatStartTime(entry.startedAt)}, ${entry.valid ?? entry.state}: ${formatMetricValue(metric, value)}`;
   return markup`<a href="/run/${formatEntryId(entry)}" aria-label="${label}"><title>${label}</title>${shape(entry.valid, x, y)}</a>
 `;
 }

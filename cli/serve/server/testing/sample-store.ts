@@ -10,7 +10,8 @@ export interface SampleStore extends Disposable {
   /** Creates a run and returns its `name/timestamp`. */
   run(options?: SampleRun): string;
   bench(bench: Bench): string;
-  file(path: string, content: string | Uint8Array): void;
+  /** Writes text as it is, and any other value as JSON. */
+  file(path: string, content: unknown): void;
   link(path: string, to: string): void;
   remove(path: string): void;
 }
@@ -31,9 +32,12 @@ export interface SampleRun {
 /** Creates a temporary results directory to which a test can add sample results. */
 export function sampleStore(): SampleStore {
   const path = mkdtempSync(join(tmpdir(), 'dtest-serve-'));
-  const file = (name: string, content: string | Uint8Array): void => {
+  const file = (name: string, content: unknown): void => {
     mkdirSync(join(path, name, '..'), { recursive: true });
-    writeFileSync(join(path, name), content);
+    writeFileSync(
+      join(path, name),
+      typeof content === 'string' ? content : JSON.stringify(content),
+    );
   };
   let runs = 0;
   return {
@@ -53,14 +57,14 @@ export function sampleStore(): SampleStore {
         nemesis: [],
       };
       const command = `dtest run ${workload} --system ${system} --seed ${number}`;
-      file(`${id}/test.json`, JSON.stringify({ schema: 1, startedAt, command, plan, facts: {} }));
+      file(`${id}/test.json`, { schema: 1, startedAt, command, plan, facts: {} });
       file(`${id}/history.jsonl`, linesOf(options.events ?? []));
       if (options.finished !== false) file(`${id}/results.json`, resultsOf(options));
       return id;
     },
     bench(bench) {
       const id = `${bench.name}/2026-01-31T12-00-00.000`;
-      file(`${id}/bench.json`, JSON.stringify(bench));
+      file(`${id}/bench.json`, bench);
       return id;
     },
     link: (name, to) => symlinkSync(to, join(path, name)),
