@@ -1,39 +1,23 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import type { Browser, BrowserContextOptions } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Run } from '../core/run.ts';
-import { html } from './html.ts';
-import { type WatchedPage, findBrowser, launchBrowser, watchedPage } from './testing/browser.ts';
+import { beforeAll, describe, expect, it } from 'vitest';
+import type { WatchedPage } from './testing/browser.ts';
 import { cycleRun } from './testing/cycle-run.ts';
 import { hostileValues } from './testing/hostile.ts';
 import { hostileRun } from './testing/hostile-run.ts';
 import { invalidRun } from './testing/invalid-run.ts';
+import { renderHtml } from './testing/render-html.ts';
 import { sampleRun } from './testing/sample-run.ts';
+import { lacksBrowser, overflow, shareBrowser } from './testing/shared-browser.ts';
 import { tracedRun } from './testing/traced-run.ts';
 
-const path = findBrowser();
-const directory = mkdtempSync(join(tmpdir(), 'dtest-report-'));
-afterAll(() => rmSync(directory, { recursive: true }));
-
-describe.skipIf(path === undefined)('report.html in a browser (skipped without Chromium)', () => {
-  let browser: Browser;
-
+describe.skipIf(lacksBrowser)('report.html in a browser (skipped without Chromium)', () => {
+  const { open } = shareBrowser();
+  /** The reports of traced runs with 100, 500 and 2,000 operations. */
+  let small: string, medium: string, large: string;
   beforeAll(async () => {
-    browser = await launchBrowser(path!);
+    small = await renderHtml(tracedRun({ ops: 100 }));
+    medium = await renderHtml(tracedRun({ ops: 500 }));
+    large = await renderHtml(tracedRun({ ops: 2000 }));
   });
-  afterAll(() => browser.close());
-
-  async function open(run: Run, options: BrowserContextOptions = {}): Promise<WatchedPage> {
-    const [artifact] = await html.render(run);
-    const file = join(directory, 'report.html');
-    writeFileSync(file, artifact!.content);
-    const watched = await watchedPage(browser, options);
-    await watched.page.goto(pathToFileURL(file).href);
-    return watched;
-  }
 
   /** Returns the range of a chart's x axis, in seconds. */
   const axisOf = ({ page }: WatchedPage, at: number): Promise<[number, number]> =>
@@ -42,8 +26,7 @@ describe.skipIf(path === undefined)('report.html in a browser (skipped without C
     );
 
   it('renders everything without errors or network requests', async () => {
-    await using opened = await open(tracedRun({ ops: 500 }));
-    const { page, complaints, requests } = opened;
+    const { page, complaints, requests } = await open(medium);
     expect(await page.evaluate('Object.keys(Chart.instances).length')).toBe(4);
     for (const name of ['operations', 'messages-0']) {
       const stage = page.locator(`[data-stage="${name}"]`);
@@ -57,21 +40,15 @@ describe.skipIf(path === undefined)('report.html in a browser (skipped without C
     'fits screens of 400, 1280 and 3840 px in %s: only tables and timelines scroll sideways',
     async (colorScheme) => {
       for (const width of [400, 1280, 3840]) {
-        await using opened = await open(tracedRun({ ops: 100 }), {
-          colorScheme,
-          viewport: { width, height: 900 },
-        });
-        const overhang =
-          'document.documentElement.scrollWidth - document.documentElement.clientWidth';
-        expect(await opened.page.evaluate(overhang), `at ${String(width)} px`).toBe(0);
+        const opened = await open(small, { colorScheme, width });
+        expect(await opened.page.evaluate(overflow), `at ${String(width)} px`).toBe(0);
         expect(opened.complaints).toEqual([]);
       }
     },
   );
 
   it('shows all essential content without JavaScript', async () => {
-    await using opened = await open(tracedRun({ ops: 100 }), { javaScriptEnabled: false });
-    const { page } = opened;
+    const { page } = await open(small, { javaScriptEnabled: false });
     expect(await page.locator('.plot img').first().isVisible()).toBe(true);
     expect(await page.locator('.item.culprit').first().isVisible()).toBe(true);
     expect(await page.locator('.unscripted').first().isVisible()).toBe(true);
@@ -79,7 +56,7 @@ describe.skipIf(path === undefined)('report.html in a browser (skipped without C
   });
 
   it('zooms all charts to a dragged range with finer windows, and resets on double click', async () => {
-    await using opened = await open(invalidRun({ ops: 3000 }));
+    const opened = await open(await renderHtml(invalidRun({ ops: 3000 })));
     const { page } = opened;
     const whole = await axisOf(opened, 0);
     const canvas = page.locator('.plot canvas').first();
@@ -103,7 +80,7 @@ describe.skipIf(path === undefined)('report.html in a browser (skipped without C
   });
 
   it('zooms with the wheel only if the chart has focus, so that the page still scrolls', async () => {
-    await using opened = await open(invalidRun({ ops: 500 }));
+    const opened = await open(medium);
     const { page } = opened;
     const whole = await axisOf(opened, 0);
     const plot = page.locator('.plot').first();
@@ -118,7 +95,7 @@ describe.skipIf(path === undefined)('report.html in a browser (skipped without C
   });
 
   it('zooms by keys and by buttons', async () => {
-    await using opened = await open(invalidRun({ ops: 500 }));
+    const opened = await open(medium);
     const { page } = opened;
     const whole = await axisOf(opened, 1);
     await page.locator('.plot').first().focus();
@@ -136,7 +113,7 @@ describe.skipIf(path === undefined)('report.html in a browser (skipped without C
   });
 
   it('steps through an explanation with keys and the pointer', async () => {
-    await using opened = await open(invalidRun({ ops: 100 }));
+    const opened = await open(await renderHtml(invalidRun({ ops: 100 })));
     const failure = opened.page.locator('.failure').first();
     const details = (): Promise<string | null> => failure.locator('.details').textContent();
     const textOf = (number: number): Promise<string | null> =>
@@ -151,7 +128,7 @@ describe.skipIf(path === undefined)('report.html in a browser (skipped without C
   });
 
   it('navigates the timeline by keyboard without trapping the focus', async () => {
-    await using opened = await open(tracedRun({ ops: 2000 }));
+    const opened = await open(large);
     const { page } = opened;
     const stage = page.locator('[data-stage="operations"]');
     const details = (): Promise<string | null> => stage.locator('.details').textContent();
@@ -171,7 +148,7 @@ describe.skipIf(path === undefined)('report.html in a browser (skipped without C
   });
 
   it('filters the timeline, jumps to faults and lists the visible operations', async () => {
-    await using opened = await open(tracedRun({ ops: 2000 }));
+    const opened = await open(large);
     const stage = opened.page.locator('[data-stage="operations"]');
     const visibleCount = async (): Promise<number> =>
       Number(
@@ -195,8 +172,7 @@ describe.skipIf(path === undefined)('report.html in a browser (skipped without C
   });
 
   it('shows the range selected in the charts in the timeline', async () => {
-    await using opened = await open(sampleRun({ ops: 2000 }));
-    const { page } = opened;
+    const { page } = await open(await renderHtml(sampleRun({ ops: 2000 })));
     await page.locator('.plot').first().focus();
     await page.keyboard.press('+');
     await expect
@@ -205,8 +181,7 @@ describe.skipIf(path === undefined)('report.html in a browser (skipped without C
   });
 
   it('describes messages, lost messages and node log entries', async () => {
-    await using opened = await open(tracedRun({ ops: 500 }));
-    const { page } = opened;
+    const { page } = await open(medium);
     const stage = page.locator('[data-stage="messages-0"]');
     await stage.getByRole('button', { name: 'Show everything' }).click();
     await stage.locator('.scene').focus();
@@ -225,13 +200,13 @@ describe.skipIf(path === undefined)('report.html in a browser (skipped without C
   });
 
   it('draws a transaction cycle', async () => {
-    await using opened = await open(cycleRun());
+    const opened = await open(await renderHtml(cycleRun()));
     expect(await opened.page.locator('svg.ring').count()).toBe(1);
     expect(opened.complaints).toEqual([]);
   });
 
   it.each(hostileValues)('does not execute %j', async (value) => {
-    await using opened = await open(hostileRun(value));
+    const opened = await open(await renderHtml(hostileRun(value)));
     expect(await opened.page.evaluate('globalThis.stolen')).toBeUndefined();
     expect(await opened.page.evaluate('Object.keys(Chart.instances).length')).toBe(3);
     expect(opened.complaints).toEqual([]);

@@ -1,16 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Run } from '../core/run.ts';
-import { html } from './html.ts';
 import { invalidRun } from './testing/invalid-run.ts';
-
-async function pageOf(run: Run): Promise<string> {
-  const [artifact] = await html.render(run);
-  return artifact!.content as string;
-}
+import { renderHtml } from './testing/render-html.ts';
 
 describe('report.html', () => {
   it('stays under 5 MB for a million operations', async () => {
-    const page = await pageOf(invalidRun({ ops: 1e6, seconds: 200 }));
+    const page = await renderHtml(invalidRun({ ops: 1e6, seconds: 200 }));
     expect(page.length).toBeLessThan(5_000_000);
     // The page contains the data of charts and operations, not only text.
     expect(page.length).toBeGreaterThan(1_000_000);
@@ -32,7 +26,7 @@ describe('report.html', () => {
       operations,
     })) as never;
     const verdict = { ...part!, details: { failures } };
-    const page = await pageOf({ ...run, results: { ...run.results, verdict } });
+    const page = await renderHtml({ ...run, results: { ...run.results, verdict } });
     expect(page.length).toBeLessThan(5_000_000);
     expect(page).toContain('39 other violations');
   });

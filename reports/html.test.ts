@@ -3,20 +3,14 @@ import { createHash } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../core/event.ts';
 import { historyOf } from '../core/history.ts';
-import type { Run } from '../core/run.ts';
 import { buildRunCharts } from './charts/all.ts';
-import { html } from './html.ts';
 import { revealHiddenCharacters } from './markup/visible.ts';
 import { hostileValues } from './testing/hostile.ts';
 import { hostileRun } from './testing/hostile-run.ts';
 import { invalidRun } from './testing/invalid-run.ts';
+import { renderHtml } from './testing/render-html.ts';
 import { sampleRun } from './testing/sample-run.ts';
 import { unescaped } from './testing/tags.ts';
-
-async function pageOf(run: Run): Promise<string> {
-  const [artifact] = await html.render(run);
-  return artifact!.content as string;
-}
 
 const scriptsIn = (page: string) => [...page.matchAll(/<script([^>]*)>([\s\S]*?)<\/script>/gu)];
 const sha256 = (text: string) => createHash('sha256').update(text).digest('base64');
@@ -24,7 +18,7 @@ const sha256 = (text: string) => createHash('sha256').update(text).digest('base6
 describe('report.html', () => {
   it('starts with the verdict, reason and command', async () => {
     const run = invalidRun({ ops: 50, seconds: 3 });
-    const page = unescaped(await pageOf(run));
+    const page = unescaped(await renderHtml(run));
     const places = [
       '✗ Invalid',
       run.results.reason,
@@ -49,13 +43,13 @@ describe('report.html', () => {
       ...run.history.events(),
       { ...begin, index: 0, timeNs: 6e9, phase: 'end' },
     ] as HistoryEvent[];
-    expect(unescaped(await pageOf({ ...run, history: historyOf(events) }))).toMatch(
+    expect(unescaped(await renderHtml({ ...run, history: historyOf(events) }))).toMatch(
       /0\.0000 s.*partition fault: n2 cut off; healed at 6\.000 s/u,
     );
   });
 
   it('allows only its own script and style, by hash', async () => {
-    const page = await pageOf(sampleRun({ ops: 50, seconds: 3 }));
+    const page = await renderHtml(sampleRun({ ops: 50, seconds: 3 }));
     const policy = unescaped(/Content-Security-Policy" content="([^"]*)"/u.exec(page)![1]!);
     const [data, script] = scriptsIn(page);
     expect(data![1]).toContain('type="application/json"');
@@ -70,7 +64,7 @@ describe('report.html', () => {
 
   it('embeds the chart definitions as data', async () => {
     const run = sampleRun({ ops: 50, seconds: 3 });
-    const [data] = scriptsIn(await pageOf(run));
+    const [data] = scriptsIn(await renderHtml(run));
     expect((JSON.parse(data![2]!) as { charts: unknown }).charts).toEqual(buildRunCharts(run));
   });
 
@@ -78,11 +72,11 @@ describe('report.html', () => {
     [...page.matchAll(/<(\/?[a-z][a-z0-9]*)[\s>/]/giu)].map(([, tag]) => tag);
   let harmless: string[] = [];
   beforeAll(async () => {
-    harmless = skeletonOf(await pageOf(hostileRun('harmless'))) as string[];
+    harmless = skeletonOf(await renderHtml(hostileRun('harmless'))) as string[];
   });
 
   it.each(hostileValues)('has the same structure for any value: %j', async (value) => {
-    const page = await pageOf(hostileRun(value));
+    const page = await renderHtml(hostileRun(value));
     expect(skeletonOf(page)).toEqual(harmless);
     expect(scriptsIn(page)).toHaveLength(2);
     expect(unescaped(page).includes(revealHiddenCharacters(value))).toBe(true);
@@ -91,7 +85,7 @@ describe('report.html', () => {
 
   it('truncates a 10 MB value with a note', async () => {
     const run = sampleRun({ ops: 20, seconds: 2 });
-    const page = await pageOf({ ...run, facts: { blob: 'x'.repeat(10_000_000) } });
+    const page = await renderHtml({ ...run, facts: { blob: 'x'.repeat(10_000_000) } });
     expect(page).toContain('(10,000,000 characters, the first 2,000 shown)');
     expect(page.length).toBeLessThan(2_000_000);
   });

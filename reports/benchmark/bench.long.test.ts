@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, beforeAll } from 'vitest';
 import { compareBenches } from '../../benchmark/compare/compare-benches.ts';
 import type { Bench } from '../../core/bench.ts';
 import type { Comparison } from '../comparison/comparison.ts';
@@ -9,6 +9,7 @@ import { unescaped } from '../testing/tags.ts';
 import { summarizeCells } from './cells.ts';
 import { buildBenchCharts } from './charts.ts';
 import { mergeRoundLatencies } from './latencies.ts';
+import { renderBenchPage } from './page.ts';
 import { renderBench } from './render-bench.ts';
 import { summarizeValues } from './summary.ts';
 
@@ -18,8 +19,8 @@ const compared = (of: Bench): Comparison =>
 const charts = (of: Bench) => buildBenchCharts(of).sections.flatMap((each) => each.charts);
 
 async function pageFor(of: Bench, comparison: Comparison | null): Promise<string> {
-  const [page] = await renderBench(of, { comparison, path: 'store/bench/x' });
-  return page!.content as string;
+  const drawn = buildBenchCharts(of);
+  return unescaped(await renderBenchPage({ bench: of, drawn, comparison, path: 'store/bench/x' }));
 }
 
 describe('benchmark charts', () => {
@@ -93,11 +94,7 @@ describe('benchmark charts', () => {
 });
 
 it('a summary has the mean and the range', () => {
-  expect(summarizeValues([1, 100, 10])).toEqual({
-    mean: 37,
-    min: 1,
-    max: 100,
-  });
+  expect(summarizeValues([1, 100, 10])).toEqual({ mean: 37, min: 1, max: 100 });
   expect(summarizeValues([])).toBeNull();
 });
 
@@ -126,17 +123,21 @@ describe('the result of a rate search', () => {
       rounds: base.rounds.map((each) => ({ ...each, generator: { ...each.generator, limitedBy } })),
       objectives: [objective],
     };
-    const page = unescaped(await pageFor(searched, null));
+    const page = await pageFor(searched, null);
     expect(page).toContain(`<h1><span class="word value">${headline}`);
   });
 });
 
 describe('bench-report.html', () => {
   const few = sampleBench({ clients: [16, 256], rounds: 6 });
+  const comparison = compared(few);
+  let plain = '';
+  beforeAll(async () => {
+    plain = await pageFor(few, comparison);
+  });
 
-  it('starts with which system is faster, by how much and with what confidence', async () => {
-    const page = unescaped(await pageFor(few, compared(few)));
-    const { reason } = compared(few);
+  it('starts with which system is faster, by how much and with what confidence', () => {
+    const { reason } = comparison;
     expect(reason).toMatch(
       /^raft: 1\.\d\d( to 1\.\d\d)? times paxos's throughput in 2 of 2 cells/u,
     );
@@ -148,22 +149,21 @@ describe('bench-report.html', () => {
       'Charts</h2>',
       'Metrics</h2>',
       'Load generator</h2>',
-    ].map((text) => page.indexOf(text, page.indexOf('<main>')));
+    ].map((text) => plain.indexOf(text, plain.indexOf('<main>')));
     expect(places).toEqual([...places].sort((a, b) => a - b));
     expect(places[0]).toBeGreaterThan(0);
-    expect(page).toMatch(/0\.7\d× \(0\.\d\d× to 0\.\d\d×\)/u);
+    expect(plain).toMatch(/0\.7\d× \(0\.\d\d× to 0\.\d\d×\)/u);
   });
 
-  it('shows server CPU time, or that it is not available, and no cell IDs', async () => {
-    const page = unescaped(await pageFor(few, compared(few)));
-    expect(page).toContain('<th scope="col">serverCpu</th>');
-    expect(page).toContain('not available');
-    expect(page).not.toMatch(/n3 c\d+/u);
+  it('shows server CPU time, or that it is not available, and no cell IDs', () => {
+    expect(plain).toContain('<th scope="col">serverCpu</th>');
+    expect(plain).toContain('not available');
+    expect(plain).not.toMatch(/n3 c\d+/u);
   });
 
   it('shows the peak throughput of a single system', async () => {
     const alone = sampleBench({ subjects: ['raft'], clients: [4, 64], rounds: 2 });
-    const page = unescaped(await pageFor({ ...alone, objectives: [] }, null));
+    const page = await pageFor({ ...alone, objectives: [] }, null);
     expect(page).toMatch(/raft: [\d,]+\/s at best/u);
     expect(page).toContain('at best (64 clients; p99');
   });
@@ -175,7 +175,7 @@ describe('bench-report.html', () => {
         at === 3 ? { ...round, verdict: { valid: 'invalid', reason: 'a stale read' } } : round,
       ),
     };
-    const page = unescaped(await pageFor(wrong, compared(wrong)));
+    const page = await pageFor(wrong, compared(wrong));
     expect(page).toContain('△ limited by the load generator');
     expect(page).toContain('its busiest thread had no time left');
     expect(page).toContain('a stale read');
@@ -202,7 +202,8 @@ describe('bench-report.html', () => {
       verdict: { valid: 'valid' as const, reason: value },
       faults: tiny.rounds[0]!.faults.map((fault) => ({ ...fault, kind: value, summary: value })),
     }));
-    const page = await pageFor({ ...poisoned, rounds }, null);
+    const [report] = await renderBench({ ...poisoned, rounds }, { comparison: null, path: 'x' });
+    const page = report!.content as string;
     expect([...page.matchAll(/<script/gu)]).toHaveLength(2);
     for (const value of hostileValues) {
       expect(unescaped(page)).toContain(revealHiddenCharacters(value).split('\n')[0]!.trim());

@@ -42,26 +42,35 @@ export function invalidRun(options: SampleOptions = {}): Run {
   };
 }
 
-interface Sketch {
-  readonly process: number;
-  readonly node: string;
-  readonly op: string;
-  readonly input: Json;
-  readonly output: Json;
-  readonly phase?: 'ok' | 'info';
-  readonly call: number;
-  readonly end: number | null;
-  readonly label: string;
-}
+/** The times are in milliseconds after the fourth second. An operation without an end is indeterminate. */
+type Sketch = readonly [
+  process: number,
+  node: string,
+  label: string,
+  input: Json,
+  output: Json,
+  callMs: number,
+  endMs: number | null,
+];
 
-function operation({ call, end, phase, ...rest }: Sketch): JsonObject {
-  return {
-    ...rest,
-    key: 3,
-    phase: phase ?? 'ok',
-    callNs: 4e9 + call * 1e6,
-    returnNs: end === null ? null : 4e9 + end * 1e6,
-  };
+const sketches: readonly Sketch[] = [
+  [0, 'n1', 'write 2', 2, null, 0, 4],
+  [1, 'n2', 'read → 2', null, 2, 1, 5.5],
+  [14, 'n3', 'write 7', 7, null, 3, null],
+  [0, 'n1', 'write 5', 5, null, 7, 902],
+  [1, 'n2', 'cas 2 → 5', [2, 5], null, 8, 11],
+  [4, 'n4', 'read → 5', null, 5, 300, 910],
+  [1, 'n2', 'read → 5', null, 5, 904, 908],
+  [12, 'n3', 'read → 2', null, 2, 920, 921.4],
+  [4, 'n4', 'cas 5 → 9', [5, 9], null, 919, 1030],
+];
+
+function toOperation([process, node, label, input, output, callMs, endMs]: Sketch): JsonObject {
+  const [op] = label.split(' ');
+  const phase = endMs === null ? 'info' : 'ok';
+  const callNs = 4e9 + callMs * 1e6;
+  const returnNs = endMs === null ? null : 4e9 + endMs * 1e6;
+  return { process, node, op, key: 3, input, output, label, phase, callNs, returnNs };
 }
 
 /** The prefix orders `write 2`, `write 5` and two reads. A later read of 2 cannot be linearized. */
@@ -70,99 +79,7 @@ export const staleRead: JsonObject = {
   model: 'cas-register',
   summary: 'process 12 read 2 after the write of 5 had returned',
   window: { fromNs: 4e9, toNs: 5.1e9 },
-  operations: [
-    operation({
-      process: 0,
-      node: 'n1',
-      op: 'write',
-      input: 2,
-      output: null,
-      call: 0,
-      end: 4,
-      label: 'write 2',
-    }),
-    operation({
-      process: 1,
-      node: 'n2',
-      op: 'read',
-      input: null,
-      output: 2,
-      call: 1,
-      end: 5.5,
-      label: 'read → 2',
-    }),
-    operation({
-      process: 14,
-      node: 'n3',
-      op: 'write',
-      input: 7,
-      output: null,
-      phase: 'info',
-      call: 3,
-      end: null,
-      label: 'write 7',
-    }),
-    operation({
-      process: 0,
-      node: 'n1',
-      op: 'write',
-      input: 5,
-      output: null,
-      call: 7,
-      end: 902,
-      label: 'write 5',
-    }),
-    operation({
-      process: 1,
-      node: 'n2',
-      op: 'cas',
-      input: [2, 5],
-      output: null,
-      call: 8,
-      end: 11,
-      label: 'cas 2 → 5',
-    }),
-    operation({
-      process: 4,
-      node: 'n4',
-      op: 'read',
-      input: null,
-      output: 5,
-      call: 300,
-      end: 910,
-      label: 'read → 5',
-    }),
-    operation({
-      process: 1,
-      node: 'n2',
-      op: 'read',
-      input: null,
-      output: 5,
-      call: 904,
-      end: 908,
-      label: 'read → 5',
-    }),
-    operation({
-      process: 12,
-      node: 'n3',
-      op: 'read',
-      input: null,
-      output: 2,
-      call: 920,
-      end: 921.4,
-      label: 'read → 2',
-    }),
-    operation({
-      process: 4,
-      node: 'n4',
-      op: 'cas',
-      input: [5, 9],
-      output: null,
-      call: 919,
-      end: 1030,
-      label: 'cas 5 → 9',
-    }),
-  ],
+  operations: sketches.map(toOperation),
   linearization: [
     { operation: 0, state: '2' },
     { operation: 1, state: '2' },

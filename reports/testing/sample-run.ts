@@ -2,7 +2,8 @@ import type { FaultEvent, HistoryEvent, OpEvent } from '../../core/event.ts';
 import { historyOf } from '../../core/history.ts';
 import type { Json } from '../../core/json.ts';
 import { type Rng, rngOf } from '../../core/rng.ts';
-import type { LatencyStats, OpStats, Plan, Results, Run, RunStats } from '../../core/run.ts';
+import type { Plan, Results, Run, RunStats } from '../../core/run.ts';
+import { computeRunStats } from '../../runner/verdict/stats.ts';
 
 export interface SampleOptions {
   readonly ops?: number;
@@ -33,26 +34,22 @@ interface Span {
   readonly toS: number;
 }
 
+/** Kind, variant, summary, and the shares of the run at which the fault begins and is healed. */
+const sampleFaults = [
+  ['partition', 'isolate-leader', 'n3 cut off from the others', 0.12, 0.28],
+  ['kill', 'one', 'n1 killed', 0.42, 0.5],
+  ['pause', 'minority', 'n2, n4 paused', 0.46, 0.6],
+  ['partition', 'majority-minority', 'n1, n2 | n3, n4, n5', 0.72, 0.88],
+] as const;
+
 function faultSpans(seconds: number): Span[] {
-  const of = (share: number): number => share * seconds;
-  return [
-    {
-      kind: 'partition',
-      variant: 'isolate-leader',
-      summary: 'n3 cut off from the others',
-      fromS: of(0.12),
-      toS: of(0.28),
-    },
-    { kind: 'kill', variant: 'one', summary: 'n1 killed', fromS: of(0.42), toS: of(0.5) },
-    { kind: 'pause', variant: 'minority', summary: 'n2, n4 paused', fromS: of(0.46), toS: of(0.6) },
-    {
-      kind: 'partition',
-      variant: 'majority-minority',
-      summary: 'n1, n2 | n3, n4, n5',
-      fromS: of(0.72),
-      toS: of(0.88),
-    },
-  ];
+  return sampleFaults.map(([kind, variant, summary, from, to]) => ({
+    kind,
+    variant,
+    summary,
+    fromS: from * seconds,
+    toS: to * seconds,
+  }));
 }
 
 function faultEvents(span: Span, faultId: number): FaultEvent[] {
@@ -160,7 +157,7 @@ function runOf(
   shape: { seconds: number; seed: number; faults: boolean },
 ): Run {
   const { seconds, seed, faults } = shape;
-  const stats = statsOf(events, seconds);
+  const stats = computeRunStats(historyOf(events), seconds * 1e9);
   const command = `dtest run register --system raft --world local --nodes 5 --concurrency 10 --time ${seconds}s --nemesis partition,kill,pause --seed ${seed}`;
   return {
     name: 'register-raft',
@@ -245,53 +242,4 @@ function planOf(seconds: number, seed: number): Plan {
     faults: [],
     thresholds: ['p99<50ms', 'throughput>10/s'],
   };
-}
-
-function statsOf(events: readonly HistoryEvent[], seconds: number): RunStats {
-  const starts = new Map<number, number>();
-  const all: number[] = [];
-  const byOp = new Map<string, { ok: number; fail: number; info: number; latencies: number[] }>();
-  for (const event of events) {
-    if (event.process === 'nemesis') continue;
-    if (event.phase === 'invoke') {
-      starts.set(event.process, event.timeNs);
-      continue;
-    }
-    const entry = byOp.get(event.op) ?? { ok: 0, fail: 0, info: 0, latencies: [] };
-    byOp.set(event.op, entry);
-    entry[event.phase] += 1;
-    if (event.phase !== 'ok') continue;
-    const latency = (event.timeNs - (starts.get(event.process) ?? 0)) / 1e6;
-    entry.latencies.push(latency);
-    all.push(latency);
-  }
-  const sum = (pick: (stats: OpStats) => number): number =>
-    Object.values(stats).reduce((a, b) => a + pick(b), 0);
-  const stats: Record<string, OpStats> = Object.fromEntries(
-    [...byOp].map(([op, { latencies, ...counts }]) => [
-      op,
-      { ...counts, latencyMs: latencyStats(latencies) },
-    ]),
-  );
-  const counts = {
-    ok: sum((each) => each.ok),
-    fail: sum((each) => each.fail),
-    info: sum((each) => each.info),
-  };
-  return {
-    durationMs: seconds * 1000,
-    counts,
-    unissued: 0,
-    byOp: stats,
-    throughput: counts.ok / seconds,
-    latencyMs: latencyStats(all),
-  };
-}
-
-function latencyStats(values: number[]): LatencyStats {
-  const sorted = values.sort((a, b) => a - b);
-  const at = (share: number): number =>
-    sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? Number.NaN;
-  const mean = sorted.reduce((a, b) => a + b, 0) / sorted.length;
-  return { p50: at(0.5), p90: at(0.9), p99: at(0.99), p999: at(0.999), max: at(1), mean };
 }
