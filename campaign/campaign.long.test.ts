@@ -1,34 +1,16 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { type CampaignOptions, type CampaignStep, campaign } from '../index.ts';
-import type { ResultLine } from './result-line.ts';
+import { readResults, smallCampaign } from './testing/small-campaign.ts';
 
 const store = mkdtempSync(join(tmpdir(), 'dtest-campaign-api-'));
 afterAll(() => {
   rmSync(store, { recursive: true });
 });
 
-/** A run of this size takes tens of milliseconds. */
-const small: CampaignOptions = {
-  workloads: 'register',
-  nodes: 3,
-  rate: 50,
-  time: '4s',
-  nemesisInterval: '1s',
-  swarm: 'off',
-  workers: 1,
-  store,
-};
-
-/** Returns all results in a fixed order, without their durations. */
-function resultsIn(path: string): readonly unknown[] {
-  const lines = readFileSync(join(path, 'results.jsonl'), 'utf8').trim().split('\n');
-  return lines
-    .map((line) => ({ ...(JSON.parse(line) as ResultLine), wallMs: 0 }))
-    .sort((one, other) => one.combination - other.combination || one.seed - other.seed);
-}
+const small = { ...smallCampaign, store };
 
 describe('campaign', () => {
   it('returns its summary, and reports progress only through callbacks', async () => {
@@ -60,7 +42,7 @@ describe('campaign', () => {
     expect([early.done, early.endedEarly]).toEqual([1, 'ended early by the user']);
     const whole = await campaign({ resume: early.path, workers: 1, store });
     expect([whole.done, whole.endedEarly]).toEqual([6, null]);
-    expect(resultsIn(whole.path)).toEqual(resultsIn((await campaign(call)).path));
+    expect(readResults(whole)).toEqual(readResults(await campaign(call)));
   });
 
   it('gives the same results when another campaign runs concurrently', async () => {
@@ -71,8 +53,8 @@ describe('campaign', () => {
     const together = await Promise.all(calls.map((call) => campaign(call)));
     expect(together.map(({ valid }) => valid)).toEqual(['invalid', 'valid']);
     for (const [at, call] of calls.entries()) {
-      const alone = await campaign(call);
-      expect(resultsIn(together[at]?.path ?? '')).toEqual(resultsIn(alone.path));
+      const alone = await campaign({ ...call, save: 0 });
+      expect(readResults(together[at]!)).toEqual(readResults(alone));
     }
   });
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { campaign } from './campaign.ts';
-import type { ResultLine } from './result-line.ts';
+import { readResults } from './testing/small-campaign.ts';
 
 const store = mkdtempSync(join(tmpdir(), 'dtest-breed-'));
 afterAll(() => rmSync(store, { recursive: true }));
@@ -18,13 +18,6 @@ const small = {
   store,
 };
 
-function resultsIn(...campaigns: readonly { readonly path: string }[]): readonly unknown[] {
-  return campaigns
-    .flatMap(({ path }) => readFileSync(join(path, 'results.jsonl'), 'utf8').trim().split('\n'))
-    .map((line) => ({ ...(JSON.parse(line) as ResultLine), wallMs: 0 }))
-    .sort((one, other) => one.seed - other.seed);
-}
-
 it('sharded --breed campaigns give the same result as one machine with more workers', async () => {
   const whole = await campaign({ ...small, workers: 2 });
   expect(readFileSync(join(whole.path, 'campaign.json'), 'utf8')).toContain('"rare"');
@@ -32,7 +25,7 @@ it('sharded --breed campaigns give the same result as one machine with more work
     await campaign({ ...small, shard: '1/2' }),
     await campaign({ ...small, shard: '2/2' }),
   ];
-  expect(resultsIn(...parts)).toEqual(resultsIn(whole));
+  expect(readResults(...parts)).toEqual(readResults(whole));
 }, 600_000);
 
 it('--breed is rejected without a swarm', async () => {

@@ -3,22 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
-import { type CampaignOptions, campaign, merge } from '../../index.ts';
+import { campaign, merge } from '../../index.ts';
+import { smallCampaign } from '../testing/small-campaign.ts';
 
 /** Three runs with index reads, which are valid, and three with local reads, some of which fail. */
-const small: CampaignOptions = {
-  workloads: 'register',
-  nodes: 3,
-  rate: 50,
-  time: '4s',
-  nemesis: 'kill',
-  nemesisInterval: '1s',
-  swarm: 'off',
-  reads: 'index,local',
-  seeds: '1..5,9',
-  workers: 1,
-  save: 1,
-};
+const small = { ...smallCampaign, nemesis: 'kill', reads: 'index,local', seeds: '1..5,9', save: 1 };
 
 /** Fields that may differ between equivalent campaigns. */
 function comparable(summary: CampaignSummary): unknown {
@@ -81,7 +70,7 @@ describe('sharded campaigns', () => {
   });
 
   it('are rejected if they belong to different campaigns or disagree', async () => {
-    await campaign({ ...small, seeds: '1', store: at('other') });
+    await campaign({ ...small, seeds: '1', save: 0, store: at('other') });
     const mismatched = merge({ folders: [at('parts'), at('other')], store: at('no') });
     await expect(mismatched).rejects.toThrow('expected shards of one campaign');
     cpSync(at('parts', 'job-1'), at('changed'), { recursive: true });

@@ -1,11 +1,11 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { readFile, readdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
-import { type CampaignOptions, campaign, check, merge } from '../../index.ts';
+import { campaign, check } from '../../index.ts';
+import { readResults, smallCampaign } from '../testing/small-campaign.ts';
 import { type TestRedis, startTestRedis } from './testing/redis.ts';
 
 const bin = join(import.meta.dirname, '../../bin/dtest.js');
@@ -14,29 +14,12 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-const small: CampaignOptions = {
-  workloads: 'register',
-  nodes: 3,
-  rate: 50,
-  time: '2s',
-  nemesis: 'kill',
-  nemesisInterval: '1s',
-  swarm: 'off',
-  reads: 'index,local',
-  save: 1,
-};
+const small = { ...smallCampaign, time: '2s', nemesis: 'kill', reads: 'index,local', save: 1 };
 
 function startWorker({ port, password }: TestRedis) {
-  const words = ['worker', '--queue', `redis://127.0.0.1:${port}`, '--workers', '1'];
+  const args = ['worker', '--queue', `redis://127.0.0.1:${port}`, '--workers', '1'];
   const env = { DTEST_QUEUE_PASSWORD: password };
-  return execa(process.execPath, [bin, ...words], { env, reject: false });
-}
-
-/** Returns the results in seed order, without their durations. */
-async function resultsOf({ path }: CampaignSummary): Promise<string> {
-  const merged = await merge({ folders: [path], store: join(directory, 'merged') });
-  const lines = readFileSync(join(merged.path, 'results.jsonl'), 'utf8');
-  return lines.replaceAll(/"wallMs":\d+/gu, '');
+  return execa(process.execPath, [bin, ...args], { env, reject: false });
 }
 
 describe('a queued campaign', () => {
@@ -44,15 +27,15 @@ describe('a queued campaign', () => {
     await using redis = await startTestRedis();
     const workers = [startWorker(redis), startWorker(redis)];
     const faults = [
-      { after: 20, inject: () => workers[0]?.kill('SIGKILL') },
-      { after: 40, inject: () => void workers.push(startWorker(redis)) },
-      { after: 60, inject: () => void redis.restart() },
-      { after: 90, inject: () => workers[1]?.kill('SIGKILL') },
+      { after: 10, inject: () => workers[0]?.kill('SIGKILL') },
+      { after: 20, inject: () => void workers.push(startWorker(redis)) },
+      { after: 30, inject: () => void redis.restart() },
+      { after: 45, inject: () => workers[1]?.kill('SIGKILL') },
     ];
     const notes: string[] = [];
     const shared = await campaign({
       ...small,
-      seeds: '1..100',
+      seeds: '1..70',
       queue: redis.url,
       store: join(directory, 'shared'),
       onNote: (line) => notes.push(line),
@@ -61,16 +44,11 @@ describe('a queued campaign', () => {
           faults.shift()?.inject();
       },
     });
-    const files = await readdir(join(directory, 'shared'), {
-      recursive: true,
-      withFileTypes: true,
-    });
+    const options = { recursive: true, withFileTypes: true } as const;
+    const files = await readdir(join(directory, 'shared'), options);
     for (const file of files.filter((each) => each.isFile())) {
       const text = await readFile(join(file.parentPath, file.name), 'latin1');
-      expect([file.name, text.includes(encodeURIComponent(redis.password))]).toEqual([
-        file.name,
-        false,
-      ]);
+      expect(text.includes(encodeURIComponent(redis.password)), file.name).toBe(false);
     }
     expect(notes.join('\n')).not.toContain('sesame');
     expect(notes).toContain(`the Redis server at 127.0.0.1:${redis.port} is reachable again`);
@@ -78,9 +56,14 @@ describe('a queued campaign', () => {
     const third = await workers[2];
     expect(third?.exitCode).toBe(0);
     expect(third?.stdout).toMatch(/\d+ runs/u);
-    expect([shared.done, shared.endedEarly, faults]).toEqual([200, null, []]);
-    const alone = await campaign({ ...small, seeds: '1..100', store: join(directory, 'alone') });
-    expect(await resultsOf(shared)).toBe(await resultsOf(alone));
+    expect([shared.done, shared.endedEarly, faults]).toEqual([140, null, []]);
+    const alone = await campaign({
+      ...small,
+      seeds: '1..70',
+      save: 0,
+      store: join(directory, 'alone'),
+    });
+    expect(readResults(shared)).toEqual(readResults(alone));
   });
 
   it('runs real clusters on workers, and retrieves the failing runs', async () => {

@@ -1,4 +1,5 @@
-import { chmod, mkdir, mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { readFile, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
@@ -6,31 +7,27 @@ import { afterEach, expect, it } from 'vitest';
 import type { Bench } from '../../core/bench.ts';
 import { packageRoot } from '../../api/package-root.ts';
 import { decodeLatencies } from '../../reports/benchmark/latencies.ts';
+import { inProcess } from '../testing/in-process.ts';
 
-const dtest = [process.execPath, join(packageRoot, 'bin/dtest.js')] as const;
+const bin = join(packageRoot, 'bin/dtest.js');
 const timeoutMs = 500_000;
 
 let directory = '';
 
 afterEach(() => rm(directory, { recursive: true, force: true }));
 
-async function start(args: readonly string[], programs: Readonly<Record<string, string>> = {}) {
-  directory = await mkdtemp(join(tmpdir(), 'dtest-bench-'));
+function start(args: readonly string[], programs: Readonly<Record<string, string>> = {}) {
+  directory = mkdtempSync(join(tmpdir(), 'dtest-bench-'));
   const own = join(directory, 'programs');
-  await mkdir(own);
-  for (const [name, text] of Object.entries(programs)) {
-    await writeFile(join(own, name), text);
-    await chmod(join(own, name), 0o755);
-  }
-  const [node, script] = dtest;
-  return {
-    process: execa(node, [script, 'bench', ...args, '--seed', '1'], {
-      cwd: directory,
-      reject: false,
-      timeout: timeoutMs,
-      env: { PATH: `${own}${delimiter}${process.env.PATH ?? ''}` },
-    }),
-  };
+  mkdirSync(own);
+  for (const [name, text] of Object.entries(programs))
+    writeFileSync(join(own, name), text, { mode: 0o755 });
+  return execa(process.execPath, [bin, 'bench', ...args, '--seed', '1'], {
+    cwd: directory,
+    reject: false,
+    timeout: timeoutMs,
+    env: { PATH: `${own}${delimiter}${process.env.PATH ?? ''}` },
+  });
 }
 
 /** A server that exits before it is ready. */
@@ -45,8 +42,7 @@ const short = ['--time', '1s', '--quiet'];
 const once = [...short, '--rounds', '1'];
 
 it('the null system measures the load generator, and reports it as the bottleneck', async () => {
-  const { process } = await start(['null', '--concurrency', '8', ...once]);
-  const { stdout, exitCode } = await process;
+  const { stdout, exitCode } = await start(['null', '--concurrency', '8', ...once]);
   expect({ stdout, exitCode }).toMatchObject({ exitCode: 0 });
   expect(stdout).toContain('limited by the generator in 1 round');
   const { rounds, cells } = await savedBench();
@@ -57,16 +53,14 @@ it('the null system measures the load generator, and reports it as the bottlenec
 });
 
 it('the single-threaded null system rejects several threads before anything is created', async () => {
-  const { process } = await start(['null', '--threads', '4', ...once]);
-  const { stderr, exitCode } = await process;
+  const { stderr, exitCode } = await start(['null', '--threads', '4', ...once]);
   expect([exitCode, stderr]).toEqual([254, expect.stringContaining('expected --threads 1')]);
   expect(await readdir(directory)).toEqual(['programs']);
 });
 
 it('two systems are interleaved, and every round is checked, counted and saved', async () => {
   const args = ['raft', 'paxos', '--world', 'local', '--concurrency', '4', '--keys', '50'];
-  const { process } = await start([...args, ...short, '--rounds', '2']);
-  const { stdout, exitCode } = await process;
+  const { stdout, exitCode } = await start([...args, ...short, '--rounds', '2']);
   expect({ stdout, exitCode }).toMatchObject({ exitCode: 0 });
   const bench = await savedBench();
   const turns = bench.rounds.map(({ cell, round }) => `${cell.split(' ')[0] ?? ''} ${round}`);
@@ -81,18 +75,17 @@ it('two systems are interleaved, and every round is checked, counted and saved',
       .reduce((sum, { ok }) => sum + ok, 0);
     expect(inWindows).toBe(round.counts.ok);
   }
-  const [node, script] = dtest;
   const saved = (await readdir(join(directory, 'store/latest/rounds'))).map((name) =>
     join('store/latest/rounds', name),
   );
-  const checked = await execa(node, [script, 'check', ...saved], { cwd: directory });
+  const checked = await inProcess(directory, ['check', ...saved]);
+  expect(checked.exitCode).toBe(0);
   expect(checked.stdout.match(/^VALID/gm)).toHaveLength(4);
 });
 
 it('an incorrect store is detected during the benchmark', async () => {
   const args = ['raft:reads=local', '--world', 'local', '--concurrency', '8', '--keys', '5'];
-  const { process } = await start([...args, ...once]);
-  const { stdout, exitCode } = await process;
+  const { stdout, exitCode } = await start([...args, ...once]);
   expect({ stdout, exitCode }).toMatchObject({ exitCode: 1 });
   expect(stdout).toContain('invalid: not linearizable');
 });
@@ -100,8 +93,7 @@ it('an incorrect store is detected during the benchmark', async () => {
 it('a cluster that does not start is reported, skipped after two rounds, and does not affect others', async () => {
   const args = ['redis', 'loopback', '--world', 'local', '--concurrency', '2', '--keys', '10'];
   const flags = ['--rounds', '3', '--junit', 'junit.xml', '--markdown', 'result.md'];
-  const { process } = await start([...args, ...short, ...flags], hopeless);
-  const { stdout, exitCode } = await process;
+  const { stdout, exitCode } = await start([...args, ...short, ...flags], hopeless);
   expect(exitCode).toBe(255);
   const { rounds, failures } = await savedBench();
   expect(rounds.map(({ cell, round }) => `${cell.slice(0, 8)} ${round}`)).toEqual(
@@ -124,8 +116,7 @@ it('a cluster that does not start is reported, skipped after two rounds, and doe
 
 it('a benchmark that can measure nothing stops with the reason', async () => {
   const args = ['redis', '--world', 'local', '--concurrency', '1,2,4,8,16', ...short];
-  const { process } = await start(args, hopeless);
-  const { stderr, exitCode } = await process;
+  const { stderr, exitCode } = await start(args, hopeless);
   expect(exitCode).toBe(255);
   expect(stderr).toContain('all of 5 rounds failed');
   expect(stderr).toContain('out of luck');
@@ -134,14 +125,14 @@ it('a benchmark that can measure nothing stops with the reason', async () => {
 
 it('Ctrl-C keeps what was measured, and leaves no process behind', async () => {
   const args = ['raft', '--world', 'local', '--concurrency', '2', '--keys', '10'];
-  const { process } = await start([...args, '--time', '1s', '--rounds', '20']);
+  const child = start([...args, '--time', '1s', '--rounds', '20']);
   await new Promise<void>((resolve) => {
-    process.stderr.on('data', (chunk: Buffer) => {
+    child.stderr.on('data', (chunk: Buffer) => {
       if (chunk.toString().includes('round 3/')) resolve();
     });
   });
-  process.kill('SIGINT');
-  const { stdout, exitCode } = await process;
+  child.kill('SIGINT');
+  const { stdout, exitCode } = await child;
   expect({ stdout, exitCode }).toMatchObject({ exitCode: 0 });
   const { rounds } = await savedBench();
   expect(rounds).toHaveLength(2);

@@ -10,15 +10,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { readResults } from '../../campaign/testing/small-campaign.ts';
+import { smallRunArgs } from '../../campaign/testing/small-plan.ts';
 import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
-import type { ResultLine } from '../../campaign/result-line.ts';
 import { inProcess } from '../testing/in-process.ts';
+import { skipReports } from '../testing/skip-reports.ts';
 
 const bin = join(import.meta.dirname, '../../bin/dtest.js');
 
-/** A run of this size takes some hundredths of a second. */
-const small =
-  '--workloads register --nodes 3 --rate 50 --time 4s --nemesis-interval 1s --swarm off'.split(' ');
+const small = ['--workloads', 'register', ...smallRunArgs];
 
 describe('dtest campaign', () => {
   let directory = '';
@@ -32,7 +32,9 @@ describe('dtest campaign', () => {
   const dtest = (...args: readonly string[]) => inProcess(directory, args);
 
   async function campaign(...args: readonly string[]) {
-    const { exitCode, stdout, stderr } = await dtest('campaign', '--json', ...args);
+    // Each further thread would load dtest again.
+    const workers = args.includes('--workers') ? [] : ['--workers', '1'];
+    const { exitCode, stdout, stderr } = await dtest('campaign', '--json', ...args, ...workers);
     expect(stdout, stderr).not.toBe('');
     const summary = JSON.parse(stdout) as CampaignSummary;
     expect(summary.exitCode).toBe(exitCode);
@@ -42,29 +44,12 @@ describe('dtest campaign', () => {
   const textOf = (path: string, name: string): string =>
     readFileSync(join(directory, path, name), 'utf8');
 
-  /** Reads the results without the fields that may differ between equal campaigns. */
-  function resultsOf({ path }: CampaignSummary): unknown[] {
-    const lines = textOf(path, 'results.jsonl').trim().split('\n');
-    const results = lines.map((line) => ({ ...(JSON.parse(line) as ResultLine), wallMs: 0 }));
-    return results.sort(
-      (one, other) => one.combination - other.combination || one.seed - other.seed,
-    );
-  }
+  const resultsOf = ({ path }: CampaignSummary) => readResults({ path: join(directory, path) });
 
   it('finds no failure in a correct system, and is deterministic', async () => {
-    const args = [
-      ...small,
-      '--nemesis',
-      'kill;partition',
-      '--seeds',
-      '1..3',
-      '--junit',
-      'junit.xml',
-    ];
-    const [one, other] = [
-      await campaign(...args, '--workers', '2'),
-      await campaign(...args, '--workers', '1'),
-    ];
+    const args = [...small, '--nemesis', 'kill;partition', '--seeds', '1..3'];
+    const one = await campaign(...args, '--workers', '2', '--junit', 'junit.xml');
+    const other = await campaign(...args, '--workers', '1');
     expect([one.valid, one.exitCode, one.done, one.total]).toEqual(['valid', 0, 6, 6]);
     expect(one.combinations.map(({ nemesis, done }) => [nemesis, done])).toEqual([
       ['kill', 3],
@@ -94,11 +79,10 @@ describe('dtest campaign', () => {
     }
     // The printed command reproduces the run.
     const command = saved[0]?.command.split(' ').slice(1) ?? [];
+    using _ = await skipReports();
     const run = await dtest(...command, '--json');
-    expect([run.exitCode, run.stdout.includes(JSON.stringify(saved[0]?.reason))]).toEqual([
-      1,
-      true,
-    ]);
+    expect(run.exitCode).toBe(1);
+    expect(run.stdout).toContain(JSON.stringify(saved[0]?.reason));
   });
 
   it('stops cleanly on Ctrl-C, and resumes', async () => {
@@ -128,7 +112,7 @@ describe('dtest campaign', () => {
   });
 
   it('stops at the first failure, or at its time limit', async () => {
-    const args = [...small, '--seeds', '1..100000'];
+    const args = [...small, '--seeds', '1..100000', '--workers', '2'];
     const failed = await campaign(...args, '--reads', 'local', '--fail-fast', '--save', '0');
     expect([failed.exitCode, failed.done < 10]).toEqual([1, true]);
     expect(failed.endedEarly).toBe('ended at the first failure');

@@ -55,9 +55,19 @@ export function expectFaithful(explanation: Explanation, events: readonly Histor
 
 const numbers = /(?<![\w.])-?\d+(?![\w.])/gu;
 
-/** The numbers of a summary that are not values: times, keys, counts, bounds, and the start of a long list. */
-const derived =
-  /[\d.]+ (?:s|ms|µs)\b|event \d+|key "?\w+|\d+ (?:later reads|nodes|others)|read \d+ as|place \d+|\[(?:[^,\]]+, ){7,}[^\]]*\]|, but (?:only|the updates|all additions|the additions|the longest|\d+ (?:of|was)).*/gu;
+/** The numbers of a summary that are not values. */
+const derived = new RegExp(
+  [
+    /[\d.]+ (?:s|ms|µs)\b|event \d+/u, // Times.
+    /key "?\w+/u,
+    /\d+ (?:later reads|nodes|others)|read \d+ as|place \d+/u, // Counts and positions.
+    /\[(?:[^,\]]+, ){7,}[^\]]*\]/u, // A long list.
+    /, but (?:only|the updates|all additions|the additions|the longest|\d+ (?:of|was)).*/u, // Bounds.
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+  'gu',
+);
 
 function listNumbers(value: Json): string[] {
   if (typeof value === 'number') return [String(value)];
