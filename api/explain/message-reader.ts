@@ -1,7 +1,7 @@
 import { type JsonObject, isObject } from '../../core/json.ts';
-import { formatBriefly, formatFields } from '../../core/state-summary.ts';
 import type { FollowedValue } from '../../reports/evidence/dependencies.ts';
 import type { Message } from '../../reports/explanation/trace.ts';
+import { describeMessage } from '../../reports/messages/collect.ts';
 import { encodeAppended, encodeValue, encodeKey } from '../../systems/json-bytes.ts';
 
 /** Creates a function that describes a message of any protocol, and finds the followed values in it. */
@@ -16,18 +16,6 @@ export function createMessageReader(
     ...describeMessage(message),
     carries: writes.flatMap((write, at) => (containsWrite(message, write) ? at : [])),
   });
-}
-
-/** The kind is that of the innermost message. */
-function describeMessage(message: unknown): Pick<Message, 'kind' | 'fields'> {
-  if (!isObject(message)) return { kind: 'message', fields: formatBriefly(message) };
-  const { kind, message: inner, ...rest } = message;
-  if (isObject(inner)) return describeMessage({ ...rest, ...inner });
-  const bundled = rest.messages ?? rest.said;
-  const [only, second] = Array.isArray(bundled) ? (bundled as unknown[]) : [];
-  if (isObject(only) && second === undefined)
-    return describeMessage({ ...rest, messages: undefined, said: undefined, ...only });
-  return { kind: typeof kind === 'string' ? kind : 'message', fields: formatFields(rest) };
 }
 
 function containsWrite(

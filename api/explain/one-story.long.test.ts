@@ -49,18 +49,9 @@ async function findInvalidRuns(search: BugSearch, count: number): Promise<Run[]>
   for (let seed = 1; seed <= maxSeeds * count && runs.length < count; seed++) {
     const plan = createSearchPlanner(search)(seed);
     const { execution, results } = await simulate(plan);
-    if (results.valid !== 'invalid') continue;
-    const { history } = execution;
-    runs.push({
-      name: '',
-      path: '',
-      startedAt: '',
-      command: '',
-      plan,
-      facts: {},
-      history,
-      results,
-    });
+    const labels = { name: '', path: '', startedAt: '', command: '' };
+    if (results.valid === 'invalid')
+      runs.push({ ...labels, plan, facts: {}, history: execution.history, results });
   }
   return runs;
 }

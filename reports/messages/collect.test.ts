@@ -38,7 +38,7 @@ describe('the messages around a violation', () => {
     const [window] = collector.finish().windows;
     expect(window!.messages.map(({ kind, text }) => [kind, text])).toEqual([
       ['commit', 'index 7'],
-      ['message', ''],
+      ['message', 'no object'],
     ]);
   });
 

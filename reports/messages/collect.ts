@@ -1,4 +1,6 @@
 import type { Link } from '../../core/cluster.ts';
+import { isObject } from '../../core/json.ts';
+import { formatBriefly, formatFields } from '../../core/state-summary.ts';
 import { clip } from '../markup/visible.ts';
 import type { EvidenceRegion } from '../operations/evidence-regions.ts';
 import type { MessageRecord, RecordedMessage, MessageWindow, NodeNote } from './message-record.ts';
@@ -32,8 +34,9 @@ export function createMessageCollector(
     sends(link, timeNs, message) {
       const wanting = all.filter((each) => each.wants(timeNs));
       if (wanting.length === 0) return () => undefined;
-      const summary = summarizeMessage(message);
-      const seen = { ...link, sentNs: timeNs, arrivedNs: null as number | null, ...summary };
+      const { kind, fields } = describeMessage(message);
+      const text = clip(fields, 300);
+      const seen = { ...link, sentNs: timeNs, arrivedNs: null as number | null, kind, text };
       for (const each of wanting) each.keep(seen);
       return (arrivedNs) => void (seen.arrivedNs ??= arrivedNs);
     },
@@ -86,19 +89,17 @@ function nearest(
     .sort((a, b) => a.sentNs - b.sentNs);
 }
 
-/** Returns a message's kind and abbreviated fields. For nested messages it uses the innermost. */
-function summarizeMessage(message: unknown): { readonly kind: string; readonly text: string } {
-  if (typeof message !== 'object' || message === null) return { kind: 'message', text: '' };
-  const { kind, message: inner, ...rest } = message as Readonly<Record<string, unknown>>;
-  if (typeof inner === 'object' && inner !== null) return summarizeMessage(inner);
-  const text = Object.entries(rest)
-    .map(([name, value]) => `${name} ${formatField(value)}`)
-    .join(', ');
-  return { kind: typeof kind === 'string' ? kind : 'message', text: clip(text, 300) };
-}
-
-function formatField(value: unknown): string {
-  if (typeof value === 'string') return clip(value, 60);
-  if (Array.isArray(value) && value.length > 4) return `[${String(value.length)} of them]`;
-  return (JSON.stringify(value) as string | undefined)?.slice(0, 120) ?? 'undefined';
+/** Describes a message of any protocol. The kind is that of the innermost message. */
+export function describeMessage(message: unknown): {
+  readonly kind: string;
+  readonly fields: string;
+} {
+  if (!isObject(message)) return { kind: 'message', fields: formatBriefly(message) };
+  const { kind, message: inner, ...rest } = message;
+  if (isObject(inner)) return describeMessage({ ...rest, ...inner });
+  const bundled = rest.messages ?? rest.said;
+  const [only, second] = Array.isArray(bundled) ? (bundled as unknown[]) : [];
+  if (isObject(only) && second === undefined)
+    return describeMessage({ ...rest, messages: undefined, said: undefined, ...only });
+  return { kind: typeof kind === 'string' ? kind : 'message', fields: formatFields(rest) };
 }
