@@ -1,6 +1,6 @@
 import { errorPercent } from '../../core/errors.ts';
 import type { Bench, BenchCell, BenchRound, FailedRound } from '../../core/bench.ts';
-import { mergeValidity } from '../../core/verdict.ts';
+import { type Validity, mergeValidity } from '../../core/verdict.ts';
 import { describeCell, describeSubjectCell } from '../../reports/benchmark/cell-labels.ts';
 import { decodeLatencies } from '../../reports/benchmark/latencies.ts';
 import { quantiles } from './metrics.ts';
@@ -26,9 +26,7 @@ export function benchToSide(bench: Bench, { label, path, subject, named }: Bench
     paths: [path],
     startedAt: bench.startedAt,
     command: bench.command,
-    // Without rounds nothing was checked, so the result is unknown rather than valid.
-    valid:
-      rounds.length === 0 ? 'unknown' : mergeValidity(rounds.map(({ verdict }) => verdict.valid)),
+    valid: mergeRoundValidity(rounds),
     cells: cells.map((cell) => {
       const own = rounds.filter((round) => round.cell === cell.id);
       return {
@@ -44,6 +42,13 @@ export function benchToSide(bench: Bench, { label, path, subject, named }: Bench
       };
     }),
   };
+}
+
+/** Returns the worst verdict of the rounds. Without rounds nothing was checked, so it is unknown. */
+export function mergeRoundValidity(rounds: readonly BenchRound[]): Validity {
+  return rounds.length === 0
+    ? 'unknown'
+    : mergeValidity(rounds.map(({ verdict }) => verdict.valid));
 }
 
 /** Lists the distinct subjects (systems with their settings) of a benchmark. */

@@ -16,7 +16,7 @@ const differenceMargin = 1;
 const maxProposedRounds = 200;
 
 /** Returns the range within which two systems are equivalent. */
-export function getMarginTolerance({ effect }: MetricSpec, marginPercent: number): Tolerance {
+function getMarginTolerance({ effect }: MetricSpec, marginPercent: number): Tolerance {
   const margin = effect === 'ratio' ? Math.log1p(marginPercent / 100) : differenceMargin;
   return { low: -margin, high: margin };
 }

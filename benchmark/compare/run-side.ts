@@ -5,6 +5,7 @@ import type { LatencyStats, Run, RunStats } from '../../core/run.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { mergeValidity } from '../../core/verdict.ts';
 import { type Latencies, createLatencies } from '../../core/latencies.ts';
+import { computeMean } from './intervals.ts';
 import { isRatio, quantiles } from './metrics.ts';
 import type { Rounds, Side } from './sides.ts';
 
@@ -19,48 +20,28 @@ const minBlockMs = 500;
  * equals the metric of the whole run.
  */
 export function runToSide(run: Run, label: string): Side {
-  const { results, startedAt, command, path } = run;
-  return {
-    label,
-    paths: [path],
-    startedAt,
-    command,
-    valid: results.valid,
-    cells: [
-      {
-        name: '',
-        label: '',
-        key: '',
-        rounds: recenter(runMetrics(results.stats), splitIntoBlocks(run)),
-        caveats: collectCaveats(run),
-      },
-    ],
-  };
+  return createSide([run], label, recenter(runMetrics(run.results.stats), splitIntoBlocks(run)));
 }
 
 /** Converts repeated runs to one side of a comparison, with each run as a round. */
-export function repeatedRunsToSide(runs: readonly Run[], label: string): Side {
-  const [first] = runs;
-  if (first === undefined) throw new Error('expected at least one run, got none');
+export function repeatedRunsToSide(runs: readonly [Run, ...Run[]], label: string): Side {
   const perRun = runs.map(({ results }) => runMetrics(results.stats));
   const names = new Set(perRun.flatMap((each) => Object.keys(each)));
+  const rounds = [...names].map(
+    (name) => [name, perRun.map((each) => each[name] ?? null)] as const,
+  );
+  return createSide(runs, label, Object.fromEntries(rounds));
+}
+
+function createSide(runs: readonly [Run, ...Run[]], label: string, rounds: Rounds): Side {
+  const [{ startedAt, command }] = runs;
   return {
     label,
     paths: runs.map(({ path }) => path),
-    startedAt: first.startedAt,
-    command: first.command,
+    startedAt,
+    command,
     valid: mergeValidity(runs.map(({ results }) => results.valid)),
-    cells: [
-      {
-        name: '',
-        label: '',
-        key: '',
-        rounds: Object.fromEntries(
-          [...names].map((name) => [name, perRun.map((each) => each[name] ?? null)]),
-        ),
-        caveats: runs.flatMap(collectCaveats),
-      },
-    ],
+    cells: [{ name: '', label: '', key: '', rounds, caveats: runs.flatMap(collectCaveats) }],
   };
 }
 
@@ -71,7 +52,7 @@ export function repeatedRunsToSide(runs: readonly Run[], label: string): Side {
 function recenter(whole: Readonly<Record<string, number | null>>, rounds: Rounds): Rounds {
   const moved = Object.entries(rounds).map(([name, values]) => {
     const measured = values.filter((value) => value !== null);
-    const mean = measured.reduce((sum, each) => sum + each, 0) / measured.length;
+    const mean = computeMean(measured);
     const figure = whole[name] ?? mean;
     const move = (value: number): number =>
       isRatio(name) && mean > 0 ? (value * figure) / mean : value + figure - mean;
@@ -81,7 +62,7 @@ function recenter(whole: Readonly<Record<string, number | null>>, rounds: Rounds
 }
 
 /** Returns the number of blocks for a run of this duration. */
-export function countBlocks(durationMs: number): number {
+function countBlocks(durationMs: number): number {
   return Math.max(minBlocks, Math.min(maxBlocks, Math.floor(durationMs / minBlockMs)));
 }
 
@@ -145,20 +126,16 @@ function splitIntoBlocks(run: Run): Rounds {
     open.delete(event.process);
     if (invoke !== undefined) account(event, invoke, blockAt);
   }
-  for (const invoke of open.values()) {
-    const block = blockAt(invoke.timeNs);
-    if (block === undefined) continue;
+  const countError = (timeNs: number): void => {
+    const block = blockAt(timeNs);
+    if (block === undefined) return;
     block.all++;
     block.errors++;
-  }
+  };
+  for (const invoke of open.values()) countError(invoke.timeNs);
   // Operations are sent in the order in which they are due, so unsent ones come after all others.
-  for (let each = 1; each <= unissued; each++) {
-    const dueNs = lastDueNs + ((durationMs * 1e6 - lastDueNs) * each) / (unissued + 1);
-    const block = blockAt(dueNs);
-    if (block === undefined) continue;
-    block.all++;
-    block.errors++;
-  }
+  for (let each = 1; each <= unissued; each++)
+    countError(lastDueNs + ((durationMs * 1e6 - lastDueNs) * each) / (unissued + 1));
   return blocksToRounds(blocks, blockNs);
 }
 
@@ -194,23 +171,19 @@ function blocksToRounds(blocks: readonly Block[], blockNs: number): Rounds {
     throughput: blocks.map(({ ok }) => ok / (blockNs / 1e9)),
     errors: blocks.map(({ all, errors }) => (all === 0 ? null : (100 * errors) / all)),
   };
-  const quantile = (
-    block: Block,
-    prefix: string,
-    read: (of: Latencies) => number,
-  ): number | null => {
-    const histogram = block.latency.get(prefix);
-    return histogram === undefined ? null : read(histogram);
-  };
+  const measure = (prefix: string, read: (of: Latencies) => number): (number | null)[] =>
+    blocks.map(({ latency }) => {
+      const histogram = latency.get(prefix);
+      return histogram === undefined ? null : read(histogram);
+    });
   for (const prefix of prefixes) {
-    for (const [name, percentile] of Object.entries(quantiles)) {
-      rounds[`${prefix}${name}`] = blocks.map((block) =>
-        quantile(block, prefix, (histogram) => histogram.percentileMs(percentile)),
+    for (const [name, percentile] of Object.entries(quantiles))
+      rounds[`${prefix}${name}`] = measure(prefix, (histogram) =>
+        histogram.percentileMs(percentile),
       );
-    }
   }
-  rounds.mean = blocks.map((block) => quantile(block, '', (histogram) => histogram.stats().mean));
-  rounds.max = blocks.map((block) => quantile(block, '', (histogram) => histogram.stats().max));
+  rounds.mean = measure('', (histogram) => histogram.stats().mean);
+  rounds.max = measure('', (histogram) => histogram.stats().max);
   return rounds;
 }
 

@@ -44,12 +44,8 @@ export async function attemptRound(
     const isLast = isSkipped(cell, state);
     context.progress.failed(`${why}${isLast ? '; the rest of this cell is skipped' : ''}`);
     if (state.rounds.length === 0 && state.failures.length >= maxInitialFailures) {
-      throw new Error(
-        `expected to measure something, but all of ${maxInitialFailures} rounds failed`,
-        {
-          cause: error,
-        },
-      );
+      const message = `expected to measure something, but all of ${maxInitialFailures} rounds failed`;
+      throw new Error(message, { cause: error });
     }
     await context.generator.renew();
     return null;

@@ -1,4 +1,3 @@
-import { basename, dirname } from 'node:path';
 import { type SavedBench, haveCommonCell } from '../compare/compare-benches.ts';
 import { buildOverlayCharts } from '../compare/comparison-charts.ts';
 import { listSubjects } from '../compare/bench-side.ts';
@@ -13,7 +12,7 @@ import { renderComparisonPage } from '../../reports/comparison/page.ts';
 import { writeArtifacts } from '../../results/run-directory.ts';
 import { compareSources } from '../compare/command/compare.ts';
 import { type CriteriaOptions, parseCriteria } from '../compare/command/criteria.ts';
-import { openSources } from '../compare/command/sources.ts';
+import { openSources, labelOf } from '../compare/command/sources.ts';
 import { UsageError, messageOf } from '../../api/failure.ts';
 import type { ResolvedBenchOptions } from './options.ts';
 import { hasBadRounds } from './staging.ts';
@@ -62,7 +61,7 @@ export async function openBaseline(
   if (before !== null) assertComparable(before, planned);
   const isRequested = before !== null || gates.length > 0;
   const listBenches = (bench: Bench, path: string): readonly [SavedBench, ...SavedBench[]] => {
-    const current = { bench, path, label: `${basename(dirname(path))}/${basename(path)}` };
+    const current = { bench, path, label: labelOf(path) };
     return before === null ? [current] : [before, current];
   };
   const compareRounds = (bench: Bench, path: string): Comparison | null =>

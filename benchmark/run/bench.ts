@@ -5,7 +5,8 @@ import { shellQuote } from '../../api/shell-quote.ts';
 import type { Bench } from '../../core/bench.ts';
 import type { Json } from '../../core/json.ts';
 import { sameData } from '../../core/same-data.ts';
-import { type Validity, mergeValidity } from '../../core/verdict.ts';
+import type { Validity } from '../../core/verdict.ts';
+import { mergeRoundValidity } from '../compare/bench-side.ts';
 import { createLoadGenerator } from '../load/generator.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { computeRoundMs } from '../analysis/warm-up.ts';
@@ -72,7 +73,7 @@ export async function bench(call: BenchOptions = {}): Promise<BenchResult> {
   return {
     ...measured,
     path: directory.path,
-    valid: validityOf(measured),
+    valid: mergeRoundValidity(measured.rounds),
     ...(await baseline.compare(measured, directory.path)),
     notDrawn: await renderReport(measured, directory, options.margin),
     interrupted,
@@ -166,11 +167,6 @@ function nameOf({ subjects }: BenchRequest): string {
 /** Returns hardware details that affect the results. */
 function speedFacts(): Readonly<Record<string, Json>> {
   return { cpu: cpus()[0]?.model ?? 'unknown', memoryMb: Math.round(totalmem() / 2 ** 20) };
-}
-
-function validityOf({ rounds }: Bench): Validity {
-  if (rounds.length === 0) return 'unknown';
-  return mergeValidity(rounds.map(({ verdict }) => verdict.valid));
 }
 
 /**

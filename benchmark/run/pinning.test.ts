@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Node } from '../../core/cluster.ts';
-import { describePinning } from '../../reports/benchmark/pinning.ts';
+import { describePinning } from '../../reports/benchmark/notes.ts';
 import { createPinner } from './pinner.ts';
 import { assignCpus } from './pinning.ts';
 

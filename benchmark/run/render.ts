@@ -1,10 +1,10 @@
-import { basename, dirname } from 'node:path';
 import type { Bench } from '../../core/bench.ts';
 import { renderBench } from '../../reports/benchmark/render-bench.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { type RunDirectory, writeArtifacts } from '../../results/run-directory.ts';
 import { compareSources } from '../compare/command/compare.ts';
 import { messageOf } from '../../api/failure.ts';
+import { labelOf } from '../compare/command/sources.ts';
 
 /**
  * Renders the report into the benchmark's directory. Returns `null`, or the reason for a failure,
@@ -39,8 +39,7 @@ export function compareSubjects(
   const measured = new Set(bench.rounds.map(({ cell }) => cell));
   const cells = bench.cells.filter(({ id }) => measured.has(id));
   if (new Set(cells.map(({ subject }) => subject)).size < 2) return null;
-  const label = `${basename(dirname(path))}/${basename(path)}`;
-  const saved = { bench: { ...bench, cells }, path, label };
+  const saved = { bench: { ...bench, cells }, path, label: labelOf(path) };
   return compareSources(
     { kind: 'benches', benches: [saved] },
     { gates: [], metrics: [], marginPercent },

@@ -5,8 +5,11 @@ import { describeCellById, describeSharedConditions } from '../../reports/benchm
 import { type MeasuredCell, summarizeCells } from '../../reports/benchmark/cells.ts';
 import { buildBenchTable } from '../../reports/benchmark/metrics-table.ts';
 import { describeObjective } from '../../reports/benchmark/objectives.ts';
-import { describePinning } from '../../reports/benchmark/pinning.ts';
-import { describeIntegerValues, describeWeakConsistency } from '../../reports/benchmark/notes.ts';
+import {
+  describeIntegerValues,
+  describeWeakConsistency,
+  describePinning,
+} from '../../reports/benchmark/notes.ts';
 import { digits, duration, plural } from '../../reports/format.ts';
 import { oneLine } from '../../reports/markup/one-line.ts';
 import { formatErrors } from '../../reports/outcomes.ts';

@@ -1,4 +1,4 @@
-import type { Bench } from '../../core/bench.ts';
+import type { Bench, Pinning } from '../../core/bench.ts';
 import { describeCellById } from './cell-labels.ts';
 
 /** Returns a warning if hash table rounds were valid but not linearizable, otherwise `null`. */
@@ -16,4 +16,17 @@ export function describeIntegerValues({ cells, rounds }: Bench): string | null {
   const subjects = new Set(cells.filter(({ id }) => ids.has(id)).map(({ subject }) => subject));
   if (subjects.size === 0) return null;
   return `${[...subjects].join(', ')}: measured with small integers instead of --value-size, because a string that was written was not read back`;
+}
+
+/** Describes which CPUs a benchmark used: `generator on CPU 7, nodes on CPUs 0-6`. */
+export function describePinning(pinning: Pinning): string {
+  if ('whyNot' in pinning) return `none: ${pinning.whyNot}`;
+  return `generator on ${formatCpus(pinning.generatorCpus)}, nodes on ${formatCpus(pinning.nodeCpus)}`;
+}
+
+function formatCpus(cpus: readonly number[]): string {
+  const firsts = cpus.filter((cpu) => !cpus.includes(cpu - 1));
+  const lasts = cpus.filter((cpu) => !cpus.includes(cpu + 1));
+  const ranges = firsts.map((first, at) => [...new Set([first, lasts[at]])].join('-'));
+  return `${cpus.length === 1 ? 'CPU' : 'CPUs'} ${ranges.join(',')}`;
 }

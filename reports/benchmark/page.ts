@@ -31,13 +31,12 @@ import { chartSection } from './chart-section.ts';
 import type { BenchCharts } from './charts.ts';
 import { buildBenchTable, contextColumns } from './metrics-table.ts';
 import { describeObjective } from './objectives.ts';
-import { describePinning } from './pinning.ts';
 import {
   renderFaultCostSection,
   renderGeneratorSection,
   renderObjectiveSection,
 } from './sections.ts';
-import { describeIntegerValues, describeWeakConsistency } from './notes.ts';
+import { describeIntegerValues, describeWeakConsistency, describePinning } from './notes.ts';
 
 /** The inputs of a benchmark page. */
 export interface BenchPage {

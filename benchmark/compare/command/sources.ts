@@ -208,8 +208,8 @@ async function openFinished(store: string, path: string): Promise<Run> {
   );
 }
 
-/** `register-raft/2026-01-31T12-00-00.000` */
-function labelOf(path: string): string {
+/** Labels a saved result: `register-raft/2026-01-31T12-00-00.000`. */
+export function labelOf(path: string): string {
   return `${basename(dirname(path))}/${basename(path)}`;
 }
 

@@ -61,7 +61,7 @@ function latenciesByWindow(
 }
 
 /** Returns the nearest-rank quantile, or 0 for an empty array. */
-export function quantile(sorted: Float32Array, fraction: number): number {
+function quantile(sorted: Float32Array, fraction: number): number {
   const value = sorted[Math.max(0, Math.ceil(fraction * sorted.length) - 1)] ?? 0;
   return Math.round(value * 1000) / 1000;
 }
