@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { reservePorts } from '../../../worlds/local/ports.ts';
 
 /** A temporary Redis server with a password and append-only persistence. */
 export interface TestRedis extends AsyncDisposable {
@@ -19,7 +19,8 @@ export interface TestRedis extends AsyncDisposable {
  */
 export async function startTestRedis(): Promise<TestRedis> {
   const directory = mkdtempSync(join(tmpdir(), 'dtest-redis-'));
-  const port = await freePort();
+  const reserved = await reservePorts(1);
+  const [port = 0] = reserved.ports;
   const password = 'open sesame';
   const start = async () => {
     const args = ['--port', `${port}`, '--bind', '127.0.0.1', '--dir', directory];
@@ -49,18 +50,8 @@ export async function startTestRedis(): Promise<TestRedis> {
     },
     async [Symbol.asyncDispose]() {
       await kill();
+      await reserved[Symbol.asyncDispose]();
       rmSync(directory, { recursive: true });
     },
   };
-}
-
-function freePort(): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const server = createServer();
-    server.once('error', reject);
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address();
-      server.close(() => resolve(typeof address === 'object' ? (address?.port ?? 0) : 0));
-    });
-  });
 }
