@@ -1,12 +1,12 @@
-import { createServer, type Server, type Socket } from 'node:net';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, type Server, type Socket, createServer } from 'node:net';
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import type { Load } from '../../core/bench.ts';
+import { createRequestParser } from '../../core/wire/resp-request.ts';
 import { measurePeriod } from './metrics/measurement.ts';
-import { type LoadOutput, createLoadGenerator } from './generator.ts';
+import { createLoadGenerator } from './generator.ts';
 import type { LoadJob } from './job.ts';
 import { checkColumns } from './check/check-columns.ts';
 
@@ -48,7 +48,7 @@ async function respMap(): Promise<RespMap> {
     socket.setNoDelay(true);
     socket.on('error', () => undefined);
     socket.on('close', () => sockets.delete(socket));
-    let unread = '';
+    const parser = createRequestParser();
     let answers = '';
     const answer = (): void => {
       if (answers === '') return;
@@ -60,10 +60,9 @@ async function respMap(): Promise<RespMap> {
       socket.write(answers);
       answers = '';
     };
-    socket.on('data', (bytes) => {
-      const { requests, rest } = requestsIn(unread + bytes.toString('latin1'));
-      unread = rest;
-      for (const words of requests) answers += answerTo(words);
+    socket.on('data', (bytes: Buffer) => {
+      parser.push(bytes);
+      for (let args = parser.next(); args !== null; args = parser.next()) answers += answerTo(args);
       answer();
     });
   });
@@ -82,20 +81,6 @@ async function respMap(): Promise<RespMap> {
   };
 }
 
-/** Parses arrays of bulk strings without line breaks, and returns the incomplete remainder. */
-function requestsIn(text: string): { requests: readonly string[][]; rest: string } {
-  const lines = text.split('\r\n');
-  const requests: string[][] = [];
-  let at = 0;
-  for (;;) {
-    const end = at + 1 + 2 * Number(lines[at]?.slice(1));
-    // The last line is not yet terminated.
-    if (!(end < lines.length)) return { requests, rest: lines.slice(at).join('\r\n') };
-    requests.push(lines.slice(at + 1, end).filter((_, place) => place % 2 === 1));
-    at = end;
-  }
-}
-
 interface Wanted {
   readonly load: Load;
   readonly seconds: number;
@@ -104,44 +89,40 @@ interface Wanted {
   readonly during?: (map: RespMap) => void;
 }
 
-interface Round extends LoadOutput {
-  readonly fromNs: number;
-  readonly untilNs: number;
-}
+const baseJob: LoadJob = {
+  system: 'raft',
+  settings: {},
+  load: { kind: 'closed', clients: 1 },
+  valueBytes: 16,
+  timeoutMs: 5000,
+  seed: 1,
+  nodes: [],
+  mix: { name: 'r0.5', shares: { read: 0.5, write: 0.5 } },
+  keys: { distribution: 'uniform', count: 50 },
+  journalDir: null,
+};
 
-async function round({ load, seconds, threads = 1, own = {}, during }: Wanted): Promise<Round> {
+async function round({ load, seconds, threads = 1, own = {}, during }: Wanted) {
   const map = await respMap();
   const generator = parts.use(createLoadGenerator(threads));
   const epochNs = process.hrtime.bigint();
-  const job: LoadJob = {
-    system: 'raft',
-    settings: {},
-    load,
-    valueBytes: 16,
-    timeoutMs: 5000,
-    seed: 1,
-    nodes: [{ id: 'n1', addresses: { client: { host: '127.0.0.1', port: map.port } } }],
-    mix: { name: 'r0.5', shares: { read: 0.5, write: 0.5 } },
-    keys: { distribution: 'uniform', count: 50 },
-    journalDir: null,
-    ...own,
-  };
-  await generator.prepare(job, epochNs);
+  const nodes = [{ id: 'n1', addresses: { client: { host: '127.0.0.1', port: map.port } } }];
+  await generator.prepare({ ...baseJob, load, nodes, ...own }, epochNs);
   const fromNs = Number(process.hrtime.bigint() - epochNs) + 2e7;
   const untilNs = fromNs + seconds * 1e9;
   const timer = setTimeout(() => during?.(map), 300);
   const generated = await generator.go(fromNs, untilNs);
   clearTimeout(timer);
-  return { ...generated, fromNs, untilNs: Infinity };
+  return { ...generated, fromNs };
 }
 
 it('a server that stalls for a second shows in the percentiles of an open loop', async () => {
-  const { columns, fromNs, untilNs, threads } = await round({
+  const { columns, fromNs, threads } = await round({
     load: { kind: 'open', clients: 4, rate: 400, arrivals: 'constant' },
     seconds: 2.5,
     during: (map) => map.stall(1000),
   });
-  const { all, counts } = measurePeriod(columns, fromNs, untilNs);
+  const { all, counts } = measurePeriod(columns, fromNs, Infinity);
   const unissued = threads.reduce((sum, each) => sum + each.unissued, 0);
   // No operation that was due during the stall is omitted.
   expect(counts.ok + counts.fail + counts.info + unissued).toBe(1000);
@@ -152,12 +133,12 @@ it('a server that stalls for a second shows in the percentiles of an open loop',
 });
 
 it('the same stall affects only one operation per client in a closed loop', async () => {
-  const { columns, fromNs, untilNs } = await round({
+  const { columns, fromNs } = await round({
     load: { kind: 'closed', clients: 4 },
     seconds: 2,
     during: (map) => map.stall(1000),
   });
-  const { all } = measurePeriod(columns, fromNs, untilNs);
+  const { all } = measurePeriod(columns, fromNs, Infinity);
   expect(all.maxMs).toBeGreaterThan(900);
   expect(all.percentileMs(50)).toBeLessThan(500);
 });
@@ -183,13 +164,13 @@ it('stale reads are detected', async () => {
 });
 
 it('clients continue after a disconnect, as new processes if a write is indeterminate', async () => {
-  const { columns, fromNs, untilNs } = await round({
+  const { columns, fromNs } = await round({
     load: { kind: 'closed', clients: 8 },
     seconds: 1,
     own: { mix: { name: 'r0', shares: { write: 1 } } },
     during: (map) => map.cutAll(),
   });
-  const { counts, commonestError } = measurePeriod(columns, fromNs, untilNs);
+  const { counts, commonestError } = measurePeriod(columns, fromNs, Infinity);
   expect(counts.info).toBeGreaterThan(0);
   expect(commonestError).toMatch(/closed the connection|ECONNRESET/);
   expect(new Set(columns.process).size).toBeGreaterThan(8);
@@ -197,13 +178,13 @@ it('clients continue after a disconnect, as new processes if a write is indeterm
 });
 
 it('an operation without a response times out', async () => {
-  const { columns, fromNs, untilNs } = await round({
+  const { columns, fromNs } = await round({
     load: { kind: 'closed', clients: 2 },
     seconds: 1,
     own: { timeoutMs: 200 },
     during: (map) => map.stall(20_000),
   });
-  const { commonestError } = measurePeriod(columns, fromNs, untilNs);
+  const { commonestError } = measurePeriod(columns, fromNs, Infinity);
   expect(commonestError).toContain('no answer within 200 ms');
 });
 
@@ -223,21 +204,6 @@ it('the journal is written to disk during the round', async () => {
 
 it('an unreachable system is reported before measurement starts', async () => {
   const generator = parts.use(createLoadGenerator(1));
-  const job = { system: 'nobody' } as unknown as LoadJob;
-  const prepared = generator.prepare(
-    {
-      ...job,
-      keys: { distribution: 'uniform', count: 1 },
-      load: { kind: 'closed', clients: 1 },
-      nodes: [],
-      journalDir: null,
-      valueBytes: 16,
-      seed: 1,
-      timeoutMs: 100,
-      mix: { name: 'r1', shares: { read: 1 } },
-      settings: {},
-    },
-    process.hrtime.bigint(),
-  );
+  const prepared = generator.prepare({ ...baseJob, system: 'nobody' }, process.hrtime.bigint());
   await expect(prepared).rejects.toThrow('expected a system, one of');
 });

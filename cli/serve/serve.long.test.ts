@@ -10,10 +10,12 @@ afterAll(() => {
   rmSync(store, { recursive: true, force: true });
 });
 
-function serve(...args: readonly string[]) {
-  const command = [join(root, 'bin/dtest.js'), 'serve', '--store', store, ...args];
+function dtest(...args: readonly string[]) {
+  const command = [join(root, 'bin/dtest.js'), ...args];
   return execa(process.execPath, command, { reject: false, timeout: 500_000 });
 }
+
+const serve = (...args: readonly string[]) => dtest('serve', '--store', store, ...args);
 
 /** Waits for the URL that the server prints once it is listening. */
 async function addressOf(output: AsyncIterable<unknown>): Promise<string> {
@@ -28,26 +30,8 @@ async function addressOf(output: AsyncIterable<unknown>): Promise<string> {
 
 describe('dtest serve', () => {
   it('prints its URL, responds, and exits with code 0 on Ctrl-C while a page follows a run', async () => {
-    const running = await execa(
-      process.execPath,
-      [
-        join(root, 'bin/dtest.js'),
-        'run',
-        '--world',
-        'sim',
-        '--nodes',
-        '3',
-        '--time',
-        '2s',
-        '--nemesis',
-        'none',
-        '--store',
-        store,
-        '--quiet',
-        '--json',
-      ],
-      { reject: false, timeout: 500_000 },
-    );
+    const args = 'run --world sim --nodes 3 --time 2s --nemesis none --quiet --json'.split(' ');
+    const running = await dtest(...args, '--store', store);
     const { path } = JSON.parse(running.stdout) as { readonly path: string };
     const id = path.slice(store.length + 1);
     const server = serve('--port', '0');
@@ -64,11 +48,7 @@ describe('dtest serve', () => {
 
   it('rejects a results directory that is a file', async () => {
     const args = ['serve', '--port', '0', '--store', join(root, 'package.json')];
-    const { exitCode, stderr } = await execa(
-      process.execPath,
-      [join(root, 'bin/dtest.js'), ...args],
-      { reject: false, timeout: 500_000 },
-    );
+    const { exitCode, stderr } = await dtest(...args);
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining('to be a directory, got')]);
   });
 

@@ -63,7 +63,7 @@ export function prepareRound(job: ThreadJob, system: System, listener: Listener)
   const timers = [
     setInterval(() => encoder.flush(), flushEveryMs),
     setInterval(() => pool.sweep(), sweepEveryMs),
-    setInterval(() => reportProgress(pool, listener), progressEveryMs),
+    setInterval(() => listener.onProgress(pool.tally.ok, pool.tally.errors), progressEveryMs),
   ];
   const state: RoundState = {
     job,
@@ -84,7 +84,10 @@ export function prepareRound(job: ThreadJob, system: System, listener: Listener)
   };
   let hasBegun = false;
   return {
-    prepared: preload.done.catch((error: unknown) => closeAndThrow(state, error)),
+    prepared: preload.done.catch(async (error: unknown) => {
+      await state.close();
+      throw error;
+    }),
     go(fromNs, untilNs) {
       hasBegun = true;
       return run(state, fromNs, untilNs);
@@ -96,10 +99,6 @@ export function prepareRound(job: ThreadJob, system: System, listener: Listener)
       if (!hasBegun) state.close().catch(listener.onError);
     },
   };
-}
-
-function reportProgress({ tally }: ClientPool, { onProgress }: Listener): void {
-  onProgress(tally.ok, tally.errors);
 }
 
 /** A node whose addresses may change after a restart. */
@@ -127,11 +126,6 @@ interface RoundState {
   /** Gives an idle client its next operation: first from the preload, then from the loop. */
   onFree: (slot: number, isOk: boolean, pauseMs: number) => void;
   close(): Promise<void>;
-}
-
-async function closeAndThrow(state: RoundState, error: unknown): Promise<never> {
-  await state.close();
-  throw error;
 }
 
 function openJournal({ journalDir, thread }: ThreadJob, listener: Listener): JournalSink {
@@ -196,7 +190,7 @@ function createLoop({ pool, clock, job, clients }: RoundState, times: LoopTimes)
 }
 
 /** Divides the clients evenly and returns one thread's range. */
-export function getClientRange(
+function getClientRange(
   clients: number,
   thread: number,
   threads: number,
