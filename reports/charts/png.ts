@@ -22,7 +22,7 @@ const canvasModule = await import('canvas').catch(() => undefined);
 /** Whether this installation can render PNGs. Interactive charts do not need this. */
 export const canDraw = canvasModule !== undefined;
 
-/** Creating a renderer loads chart.js anew, which takes longer than drawing a chart. */
+/** Creating a renderer loads chart.js again, which takes longer than drawing a chart. */
 const renderersBySize = new Map<PictureSize, ChartJSNodeCanvas>();
 
 /**
