@@ -95,7 +95,7 @@ describe.skipIf(lacksBrowser)('report.html in a browser (skipped without Chromiu
   });
 
   it('zooms by keys and by buttons', async () => {
-    const opened = await open(medium);
+    const opened = await open(await renderHtml(invalidRun({ ops: 100 })));
     const { page } = opened;
     const whole = await axisOf(opened, 1);
     await page.locator('.plot').first().focus();
