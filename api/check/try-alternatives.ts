@@ -9,7 +9,7 @@ import {
   singleValueModels,
 } from './alternatives.ts';
 import { createVariant } from './choose-checker.ts';
-import { describeUnsupportedReading } from './unsupported-reading.ts';
+import { describeUnsupportedReading, writtenLater } from './unsupported-reading.ts';
 
 /** An alternative is only advice, so its search gets a fraction of the default limit. */
 const maxAlternativeSteps = 2_000_000;
@@ -45,7 +45,8 @@ export async function tryAlternatives(
   const rewritten = addsWrites ? undefined : rewrite?.(events);
   const problem = describeUnsupportedReading(
     rewritten === undefined ? events : [...rewritten],
-    isGuessed(history),
+    // Without real time, a read may precede its write in the file.
+    isGuessed(history) && !chosen.names.includes('sequential'),
   );
   if (problem === null) return { explanation: null, refuted };
   return { explanation: doubtReading(problem, history), refuted: null };
@@ -54,8 +55,13 @@ export async function tryAlternatives(
 function doubtReading(problem: string, { chosen, customLayout }: InvalidHistory): Alternative {
   const step = customLayout?.dialect === 'function' ? 'correct the mapping' : 'use --write-mapping';
   const confirmation = { condition: 'otherwise', flags: `--checker ${chosen.names.join()}` };
+  const unordered = {
+    condition: 'if only the order of each client is known',
+    flags: '--checker sequential',
+  };
   const choices = [
     { condition: 'if so', flags: '--write-mapping' },
+    ...(problem.endsWith(writtenLater) && chosen.model !== null ? [unordered] : []),
     ...(chosen.guessed && chosen.model === null ? [confirmation] : []),
   ];
   return { effect: 'doubt', advice: `${problem}; if so, ${step}`, choices };

@@ -22,6 +22,10 @@ const minUnexplainedShare = 0.1;
 /** If no result is explained, this many suffice in a history of any length. */
 const minResults = 5;
 
+/** The cause that concerns only the order of the operations. */
+export const writtenLater =
+  'was written only later, so clients may have different clocks, or the times or the order of the records may be misread';
+
 /** After any other update, such as an increment, a result need not be an input. */
 const verbatimUpdates = new Set(['write', 'put', 'cas', 'append', 'delete', 'enqueue', 'push']);
 
@@ -114,7 +118,7 @@ function collectResults(
     for (const access of listWrites(invocation)) acknowledgedKeys.add(access.key);
   }
   // Reads without any write are for other checkers, such as `monotonic`.
-  if (acknowledgedKeys.size === 0) byOperation.clear();
+  if (acknowledgedKeys.size === 0 && !isGuessed) byOperation.clear();
   return { byOperation, written, operations };
 }
 
@@ -140,8 +144,7 @@ class WrittenValues {
 
   /** Call it after all writes have been added. */
   describeCause(access: Access): string {
-    if (this.explains(access))
-      return 'was written only later, so clients may have different clocks, or the times or the order of the records may be misread';
+    if (this.explains(access)) return writtenLater;
     return this.findKeys(access.value).length > 0
       ? 'was written only to other keys, so the keys may be misread'
       : 'was never written, so inputs or results may be encoded or in other fields';

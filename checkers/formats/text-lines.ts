@@ -59,7 +59,7 @@ function addTitles(titles: readonly string[], { words }: JsonObject): JsonObject
 
 const quoted = String.raw`"(?:\\.|[^"\\])*"`;
 const dateAndTime = String.raw`\d{4}[-/]\d\d[-/]\d\d \d\d:\d\d:[\d.]+(?:[:,]\d{3}(?![^\s\]]))?`;
-const bare = String.raw`[^\s,;|(){}[\]=][^\s,;|(){}[\]]*`;
+const bare = String.raw`(?<!\S)==(?!\S)|[^\s,;|(){}[\]=][^\s,;|(){}[\]]*`;
 const value = `(${quoted}|${dateAndTime}|${bare})`;
 const token = new RegExp(
   String.raw`([A-Za-z_][\w.-]*)=(?: +(?=\d)| {2,}(?![ ]|[^\s=]+=))?${value}?|${value}`,

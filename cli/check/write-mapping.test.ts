@@ -152,3 +152,39 @@ it('asks about a flag that is omitted when false, although it otherwise repeats 
   await writeMapping([file], { output });
   expect(readFileSync(output, 'utf8')).toMatch(/record\.changed .* return TODO;/);
 });
+
+const rounds = (make: (n: number) => readonly object[]): readonly object[] =>
+  Array.from({ length: 20 }, (_, n) => make(n + 1)).flat();
+
+it.each<[string, readonly object[], string]>([
+  [
+    'asks before it takes a version for the key',
+    rounds((n) => [
+      { op: 'put', value: `v${n}`, n: 3 * n },
+      { op: 'get', result: `v${n}`, n: 3 * n },
+    ]),
+    'key: TODO',
+  ],
+  [
+    'finds a result under its key',
+    rounds((n) => [
+      { op: 'KVPut', key: 'ab'[n % 2], value: `v${n}` },
+      { op: 'KVGet', key: 'ab'[n % 2], seen: { ['ab'[n % 2] as string]: `v${n}` } },
+    ]),
+    'output: payloadOf(record.seen)',
+  ],
+  [
+    'asks about events that lack the client',
+    rounds((n) => [
+      { event: 'write-start', value: n },
+      { event: 'write-ack' },
+      ...['c1', 'c2'].map((client) => ({ event: 'read-start', client })),
+      ...['c1', 'c2'].map((client) => ({ event: 'read-ack', client, value: n })),
+    ]).map((row) => ({ ...row, start: undefined, end: undefined })),
+    'const link = record.client ?? TODO;',
+  ],
+])('%s', async (name, rows, code) => {
+  const { file, output } = save(name, rows);
+  await writeMapping([file], { output });
+  expect(readFileSync(output, 'utf8')).toContain(code);
+});

@@ -72,17 +72,23 @@ export function listColumns(exchanges: readonly Exchange[], side: 'call' | 'repl
     parent: undefined,
     get: (exchange) => exchange[side]?.fields,
   };
+  const scalars = new Set(exchanges.flatMap((each) => Object.values(each[side]?.fields ?? {})));
   const visit = (parent: Column, depth: number): Column[] =>
     depth === maxDepth
       ? []
-      : listChildren(parent, collect(parent, exchanges)).flatMap((child) => [
+      : listChildren(parent, collect(parent, exchanges), scalars).flatMap((child) => [
           child,
           ...visit(child, depth + 1),
         ]);
   return visit(root, 0);
 }
 
-function listChildren(parent: Column, values: readonly Json[]): readonly Column[] {
+/** `scalars` has the values of the outermost fields. */
+function listChildren(
+  parent: Column,
+  values: readonly Json[],
+  scalars: ReadonlySet<unknown>,
+): readonly Column[] {
   const derive = (segment: string, code: string, read: (value: Json) => Json | undefined) => ({
     path: [parent.path, segment].filter((part) => part !== '').join('.'),
     name: segment === '' ? parent.name : toName(segment),
@@ -102,7 +108,7 @@ function listChildren(parent: Column, values: readonly Json[]): readonly Column[
       `${formatValue(time[seconds])}.${formatValue(time[nanos] ?? 0).padStart(9, '0')}`;
     return [derive('', `(${code})`, (value) => (isObject(value) ? join(value) : null))];
   }
-  if (isTagged(objects, names) && (!isRoot || names.length > 1)) {
+  if (isTagged(objects, names, scalars) && (!isRoot || names.length > 1)) {
     return [
       derive('', `tagOf(${parent.code})`, (value) =>
         isObject(value) ? Object.keys(value)[0] : value,
@@ -149,12 +155,18 @@ function toName(segment: string): string {
   return isQualifier && outcomeFlags.has(rest.join('')) ? rest.join('') : normalizeName(segment);
 }
 
-/** Rust and others write a variant as `"Name"` or `{"Name": payload}`. */
-function isTagged(objects: readonly JsonObject[], names: readonly string[]): boolean {
+/** Rust and others write a variant as `"Name"` or `{"Name": payload}`. A result may be under its key in the same way. */
+function isTagged(
+  objects: readonly JsonObject[],
+  names: readonly string[],
+  scalars: ReadonlySet<unknown>,
+): boolean {
   const isVariant = (name: string): boolean =>
     findStandardOpName(name) !== null ||
     (names.length > 1 &&
-      (/^[A-Z]/.test(name) || names.some((each) => parseEventType(each) === 'invoke')));
+      (/^[A-Z]/.test(name) ||
+        scalars.has(name) ||
+        names.some((each) => parseEventType(each) === 'invoke')));
   return (
     objects.length > 0 &&
     objects.every((object) => Object.keys(object).length === 1) &&
@@ -291,7 +303,9 @@ export function findBest<Item>(
   return max > threshold ? items[scores.indexOf(max)] : undefined;
 }
 
-/** Splits `ReadOk` and `invoke_read` into words. */
+/** Splits `ReadOk`, `KVRead` and `invoke_read` into words. */
 export function splitName(name: string): readonly string[] {
-  return name.split(/[^A-Za-z\d]+|(?<=[a-z])(?=[A-Z])/).filter((word) => word !== '');
+  return name
+    .split(/[^A-Za-z\d]+|(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})/)
+    .filter((word) => word !== '');
 }

@@ -39,6 +39,8 @@ export interface EventPairing extends Candidate {
   readonly invocationTypes: readonly Json[];
   /** The types of records that are not events, such as progress messages, with a sample of each. */
   readonly others: ReadonlyMap<Json, HistoryRecord>;
+  /** A record that names an operation but lacks the link, so that it was not paired. */
+  readonly unlinked: HistoryRecord | undefined;
   readonly linkPaths: Readonly<Record<keyof Exchange, readonly string[]>>;
   readonly exchanges: readonly Exchange[];
   /** The paired records, as a fraction of all records and of the events. */
@@ -203,10 +205,10 @@ function pairRecords(
   hints: Hints,
 ): EventPairing | undefined {
   const { type, link, side } = candidate;
-  const typed = singles
+  const all = singles
     .map((each) => ({ record: each.call, value: type.get(each) ?? null, id: link?.get(each) }))
-    .filter(({ value, id }) => value !== null && (link === undefined || id !== undefined))
-    .filter(({ id }) => id !== 'nemesis');
+    .filter(({ value, id }) => value !== null && id !== 'nemesis');
+  const typed = all.filter(({ id }) => link === undefined || id !== undefined);
   const byType = Map.groupBy(typed, ({ value }) => value);
   const roles = assignRoles(typed, byType, (value) => readType(type, value, hints));
   let best = matchRecords(typed, roles);
@@ -237,6 +239,10 @@ function pairRecords(
     ...candidate,
     invocationTypes,
     others,
+    get unlinked() {
+      const rest = link === undefined ? [] : all.filter(({ id }) => (id ?? null) === null);
+      return rest.find(({ record }) => suggestName(record.fields) !== undefined)?.record;
+    },
     linkPaths:
       side === undefined ? { call: paths, reply: paths } : { call: [call], reply: [reply] },
     exchanges,

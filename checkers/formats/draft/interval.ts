@@ -122,7 +122,10 @@ function findDuration(
   const measure = (column: Column): number =>
     Math.max(...collect(column, exchanges).map((time) => parseInstant(time) || 0));
   const named = (['start', 'end'] as const).find((role) => hints.find(timed, role) !== undefined);
-  const time = hints.find(timed, named ?? 'time') ?? findBest(timed, measure);
+  // Reads repeat keys and values, whereas few operations have the same time.
+  const isDistinct = (column: Column): boolean =>
+    new Set(collect(column, exchanges)).size > 0.7 * exchanges.length;
+  const time = hints.find(timed, named ?? 'time') ?? findBest(timed.filter(isDistinct), measure);
   const rest = timed.filter((column) => column !== time);
   const namedDuration =
     hints.find(rest, 'duration') ?? rest.find((column) => findUnit(column) !== undefined);
@@ -131,7 +134,9 @@ function findDuration(
   const sequential =
     '{ start: line, end: line + 0.5 } if each operation ended before the next began';
   if (time === undefined || duration === undefined) {
-    const question = `When did the operation start and end? Write { start: …, end: … }, or ${sequential}`;
+    const unordered =
+      "If only each client's order is known, also add process: … and use --checker sequential";
+    const question = `When did the operation start and end? Write { start: …, end: … }, or ${sequential}. ${unordered}`;
     return { start: undefined, end: undefined, columns: [], choice: { question } };
   }
   const [first = null] = collect(time, exchanges);

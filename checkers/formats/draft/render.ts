@@ -214,11 +214,18 @@ function renderTimeless({ timeless, interval: { columns } }: Draft): readonly st
   return [...renderSample('Not an operation, as in line', timeless), `if (${test}) return null;`];
 }
 
-function renderPairing({ type, invocationTypes, link, others }: EventPairing): readonly string[] {
+function renderPairing(pairing: EventPairing): readonly string[] {
+  const { type, invocationTypes, link, others, unlinked } = pairing;
   const id = link === undefined ? 'null' : 'link';
   const isForeign = link === undefined ? '' : ` || ${id} == null || ${id} === 'nemesis'`;
   return [
-    ...(link === undefined ? [] : [`const link = ${link.code};`]),
+    ...renderSample(
+      'What pairs the records that lack this field? Write null to skip them. Line',
+      unlinked,
+    ),
+    ...(link === undefined
+      ? []
+      : [`const link = ${link.code}${unlinked === undefined ? '' : ` ?? ${gapMarker}`};`]),
     `const type = ${type.code};`,
     `if (type == null${isForeign}) return null;`,
     ...[...others].flatMap(([value, record]) => [

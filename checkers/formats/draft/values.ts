@@ -7,7 +7,15 @@ import {
   operationsWithInput,
   queries,
 } from '../mapping/conventions.ts';
-import { type Column, collect, collectTexts, findBest, isFilled, isWithin } from './columns.ts';
+import {
+  type Column,
+  collect,
+  collectTexts,
+  findBest,
+  isFilled,
+  isWithin,
+  joinColumns,
+} from './columns.ts';
 import { type ReadBack, type ReadBackSearch, findReadBack, removals } from './read-back.ts';
 import { type Choice, formatLiteral, spread } from './source-text.ts';
 import { type StepList, writeSteps } from './steps.ts';
@@ -268,8 +276,17 @@ class KindDrafter {
       this.ask('key', '');
       return undefined;
     }
-    const isSure = keyEvidence >= minHits || search.hints.suggests(key.written, 'key');
-    return this.take('key', column, isSure);
+    if (search.hints.suggests(key.written, 'key')) return this.take('key', column, true);
+    this.take('key', column, keyEvidence >= minHits);
+    // A version also links a read to its write, but as the key it would hide every stale read.
+    const countWritten = (each: Column): number =>
+      collectTexts(each, readBack.writer.exchanges).size;
+    const pairs = joinColumns(key.written, readBack.value.written);
+    if (countWritten(pairs) < 1.5 * countWritten(key.written)) {
+      const question = `Which field is the key? Write undefined if there is one object. ${column.code} follows the values, as a version would`;
+      this.properties.set('key', { question });
+    }
+    return column;
   }
 
   private findNamed(role: 'input' | 'output'): Column | undefined {
