@@ -40,15 +40,12 @@ export default defineModel({
 const check = (args: readonly string[], input: PassThrough | string = '') =>
   execa(process.execPath, [bin, 'check', '--json', ...args], { cwd, input, reject: false });
 
-/** For the tests that need neither standard input nor a signal. */
-const checkInProcess = (args: readonly string[]) => inProcess(cwd, ['check', '--json', ...args]);
-
 const blocking = ['--model', './model.mjs'];
 
 describe('--timeout', () => {
   it('stops a check that never yields, and the next file is still checked', async () => {
     const files = ['endless.jsonl', 'quick.jsonl'];
-    const { stdout, exitCode } = await checkInProcess([...files, ...blocking, '--timeout', '2s']);
+    const { stdout, exitCode } = await check([...files, ...blocking, '--timeout', '2s']);
     const summary = 'stopped because the time limit of 2000 ms ran out while checking';
     expect(JSON.parse(stdout)).toMatchObject({
       files: [
@@ -113,7 +110,7 @@ if (process.send) {
 });
 
 it('the subprocess draws the page of --html', async () => {
-  await checkInProcess(['quick.jsonl', '--html', 'quick.html', '--timeout', '10m']);
+  await inProcess(cwd, ['check', 'quick.jsonl', '--html', 'quick.html', '--timeout', '10m']);
   expect(readFileSync(join(cwd, 'quick.html'), 'utf8')).toContain('quick.jsonl');
 });
 
