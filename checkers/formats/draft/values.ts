@@ -283,7 +283,7 @@ class KindDrafter {
       collectTexts(each, readBack.writer.exchanges).size;
     const pairs = joinColumns(key.written, readBack.value.written);
     if (countWritten(pairs) < 1.5 * countWritten(key.written)) {
-      const question = `Which field is the key? Write undefined if there is one object. ${column.code} follows the values, as a version would`;
+      const question = `Which field is the key? Delete the next line if there is one object. ${column.code} follows the values, as a version would`;
       this.properties.set('key', { question });
     }
     return column;
