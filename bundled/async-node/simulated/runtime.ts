@@ -99,7 +99,11 @@ class SimulatedRuntime implements Runtime {
       isProcessMethod: (name) => typeof Reflect.get(process, name) === 'function',
       print: (line) => machine.print(scripts.mapStacks(line)),
       refuse: (action, stack) =>
-        this.#refuse(`${self} ${action}, which the simulator does not support`, stack, advice),
+        this.#refuse(
+          `${self} ${action}, which the simulator does not support`,
+          stack,
+          advise(action),
+        ),
       crash: (error) => this.#crash(error),
       exit: (error) => this.#end(error, this.#diskErrors.isHandling()),
     };
@@ -188,8 +192,11 @@ function describeError(error: unknown): string {
 
 const noPaths = { __filename: '', __dirname: '' };
 const maxFrames = 3;
-const advice =
-  '. Replace that module with `modules`, import another build of the package, or test the program as real processes with defineSystem';
+function advise(action: string): string {
+  return action.startsWith('used stream.')
+    ? '. Run `npm install readable-stream`, which then replaces that module'
+    : '. Replace that module with `modules`, import another build of the package, or test the program as real processes with defineSystem';
+}
 
 /** Delivers socket events as I/O callbacks of the node's loop. */
 function throughLoop(sockets: Sockets, loop: EventLoop): Sockets {
