@@ -7,7 +7,7 @@ import { isLink, readJson, writeJson } from '../results/run-directory.ts';
 import { createTimestampedDirectory } from '../results/timestamped-directory.ts';
 import { UsageError, messageOf } from '../api/failure.ts';
 import { quoteSavedCommand } from '../api/saved-data/saved-command.ts';
-import { shellQuote } from '../api/shell-quote.ts';
+import { shellQuote } from '../core/shell-quote.ts';
 import type { CampaignPlan } from './campaign-plan.ts';
 import type { ResultLine } from './result-line.ts';
 

@@ -7,7 +7,7 @@ import { toFlagName } from '../api/options/accept.ts';
 import { formatArguments } from '../api/options/arguments.ts';
 import { readPackageJson } from '../api/package-root.ts';
 import { findOrigin } from '../api/saved-data/trust.ts';
-import { shellQuote } from '../api/shell-quote.ts';
+import { shellQuote } from '../core/shell-quote.ts';
 import {
   type SavedLine,
   campaignFile,

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { historyOf } from '../core/history.ts';
 import { markdown } from './markdown.ts';
 import { revealHiddenCharacters } from './markup/visible.ts';
 import { formatSummary } from './summary.ts';
@@ -14,6 +15,17 @@ describe('the terminal summary', () => {
     expect(lines[0]).toBe(`✗ INVALID  ${run.results.reason}`);
     expect(lines.at(-2)).toBe(`report     ${run.path}/report.html`);
     expect(lines.at(-1)).toBe(`reproduce  ${run.command}`);
+  });
+
+  it('quotes the first unclear outcome', () => {
+    const run = sampleRun({ ops: 20, seconds: 2 });
+    const event = { index: 0, timeNs: 0, process: 0, op: 'write', value: 1 };
+    const unclear = { ...event, phase: 'info', reason: 'unclear', error: 'is locked' } as const;
+    const stats = { ...run.results.stats, reasons: { unclear: 1 } };
+    const results = { ...run.results, stats };
+    expect(formatSummary({ ...run, results, history: historyOf([unclear]) })).toContain(
+      'first unclear outcome: is locked',
+    );
   });
 
   it('numbers the steps, and marks the operation that cannot be linearized', () => {

@@ -1,4 +1,5 @@
 import { formatWorld } from '../core/cluster.ts';
+import type { History } from '../core/history.ts';
 import type { Run, RunStats } from '../core/run.ts';
 import { listCaveats } from './caveats.ts';
 import { describeExercised } from './exercised.ts';
@@ -45,7 +46,7 @@ export function formatSummary(
     ...(valid === 'invalid' ? [] : formatExercised(run)),
     '',
     about,
-    ...(isBrief ? [] : formatCounts(results.stats)),
+    ...(isBrief ? [] : formatCounts(run)),
     ...(valid === 'invalid' ? ['', formatExplanation(getExplanation(run))] : []),
     '',
     ...listCaveats(run).map((caveat) => wrapIndented(caveat, 0, lineWidth)),
@@ -67,12 +68,13 @@ export function formatSummary(
 const labelWidth = 11;
 const lineWidth = 100;
 
-function formatCounts(stats: RunStats): string[] {
+function formatCounts({ results: { stats }, history }: Run): string[] {
   const total = stats.counts.ok + stats.counts.fail + stats.counts.info;
   const counts = `main phase: ${plural(total, 'operation')} in ${duration(stats.durationMs)}: ${formatOutcomes(stats)}; ${rate(stats.throughput)} ok`;
   return [
     ...(stats.durationMs > 0 ? [counts] : []),
     formatErrors(stats),
+    ...unclearNote(stats, history),
     ...unissuedNote(stats),
     ...messagesNote(stats),
     ...sharesNote(stats),
@@ -112,6 +114,17 @@ function formatWarnings(run: Run): string[] {
 function bugNote(run: Run): string[] {
   const note = plantedBugNote(run);
   return note === null ? [] : [`a bug is planted: ${oneLine(note, 300)}`];
+}
+
+/** An unclear outcome is often a mistake in the client, which only the error's text reveals. */
+function unclearNote({ reasons }: RunStats, history: History): string[] {
+  if (reasons?.unclear === undefined) return [];
+  for (const event of history.events()) {
+    if ('reason' in event && event.reason === 'unclear' && event.error !== undefined) {
+      return [`first unclear outcome: ${oneLine(event.error, 200)}`];
+    }
+  }
+  return [];
 }
 
 function messagesNote({ messages, counts }: RunStats): string[] {

@@ -4,7 +4,7 @@ import type { Remedy, Unrecognized } from '../../checkers/formats/mapping/findin
 import { formatValue, mergeMappings } from '../../checkers/formats/mapping/mapping.ts';
 import { type Operation, operationsOf } from '../../core/history.ts';
 import type { Json } from '../../core/json.ts';
-import { shellQuote } from '../shell-quote.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
 import { isRead } from './accesses.ts';
 import { ensureOrdered } from './in-order.ts';
 import { isInputError } from './input-errors.ts';

@@ -6,7 +6,7 @@ import type { CheckerOptions } from '../../checkers/index.ts';
 import type { HistoryEvent, OpEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { valueKey } from '../../checkers/models/value.ts';
-import { shellQuote } from '../shell-quote.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
 import { isRead, mapEvents, someEvent } from './accesses.ts';
 import type { Alternative } from './alternative.ts';
 import type { ChosenChecker } from './choose-checker.ts';

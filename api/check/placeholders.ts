@@ -4,7 +4,7 @@ import { formatValue as formatText } from '../../checkers/formats/mapping/mappin
 import { formatValue, valueKey } from '../../checkers/models/value.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
-import { shellQuote } from '../shell-quote.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
 import { isRead, listWrites, mapEvents } from './accesses.ts';
 import type { Alternative } from './alternative.ts';
 

@@ -18,6 +18,13 @@ import { isSameHistory } from '../run/trace-messages.ts';
 import { findNecessaryFaults } from './necessary-faults.ts';
 import { createTraceRecorder } from './trace-recorder.ts';
 
+export interface ExplainOptions {
+  /** If false, the run's system is not loaded. */
+  readonly canSimulate?: boolean;
+  /** Ends the search for the necessary faults. */
+  readonly signal?: AbortSignal | undefined;
+}
+
 /**
  * Explains the witness of an invalid run; null for other runs. A simulated run is repeated with
  * every step traced, and then without some of its faults. For other runs, or if the seed no longer
@@ -25,7 +32,7 @@ import { createTraceRecorder } from './trace-recorder.ts';
  */
 export async function explainRun(
   run: Run,
-  { canSimulate = true } = {},
+  { canSimulate = true, signal }: ExplainOptions = {},
 ): Promise<Explanation | null> {
   const { plan, path, facts } = run;
   const scene = createScene(run);
@@ -46,7 +53,7 @@ export async function explainRun(
   const necessity =
     traced === null || facts.campaign !== undefined
       ? null
-      : await findNecessaryFaults(run, parts, { scene, events: traced.events });
+      : await findNecessaryFaults(run, parts, { scene, events: traced.events, signal });
   const { invariants = [], behaviorInvariants = [] } = parts.system.simulation ?? {};
   const { violation } = scene;
   const rule = [...invariants, ...behaviorInvariants].find(

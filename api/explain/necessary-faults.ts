@@ -9,14 +9,21 @@ import { simulate } from '../run/simulate.ts';
 const maxRuns = 5;
 const maxEvents = 1_000_000;
 
+interface SearchContext {
+  readonly scene: Scene;
+  /** The length of the run. */
+  readonly events: number;
+  readonly signal: AbortSignal | undefined;
+}
+
 /**
  * Repeats a simulated run without any fault, and then without each of the last faults before the
- * violation. `events` is the length of the run. Returns null if there is nothing to find out.
+ * violation. Returns null if there is nothing to find out.
  */
 export async function findNecessaryFaults(
   { plan, results }: Run,
   parts: Parts,
-  { scene, events }: { readonly scene: Scene; readonly events: number },
+  { scene, events, signal }: SearchContext,
 ): Promise<Necessity | null> {
   const begun = scene.faults.flatMap(({ begin }) =>
     begin.timeNs <= scene.toNs ? begin.faultId : [],
@@ -29,6 +36,7 @@ export async function findNecessaryFaults(
   const { fullRestart: _, ...withoutRestart } = plan;
   const followsRestart = begun.length > ids.length;
   const repeat = async (kept: readonly number[]): Promise<Verdict | null> => {
+    if (signal?.aborted === true) return null;
     const faults = plan.faults.filter((_fault, id) => kept.includes(id));
     const repeated = await simulate(
       { ...(followsRestart ? plan : withoutRestart), faults },

@@ -8,18 +8,18 @@ import {
   readJson,
   tryWriteArtifacts,
 } from '../../results/run-directory.ts';
-import { explainRun } from '../explain/explain-run.ts';
+import { type ExplainOptions, explainRun } from '../explain/explain-run.ts';
 import { traceViolationMessages } from './trace-messages.ts';
 
 /**
  * Returns an invalid run extended with the network messages around its violations and the
  * explanation of its counterexample. Computing them may repeat the simulation, so both are cached
- * in the run's directory. Without `canSimulate`, the run's system is not loaded.
+ * in the run's directory.
  */
 export async function withRecords(
   run: Run,
   directory: RunDirectory,
-  { canSimulate = true } = {},
+  { canSimulate = true, signal }: ExplainOptions = {},
 ): Promise<Run> {
   const messages = await loadOrCreate(directory, { file: messagesFile, lists: ['windows'] }, () =>
     canSimulate ? traceViolationMessages(run) : Promise.resolve(null),
@@ -30,7 +30,7 @@ export async function withRecords(
   const explanation = await loadOrCreate(
     directory,
     { file: explanationFile, lists, isOutdated, isProvisional: !canSimulate },
-    () => explainRun(run, { canSimulate }),
+    () => explainRun(run, { canSimulate, signal }),
   );
   return { ...run, ...(messages && { messages }), ...(explanation && { explanation }) };
 }

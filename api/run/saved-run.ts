@@ -24,7 +24,7 @@ import {
 import { markAsLocal } from '../../results/local-mark.ts';
 import { getPlantedBug } from './bug.ts';
 import { formatRunCommand } from './command-line.ts';
-import { shellQuote } from '../shell-quote.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
 import { executeIntoDirectory } from './execute-into-directory.ts';
 import { createChecker } from './checker-options.ts';
 import { analyzeLogs } from './log-checkers.ts';
@@ -97,7 +97,7 @@ export async function executeRun(request: RunRequest, listener: RunListener): Pr
   const recorded = await recordRun(request, listener);
   const { run, directory, problems } = recorded;
   if (request.dropsValid === true && run.results.valid === 'valid') return recorded;
-  const explained = await withRecords(run, directory);
+  const explained = await withRecords(run, directory, { signal: listener.signal });
   return {
     run: explained,
     directory,

@@ -8,7 +8,7 @@ import { mask } from '../../core/secrets/mask.ts';
 import { isMarkedAsLocal } from '../../results/local-mark.ts';
 import { UsageError } from '../failure.ts';
 import { isPath } from '../registry/find-system.ts';
-import { shellQuote } from '../shell-quote.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
 import {
   findProjectRoot,
   getCurrentProject,

@@ -2,7 +2,7 @@ import { labelFailureKind } from '../../core/display-labels.ts';
 import type { Plan } from '../../core/run.ts';
 import { plural } from '../../reports/format.ts';
 import { createExplicitPlan } from '../../runner/explicit-plan.ts';
-import { shellQuote } from '../shell-quote.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
 import { UsageError } from '../failure.ts';
 import { loadParts } from '../registry/parts.ts';
 import { toRecordedRun } from '../replay/repetition.ts';

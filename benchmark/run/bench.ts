@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { cpus, totalmem } from 'node:os';
 import { formatArguments } from '../../api/options/arguments.ts';
-import { shellQuote } from '../../api/shell-quote.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
 import type { Bench } from '../../core/bench.ts';
 import type { Json } from '../../core/json.ts';
 import { sameData } from '../../core/same-data.ts';

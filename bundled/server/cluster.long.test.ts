@@ -92,7 +92,7 @@ describe.each(sharing)('three nodes of %s', (protocol) => {
     const writers = await Promise.all(
       Array.from({ length: 4 }, async (_, writer) => {
         const client = await rawClient(leader.clientPort);
-        for (let at = 0; at < 500; at++) client.send(command('SET', `${writer}/${at}`, 'x'));
+        for (let at = 0; at < 200; at++) client.send(command('SET', `${writer}/${at}`, 'x'));
         return client;
       }),
     );

@@ -7,7 +7,7 @@ import type { Model } from '../models/model.ts';
 import { prefixWithKey, maxShownOperations } from './evidence.ts';
 import { type Explanation, explain } from './explain/explain.ts';
 import type { KeyHistory } from './explain/key-history.ts';
-import { type LongestPrefix, cutAt, findLongestPrefix, minimise } from './minimise.ts';
+import { type LongestPrefix, cutAt, findLongestPrefix, minimize } from './minimize.ts';
 import { getTimedOperation } from './operations.ts';
 import { type Partition, filterPartition } from './partition.ts';
 import { createStateSpace } from './porcupine/state-space.ts';
@@ -32,7 +32,7 @@ export function buildCounterexample(
   failed: Partition,
   { stuck, history, onProblem }: FailureContext,
 ): LinearizabilityFailure {
-  const minimal = findLongestOrder(model, minimise(model, failed, stuck));
+  const minimal = findLongestOrder(model, minimize(model, failed, stuck));
   const { explanation, witnessed, witness, isTimed } = explainCulprit(
     model,
     failed,
@@ -137,7 +137,7 @@ interface ExplanationResult {
 }
 
 /**
- * Explains the culprit from the whole history up to its return, not only from the minimised one.
+ * Explains the culprit from the whole history up to its return, not only from the minimized one.
  */
 function explainCulprit(
   model: Model,

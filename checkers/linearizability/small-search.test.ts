@@ -4,7 +4,7 @@ import { createBundledModel } from '../models/index.ts';
 import { generatorsByModel } from '../testing/generators.ts';
 import { randomHistory } from '../testing/random-history.ts';
 import { createDecider } from './algorithm.ts';
-import { cutAt } from './minimise.ts';
+import { cutAt } from './minimize.ts';
 import { partitionHistory } from './partition.ts';
 import { searchSmallHistory } from './small-search.ts';
 

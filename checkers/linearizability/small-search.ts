@@ -24,7 +24,7 @@ interface Search {
 }
 
 /**
- * Tries to decide a short history by plain depth-first search (Wing and Gong, 1993). Minimising a
+ * Tries to decide a short history by plain depth-first search (Wing and Gong, 1993). Minimizing a
  * violation checks dozens of such histories, and the other algorithms take longer to build their tables
  * than this takes to finish.
  */

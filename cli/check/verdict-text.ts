@@ -3,7 +3,7 @@ import { count, plural } from '../../reports/format.ts';
 import type { CheckedFile } from '../../api/check/check-source.ts';
 import { describeCheck } from '../../api/check/describe-check.ts';
 import { modelledCheckers } from '../../api/check/checker-options.ts';
-import { shellQuote } from '../../api/shell-quote.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
 import { escapeLine } from '../../reports/markup/terminal.ts';
 import { formatEvidenceLines } from './evidence-lines.ts';
 import type { Linearization } from '../../core/evidence.ts';

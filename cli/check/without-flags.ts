@@ -2,7 +2,7 @@
 import { delayJitOptimization, smallCheckFlags } from '../../api/compile-late.ts';
 import { checkOptions } from '../../api/check/options.ts';
 import { validateOptions } from '../../api/options/accept.ts';
-import { shellQuote } from '../../api/shell-quote.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
 import { escapeOutput } from '../../reports/markup/terminal.ts';
 import { wantsColor } from '../shared/color.ts';
 

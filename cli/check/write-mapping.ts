@@ -5,7 +5,7 @@ import { describeGaps } from '../../api/check/load-mapping.ts';
 import { runTaskOnFile } from '../../api/check/run-task.ts';
 import { type HistoryOptions, createSettings } from '../../api/check/settings.ts';
 import { UsageError, messageOf } from '../../api/failure.ts';
-import { shellQuote } from '../../api/shell-quote.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
 import { findGaps, gapMarker } from '../../checkers/formats/draft/source-text.ts';
 import { exitCodeOf } from '../../core/exit-codes.ts';
 import { plural } from '../../reports/format.ts';

@@ -1,5 +1,5 @@
 import { type OwnerState, checkOwner } from '../../api/owner.ts';
-import { quoteWord } from '../../systems/custom/shell-command.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
 
 /** A run that `dtest clean` leaves alone, because its dtest process is or may be running. */
 export interface SkippedRun {
@@ -33,6 +33,6 @@ export function formatSkippedRun({ runId, owner, state }: SkippedRun): string {
   if (state === 'running') return `skipped run ${runId}: its dtest process ${pid} is running`;
   return (
     `skipped run ${runId}: its dtest process ${pid} on ${host} cannot be checked from here; ` +
-    `if it has exited, add --owner ${quoteWord(owner)}`
+    `if it has exited, add --owner ${shellQuote(owner)}`
   );
 }

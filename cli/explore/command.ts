@@ -2,7 +2,7 @@ import { Console } from 'node:console';
 import { Args, Flags } from '@oclif/core';
 import { exploreOptions } from '../../api/explore/options.ts';
 import { formatArguments } from '../../api/options/arguments.ts';
-import { shellQuote } from '../../api/shell-quote.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { wantsColor } from '../shared/color.ts';

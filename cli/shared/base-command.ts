@@ -1,5 +1,5 @@
 import { Command, ux } from '@oclif/core';
-import { shellQuote } from '../../api/shell-quote.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
 import { escapeJson, escapeOutput } from '../../reports/markup/terminal.ts';
 import { exitCodeAfterFailedWrite } from '../../core/exit-codes.ts';
 import { maskData } from '../../core/secrets/mask.ts';

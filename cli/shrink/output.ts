@@ -1,5 +1,5 @@
 import type { ShrinkStep } from '../../api/shrink/failed-run.ts';
-import { shellQuote } from '../../api/shell-quote.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
 import type { ShrunkHistory } from '../../api/shrink/shrink-history.ts';
 import type { ShrunkRun } from '../../api/shrink/shrink-plan.ts';
 import { labelFailureKind } from '../../core/display-labels.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { Args } from '@oclif/core';
 import { formatArguments } from '../../api/options/arguments.ts';
-import { shellQuote } from '../../api/shell-quote.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
 import { tryOptions } from '../../api/try/options.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';

@@ -1,6 +1,6 @@
 /* `commands`: the command line of each node, run as the user would type it. */
 import type { SystemDefinition } from './definition.ts';
-import { quoteWord } from './shell-command.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
 
 type Definition = SystemDefinition<unknown>;
 
@@ -20,7 +20,7 @@ export function applyCommands(definition: Definition): Definition {
   return {
     ...definition,
     command({ index, dataDir }) {
-      const line = (commands[index] ?? '').replaceAll('{dataDir}', () => quoteWord(dataDir));
+      const line = (commands[index] ?? '').replaceAll('{dataDir}', () => shellQuote(dataDir));
       return ['bash', '-c', `${prelude}${line}`];
     },
   };

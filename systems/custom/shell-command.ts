@@ -10,11 +10,6 @@ export interface ShellResult {
 
 const maxOutputLength = 100_000;
 
-/** Quotes a word for the shell, if it needs quotes. */
-export function quoteWord(word: string): string {
-  return /^[\w./:=,@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
-}
-
 /**
  * Runs a command line with Bash. It is killed with its descendants when the signal aborts or it
  * prints too much. Rejects only if Bash cannot be started.

@@ -18,7 +18,7 @@ import type { SavedTest } from '../../../api/run/saved-run.ts';
 import { UsageError, messageOf } from '../../../api/failure.ts';
 import { isFinished, toRun, openRun } from '../../../api/run/open-run.ts';
 import { quoteSavedCommand } from '../../../api/saved-data/saved-command.ts';
-import { shellQuote } from '../../../api/shell-quote.ts';
+import { shellQuote } from '../../../core/shell-quote.ts';
 
 /** The loaded results that the arguments refer to. */
 export type Sources =

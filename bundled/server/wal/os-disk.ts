@@ -9,7 +9,7 @@ import { type WritePolicy, createWritePolicy } from './write-policy.ts';
 const readBytes = 1 << 20;
 
 /**
- * With O_DSYNC, a write returns as durable as after fdatasync (POSIX synchronised I/O data
+ * With O_DSYNC, a write returns as durable as after fdatasync (POSIX synchronized I/O data
  * integrity completion), in one system call instead of two. Not every system has it, and on macOS
  * the data stays in the drive's cache, which only fdatasync flushes (libuv uses F_FULLFSYNC).
  */

@@ -7,7 +7,7 @@ import { randomParts } from '../../testing/compare-monitors.ts';
 import { createDecider } from '../algorithm.ts';
 import type { LinearizabilityEvidence } from '../evidence.ts';
 import { linearizable } from '../linearizable.ts';
-import { cutAt } from '../minimise.ts';
+import { cutAt } from '../minimize.ts';
 import { createMonitor } from '../monitors/index.ts';
 import { explain, unordered } from './explain.ts';
 

@@ -14,7 +14,7 @@ import { historyOf } from '../../../core/history.ts';
 import { createBundledModel } from '../../models/index.ts';
 import { brief } from '../../testing/brief.ts';
 import { linearizable } from '../linearizable.ts';
-import { cutAt } from '../minimise.ts';
+import { cutAt } from '../minimize.ts';
 import { findRegisterContradiction } from './register-contradiction.ts';
 import { createMutexMonitor } from './mutex.ts';
 import { createSetElement } from './set-element.ts';

@@ -9,7 +9,7 @@ import type { OperationGenerator } from '../../testing/generated-operation.ts';
 import { generateHistory } from '../../testing/generators.ts';
 import { randomHistory } from '../../testing/random-history.ts';
 import { isLinearizable } from '../../testing/brute-force.ts';
-import { cutAt } from '../minimise.ts';
+import { cutAt } from '../minimize.ts';
 import { linearizable } from '../linearizable.ts';
 import { markPendingAfter, operationsFrom } from '../operations.ts';
 import { type FailedCas, partitionHistory } from '../partition.ts';

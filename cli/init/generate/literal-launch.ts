@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { basename, extname, relative, resolve } from 'node:path';
 import { getHomeDirectory } from '../../../core/platform.ts';
-import { quoteWord } from '../../../systems/custom/shell-command.ts';
+import { shellQuote } from '../../../core/shell-quote.ts';
 import { makeCurlStrict } from '../sources/curl.ts';
 import { findDirectory } from '../sources/directory.ts';
 import { type StartSteps, isGiven } from '../sources/given-commands.ts';
@@ -154,9 +154,9 @@ function formatCommand(command: StartCommand, group: StartGroup, root: string): 
   // The node runs in a copy of the project, which has no neighbors.
   line = line.replaceAll(parentPath, (path) => {
     const target = resolve(workingDirectory, path);
-    return relative(root, target).startsWith('..') ? quoteWord(target) : path;
+    return relative(root, target).startsWith('..') ? shellQuote(target) : path;
   });
-  return directory === '.' ? line : `cd ${quoteWord(directory)} && ${line}`;
+  return directory === '.' ? line : `cd ${shellQuote(directory)} && ${line}`;
 }
 
 interface DataPath {
@@ -195,7 +195,7 @@ function listDataPaths(
     if (stats !== undefined && !isNamed && !(isOutside && stats.isDirectory())) return [];
     const isDirectory =
       stats?.isDirectory() ?? (extname(path) === '' && name.toLowerCase().includes('dir'));
-    const replacement = isDirectory ? '{dataDir}' : `{dataDir}/${quoteWord(basename(path))}`;
+    const replacement = isDirectory ? '{dataDir}' : `{dataDir}/${shellQuote(basename(path))}`;
     return [{ name, path, replacement }];
   });
 }

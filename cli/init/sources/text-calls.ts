@@ -1,6 +1,6 @@
 /* Finds calls that are not HTTP in commands and transcripts: redis-cli, nc, or a service's own client. */
 // cspell:ignore ncat netcat keydb socat
-import { quoteWord } from '../../../systems/custom/shell-command.ts';
+import { shellQuote } from '../../../core/shell-quote.ts';
 import { type ShellCommand, removePrompt } from './shell.ts';
 
 /** A request as an example shows it. */
@@ -96,7 +96,7 @@ export function listTextCalls(
       ];
     if (session === undefined) return [];
     const { protocol, ports, command: client } = session;
-    const request = client === undefined ? typed : `echo ${quoteWord(typed)} | ${client}`;
+    const request = client === undefined ? typed : `echo ${shellQuote(typed)} | ${client}`;
     return [{ protocol, request, ports, from }];
   });
 }
@@ -135,7 +135,7 @@ function parseCall(command: ShellCommand, isGiven: boolean): readonly TextCall[]
         at > 0 && !word.startsWith('-') && !['-h', '-p', '-n'].includes(words[at - 1] ?? ''),
     );
     const ports = listPorts(words.slice(0, start).join(' '));
-    const request = words.slice(start).map(quoteWord).join(' ');
+    const request = words.slice(start).map(shellQuote).join(' ');
     const needsOptions = words.some((word) => ['-a', '--pass', '--tls'].includes(word));
     if (start < 0) return [];
     if (!needsOptions)

@@ -114,11 +114,11 @@ function useWallClock(): (state: RaftState, input: RaftInput, nowMs: number) => 
   };
 }
 
-const synchronisedEveryMs = 2000;
+const synchronizedEveryMs = 2000;
 
 /** Returns how far the node's wall clock lags behind its monotonic clock, derived from its seed. */
 function setBackMs({ seed, self }: RaftState, atMs: number): number {
-  const times = Math.floor(atMs / synchronisedEveryMs);
+  const times = Math.floor(atMs / synchronizedEveryMs);
   if (!Number.isFinite(times)) return 0;
   return 500 * rngOf(seed, `${self}/wall clock/${String(times)}`).float();
 }

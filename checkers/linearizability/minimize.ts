@@ -7,7 +7,7 @@ import { createPorcupine } from './porcupine/porcupine.ts';
 import { type RemovableUnits, findRemovableUnits } from './removable.ts';
 import { type SmallSearchResult, searchSmallHistory } from './small-search.ts';
 
-/** Step budget for minimising one partition. */
+/** Step budget for minimizing one partition. */
 const totalSteps = 800_000;
 /** Step budget for checking a history that has only been truncated. */
 const stepsPerPrefix = totalSteps / 4;
@@ -31,7 +31,7 @@ type FailureTest = (part: Partition) => boolean | null;
  * every candidate without that operation. Such candidates are not checked. If an earlier violation
  * remains in the end, the history is truncated there and shrunk again.
  */
-export function minimise(model: Model, failed: Partition, stuck: number | null): Partition {
+export function minimize(model: Model, failed: Partition, stuck: number | null): Partition {
   const budget: StepBudget = { left: totalSteps };
   const prefixFails: FailureTest = (part) =>
     decideWithin(budget, model, part, stepsPerPrefix).valid === 'invalid';

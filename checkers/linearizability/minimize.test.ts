@@ -7,7 +7,7 @@ import { generateHistory } from '../testing/generators.ts';
 import { createDecider } from './algorithm.ts';
 import { readKeyHistories } from './explain/key-history.ts';
 import { buildCounterexample } from './counterexample.ts';
-import { cutAt, minimise } from './minimise.ts';
+import { cutAt, minimize } from './minimize.ts';
 import { sortByReturn } from './monitors/sweep.ts';
 import { type Partition, filterPartition, partitionHistory } from './partition.ts';
 import { findRemovableUnits } from './removable.ts';
@@ -22,7 +22,7 @@ const shapes = fc.record({
 });
 
 describe.each(['cas-register', 'kv', 'fifo-queue', 'stack', 'priority-queue', 'set', 'counter'])(
-  'a minimised history of a %s',
+  'a minimized history of a %s',
   (name) => {
     const model = createBundledModel(name);
     it('is still not linearizable, and its evidence is consistent', () => {
@@ -34,7 +34,7 @@ describe.each(['cas-register', 'kv', 'fifo-queue', 'stack', 'priority-queue', 's
             const decider = createDecider(model, part.operations, 'auto');
             if (decider.run(Infinity) === 'valid') continue;
             failed++;
-            const small = minimise(model, part, decider.stuck());
+            const small = minimize(model, part, decider.stuck());
             expect(createDecider(model, small.operations, 'search').run(Infinity)).toBe('invalid');
             const failure = buildCounterexample(model, part, {
               stuck: decider.stuck(),
@@ -69,7 +69,7 @@ describe.each(['cas-register', 'kv', 'fifo-queue', 'stack', 'priority-queue', 's
           for (const part of partitionHistory(historyOf(events), model)) {
             const decider = createDecider(model, part.operations, 'search');
             if (decider.run(Infinity) === 'valid') continue;
-            const small = minimise(model, part, decider.stuck());
+            const small = minimize(model, part, decider.stuck());
             for (const at of sortByReturn(small.operations).slice(0, -1)) {
               expect(isValid(cutAt(small, at))).toBe(true);
             }
