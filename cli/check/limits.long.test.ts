@@ -45,8 +45,9 @@ const blocking = ['--model', './model.mjs'];
 describe('--timeout', () => {
   it('stops a check that never yields, and the next file is still checked', async () => {
     const files = ['endless.jsonl', 'quick.jsonl'];
-    const { stdout, exitCode } = await check([...files, ...blocking, '--timeout', '2s']);
-    const summary = 'stopped because the time limit of 2000 ms ran out while checking';
+    // The limit includes the start of a new process for the second file.
+    const { stdout, exitCode } = await check([...files, ...blocking, '--timeout', '8s']);
+    const summary = 'stopped because the time limit of 8000 ms ran out while checking';
     expect(JSON.parse(stdout)).toMatchObject({
       files: [
         { stoppedBy: 'timeout', format: 'jsonl', operations: 1, verdict: { summary } },
