@@ -237,7 +237,6 @@ export async function checkRun(
     logWarnings: logs.warnings,
     unsupported: listUnsupported(plan, found, execution.facts),
     hasNoLeader: system.traits?.hasNoLeader,
-    reads: workload.reads,
     workload,
   });
   const counterexample = findCounterexample({ history: execution.history, results });

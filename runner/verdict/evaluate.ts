@@ -12,7 +12,7 @@ import { checkThreshold, parseThreshold } from './thresholds.ts';
 import { assessFaults } from './fault-effects.ts';
 
 export interface EvaluationContext
-  extends CheckContext, Partial<Omit<ExercisedOptions, 'assessment'>> {
+  extends CheckContext, Partial<Omit<ExercisedOptions, 'assessment' | 'reads'>> {
   /** Checkers of the nodes' logs. */
   readonly others?: readonly Checker[];
   /** The handled errors in the nodes' logs. */
@@ -30,7 +30,6 @@ export async function evaluateRun(
   {
     others = [],
     logWarnings = [],
-    reads,
     unsupported = [],
     hasNoLeader,
     workload,
@@ -38,6 +37,7 @@ export async function evaluateRun(
   }: EvaluationContext,
 ): Promise<Results> {
   const { history } = execution;
+  const reads = workload?.reads;
   const stats = computeStats(execution);
   const kinds = new Set(plan.nemesis.map((name) => name.split(':')[0] ?? name));
   const isSimulated = plan.world === 'sim';
