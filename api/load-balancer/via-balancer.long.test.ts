@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
-import { type RunOptions, run } from '../run/run.ts';
+import type { RunOptions } from '../run/run.ts';
 import { type RecordedResult, runWithoutReports } from '../testing/run-without-reports.ts';
 
 const store = createSuiteDirectory();

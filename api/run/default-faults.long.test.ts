@@ -3,7 +3,6 @@ import { expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { http } from '../../systems/custom/http-requests.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
-import { run } from '../../index.ts';
 import { runWithoutReports } from '../testing/run-without-reports.ts';
 
 const store = createSuiteDirectory();

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
-import { run } from '../../index.ts';
 import { runWithoutReports } from '../testing/run-without-reports.ts';
 import { trySystem } from '../try/try-system.ts';
 

@@ -1,4 +1,5 @@
 import { isFaultEvent, type OpEvent } from '../../core/event.ts';
+import { base64 } from '../base64.ts';
 import type { FaultBand } from '../charts/fault-bands.ts';
 import { columnAt, open as neverCompleted, outcomeOf } from '../charts/observations.ts';
 import { type ChartData, describeOperationCount, getChartData } from '../charts/chart-data.ts';
@@ -143,7 +144,7 @@ function write({ history }: ReportInput, { indexes }: OperationSelection) {
     integers.push(...tables.indexesOf(invoke, complete));
   });
   return {
-    columns: encodeVarints(integers).toString('base64'),
+    columns: base64(encodeVarints(integers)),
     tables: tables.finish(),
     placeOf,
   };

@@ -1,3 +1,4 @@
+import { base64 } from '../base64.ts';
 import { type Markup, markup, trusted } from '../markup/markup.ts';
 import { shorten } from '../markup/visible.ts';
 import { style } from './style.ts';
@@ -66,5 +67,5 @@ ${scripts}
 /** Computes the hash by which a content security policy allows a script or style. */
 async function cspHash(text: string): Promise<string> {
   const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text));
-  return `sha256-${Buffer.from(digest).toString('base64')}`;
+  return `sha256-${base64(new Uint8Array(digest))}`;
 }

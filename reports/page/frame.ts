@@ -1,4 +1,5 @@
 import { entryUrl } from '../../core/entry-point.ts';
+import { base64 } from '../base64.ts';
 import { darkTheme, lightTheme } from '../charts/theme.ts';
 import type { ChartDefinition } from '../charts/definition.ts';
 import { type PictureSize, canDraw, renderPng } from '../charts/png.ts';
@@ -37,7 +38,7 @@ export function chartFigure(
   const caption = subtitle.startsWith(`${within}; `) ? subtitle.slice(within.length + 2) : subtitle;
   const picture =
     still && canDraw
-      ? markup`<img alt="" src="data:image/png;base64,${trusted(Buffer.from(renderPng(chart, stillSize)).toString('base64'))}">`
+      ? markup`<img alt="" src="data:image/png;base64,${trusted(base64(renderPng(chart, stillSize)))}">`
       : null;
   return markup`<figure><figcaption><h3>${chart.title}</h3><span class="small faint value">${caption}</span> <span class="small window-words"></span></figcaption>
 <div class="plot" data-chart="${chart.name}" tabindex="0" role="img" aria-label="${chart.description}">${picture}<canvas></canvas></div></figure>`;

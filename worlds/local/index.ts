@@ -1,1 +1,1 @@
-export { local, localWorld } from './world.ts';
+export { local } from './world.ts';

@@ -47,10 +47,10 @@ export function draftMapping(roots: readonly HistoryRecord[], options: DraftOpti
   const hints = new Hints(tryInferLayout(records, options.mapping), options.rename);
   const pairing = findEventPairing(records, hints);
   const all = pairing?.exchanges ?? records.map(toExchange);
-  const columns = [
-    ...(pairing === undefined ? [] : listColumns(all, 'call')),
-    ...listColumns(all, 'reply'),
-  ].filter((column) => !hints.isIgnored(column));
+  const sides = pairing === undefined ? (['reply'] as const) : (['call', 'reply'] as const);
+  const columns = sides
+    .flatMap((side) => listColumns(all, side))
+    .filter((column) => !hints.isIgnored(column));
   const isLink = ({ path, isInCall }: Column): boolean =>
     pairing?.linkPaths[isInCall ? 'call' : 'reply'].includes(path) ?? false;
   const stepLists = findStepLists(columns, all);
@@ -58,18 +58,10 @@ export function draftMapping(roots: readonly HistoryRecord[], options: DraftOpti
     (column) => !stepLists.some((list) => isWithin(column, list.column)),
   );
   const ofCalls = outsideSteps.filter((each) => each.isInCall === (pairing !== undefined));
-  // Of equally good columns, the type of the invocations is the likeliest to name them.
-  const isType = ({ path }: Column): number => Number(path === pairing?.type.path);
-  // Transactions need no name, so a field of unknown words is more likely their outcome.
-  const mayNameKind = (column: Column): boolean =>
-    stepLists.length === 0 ||
-    collect(column, all).some((value) => suggestName(value) !== undefined);
-  const kindColumn = findKindColumn(
+  const kindColumn = chooseKindColumn(
     all,
-    ofCalls
-      .filter((column) => !isLink(column) && mayNameKind(column))
-      .sort((one, other) => isType(other) - isType(one)),
-    hints,
+    ofCalls.filter((column) => !isLink(column)),
+    { hints, typePath: pairing?.type.path, hasSteps: stepLists.length > 0 },
   );
   const kinds = listKinds(all, kindColumn, hints);
   const exchanges = kinds.filter(({ op }) => op !== undefined).flatMap((kind) => kind.exchanges);
@@ -88,18 +80,10 @@ export function draftMapping(roots: readonly HistoryRecord[], options: DraftOpti
   const open = outsideSteps.filter((column) => !structural.includes(column));
   const interval = findInterval(operations, open, hints);
   const candidates = open.filter((column) => !interval.columns.includes(column));
-  // Headers, summaries and log messages have no time, no name or no completion.
-  const isOperation = (kind: Kind): boolean =>
-    kind.op !== undefined ||
-    (!isMessage(kind) &&
-      kind.exchanges.some((each) =>
-        interval.start === undefined
-          ? kind.value !== null || kindColumn === undefined
-          : interval.columns.some((column) => !Number.isNaN(parseInstant(column.get(each)))),
-      ));
   const transactions = kinds.flatMap((kind) => draftTransaction(kind, stepLists) ?? []);
   const singles = kinds.filter(
-    (kind) => isOperation(kind) && !transactions.some((each) => each.kind === kind),
+    (kind) =>
+      isOperation(kind, interval, kindColumn) && !transactions.some((each) => each.kind === kind),
   );
   const search = {
     columns: candidates.filter(({ path }) => path !== pairing?.type.path),
@@ -113,21 +97,15 @@ export function draftMapping(roots: readonly HistoryRecord[], options: DraftOpti
     !hasNames || records.length === 1 || (stepLists.length === 0 && areTransactions(kinds));
   if (isOpaque && pairing === undefined) return renderOutline(frame, records, interval);
   const used = [...structural, ...interval.columns];
-  const free = new Map(drafts.map((draft) => [draft, listFree(draft, columns, used)]));
-  const sources = findOutcomeColumns(free, pairing?.type, hints);
-  for (const { column, drafts: owners } of sources) {
-    for (const draft of owners)
-      free.set(draft, free.get(draft)?.filter((each) => !isWithin(each, column)) ?? []);
-  }
+  const unclaimed = new Map(drafts.map((draft) => [draft, listFree(draft, columns, used)]));
+  const sources = findOutcomeColumns(unclaimed, pairing?.type, hints);
+  const free = withoutOutcomes(unclaimed, sources);
   const leftOver = [...new Set([...free.values()].flat())];
   const process =
     namedProcess ??
     (pairing === undefined ? findProcess(operations, leftOver, interval) : undefined);
   const others = leftOver.filter((column) => column !== process);
-  const { lines: outcomeRules, successes } = writeOutcomeRules(sources, drafts, {
-    hints,
-    interval,
-  });
+  const { lines, successes } = writeOutcomeRules(sources, drafts, { hints, interval });
   const client = process ?? columns.find(isLink);
   return renderMapping({
     ...frame,
@@ -139,9 +117,53 @@ export function draftMapping(roots: readonly HistoryRecord[], options: DraftOpti
     drafts,
     timeless: findTimeless(drafts, interval),
     skipped: kinds.filter((kind) => !drafts.some((each) => each.kind === kind)),
-    outcomeRules,
+    outcomeRules: lines,
     unused: listUnused(others, { free, process: client, successes, hints }),
   });
+}
+
+interface KindSearch {
+  readonly hints: Hints;
+  /** The column that tells invocations from completions. */
+  readonly typePath: string | undefined;
+  readonly hasSteps: boolean;
+}
+
+function chooseKindColumn(
+  all: readonly Exchange[],
+  columns: readonly Column[],
+  { hints, typePath, hasSteps }: KindSearch,
+): Column | undefined {
+  // Of equally good columns, the type of the invocations is the likeliest to name them.
+  const isType = ({ path }: Column): number => Number(path === typePath);
+  // Transactions need no name, so a field of unknown words is more likely their outcome.
+  const mayNameKind = (column: Column): boolean =>
+    !hasSteps || collect(column, all).some((value) => suggestName(value) !== undefined);
+  const candidates = columns.filter(mayNameKind).sort((one, other) => isType(other) - isType(one));
+  return findKindColumn(all, candidates, hints);
+}
+
+/** Headers, summaries and log messages have no time, no name or no completion. */
+function isOperation(kind: Kind, interval: Interval, kindColumn: Column | undefined): boolean {
+  if (kind.op !== undefined) return true;
+  if (isMessage(kind)) return false;
+  return kind.exchanges.some((each) =>
+    interval.start === undefined
+      ? kind.value !== null || kindColumn === undefined
+      : interval.columns.some((column) => !Number.isNaN(parseInstant(column.get(each)))),
+  );
+}
+
+function withoutOutcomes(
+  columns: ReadonlyMap<KindDraft, readonly Column[]>,
+  sources: ReturnType<typeof findOutcomeColumns>,
+): Map<KindDraft, readonly Column[]> {
+  const free = new Map(columns);
+  for (const { column, drafts } of sources) {
+    for (const draft of drafts)
+      free.set(draft, free.get(draft)?.filter((each) => !isWithin(each, column)) ?? []);
+  }
+  return free;
 }
 
 function isMessage({ exchanges }: Kind): boolean {

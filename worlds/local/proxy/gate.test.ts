@@ -25,7 +25,7 @@ function bytes(text: string): Segment {
 function createTestGate(isCut: boolean) {
   const sink = recorder();
   const state = { isCut, held: 0 };
-  const gate = createGate({ isCut: () => state.isCut, onHeld: () => void state.held++ }, sink);
+  const gate = createGate({ isCut: () => state.isCut, onHeld: () => state.held++ }, sink);
   const heal = (): void => {
     state.isCut = false;
     gate.update();
