@@ -423,9 +423,12 @@ class KindDrafter {
     const isEvident =
       exchanges.length >= 2 * minHits &&
       this.measureReuse(expected) - this.measureReuse(replacement) > 0.4;
+    const isOnlyReplacement = rest.every(
+      (each) => each === replacement || hints.isInResponse(each),
+    );
     const isSure =
       namedReplacement === undefined
-        ? rest.length <= 1 && (namedExpected !== undefined || isEvident)
+        ? isOnlyReplacement && (namedExpected !== undefined || isEvident)
         : namedExpected !== undefined || parts.length <= 2;
     const question = `What is the input, as [expected, replacement]? Perhaps ${code}`;
     this.properties.set('input', isSure ? { code } : { question });
