@@ -86,12 +86,7 @@ export async function checkInMemory(
     },
     request,
   );
-  const qualified = qualifyVerdict(verdict, {
-    chosen,
-    selection,
-    witness,
-    doubts: diagnostics.doubts,
-  });
+  const qualified = qualifyVerdict(verdict, { chosen, selection, witness, diagnostics });
 
   return {
     chosen,

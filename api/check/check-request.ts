@@ -57,6 +57,7 @@ export interface ReadDiagnostics extends ReadListeners {
   readonly notes: readonly string[];
   readonly doubts: readonly string[];
   readonly unrecognized: readonly Unrecognized[];
+  readonly hasMissingClient: () => boolean;
 }
 
 /** Creates the listeners that collect the notes and problems reported while a history is read. */
@@ -64,10 +65,13 @@ export function collectDiagnostics(): ReadDiagnostics {
   const notes: string[] = [];
   const doubts: string[] = [];
   const unrecognized: Unrecognized[] = [];
+  let hasMissingClient = false;
   return {
     notes,
     doubts,
     unrecognized,
+    hasMissingClient: () => hasMissingClient,
+    onMissingClient: () => void (hasMissingClient = true),
     onUnrecognized: (problem) => void unrecognized.push(problem),
     onNote: (note) => void notes.push(note),
     onDoubt: (doubt) => void doubts.push(doubt),

@@ -67,7 +67,7 @@ export async function checkStream(
   const gaps = verdict.valid === 'valid' ? witness.describeGaps() : [];
   return {
     chosen,
-    verdict: qualifyVerdict(verdict, { chosen, selection, witness, doubts: diagnostics.doubts }),
+    verdict: qualifyVerdict(verdict, { chosen, selection, witness, diagnostics }),
     operations,
     counts: witness.countOperations(),
     notes: [...new Set([...chosen.notes, ...diagnostics.notes, ...gaps])],

@@ -25,7 +25,7 @@ import { parseRenames, reinterpretEvents } from './reinterpreted-events.ts';
 /** Callbacks that are invoked while a history is read. */
 export type ReadListeners = Pick<
   ReadOptions,
-  'onNote' | 'onDoubt' | 'onUnrecognized' | 'onRival' | 'onLayout' | 'onRecord'
+  'onNote' | 'onDoubt' | 'onMissingClient' | 'onUnrecognized' | 'onRival' | 'onLayout' | 'onRecord'
 >;
 
 /** A history whose format is known. */

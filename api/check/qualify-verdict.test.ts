@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { checkText } from '../testing/check-text.ts';
+import { checkRecords, checkText } from '../testing/check-text.ts';
 import type { CheckedFile } from './check-source.ts';
 import { type CheckOptions, check } from './check.ts';
 
@@ -138,4 +138,31 @@ it("a run's history.txt is used if its history.edn lacks the results of the fina
   writeFileSync(join(run, 'history.txt'), text.join('\n'));
   expect((await check({ files: join(run, 'history.edn') })).valid).toBe('unknown');
   expect((await check({ files: run })).valid).toBe('valid');
+});
+
+describe.each(['sequential', 'sessions'])('%s needs the client', (checker) => {
+  /** One client writes and reads in turn, and its eighth read is stale. */
+  const checkWith = async (identify: (at: number) => object, isStale = true) => {
+    const records = Array.from({ length: 30 }, (_, at) => {
+      const value = Math.floor(at / 2) + (isStale && at === 15 ? 0 : 1);
+      const op = at % 2 === 0 ? 'write' : 'read';
+      return { ...identify(at), op, value, start: 100 * at, end: 100 * at + 50 };
+    });
+    return (await checkRecords(records, { checker })).verdict;
+  };
+
+  it('decides if the records have one', async () => {
+    expect((await checkWith(() => ({ client: 4 }))).valid).toBe('invalid');
+    expect((await checkWith(() => ({ client: 4 }), false)).valid).toBe('valid');
+  });
+
+  it('is not satisfied by one process for each request', async () => {
+    const { valid, summary } = await checkWith((at) => ({ requestId: `r${at}` }));
+    expect([valid, summary]).toEqual(['unknown', expect.stringContaining('more than one')]);
+  });
+
+  it('is not violated by an order that the reader made up', async () => {
+    const { valid, summary } = await checkWith(() => ({}));
+    expect([valid, summary]).toEqual(['unknown', expect.stringContaining('have no client')]);
+  });
 });

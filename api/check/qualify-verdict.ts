@@ -1,9 +1,10 @@
+import { minRecordedOperations } from '../../checkers/formats/record.ts';
 import { models } from '../../checkers/models/index.ts';
 import type { Checker } from '../../core/checker.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { messageOf } from '../failure.ts';
 import type { CheckerSelection, ChosenChecker } from './choose-checker.ts';
-import { unknown } from './check-request.ts';
+import { type ReadDiagnostics, unknown } from './check-request.ts';
 import type { Witness } from './witness.ts';
 
 /** The facts about a history that can make its verdict inconclusive. */
@@ -11,7 +12,7 @@ export interface VerdictContext {
   readonly chosen: ChosenChecker;
   readonly selection: CheckerSelection;
   readonly witness: Witness;
-  readonly doubts: readonly string[];
+  readonly diagnostics: ReadDiagnostics;
 }
 
 /** These checkers need no successful operations, or report their absence themselves. */
@@ -25,13 +26,25 @@ const needNoWrites: ReadonlySet<string> = new Set([
   'leader-election',
 ]);
 
+/** These checkers order operations by their process, and not by time. */
+const needProcessOrder: ReadonlySet<string> = new Set([
+  'sequential',
+  'sessions',
+  'monotonic-reads',
+  'read-your-writes',
+  'monotonic-writes',
+  'writes-follow-reads',
+]);
+
 /**
  * Changes a verdict to `unknown` if the history proves nothing, or if missing information could
  * explain the violation.
  */
 export function qualifyVerdict(verdict: Verdict, context: VerdictContext): Verdict {
-  const { chosen, witness, doubts } = context;
-  const [doubt] = doubts;
+  const { chosen, witness, diagnostics } = context;
+  const missingOrder = describeMissingOrder(verdict, context);
+  if (missingOrder !== null) return unknown(missingOrder, verdict.checker);
+  const [doubt] = diagnostics.doubts;
   if (verdict.valid === 'invalid' && doubt !== undefined) {
     return { ...verdict, valid: 'unknown', summary: `${doubt}; otherwise ${verdict.summary}` };
   }
@@ -40,6 +53,22 @@ export function qualifyVerdict(verdict: Verdict, context: VerdictContext): Verdi
   }
   const summary = witness.nothingProved() ?? describeMissingWrite(context);
   return summary === null ? verdict : { ...verdict, valid: 'unknown', summary };
+}
+
+function describeMissingOrder(
+  { valid }: Verdict,
+  { chosen, witness, diagnostics }: VerdictContext,
+): string | null {
+  if (!chosen.names.every((name) => needProcessOrder.has(name))) return null;
+  const counts = Object.values(witness.countOperations());
+  const operations = counts.reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0);
+  if (operations < minRecordedOperations) return null;
+  const describe = (problem: string): string =>
+    `this guarantee is about the order of each client's operations, but ${problem}; name the client's field with --map process=FIELD, or use --write-mapping`;
+  if (diagnostics.hasMissingClient()) return describe('some operations have no client');
+  return valid === 'valid' && !witness.hasProcessOrder()
+    ? describe('no process has more than one')
+    : null;
 }
 
 function describeMissingWrite({ chosen, selection, witness }: VerdictContext): string | null {

@@ -30,6 +30,8 @@ export interface Witness {
    * `usesRealTime`, began after a write to its key was acknowledged. Also true if no read was attempted.
    */
   readonly hasSeenWrite: (usesRealTime: boolean) => boolean;
+  /** Whether some process invoked more than one operation. */
+  readonly hasProcessOrder: () => boolean;
   /** Notes on what a valid verdict does not cover. */
   describeGaps(): readonly string[];
 }
@@ -44,6 +46,8 @@ export function createWitness(init: Json = null): Witness {
   const writes = createWriteDetector();
   const observations = createObservationDetector(init);
   const unreadKeys = trackUnreadKeys();
+  const processes = new Set<number>();
+  let hasProcessOrder = false;
   let hasBooleanResults = false;
   const listOps = (haveSucceeded: boolean): readonly string[] =>
     [...counts].filter(([, { ok }]) => ok > 0 === haveSucceeded).map(([op]) => op);
@@ -54,6 +58,10 @@ export function createWitness(init: Json = null): Witness {
       writes.take(event);
       observations.take(event);
       unreadKeys.take(event);
+      if (phase === 'invoke' && !hasProcessOrder) {
+        hasProcessOrder = processes.has(process);
+        if (processes.size < maxTracked) processes.add(process);
+      }
       hasBooleanResults ||= phase === 'ok' && isBooleanResult(event);
       let count = counts.get(op);
       if (count === undefined) counts.set(op, (count = { ok: 0, fail: 0, info: 0 }));
@@ -73,6 +81,7 @@ export function createWitness(init: Json = null): Witness {
     },
     hasWrite: writes.hasWrite,
     hasSeenWrite: observations.hasSeenWrite,
+    hasProcessOrder: () => hasProcessOrder,
     describeGaps: () => [
       ...([...counts.keys()].every(isBlindUpdate) && !hasBooleanResults ? [onlyUpdatesNote] : []),
       ...describeUntested(new Set(listOps(false))),

@@ -30,7 +30,7 @@ export function createEventReader(reading: Reading): EventReader {
   const { get } = decoder;
   const isJepsen = layout.dialect === 'jepsen';
   const numberOperation = createOperationNumbering();
-  const assignLane = layout.fields.id.length === 0 ? undefined : createIdPairing();
+  const assignLane = layout.fields.id.length === 0 ? undefined : createIdPairing(reading);
   const invocations = new ProcessMap<Invocation>();
 
   return (record) => {
@@ -142,8 +142,8 @@ interface Identified {
 }
 
 /** Gives a completion the process of the invocation with the same id. */
-function createIdPairing(): (record: HistoryRecord, event: Identified) => Json {
-  const acquireLane = createLanes();
+function createIdPairing(reading: Reading): (record: HistoryRecord, event: Identified) => Json {
+  const acquireLane = createLanes(reading.onMissingClient);
   const open = new Map<string, Lane>();
   return (record, { id, client, isInvocation }) => {
     const name = formatValue(id);

@@ -42,6 +42,8 @@ export interface ReadOptions extends OpNaming {
   readonly onNote?: ((note: string) => void) | undefined;
   /** Called with missing information that could explain an apparent violation. */
   readonly onDoubt?: ((doubt: string) => void) | undefined;
+  /** Called if operations without a client are grouped into processes, whose order then means nothing. */
+  readonly onMissingClient?: (() => void) | undefined;
   readonly mapping?: Mapping | undefined;
   /** Replaces the inference of fields. */
   readonly mappingFunction?: MappingFunction | undefined;

@@ -1,4 +1,5 @@
 import type { Json } from '../../core/json.ts';
+import type { ReadOptions } from './format.ts';
 import { formatValue } from './mapping/mapping.ts';
 
 /** A sequential process that runs some of a client's operations. */
@@ -15,7 +16,9 @@ export interface Lane {
  * Returns a function that assigns each operation of a client to a free lane: a sequential process.
  * A client with concurrent operations has several.
  */
-export function createLanes(): (client: Json | undefined) => Lane {
+export function createLanes(
+  onMissingClient: ReadOptions['onMissingClient'],
+): (client: Json | undefined) => Lane {
   const clients = new Map<Json | undefined, { readonly free: Lane[]; count: number }>();
   let total = 0;
   return (client) => {
@@ -25,6 +28,7 @@ export function createLanes(): (client: Json | undefined) => Lane {
     const { free } = lanes;
     const reused = free.pop();
     if (reused !== undefined) return reused;
+    if (client === undefined) onMissingClient?.();
     lanes.count++;
     const name = `${formatValue(client ?? 'client')}/${lanes.count}`;
     const lane: Lane = {

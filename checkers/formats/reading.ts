@@ -17,6 +17,7 @@ export class Reading {
   readonly decoder: RecordDecoder;
   readonly times: TimeFields;
   readonly onRecord: ReadOptions['onRecord'];
+  readonly onMissingClient: ReadOptions['onMissingClient'];
   private readonly options: ReadOptions;
   private readonly absentPaths: readonly string[];
   private readonly processes = createProcessNumbers();
@@ -28,6 +29,7 @@ export class Reading {
     const sample = beginning.map(({ fields }) => fields);
     this.options = options;
     this.onRecord = options.onRecord;
+    this.onMissingClient = options.onMissingClient;
     const given = layout === undefined ? options.mapping : undefined;
     const { mapping, notes, absent } = matchLetterCase(given ?? {}, beginning);
     this.absentPaths = absent;

@@ -27,7 +27,7 @@ export function* readWholeOperations(
     if (!isExact) notes.add(looseTies);
   });
   const isTimed = measureSpan(operations.startsNs) >= minSpanNs;
-  const acquireLane = createLanes();
+  const acquireLane = createLanes(reading.onMissingClient);
   /** By operation, one more than the index of its lane; zero until it starts. */
   const laneNumbers = new Int32Array(operations.length);
   /** By lane, its latest operation. */
