@@ -36,8 +36,19 @@ describe('an input that only the completion has', () => {
   it('raises a doubt if the completion is missing', () => {
     const { doubts } = settle('0 invoke add \n 0 ok add 3 \n 1 invoke add \n 1 info add');
     expect(doubts).toEqual([
-      '1 operations may have taken effect with values that the file does not have',
+      expect.stringContaining(
+        '1 operations may have taken effect with values that the file does not have',
+      ),
     ]);
+  });
+
+  it.each([
+    ['raises a doubt if only successful writes record it', '1 info write', 1],
+    ['raises none if the write failed', '1 fail write', 0],
+    ['is null if such a write succeeds', '1 ok write \n 1 invoke write \n 1 info write', 0],
+  ])('%s', (_, rest, count) => {
+    const { doubts } = settle(`0 invoke write 3 \n 0 ok write 3 \n 1 invoke write \n ${rest}`);
+    expect(doubts).toHaveLength(count);
   });
 
   it('is not copied if other invocations have inputs, because null was written', () => {

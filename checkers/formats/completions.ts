@@ -14,19 +14,27 @@ export interface CompletionOptions {
 const indeterminateIfFalse: ReadonlySet<string> = new Set(['write', 'put', 'append', 'delete']);
 
 /**
- * Finds the operations whose input appears only in their completions, because each client chose its
- * value itself.
+ * Finds the operations for which an invocation without an input means that it was not recorded: it
+ * appears only in the completions, because each client chose its value itself, or only after a success.
  */
 function findOperationsWithoutInput(beginning: readonly HistoryEvent[]): ReadonlySet<string> {
-  const hasInput = new Map<string, boolean>();
+  const invokedWithInput = new Set<string>();
   const completedWithValue = new Set<string>();
+  const inputs = new Map<number, Json>();
+  const succeededWithNull = new Set<string>();
+  const invokedWithNull = new Set<string>();
   for (const event of beginning) {
     if (isFaultEvent(event) || !operationsWithInput.has(event.op)) continue;
-    const { op, phase, value } = event;
-    if (phase === 'invoke') hasInput.set(op, (hasInput.get(op) ?? false) || value !== null);
-    else if (hasValue(event)) completedWithValue.add(op);
+    const { op, phase, process, value } = event;
+    if (phase === 'invoke') {
+      (value === null ? invokedWithNull : invokedWithInput).add(op);
+      inputs.set(process, value);
+    } else if (hasValue(event)) completedWithValue.add(op);
+    if (phase === 'ok' && inputs.get(process) === null) succeededWithNull.add(op);
   }
-  return new Set([...completedWithValue].filter((op) => hasInput.get(op) === false));
+  const isUnrecorded = (op: string): boolean =>
+    invokedWithInput.has(op) ? !succeededWithNull.has(op) : completedWithValue.has(op);
+  return new Set([...invokedWithNull].filter(isUnrecorded));
 }
 
 /**
@@ -64,10 +72,12 @@ function* interpretBatches(
   yield waiting.rest();
   if (refused > 0) onNote?.(describeRefusals(refused));
   const { filled, missing } = waiting.counts();
-  if (filled === 0) return;
-  onNote?.(`${filled} inputs appear only in completions, and were copied to their invocations`);
+  if (filled > 0)
+    onNote?.(`${filled} inputs appear only in completions, and were copied to their invocations`);
   if (missing === 0) return;
-  onDoubt?.(`${missing} operations may have taken effect with values that the file does not have`);
+  onDoubt?.(
+    `${missing} operations may have taken effect with values that the file does not have (supply them with --write-mapping)`,
+  );
 }
 
 function describeRefusals(count: number): string {
