@@ -75,7 +75,7 @@ function createUnpairedError(
 ) {
   const expected =
     invocation === undefined
-      ? `an invocation by process ${process} first`
+      ? `an invocation by process ${process} first (a mapping from --write-mapping can skip other records)`
       : `the end of the ${String(invocation.op)} that process ${process} began`;
   return new BadInput(where, expected, formatEvent(phase, op));
 }
