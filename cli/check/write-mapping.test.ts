@@ -166,6 +166,42 @@ it.each<[string, readonly object[], string]>([
     'key: TODO',
   ],
   [
+    'takes no part of an encoded value for the key',
+    rounds((n) => [
+      { op: 'put', value: `v${n}`, bytes: [n % 2, n] },
+      { op: 'get', result: `v${n}`, bytes: [n % 2, n] },
+    ]),
+    "op: 'get',\n        output: record.result,",
+  ],
+  [
+    'finds the only key in a kind that does not name it',
+    rounds((n) => [
+      { op: 'put', args: ['hot', `v${n}`] },
+      { op: 'get', key: 'hot', result: `v${n}` },
+    ]),
+    'key: record.args?.[0]',
+  ],
+  [
+    'finds the elements of a set in the lists that reads return',
+    rounds((n) => [
+      { op: 'add', token: `t${n}`, node: `n${n % 3}` },
+      { op: 'read', tokens: Array.from({ length: n }, (_, at) => `t${at + 1}`), node: `n${n % 3}` },
+    ]),
+    'output: record.tokens,',
+  ],
+  [
+    'asks about a missing response that most updates have',
+    rounds((n) => [
+      {
+        op: 'put',
+        value: `v${n}`,
+        response: n === 7 ? null : { status: ['created', 'replaced'][n % 2] },
+      },
+      { op: 'get', response: { value: `v${n}` } },
+    ]),
+    "(record.response ?? '') === '') return TODO;",
+  ],
+  [
     'finds a result under its key',
     rounds((n) => [
       { op: 'KVPut', key: 'ab'[n % 2], value: `v${n}` },

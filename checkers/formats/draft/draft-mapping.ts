@@ -101,9 +101,12 @@ export function draftMapping(roots: readonly HistoryRecord[], options: DraftOpti
   const sources = findOutcomeColumns(unclaimed, pairing?.type, hints);
   const free = withoutOutcomes(unclaimed, sources);
   const leftOver = [...new Set([...free.values()].flat())];
+  // The id of a request stands in for the process only if no field names the client.
+  const isClient =
+    namedProcess !== undefined && collectTexts(namedProcess, operations).size < operations.length;
   const process =
-    namedProcess ??
-    (pairing === undefined ? findProcess(operations, leftOver, interval) : undefined);
+    (isClient || pairing !== undefined ? undefined : findProcess(operations, leftOver, interval)) ??
+    namedProcess;
   const others = leftOver.filter((column) => column !== process);
   const { lines, successes } = writeOutcomeRules(sources, drafts, { hints, interval });
   const client = process ?? columns.find(isLink);

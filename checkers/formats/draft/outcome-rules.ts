@@ -310,6 +310,12 @@ function listRules(source: OutcomeColumn, all: readonly Reply[], hints: Hints): 
       .filter((reply) => readWords(readValue(reply)) === 'ok' || readValue(reply) === true)
       .map(({ draft }) => draft),
   );
+  // So is the lack of a response that most of them have.
+  const isUsual = ({ kind: { exchanges } }: KindDraft): boolean =>
+    !isError &&
+    hints.isInResponse(column) &&
+    collect(column, exchanges).length > 0.75 * exchanges.length;
+  for (const draft of drafts) if (!queries.has(draft.op ?? '') && isUsual(draft)) stated.add(draft);
   const isPositive = outcomeFlags.get(column.name) !== 'doubt';
   // A flag that is meant for a cas is false in all other updates.
   const isUnset = ({ op = '', kind }: KindDraft): boolean =>

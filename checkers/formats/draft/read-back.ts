@@ -1,10 +1,21 @@
 // Finds keys, inputs and outputs without their names: a read returns what was recently written to its key.
+import type { Json } from '../../../core/json.ts';
+import { parseJson } from '../json.ts';
 import { lookUpValue, statusValues } from '../mapping/conventions.ts';
 import { isBlank } from '../mapping/layout.ts';
 import { formatValue } from '../mapping/mapping.ts';
 import type { HistoryRecord } from '../record.ts';
 import { parseInstant } from '../times.ts';
-import { type Column, type Exchange, collectTexts, findBest, isFilled } from './columns.ts';
+import {
+  type Column,
+  type Exchange,
+  collect,
+  collectTexts,
+  findBest,
+  isFilled,
+  isWithin,
+  joinColumns,
+} from './columns.ts';
 import type { Interval } from './interval.ts';
 import type { Hints } from './hints.ts';
 import { type Kind, suggestName } from './structure.ts';
@@ -74,12 +85,11 @@ export function findReadBack(
   const written = new Map(columns.map((each) => [each, collectTexts(each, writer.exchanges)]));
   const writerOp = writer.op ?? suggestName(writer.value);
   // A later element does not replace an earlier one.
-  const tolerance = removals.has(writerOp) ? Infinity : maxLaterWrites;
-  // After appends, a read ends with the latest write.
+  const tolerance = removals.has(writerOp) || writerOp === 'add' ? Infinity : maxLaterWrites;
   const resolve = (text: string, known: ReadonlySet<string>): string =>
-    writerOp !== 'append' || known.has(text)
-      ? text
-      : ([...known].find((each) => /\D/.test(each) && text.endsWith(each)) ?? text);
+    (writerOp === 'append' || writerOp === 'add') && !known.has(text)
+      ? (findLastPart(text, known) ?? text)
+      : text;
   const links = columns.flatMap((read) => {
     const texts = collectTexts(read, reads);
     const countShared = (all: ReadonlySet<string>): number =>
@@ -119,6 +129,7 @@ export function findReadBack(
       // A column that is no key separates reads from their writes.
       const keyed = keys
         .filter((key) => key.written !== value.written && key.read !== value.read)
+        .filter((key) => !isPartOfResult(key.read, value.read, reads))
         .map((key) => ({ key, ...measure(key) }))
         .filter(({ hits, keyEvidence }) => hits >= 0.97 * keyless.hits && keyEvidence > 0);
       const best = findBest(
@@ -147,6 +158,26 @@ export function findReadBack(
       return [{ ...best, writer, reader, value, isEcho, score }];
     });
   return findBest(results, ({ score }) => score);
+}
+
+/** Whether a column is in the result, or in another encoding of it. As the key, it would hide stale reads. */
+function isPartOfResult({ parent }: Column, result: Column, reads: readonly Exchange[]): boolean {
+  if (parent === undefined || isWithin(result.parent, parent)) return false;
+  const answered = reads.filter((each) => !isBlank(result.get(each)));
+  // A read without a result still has its key.
+  if (collect(parent, reads).length > answered.length) return false;
+  const counts = [parent, result, joinColumns(parent, result)].map(
+    (each) => collectTexts(each, answered).size,
+  );
+  return new Set(counts).size === 1;
+}
+
+/** Finds the written value with which a list, or a string after appends, ends. */
+function findLastPart(text: string, known: ReadonlySet<string>): string | undefined {
+  const list = text.startsWith('[') ? parseJson(text) : undefined;
+  const last = Array.isArray(list) ? formatValue((list as readonly Json[]).at(-1)) : undefined;
+  if (last !== undefined) return known.has(last) ? last : undefined;
+  return [...known].find((each) => /\D/.test(each) && text.endsWith(each));
 }
 
 function measureAgreement(

@@ -1,7 +1,7 @@
 import type { Json } from '../../../core/json.ts';
 import { quote } from '../mapping/findings.ts';
 import type { HistoryRecord } from '../record.ts';
-import { type Column, collectTexts, helpers } from './columns.ts';
+import { type Column, collectTexts, helpers, isWithin } from './columns.ts';
 import type { EventPairing } from './event-pairing.ts';
 import type { Interval } from './interval.ts';
 import { unnestSource } from './nested-records.ts';
@@ -131,9 +131,7 @@ function renderOutcome({ outcomeRules, unused, pairing }: Draft): readonly strin
 function renderFunction(draft: Draft): readonly string[] {
   const { pairing, kindColumn, process, interval, drafts, skipped, unused } = draft;
   const used = drafts.flatMap(({ key, inputs, output }) => [key, ...inputs, output]);
-  const harmless = unused
-    .filter(({ column, isHarmless }) => isHarmless && !used.includes(column))
-    .map(({ column }) => column.code);
+  const harmless = listHarmless(unused, used);
   const { choice } = interval;
   const times =
     choice === undefined
@@ -206,6 +204,21 @@ function renderFunction(draft: Draft): readonly string[] {
     ...indent(statements),
     '};',
   ];
+}
+
+/** An array of which nothing is used stands for its elements. */
+function listHarmless(
+  unused: readonly UnusedColumn[],
+  used: readonly (Column | undefined)[],
+): readonly string[] {
+  const codes = unused
+    .filter(({ column, isHarmless }) => isHarmless && !used.includes(column))
+    .map(({ column: { name, parent, code } }) =>
+      name === '' && parent?.parent !== undefined && !used.some((each) => isWithin(each, parent))
+        ? parent.code
+        : code,
+    );
+  return [...new Set(codes)];
 }
 
 function renderTimeless({ timeless, interval: { columns } }: Draft): readonly string[] {

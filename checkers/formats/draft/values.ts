@@ -35,6 +35,8 @@ export interface KindDraft {
 interface ValueSearch extends ReadBackSearch {
   /** Whether reads should return what was written, but do not in any column. */
   readonly isUnconfirmed: boolean;
+  /** The values of the fields that are named as keys, in any kind of operation. */
+  readonly namedKeys: ReadonlySet<string>;
 }
 
 /** With fewer agreeing reads, the data only suggest a column, and the user confirms it. */
@@ -95,8 +97,16 @@ export function draftKinds(kinds: readonly Kind[], search: ReadBackSearch): read
   const reads = readers.reduce((sum, { exchanges }) => sum + exchanges.length, 0);
   const isUnconfirmed =
     isRegister && readBack === undefined && writers.length > 0 && reads > minHits;
+  const namedKeys = new Set(
+    kinds.flatMap(({ exchanges }) => {
+      const filled = search.columns.filter((column) => isFilled(column, exchanges));
+      const named = search.hints.find(filled, 'key');
+      return named === undefined ? [] : [...collectTexts(named, exchanges)];
+    }),
+  );
+  const valueSearch = { ...search, isUnconfirmed, namedKeys };
   return kinds.map((kind, at) =>
-    new KindDrafter(kind, rename(names[at]), { ...search, isUnconfirmed }, readBack).draft(),
+    new KindDrafter(kind, rename(names[at]), valueSearch, readBack).draft(),
   );
 }
 
@@ -153,7 +163,7 @@ class KindDrafter {
     const key = (this.key = this.chooseKey());
     const isCas = op === 'cas' || (op === undefined && this.findCasParts().length === 2);
     const inputs = isCas ? this.chooseCasInput() : this.chooseInput();
-    const result = this.findResultOfUpdate();
+    const result = isCas ? undefined : this.findResultOfUpdate();
     const output = returnsValue(op)
       ? this.chooseValue('output')
       : result && this.take('output', result, true);
@@ -269,7 +279,7 @@ class KindDrafter {
     const filled = this.free.filter((column) => isFilled(column, kind.exchanges));
     const named = search.hints.find(filled, 'key');
     if (named !== undefined) return this.take('key', named, true);
-    if (readBack?.key === undefined) return undefined;
+    if (readBack?.key === undefined) return this.chooseKeyOfOthers(filled);
     const { key, keyEvidence, reader } = readBack;
     const column = kind === reader ? key.read : this.findSimilar(key.written, filled);
     if (column === undefined) {
@@ -287,6 +297,18 @@ class KindDrafter {
       this.properties.set('key', { question });
     }
     return column;
+  }
+
+  /** If other kinds of operations have a key, this one probably has one too. */
+  private chooseKeyOfOthers(filled: readonly Column[]): Column | undefined {
+    const { namedKeys } = this.search;
+    const column = filled.find((each) =>
+      collectTexts(each, this.kind.exchanges).isSubsetOf(namedKeys),
+    );
+    if (column !== undefined)
+      return this.take('key', column, true, 'other operations have these keys');
+    if (namedKeys.size > 1 && registerOperations.has(this.op ?? '')) this.ask('key', '');
+    return undefined;
   }
 
   private findNamed(role: 'input' | 'output'): Column | undefined {
@@ -330,8 +352,9 @@ class KindDrafter {
     if (linked !== undefined && kind === readBack?.[isInput ? 'writer' : 'reader']) {
       const reason = isInput ? 'reads return these values' : 'these values were written before';
       const isNamed = isInput ? search.hints.suggests(linked, role) : search.hints.isOutput(linked);
-      const isSure =
-        (isNamed || readBack.valueEvidence >= minHits) && !(isInput && readBack.isEcho);
+      // Two responses may share a version or an offset instead of a value.
+      const isEcho = readBack.isEcho && (isInput || !isNamed);
+      const isSure = (isNamed || readBack.valueEvidence >= minHits) && !isEcho;
       return this.take(role, linked, isSure, isNamed ? undefined : reason);
     }
     const column = this.free.find((each) => each === linked) ?? this.findNamed(role);
@@ -363,7 +386,11 @@ class KindDrafter {
         texts.intersection(known).size >= texts.size / 8;
       const isFromEnd = /(?:^|\.)-\d+$/.test(column.path);
       const isSameSide = column.isInCall === value.written.isInCall;
-      return hasType && isSameSide && !isResult && !isFromEnd && isShared;
+      const isInWrites =
+        column !== value.written &&
+        !isElement(column) &&
+        collectTexts(column, writer.exchanges).size > minHits;
+      return hasType && !isInWrites && isSameSide && !isResult && !isFromEnd && isShared;
     });
     // A flag or a client's number shares a few small numbers with the values by chance.
     const diversity = (column: Column): number => collectTexts(column, kind.exchanges).size;
