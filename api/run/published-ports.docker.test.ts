@@ -97,7 +97,8 @@ const runs: Readonly<Record<string, RunOptions>> = {
   galera: {},
   rabbitmq: { workload: 'queue' },
   patroni: {},
-  mongodb: { nemesis: 'failover', nemesisInterval: '2s', time: '3s' },
+  // Each client discovers the replica set in its first operation, which must precede the failover.
+  mongodb: { nemesis: 'failover', nemesisInterval: '8s', time: '12s' },
   'valkey-cluster': {
     workload: 'set',
     readRatio: 0,
