@@ -307,6 +307,16 @@ describe('a follower', () => {
     },
   );
 
+  it('retries a write in a session whose outcome the leader does not know, and never rejects it', () => {
+    const lone = led('n2');
+    lone.request(7, inSession);
+    answer(lone, { kind: 'unknown', reason: 'n2 has started again since' });
+    lone.tick(retryMs);
+    expect(lone.forwards).toHaveLength(2);
+    answer(lone, { kind: 'refused', reason: 'overloaded' });
+    expect(lone.replies.get(7)).toMatchObject({ kind: 'unknown' });
+  });
+
   it("relays the state machine's decision, even for a retry", () => {
     const lone = led('n2');
     lone.request(7, inSession);
@@ -395,13 +405,23 @@ describe('a request from another node', () => {
     expect(lone.effects.at(-1)).toMatchObject({ kind: 'send', early: true });
   });
 
-  it('is unknown if it was sent to an earlier incarnation', () => {
+  it('is never both proposed and rejected, even in a session', () => {
+    const lone = led('n1', { settings: { maxPending: '1' } });
+    lone.hear('n2', forward(1, inSession));
+    lone.hear('n2', forward(1, inSession));
+    lone.hear('n3', forward(1, inSession));
+    lone.apply(lone.proposed());
+    lone.hear('n3', forward(1, inSession));
+    expect(lone.state.agreement.proposals).toHaveLength(1);
+    expect(lone.answers.filter(({ to }) => to === 'n2')).toHaveLength(1);
+  });
+
+  it.each([incr, inSession])('is unknown if it was sent to an earlier incarnation: %j', (write) => {
     const lone = led('n1');
     (lone.state as { bootTerm: number }).bootTerm = 1;
-    lone.hear('n2', forward(1, incr));
+    lone.hear('n2', forward(1, write));
     expect(lone.answers).toMatchObject([{ reply: { kind: 'unknown' } }]);
-    lone.hear('n2', forward(2, inSession));
-    expect(lone.state.agreement.proposals).toHaveLength(1);
+    expect(lone.state.agreement.proposals).toEqual([]);
   });
 
   it('is ignored if the sender is not in the cluster', () => {
