@@ -138,9 +138,11 @@ function decideOutcome(
   if (typeof value === 'boolean' && !isNamed && !outcomeFlags.has(column.name)) return undefined;
   const signal =
     lookUpValue(table, value) ?? (isError ? undefined : readWords(value, [op, kind.value]));
-  // A delete may return whether the key existed.
-  const isExistence = Number(value) <= 1;
-  if (op === 'delete' && isOutput && !isError && isExistence) return 'ok';
+  // A delete may return whether the key existed. A field that is always zero is meant for reads.
+  if (op === 'delete' && !isError && (isOutput || signal === 'not-found') && Number(value) <= 1) {
+    const isReported = !collect(column, kind.exchanges).every(isZero);
+    return isZero(value) && isReported ? 'not-found' : 'ok';
+  }
   if (signal === undefined) {
     const byHttp = guessHttpOutcome(value, op);
     if (byHttp !== undefined) return byHttp;
@@ -148,7 +150,8 @@ function decideOutcome(
     return isOpen ? undefined : 'info';
   }
   if (signal === 'not-found') return value === false && !isQuery ? 'ok' : signal;
-  if (signal === 'refused' && op !== 'cas' && (isQuery || isOutput)) return undefined;
+  const mayFindNothing = isQuery || op === 'delete';
+  if (signal === 'refused' && op !== 'cas' && (mayFindNothing || isOutput)) return undefined;
   return decidePhase(signal, op);
 }
 
@@ -158,12 +161,20 @@ export function writeOutcomeRules(
   drafts: readonly KindDraft[],
   { hints, interval }: { readonly hints: Hints; readonly interval: Interval },
 ): { readonly lines: readonly string[]; readonly successes: ReadonlySet<Exchange> } {
-  const all = drafts.flatMap((draft) =>
-    draft.kind.exchanges.flatMap((exchange) =>
-      exchange.reply === undefined ? [] : [{ draft, exchange }],
-    ),
+  const all = listReplies(drafts);
+  const stated = sources.flatMap((source) => listRules(source, all, hints));
+  const confirmed = new Set(stated.filter(reportsSuccess).flatMap(({ replies }) => replies));
+  const isGiven = ({ column, values: [value = null] }: Rule): boolean =>
+    hints.translateOutcome(column, value) !== undefined;
+  // Beside a report of success, a sign of doubt may mean something else.
+  const isDisputed = (rule: Rule): boolean =>
+    rule.outcome === 'info' &&
+    rule.isError !== true &&
+    !isGiven(rule) &&
+    rule.replies.some((reply) => confirmed.has(reply));
+  const rules = stated.map((rule) =>
+    isDisputed(rule) && isDenial(rule) ? { ...rule, outcome: undefined } : rule,
   );
-  const rules = sources.flatMap((source) => listRules(source, all, hints));
   const remaining = new Set(all);
   const lines: string[] = [];
   const emit = (candidates: readonly Rule[]): void => {
@@ -175,51 +186,50 @@ export function writeOutcomeRules(
   const select = (outcome: string | undefined): readonly Rule[] =>
     rules.filter((rule) => rule.outcome === outcome);
   const erroneous = new Set(select('info').flatMap((rule) => (rule.isError ? rule.replies : [])));
-  // A flag beside a status that reports success may mean something else.
-  const confirmed = new Set(
-    select('ok').flatMap(({ values: [value], replies }) =>
-      typeof value === 'string' && readWords(value) === 'ok' && parseEventType(value) !== 'return'
-        ? replies
-        : [],
-    ),
-  );
-  const dispute = (rule: Rule): Rule =>
-    rule.values.includes(true) && rule.replies.some((reply) => confirmed.has(reply))
-      ? { ...rule, outcome: undefined }
-      : rule;
   const indeterminate = select('info').filter(({ isError }) => !isError);
-  emit(indeterminate.map(dispute));
-  // A flag such as `found` is also false if the read failed, so it decides last.
-  const { flags = [], words = [] } = Object.groupBy(select('not-found'), ({ values }) =>
-    values.includes(false) ? 'flags' : 'words',
-  );
-  emit(words);
+  emit(indeterminate.map((rule) => (isDisputed(rule) ? { ...rule, outcome: undefined } : rule)));
+  emit(select('not-found').filter((rule) => !isDenial(rule)));
   // The client may only have stopped waiting, unless it marks that in another way.
   const marksTimeouts = select('info').length > 0;
   const mayBeTimeout = (reply: Reply): boolean =>
     erroneous.has(reply) || (!marksTimeouts && reply.draft.op !== 'cas');
-  const isGuess = ({ column, values: [value = null], replies }: Rule): boolean =>
-    hints.translateOutcome(column, value) === undefined &&
-    (isPlainNegative(value) || replies.some(mayBeTimeout));
-  emit(select('fail').map((rule) => (isGuess(rule) ? { ...rule, outcome: 'assumed-fail' } : rule)));
+  const isGuess = (rule: Rule): boolean =>
+    !isGiven(rule) && (isPlainNegative(rule.values[0]) || rule.replies.some(mayBeTimeout));
+  // If another field tells errors from answers, the remaining denials are definite refusals.
+  const isRefusal = (rule: Rule): boolean =>
+    isDenial(rule) &&
+    !isGiven(rule) &&
+    rule.replies.some(
+      (reply) => confirmed.has(reply) || erroneous.has(reply) || !remaining.has(reply),
+    );
+  const refusals = select('fail').filter(isRefusal);
+  const failures = select('fail').filter((rule) => !refusals.includes(rule));
+  emit(failures.map((rule) => (isGuess(rule) ? { ...rule, outcome: 'assumed-fail' } : rule)));
   const isOpen = (rule: Rule): boolean => rule.replies.some((reply) => remaining.has(reply));
-  const open = [...remaining].filter((reply) => !erroneous.has(reply));
-  const isExplained = ({ values, replies }: Rule): boolean =>
-    values.includes(false) && replies.every((reply) => erroneous.has(reply));
+  const refused = new Set(refusals.flatMap(({ replies }) => replies));
+  const open = [...remaining].filter((reply) => !erroneous.has(reply) && !refused.has(reply));
   // The most specific gap comes first, because an answer to a wider one would hide it.
   const gaps = select(undefined)
-    .filter((rule) => isOpen(rule) && !isExplained(rule) && !isSuccess(rule, open))
+    .filter((rule) => isOpen(rule) && !isSuccess(rule, open))
     .sort((one, other) => one.replies.length - other.replies.length);
   emit(listUnreturned(gaps, interval));
-  emit(mergeGaps(mergePositions(gaps.filter((rule) => !rule.values.includes(null)))));
-  for (const source of sources.filter((each) => each.isError)) {
-    const harmless = select('ok').filter(({ column }) => column === source.column);
-    const { code } = source.column;
-    const values = formatList([null, '', ...harmless.flatMap((rule) => rule.values)]);
-    lines.push(`if (!${values}.includes(${code} ?? null)) return 'info';`);
-  }
+  // One answer cannot suit both the replies with an error and those without.
+  const explainsErrors = (rule: Rule): boolean =>
+    rule.isError === true ||
+    (!isDenial(rule) && rule.replies.every((reply) => erroneous.has(reply)));
+  const { early = [], late = [] } = Object.groupBy(
+    gaps.filter((rule) => !rule.values.includes(null)),
+    (rule) => (explainsErrors(rule) ? 'early' : 'late'),
+  );
+  emit(mergeGaps(mergePositions(early)));
+  lines.push(...sources.flatMap((source) => formatErrorRule(source, select('ok'))));
   for (const reply of erroneous) remaining.delete(reply);
-  emit(flags);
+  const isUnclear = late.some(({ replies }) =>
+    replies.some((reply) => refused.has(reply) && remaining.has(reply)),
+  );
+  emit(refusals.map((rule) => (isUnclear ? { ...rule, outcome: 'assumed-fail' } : rule)));
+  emit(mergeGaps(mergePositions(late)));
+  emit(select('not-found').filter(isDenial));
   emit(gaps.flatMap((rule) => widenAbsence(rule, [...remaining])));
   emit(mergeGaps(drafts.flatMap((draft) => listPlaceholders(draft, drafts, [...remaining]))));
   const guards = sources
@@ -227,6 +237,24 @@ export function writeOutcomeRules(
     .flatMap((source) => formatGuard(source, [...remaining], drafts.length));
   const successes = new Set([...remaining].map(({ exchange }) => exchange));
   return { lines: [...lines, ...guards], successes };
+}
+
+function listReplies(drafts: readonly KindDraft[]): readonly Reply[] {
+  return drafts.flatMap((draft) =>
+    draft.kind.exchanges.flatMap((exchange) =>
+      exchange.reply === undefined ? [] : [{ draft, exchange }],
+    ),
+  );
+}
+
+/** A word such as `return` says only that a response arrived. */
+function reportsSuccess({ outcome, values: [value = null] }: Rule): boolean {
+  return outcome === 'ok' && readWords(value) === 'ok' && parseEventType(value) !== 'return';
+}
+
+/** A flag such as `found` or `applied` is also false after an error, so it decides last. */
+function isDenial({ values: [value], outcome, isError }: Rule): boolean {
+  return isError !== true && (value === false || (value === 0 && outcome === 'not-found'));
 }
 
 /** An operation that never returned has only the default of a field, so no answer about that value applies to it. */
@@ -334,8 +362,14 @@ function listRules(source: OutcomeColumn, all: readonly Reply[], hints: Hints): 
     ({ draft, exchange }) => drafts.includes(draft) || isBlank(column.get(exchange)),
   );
   return [...byValue.values()].flatMap((group) => {
-    const byOutcome = Map.groupBy(group, decide);
     const value = readValue(group[0] as Reply);
+    // A delete gets its own gap, because a flag that is meant for updates is false in all reads.
+    const isApart = ({ draft }: Reply): boolean =>
+      value === false && byValue.has('true') && draft.op === 'delete';
+    const byOutcome = Map.groupBy(
+      group,
+      (reply) => decide(reply) ?? (isApart(reply) ? null : undefined),
+    );
     const isScoped = byOutcome.size > 1 || !isEverywhere || value === null;
     // A word that most records have is more likely a log level than their outcome.
     const isCommon =
@@ -344,7 +378,7 @@ function listRules(source: OutcomeColumn, all: readonly Reply[], hints: Hints): 
       column,
       values: [value],
       replies: matching,
-      outcome: isCommon && outcome === 'info' ? undefined : outcome,
+      outcome: isCommon && outcome === 'info' ? undefined : (outcome ?? undefined),
       isScoped,
       isError,
     }));
@@ -454,6 +488,18 @@ function formatRule(rule: Rule): readonly string[] {
       `What is the outcome of these (${counts.join(', ')})? Line ${where.line}: ${JSON.stringify(fields)}`,
     ),
     `if (${condition}) return ${gapMarker};`,
+  ];
+}
+
+/** Any error that no earlier rule explains leaves the outcome indeterminate. */
+function formatErrorRule(
+  { column, isError }: OutcomeColumn,
+  ok: readonly Rule[],
+): readonly string[] {
+  if (!isError) return [];
+  const harmless = ok.filter((rule) => rule.column === column).flatMap(({ values }) => values);
+  return [
+    `if (!${formatList([null, '', ...harmless])}.includes(${column.code} ?? null)) return 'info';`,
   ];
 }
 
