@@ -1,10 +1,12 @@
 // Checks a history, and then what its reader left open: unrecognized input and signals that disagree.
-import type { Remedy, Rival } from '../../checkers/formats/mapping/findings.ts';
+import { type Remedy, type Rival, translate } from '../../checkers/formats/mapping/findings.ts';
 import type { Validity, Verdict } from '../../core/verdict.ts';
 import { checkHistory } from './check-history.ts';
 import type { CheckOutcome, CheckRequest } from './check-request.ts';
+import { checkerOptions } from './checker-options.ts';
 import { isInputError } from './input-errors.ts';
 import type { OpenedHistory } from './opened-history.ts';
+import { maxAlternativeSteps } from './try-alternatives.ts';
 import { addAdvice } from './unrecognized.ts';
 
 /** Each one costs a check of the whole history. */
@@ -17,7 +19,9 @@ export async function checkAndReview(
 ): Promise<CheckOutcome> {
   const rivals: Rival[] = [];
   const outcome = await checkHistory(collectRivals(history, rivals), request);
-  const doubt = await doubtKeys(history, request, outcome);
+  const doubt =
+    (await doubtKeys(history, request, outcome)) ??
+    (await doubtRefusals(history, request, outcome));
   if (doubt !== undefined) return { ...outcome, verdict: doubt };
   const { checker } = outcome.verdict;
   const valid = findValidity(outcome);
@@ -93,6 +97,45 @@ async function doubtKeys(
   if ((await checkHistory(found.history, request)).verdict.valid !== 'valid') return;
   const summary = `the history is invalid as it was mapped, but valid if ${found.code} is the key or a part of it`;
   const choices = [{ condition: 'if so', flags: '--write-mapping' }];
+  const details = { unrecognized: [], advice: [], choices };
+  return { checker: 'input', valid: 'unknown', summary, details };
+}
+
+/**
+ * Returns an unknown verdict if a history is valid only because its refused cas operations were dropped.
+ * If the mapping gives other operations the outcome `fail` too, that is an error rather than a refusal.
+ */
+async function doubtRefusals(
+  history: OpenedHistory,
+  request: CheckRequest,
+  { verdict, chosen, counts }: CheckOutcome,
+): Promise<Verdict | undefined> {
+  const { selection, budget } = request;
+  if (verdict.valid !== 'valid' || (counts?.cas?.fail ?? 0) === 0) return;
+  if (history.mappingFunction === undefined || request.stream) return;
+  const checkers = checkerOptions['failed-cas']?.checkers ?? [];
+  if ('failedCas' in selection.options || !checkers.some((name) => chosen?.names.includes(name)))
+    return;
+  const strict = await checkHistory(history.reread(translate('outcome', 'assumed-fail', 'info')), {
+    ...request,
+    selection: { ...selection, options: { ...selection.options, failedCas: 'assert' } },
+    budget: { maxSteps: maxAlternativeSteps, ...budget },
+    onVerdict: undefined,
+  });
+  const { cas, ...others } = strict.counts ?? {};
+  if (strict.verdict.valid !== 'invalid' || Object.values(others).some(({ fail }) => fail > 0))
+    return;
+  const summary =
+    'a cas failed although its key had the expected value; the history is valid with --failed-cas drop, but invalid with --failed-cas assert';
+  // An assumed failure may be an error, which says nothing about the value.
+  const rest = cas?.fail === counts?.cas?.fail ? '' : ' --map-value outcome:assumed-fail=info';
+  const choices = [
+    {
+      condition: "if 'fail' means that the comparison failed",
+      flags: `--failed-cas assert${rest}`,
+    },
+    { condition: 'otherwise', flags: '--failed-cas drop' },
+  ];
   const details = { unrecognized: [], advice: [], choices };
   return { checker: 'input', valid: 'unknown', summary, details };
 }

@@ -12,7 +12,7 @@ import { createVariant } from './choose-checker.ts';
 import { describeUnsupportedReading, writtenLater } from './unsupported-reading.ts';
 
 /** An alternative is only advice, so its search gets a fraction of the default limit. */
-const maxAlternativeSteps = 2_000_000;
+export const maxAlternativeSteps = 2_000_000;
 
 /** The outcome of checking an invalid history in other ways. */
 export interface AlternativeResults {

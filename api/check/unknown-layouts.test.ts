@@ -45,6 +45,9 @@ async function tryCheck(path: string, options: CheckOptions): Promise<CheckedFil
   try {
     const checked = await checkOne({ ...options, files: path });
     const choices = (checked.verdict.details?.choices ?? []) as readonly Record<string, string>[];
+    // These recorders refuse a cas at random, even if its key has the expected value.
+    if (choices.some(({ flags }) => flags === '--failed-cas drop'))
+      return await tryCheck(path, { ...options, failedCas: 'drop' });
     const { flags = '' } = choices.find(({ condition = '' }) => trueChoice.test(condition)) ?? {};
     const added = [parseFlags(flags.split(/ (?=--)/))?.mapValue ?? []].flat();
     if (added.length === 0) return checked;
