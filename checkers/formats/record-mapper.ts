@@ -7,6 +7,7 @@ import { outcomes } from './mapping/conventions.ts';
 import { quote } from './mapping/findings.ts';
 import { type Field, type Layout, isBlank } from './mapping/layout.ts';
 import { type Mapping, type Role, roles, splitScope } from './mapping/mapping.ts';
+import { type MappedSample, describeOmittedResults } from './omitted-results.ts';
 import { type HistoryRecord, sampleRecords } from './record.ts';
 import { timeUnits } from './times.ts';
 
@@ -29,6 +30,7 @@ export class RecordMapper {
   private readonly undefinedSince = new Map<string, number>();
   private readonly presentFields = new Set<string>();
   private readonly usedFields = new Set<string | symbol>();
+  private readonly successes: MappedSample[] = [];
 
   constructor(map: MappingFunction, options: ReadOptions) {
     this.map = map;
@@ -72,6 +74,7 @@ export class RecordMapper {
     const { onNote, onUnrecognized } = this.options;
     const unused = [...this.presentFields.difference(this.usedFields)].map(quote);
     if (unused.length > 0) onNote?.(`fields that the mapping does not use: ${unused.join(', ')}`);
+    for (const note of describeOmittedResults(this.successes)) onNote?.(note);
     if (this.skipped > 0) onNote?.(`the mapping skipped ${this.skipped} of ${this.count} records`);
     for (const [field, line] of this.undefinedSince) {
       if (this.defined.has(field) || field === 'node' || field === 'final') continue;
@@ -114,13 +117,16 @@ export class RecordMapper {
   }
 
   /** Copies a result, so that all records have the same properties, which is faster to read. */
-  private convert(result: unknown, { where, text }: HistoryRecord): HistoryRecord {
+  private convert(result: unknown, record: HistoryRecord): HistoryRecord {
+    const { where, text } = record;
     const problem = this.validate(result, where.line);
     if (problem !== null) {
       throw new BadInput(where, `the mapping to return ${problem[0]}`, describeResult(problem[1]));
     }
     const given = result as JsonObject;
     const { process, op, key, input, output, node, final, type } = given;
+    if (this.count <= sampleRecords && (type ?? given.outcome) === 'ok')
+      this.successes.push({ fields: record.fields, mapped: given });
     if (type === undefined) {
       const { outcome, start, end, duration } = given;
       const fields = {

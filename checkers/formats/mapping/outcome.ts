@@ -76,6 +76,9 @@ interface KnownOutcome extends Omit<Completion, 'line'> {
 
 const maxKnownOutcomes = 16;
 
+const uncheckedAbsence =
+  'a delete that found nothing counts as a successful delete; whether its key was absent is not checked';
+
 const plain = { hasNoOutput: false, isAssumed: false, error: undefined };
 const unqualified: Readonly<Record<Completion['type'], DecodedOutcome>> = {
   ok: { ...plain, phase: 'ok' },
@@ -305,6 +308,7 @@ export class OutcomeDecoder {
     const meaning = signal === 'not-found' ? signal : phase;
     if (!isGiven && !isAmbiguous && value !== meaning)
       this.findings.guessValue(source.field.path, value, meaning);
+    if (signal === 'not-found' && op === 'delete') this.findings.notes.add(uncheckedAbsence);
     const explanation = phase === 'ok' ? undefined : `${source.field.path}: ${formatValue(value)}`;
     const hasNoOutput = queries.has(op) ? signal === 'not-found' : source.field.op !== undefined;
     return { phase, hasNoOutput, isAssumed: false, error: error ?? explanation };

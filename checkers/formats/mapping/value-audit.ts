@@ -176,7 +176,8 @@ function isWord(value: Json): value is string {
   return signal === 'info' || signal === 'fail' || isNotFoundWord(value);
 }
 
-function isAcknowledgement(output: Json): boolean {
+/** Whether the output of an update says no more than that it succeeded. */
+export function isAcknowledgement(output: Json): boolean {
   return (
     isZero(output) || (lookUpValue(statusValues, output) === 'ok' && typeof output !== 'number')
   );
