@@ -153,7 +153,7 @@ export async function resolveCheckerRequest(
  */
 export async function openSourceHistory(
   source: PlainSource,
-  { options, mapping, mappingFunction }: CheckSettings,
+  { options, ofCheckers, mapping, mappingFunction }: CheckSettings,
   { model }: Pick<CheckerSelection, 'model'>,
 ): Promise<OpenedHistory> {
   return openHistory(source, {
@@ -163,6 +163,7 @@ export async function openSourceHistory(
     rename: options.rename,
     nilReads: options.nilReads,
     firstValues: options.firstValues,
+    init: ofCheckers.init,
     mapping,
     mappingFunction: await loadMappingFunction(mappingFunction),
     model,

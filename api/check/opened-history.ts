@@ -10,6 +10,7 @@ import { normalizeEvents } from '../../checkers/formats/normalize-events.ts';
 import { models } from '../../checkers/models/index.ts';
 import type { ModelEntry } from '../../checkers/models/model.ts';
 import type { HistoryEvent } from '../../core/event.ts';
+import type { Json } from '../../core/json.ts';
 import { textChunks } from '../../results/lines.ts';
 import { UsageError } from '../failure.ts';
 import { lookUp } from '../lookup.ts';
@@ -54,6 +55,7 @@ export interface ReadingFlags {
   readonly model?: ModelEntry | undefined;
   readonly mapping?: Mapping | undefined;
   readonly mappingFunction?: MappingFunction | undefined;
+  readonly init?: Json | undefined;
   readonly format: string | undefined;
   readonly keyed: Keyed;
   /** How to order the events: inferred from the file, unchanged, or by time. */
@@ -128,6 +130,7 @@ function createHistory(
         order,
         mapping,
         mappingFunction: flags.mappingFunction,
+        init: flags.init ?? (model?.name === 'kv-string' ? '' : undefined),
         hasCustomModel,
         ...listeners,
         watch: sort === 'auto' ? watch : undefined,

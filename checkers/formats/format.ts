@@ -1,4 +1,5 @@
 import type { HistoryEvent } from '../../core/event.ts';
+import type { Json } from '../../core/json.ts';
 import type { LooseEvent } from './loose-event.ts';
 import type { MappingFunction } from './mapping-function.ts';
 import type { Rival, Unrecognized } from './mapping/findings.ts';
@@ -47,6 +48,8 @@ export interface ReadOptions extends OpNaming {
   readonly mapping?: Mapping | undefined;
   /** Replaces the inference of fields. */
   readonly mappingFunction?: MappingFunction | undefined;
+  /** The value of an object before any write, if the user gave one. */
+  readonly init?: Json | undefined;
   /** Whether a custom model interprets inputs and outputs. */
   readonly hasCustomModel?: boolean | undefined;
   /** Called with each field or value that could change the verdict, at the latest when reading ends. */

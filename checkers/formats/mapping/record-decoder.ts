@@ -1,5 +1,6 @@
 import type { Key } from '../../../core/event.ts';
 import type { Json, JsonObject } from '../../../core/json.ts';
+import { sameData } from '../../../core/same-data.ts';
 import { BadInput } from '../bad-input.ts';
 import type { ReadOptions } from '../format.ts';
 import { type OpNames, createOpNames } from '../op-names.ts';
@@ -47,6 +48,7 @@ export class RecordDecoder {
   readonly outcomes: OutcomeDecoder;
   readonly get: Readonly<Record<Role, Getter>>;
   private readonly layout: Layout;
+  private readonly init: Json;
   private readonly names: OpNames;
   private readonly fieldAudit: FieldAudit;
   /** A custom model defines its own inputs and outputs. */
@@ -57,11 +59,13 @@ export class RecordDecoder {
   private readonly totals = new FileTotals();
   private completions = 0;
   private hasIndeterminate = false;
+  private hasPlaceholder = false;
   /** Whether an operation failed for which, unlike for a cas, that is no ordinary result. */
   private hasError = false;
 
   constructor(layout: Layout, options: ReadOptions) {
     this.layout = layout;
+    this.init = options.init ?? null;
     this.names = createOpNames(options);
     const getters = roles.map((role) => [role, compileGetter(layout.fields[role])]);
     this.get = Object.fromEntries(getters) as Record<Role, Getter>;
@@ -108,7 +112,11 @@ export class RecordDecoder {
       op: named === undefined ? undefined : op,
       key: get.key(fields) ?? undefined,
       input,
-      output: outcome && (outcome.hasNoOutput ? null : this.readOutput(fields, op, invocation)),
+      output:
+        outcome &&
+        (outcome.hasNoOutput
+          ? this.readNothing(fields, op)
+          : this.readOutput(fields, op, invocation)),
       missingTime: this.findMissingTime(fields, kind),
     };
     const key = expectKey(context.key, record);
@@ -218,6 +226,19 @@ export class RecordDecoder {
     if (invocation?.input === null && operationsWithInput.has(op))
       return this.get.output(fields) ?? this.get.input(fields);
     return (updates.has(op) ? this.getOwnOutput : this.get.output)(fields);
+  }
+
+  /** A read that found nothing returns null, unless its placeholder is the initial value. */
+  private readNothing(fields: JsonObject, op: string): Json {
+    const placeholder = queries.has(op) ? (this.get.output(fields) ?? null) : null;
+    if (sameData(placeholder, this.init)) return placeholder;
+    if (!this.hasPlaceholder && !isBlank(placeholder) && this.layout.dialect === 'function') {
+      this.hasPlaceholder = true;
+      this.findings.notes.add(
+        `the mapping takes a ${op} of ${quote(placeholder)} for 'not-found', which is checked as null`,
+      );
+    }
+    return null;
   }
 
   private inspect(fields: JsonObject, context: RecordContext): void {
