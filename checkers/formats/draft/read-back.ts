@@ -42,6 +42,8 @@ export interface ReadBack extends Agreement {
   readonly key: Link | undefined;
   /** Whether the written values were found only in the responses to the writes. */
   readonly isEcho: boolean;
+  /** Whether reads return the written values at the end of longer ones. */
+  readonly isAppended: boolean;
   readonly score: number;
 }
 
@@ -86,9 +88,11 @@ export function findReadBack(
   const writerOp = writer.op ?? suggestName(writer.value);
   // A later element does not replace an earlier one.
   const tolerance = removals.has(writerOp) || writerOp === 'add' ? Infinity : maxLaterWrites;
+  const mayAppend = writerOp === undefined || writerOp === 'append' || writerOp === 'add';
+  const lengths = new Map([...written.values()].map((known) => [known, listLengths(known)]));
   const resolve = (text: string, known: ReadonlySet<string>): string =>
-    (writerOp === 'append' || writerOp === 'add') && !known.has(text)
-      ? (findLastPart(text, known) ?? text)
+    mayAppend && !known.has(text)
+      ? (findLastPart(text, known, lengths.get(known) ?? []) ?? text)
       : text;
   const links = columns.flatMap((read) => {
     const texts = collectTexts(read, reads);
@@ -102,18 +106,9 @@ export function findReadBack(
   const isKey = (column: Column, exchanges: readonly Exchange[]): boolean =>
     column.isInCall === isEventLog && isFilled(column, exchanges);
   const keys = links.filter(({ written, read }) => isKey(written, writes) && isKey(read, reads));
-  // The line of an error may have another word in the same place.
-  const repeatsCall = (read: Column): boolean => {
-    const filled = reads.filter((each) => !isBlank(read.get(each)));
-    return columns.some(
-      (column) =>
-        column.isInCall &&
-        filled.filter((each) => read.get(each) === column.get(each)).length >= 0.8 * filled.length,
-    );
-  };
   const results = links
     .filter(({ read, written }) => !read.isInCall && !hints.suggests(written, 'key'))
-    .filter(({ read }) => !repeatsCall(read))
+    .filter(({ read }) => !repeatsCall(read, reads, columns))
     .flatMap((value) => {
       const known = written.get(value.written) ?? new Set<string>();
       const measure = (key: Link | undefined): Agreement =>
@@ -155,9 +150,25 @@ export function findReadBack(
       const isEcho = isEventLog ? !value.written.isInCall : hints.isInResponse(value.written);
       const agreement = hits / total + valueEvidence / Math.max(total, 20);
       const score = agreement + names / 4 + diversity / 2 - (isEcho ? 1 : 0);
-      return [{ ...best, writer, reader, value, isEcho, score }];
+      const texts = [...collectTexts(value.read, reads)];
+      const isAppended = texts.filter((text) => resolve(text, known) !== text).length > 1;
+      return [{ ...best, writer, reader, value, isEcho, isAppended, score }];
     });
   return findBest(results, ({ score }) => score);
+}
+
+/** The line of an error may have another word in the same place. */
+function repeatsCall(
+  read: Column,
+  reads: readonly Exchange[],
+  columns: readonly Column[],
+): boolean {
+  const filled = reads.filter((each) => !isBlank(read.get(each)));
+  return columns.some(
+    (column) =>
+      column.isInCall &&
+      filled.filter((each) => read.get(each) === column.get(each)).length >= 0.8 * filled.length,
+  );
 }
 
 /** Whether a column is in the result, or in another encoding of it. As the key, it would hide stale reads. */
@@ -172,12 +183,23 @@ function isPartOfResult({ parent }: Column, result: Column, reads: readonly Exch
   return new Set(counts).size === 1;
 }
 
+/** The distinct lengths of some texts, the longest first. */
+function listLengths(texts: ReadonlySet<string>): readonly number[] {
+  return [...new Set([...texts].map(({ length }) => length))].sort((one, other) => other - one);
+}
+
 /** Finds the written value with which a list, or a string after appends, ends. */
-function findLastPart(text: string, known: ReadonlySet<string>): string | undefined {
+function findLastPart(
+  text: string,
+  known: ReadonlySet<string>,
+  lengths: readonly number[],
+): string | undefined {
   const list = text.startsWith('[') ? parseJson(text) : undefined;
   const last = Array.isArray(list) ? formatValue((list as readonly Json[]).at(-1)) : undefined;
   if (last !== undefined) return known.has(last) ? last : undefined;
-  return [...known].find((each) => /\D/.test(each) && text.endsWith(each));
+  return lengths
+    .map((length) => text.slice(-length))
+    .find((each) => known.has(each) && /\D/.test(each));
 }
 
 function measureAgreement(

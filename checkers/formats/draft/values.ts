@@ -35,6 +35,8 @@ export interface KindDraft {
 interface ValueSearch extends ReadBackSearch {
   /** Whether reads should return what was written, but do not in any column. */
   readonly isUnconfirmed: boolean;
+  /** Whether the data prove that the unnamed writer and reader are a put and a get. */
+  readonly isProven: boolean;
   /** The values of the fields that are named as keys, in any kind of operation. */
   readonly namedKeys: ReadonlySet<string>;
 }
@@ -81,7 +83,9 @@ export function draftKinds(kinds: readonly Kind[], search: ReadBackSearch): read
     (kind) =>
       guess(kind) ??
       (kind === readBack?.writer
-        ? 'put'
+        ? readBack.isAppended
+          ? 'append'
+          : 'put'
         : kind === readBack?.reader
           ? (removals.get(guess(readBack.writer)) ?? 'get')
           : undefined),
@@ -104,10 +108,30 @@ export function draftKinds(kinds: readonly Kind[], search: ReadBackSearch): read
       return named === undefined ? [] : [...collectTexts(named, exchanges)];
     }),
   );
-  const valueSearch = { ...search, isUnconfirmed, namedKeys };
+  const isProven =
+    names.every((op) => op === undefined || op === 'append' || registerOperations.has(op)) &&
+    readBack !== undefined &&
+    provesRegister(readBack, kinds, search.columns);
+  const valueSearch = { ...search, isUnconfirmed, isProven, namedKeys };
   return kinds.map((kind, at) =>
     new KindDrafter(kind, rename(names[at]), valueSearch, readBack).draft(),
   );
+}
+
+/**
+ * Whether many reads return the latest write, some of them repeatedly, which a queue would not. They must
+ * return it as it was sent: the result of an append or an increment is read back too.
+ */
+function provesRegister(
+  { reader, value, hits, valueEvidence, isEcho, isAppended }: ReadBack,
+  kinds: readonly Kind[],
+  columns: readonly Column[],
+): boolean {
+  const results = collectTexts(value.read, reader.exchanges);
+  const updates = kinds.flatMap((kind) => (kind === reader ? [] : kind.exchanges));
+  const sent = new Set(columns.flatMap((column) => [...collectTexts(column, updates)]));
+  const isVerbatim = !isEcho && !isAppended && results.difference(sent).size <= minHits;
+  return isVerbatim && valueEvidence >= 5 * minHits && hits > 1.1 * results.size;
 }
 
 /** Returns undefined if the operations of this kind have none of the lists. */
@@ -184,13 +208,10 @@ class KindDrafter {
     return { code: formatLiteral(this.op), reason: isKnown ? undefined : 'judging by the values' };
   }
 
-  /** Whether many reads return the latest write, some of them repeatedly, which a queue would not. */
   private isProvenByData(): boolean {
-    const { kind, readBack } = this;
-    if (readBack === undefined || suggestName(kind.value) !== undefined) return false;
-    const { writer, reader, value, hits, valueEvidence } = readBack;
-    const repeats = hits > 1.1 * collectTexts(value.read, reader.exchanges).size;
-    return (kind === writer || kind === reader) && valueEvidence >= 5 * minHits && repeats;
+    const { kind, readBack, search } = this;
+    const isLinked = kind === readBack?.writer || kind === readBack?.reader;
+    return search.isProven && isLinked && suggestName(kind.value) === undefined;
   }
 
   private hasOnly(column: Column, type: 'boolean' | 'number'): boolean {
