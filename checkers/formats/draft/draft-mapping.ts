@@ -47,10 +47,7 @@ export function draftMapping(roots: readonly HistoryRecord[], options: DraftOpti
   const hints = new Hints(tryInferLayout(records, options.mapping), options.rename);
   const pairing = findEventPairing(records, hints);
   const all = pairing?.exchanges ?? records.map(toExchange);
-  const sides = pairing === undefined ? (['reply'] as const) : (['call', 'reply'] as const);
-  const columns = sides
-    .flatMap((side) => listColumns(all, side))
-    .filter((column) => !hints.isIgnored(column));
+  const columns = listVisibleColumns(all, pairing !== undefined, hints);
   const isLink = ({ path, isInCall }: Column): boolean =>
     pairing?.linkPaths[isInCall ? 'call' : 'reply'].includes(path) ?? false;
   const stepLists = findStepLists(columns, all);
@@ -79,14 +76,16 @@ export function draftMapping(roots: readonly HistoryRecord[], options: DraftOpti
   );
   const open = outsideSteps.filter((column) => !structural.includes(column));
   const interval = findInterval(operations, open, hints);
-  const candidates = open.filter((column) => !interval.columns.includes(column));
+  const used = [...structural, ...interval.columns];
   const transactions = kinds.flatMap((kind) => draftTransaction(kind, stepLists) ?? []);
   const singles = kinds.filter(
     (kind) =>
-      isOperation(kind, interval, kindColumn) && !transactions.some((each) => each.kind === kind),
+      isOperation(kind, interval, kindColumn) &&
+      !kind.exchanges.every((each) => namedProcess?.get(each) === 'nemesis') &&
+      !transactions.some((each) => each.kind === kind),
   );
   const search = {
-    columns: candidates.filter(({ path }) => path !== pairing?.type.path),
+    columns: open.filter((each) => !used.includes(each) && each.path !== pairing?.type.path),
     interval,
     positions: new Map(records.map((record, at) => [record, at])),
     hints,
@@ -96,17 +95,15 @@ export function draftMapping(roots: readonly HistoryRecord[], options: DraftOpti
   const isOpaque =
     !hasNames || records.length === 1 || (stepLists.length === 0 && areTransactions(kinds));
   if (isOpaque && pairing === undefined) return renderOutline(frame, records, interval);
-  const used = [...structural, ...interval.columns];
   const unclaimed = new Map(drafts.map((draft) => [draft, listFree(draft, columns, used)]));
   const sources = findOutcomeColumns(unclaimed, pairing?.type, hints);
   const free = withoutOutcomes(unclaimed, sources);
   const leftOver = [...new Set([...free.values()].flat())];
-  // The id of a request stands in for the process only if no field names the client.
-  const isClient =
-    namedProcess !== undefined && collectTexts(namedProcess, operations).size < operations.length;
-  const process =
-    (isClient || pairing !== undefined ? undefined : findProcess(operations, leftOver, interval)) ??
-    namedProcess;
+  const ofClients = leftOver.filter(({ isInCall }) => isInCall === (pairing !== undefined));
+  const isKnown = [namedProcess, pairing?.link].some((each) => hasRepeats(each, operations));
+  const process = isKnown
+    ? namedProcess
+    : (findProcess(operations, ofClients, interval) ?? namedProcess);
   const others = leftOver.filter((column) => column !== process);
   const { lines, successes } = writeOutcomeRules(sources, drafts, { hints, interval });
   const client = process ?? columns.find(isLink);
@@ -123,6 +120,24 @@ export function draftMapping(roots: readonly HistoryRecord[], options: DraftOpti
     outcomeRules: lines,
     unused: listUnused(others, { free, process: client, successes, hints }),
   });
+}
+
+/** The id of a request never repeats, and stands in for the process only if no field names the client. */
+function hasRepeats(column: Column | undefined, exchanges: readonly Exchange[]): boolean {
+  return (
+    column !== undefined && collectTexts(column, exchanges).size < collect(column, exchanges).length
+  );
+}
+
+function listVisibleColumns(
+  all: readonly Exchange[],
+  isEventLog: boolean,
+  hints: Hints,
+): readonly Column[] {
+  const sides = isEventLog ? (['call', 'reply'] as const) : (['reply'] as const);
+  return sides
+    .flatMap((side) => listColumns(all, side))
+    .filter((column) => !hints.isIgnored(column));
 }
 
 interface KindSearch {

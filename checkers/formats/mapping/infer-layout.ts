@@ -127,8 +127,38 @@ function inferProcess(finder: FieldFinder): void {
   };
   const candidates = finder.find(conventionalNames.process);
   const standard = candidates.find(({ path }) => path === 'process');
-  finder.assign('process', standard ?? candidates.find(isSequential) ?? candidates[0]);
+  const link = standard ?? candidates.find(isSequential);
+  const isOpen = standard === undefined && !finder.has('process') && !finder.has('id');
+  const client =
+    isOpen && link !== undefined && finder.has('type')
+      ? candidates.find((field) => groupsOperations(finder, field, link))
+      : undefined;
+  if (client !== undefined) finder.assign('id', link);
+  finder.assign('process', client ?? link ?? candidates[0]);
   finder.assignStandard('process');
+}
+
+/**
+ * Whether `id` identifies single operations, and the invocations with the same value in `field` follow each
+ * other as those of a client do. A client may abandon an operation that never completes.
+ */
+function groupsOperations(finder: FieldFinder, field: Field, id: Field): boolean {
+  const invocations = finder.select('request');
+  const count = (each: Field): number => finder.collect(each, invocations).length;
+  if (count(id) < invocations.length || count(field) === invocations.length) return false;
+  const getId = compileGetter([id]);
+  const getClient = compileGetter([field]);
+  const clients = new Map<Json | undefined, Json | undefined>();
+  const latest = new Map<Json | undefined, Json | undefined>();
+  const isInvocation = new Set(invocations);
+  return finder.sample.every((record) => {
+    const operation = getId(record);
+    if (!isInvocation.has(record))
+      return !clients.has(operation) || latest.get(clients.get(operation)) === operation;
+    clients.set(operation, getClient(record));
+    latest.set(getClient(record), operation);
+    return !isBlank(getClient(record));
+  });
 }
 
 const jepsenTypes: readonly Json[] = ['invoke', 'ok', 'fail', 'info'];
