@@ -1,8 +1,35 @@
 import { describe, expect, it } from 'vitest';
+import { withSleep } from '../../core/clock.ts';
 import type { Cluster } from '../../core/cluster.ts';
 import type { Json } from '../../core/json.ts';
 import type { System } from '../../core/system.ts';
 import { findUnusedKeys } from './unused-keys.ts';
+
+let nowMs = 0;
+/** Time passes only while the search waits. */
+const clock = withSleep({
+  nowNs: () => nowMs * 1e6,
+  after(delayMs, act) {
+    const atMs = nowMs + delayMs;
+    setImmediate(() => {
+      nowMs = Math.max(nowMs, atMs);
+      act();
+    });
+    return () => undefined;
+  },
+});
+
+/** An empty service that fails for a while after its fifth read. */
+function withOutage(durationMs: number): Pick<ReadonlyMap<number, Json>, 'get'> {
+  let reads = 0;
+  const endMs = nowMs + durationMs;
+  return {
+    get() {
+      if (++reads > 5 && nowMs < endMs) throw new Error('502 Bad Gateway');
+      return null;
+    },
+  };
+}
 
 /** One node serves the data of earlier runs; the node before it rejects every read. */
 async function found(
@@ -30,7 +57,7 @@ async function found(
     cluster: { nodes: [{ id: 'n1' }, { id: 'n2' }] } as unknown as Cluster,
     settings: {},
     timeoutMs: 1000,
-    clock: undefined as never,
+    clock,
     concurrency: 4,
   });
   return firstKey;
@@ -60,6 +87,14 @@ describe('the first key of a run', () => {
       return null;
     };
     expect(await found({ get })).toBe(100_000);
+  });
+
+  it('is the same if the service is briefly down during the search', async () => {
+    expect(await found(withOutage(10_000))).toBe(0);
+  });
+
+  it('does not exist if the service stays down, which the error says', async () => {
+    await expect(found(withOutage(Infinity))).rejects.toThrow('served none for 15 s');
   });
 
   it('is a high key after earlier runs, if only written keys can be read', async () => {

@@ -20,6 +20,9 @@ const maxReaders = 10;
 const maxRuns = 2 ** 14;
 /** Two keys above those of all runs and baselines. */
 const untouchedKeys = [2 ** 31 - 7, 2 ** 31 - 3] as const;
+/** A proxy such as nginx avoids a backend for 10 s after one failure. */
+const maxOutageMs = 15_000;
+const outagePollMs = 200;
 
 export interface KeyOptions extends ConnectOptions {
   readonly system: System;
@@ -58,18 +61,20 @@ export async function findUnusedKeys(options: KeyOptions): Promise<KeyStart> {
     stack.use(createReader(options)),
   );
   options.onProgress?.('looking for unused keys');
-  const isUnreadable = async (key: number): Promise<boolean> =>
-    (await reader.valueAt(key)) === undefined;
-  const readsAbsentKeys = !((await isUnreadable(0)) && (await isUnreadable(keysPerRun)));
+  const controlKey = await findReadableKey(reader, [0, keysPerRun]);
+  const readsAbsentKeys = controlKey !== undefined;
   if (options.system.driver.ignoresKeys?.(['read']) === true) {
     return { firstKey: 0, readsAbsentKeys: false };
   }
   const isUnused = await learnInitialValue(options, reader);
   const isSlow = options.system.traits?.startsProcessPerOperation === true;
   const search = readsAbsentKeys && !isSlow ? fullSearch : highRangeSearch;
+  const readers = [reader, ...others].map((each) =>
+    controlKey === undefined ? each : outlastOutages(each, controlKey, options),
+  );
   const run = await firstUnusedRun(search, (each) => {
     options.onProgress?.(`looking for unused keys from ${each * keysPerRun}`);
-    return isRangeUsed(each, { ...search, isUnused }, [reader, ...others]);
+    return isRangeUsed(each, { ...search, isUnused }, readers);
   });
   if (run !== null)
     return { firstKey: run * keysPerRun, readsAbsentKeys, ...(isUnused && { isUnused }) };
@@ -80,6 +85,38 @@ export async function findUnusedKeys(options: KeyOptions): Promise<KeyStart> {
       'select the value, as in `-> value`, or add an `absent` condition. ' +
       'If it has only one object, set `hasKeys: false`',
   );
+}
+
+async function findReadableKey(
+  reader: Reader,
+  keys: readonly number[],
+): Promise<number | undefined> {
+  for (const key of keys) if ((await reader.valueAt(key)) !== undefined) return key;
+  return undefined;
+}
+
+/**
+ * Distinguishes an unreadable key from an outage: a failed read is repeated once the control key,
+ * which was readable before, can be read again.
+ */
+function outlastOutages(reader: Reader, controlKey: number, { clock, system }: KeyOptions): Reader {
+  return {
+    async valueAt(key) {
+      const value = await reader.valueAt(key);
+      if (value !== undefined) return value;
+      const deadlineNs = clock.nowNs() + maxOutageMs * 1e6;
+      while ((await reader.valueAt(controlKey)) === undefined) {
+        if (clock.nowNs() >= deadlineNs) {
+          throw new Error(
+            `expected ${system.name} to serve reads before any fault, but it stopped and served none ` +
+              `for ${maxOutageMs / 1000} s; see the logs of its nodes, or raise --timeout`,
+          );
+        }
+        await clock.sleep(outagePollMs);
+      }
+      return await reader.valueAt(key);
+    },
+  };
 }
 
 /**
@@ -159,7 +196,7 @@ async function isRangeUsed(
   return isUsed;
 }
 
-interface Reader extends AsyncDisposable {
+interface Reader {
   /** Resolves with undefined if no node returns the key. */
   valueAt(key: number): Promise<Json | undefined>;
 }
@@ -168,7 +205,7 @@ interface Reader extends AsyncDisposable {
  * Creates a reader that tries each node in turn, since some may reject reads. The last successful
  * node comes first.
  */
-function createReader(options: KeyOptions): Reader {
+function createReader(options: KeyOptions): Reader & AsyncDisposable {
   const clients = new Map<Node, Client>();
   let nodes = listClientNodes(options.system, options.cluster.nodes);
   const read = async (node: Node, key: number): Promise<Json | undefined> => {
