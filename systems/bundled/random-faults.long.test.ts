@@ -9,6 +9,7 @@ import type { Counters } from '../../core/protocol.ts';
 import {
   createChurningRing,
   createObservedPaxos,
+  createStoreWithEarlyEntries,
   createStoreWithoutDeduplication,
   plantPaxosBug,
 } from './testing/protocol-variants.ts';
@@ -24,6 +25,8 @@ const manySnapshots = '--set snapshotEntries=10 --set keepEntries=0';
 const shortTimeouts = '--set heartbeatMs=10 --set electionMs=40';
 /** Without sessions, a store cannot retry a request, but its responses must still be correct. */
 const withoutSessions = { args: `append ${allFaults} --set sessions=off`, seeds: 5 };
+/** Views change often, and the power fails before they are durable. */
+const hastyViews = `append ${swarm} ${shortTimeouts} --nemesis partition,ambush --nemesis-interval 300ms`;
 
 const unstablePaxos = withoutLeaderStability(paxos);
 
@@ -61,7 +64,8 @@ const suites: readonly Suite[] = [
     system: 'raft',
     variants: [
       { args: `append ${allFaults}`, seeds: 24 },
-      { args: `kv-cas ${memberChanges}`, seeds: 36 },
+      // On a single key of a slow cluster, every cas may mismatch, which makes the verdict unknown.
+      { args: `kv-cas ${memberChanges} --keys 3`, seeds: 36 },
       withoutSessions,
       {
         args: `counter ${memberChanges} ${manySnapshots}`,
@@ -132,6 +136,7 @@ const suites: readonly Suite[] = [
     variants: [
       { args: `append ${allFaults}`, seeds: 10 },
       { args: `counter ${allFaults} ${manySnapshots} ${manyWrites}`, seeds: 8 },
+      { args: hastyViews, seeds: 8 },
       withoutSessions,
     ],
     minTotals: viewTotals,
@@ -142,6 +147,7 @@ const suites: readonly Suite[] = [
       { args: `append ${allFaults} --set queries=tail`, seeds: 10 },
       { args: `counter ${allFaults} ${manySnapshots} ${manyWrites} --set queries=tail`, seeds: 2 },
       { args: `kv-cas ${allFaults} --set queries=any`, seeds: 12 },
+      { args: hastyViews, seeds: 8 },
       withoutSessions,
     ],
     minTotals: { ...viewTotals, cleanReads: 300 },
@@ -266,6 +272,13 @@ describe('the same runs detect', () => {
       args: 'append --rate 50 --time 3s --nemesis flaky --set sessions=off',
       createProtocol: createStoreWithoutDeduplication,
       reason: /^not linearizable.*duplicate/,
+    },
+    {
+      title: 'a primary that sends entries in a view that it can forget',
+      system: 'primary-backup',
+      args: hastyViews,
+      createProtocol: createStoreWithEarlyEntries,
+      reason: /sent feed in view \d+, but its disk has view/,
     },
     // The bug search detects these two by their effect on recovery, but they also violate safety.
     ...['paxos-snapshot-without-members', 'paxos-members-not-durable'].map((bug) => ({

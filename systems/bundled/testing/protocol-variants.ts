@@ -2,6 +2,7 @@ import { type Paxos, paxosBugs } from '../../../bundled/protocols/paxos/bugs/ind
 import type { PaxosMessage } from '../../../bundled/protocols/paxos/messages.ts';
 import { paxos } from '../../../bundled/protocols/paxos/paxos.ts';
 import { withSafetyOracle } from '../../../bundled/protocols/paxos/testing/safety-oracle.ts';
+import { primaryBackup } from '../../../bundled/protocols/primary-backup/primary-backup.ts';
 import { replicate } from '../../../bundled/protocols/replica/index.ts';
 import { type RingProtocol, ring } from '../../../bundled/protocols/ring/ring.ts';
 import type { AnyProtocol } from '../../../bundled/protocols/store.ts';
@@ -40,6 +41,19 @@ function* classifyMessage(message: PaxosMessage): Generator<string> {
   if (message.kind === 'snapshot' && message.offset > 0) yield 'laterSnapshotChunks';
   if (message.kind === 'probed' && !message.granted) yield 'refusedProbes';
   if (message.kind === 'behind') yield 'behindMessages';
+}
+
+/** Creates an incorrect store whose primary sends entries before their view is durable. */
+export function createStoreWithEarlyEntries(): AnyProtocol {
+  const consensus: typeof primaryBackup = {
+    ...primaryBackup,
+    step: (state, input, nowMs) =>
+      primaryBackup.step(state, input, nowMs).map((effect) => {
+        const isFeed = effect.kind === 'send' && effect.message.kind === 'feed';
+        return isFeed ? { ...effect, early: true } : effect;
+      }),
+  };
+  return replicate(consensus);
 }
 
 /** Creates an incorrect store that takes a duplicate of a forwarded request for a new one. */
