@@ -51,6 +51,7 @@ const cases: readonly (readonly [workload: string, defect: string, planner: Plan
       (name) =>
         [name, 'a planted bug', (seed: number) => planWorkload(name, 'broken', seed)] as const,
     ),
+  ['txn-list-append', 'diverging reads', (seed) => planWorkload('txn-list-append', 'broken', seed)],
 ];
 
 const maxSeeds = 20;

@@ -25,31 +25,51 @@ export function checkReads(
   explainer: ListExplainer,
   anomalies: Anomalies,
 ): void {
-  const { transactions, lists } = history;
-  const faults = lists.timelines.map((timeline) => findDefects(history, timeline));
-  for (let at = 0; at < transactions.count; at++) {
-    for (
-      let each = transactions.microStart[at] ?? 0;
-      each < (transactions.microEnd[at] ?? 0);
-      each++
-    ) {
-      if (transactions.microKind[each] !== micro.read) continue;
-      const read = transactions.microValue[each] ?? 0;
-      const number = lists.readTimeline[read] ?? -1;
-      const fault = faults[number];
-      if (fault === undefined) continue;
-      const context = { history, explainer, anomalies, transaction: at, each, read };
-      reportDefects(context, fault);
-      checkAppendOrder(context, fault);
-      checkIntermediateRead(context);
+  const { timelines } = history.lists;
+  const faults = timelines.map((timeline) => findDefects(history, timeline));
+  let readers: ReadonlyMap<Timeline, number> | undefined;
+  const getReader = (timeline: Timeline): number | undefined =>
+    (readers ??= findFullReaders(history)).get(timeline);
+  forEachRead(history, (transaction, each, read) => {
+    const fault = faults[history.lists.readTimeline[read] ?? -1];
+    if (fault === undefined) return;
+    const context = { history, explainer, anomalies, getReader, transaction, each, read };
+    reportDefects(context, fault);
+    checkAppendOrder(context, fault);
+    checkIntermediateRead(context);
+  });
+}
+
+function forEachRead(
+  { transactions }: ListHistory,
+  visit: (transaction: number, each: number, read: number) => void,
+): void {
+  const { count, microStart, microEnd, microKind, microValue } = transactions;
+  for (let at = 0; at < count; at++) {
+    for (let each = microStart[at] ?? 0; each < (microEnd[at] ?? 0); each++) {
+      if (microKind[each] === micro.read) visit(at, each, microValue[each] ?? 0);
     }
   }
+}
+
+/** Finds the first transaction that read each timeline to its end. */
+function findFullReaders(history: ListHistory): ReadonlyMap<Timeline, number> {
+  const { timelines, readTimeline, readLength } = history.lists;
+  const readers = new Map<Timeline, number>();
+  forEachRead(history, (transaction, _, read) => {
+    const timeline = timelines[readTimeline[read] ?? -1];
+    if (timeline === undefined || readers.has(timeline)) return;
+    if (readLength[read] === timeline.elements.length) readers.set(timeline, transaction);
+  });
+  return readers;
 }
 
 interface ReadContext {
   readonly history: ListHistory;
   readonly explainer: ListExplainer;
   readonly anomalies: Anomalies;
+  /** Returns a transaction that read a whole timeline. */
+  readonly getReader: (timeline: Timeline) => number | undefined;
   readonly transaction: number;
   readonly each: number;
   readonly read: number;
@@ -92,12 +112,9 @@ function reportDefects(context: ReadContext, faults: Defects): void {
     report(context, 'garbage-read', `but ${elementAt(faults.garbage)} was never appended`);
   }
   if (length >= faults.duplicate) {
-    report(
-      context,
-      'duplicate-elements',
-      `which has ${elementAt(faults.duplicate)} twice`,
-      timeline?.elements[faults.duplicate - 1],
-    );
+    report(context, 'duplicate-elements', `which has ${elementAt(faults.duplicate)} twice`, {
+      element: timeline?.elements[faults.duplicate - 1],
+    });
   }
   if (length >= faults.aborted) {
     const by = versions.writer[timeline?.elements[faults.aborted - 1] ?? 0] ?? 0;
@@ -105,13 +122,15 @@ function reportDefects(context: ReadContext, faults: Defects): void {
     report(context, 'G1a', `but ${who}, which appended ${elementAt(faults.aborted)}, had failed`);
   }
   if (length >= faults.incompatible) {
-    const other = versions.main(timeline?.key ?? 0)?.elements[faults.incompatible - 1] ?? 0;
+    const main = versions.main(timeline?.key ?? 0);
+    const other = main?.elements[faults.incompatible - 1] ?? 0;
     const mine = elementAt(faults.incompatible);
     const theirs = explainer.element(other);
     report(
       context,
       'incompatible-order',
       `but a longer read has ${theirs}, not ${mine}, at place ${faults.incompatible}`,
+      { rival: main === null ? undefined : context.getReader(main) },
     );
   }
 }
@@ -140,12 +159,24 @@ function checkIntermediateRead(context: ReadContext): void {
   report(context, 'G1b', `but ${who} appended more after ${explainer.element(last)}`);
 }
 
-function report(context: ReadContext, anomaly: PlainAnomaly, but: string, element?: number): void {
+interface Evidence {
+  readonly element?: number | undefined;
+  /** The transaction whose read contradicts this one. */
+  readonly rival?: number | undefined;
+}
+
+function report(
+  context: ReadContext,
+  anomaly: PlainAnomaly,
+  but: string,
+  { element, rival }: Evidence = {},
+): void {
   const { history, explainer, anomalies, transaction, each } = context;
   const describe = (): string => {
     const name = keyName(history.transactions, each);
     const who = describeTransaction(history.transactions, transaction);
     return `${who} read ${name} as ${explainer.list(each)}, ${but}`;
   };
-  anomalies.add(anomaly, [transaction], describe, element);
+  const members = rival === undefined || rival === transaction ? [] : [rival];
+  anomalies.add(anomaly, [transaction, ...members], describe, element);
 }

@@ -78,13 +78,13 @@ function findFollowedValues(
     identify,
   );
   const results = culprits.flatMap(listResults);
-  const elements = results.flatMap(({ key, value: all }) =>
-    isList(all) ? all.map((each) => ({ key, value: each })) : [],
-  );
-  const counts = Map.groupBy(elements, identify);
-  const isOdd = (access: Access): boolean =>
-    (counts.get(identify(access))?.length ?? 0) > culprits.length ||
-    writers.get(identify(access))?.[0]?.write.complete?.phase === 'fail';
+  // An element is odd if one result has it twice, or if its write failed.
+  const oddElements = results.flatMap(({ key, value: all }) => {
+    const elements = isList(all) ? all.map((each) => ({ key, value: each })) : [];
+    return [...Map.groupBy(elements, identify)].flatMap(([id, copies]) =>
+      copies.length > 1 || writers.get(id)?.[0]?.write.complete?.phase === 'fail' ? copies : [],
+    );
+  });
   const words = new Set(summary.match(/[\w.-]+/gu));
   const isQuoted = (access: Access): boolean =>
     words.has(JSON.stringify(access.value).replaceAll('"', ''));
@@ -99,7 +99,7 @@ function findFollowedValues(
   const wanted =
     value === undefined
       ? [
-          ...elements.filter(isOdd),
+          ...oddElements,
           ...rivals,
           ...named.toReversed().flatMap(listWrites).filter(isQuoted),
           ...results,
