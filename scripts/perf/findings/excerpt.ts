@@ -28,13 +28,17 @@ function findEvidence(
   const example = Object.values(details)
     .flatMap((kind) => (kind as { readonly examples?: JsonObject[] } | null)?.examples ?? [])
     .find(({ words }) => typeof words === 'string' && summary.includes(words));
-  if (example?.transactions !== undefined)
-    return example.transactions as unknown as ExcerptOperation[];
+  const transactions = (example?.transactions ?? []) as unknown as readonly EvidenceTransaction[];
   const named = Object.entries(example ?? {}).filter(([field]) => eventField.test(field));
   const indexes = new Set(named.map(([, index]) => index));
   return operationsOf(history)
     .filter(
-      ({ invoke, complete }) => indexes.has(invoke.index) || indexes.has(complete?.index ?? -1),
+      ({ invoke, complete }) =>
+        indexes.has(invoke.index) ||
+        indexes.has(complete?.index ?? -1) ||
+        transactions.some(
+          ({ process, callNs }) => process === invoke.process && callNs === invoke.timeNs,
+        ),
     )
     .map(toExcerptOperation);
 }

@@ -32,4 +32,5 @@ it.concurrent.for(some)('$name, with its $side', async ({ name, side, isHere }, 
   );
   expect(valid, reason).toBe(expected);
   expect(excerpt.length > 0).toBe(side === 'bug');
+  expect(excerpt.join('\n')).not.toContain('undefined');
 });
