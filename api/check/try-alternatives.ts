@@ -14,6 +14,10 @@ import { describeUnsupportedReading, writtenLater } from './unsupported-reading.
 /** An alternative is only advice, so its search gets a fraction of the default limit. */
 export const maxAlternativeSteps = 2_000_000;
 
+/** Ends the note about an alternative under which the history is invalid too. */
+export const invalidEitherWay =
+  'the history is invalid either way, and the evidence is for that case';
+
 /** The outcome of checking an invalid history in other ways. */
 export interface AlternativeResults {
   /** The first alternative under which the history is valid, or else the sign that it was misread. */
@@ -91,7 +95,7 @@ export function applyAlternatives(
   if (explanation === null) {
     if (refuted === null) return { verdict, notes: [] };
     const { advice } = refuted.alternative;
-    const note = `${advice}; the history is invalid either way, and the evidence is for that case`;
+    const note = `${advice}; ${invalidEitherWay}`;
     return { verdict: refuted.verdict, notes: [note] };
   }
   const { effect, advice, flags } = explanation;
