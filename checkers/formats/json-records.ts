@@ -117,6 +117,11 @@ function listArrays(object: JsonObject): readonly NamedList<Json>[] {
   });
 }
 
+interface Lists {
+  readonly used: readonly NamedList<JsonObject>[];
+  readonly others: readonly NamedList<JsonObject>[];
+}
+
 /** Fewer arrays may be the steps of a single transaction. */
 const minTuples = 10;
 
@@ -124,18 +129,18 @@ const minTuples = 10;
  * In a file that is one object, the records are in its longest array of objects, and in the arrays beside
  * it that have the same fields, such as one for each client.
  */
-function findLists({ fields }: HistoryRecord, options: ReadOptions): readonly InnerRecord[] | null {
+function groupLists(fields: JsonObject, isMapped: boolean): Lists {
   const arrays = listArrays(fields).toSorted(([, one], [, other]) => other.length - one.length);
   const hasObjects = (named: NamedList<Json>): named is NamedList<JsonObject> =>
     named[1].every(isObject);
   const wrapTuples = ([name, list]: NamedList<Json>): NamedList<Json> => [
     name,
-    list.length < minTuples ? list : list.map((each, at) => wrapArray(each, at, options) ?? null),
+    list.length < minTuples ? list : list.map((each, at) => wrapArray(each, at, isMapped) ?? null),
   ];
   const hasRecords = arrays.filter(hasObjects).some(([, list]) => list.length >= minTuples);
   const lists = (hasRecords ? arrays : arrays.map(wrapTuples)).filter(hasObjects);
   const [model, next] = lists[0]?.[1] ?? [];
-  if (model === undefined || next === undefined) return null;
+  if (model === undefined || next === undefined) return { used: [], others: [] };
   const names = Object.keys(model);
   const isAlike = ([first = {}]: readonly JsonObject[]): boolean =>
     names.filter((name) => name in first).length > names.length / 2;
@@ -143,11 +148,41 @@ function findLists({ fields }: HistoryRecord, options: ReadOptions): readonly In
     lists,
     ([, list]) => `${isAlike(list)}`,
   );
-  const format = (some: typeof lists): string =>
+  return { used, others };
+}
+
+/**
+ * Returns the arrays over which an object spreads its history in different layouts, or none. An array
+ * belongs to the longest one if it is as long, as a list of times is, or repeats one of its keys or ids.
+ */
+export function listSplitArrays(fields: JsonObject): Lists['used'] {
+  const { used, others } = groupLists(fields, true);
+  if (others.length === 0) return [];
+  const listCells = (items: readonly JsonObject[]): readonly string[] =>
+    items.flatMap((item) => Object.entries(item).map((cell) => JSON.stringify(cell)));
+  const longest = used[0]?.[1] ?? [];
+  const cells = new Set(listCells(longest));
+  const isSplit = others.some(
+    ([, list]) => list.length === longest.length || listCells(list).some((each) => cells.has(each)),
+  );
+  return isSplit ? [...used, ...others] : [];
+}
+
+function findLists(record: HistoryRecord, options: ReadOptions): readonly InnerRecord[] | null {
+  const isMapped = options.mappingFunction !== undefined;
+  const { used, others } = groupLists(record.fields, isMapped);
+  if (used.length === 0) return null;
+  const format = (some: Lists['used']): string =>
     some
       .slice(0, 12)
       .map(([name]) => quote(name))
       .join(', ');
+  const split = listSplitArrays(record.fields);
+  if (split.length > 0) {
+    if (isMapped) return null;
+    const expected = `one array of records, but the history may be spread over ${format(split)} (use --write-mapping, whose function gets the whole object)`;
+    throw new BadInput(record.where, expected, record.text);
+  }
   const rest = others.length === 0 ? '' : `, and not in ${format(others)}`;
   options.onNote?.(`guessed that the records are in ${format(used)}${rest}`);
   return used.flatMap(([name, list]) =>
@@ -213,16 +248,16 @@ function toRecord(fields: Json | undefined, where: SourceLocation, text: string)
 }
 
 function* fromForms(chunks: Iterable<string>, options: ReadOptions): Generator<HistoryRecord> {
+  const isMapped = options.mappingFunction !== undefined;
   let index = 0;
   for (const { text, line } of splitForms(chunks, { ...options, language: 'json' })) {
     const where = { file: options.file, line };
-    yield toRecord(wrapArray(parseJson(text, where), index++, options), where, text);
+    yield toRecord(wrapArray(parseJson(text, where), index++, isMapped), where, text);
   }
 }
 
 /** Only a mapping function can read an array in place of a record: a tuple, or a list of records. */
-function wrapArray(value: Json | undefined, index: number, options: ReadOptions): Json | undefined {
-  const isMapped = options.mappingFunction !== undefined;
+function wrapArray(value: Json | undefined, index: number, isMapped: boolean): Json | undefined {
   return isMapped && Array.isArray(value) ? { index, items: value as readonly Json[] } : value;
 }
 

@@ -2,6 +2,7 @@
 // leaves a gap wherever the data allow several readings.
 import type { Json } from '../../../core/json.ts';
 import { BadInput } from '../bad-input.ts';
+import { listSplitArrays } from '../json-records.ts';
 import { inferLayout } from '../mapping/infer-layout.ts';
 import { isBlank } from '../mapping/layout.ts';
 import { type Mapping, formatValue } from '../mapping/mapping.ts';
@@ -22,7 +23,7 @@ import { findEventPairing } from './event-pairing.ts';
 import { type Interval, findInterval } from './interval.ts';
 import { findNestedRecords } from './nested-records.ts';
 import { findOutcomeColumns, writeOutcomeRules } from './outcome-rules.ts';
-import { renderMapping, renderOutline } from './render.ts';
+import { type Frame, renderMapping, renderOutline } from './render.ts';
 import { Hints } from './hints.ts';
 import { findStepLists } from './steps.ts';
 import { type Kind, findKindColumn, listKinds, suggestName } from './structure.ts';
@@ -42,9 +43,20 @@ const minEvidence = 10;
 
 /** Returns the source of a mapping function for these records. */
 export function draftMapping(roots: readonly HistoryRecord[], options: DraftOptions): string {
+  const { command } = options;
   const { records = roots, marker } = findNestedRecords(roots) ?? {};
-  const frame = { command: options.command, marker };
+  if (marker !== undefined && roots.every((root) => omitsArray(root, marker)))
+    return renderOutline({ command, marker: undefined }, roots, {});
   const hints = new Hints(tryInferLayout(records, options.mapping), options.rename);
+  return draftFromRecords(records, { command, marker }, hints);
+}
+
+/** Unnesting would silently leave out the arrays whose records lack the marker. */
+function omitsArray({ fields }: HistoryRecord, marker: string): boolean {
+  return listSplitArrays(fields).some(([, [first]]) => first !== undefined && !(marker in first));
+}
+
+function draftFromRecords(records: readonly HistoryRecord[], frame: Frame, hints: Hints): string {
   const pairing = findEventPairing(records, hints);
   const all = pairing?.exchanges ?? records.map(toExchange);
   const columns = listVisibleColumns(all, pairing !== undefined, hints);

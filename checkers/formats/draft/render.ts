@@ -1,4 +1,5 @@
 import type { Json } from '../../../core/json.ts';
+import { listSplitArrays } from '../json-records.ts';
 import { quote } from '../mapping/findings.ts';
 import type { HistoryRecord } from '../record.ts';
 import { type Column, collectTexts, helpers, isWithin } from './columns.ts';
@@ -11,7 +12,7 @@ import type { UnusedColumn } from './unused-columns.ts';
 import type { KindDraft } from './values.ts';
 
 /** What surrounds the function. */
-interface Frame {
+export interface Frame {
   readonly command: string;
   /** If the operations are inside the records, a field that only they have. */
   readonly marker: string | undefined;
@@ -52,13 +53,17 @@ export function renderMapping(draft: Draft): string {
 export function renderOutline(
   frame: Frame,
   records: readonly HistoryRecord[],
-  { choice = { question: '' } }: Interval,
+  { choice = { question: '' } }: Partial<Interval>,
 ): string {
+  const arrays = listSplitArrays(records[0]?.fields ?? {}).map(([name, [first]]) =>
+    formatComment(`The array ${quote(name)} begins with ${JSON.stringify(first)}`),
+  );
   const times = 'code' in choice ? choice.code : 'start: …, end: …';
   return renderModule(frame, 'MappingFunction', [
     'const mapping: MappingFunction = (record, { line, text }) => {',
     ...indent([
       ...records.slice(0, maxListedValues).flatMap((each) => renderSample('Line', each)),
+      ...arrays,
       '// dtest recognized no operation in these records. Return one, an array of them, or null to skip a record:',
       formatComment(
         `  { process: …, op: 'put', key: …, input: …, output: …, outcome: 'ok', ${times} }`,
