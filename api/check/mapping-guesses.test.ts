@@ -176,6 +176,91 @@ describe('the id of a request', () => {
   });
 });
 
+describe('an operation that took no time', () => {
+  const gap = 'if (record.end === record.start) return TODO;';
+  const stopClock = (isInstant: (row: Row, at: number) => boolean, rows: readonly Row[]) =>
+    sequence(...rows).map((row, at) => (isInstant(row, at) ? { ...row, end: row.start } : row));
+
+  it('may be a timeout', async () => {
+    const timeouts = [
+      { op: 'put', key: 'a', value: 'lost' },
+      { op: 'get', key: 'a', result: null },
+    ];
+    const rows = stopClock((_, at) => at >= 48, [...rounds(writeAndRead), ...timeouts]);
+    expect(await generate(rows)).toContain(gap);
+  });
+
+  it('is complete if such reads have results', async () => {
+    const rows = stopClock((_, at) => at % 5 === 0, rounds(writeAndRead));
+    expect(findGaps(await generate(rows))).toEqual([]);
+  });
+});
+
+it.each<[string, (n: number) => unknown, number]>([
+  ['a written value', (n) => `v${n}`, 0],
+  ['a number among texts', (n) => n, 1],
+  ['a text that was never written', (n) => `etag${n}`, 1],
+])('a cas may expect a version unless it expects written values: %s', async (_, expected, gaps) => {
+  const rows = rounds((n) => [
+    ...writeAndRead(n),
+    { op: 'cas', key: 'a', expected: expected(n), value: `w${n}` },
+  ]);
+  const draft = await generate(sequence(...rows));
+  expect(findGaps(draft)).toHaveLength(gaps);
+  expect(draft.includes('it is a version')).toBe(gaps > 0);
+});
+
+it('a flag that a failed put was not applied does not hide a read of its value', async () => {
+  const rows = sequence(
+    ...rounds(writeAndRead).map((row) => ({ ...row, applied: row.op === 'put', status: 'ok' })),
+    { op: 'put', key: 'a', value: 'x', applied: false, status: 'unknown' },
+    { op: 'put', key: 'a', value: 'y', applied: false, status: 'failed' },
+    { op: 'get', key: 'a', result: 'y', applied: false, status: 'ok' },
+  );
+  const { verdict, counts } = await checkMapped(rows);
+  expect(counts?.put).toEqual({ ok: 24, fail: 1, info: 1 });
+  expect(verdict.summary).toContain('invalid with --map-value outcome:assumed-fail=fail');
+});
+
+describe('an object with several arrays', () => {
+  const calls = sequence(...rounds(writeAndRead));
+  const split = { calls, replies: calls.map(() => ({ error: 'timeout' })) };
+
+  it('is refused if its history is spread over them', async () => {
+    await expect(checkRecords([split])).rejects.toThrow('spread over "calls", "replies"');
+  });
+
+  it('reaches a mapping whole', async () => {
+    expect(await generate([split])).toContain('The array "replies" begins with');
+    const source = `export default ({ calls }) =>
+      calls.map(({ value, result, ...rest }) =>
+        ({ op: rest.op, start: rest.start, end: rest.end, input: value, output: result, outcome: 'ok' }));`;
+    const files = save('h.json', JSON.stringify(split));
+    const { verdict } = await checkOne({ files, mapping: save('m.ts', source) });
+    expect(verdict.valid).toBe('valid');
+  });
+
+  it('is read from the longest if the others are unrelated', async () => {
+    const { verdict, notes } = await checkRecords([
+      { calls, faults: [{ start: 7, kind: 'kill' }] },
+    ]);
+    expect(verdict.valid).toBe('valid');
+    expect(notes.join()).toContain('and not in "faults"');
+  });
+});
+
+it('an unknown verdict has no note that the history is invalid either way', async () => {
+  const rows = sequence(
+    { op: 'read', value: 0 },
+    { op: 'write', value: 4 },
+    { op: 'cas', expected: 4, value: 5, applied: false },
+    { op: 'read', value: 5 },
+  );
+  const { verdict, notes } = await checkRecords(rows);
+  expect(verdict.valid).toBe('unknown');
+  expect(notes.join()).not.toContain('either way');
+});
+
 const steps = fc.array(
   fc.record({
     op: fc.constantFrom('get', 'get', 'put', 'put', 'delete'),

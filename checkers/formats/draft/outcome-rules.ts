@@ -186,11 +186,13 @@ export function writeOutcomeRules(
   const select = (outcome: string | undefined): readonly Rule[] =>
     rules.filter((rule) => rule.outcome === outcome);
   const erroneous = new Set(select('info').flatMap((rule) => (rule.isError ? rule.replies : [])));
-  const indeterminate = select('info').filter(({ isError }) => !isError);
+  const unapplied = select('info').filter((rule) => isUnapplied(rule) && !isGiven(rule));
+  const doubts = select('info').filter((rule) => !unapplied.includes(rule));
+  const indeterminate = doubts.filter(({ isError }) => !isError);
   emit(indeterminate.map((rule) => (isDisputed(rule) ? { ...rule, outcome: undefined } : rule)));
   emit(select('not-found').filter((rule) => !isDenial(rule)));
   // The client may only have stopped waiting, unless it marks that in another way.
-  const marksTimeouts = select('info').length > 0;
+  const marksTimeouts = doubts.length > 0;
   const mayBeTimeout = (reply: Reply): boolean =>
     erroneous.has(reply) || (!marksTimeouts && reply.draft.op !== 'cas');
   const isGuess = (rule: Rule): boolean =>
@@ -205,6 +207,8 @@ export function writeOutcomeRules(
   const refusals = select('fail').filter(isRefusal);
   const failures = select('fail').filter((rule) => !refusals.includes(rule));
   emit(failures.map((rule) => (isGuess(rule) ? { ...rule, outcome: 'assumed-fail' } : rule)));
+  lines.push(...unapplied.flatMap(formatRule));
+  for (const reply of unapplied.flatMap(({ replies }) => replies)) remaining.delete(reply);
   const isOpen = (rule: Rule): boolean => rule.replies.some((reply) => remaining.has(reply));
   const refused = new Set(refusals.flatMap(({ replies }) => replies));
   const open = [...remaining].filter((reply) => !erroneous.has(reply) && !refused.has(reply));
@@ -213,17 +217,13 @@ export function writeOutcomeRules(
     .filter((rule) => isOpen(rule) && !isSuccess(rule, open))
     .sort((one, other) => one.replies.length - other.replies.length);
   emit(listUnreturned(gaps, interval));
-  // One answer cannot suit both the replies with an error and those without.
-  const explainsErrors = (rule: Rule): boolean =>
-    rule.isError === true ||
-    (!isDenial(rule) && rule.replies.every((reply) => erroneous.has(reply)));
-  const { early = [], late = [] } = Object.groupBy(
-    gaps.filter((rule) => !rule.values.includes(null)),
-    (rule) => (explainsErrors(rule) ? 'early' : 'late'),
-  );
+  const { early = [], late = [] } = groupGaps(gaps, erroneous);
   emit(mergeGaps(mergePositions(early)));
   lines.push(...sources.flatMap((source) => formatErrorRule(source, select('ok'))));
   for (const reply of erroneous) remaining.delete(reply);
+  const instant = listInstant([...remaining], interval);
+  lines.push(...formatInstantGap(instant, interval));
+  for (const reply of instant) remaining.delete(reply);
   const isUnclear = late.some(({ replies }) =>
     replies.some((reply) => refused.has(reply) && remaining.has(reply)),
   );
@@ -232,11 +232,27 @@ export function writeOutcomeRules(
   emit(select('not-found').filter(isDenial));
   emit(gaps.flatMap((rule) => widenAbsence(rule, [...remaining])));
   emit(mergeGaps(drafts.flatMap((draft) => listPlaceholders(draft, drafts, [...remaining]))));
-  const guards = sources
-    .filter((source) => !source.isError)
-    .flatMap((source) => formatGuard(source, [...remaining], drafts.length));
-  const successes = new Set([...remaining].map(({ exchange }) => exchange));
-  return { lines: [...lines, ...guards], successes };
+  lines.push(...sources.flatMap((source) => formatGuard(source, [...remaining], drafts.length)));
+  return { lines, successes: new Set([...remaining].map(({ exchange }) => exchange)) };
+}
+
+/** One answer cannot suit both the replies with an error and those without. */
+function groupGaps(
+  gaps: readonly Rule[],
+  erroneous: ReadonlySet<Reply>,
+): Partial<Record<'early' | 'late', Rule[]>> {
+  const explainsErrors = (rule: Rule): boolean =>
+    rule.isError === true ||
+    (!isDenial(rule) && rule.replies.every((reply) => erroneous.has(reply)));
+  return Object.groupBy(
+    gaps.filter((rule) => !rule.values.includes(null)),
+    (rule) => (explainsErrors(rule) ? 'early' : 'late'),
+  );
+}
+
+/** "Not applied" is also true of a definite failure, so it neither precedes one nor marks a timeout. */
+function isUnapplied(rule: Rule): boolean {
+  return isDenial(rule) && lookUpValue(findSignalTable(rule.column.name), false) === 'refused';
 }
 
 function listReplies(drafts: readonly KindDraft[]): readonly Reply[] {
@@ -275,6 +291,17 @@ function listUnreturned(gaps: readonly Rule[], { start, end }: Interval): readon
       isScoped: false,
     }),
   );
+}
+
+/** A recorder may repeat the start as the end of a timeout. With a coarse clock, such reads have results too. */
+function listInstant(replies: readonly Reply[], { start, end }: Interval): readonly Reply[] {
+  if (start === undefined || end === undefined) return [];
+  const instant = replies.filter(
+    ({ exchange }) => parseInstant(end.get(exchange)) === parseInstant(start.get(exchange)),
+  );
+  const hasResult = ({ draft: { output, op = '' }, exchange }: Reply): boolean =>
+    queries.has(op) && !isZero(output?.get(exchange));
+  return instant.length < replies.length / 2 && !instant.some(hasResult) ? instant : [];
 }
 
 /** An unknown value means success if reads with it return results, or if no other update can have succeeded. */
@@ -479,16 +506,31 @@ function formatRule(rule: Rule): readonly string[] {
     ? `${formatScope(replies.map(({ draft }) => draft))} && ${test}`
     : test;
   if (outcome !== undefined) return [`if (${condition}) return '${outcome}';`];
+  return formatGap('What is the outcome of these', condition, replies);
+}
+
+function formatGap(
+  question: string,
+  condition: string,
+  replies: readonly Reply[],
+): readonly string[] {
   const counts = [...Map.groupBy(replies, ({ draft }) => draft.kind.value)].map(
     ([kind, { length }]) => `${length} × ${formatValue(kind)}`,
   );
   const { where, fields } = replies[0]?.exchange.reply ?? { where: { line: 0 }, fields: {} };
   return [
     formatComment(
-      `What is the outcome of these (${counts.join(', ')})? Line ${where.line}: ${JSON.stringify(fields)}`,
+      `${question} (${counts.join(', ')})? Line ${where.line}: ${JSON.stringify(fields)}`,
     ),
     `if (${condition}) return ${gapMarker};`,
   ];
+}
+
+function formatInstantGap(replies: readonly Reply[], { start, end }: Interval): readonly string[] {
+  if (replies.length === 0) return [];
+  const question =
+    "Write 'info' for timeouts, or else delete the statement. Why did these take no time";
+  return formatGap(question, `${end?.code} === ${start?.code}`, replies);
 }
 
 /** Any error that no earlier rule explains leaves the outcome indeterminate. */
@@ -505,14 +547,14 @@ function formatErrorRule(
 
 /** A value that this file does not have must not count as a success in another one. */
 function formatGuard(
-  { column, drafts }: OutcomeColumn,
+  { column, drafts, isError }: OutcomeColumn,
   ok: readonly Reply[],
   kinds: number,
 ): readonly string[] {
   const values = ok
     .filter(({ draft }) => drafts.includes(draft))
     .map(({ exchange }) => column.get(exchange) ?? null);
-  if (values.length === 0) return [];
+  if (isError || values.length === 0) return [];
   const scope = drafts.length < kinds ? `${formatScope(drafts)} && ` : '';
   const test = `!${formatList(values)}.includes(${column.code} ?? null)`;
   return [`if (${scope}${test}) throw new Error(\`unknown outcome \${${column.code}}\`);`];

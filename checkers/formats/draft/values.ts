@@ -7,6 +7,7 @@ import {
   operationsWithInput,
   queries,
 } from '../mapping/conventions.ts';
+import { isZero } from '../mapping/layout.ts';
 import {
   type Column,
   collect,
@@ -468,6 +469,11 @@ class KindDrafter {
       return [];
     }
     const code = `[${this.convert(expected)} ?? null, ${this.convert(replacement)}]`;
+    if (!this.expectsValues(expected, replacement)) {
+      const question = `No value of ${expected.code} was ever written. If it is a version, change op to 'put' and write ${this.convert(replacement)}, which leaves versions unchecked. If it is a value, write ${code}`;
+      this.properties.set('input', { question });
+      return [expected, replacement];
+    }
     const isEvident =
       exchanges.length >= 2 * minHits &&
       this.measureReuse(expected) - this.measureReuse(replacement) > 0.4;
@@ -481,6 +487,19 @@ class KindDrafter {
     const question = `What is the input, as [expected, replacement]? Perhaps ${code}`;
     this.properties.set('input', isSure ? { code } : { question });
     return [expected, replacement];
+  }
+
+  /** Whether some cas expects a value that was written, in the same type, or all expect an empty key. */
+  private expectsValues(expected: Column, replacement: Column): boolean {
+    const { readBack, kind } = this;
+    const list = (column: Column, { exchanges }: Kind): readonly string[] =>
+      collect(column, exchanges)
+        .filter((each) => !isZero(each))
+        .map((each) => JSON.stringify(this.convert(column) === column.code ? each : Number(each)));
+    const puts = readBack === undefined ? [] : list(readBack.value.written, readBack.writer);
+    const written = new Set([...puts, ...list(replacement, kind)]);
+    const values = list(expected, kind);
+    return values.length === 0 || values.some((each) => written.has(each));
   }
 
   private measureReuse(column: Column): number {
