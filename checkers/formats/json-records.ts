@@ -153,18 +153,11 @@ function groupLists(fields: JsonObject, isMapped: boolean): Lists {
 
 /**
  * Returns the arrays over which an object spreads its history in different layouts, or none. An array
- * belongs to the longest one if it is as long, as a list of times is, or repeats one of its keys or ids.
+ * belongs to the longest one if it is as long, as a list of their times is.
  */
 export function listSplitArrays(fields: JsonObject): Lists['used'] {
   const { used, others } = groupLists(fields, true);
-  if (others.length === 0) return [];
-  const listCells = (items: readonly JsonObject[]): readonly string[] =>
-    items.flatMap((item) => Object.entries(item).map((cell) => JSON.stringify(cell)));
-  const longest = used[0]?.[1] ?? [];
-  const cells = new Set(listCells(longest));
-  const isSplit = others.some(
-    ([, list]) => list.length === longest.length || listCells(list).some((each) => cells.has(each)),
-  );
+  const isSplit = others.some(([, list]) => list.length === used[0]?.[1].length);
   return isSplit ? [...used, ...others] : [];
 }
 
