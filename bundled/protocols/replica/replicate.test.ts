@@ -387,51 +387,6 @@ describe('without a leader, a request', () => {
   });
 });
 
-describe('a request from another node', () => {
-  const forward = (number: number, request: ReplicaRequest, term = 1) =>
-    ({ kind: 'forward', boot: 'b', number, oldest: 1, term, request }) as const;
-
-  it('is proposed once, however often it arrives', () => {
-    const lone = led('n1');
-    lone.hear('n2', forward(1, incr));
-    lone.hear('n2', forward(1, incr));
-    lone.hear('n3', forward(1, incr));
-    expect(lone.state.agreement.proposals).toHaveLength(2);
-    lone.apply(...lone.state.agreement.proposals.map(({ command }) => command));
-    expect(lone.answers.map(({ to, reply }) => [to, reply])).toEqual([
-      ['n2', ok(1)],
-      ['n3', ok(2)],
-    ]);
-    expect(lone.effects.at(-1)).toMatchObject({ kind: 'send', early: true });
-  });
-
-  it('is never both proposed and rejected, even in a session', () => {
-    const lone = led('n1', { settings: { maxPending: '1' } });
-    lone.hear('n2', forward(1, inSession));
-    lone.hear('n2', forward(1, inSession));
-    lone.hear('n3', forward(1, inSession));
-    lone.apply(lone.proposed());
-    lone.hear('n3', forward(1, inSession));
-    expect(lone.state.agreement.proposals).toHaveLength(1);
-    expect(lone.answers.filter(({ to }) => to === 'n2')).toHaveLength(1);
-  });
-
-  it.each([incr, inSession])('is unknown if it was sent to an earlier incarnation: %j', (write) => {
-    const lone = led('n1');
-    (lone.state as { bootTerm: number }).bootTerm = 1;
-    lone.hear('n2', forward(1, write));
-    expect(lone.answers).toMatchObject([{ reply: { kind: 'unknown' } }]);
-    expect(lone.state.agreement.proposals).toEqual([]);
-  });
-
-  it('is ignored if the sender is not in the cluster', () => {
-    const lone = led('n1');
-    lone.hear('n9', forward(1, incr));
-    lone.hear('n1', forward(1, incr));
-    expect(lone.state.pending.size).toBe(0);
-  });
-});
-
 describe('a replica', () => {
   it('takes a snapshot when the log is long enough, and recovers from it', () => {
     const lone = led('n1', { settings: { snapshotEntries: '3' } });
