@@ -242,7 +242,7 @@ describe('an object with several arrays', () => {
 
   it('is read from the longest if the others are unrelated', async () => {
     const { verdict, notes } = await checkRecords([
-      { calls, faults: [{ start: calls[3].start, kind: 'kill' }] },
+      { calls, faults: [{ start: calls[3]!.start, kind: 'kill' }] },
     ]);
     expect(verdict.valid).toBe('valid');
     expect(notes.join()).toContain('and not in "faults"');

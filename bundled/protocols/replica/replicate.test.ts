@@ -11,7 +11,6 @@ import {
 } from './testing/lone-replica.ts';
 
 const set: ReplicaRequest = { op: 'set', key: 'k', value: 'v' };
-const incr: ReplicaRequest = { op: 'incr', key: 'k' };
 const inSession: ReplicaRequest = { op: 'incr', key: 'k', session: 1, sequence: 1 };
 const get: ReplicaRequest = { op: 'get', key: 'k' };
 const foreign = { by: 'n2/x/1', number: 1, request: { op: 'set', key: 'k', value: 'theirs' } };
