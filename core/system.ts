@@ -163,6 +163,8 @@ export interface Constraints {
 /** What the simulator needs to run a system in memory and to inspect its nodes. */
 export interface SimulationSupport {
   readonly createProtocol?: (settings: Settings) => Protocol<unknown, unknown>;
+  /** The settings that nodes also get, so that they behave as they did in a plan's revision. */
+  readonly getRevisionSettings?: (revision: number) => Settings;
   /**
    * Whether no node ever mutates any part of a message after sending or receiving it. The simulator
    * then delivers messages without copying them, in most seeds. Default: false.
@@ -463,6 +465,8 @@ export interface WorldOptions extends FaultNeeds {
   readonly settings: Settings;
   /** The seed of the nodes' random choices and, in the simulator, of the environment's. */
   readonly seed?: number;
+  /** See `Plan.revision`. Only the simulator uses it. Default: the current one. */
+  readonly revision?: number;
   /** The behavior of the simulated environment. Other worlds ignore it. */
   readonly conditions?: Conditions;
   /**

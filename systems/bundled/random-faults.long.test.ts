@@ -64,7 +64,8 @@ const suites: readonly Suite[] = [
     system: 'raft',
     variants: [
       { args: `append ${allFaults}`, seeds: 24 },
-      { args: `kv-cas ${memberChanges}`, seeds: 36 },
+      // On a single key of a slow cluster, every cas may mismatch, which makes the verdict unknown.
+      { args: `kv-cas ${memberChanges} --keys 3`, seeds: 36 },
       withoutSessions,
       {
         args: `counter ${memberChanges} ${manySnapshots}`,
@@ -146,6 +147,7 @@ const suites: readonly Suite[] = [
       { args: `append ${allFaults} --set queries=tail`, seeds: 10 },
       { args: `counter ${allFaults} ${manySnapshots} ${manyWrites} --set queries=tail`, seeds: 2 },
       { args: `kv-cas ${allFaults} --set queries=any`, seeds: 12 },
+      { args: hastyViews, seeds: 8 },
       withoutSessions,
     ],
     minTotals: { ...viewTotals, cleanReads: 300 },

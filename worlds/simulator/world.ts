@@ -10,6 +10,7 @@ import {
 import type { Conditions } from '../../core/conditions.ts';
 import type { ReportedViolation } from '../../core/invariant.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import { currentRevision } from '../../core/revision.ts';
 import { rngOf } from '../../core/rng.ts';
 import type { World, WorldOptions } from '../../core/system.ts';
 import { type Ambushes, createAmbushes } from './ambush/ambushes.ts';
@@ -59,7 +60,9 @@ async function start(
   reached: Set<string>,
   options: WorldOptions,
 ): Promise<Cluster & Quiescence & Ambushable> {
-  const { system, settings, nodes, seed = 0, conditions = defaultConditions } = options;
+  const { system, nodes, seed = 0, conditions = defaultConditions } = options;
+  const added = system.simulation?.getRevisionSettings?.(options.revision ?? currentRevision);
+  const settings = { ...options.settings, ...added };
   const protocol = system.simulation?.createProtocol?.(settings);
   if (protocol === undefined) {
     throw new Error(

@@ -42,9 +42,9 @@ export function cancel<Inner, Message>({ state }: StepContext<Inner, Message>, i
 }
 
 /**
- * Handles a forwarded request. Non-idempotent requests are deduplicated. An earlier incarnation of
- * this node may have received the first copy, so they are accepted only if sent in a later term
- * than the one in which this incarnation started.
+ * Handles a forwarded request. Writes are deduplicated, even in a session: a rejection is definite
+ * only if no other copy is admitted. An earlier incarnation of this node may have received the first
+ * copy, so they are accepted only if sent in a later term than the one in which this one started.
  */
 export function onForward<Inner, Message>(
   context: StepContext<Inner, Message>,
@@ -56,7 +56,8 @@ export function onForward<Inner, Message>(
   if (!state.nodes.includes(from) || from === state.self) return;
   state.counters.forwardsReceived += 1;
   const requester: Requester = { kind: 'node', node: from, boot, number };
-  if (!isIdempotent(request)) {
+  const mayRepeat = state.hasLegacyForwarding ? isIdempotent(request) : request.op === 'get';
+  if (!mayRepeat) {
     if (term <= state.bootTerm) {
       sendReply(context, requester, {
         kind: 'unknown',
@@ -90,7 +91,17 @@ export function onForwardReply<Inner, Message>(
   const { state } = context;
   const pending = boot === state.boot ? state.forwarded.get(number) : undefined;
   if (pending?.stage.kind !== 'forwarded' || pending.stage.to !== from) return;
-  // The request is definitely not in that node's log, so it can be retried elsewhere.
-  if (reply.kind === 'refused' && reply.reason === 'not-leader') waitForLeader(context, pending);
-  else completeRequest(context, pending, reply);
+  if (reply.kind === 'refused' && reply.reason === 'not-leader') {
+    // The request is definitely not in that node's log, so it can be retried elsewhere.
+    waitForLeader(context, pending);
+  } else if (
+    reply.kind === 'unknown' &&
+    isIdempotent(pending.request) &&
+    !state.hasLegacyForwarding
+  ) {
+    pending.unresolved = pending.request.op !== 'get';
+    waitForLeader(context, pending);
+  } else {
+    completeRequest(context, pending, reply);
+  }
 }

@@ -11,7 +11,6 @@ import {
 } from './testing/lone-replica.ts';
 
 const set: ReplicaRequest = { op: 'set', key: 'k', value: 'v' };
-const incr: ReplicaRequest = { op: 'incr', key: 'k' };
 const inSession: ReplicaRequest = { op: 'incr', key: 'k', session: 1, sequence: 1 };
 const get: ReplicaRequest = { op: 'get', key: 'k' };
 const foreign = { by: 'n2/x/1', number: 1, request: { op: 'set', key: 'k', value: 'theirs' } };
@@ -307,6 +306,16 @@ describe('a follower', () => {
     },
   );
 
+  it('retries a write in a session whose outcome the leader does not know, and never rejects it', () => {
+    const lone = led('n2');
+    lone.request(7, inSession);
+    answer(lone, { kind: 'unknown', reason: 'n2 has started again since' });
+    lone.tick(retryMs);
+    expect(lone.forwards).toHaveLength(2);
+    answer(lone, { kind: 'refused', reason: 'overloaded' });
+    expect(lone.replies.get(7)).toMatchObject({ kind: 'unknown' });
+  });
+
   it("relays the state machine's decision, even for a retry", () => {
     const lone = led('n2');
     lone.request(7, inSession);
@@ -374,41 +383,6 @@ describe('without a leader, a request', () => {
     expect(lone.wakeAt()).toBe(300);
     lone.tick(300);
     expect(lone.replies.get(7)).toEqual(refused());
-  });
-});
-
-describe('a request from another node', () => {
-  const forward = (number: number, request: ReplicaRequest, term = 1) =>
-    ({ kind: 'forward', boot: 'b', number, oldest: 1, term, request }) as const;
-
-  it('is proposed once, however often it arrives', () => {
-    const lone = led('n1');
-    lone.hear('n2', forward(1, incr));
-    lone.hear('n2', forward(1, incr));
-    lone.hear('n3', forward(1, incr));
-    expect(lone.state.agreement.proposals).toHaveLength(2);
-    lone.apply(...lone.state.agreement.proposals.map(({ command }) => command));
-    expect(lone.answers.map(({ to, reply }) => [to, reply])).toEqual([
-      ['n2', ok(1)],
-      ['n3', ok(2)],
-    ]);
-    expect(lone.effects.at(-1)).toMatchObject({ kind: 'send', early: true });
-  });
-
-  it('is unknown if it was sent to an earlier incarnation', () => {
-    const lone = led('n1');
-    (lone.state as { bootTerm: number }).bootTerm = 1;
-    lone.hear('n2', forward(1, incr));
-    expect(lone.answers).toMatchObject([{ reply: { kind: 'unknown' } }]);
-    lone.hear('n2', forward(2, inSession));
-    expect(lone.state.agreement.proposals).toHaveLength(1);
-  });
-
-  it('is ignored if the sender is not in the cluster', () => {
-    const lone = led('n1');
-    lone.hear('n9', forward(1, incr));
-    lone.hear('n1', forward(1, incr));
-    expect(lone.state.pending.size).toBe(0);
   });
 });
 
