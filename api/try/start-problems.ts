@@ -1,4 +1,5 @@
 /* Says what is known about a cluster that did not start, or cannot be tried. */
+import { OutageError } from '../../runner/clients/unused-keys.ts';
 import { formatOutcome } from './deviation.ts';
 import { type Finding, toExchanges, unknownCause } from './finding.ts';
 import { describeMisplacedPorts } from './ports.ts';
@@ -32,12 +33,15 @@ export async function explainUnreadiness(
   return { next: unknownCause, exchanges: exchanges.flat() };
 }
 
-/** Reports that every key seems to have a value. */
-export async function explainUsedKeys(trial: Trial): Promise<Finding> {
+/** Reports why no unused keys were found: the service went down, or every key seems to have a value. */
+export async function explainKeySearch(trial: Trial, error: unknown): Promise<Finding> {
+  const did = 'look for unused keys';
+  if (error instanceof OutageError)
+    return { did, came: error.message, expected: 'a response', result: 'wrong' };
   const [node] = trial.clientNodes;
   const outcome = node && (await readMissing(trial, node));
   return {
-    did: 'look for unused keys',
+    did,
     came: `each range of keys that dtest sampled had a value, or a read that no node answered${outcome === undefined ? '' : `; a key that was never written → ${formatOutcome(outcome)}`}`,
     expected: 'null',
     result: 'wrong',

@@ -25,7 +25,7 @@ import { listPortChanges, waitForDeclaredPorts } from './ports.ts';
 import { tryPropagation } from './propagation.ts';
 import { tryRestart } from './restart.ts';
 import { type TrialWorkload, listTrialWorkloads } from './smoke-tests.ts';
-import { adviseOnStartError, explainUnreadiness, explainUsedKeys } from './start-problems.ts';
+import { adviseOnStartError, explainKeySearch, explainUnreadiness } from './start-problems.ts';
 import { withdrawUnsafeProposals } from './stopped-cluster.ts';
 import { createRunId } from '../run/run-id.ts';
 import { type Trial, highKeys, readMissing, sortLeaderFirst, whyNotReady } from './trial.ts';
@@ -175,8 +175,8 @@ async function runChecks(
   const keys = await findUnusedKeys({
     ...calibrated,
     workload: listSupportedWorkloads(calibrated.system)[0],
-  }).catch((): null => null);
-  if (keys === null) return [await explainUsedKeys(calibrated)];
+  }).catch((error: unknown) => ({ error }));
+  if ('error' in keys) return [await explainKeySearch(calibrated, keys.error)];
   const trial = { ...calibrated, freshKey: createKeySource(calibrated.cluster, keys.firstKey) };
   const findings: Finding[] = [];
   let workloads: readonly TrialWorkload[] | undefined;

@@ -3,7 +3,7 @@ import { withSleep } from '../../core/clock.ts';
 import type { Cluster } from '../../core/cluster.ts';
 import type { Json } from '../../core/json.ts';
 import type { System } from '../../core/system.ts';
-import { findUnusedKeys } from './unused-keys.ts';
+import { OutageError, findUnusedKeys } from './unused-keys.ts';
 
 let nowMs = 0;
 /** Time passes only while the search waits. */
@@ -94,7 +94,9 @@ describe('the first key of a run', () => {
   });
 
   it('does not exist if the service stays down, which the error says', async () => {
-    await expect(found(withOutage(Infinity))).rejects.toThrow('served none for 15 s');
+    const search = found(withOutage(Infinity));
+    await expect(search).rejects.toThrow('served none for 15 s');
+    await expect(search).rejects.toBeInstanceOf(OutageError);
   });
 
   it('is a high key after earlier runs, if only written keys can be read', async () => {

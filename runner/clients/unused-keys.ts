@@ -48,6 +48,9 @@ export interface KeyStart {
   readonly isUnused?: (value: Json) => boolean;
 }
 
+/** The system stopped serving reads during the search for unused keys. */
+export class OutageError extends Error {}
+
 /**
  * Finds an unused key range. A database beside the nodes outlives them, with its owner's rows and
  * the values of earlier runs, and reading those would look like a violation. Rejects if every range
@@ -107,7 +110,7 @@ function outlastOutages(reader: Reader, controlKey: number, { clock, system }: K
       const deadlineNs = clock.nowNs() + maxOutageMs * 1e6;
       while ((await reader.valueAt(controlKey)) === undefined) {
         if (clock.nowNs() >= deadlineNs) {
-          throw new Error(
+          throw new OutageError(
             `expected ${system.name} to serve reads before any fault, but it stopped and served none ` +
               `for ${maxOutageMs / 1000} s; see the logs of its nodes, or raise --timeout`,
           );
