@@ -48,18 +48,23 @@ export function createContainerNode(
     if ((await state()).Running) return;
     await exits.recordStart(version.prepare, () => ignoreStatus(container().start(), 304));
   };
+  // Docker ignores a signal for a container that has not started yet, which would then keep running.
+  const prepareToStop = async (): Promise<void> => {
+    await starting?.catch(() => undefined);
+    await exits.expectExit();
+  };
   return {
     id,
     addresses,
     container,
     start: () => (starting ??= start().finally(() => (starting = undefined))),
     kill: async () => {
-      await exits.expectExit();
+      await prepareToStop();
       await ignoreStatus(container().kill({ signal: 'SIGKILL' }), 409);
       await waitForExit(id, container());
     },
     stop: async () => {
-      await exits.expectExit();
+      await prepareToStop();
       await ignoreStatus(container().stop({ t: stopGraceMs / 1000 }), 304);
       await waitForExit(id, container());
       return (await state()).ExitCode !== killedCode;

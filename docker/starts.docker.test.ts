@@ -51,3 +51,13 @@ it('a node keeps its files and its log when its command changes, and leaves noth
   const filters = { label: [`dtest.run=${runId}`] };
   expect(await engine.docker.listImages({ all: true, filters })).toEqual([]);
 });
+
+it.each(['kill', 'stop'] as const)('a node that is starting is down after %s', async (method) => {
+  const options = { ...chatterOptions(freshRunId()), nodes: ['n1'], linkFaults: false };
+  await using cluster = await docker.start(options);
+  const node = cluster.nodes[0] as ContainerNode;
+  await node.kill();
+  await Promise.all([node.start(), node[method]()]);
+  expect(await node.isRunning()).toBe(false);
+  expect((await node.incarnations()).filter(({ exit }) => exit !== undefined)).toEqual([]);
+});
