@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, assert, expect, it } from 'vitest';
 import { check, replay, run, shrink, trySystem } from '../../index.ts';
 
 const store = mkdtempSync(join(tmpdir(), 'dtest-ledger-'));
@@ -37,11 +37,12 @@ it.concurrent('a lost deposit is found by run, check, shrink and replay', async 
     { verdict: { summary: expect.stringContaining(message) as string } },
   ]);
   const shrunk = await shrink({ run: path, system });
-  expect(shrunk).toMatchObject({
-    kind: 'history',
-    after: expect.toSatisfy((operations) => operations <= 5) as number,
-    reason: expect.stringContaining(message) as string,
-  });
+  assert(shrunk.kind === 'history');
+  expect(shrunk.reason).toContain(message);
+  // If the kill comes late, some deposits survive it, and the statement that shows them needs them.
+  const statement = shrunk.operations.find(({ invoke }) => invoke.op === 'statement');
+  const survivors = statement?.complete?.value as number[];
+  expect(shrunk.after - survivors.length).toBeLessThanOrEqual(5);
   expect((await replay({ run: path, system, store })).runs[0]?.reason).toMatch(lost);
 });
 
