@@ -18,6 +18,8 @@ export interface Alternative {
   readonly choices?: readonly Readonly<Record<'condition' | 'flags', string>>[];
   /** Whether nothing but a valid result speaks for it, so that its own violations are no evidence. */
   readonly isSpeculative?: boolean;
+  /** Whether its model was as good a guess, so that the violation stands only if this model fails too. */
+  readonly isPeer?: boolean;
   /** Whether `rewrite` adds writes that the file does not have. They are no support for its reading. */
   readonly addsWrites?: boolean;
   /** Replaces the checker, the model or some options. */

@@ -66,7 +66,7 @@ describe('a violation that another interpretation explains', () => {
         ['push', 2],
         ['pop', null, 1],
       ],
-      'invalid',
+      'unknown',
       '--rename',
     ],
     [
@@ -124,6 +124,53 @@ describe('a violation that another interpretation explains', () => {
       ['add', 5, true],
     ];
     expect((await checkRows(rows, { model: 'boolean-set' })).verdict.valid).toBe('invalid');
+  });
+});
+
+describe('a history of push and pop', () => {
+  /** Pushes the next number for each true, and pops for each false. */
+  function runSteps(steps: readonly boolean[], take: 'shift' | 'pop', empty: Json): readonly Row[] {
+    const held: number[] = [];
+    return [true, false, ...steps].map((isPush, at): Row => {
+      if (!isPush) return ['pop', null, held[take]() ?? empty];
+      held.push(at + 1);
+      return ['push', at + 1];
+    });
+  }
+  const anySteps = fc.array(fc.boolean(), { maxLength: 40, size: 'max' });
+  const anyOptions = fc.record({ stream: fc.boolean() });
+
+  it('is never invalid if it is a valid queue', async () => {
+    const anyEmpty = fc.constantFrom(null, -1);
+    const property = fc.asyncProperty(
+      anySteps,
+      anyEmpty,
+      anyOptions,
+      async (steps, empty, call) => {
+        const { verdict } = await checkCustomRows(runSteps(steps, 'shift', empty), call);
+        expect(verdict.valid, verdict.summary).not.toBe('invalid');
+      },
+    );
+    await fc.assert(property);
+  });
+
+  it('is valid if it is a valid stack', async () => {
+    const property = fc.asyncProperty(anySteps, anyOptions, async (steps, call) => {
+      const { verdict } = await checkCustomRows(runSteps(steps, 'pop', null), call);
+      expect(verdict.valid, verdict.summary).toBe('valid');
+    });
+    await fc.assert(property);
+  });
+
+  it('names the queue if it is invalid as both', async () => {
+    const rows = runSteps([true, true, false, false], 'shift', null).concat([['pop', null, 3]]);
+    const { verdict, notes } = await checkRows(rows);
+    expect(verdict).toMatchObject({
+      valid: 'invalid',
+      details: { sibling: { flags: '--rename push=enqueue,pop=dequeue' } },
+    });
+    expect(notes).toEqual([expect.stringContaining('invalid as fifo-queue too')]);
+    expect((await checkRows(rows, { model: 'stack' })).notes).toEqual([]);
   });
 });
 

@@ -149,10 +149,16 @@ function advise(condition: string, flags: string): Pick<Alternative, 'advice' | 
   return { advice: `if ${condition}, use ${flags}`, flags };
 }
 
-/**
- * A short history with a violation often fits a different model by chance: any two elements that
- * leave a stack in the wrong order are a valid queue.
- */
+/** Many libraries also call the operations of a queue `push` and `pop`. */
+export const stackAsQueue: Alternative = {
+  effect: 'doubt',
+  isPeer: true,
+  model: 'fifo-queue',
+  rewrite: (some) => reinterpretEvents(some, { push: 'enqueue', pop: 'dequeue' }, 'nothing'),
+  ...advise('this is a queue', '--rename push=enqueue,pop=dequeue'),
+};
+
+/** A short history with a violation often fits a different model by chance. */
 const minOperationsForOtherModel = 20;
 
 /** Lists the models and checkers that have the same operations as the guessed one. */
@@ -176,12 +182,7 @@ function* listSiblings({ chosen, events, operations }: InvalidHistory): Generato
       };
       break;
     case 'stack':
-      yield {
-        effect,
-        model: 'fifo-queue',
-        rewrite: (some) => reinterpretEvents(some, { push: 'enqueue', pop: 'dequeue' }, 'nothing'),
-        ...advise('this is a queue', '--rename push=enqueue,pop=dequeue'),
-      };
+      yield stackAsQueue;
       break;
     case 'mutex':
       yield { effect, ...useModel('reentrant-mutex', 'the holder may acquire the lock again') };

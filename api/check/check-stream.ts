@@ -1,6 +1,7 @@
 import type { Checker } from '../../core/checker.ts';
 import { isFaultEvent } from '../../core/event.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import { stackAsQueue } from './alternatives.ts';
 import type { ChosenChecker } from './choose-checker.ts';
 import { type VisitResult, visitEvents } from './event-visit.ts';
 import {
@@ -13,6 +14,7 @@ import {
 } from './check-request.ts';
 import type { OpenedHistory } from './opened-history.ts';
 import { explainViolation } from './explain-violation.ts';
+import { applyAlternatives } from './try-alternatives.ts';
 import { rejectUnrecognized } from './unrecognized.ts';
 import { createErrorVerdict, qualifyVerdict } from './qualify-verdict.ts';
 import { createWitness } from './witness.ts';
@@ -65,9 +67,13 @@ export async function checkStream(
       ? emptyHistoryVerdict
       : end;
   const gaps = verdict.valid === 'valid' ? witness.describeGaps() : [];
+  // A stream cannot try alternatives, and only this one is as likely as the guess.
+  const mayBeQueue = verdict.valid === 'invalid' && chosen.guessed && chosen.model === 'stack';
+  const explanation = mayBeQueue ? stackAsQueue : null;
+  const explained = applyAlternatives(verdict, { explanation, refuted: null }).verdict;
   return {
     chosen,
-    verdict: qualifyVerdict(verdict, { chosen, selection, witness, diagnostics }),
+    verdict: qualifyVerdict(explained, { chosen, selection, witness, diagnostics }),
     operations,
     counts: witness.countOperations(),
     notes: [...new Set([...chosen.notes, ...diagnostics.notes, ...gaps])],

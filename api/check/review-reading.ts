@@ -6,7 +6,7 @@ import type { CheckOutcome, CheckRequest } from './check-request.ts';
 import { checkerOptions } from './checker-options.ts';
 import { isInputError } from './input-errors.ts';
 import type { OpenedHistory } from './opened-history.ts';
-import { invalidEitherWay, maxAlternativeSteps } from './try-alternatives.ts';
+import { confirmsViolation, maxAlternativeSteps } from './try-alternatives.ts';
 import { addAdvice } from './unrecognized.ts';
 
 /** Each one costs a check of the whole history. */
@@ -20,7 +20,7 @@ export async function checkAndReview(
   const outcome = await reviewReading(history, request);
   if (outcome.verdict.valid === 'invalid') return outcome;
   // A later doubt withdraws the verdict that this note is about.
-  return { ...outcome, notes: outcome.notes.filter((note) => !note.endsWith(invalidEitherWay)) };
+  return { ...outcome, notes: outcome.notes.filter((note) => !confirmsViolation(note)) };
 }
 
 async function reviewReading(history: OpenedHistory, request: CheckRequest): Promise<CheckOutcome> {

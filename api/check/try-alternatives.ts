@@ -14,9 +14,13 @@ import { describeUnsupportedReading, writtenLater } from './unsupported-reading.
 /** An alternative is only advice, so its search gets a fraction of the default limit. */
 export const maxAlternativeSteps = 2_000_000;
 
-/** Ends the note about an alternative under which the history is invalid too. */
-export const invalidEitherWay =
-  'the history is invalid either way, and the evidence is for that case';
+const invalidEitherWay = 'the history is invalid either way, and the evidence is for that case';
+const invalidAsSibling = 'but the evidence applies only to the guessed model';
+
+/** Whether a note is about an alternative under which the history is invalid too. */
+export function confirmsViolation(note: string): boolean {
+  return note.endsWith(invalidEitherWay) || note.endsWith(invalidAsSibling);
+}
 
 /** The outcome of checking an invalid history in other ways. */
 export interface AlternativeResults {
@@ -24,6 +28,8 @@ export interface AlternativeResults {
   readonly explanation: Alternative | null;
   /** The first alternative that was as likely as the original, with its own invalid verdict. */
   readonly refuted: { readonly alternative: Alternative; readonly verdict: Verdict } | null;
+  /** Another model that fits the operations, and under which the history is invalid too. */
+  readonly sibling?: Alternative | undefined;
 }
 
 /** Checks the alternatives to the way in which an invalid history was checked. */
@@ -33,10 +39,15 @@ export async function tryAlternatives(
 ): Promise<AlternativeResults> {
   const { linearization: _, maxSteps = maxAlternativeSteps, ...limits } = context;
   let refuted: AlternativeResults['refuted'] = null;
+  let sibling: Alternative | undefined;
   for (const alternative of listAlternatives(history)) {
     if (context.signal?.aborted === true) break;
     const verdict = await checkAlternative(history, alternative, { ...limits, maxSteps });
     if (verdict?.valid === 'valid') return { explanation: alternative, refuted: null };
+    if (alternative.isPeer === true && (await isInDoubt(history, alternative, verdict, context)))
+      return { explanation: alternative, refuted: null };
+    if (verdict?.valid === 'invalid' && alternative.model !== undefined)
+      sibling ??= alternative.effect === 'note' ? undefined : alternative;
     // If the values were misunderstood, the original evidence shows only that.
     const changesValues = alternative.model === undefined && alternative.effect === 'doubt';
     if (verdict?.valid === 'invalid' && changesValues && alternative.isSpeculative !== true)
@@ -44,7 +55,7 @@ export async function tryAlternatives(
   }
   const { events, chosen } = history;
   if (!isGuessed(history) && !singleValueModels.has(chosen.model))
-    return { explanation: null, refuted };
+    return { explanation: null, refuted, sibling };
   const { rewrite, addsWrites = false } = refuted?.alternative ?? {};
   const rewritten = addsWrites ? undefined : rewrite?.(events);
   const problem = describeUnsupportedReading(
@@ -52,8 +63,29 @@ export async function tryAlternatives(
     // Without real time, a read may precede its write in the file.
     isGuessed(history) && !chosen.names.includes('sequential'),
   );
-  if (problem === null) return { explanation: null, refuted };
+  if (problem === null) return { explanation: null, refuted, sibling };
   return { explanation: doubtReading(problem, history), refuted: null };
+}
+
+/** Whether the verdict would be unknown if this model had been guessed instead. */
+async function isInDoubt(
+  history: InvalidHistory,
+  peer: Alternative,
+  verdict: Verdict | null,
+  context: CheckContext,
+): Promise<boolean> {
+  if (verdict?.valid !== 'invalid') return verdict !== null;
+  const { chosen, options, events } = history;
+  const checker = createVariant(chosen, options, peer);
+  const { explanation } = await tryAlternatives(
+    {
+      ...history,
+      events: [...(peer.rewrite?.(events) ?? events)],
+      chosen: { ...chosen, checker, model: peer.model ?? null },
+    },
+    context,
+  );
+  return explanation?.effect === 'doubt';
 }
 
 function doubtReading(problem: string, { chosen, customLayout }: InvalidHistory): Alternative {
@@ -90,13 +122,18 @@ async function checkAlternative(
 /** Adds the results to an invalid verdict, whose evidence this computes. */
 export function applyAlternatives(
   verdict: Verdict,
-  { explanation, refuted }: AlternativeResults,
+  { explanation, refuted, sibling }: AlternativeResults,
 ): { readonly verdict: Verdict; readonly notes: readonly string[] } {
   if (explanation === null) {
-    if (refuted === null) return { verdict, notes: [] };
-    const { advice } = refuted.alternative;
-    const note = `${advice}; ${invalidEitherWay}`;
-    return { verdict: refuted.verdict, notes: [note] };
+    const shown = refuted?.verdict ?? verdict;
+    const notes = refuted === null ? [] : [`${refuted.alternative.advice}; ${invalidEitherWay}`];
+    if (sibling?.model === undefined || sibling.flags === undefined)
+      return { verdict: shown, notes };
+    const { model, flags } = sibling;
+    return {
+      verdict: { ...shown, details: { ...shown.details, sibling: { model, flags } } },
+      notes: [...notes, `the history is invalid as ${model} too, ${invalidAsSibling}`],
+    };
   }
   const { effect, advice, flags } = explanation;
   if (effect === 'note') return { verdict, notes: [advice] };

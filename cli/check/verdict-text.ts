@@ -60,8 +60,10 @@ function suggestNextSteps(checked: CheckedFile, typed = ''): string[] {
         : `${condition}: ${base} ${flags}`,
   );
   if (verdict.valid === 'invalid') {
+    const sibling = verdict.details?.sibling as Record<'model' | 'flags', string> | undefined;
     return [
       ...choices,
+      ...(sibling ? [`to check it as ${sibling.model}: ${base} ${sibling.flags}`] : []),
       ...(model === 'multi-register' ? [initialRegistersHint] : []),
       all,
       ...(guessed ? [other] : []),
