@@ -22,7 +22,8 @@ import {
 import { findEventPairing } from './event-pairing.ts';
 import { type Interval, findInterval } from './interval.ts';
 import { findNestedRecords } from './nested-records.ts';
-import { findOutcomeColumns, writeOutcomeRules } from './outcome-rules.ts';
+import { findOutcomeColumns } from './outcome-columns.ts';
+import { planOutcomes } from './outcome-plan.ts';
 import { type Frame, renderMapping, renderOutline } from './render.ts';
 import { Hints } from './hints.ts';
 import { findStepLists } from './steps.ts';
@@ -117,7 +118,7 @@ function draftFromRecords(records: readonly HistoryRecord[], frame: Frame, hints
     ? namedProcess
     : (findProcess(operations, ofClients, interval) ?? namedProcess);
   const others = leftOver.filter((column) => column !== process);
-  const { lines, successes } = writeOutcomeRules(sources, drafts, { hints, interval });
+  const { statements, successes } = planOutcomes({ sources, drafts, hints, interval });
   const client = process ?? columns.find(isLink);
   return renderMapping({
     ...frame,
@@ -129,7 +130,7 @@ function draftFromRecords(records: readonly HistoryRecord[], frame: Frame, hints
     drafts,
     timeless: findTimeless(drafts, interval),
     skipped: kinds.filter((kind) => !drafts.some((each) => each.kind === kind)),
-    outcomeRules: lines,
+    outcomeStatements: statements,
     unused: listUnused(others, { free, process: client, successes, hints }),
   });
 }

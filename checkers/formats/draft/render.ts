@@ -6,6 +6,8 @@ import { type Column, collectTexts, helpers, isWithin } from './columns.ts';
 import type { EventPairing } from './event-pairing.ts';
 import type { Interval } from './interval.ts';
 import { unnestSource } from './nested-records.ts';
+import type { OutcomeStatement } from './outcome-plan.ts';
+import { formatOutcomeStatement } from './outcome-source.ts';
 import { type Choice, formatComment, formatLiteral, gapMarker, spread } from './source-text.ts';
 import type { Kind } from './structure.ts';
 import type { UnusedColumn } from './unused-columns.ts';
@@ -31,7 +33,7 @@ export interface Draft extends Frame {
   /** A record without times among those of an unnamed operation, such as a summary. */
   readonly timeless: HistoryRecord | undefined;
   readonly skipped: readonly Kind[];
-  readonly outcomeRules: readonly string[];
+  readonly outcomeStatements: readonly OutcomeStatement[];
   readonly unused: readonly UnusedColumn[];
 }
 
@@ -107,7 +109,7 @@ function indent(lines: readonly string[]): readonly string[] {
   return lines.map((line) => (line === '' ? line : `  ${line}`));
 }
 
-function renderOutcome({ outcomeRules, unused, pairing }: Draft): readonly string[] {
+function renderOutcome({ outcomeStatements, interval, unused, pairing }: Draft): readonly string[] {
   const list = (name: string, values: readonly Json[]): string => {
     const listed = values.slice(0, maxListedValues).map(quote).join(', ');
     return formatComment(`  ${name}: ${listed}${values.length > maxListedValues ? ', …' : ''}`);
@@ -123,12 +125,13 @@ function renderOutcome({ outcomeRules, unused, pairing }: Draft): readonly strin
     ...doubtful.flatMap(describe),
     `${gapMarker};`,
   ];
+  const rules = outcomeStatements.flatMap((each) => formatOutcomeStatement(each, interval));
   const parameters = pairing === undefined ? 'record: any' : 'record: any, call: any';
   return [
     "// 'ok': it took effect. 'fail': it certainly had no effect. 'info': it may have had one, as after a timeout.",
     "// 'not-found': the key had no value. 'assumed-fail': like 'fail', but dtest asks if a violation depends on it.",
     `function readOutcome(kind: any, ${parameters}): MappedOutcome {`,
-    ...indent([...(doubtful.length > 0 ? gap : []), ...outcomeRules, "return 'ok';"]),
+    ...indent([...(doubtful.length > 0 ? gap : []), ...rules, "return 'ok';"]),
     '}',
   ];
 }
