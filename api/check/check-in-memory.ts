@@ -24,7 +24,7 @@ import type { OpenedHistory } from './opened-history.ts';
 import { rejectUnrecognized } from './unrecognized.ts';
 import { createErrorVerdict, qualifyVerdict } from './qualify-verdict.ts';
 import { applyAlternatives, tryAlternatives } from './try-alternatives.ts';
-import { createWitness } from './witness.ts';
+import { type OperationCounts, createWitness } from './witness.ts';
 
 /** Below this size, the memory that a table saves is not worth its time. */
 const minTableBytes = 8_000_000;
@@ -87,18 +87,21 @@ export async function checkInMemory(
     request,
   );
   const qualified = qualifyVerdict(verdict, { chosen, selection, witness, diagnostics });
+  const counts = witness.countOperations();
+  // In the layouts of dtest and Jepsen, a failure says only that the operation had no effect.
+  const dropped = customLayout && chosen.model ? describeDroppedCas(counts, request) : [];
 
   return {
     chosen,
     verdict: qualified,
     ...(request.omitsEvidence !== true && explainSteps(events, qualified)),
     operations,
-    counts: witness.countOperations(),
+    counts,
     notes: [
       ...chosen.notes,
       ...notes,
       ...advice,
-      ...(qualified.valid === 'valid' ? witness.describeGaps() : []),
+      ...(qualified.valid === 'valid' ? [...witness.describeGaps(), ...dropped] : []),
       ...(request.stream ? [describeStreamFallback(chosen.names)] : []),
       ...(verdict.valid === 'invalid' && chosen.model !== null && clients.size === 1
         ? [singleClientNote]
@@ -113,6 +116,16 @@ function explainSteps(
 ): Pick<CheckOutcome, 'explanation'> {
   const explanation = explain({ history: { events: () => events }, results: { verdict } });
   return explanation === null ? {} : { explanation };
+}
+
+function describeDroppedCas(
+  counts: OperationCounts,
+  { selection }: CheckRequest,
+): readonly string[] {
+  if ((counts.cas?.fail ?? 0) === 0 || 'failedCas' in selection.options) return [];
+  return [
+    'failed cas operations were dropped, so a wrong refusal passes; if each means that the comparison failed, use --failed-cas assert',
+  ];
 }
 
 const singleClientNote =

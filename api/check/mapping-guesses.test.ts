@@ -1,30 +1,17 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { findGaps } from '../../checkers/formats/draft/source-text.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { checkOne, checkRecords } from '../testing/check-text.ts';
 import { type Row, sequence, toJsonLines } from '../testing/records.ts';
 import type { CheckedFile } from './check-source.ts';
 import type { CheckOptions } from './check.ts';
-import { createSettings } from './settings.ts';
-import { generateMapping } from './write-mapping.ts';
+import { createFileSaver, generateForFile } from './testing/mapping-files.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'dtest-mapping-guesses-'));
-afterAll(() => rmSync(directory, { recursive: true }));
-let files = 0;
+const save = createFileSaver();
 
-function save(name: string, text: string): string {
-  const path = join(directory, `${files++}-${name}`);
-  writeFileSync(path, text);
-  return path;
-}
-
-async function generate(records: readonly Row[]): Promise<string> {
-  const path = save('h.jsonl', toJsonLines(records));
-  return generateMapping({ name: path, path, bytes: 0 }, await createSettings({}), { command: '' });
+function generate(records: readonly Row[]): Promise<string> {
+  return generateForFile(save('h.jsonl', toJsonLines(records)));
 }
 
 /** Checks records with their generated mapping. Each gap for an outcome is about a missing key. */
@@ -85,8 +72,9 @@ describe('a refused cas', () => {
       { op: 'get', key: 'a', result: 'x', status: 'ok' },
       cas('x', rejected),
     ];
-    const { verdict, assumed } = await checkMapped(sequence(...rows));
+    const { verdict, assumed, notes } = await checkMapped(sequence(...rows));
     expect([verdict.valid, assumed?.['failed-cas']]).toEqual(['valid', 'drop']);
+    expect(notes).toContainEqual(expect.stringContaining('a wrong refusal passes'));
   });
 });
 
@@ -103,6 +91,15 @@ it.each<[string, (n: number) => Row, string | undefined]>([
   expect(notes.filter((each) => each.includes('not checked'))).toEqual(
     note === undefined ? [] : [expect.stringContaining(note)],
   );
+});
+
+it('the verdict names an unchecked result inside a response', async () => {
+  const rows = rounds((n) => [
+    { op: 'put', key: 'a', value: `v${n}`, response: { previous: `v${n - 1}` } },
+    { op: 'get', key: 'a', response: { value: `v${n}` } },
+  ]);
+  const { notes } = await checkMapped(sequence(...rows));
+  expect(notes).toContain('the results of put in "response.previous" are not checked');
 });
 
 it.each<[number | string, CheckOptions]>([
@@ -227,7 +224,9 @@ describe('an object with several arrays', () => {
   const split = { calls, replies: calls.map(() => ({ error: 'timeout' })) };
 
   it('is refused if its history is spread over them', async () => {
-    await expect(checkRecords([split])).rejects.toThrow('spread over "calls", "replies"');
+    await expect(checkRecords([split])).rejects.toThrow(
+      'spread over "calls", "replies"',
+    );
   });
 
   it('reaches a mapping whole', async () => {

@@ -1,8 +1,5 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { findGaps } from '../../checkers/formats/draft/source-text.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { checkOne } from '../testing/check-text.ts';
@@ -17,22 +14,9 @@ import { toJsonLines } from '../testing/records.ts';
 import type { CheckedFile } from './check-source.ts';
 import { isInputError } from './input-errors.ts';
 import type { CheckOptions } from './check.ts';
-import { createSettings } from './settings.ts';
-import { generateMapping } from './write-mapping.ts';
+import { createFileSaver, generateForFile } from './testing/mapping-files.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'dtest-unknown-layouts-'));
-afterAll(() => rmSync(directory, { recursive: true }));
-let files = 0;
-
-function save(name: string, text: string): string {
-  const path = join(directory, `${files++}-${name}`);
-  writeFileSync(path, text);
-  return path;
-}
-
-async function generate(path: string): Promise<string> {
-  return generateMapping({ name: path, path, bytes: 0 }, await createSettings({}), { command: '' });
-}
+const save = createFileSaver();
 
 const sampleOne = <Value>(arbitrary: fc.Arbitrary<Value>, seed: number): Value =>
   fc.sample(arbitrary, { seed, numRuns: 1 })[0] as Value;
@@ -96,7 +80,7 @@ async function checkWithGeneratedMapping(
   layout: RecorderLayout,
   maxGaps = 5,
 ): Promise<CheckedFile | undefined> {
-  const draft = await generate(path);
+  const draft = await generateForFile(path);
   const gaps = findGaps(draft);
   expect(gaps.length, draft).toBeLessThanOrEqual(maxGaps);
   if (gaps.length > 0)
@@ -120,7 +104,7 @@ it('asks about a field that only the id of its request determines', async () => 
     { event: 'invoke', id, key: 'a', ...(id % 2 === 0 ? { op: 'put', value: id } : { op: 'get' }) },
     { event: 'return', id, how: id % 7 > 0, ...(id % 2 === 1 && { result: id - 1 }) },
   ]).flat();
-  const draft = await generate(save('h.jsonl', toJsonLines(records)));
+  const draft = await generateForFile(save('h.jsonl', toJsonLines(records)));
   expect(draft).toMatch(/record\.how: false, true\n +TODO;/);
 });
 
@@ -139,7 +123,7 @@ it.each<[string, boolean, (at: number) => object]>([
     end: 1000 * at + 500,
     ...addField(at),
   }));
-  const draft = await generate(save('h.jsonl', toJsonLines(records)));
+  const draft = await generateForFile(save('h.jsonl', toJsonLines(records)));
   expect(findGaps(draft), draft).toHaveLength(Number(isAsked));
 });
 
@@ -182,7 +166,7 @@ it('finds the elements of a long queue in a log on one line', async () => {
     ];
   });
   const path = save('h.json', JSON.stringify(events.flat()));
-  const draft = await generate(path);
+  const draft = await generateForFile(path);
   expect(draft).toContain("Perhaps 'dequeue'");
   const mapping = save('m.ts', draft.replace('op: TODO', "op: 'dequeue'"));
   expect((await tryCheck(path, { mapping }))?.verdict.valid, draft).toBe('valid');

@@ -13,7 +13,7 @@ export interface MappedSample {
   readonly mapped: JsonObject;
 }
 
-/** Returns a note for each kind of update that has results in the field of the reads' outputs. */
+/** Returns a note for each kind of update that has results in or beside the field of the reads' outputs. */
 export function describeOmittedResults(samples: readonly MappedSample[]): readonly string[] {
   const nameOperation = ({ mapped }: MappedSample): string =>
     findStandardOpName(formatValue(mapped.op)) ?? '';
@@ -24,18 +24,35 @@ export function describeOmittedResults(samples: readonly MappedSample[]): readon
     reads.every(({ fields, mapped }) => isEcho(readPath(fields, each), [mapped.output])),
   );
   if (path === undefined) return [];
+  // The note about unused fields lists only the outermost ones.
+  const parent = path.slice(0, -1);
+  const listSiblings = ({ fields }: MappedSample): readonly string[] => {
+    const response = parent.length === 0 ? null : readPath(fields, parent);
+    return isObject(response) ? Object.keys(response) : [];
+  };
+  const ofReads = new Set(reads.flatMap(listSiblings));
   return [...Map.groupBy(samples, nameOperation)].flatMap(([op, own]) => {
     if (!updates.has(op)) return [];
-    const results = own.flatMap(({ fields, mapped: { input, output } }) => {
-      const result = readPath(fields, path) ?? null;
-      // A completion without its input cannot tell a result from an echo.
-      const mayBeEcho =
-        input === undefined ? op !== 'delete' : isEcho(result, [input, ...[input].flat()]);
-      return isBlank(result) || mayBeEcho || !isBlank(output) ? [] : [result];
-    });
-    if (new Set(results).size <= 1 && results.every(isAcknowledgement)) return [];
-    return `the results of ${op} in ${quote(path.join('.'))} are not checked`;
+    const names = new Set(own.flatMap(listSiblings)).difference(ofReads);
+    return [path, ...[...names].map((name) => [...parent, name])]
+      .filter((each) => hasOmittedResults(op, own, each))
+      .map((each) => `the results of ${op} in ${quote(each.join('.'))} are not checked`);
   });
+}
+
+function hasOmittedResults(
+  op: string,
+  samples: readonly MappedSample[],
+  path: readonly string[],
+): boolean {
+  const results = samples.flatMap(({ fields, mapped: { input, output } }) => {
+    const result = readPath(fields, path) ?? null;
+    // A completion without its input cannot tell a result from an echo.
+    const mayBeEcho =
+      input === undefined ? op !== 'delete' : isEcho(result, [input, ...[input].flat()]);
+    return isBlank(result) || mayBeEcho || !isBlank(output) ? [] : [result];
+  });
+  return new Set(results).size > 1 || !results.every(isAcknowledgement);
 }
 
 function isEcho(value: Json | undefined, originals: readonly (Json | undefined)[]): boolean {
