@@ -56,11 +56,11 @@ function countMisses({ reads, hits }: Trial): number {
 
 export function mergeRemedies(base: Remedy, added: Remedy): Remedy {
   const { fields, values } = mergeMappings(base, added);
-  return { fields, values, sort: added.sort ?? base.sort };
+  return { ...base, ...added, fields, values, sort: added.sort ?? base.sort };
 }
 
 /** The flags of a remedy, quoted for a shell. */
-export function formatRemedy({ fields = {}, values = {}, sort }: Remedy): readonly string[] {
+export function formatRemedy({ fields = {}, values = {}, sort, init }: Remedy): readonly string[] {
   const roles = Object.entries(fields).map(([role, path]) => `${role}=${[path].flat().join()}`);
   const translations = Object.entries(values).map(([field, meanings]) => {
     const pairs = Object.entries(meanings).map(([from, to]) => `${from}=${formatValue(to)}`);
@@ -70,6 +70,7 @@ export function formatRemedy({ fields = {}, values = {}, sort }: Remedy): readon
     ...roles.map((role) => `--map ${shellQuote(role)}`),
     ...translations.map((translation) => `--map-value ${shellQuote(translation)}`),
     ...(sort === undefined ? [] : [`--sort ${sort}`]),
+    ...(init === undefined ? [] : [`--init ${shellQuote(JSON.stringify(init))}`]),
   ];
 }
 

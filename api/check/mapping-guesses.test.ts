@@ -225,7 +225,7 @@ describe('an object with several arrays', () => {
 
   it('is refused if its history is spread over them', async () => {
     await expect(checkRecords([split])).rejects.toThrow(
-      'spread over "calls", "replies"',
+      'spread over "calls", "replies", some of which are equally long (if one is the whole history',
     );
   });
 

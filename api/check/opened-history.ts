@@ -130,7 +130,7 @@ function createHistory(
         order,
         mapping,
         mappingFunction: flags.mappingFunction,
-        init: flags.init ?? (model?.name === 'kv-string' ? '' : undefined),
+        init: model?.name === 'kv-string' ? (flags.init ?? '') : flags.init,
         hasCustomModel,
         ...listeners,
         watch: sort === 'auto' ? watch : undefined,
@@ -155,6 +155,7 @@ function createHistory(
         mappingFunction,
         mapping: mergeMappings(mapping ?? {}, remedy),
         sort: remedy.sort ?? sort,
+        init: remedy.init ?? flags.init,
       };
       return createHistory(source, format, changed, changed.sort === 'time' ? 'time' : 'file');
     },

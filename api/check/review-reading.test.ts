@@ -4,6 +4,35 @@ import { checkRecords } from '../testing/check-text.ts';
 import { type Row, get, put, read, sequence, write } from '../testing/records.ts';
 import type { CheckOptions } from './check.ts';
 
+describe('an initial value beside the history', () => {
+  const rest = [write(1), read(1)];
+  const counter = [{ f: 'add', value: 1 }, read(8)];
+  const checkDocument = (fields: Row, rows: readonly Row[], options?: CheckOptions) =>
+    checkRecords([{ ...fields, operations: sequence(...rows) }], options);
+
+  it.each<[string, readonly Row[], string, string]>([
+    ['a read of nothing', [read(null), ...rest], 'invalid', 'valid'],
+    ['the sum of a counter', counter, 'valid', 'invalid'],
+  ])('needs a decision if it changes the verdict: %s', async (_, rows, ifSo, otherwise) => {
+    const fields = { initial_value: 7 };
+    expect((await checkDocument(fields, rows)).verdict).toMatchObject({
+      valid: 'unknown',
+      details: { choices: [{ flags: '--init 7' }, { flags: '--init null' }] },
+    });
+    expect((await checkDocument(fields, rows, { init: 7 })).verdict.valid).toBe(ifSo);
+    expect((await checkDocument(fields, rows, { init: null })).verdict.valid).toBe(otherwise);
+  });
+
+  it.each<[string, Row, readonly Row[], string]>([
+    ['no read sees it', { initial_value: 7 }, rest, 'valid'],
+    ['it is null', { initial_value: null }, [read(null), ...rest], 'valid'],
+    ['a later read is stale', { init: 7 }, [...rest, write(2), read(1)], 'invalid'],
+    ['reads suggest another value', { initialNodes: 3 }, [read(0), ...rest], 'unknown'],
+  ])('leaves the verdict unchanged if %s', async (_, fields, rows, valid) => {
+    expect((await checkDocument(fields, rows)).verdict.valid).toBe(valid);
+  });
+});
+
 describe('advice', () => {
   const findAdvice = async (records: readonly Row[]): Promise<unknown> =>
     (await checkRecords(records)).verdict.details?.advice;

@@ -32,7 +32,9 @@ async function reviewReading(history: OpenedHistory, request: CheckRequest): Pro
   if (doubt !== undefined) return { ...outcome, verdict: doubt };
   const { checker } = outcome.verdict;
   const valid = findValidity(outcome);
-  const threats = rivals.filter(({ threatens }) => threatens === valid);
+  const threats = rivals.filter(
+    ({ threatens }) => threatens === valid || (threatens === 'either' && valid !== 'unknown'),
+  );
   if (checker !== 'input' && threats.length === 0) return outcome;
   const { findAdvice, formatRemedy, mergeRemedies } = await import('./advice.ts');
   if (threats.length === 0) {
@@ -56,12 +58,11 @@ async function reviewReading(history: OpenedHistory, request: CheckRequest): Pro
     const { problem } = group[0] as Rival;
     const remedy = group.map((rival) => rival.remedy).reduce(mergeRemedies);
     const flags = format([remedy]);
-    const other = await checkHistory(history.reread(remedy), request).catch((error: unknown) => {
-      if (isInputError(error)) return undefined;
-      throw error;
-    });
+    const other = await checkWithRemedy(history, request, remedy);
     if (other === undefined) continue;
     if (findValidity(other) === valid) {
+      // The open question may be about yet another initial value.
+      if (remedy.init !== undefined && outcome.verdict.valid === 'unknown') continue;
       // A violation that does not depend on the doubt is the better evidence.
       const { verdict, explanation } = valid === 'invalid' ? other : outcome;
       const note = `${problem}; the verdict is the same with ${flags}`;
@@ -87,6 +88,23 @@ async function reviewReading(history: OpenedHistory, request: CheckRequest): Pro
     return { ...outcome, verdict: { checker: 'input', valid: 'unknown', summary, details } };
   }
   return result;
+}
+
+/** Returns undefined if the file or the model does not allow the remedy. */
+async function checkWithRemedy(
+  history: OpenedHistory,
+  request: CheckRequest,
+  remedy: Remedy,
+): Promise<CheckOutcome | undefined> {
+  const { init } = remedy;
+  const options = { ...request.selection.options, ...(init !== undefined && { init }) };
+  const selection = { ...request.selection, options };
+  try {
+    return await checkHistory(history.reread(remedy), { ...request, selection });
+  } catch (error) {
+    if (isInputError(error)) return undefined;
+    throw error;
+  }
 }
 
 /** Returns an unknown verdict if the violation disappears when a mapping's key gets another field. */

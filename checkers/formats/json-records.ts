@@ -56,6 +56,7 @@ function unwrap(records: Batches<HistoryRecord>, options: ReadOptions): Batches<
       : (findWrappedHistory(first, options) ??
         (second === undefined ? findLists(first, options) : null));
   if (first !== undefined && wrapped !== null) {
+    reportInitialValues(first.fields, options);
     const lines = findLinesOfObjects(first);
     records.replaceNext(
       wrapped.map(({ list, item }) => ({
@@ -66,6 +67,21 @@ function unwrap(records: Batches<HistoryRecord>, options: ReadOptions): Batches<
     );
   }
   return records;
+}
+
+/** A scalar beside the history that is named like `--init` may be its value. Null is the default. */
+function reportInitialValues(fields: JsonObject, options: ReadOptions): void {
+  if (options.init !== undefined) return;
+  for (const [name, init] of Object.entries(fields)) {
+    if (isObject(init)) reportInitialValues(init, options);
+    if (typeof init === 'object' || !name.toLowerCase().startsWith('init')) continue;
+    options.onRival?.({
+      problem: `${quote(name)}: ${quote(init)} beside the history may be the initial value`,
+      remedy: { init },
+      threatens: 'either',
+      choice: { condition: `if ${quote(name)} is the initial value`, otherwise: { init: null } },
+    });
+  }
 }
 
 /** A record inside another, with the name of its array if there are several. */
@@ -173,7 +189,7 @@ function findLists(record: HistoryRecord, options: ReadOptions): readonly InnerR
   const split = listSplitArrays(record.fields);
   if (split.length > 0) {
     if (isMapped) return null;
-    const expected = `one array of records, but the history may be spread over ${format(split)} (use --write-mapping, whose function gets the whole object)`;
+    const expected = `one array of records, but the history may be spread over ${format(split)}, some of which are equally long (if one is the whole history, save it as its own file; otherwise use --write-mapping, whose function gets the whole object)`;
     throw new BadInput(record.where, expected, record.text);
   }
   const rest = others.length === 0 ? '' : `, and not in ${format(others)}`;

@@ -4,6 +4,7 @@ import { type Mapping, formatValue } from './mapping.ts';
 /** Options with which a file is read differently. */
 export interface Remedy extends Pick<Mapping, 'fields' | 'values'> {
   readonly sort?: 'time' | 'no' | undefined;
+  readonly init?: Json | undefined;
 }
 
 /** A field or value that dtest does not understand and that could change the verdict. */
@@ -21,7 +22,7 @@ export interface Rival {
   readonly problem: string;
   readonly remedy: Remedy;
   /** The verdict that it could overturn. */
-  readonly threatens: 'valid' | 'invalid';
+  readonly threatens: 'valid' | 'invalid' | 'either';
   /** If only the user can decide: when the remedy is right, and what confirms the first reading. */
   readonly choice?: { readonly condition: string; readonly otherwise: Remedy };
 }
