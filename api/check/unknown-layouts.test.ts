@@ -62,7 +62,7 @@ function fillGap(
     Object.entries(words).findLast(([, word]) =>
       new RegExp(`(?:=== |case |includes\\()'?${word}\\b`, 'i').test(text.split('&&').at(-1) ?? ''),
     )?.[0];
-  const [, flag] = /\/\/ +(\S+): (?:true, false|false, true)$/m.exec(lines.join('\n')) ?? [];
+  const [, flag] = /\/\/ +(\S+) in .+: (?:true, false|false, true)$/m.exec(lines.join('\n')) ?? [];
   if (line.trim() === 'TODO;')
     return flag === undefined ? '' : `if (${flag} === false) return 'info';`;
   if (line.includes('return TODO'))
@@ -86,7 +86,7 @@ async function checkWithGeneratedMapping(
   if (gaps.length > 0)
     expect(await tryCheck(path, { mapping: save('m.ts', draft) })).toBeUndefined();
   const lines = draft.split('\n');
-  const [, unusedKey] = /\/\/ +(\S+): "[abc]", "[abc]", "[abc]"$/m.exec(draft) ?? [];
+  const [, unusedKey] = /\/\/ +(\S+) in .+: "[abc]", "[abc]", "[abc]"$/m.exec(draft) ?? [];
   const filled = lines.map((line, at) => {
     if (line.includes('const common') && unusedKey !== undefined)
       return `${line} key: ${unusedKey},`;
@@ -105,7 +105,7 @@ it('asks about a field that only the id of its request determines', async () => 
     { event: 'return', id, how: id % 7 > 0, ...(id % 2 === 1 && { result: id - 1 }) },
   ]).flat();
   const draft = await generateForFile(save('h.jsonl', toJsonLines(records)));
-  expect(draft).toMatch(/record\.how: false, true\n +TODO;/);
+  expect(draft).toMatch(/record\.how in completions of 'put', 'get': false, true\n +TODO;/);
 });
 
 it.each<[string, boolean, (at: number) => object]>([

@@ -126,7 +126,7 @@ it('finds an outcome that first appears late', async () => {
   const rows = [...Array.from({ length: 1600 }, () => [put, get]).flat(), { ...put, lost: true }];
   const { file, output } = save('late', rows);
   await writeMapping([file], { output });
-  expect(readFileSync(output, 'utf8')).toMatch(/record\.lost: true\n {2}TODO;/);
+  expect(readFileSync(output, 'utf8')).toMatch(/record\.lost in 'put': true\n {2}TODO;/);
 });
 
 it('does not take an outcome that another file adds for a success', async () => {

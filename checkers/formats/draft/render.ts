@@ -114,13 +114,18 @@ function renderOutcome({ outcomeStatements, interval, unused, pairing }: Draft):
     const listed = values.slice(0, maxListedValues).map(quote).join(', ');
     return formatComment(`  ${name}: ${listed}${values.length > maxListedValues ? ', …' : ''}`);
   };
-  const describe = ({ column, values, flags }: UnusedColumn): readonly string[] => [
-    list(column.code, values),
-    ...[...flags].map(([kind, own]) => list(`  if kind is ${formatLiteral(kind)}`, own)),
+  const describeScope = ({ column, kinds }: UnusedColumn): string => {
+    const phase = column.isInCall ? 'invocations of ' : 'completions of ';
+    const names = kinds.map((kind) => (kind === null ? 'unnamed operations' : formatLiteral(kind)));
+    return `${pairing === undefined ? '' : phase}${names.join(', ')}`;
+  };
+  const describe = (each: UnusedColumn): readonly string[] => [
+    list(`${each.column.code} in ${describeScope(each)}`, each.values),
+    ...[...each.flags].map(([kind, own]) => list(`  if kind is ${formatLiteral(kind)}`, own)),
   ];
   const doubtful = unused.filter(({ isHarmless }) => !isHarmless);
   const gap = [
-    '// These fields are not used. If one reports the outcome, replace the next statement with a rule for it.',
+    '// These fields are not used in the named operations. If one reports the outcome, replace the next statement with a rule.',
     '// If one is part of a key, an input or an output, use it below. If none matters, delete the statement.',
     ...doubtful.flatMap(describe),
     `${gapMarker};`,

@@ -8,6 +8,8 @@ import type { KindDraft } from './values.ts';
 
 export interface UnusedColumn {
   readonly column: Column;
+  /** The kinds of operations that have it without using it. */
+  readonly kinds: readonly Json[];
   readonly values: readonly Json[];
   /** By kind of operation, its two values if the other kinds have many. */
   readonly flags: ReadonlyMap<Json, readonly Json[]>;
@@ -64,7 +66,7 @@ export function listUnused(
       ({ kind }) => [kind.value, [...new Set(collect(column, kind.exchanges))]] as const,
     );
     const flags = new Map(byKind.filter(([, own]) => own.length === 2 && values.length > 4));
-    return { column, values, flags, isHarmless };
+    return { column, kinds: owners.map(({ kind }) => kind.value), values, flags, isHarmless };
   });
 }
 
