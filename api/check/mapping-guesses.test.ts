@@ -315,3 +315,35 @@ it('a flag that is false after an error and for a missing key hides no violation
   });
   await fc.assert(property, { seed: 44, numRuns: tries(100), endOnFailure: true });
 });
+
+describe('a field that is the outcome of some kinds and holds data in others', () => {
+  const create = (...results: readonly string[]): readonly Row[] =>
+    sequence(
+      ...rounds((n) => [
+        { op: 'put', key: 'a', value: `v${n}`, result: `put_ok:${n * 7}` },
+        { op: 'get', key: 'a', result: `v${n}` },
+        { op: 'delete', key: 'a', result: n % 8 === 0 ? 'error' : 'ok' },
+      ]),
+      ...results.map((result) => ({ op: 'put', key: 'a', value: 'lost', result })),
+    );
+
+  it('reports errors in all of them', async () => {
+    expect((await checkMapped(create('error'))).counts?.put).toMatchObject({ ok: 24, info: 1 });
+  });
+
+  it('gets a gap for an unexplained value', async () => {
+    expect(await generate(create('over_quota'))).toContain(
+      "if (kind === 'put' && record.result === 'over_quota') return TODO;",
+    );
+  });
+
+  it('gets a guard for a failure that only the other kinds have in this file', async () => {
+    expect(await generate(create())).toContain(
+      "if (kind === 'put' && ['error'].includes(record.result ?? null)) throw",
+    );
+  });
+
+  it('is listed as unused only for the kinds that do not use it', async () => {
+    expect(await generate(create())).toContain("//   record.result in 'put': ");
+  });
+});

@@ -16,6 +16,8 @@ import type { KindDraft } from './values.ts';
 export interface OutcomeColumn {
   readonly column: Column;
   readonly drafts: readonly KindDraft[];
+  /** The kinds in which it has no role and holds data, among which a failure may still appear. */
+  readonly mixed: readonly KindDraft[];
   readonly isError: boolean;
 }
 
@@ -64,7 +66,8 @@ export function findOutcomeColumns(
       ) ||
       (drafts.every(({ op }) => op === 'cas') && values.length <= 2);
     const isFew = new Set(values.map(findStem)).size <= maxValues;
-    return isError || (isOutcome && isFew) ? [{ column, drafts, isError }] : [];
+    const mixed = owners.filter((draft) => !drafts.includes(draft));
+    return isError || (isOutcome && isFew) ? [{ column, drafts, mixed, isError }] : [];
   });
 }
 

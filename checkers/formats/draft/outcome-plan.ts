@@ -1,17 +1,19 @@
 // Orders the outcome rules. The generated function returns at the first rule that matches a record.
 import type { Json } from '../../../core/json.ts';
 import { isPlainNegative } from '../mapping/conventions.ts';
+import { isZero } from '../mapping/layout.ts';
 import { formatValue } from '../mapping/mapping.ts';
-import type { Column, Exchange } from './columns.ts';
+import { type Column, type Exchange, collect } from './columns.ts';
 import type { Hints } from './hints.ts';
 import type { Interval } from './interval.ts';
-import { type OutcomeColumn, maxSeparateGaps } from './outcome-columns.ts';
+import { type OutcomeColumn, collectWritten, maxSeparateGaps } from './outcome-columns.ts';
 import {
   type Reply,
   type Rule,
   isDenial,
   isSuccess,
   isUnapplied,
+  listFailuresAmongData,
   listInstant,
   listPlaceholders,
   listReplies,
@@ -34,6 +36,8 @@ export type OutcomeStatement =
       readonly type: 'guard';
       readonly column: Column;
       readonly values: readonly Json[];
+      /** Whether the values are the rejected ones instead of the accepted ones. */
+      readonly rejects?: boolean;
       /** Undefined if the guard applies to all kinds of operations. */
       readonly kinds: readonly Json[] | undefined;
     };
@@ -57,6 +61,7 @@ export function planOutcomes(context: PlanContext): {
   const gaps = plan.listGaps(refusals);
   plan.addErrors(gaps);
   plan.addAnswers(refusals, gaps);
+  plan.addFailuresAmongData();
   plan.addGuards();
   const successes = new Set([...plan.remaining].map(({ exchange }) => exchange));
   return { statements: plan.statements, successes };
@@ -156,6 +161,31 @@ class OutcomePlan {
     this.add(this.select('not-found').filter(isDenial));
     this.add(gaps.flatMap((rule) => widenAbsence(rule, [...remaining])));
     this.add(mergeGaps(drafts.flatMap((draft) => listPlaceholders(draft, drafts, [...remaining]))));
+  }
+
+  /** A column that decides the outcome of some kinds may report a failure in the others too. */
+  addFailuresAmongData(): void {
+    const { sources, drafts, hints } = this.context;
+    const written = collectWritten(drafts);
+    const isStatus = (value: Json): boolean => !isZero(value) && !written.has(formatValue(value));
+    for (const source of sources.filter(({ isError }) => !isError)) {
+      const { column, mixed } = source;
+      const failures = this.statements
+        .flatMap((each) => (each.type === 'rule' && each.rule.column === column ? each.rule : []))
+        .flatMap(({ outcome, values }) => (outcome === 'not-found' ? [] : values))
+        .filter(isStatus);
+      const rules = listFailuresAmongData(source, [...this.remaining], { failures, hints }).filter(
+        ({ values }) => values.every(isStatus),
+      );
+      this.add(mergeGaps(rules));
+      for (const draft of mixed) {
+        const seen = collect(column, draft.kind.exchanges);
+        const values = failures.filter((value) => !seen.includes(value));
+        const kinds = [draft.kind.value];
+        if (values.length > 0)
+          this.statements.push({ type: 'guard', column, values, kinds, rejects: true });
+      }
+    }
   }
 
   addGuards(): void {

@@ -16,7 +16,7 @@ import {
 import { isBlank, isZero } from '../mapping/layout.ts';
 import { formatValue } from '../mapping/mapping.ts';
 import { isNever, parseInstant } from '../times.ts';
-import { type Column, type Exchange, collect } from './columns.ts';
+import { type Column, type Exchange, collect, splitName } from './columns.ts';
 import type { Hints } from './hints.ts';
 import type { Interval } from './interval.ts';
 import { type OutcomeColumn, collectWritten, findStem, readWords } from './outcome-columns.ts';
@@ -238,6 +238,43 @@ export function widenAbsence(rule: Rule, open: readonly Reply[]): readonly Rule[
     ({ draft }) => draft.output === column,
   );
   return [...groups.values()].map((replies) => ({ ...rule, column, replies }));
+}
+
+/**
+ * Finds the values that may report a failure in the kinds for which an outcome column otherwise holds data.
+ * `failures` are the values that do so in the other kinds.
+ */
+export function listFailuresAmongData(
+  source: OutcomeColumn,
+  replies: readonly Reply[],
+  { failures, hints }: { readonly failures: readonly Json[]; readonly hints: Hints },
+): readonly Rule[] {
+  const { column, drafts, mixed } = source;
+  const isPlain = (value: Json): boolean =>
+    typeof value !== 'string' || splitName(value).some((word) => readWords(word) === 'ok');
+  const others = replies.filter(({ draft }) => !drafts.includes(draft));
+  return [...Map.groupBy(others, ({ draft }) => draft)].flatMap(([draft, own]) => {
+    const { op = '', kind } = draft;
+    const values = collect(column, kind.exchanges);
+    // Among numbers, or texts such as `ok:17`, any other text is unexplained.
+    const hasPattern = values.filter(isPlain).length > values.length / 2;
+    const isSuspect = (value: Json): boolean =>
+      typeof value === 'string' &&
+      !isNotFoundWord(value) &&
+      !isPlain(value) &&
+      (hasPattern || readWords(findStem(value), [op, kind.value]) !== undefined);
+    return [...Map.groupBy(own, ({ exchange }) => column.get(exchange) ?? null)].flatMap(
+      ([value, matching]) => {
+        const isFailure = mixed.includes(draft)
+          ? failures.includes(value) || isSuspect(value)
+          : failures.includes(value) && typeof value === 'string';
+        if (!isFailure || isZero(value)) return [];
+        const stated = decideOutcome(source, value, draft, hints);
+        const outcome = stated === 'info' ? stated : hints.translateOutcome(column, value);
+        return [{ column, values: [value], replies: matching, outcome, isScoped: true }];
+      },
+    );
+  });
 }
 
 /** A value that is read but never written may stand for "nothing" or for an error. */

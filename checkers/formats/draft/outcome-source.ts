@@ -25,9 +25,9 @@ export function formatOutcomeStatement(
       return formatGap(question, `${end?.code} === ${start?.code}`, statement.replies);
     }
     case 'guard': {
-      const { column, values, kinds } = statement;
+      const { column, values, kinds, rejects = false } = statement;
       const scope = kinds === undefined ? '' : `${formatScope(kinds)} && `;
-      const test = `!${formatList(values)}.includes(${column.code} ?? null)`;
+      const test = `${rejects ? '' : '!'}${formatList(values)}.includes(${column.code} ?? null)`;
       return [`if (${scope}${test}) throw new Error(\`unknown outcome \${${column.code}}\`);`];
     }
   }
