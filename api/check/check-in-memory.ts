@@ -88,8 +88,11 @@ export async function checkInMemory(
   );
   const qualified = qualifyVerdict(verdict, { chosen, selection, witness, diagnostics });
   const counts = witness.countOperations();
-  // In the layouts of dtest and Jepsen, a failure says only that the operation had no effect.
-  const dropped = customLayout && chosen.model ? describeDroppedCas(counts, request) : [];
+  // In the files of dtest and Jepsen, a failure says only that the operation had no effect.
+  // Another recorder may borrow their field names without that convention.
+  const isNative = history.format === 'dtest-jsonl' || history.format.startsWith('jepsen');
+  const isForeign = customLayout !== undefined || !isNative;
+  const dropped = isForeign && chosen.model ? describeDroppedCas(counts, request) : [];
 
   return {
     chosen,

@@ -114,6 +114,9 @@ export class ValueAudit {
   private checkUpdate(op: string, { input = null, output = null, line }: RecordContext): void {
     if (output === input || (input === null && op !== 'delete')) return;
     if (isAcknowledgement(output) || sameData(input, output)) return;
+    // If the expected value has its own field, the completion of a cas repeats only the new one here.
+    const isSplit = this.layout.fields.expected.length > 0 && !hasSeparateOutput(this.layout);
+    if (op === 'cas' && isSplit && Array.isArray(input) && sameData(input[1], output)) return;
     const field = nameField(this.layout, 'output');
     if (this.layout.mapping.ignore?.includes(`${op}:${field}`) === true) return;
     const isSum = op === 'add' && typeof output === 'number';
