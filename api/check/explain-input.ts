@@ -71,7 +71,9 @@ function explainHistory(history: OpenedHistory): ExplainedInput {
     for (const event of history.events({
       ...diagnostics,
       onRecord,
-      onRival: ({ problem }) => diagnostics.onDoubt(problem),
+      onRival: ({ problem, isSpeculative = false }) => {
+        if (!isSpeculative) diagnostics.onDoubt(problem);
+      },
       onLayout: (each) => void layouts.push(each),
     })) {
       if (events.length === maxRecords || isFaultEvent(event)) continue;

@@ -33,6 +33,35 @@ describe('an initial value beside the history', () => {
   });
 });
 
+describe('a number with any name beside the history', () => {
+  const check = (fields: Row) =>
+    checkRecords([{ ...fields, operations: sequence({ f: 'add', value: 1 }, read(11)) }]);
+  const others = { seed: 1, nodes: 3, clients: 4, seconds: 60 };
+
+  it('needs a decision if it makes the history valid', async () => {
+    expect((await check({ ...others, start_value: 10, limit: 5 })).verdict).toMatchObject({
+      valid: 'unknown',
+      details: { choices: [{ flags: '--init 10' }, { flags: '--init null' }] },
+    });
+  });
+
+  it('gets no note otherwise', async () => {
+    const { verdict, notes } = await check(others);
+    expect(verdict.valid).toBe('invalid');
+    expect(notes.join()).not.toContain('may be the initial value');
+  });
+});
+
+it('says if the evidence comes from another reading', async () => {
+  const ok = { status: 'ok' };
+  const failed = put(2, { status: 'failed', error: 'no reply' });
+  const { notes } = await checkRecords(sequence(put(1, ok), failed, get(3, ok)));
+  expect(notes.slice(-2)).toEqual([
+    expect.stringContaining('the verdict is the same with --map-value'),
+    expect.stringContaining('the evidence below shows the history as read with those flags'),
+  ]);
+});
+
 describe('advice', () => {
   const findAdvice = async (records: readonly Row[]): Promise<unknown> =>
     (await checkRecords(records)).verdict.details?.advice;

@@ -11,21 +11,37 @@ import { addAdvice } from './unrecognized.ts';
 
 /** Each one costs a check of the whole history. */
 const maxSeparateQuestions = 3;
+const maxSpeculations = 32;
+
+const rivalEvidenceNote =
+  'the evidence below shows the history as read with those flags, so it may differ from the file';
 
 /** Like `checkHistory`, but the verdict is unknown if another reading of the file overturns it. */
 export async function checkAndReview(
   history: OpenedHistory,
   request: CheckRequest,
 ): Promise<CheckOutcome> {
-  const outcome = await reviewReading(history, request);
-  if (outcome.verdict.valid === 'invalid') return outcome;
+  const rivals: Rival[] = [];
+  const first = await checkHistory(collectRivals(history, rivals), request);
+  const { true: speculations = [], false: supported = [] } = Object.groupBy(
+    rivals,
+    ({ isSpeculative = false }) => `${isSpeculative}`,
+  );
+  let outcome = await reviewReading(history, request, { outcome: first, rivals: supported });
+  if (outcome.verdict.valid === 'invalid') {
+    const verdict = await trySpeculations(history, request, speculations);
+    if (verdict === undefined) return outcome;
+    outcome = { ...first, verdict };
+  }
   // A later doubt withdraws the verdict that this note is about.
   return { ...outcome, notes: outcome.notes.filter((note) => !confirmsViolation(note)) };
 }
 
-async function reviewReading(history: OpenedHistory, request: CheckRequest): Promise<CheckOutcome> {
-  const rivals: Rival[] = [];
-  const outcome = await checkHistory(collectRivals(history, rivals), request);
+async function reviewReading(
+  history: OpenedHistory,
+  request: CheckRequest,
+  { outcome, rivals }: { readonly outcome: CheckOutcome; readonly rivals: readonly Rival[] },
+): Promise<CheckOutcome> {
   const doubt =
     (await doubtKeys(history, request, outcome)) ??
     (await doubtRefusals(history, request, outcome));
@@ -70,7 +86,7 @@ async function reviewReading(history: OpenedHistory, request: CheckRequest): Pro
         ...outcome,
         verdict,
         ...(explanation && { explanation }),
-        notes: [...notes, note],
+        notes: [...notes, note, ...(valid === 'invalid' ? [rivalEvidenceNote] : [])],
       };
       continue;
     }
@@ -88,6 +104,32 @@ async function reviewReading(history: OpenedHistory, request: CheckRequest): Pro
     return { ...outcome, verdict: { checker: 'input', valid: 'unknown', summary, details } };
   }
   return result;
+}
+
+/** Returns an unknown verdict if one of these readings makes an invalid history valid. */
+async function trySpeculations(
+  history: OpenedHistory,
+  request: CheckRequest,
+  rivals: readonly Rival[],
+): Promise<Verdict | undefined> {
+  const silent = { ...request, omitsEvidence: true, onVerdict: undefined };
+  const distinct = Map.groupBy(rivals, ({ remedy }) => JSON.stringify(remedy));
+  for (const group of [...distinct.values()].slice(0, maxSpeculations)) {
+    const { problem, remedy, choice } = group[0] as Rival;
+    if (choice === undefined) continue;
+    if ((await checkWithRemedy(history, silent, remedy))?.verdict.valid !== 'valid') continue;
+    const { formatRemedy } = await import('./advice.ts');
+    const flags = formatRemedy(remedy).join(' ');
+    const confirmation = formatRemedy(choice.otherwise).join(' ');
+    const summary = `${problem}; the history is invalid with ${confirmation}, but valid with ${flags}`;
+    const choices = [
+      { condition: choice.condition, flags },
+      { condition: 'otherwise', flags: confirmation },
+    ];
+    const details = { unrecognized: [], advice: [], choices };
+    return { checker: 'input', valid: 'unknown', summary, details };
+  }
+  return undefined;
 }
 
 /** Returns undefined if the file or the model does not allow the remedy. */

@@ -69,16 +69,18 @@ function unwrap(records: Batches<HistoryRecord>, options: ReadOptions): Batches<
   return records;
 }
 
-/** A scalar beside the history that is named like `--init` may be its value. Null is the default. */
+/** A number beside the history, or a scalar that is named like `--init`, may be its value. Null is the default. */
 function reportInitialValues(fields: JsonObject, options: ReadOptions): void {
   if (options.init !== undefined) return;
   for (const [name, init] of Object.entries(fields)) {
     if (isObject(init)) reportInitialValues(init, options);
-    if (typeof init === 'object' || !name.toLowerCase().startsWith('init')) continue;
+    const isNamed = name.toLowerCase().startsWith('init');
+    if (typeof init === 'object' || (!isNamed && typeof init !== 'number')) continue;
     options.onRival?.({
       problem: `${quote(name)}: ${quote(init)} beside the history may be the initial value`,
       remedy: { init },
-      threatens: 'either',
+      threatens: isNamed ? 'either' : 'invalid',
+      isSpeculative: !isNamed,
       choice: { condition: `if ${quote(name)} is the initial value`, otherwise: { init: null } },
     });
   }

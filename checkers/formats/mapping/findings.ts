@@ -23,6 +23,8 @@ export interface Rival {
   readonly remedy: Remedy;
   /** The verdict that it could overturn. */
   readonly threatens: 'valid' | 'invalid' | 'either';
+  /** No signal speaks for it, so it is mentioned only if it makes an invalid history valid. */
+  readonly isSpeculative?: boolean;
   /** If only the user can decide: when the remedy is right, and what confirms the first reading. */
   readonly choice?: { readonly condition: string; readonly otherwise: Remedy };
 }
