@@ -84,6 +84,15 @@ describe('the default faults of roles', () => {
     expect(nemesis).toEqual(expect.arrayContaining(['partition:store', 'kill:store', 'kill:web']));
   });
 
+  it('pause the leader of a quorum only if it may hold a lease in another role', () => {
+    const listPauses = (roles: NonNullable<Fields['roles']>) =>
+      plan({ roles })
+        .faults.filter(({ kind, role }) => kind === 'pause' && role === 'store')
+        .map(({ variant }) => variant);
+    expect(listPauses({ db, store: { ...store, clients: true } })).toEqual(['leader']);
+    expect(listPauses({ store, web: { nodes: 2 } })).toEqual([]);
+  });
+
   it.each(['3s', '20s', '5m'])('all follow the last kill of a replica in a run of %s', (time) => {
     for (let seed = 1; seed <= 10; seed++) {
       const names = plan(shop, { time, seed }).faults.map(({ kind, role }) => `${kind}:${role}`);

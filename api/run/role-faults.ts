@@ -51,6 +51,10 @@ export function listRoleFaults(
       kind,
       role,
     })),
+    // Such a leader usually holds a lease in the other role, which can expire during a pause.
+    ...(roleKind === 'quorum' && dependsOn.length > 0
+      ? [{ kind: 'pause', variant: 'leader', role }]
+      : []),
     ...dependsOn.flatMap((peerRole) =>
       dependencyFaults
         .filter(([kind]) => kind !== 'reset' || !isDatabase(peerRole))
