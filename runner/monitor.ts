@@ -1,7 +1,12 @@
 import type { Cluster, Node } from '../core/cluster.ts';
 import { type Monitored, isMonitored } from '../core/incarnation.ts';
 import type { NodeId } from '../core/node-id.ts';
-import { type ExcuseContext, excuseCrash } from './verdict/crash-excuses.ts';
+import {
+  type ExcuseContext,
+  excuseCrash,
+  listExpectedExits,
+  matchesExpectedExit,
+} from './verdict/crash-excuses.ts';
 import {
   type Crash,
   type Lifetime,
@@ -118,6 +123,23 @@ export async function hasCrashed(
     (crash) =>
       crash.node === node && crash.excuse === undefined && crash.failedAfterHealing !== true,
   );
+}
+
+/** Lists the nodes that are down after an exit that is declared as part of the system's design. */
+export async function listExitedByDesign({
+  test,
+  cluster,
+  recorder,
+}: MonitorContext): Promise<Node[]> {
+  const declared = listExpectedExits(test);
+  if (declared.length === 0) return [];
+  const lifetimes = await listLifetimes(cluster.nodes.filter(isMonitored), recorder.nowNs);
+  return cluster.nodes.filter(({ id }) => {
+    const last = lifetimes.findLast(({ node }) => node === id);
+    if (last?.exit === undefined) return false;
+    const crash = describeExit(last, last.exit);
+    return declared.some((expected) => matchesExpectedExit(expected, crash));
+  });
 }
 
 function listExits(lifetimes: readonly Lifetime[], context: ExcuseContext): Crash[] {

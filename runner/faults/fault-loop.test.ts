@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Cluster } from '../../core/cluster.ts';
+import type { Cluster, Node } from '../../core/cluster.ts';
 import type { Nemesis } from '../../core/nemesis.ts';
 import { createSimulation } from '../../worlds/simulator/virtual-time.ts';
 import { type FaultLoopOptions, createFaultLoop } from './fault-loop.ts';
@@ -150,4 +150,22 @@ it('the time spent healing is counted, also while healing is in progress', async
     await over;
   });
   expect(loop.delayNs()).toBe(6e9);
+});
+
+it('starts a node that exited by design when a fault ends, unless another fault affects it', async () => {
+  const node = { id: 'n1', start: () => Promise.resolve(void phases.push('n1 start')) };
+  const other = nemesisOf('other');
+  const onNode: Nemesis = {
+    ...other,
+    choose: (variant) => ({ kind: 'other', variant, targets: ['n1'], summary: '', data: {} }),
+  };
+  const { time, loop, phases } = createLoop(
+    [
+      [onNode, 1000, 4000],
+      [nemesisOf('cut'), 2000, 1000],
+    ],
+    { listExited: () => Promise.resolve([node as unknown as Node]) },
+  );
+  await time.run(() => loop.run());
+  expect(phases.slice(-5)).toEqual(['cut heal', 'cut end', 'other heal', 'n1 start', 'other end']);
 });

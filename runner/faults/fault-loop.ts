@@ -1,4 +1,4 @@
-import { type Cluster, isImpairable } from '../../core/cluster.ts';
+import { type Cluster, type Node, isImpairable } from '../../core/cluster.ts';
 import type { Clock } from '../../core/clock.ts';
 import { type Mutex, mutex } from '../../core/concurrent/mutex.ts';
 import type { JsonObject } from '../../core/json.ts';
@@ -48,6 +48,8 @@ export interface FaultLoopOptions {
   readonly traits?: SystemTraits | undefined;
   /** See `Plan.revision`. Default: the current one. */
   readonly revision?: number;
+  /** Lists the nodes that a supervisor would restart. They are started whenever a fault ends. */
+  readonly listExited?: () => Promise<readonly Node[]>;
 }
 
 /** Creates the loop that injects and heals the planned faults. */
@@ -393,9 +395,10 @@ async function heal(
   const summary = typeof healed.summary === 'string' ? healed.summary : fault.summary;
   if (nemesis.effects?.mayCrashNodes === true && hasRealProcesses)
     await restartCrashedTargets(fault, loop.options);
-  // This fault may be what kept a node from starting. Another one may have to keep it down.
+  const exited = hasRealProcesses ? await loop.options.listExited?.() : [];
+  // This fault may be what kept a node from running. Another one may have to keep it down.
   const others = [...loop.active.values()].filter((other) => other.id !== id);
-  for (const node of refusing) {
+  for (const node of new Set([...refusing, ...(exited ?? [])])) {
     if (others.some((other) => other.fault.targets.includes(node.id))) continue;
     await node.start().catch(() => undefined);
   }

@@ -1,6 +1,7 @@
 import { type WorkloadDriver, createWorkloadDriver } from '../clients/workload-driver.ts';
 import { createFaultLoop } from '../faults/fault-loop.ts';
 import { warnOfIdleLinks } from '../faults/link-use.ts';
+import { listExitedByDesign } from '../monitor.ts';
 import type { RunContext } from '../run-context.ts';
 import { stabilizeNetwork } from './replica-catch-up.ts';
 
@@ -36,6 +37,7 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
     reads: test.workload.reads,
     traits: test.system.traits,
     revision: plan.revision ?? 1,
+    listExited: () => listExitedByDesign(context),
   });
   const driver = createWorkloadDriver(context, faults);
   const source = driver.main;
