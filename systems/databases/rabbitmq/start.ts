@@ -69,30 +69,21 @@ export function rabbitmqEnvironment({
   };
 }
 
-/** Where a node without data looks for its cluster, twice a second, before it creates a new one. */
-interface Discovery {
-  readonly seeds: readonly Peer[];
-  readonly attempts: number;
-}
-
-/**
- * Only the first node creates the cluster, and the others wait for it. RabbitMQ's own lock does not
- * prevent a second cluster, because a node that seems down for a moment loses it.
- */
-function planDiscovery({ nodes, index, start }: StartingNode): Discovery {
-  if (start === 'wiped') return { seeds: nodes, attempts: 2 };
-  return { seeds: index === 0 ? [] : nodes, attempts: 600 };
-}
-
 /** Returns the configuration files of a RabbitMQ node. */
-export function rabbitmqFiles(node: StartingNode): Readonly<Record<string, string>> {
-  const { dataDir, host, port, settings } = node;
-  const { seeds, attempts } = planDiscovery(node);
-  // The file uses Erlang terms, because translating the newer format slows down every start.
+export function rabbitmqFiles({
+  nodes,
+  dataDir,
+  host,
+  port,
+  settings,
+}: StartingNode): Readonly<Record<string, string>> {
+  // Nodes do peer discovery one at a time, under a lock. The first finds no cluster however often
+  // it retries, and creates one. The file uses Erlang terms, because translating the newer format
+  // slows down every start.
   const config = `[{rabbit, [
   {tcp_listeners, [{"${host}", ${port}}]},
-  {cluster_nodes, {[${seeds.map((each) => `'${erlangNodeName(each)}'`).join()}], disc}},
-  {cluster_formation, [{discovery_retry_limit, ${attempts}}]},
+  {cluster_nodes, {[${nodes.map((each) => `'${erlangNodeName(each)}'`).join()}], disc}},
+  {cluster_formation, [{discovery_retry_limit, 2}]},
   {cluster_partition_handling, ${settings.cluster_partition_handling}},
   {load_definitions, "${dataDir}/definitions.json"},
   {log, [{categories, [{connection, [{level, error}]}]}]}
