@@ -193,7 +193,7 @@ it('the journal is written to disk during the round', async () => {
   parts.defer(() => rm(directory, { recursive: true, force: true }));
   const { threads, columns } = await round({
     load: { kind: 'closed', clients: 2 },
-    seconds: 0.3,
+    seconds: 2,
     threads: 2,
     own: { journalDir: directory },
   });
