@@ -3,7 +3,7 @@ import type { Leading } from './leading.ts';
 import { activeConfiguration, isQuorumOfAll, latestConfiguration, votersOf } from './membership.ts';
 import { chooseRecoveredValue } from './recovered-value.ts';
 import { entryAt, compactThrough, lastSlot } from './slot-log.ts';
-import { type StepContext, sendEarly } from './step-context.ts';
+import { type StepContext, rejectAdminRequest, sendEarly } from './step-context.ts';
 
 /**
  * Prepares a newly chosen configuration. Nothing is proposed in its slots until a quorum of its
@@ -40,9 +40,11 @@ export function resendPrepare(context: StepContext, { ballot, promises, released
 
 /**
  * Applies a late promise, which may report chosen values for slots that this leader has not sent
- * yet. They replace the queued commands, which then never enter any log.
+ * yet. They replace the queued commands, which then never enter any log. A membership change among
+ * them is aborted, because it would otherwise block all later ones.
  */
-export function recoverUnsent({ state }: StepContext, role: Leading): void {
+export function recoverUnsent(context: StepContext, role: Leading): void {
+  const { state } = context;
   const { reports } = role.promises;
   const firstSlot = role.nextSlot - role.queue.length;
   for (let slot = firstSlot; slot <= lastSlot(reports); slot++) {
@@ -50,6 +52,10 @@ export function recoverUnsent({ state }: StepContext, role: Leading): void {
     role.queue[slot - firstSlot] = chooseRecoveredValue(state, reports, slot);
     role.nextSlot = Math.max(role.nextSlot, slot + 1);
     role.barrier = Math.max(role.barrier, slot);
+    if (role.change?.slot === slot) {
+      rejectAdminRequest(context, role.change.id, 'gave-up');
+      role.change = undefined;
+    }
   }
 }
 

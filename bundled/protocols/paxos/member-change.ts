@@ -58,7 +58,8 @@ export function advanceChange(context: StepContext, role: Leading): void {
     return;
   }
   const { slot, from } = latestConfiguration(state);
-  if (slot !== change.slot || state.chosen < from - 1 || !isKnownActive(state, role)) return;
+  // A late promise may have reported an earlier leader's change in a later slot.
+  if (slot < change.slot || state.chosen < from - 1 || !isKnownActive(state, role)) return;
   role.change = undefined;
   state.counters.memberChanges += 1;
   completeAdminRequest(context, change.id, { kind: 'ok', value: null });
