@@ -220,6 +220,8 @@ export interface ProtocolStatus extends RoleInfo {
   readonly members?: readonly NodeId[];
   readonly commitIndex: number;
   readonly appliedIndex: number;
+  /** Whether the system is restoring its redundancy, and may not survive another failure yet. */
+  readonly isDegraded?: boolean;
 }
 
 export type Counters = Readonly<Record<string, number>>;

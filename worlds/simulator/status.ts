@@ -17,10 +17,12 @@ class Status implements NodeStatus {
   declare readonly members?: readonly NodeId[];
   readonly commitIndex: number;
   readonly appliedIndex: number;
+  declare readonly isDegraded?: boolean;
   readonly #process: Process;
 
   constructor(id: NodeId, process: Process) {
-    const { role, term, leader, members, commitIndex, appliedIndex } = process.loop.status();
+    const { role, term, leader, members, commitIndex, appliedIndex, isDegraded } =
+      process.loop.status();
     this.id = id;
     this.role = role;
     this.term = term;
@@ -28,6 +30,7 @@ class Status implements NodeStatus {
     if (members !== undefined) this.members = members;
     this.commitIndex = commitIndex;
     this.appliedIndex = appliedIndex;
+    if (isDegraded !== undefined) this.isDegraded = isDegraded;
     this.#process = process;
   }
 

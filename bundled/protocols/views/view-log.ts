@@ -273,8 +273,10 @@ function currentRole(state: ViewState): RoleInfo {
 }
 
 function statusOf(state: ViewState): ProtocolStatus {
-  const { commitIndex, appliedIndex } = state;
+  const { commitIndex, appliedIndex, register, nodes } = state;
   const { role, term, leader } = currentRole(state);
-  if (leader === undefined) return { role, term, commitIndex, appliedIndex };
-  return { role, term, commitIndex, appliedIndex, leader };
+  // Only a holder can succeed the primary.
+  const isDegraded = register.latest.holders.length < nodes.length;
+  if (leader === undefined) return { role, term, commitIndex, appliedIndex, isDegraded };
+  return { role, term, commitIndex, appliedIndex, isDegraded, leader };
 }

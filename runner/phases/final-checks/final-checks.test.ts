@@ -110,6 +110,20 @@ describe('with a fault that is not healed', () => {
     );
   });
 
+  it.each(['primary-backup', 'chain'])('%s may first restore its redundancy', (system) =>
+    // The last fault of this seed leaves the primary alone in its view.
+    expectValid({
+      system,
+      concurrency: 10,
+      rate: 100,
+      time: '10s',
+      timeout: '500ms',
+      nemesis: 'partition:isolate-leader,pause:leader',
+      nemesisInterval: '1s',
+      seed: 85,
+    }),
+  );
+
   it('a run without faults gets none', () => expectValid({ ...needsAll, change: claimsTolerance }));
 });
 
