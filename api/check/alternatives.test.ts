@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Json } from '../../core/json.ts';
 import { checkOne } from '../testing/check-text.ts';
 import type { CheckedFile } from './check-source.ts';
+import { sampleSize } from './check-stream.ts';
 import type { CheckOptions } from './check.ts';
 
 type Row = readonly [f: string, input: Json, output?: Json, type?: string];
@@ -112,9 +113,11 @@ describe('a violation that another interpretation explains', () => {
     ],
     ['a nested input', [['write', { body: 4 }], read(4)], 'unknown', 'part of an input'],
   ])('is never valid, and names it: %s', async (...[, rows, valid, advice, options]) => {
-    const { verdict } = await checkRows(rows, { format: 'jepsen-json' });
-    expect(verdict.valid).toBe(valid);
-    expect(verdict.summary.split('; otherwise ')[0]).toContain(advice);
+    for (const stream of [false, true]) {
+      const { verdict } = await checkRows(rows, { format: 'jepsen-json', stream });
+      expect(verdict.valid).toBe(valid);
+      expect(verdict.summary.split('; otherwise ')[0]).toContain(advice);
+    }
     if (options !== undefined) expect((await checkRows(rows, options)).verdict.valid).toBe('valid');
   });
 
@@ -162,9 +165,24 @@ describe('a history of push and pop', () => {
     await fc.assert(property);
   });
 
-  it('names the queue if it is invalid as both', async () => {
+  it.each([
+    ['invalid', 'pop'],
+    ['unknown', 'shift'],
+  ] as const)('is %s if a stream fails after its sample', async (valid, take) => {
+    // With one element at a time, a queue and a stack behave alike.
+    const alike = Array.from({ length: sampleSize / 2 }, (_, at) => at % 2 === 0);
+    const telling = take === 'pop' ? [true, true, false, false] : [];
+    const rows = runSteps([...telling, ...alike], take, null).concat([
+      ['push', -1],
+      ['push', -2],
+      ['pop', null, -1],
+    ]);
+    expect((await checkRows(rows, { stream: true })).verdict.valid).toBe(valid);
+  });
+
+  it.each([false, true])('names the queue if it is invalid as both, stream: %s', async (stream) => {
     const rows = runSteps([true, true, false, false], 'shift', null).concat([['pop', null, 3]]);
-    const { verdict, notes } = await checkRows(rows);
+    const { verdict, notes } = await checkRows(rows, { stream });
     expect(verdict).toMatchObject({
       valid: 'invalid',
       details: { sibling: { flags: '--rename push=enqueue,pop=dequeue' } },
@@ -225,9 +243,11 @@ it.each<[string, readonly Row[], string, string]>([
     '--first-values unknown',
   ],
 ])('in a custom layout, judges %s', async (_, rows, valid, advice) => {
-  const { verdict } = await checkCustomRows(rows);
-  expect(verdict.valid, verdict.summary).toBe(valid);
-  expect(verdict.summary.split('; otherwise ')[0]).toContain(advice);
+  for (const stream of [false, true]) {
+    const { verdict } = await checkCustomRows(rows, { stream });
+    expect(verdict.valid, verdict.summary).toBe(valid);
+    expect(verdict.summary.split('; otherwise ')[0]).toContain(advice);
+  }
 });
 
 it('takes a read of "" during the first append for the initial value', async () => {

@@ -27,6 +27,11 @@ export interface InvalidHistory {
   readonly options: CheckerOptions;
 }
 
+/** Whether a layout is neither dtest's nor Jepsen's. */
+export function isCustomLayout({ dialect }: Layout): boolean {
+  return dialect === 'custom' || dialect === 'function';
+}
+
 /** Whether neither a standard format nor the user says what the history means. */
 export function isGuessed({ chosen, customLayout }: InvalidHistory): boolean {
   return chosen.guessed && customLayout !== undefined;
@@ -150,7 +155,7 @@ function advise(condition: string, flags: string): Pick<Alternative, 'advice' | 
 }
 
 /** Many libraries also call the operations of a queue `push` and `pop`. */
-export const stackAsQueue: Alternative = {
+const stackAsQueue: Alternative = {
   effect: 'doubt',
   isPeer: true,
   model: 'fifo-queue',

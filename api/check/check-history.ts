@@ -2,15 +2,9 @@ import { OutOfOrder } from '../../checkers/formats/order/order-watch.ts';
 import { chooseChecker } from './choose-checker.ts';
 import { takeFirst } from './event-visit.ts';
 import { type CheckRequest, type CheckOutcome, describeSource } from './check-request.ts';
-import { checkStream } from './check-stream.ts';
+import { checkStream, sampleSize } from './check-stream.ts';
 import { checkInMemory } from './check-in-memory.ts';
 import type { OpenedHistory } from './opened-history.ts';
-
-/**
- * The checker for a stream is inferred from this many events. For a history in memory, all events
- * are used.
- */
-const sampleSize = 100_000;
 
 /**
  * Reads and checks a history, starting over with sorted events if they turn out to be out of order.

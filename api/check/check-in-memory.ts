@@ -5,7 +5,7 @@ import type { CheckContext, Checker } from '../../core/checker.ts';
 import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { explain } from '../../reports/explanation/explain.ts';
-import type { InvalidHistory } from './alternatives.ts';
+import { type InvalidHistory, isCustomLayout } from './alternatives.ts';
 import { BlockList } from './block-list.ts';
 import { chooseChecker } from './choose-checker.ts';
 import { visitEvents } from './event-visit.ts';
@@ -42,7 +42,7 @@ export async function checkInMemory(
   const clients = new Set<number>();
   let customLayout: Layout | undefined;
   const onLayout = (layout: Layout): void => {
-    if (layout.dialect === 'custom' || layout.dialect === 'function') customLayout = layout;
+    if (isCustomLayout(layout)) customLayout = layout;
   };
   const visit = await visitEvents(
     history.events({ ...diagnostics, onLayout }),

@@ -1,9 +1,10 @@
+import type { Layout } from '../../checkers/formats/mapping/layout.ts';
 import type { Checker } from '../../core/checker.ts';
-import { isFaultEvent } from '../../core/event.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import { stackAsQueue } from './alternatives.ts';
+import { isCustomLayout } from './alternatives.ts';
 import type { ChosenChecker } from './choose-checker.ts';
-import { type VisitResult, visitEvents } from './event-visit.ts';
+import { type VisitResult, takeFirst, visitEvents } from './event-visit.ts';
 import {
   type CheckRequest,
   type CheckOutcome,
@@ -12,12 +13,21 @@ import {
   describeReadStop,
   createReadWatch,
 } from './check-request.ts';
+import { isInputError } from './input-errors.ts';
 import type { OpenedHistory } from './opened-history.ts';
 import { explainViolation } from './explain-violation.ts';
-import { applyAlternatives } from './try-alternatives.ts';
+import {
+  type AlternativeResults,
+  applyAlternatives,
+  tryAlternatives,
+  tryPeers,
+} from './try-alternatives.ts';
 import { rejectUnrecognized } from './unrecognized.ts';
 import { createErrorVerdict, qualifyVerdict } from './qualify-verdict.ts';
 import { createWitness } from './witness.ts';
+
+/** A stream's checker is inferred from this many events, and alternatives are tried on them. */
+export const sampleSize = 100_000;
 
 /**
  * Checks a history while it is read. Only the checker keeps state; this function retains no events.
@@ -67,17 +77,43 @@ export async function checkStream(
       ? emptyHistoryVerdict
       : end;
   const gaps = verdict.valid === 'valid' ? witness.describeGaps() : [];
-  // A stream cannot try alternatives, and only this one is as likely as the guess.
-  const mayBeQueue = verdict.valid === 'invalid' && chosen.guessed && chosen.model === 'stack';
-  const explanation = mayBeQueue ? stackAsQueue : null;
-  const explained = applyAlternatives(verdict, { explanation, refuted: null }).verdict;
+  // The client and the initial state of a saved run are known.
+  const explained =
+    verdict.valid === 'invalid' && selection.savedRun === undefined
+      ? applyAlternatives(verdict, await tryOnSample(history, chosen, request, visit.count))
+      : { verdict, notes: [] };
   return {
     chosen,
-    verdict: qualifyVerdict(explained, { chosen, selection, witness, diagnostics }),
+    verdict: qualifyVerdict(explained.verdict, { chosen, selection, witness, diagnostics }),
     operations,
     counts: witness.countOperations(),
-    notes: [...new Set([...chosen.notes, ...diagnostics.notes, ...gaps])],
+    notes: [...new Set([...chosen.notes, ...diagnostics.notes, ...explained.notes, ...gaps])],
   };
+}
+
+/** Tries the alternatives to a violation at a position, on the events that may be kept in memory. */
+function tryOnSample(
+  history: OpenedHistory,
+  chosen: ChosenChecker,
+  { selection: { options }, budget, signal }: CheckRequest,
+  position: number,
+): Promise<AlternativeResults> {
+  let customLayout: Layout | undefined;
+  const onLayout = (layout: Layout): void => {
+    if (isCustomLayout(layout)) customLayout = layout;
+  };
+  const events: HistoryEvent[] = [];
+  try {
+    for (const event of takeFirst(history.events({ onLayout }), sampleSize)) events.push(event);
+  } catch (error) {
+    // A stream ends at its violation, so a damaged line after it does not matter.
+    if (!isInputError(error)) throw error;
+  }
+  const operations = events.filter(({ phase }) => phase === 'invoke').length;
+  const sample = { events, operations, format: history.format, customLayout, chosen, options };
+  const context = { ...budget, signal };
+  // A sample without the violation can rule an alternative out, but cannot support one.
+  return position <= sampleSize ? tryAlternatives(sample, context) : tryPeers(sample, context);
 }
 
 const yes = (): boolean => true;

@@ -67,6 +67,21 @@ export async function tryAlternatives(
   return { explanation: doubtReading(problem, history), refuted: null };
 }
 
+/** Checks only the models that are as likely as the guessed one. Each remains a doubt unless it fails. */
+export async function tryPeers(
+  history: InvalidHistory,
+  context: CheckContext,
+): Promise<AlternativeResults> {
+  const limits = { maxSteps: maxAlternativeSteps, ...context };
+  for (const peer of listAlternatives(history)) {
+    if (peer.isPeer !== true) continue;
+    const verdict = await checkAlternative(history, peer, limits);
+    if (await isInDoubt(history, peer, verdict, context))
+      return { explanation: peer, refuted: null };
+  }
+  return { explanation: null, refuted: null };
+}
+
 /** Whether the verdict would be unknown if this model had been guessed instead. */
 async function isInDoubt(
   history: InvalidHistory,
