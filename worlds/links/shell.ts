@@ -14,6 +14,7 @@ export interface Session extends Shell {
 }
 
 export const scriptTimeoutMs = 10_000;
+const tickMs = 1000;
 /** More than any of dtest's scripts prints. A shell that exceeds it is broken. */
 const maxOutputLength = 4 << 20;
 
@@ -45,9 +46,15 @@ export function createSession(stream: Writable, stdout: Readable, name: string):
 
   const send = (script: string) =>
     new Promise<ScriptResult>((resolve, reject) => {
-      const timer = setTimeout(() => fail(timeoutError(name, script)), scriptTimeoutMs);
+      // Counts ticks, because a single timer would fire before a waiting result is read if this
+      // process was busy, for example with another run's check.
+      let waitedMs = 0;
+      const timer = setInterval(() => {
+        waitedMs += tickMs;
+        if (waitedMs >= scriptTimeoutMs) fail(timeoutError(name, script));
+      }, tickMs);
       waiting.push((result) => {
-        clearTimeout(timer);
+        clearInterval(timer);
         if (result instanceof Error) reject(result);
         else resolve(result);
       });
