@@ -146,7 +146,8 @@ function findHistoryFile(argument: string): string {
     return text;
   if (found !== undefined) return found;
   throw new UsageError(
-    `expected a history file or a run directory, but ${argument} has no ${historyFiles.join(', ')}. Each file is a separate history; to join JSON files that have one client each, run: awk 1 FILES > history.jsonl`,
+    `expected a history file or a run directory, but ${argument} has no ${historyFiles.join(', ')}. ` +
+      'Each file is a separate history; to join JSON files that have one client each, run: awk 1 FILES > history.jsonl',
   );
 }
 

@@ -191,7 +191,9 @@ function findLists(record: HistoryRecord, options: ReadOptions): readonly InnerR
   const split = listSplitArrays(record.fields);
   if (split.length > 0) {
     if (isMapped) return null;
-    const expected = `one array of records, but the history may be spread over ${format(split)}, some of which are equally long (if one is the whole history, save it as its own file; otherwise use --write-mapping, whose function gets the whole object)`;
+    const expected =
+      `one array of records, but the history may be spread over ${format(split)}, some of which are equally long ` +
+      '(if one is the whole history, save it as its own file; otherwise use --write-mapping, whose function gets the whole object)';
     throw new BadInput(record.where, expected, record.text);
   }
   const rest = others.length === 0 ? '' : `, and not in ${format(others)}`;

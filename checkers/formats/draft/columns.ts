@@ -309,3 +309,8 @@ export function splitName(name: string): readonly string[] {
     .split(/[^A-Za-z\d]+|(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})/)
     .filter((word) => word !== '');
 }
+
+/** A word or an element of an array means something else in each kind of operation. */
+export function isElement({ name }: Column): boolean {
+  return name === '';
+}

@@ -20,6 +20,9 @@ import type { Interval } from './interval.ts';
 import type { Hints } from './hints.ts';
 import { type Kind, suggestName } from './structure.ts';
 
+/** With fewer agreeing reads, the data only suggest a column, and the user confirms it. */
+export const minHits = 3;
+
 /** A column of writes and a column of reads that have values in common. */
 interface Link {
   readonly written: Column;

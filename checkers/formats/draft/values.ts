@@ -7,17 +7,24 @@ import {
   operationsWithInput,
   queries,
 } from '../mapping/conventions.ts';
-import { isZero } from '../mapping/layout.ts';
+import { type CasSearch, draftCasInput, findCasParts } from './cas-input.ts';
 import {
   type Column,
   collect,
   collectTexts,
   findBest,
+  isElement,
   isFilled,
   isWithin,
   joinColumns,
 } from './columns.ts';
-import { type ReadBack, type ReadBackSearch, findReadBack, removals } from './read-back.ts';
+import {
+  type ReadBack,
+  type ReadBackSearch,
+  findReadBack,
+  minHits,
+  removals,
+} from './read-back.ts';
 import { type Choice, formatLiteral, spread } from './source-text.ts';
 import { type StepList, writeSteps } from './steps.ts';
 import { type Kind, suggestName } from './structure.ts';
@@ -42,9 +49,6 @@ interface ValueSearch extends ReadBackSearch {
   readonly namedKeys: ReadonlySet<string>;
 }
 
-/** With fewer agreeing reads, the data only suggest a column, and the user confirms it. */
-const minHits = 3;
-
 const unknownNameHint =
   "Write a name such as 'get', 'put' or 'delete' (see dtest list models), or null to skip it.";
 
@@ -55,14 +59,6 @@ const returnsValue = (op: string | undefined): boolean =>
 
 const takesValue = (op: string | undefined): boolean =>
   op !== undefined && (operationsWithInput.has(op) || op === 'contains' || op === 'add-and-get');
-
-/** A word or an element of an array means something else in each kind of operation. */
-const isElement = ({ name }: Column): boolean => name === '';
-
-function follows(column: Column, other: Column): boolean {
-  const findIndex = ({ path }: Column): number => Number(/-?\d+$/.exec(path)?.[0]);
-  return column.parent === other.parent && findIndex(column) === findIndex(other) + 1;
-}
 
 export function draftKinds(kinds: readonly Kind[], search: ReadBackSearch): readonly KindDraft[] {
   const guess = ({ op, value }: Kind): string | undefined => op ?? suggestName(value);
@@ -186,7 +182,8 @@ class KindDrafter {
   draft(): KindDraft {
     const { kind, op, properties } = this;
     const key = (this.key = this.chooseKey());
-    const isCas = op === 'cas' || (op === undefined && this.findCasParts().length === 2);
+    const isCas =
+      op === 'cas' || (op === undefined && findCasParts(this.createCasSearch()).length === 2);
     const inputs = isCas ? this.chooseCasInput() : this.chooseInput();
     const result = isCas ? undefined : this.findResultOfUpdate();
     const output = returnsValue(op)
@@ -390,37 +387,6 @@ class KindDrafter {
     return undefined;
   }
 
-  /** The columns whose values are also written or read by other operations, in the order of the record. */
-  private findCasParts(): readonly Column[] {
-    const { kind, readBack } = this;
-    if (readBack === undefined) return [];
-    const { writer, reader, value } = readBack;
-    const written = collectTexts(value.written, writer.exchanges);
-    const known = written.union(collectTexts(value.read, reader.exchanges));
-    const [sample = null] = collect(value.written, writer.exchanges);
-    const parts = this.free.filter((column) => {
-      const texts = collectTexts(column, kind.exchanges);
-      const isResult = column === value.read && column !== value.written && !isElement(column);
-      const hasType = collect(column, kind.exchanges).some((each) => typeof each === typeof sample);
-      const isShared =
-        column === value.written ||
-        (isElement(column) && follows(column, value.written)) ||
-        texts.intersection(known).size >= texts.size / 8;
-      const isFromEnd = /(?:^|\.)-\d+$/.test(column.path);
-      const isSameSide = column.isInCall === value.written.isInCall;
-      const isInWrites =
-        column !== value.written &&
-        !isElement(column) &&
-        collectTexts(column, writer.exchanges).size > minHits;
-      return hasType && !isInWrites && isSameSide && !isResult && !isFromEnd && isShared;
-    });
-    // A flag or a client's number shares a few small numbers with the values by chance.
-    const diversity = (column: Column): number => collectTexts(column, kind.exchanges).size;
-    const max = Math.max(...parts.map(diversity));
-    const diverse = parts.filter((column) => diversity(column) > max / 3);
-    return diverse.length >= 2 ? diverse : parts;
-  }
-
   private chooseCasInput(): readonly Column[] {
     const { hints } = this.search;
     const { exchanges } = this.kind;
@@ -432,81 +398,20 @@ class KindDrafter {
         !hints.isInResponse(column),
     );
     if (pair !== undefined) return [this.take('input', pair, true)];
-    const shared = this.findCasParts();
-    // If every cas failed, the expected values may appear nowhere else.
-    const writes = this.readBack?.writer.exchanges ?? [];
-    const own = this.free.filter(
-      (each) => isFilled(each, exchanges) && collect(each, writes).length === 0,
-    );
-    const parts = shared.length === 1 ? [...new Set([...own.slice(0, 1), ...shared])] : shared;
-    const isInputInCall = this.readBack?.value.written.isInCall ?? false;
-    const sent = this.free.filter(({ isInCall }) => isInCall || !isInputInCall);
-    const namedReplacement = hints.find(sent, 'replacement');
-    // The data overrule a name.
-    const isStored = (column: Column): boolean =>
-      shared.includes(column) || this.measureReuse(column) > 0;
-    const hasRival = shared.some(
-      (each) => each !== namedReplacement && this.measureReuse(each) > 0,
-    );
-    const namedExpected =
-      hints.find(sent.filter(isStored), 'expected') ??
-      (hasRival && shared.length > 1 ? undefined : hints.find(sent, 'expected'));
-    // A cas expects what others wrote, whereas its replacement is often new.
-    const expected =
-      namedExpected ??
-      findBest(
-        parts.filter((column) => column !== namedReplacement),
-        (column) => Math.round(2 * this.measureReuse(column)),
-      );
-    const rest = parts.filter((column) => column !== expected);
-    const replacement =
-      namedReplacement ??
-      rest.find((column) => column === this.readBack?.value.written) ??
-      rest[0] ??
-      this.findNamed('input');
-    if (expected === undefined || replacement === undefined || expected === replacement) {
-      this.ask('input', ', as [expected, replacement]');
-      return [];
-    }
-    const code = `[${this.convert(expected)} ?? null, ${this.convert(replacement)}]`;
-    if (!this.expectsValues(expected, replacement)) {
-      const question = `No value of ${expected.code} was ever written. If it is a version, change op to 'put' and write ${this.convert(replacement)}, which leaves versions unchecked. If it is a value, write ${code}`;
-      this.properties.set('input', { question });
-      return [expected, replacement];
-    }
-    const isEvident =
-      exchanges.length >= 2 * minHits &&
-      this.measureReuse(expected) - this.measureReuse(replacement) > 0.4;
-    const isOnlyReplacement = rest.every(
-      (each) => each === replacement || hints.isInResponse(each),
-    );
-    const isSure =
-      namedReplacement === undefined
-        ? isOnlyReplacement && (namedExpected !== undefined || isEvident)
-        : namedExpected !== undefined || parts.length <= 2;
-    const question = `What is the input, as [expected, replacement]? Perhaps ${code}`;
-    this.properties.set('input', isSure ? { code } : { question });
-    return [expected, replacement];
+    const input = draftCasInput(this.createCasSearch());
+    if (input === undefined) this.ask('input', ', as [expected, replacement]');
+    else this.properties.set('input', input.choice);
+    return input?.columns ?? [];
   }
 
-  /** Whether some cas expects a value that was written, in the same type, or all expect an empty key. */
-  private expectsValues(expected: Column, replacement: Column): boolean {
-    const { readBack, kind } = this;
-    const list = (column: Column, { exchanges }: Kind): readonly string[] =>
-      collect(column, exchanges)
-        .filter((each) => !isZero(each))
-        .map((each) => JSON.stringify(this.convert(column) === column.code ? each : Number(each)));
-    const puts = readBack === undefined ? [] : list(readBack.value.written, readBack.writer);
-    const written = new Set([...puts, ...list(replacement, kind)]);
-    const values = list(expected, kind);
-    return values.length === 0 || values.some((each) => written.has(each));
-  }
-
-  private measureReuse(column: Column): number {
-    const { readBack, kind } = this;
-    if (readBack === undefined) return 0;
-    const written = collectTexts(readBack.value.written, readBack.writer.exchanges);
-    const texts = collectTexts(column, kind.exchanges);
-    return texts.intersection(written).size / Math.max(texts.size, 2);
+  private createCasSearch(): CasSearch {
+    return {
+      kind: this.kind,
+      readBack: this.readBack,
+      hints: this.search.hints,
+      free: this.free,
+      namedInput: this.findNamed('input'),
+      convert: (column) => this.convert(column),
+    };
   }
 }
