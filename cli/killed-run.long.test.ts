@@ -7,7 +7,8 @@ import {
   startStagingCluster,
 } from '../worlds/existing/testing/staging-cluster.ts';
 import { readEntry } from './serve/server/entry.ts';
-import { createWorkspace, skipReports } from './testing/workspace.ts';
+import { createWorkspace } from './testing/workspace.ts';
+import { skipReports } from '../reports/testing/skip-reports.ts';
 
 const { directory, dtest, json, read, write } = createWorkspace();
 let staging: StagingCluster;

@@ -22,7 +22,8 @@ import {
 import { startServer } from './serve/server/server.ts';
 import { sendRequest } from './serve/server/testing/send-request.ts';
 import { inProcess } from './testing/in-process.ts';
-import { createWorkspace, skipReports } from './testing/workspace.ts';
+import { createWorkspace } from './testing/workspace.ts';
+import { skipReports } from '../reports/testing/skip-reports.ts';
 
 const root = createWorkspace().directory;
 const project = join(root, 'project');

@@ -8,6 +8,9 @@ import { eventually } from '../core/testing/eventually.ts';
 import { type RoleDefinition, defineSystem, http, redis, run } from '../index.ts';
 import { type ProxiedCluster, startProxiedCluster } from '../worlds/statements/testing/cluster.ts';
 import { duplicate, statement } from './statement.ts';
+import { skipReportsInFile } from '../reports/testing/skip-reports.ts';
+
+skipReportsInFile();
 
 const roles: Record<string, RoleDefinition> = {
   db: redis(),

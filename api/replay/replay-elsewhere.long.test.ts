@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest';
 import { inProcess } from '../../cli/testing/in-process.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
+import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
+
+skipReportsInFile();
 
 const directory = createSuiteDirectory();
 

@@ -7,6 +7,9 @@ import { ensureImages } from '../../docker/images/index.ts';
 import { everyAction } from '../../systems/custom/testing/every-action.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
 import { run } from '../../index.ts';
+import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
+
+skipReportsInFile();
 
 const program = resolve(import.meta.dirname, '../../systems/custom/testing/kv-service.ts');
 

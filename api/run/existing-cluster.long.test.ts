@@ -6,6 +6,9 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { allocateAddresses } from '../../bundled/server/testing/ports.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
 import { run } from '../../index.ts';
+import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
+
+skipReportsInFile();
 
 const program = resolve(import.meta.dirname, '../../systems/custom/testing/kv-service.ts');
 const names = ['one', 'three', 'two'] as const;

@@ -3,6 +3,9 @@ import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts'
 import { local } from '../../worlds/local/index.ts';
 import { testServerFaults } from '../../nemesis/testing/server-faults.ts';
 import { run } from './run.ts';
+import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
+
+skipReportsInFile();
 
 const store = createSuiteDirectory();
 afterEach(() => vi.unstubAllEnvs());

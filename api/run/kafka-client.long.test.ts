@@ -5,6 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { type Json, defineSystem, run } from '../../index.ts';
+import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
+
+skipReportsInFile();
 
 const mapValues = (byLog: Json, map: (log: string, offset: number) => Json) =>
   Object.fromEntries(

@@ -12,6 +12,9 @@ import type { ImageSpec } from '../../core/system.ts';
 import { buildImages } from '../../docker/index.ts';
 import { type RunOptions, type RunResult, defineSystem, http, run } from '../../index.ts';
 import { databases } from '../../systems/databases/index.ts';
+import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
+
+skipReportsInFile();
 
 const isPublished = process.env.DTEST_DOCKER_REACH === 'published';
 
@@ -78,8 +81,10 @@ describe.runIf(isPublished).concurrent('through published ports', () => {
     const system = await defineSlowService('killed');
     const options = { concurrency: 1, readRatio: 0, time: '4s' };
     const result = await expectValidRun({ ...options, system, nemesis: undefined, nemesisFile });
-    const writes = operationsOf(result.run.history).flatMap(({ complete }) =>
-      complete?.op === 'write' ? [complete] : [],
+    // While the process is dying, its socket may accept any number of connections.
+    const death = [...result.run.history.events()].find(({ phase }) => phase === 'active')!;
+    const writes = operationsOf(result.run.history).flatMap(({ invoke, complete }) =>
+      complete?.op === 'write' && invoke.index > death.index ? [complete] : [],
     );
     const reasons = writes.map((write) => ('reason' in write ? write.reason : undefined));
     expect(reasons).toContain('unreachable');

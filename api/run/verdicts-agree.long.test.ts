@@ -13,6 +13,9 @@ import { getBundledParts } from '../registry/parts.ts';
 import { expectVerdictsToAgree } from '../testing/verdict-agreement.ts';
 import { planWorkload, simulatedWorkloads } from '../testing/workload-systems.ts';
 import { recordRun } from './saved-run.ts';
+import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
+
+skipReportsInFile();
 
 const store = createSuiteDirectory();
 

@@ -14,7 +14,7 @@ import { readResults } from '../../campaign/testing/small-campaign.ts';
 import { smallRunArgs } from '../../campaign/testing/small-plan.ts';
 import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
 import { inProcess } from '../testing/in-process.ts';
-import { skipReports } from '../testing/skip-reports.ts';
+import { skipReports } from '../../reports/testing/skip-reports.ts';
 
 const bin = join(import.meta.dirname, '../../bin/dtest.js');
 

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { createWorkspace } from '../testing/workspace.ts';
 
-const { dtest, json, read, write } = createWorkspace();
+const { dtest, json, read, write } = createWorkspace({ hasReports: false });
 
 function saveNode(name: string, fields: string, imports = ''): string {
   const definition = `export default defineNode({ name: '${name}', ${fields} });`;

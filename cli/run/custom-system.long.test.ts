@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { createWorkspace } from '../testing/workspace.ts';
 
 const system = join(import.meta.dirname, '../../examples/seats/seats.system.ts');
-const { json, read } = createWorkspace();
+const { json, read } = createWorkspace({ hasReports: false });
 
 interface Result {
   readonly valid: string;

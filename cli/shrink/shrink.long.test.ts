@@ -13,7 +13,7 @@ interface Json {
   readonly run: { readonly path: string; readonly command: string };
 }
 
-const { directory, dtest, read, ...workspace } = createWorkspace();
+const { directory, dtest, read, ...workspace } = createWorkspace({ hasReports: false });
 const json = workspace.json<Json>;
 
 describe('dtest replay and shrink in the sim world', () => {

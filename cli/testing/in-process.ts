@@ -1,19 +1,12 @@
 import { Console } from 'node:console';
-import { createRequire } from 'node:module';
 import { Writable } from 'node:stream';
+import { runCommandLine } from '../main.ts';
 
 export interface CommandOutput {
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
 }
-
-/**
- * Loaded by Node.js itself, so that `main` and the commands that it loads share the same classes.
- */
-const { runCommandLine } = createRequire(import.meta.url)(
-  '../main.ts',
-) as typeof import('../main.ts');
 
 /**
  * Runs a command line in this process, which avoids the startup time of a subprocess. Calls must

@@ -1,13 +1,9 @@
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { afterAll, expect } from 'vitest';
 import { inProcess } from './in-process.ts';
-
-export const { skipReports } = createRequire(import.meta.url)(
-  './skip-reports.ts',
-) as typeof import('./skip-reports.ts');
+import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
 
 /**
  * Creates a directory for the tests of a file, and functions that run `dtest` there with `inProcess`.
@@ -15,10 +11,8 @@ export const { skipReports } = createRequire(import.meta.url)(
  */
 export function createWorkspace({ hasReports = true } = {}) {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'dtest-cli-')));
-  const cleanup = new DisposableStack();
-  cleanup.defer(() => rmSync(directory, { recursive: true }));
-  if (!hasReports) beforeAll(async () => void cleanup.use(await skipReports()));
-  afterAll(() => cleanup.dispose());
+  afterAll(() => rmSync(directory, { recursive: true }));
+  if (!hasReports) skipReportsInFile();
   const dtest = (line: string, ...args: readonly string[]) =>
     inProcess(directory, [...line.split(' '), ...args]);
   return {

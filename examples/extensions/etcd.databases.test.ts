@@ -4,6 +4,9 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { type NemesisNode, run } from '../../index.ts';
 import etcd from './etcd.system.ts';
+import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
+
+skipReportsInFile();
 
 const store = mkdtempSync(join(tmpdir(), 'dtest-etcd-hooks-'));
 afterAll(() => rmSync(store, { recursive: true }));

@@ -3,6 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, assert, expect, it } from 'vitest';
 import { check, replay, run, shrink, trySystem } from '../../index.ts';
+import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
+
+skipReportsInFile();
 
 const store = mkdtempSync(join(tmpdir(), 'dtest-ledger-'));
 afterAll(() => rmSync(store, { recursive: true }));
