@@ -7,7 +7,6 @@ import {
   type SearchResult,
   listBlackBoxSearches,
   listControlSearches,
-  listFaultsOutsideAssumptions,
   listSearches,
   withDefaultArguments,
 } from './search.ts';
@@ -18,8 +17,7 @@ import { openResultJournal } from '../perf/journal.ts';
 const usage = `Usage: npm run bugs -- [flags]
 
 Searches for every planted bug with its own arguments and with a default campaign, runs the arguments without the bug,
-and writes docs/appendix/bugs.md. Exits with code 1 if a bug's own arguments miss it, or if a correct system fails
-under faults that it must tolerate.
+and writes docs/appendix/bugs.md. Exits with code 1 if a bug's own arguments miss it, or if a correct system fails.
   --only PATTERN    search only for matching bugs (raft, wal-) and write no page
   --seeds N         seeds for each bug; default 1000
   --seconds N       CPU-seconds for each bug; default 60
@@ -73,8 +71,8 @@ if (only === '') {
 const isRight = targeted.every(({ first }) => first !== null) && controls.every(isClean);
 process.exitCode = isRight ? 0 : 1;
 
-function isClean({ search, invalid, broken }: SearchResult): boolean {
-  return broken === 0 && (invalid === 0 || listFaultsOutsideAssumptions(search).length > 0);
+function isClean({ invalid, broken }: SearchResult): boolean {
+  return invalid + broken === 0;
 }
 
 function printResult(result: SearchResult): void {

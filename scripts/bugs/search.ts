@@ -101,17 +101,13 @@ export function listControlSearches(searches: readonly BugSearch[]): readonly Bu
  * seeds do not choose: the workload, the mode, and faults outside the system's assumptions.
  */
 export function withDefaultArguments(search: BugSearch): BugSearch {
-  const { workload, mode } = createSearchPlanner(search)(1);
-  const outside = listFaultsOutsideAssumptions(search);
+  const { workload, mode, nemesis } = createSearchPlanner(search)(1);
+  const outside = nemesis.filter(
+    (name) => nemeses[name]?.effects?.violatesAssumption !== undefined,
+  );
   const pace = mode === 'liveness' ? '--mode liveness --rate 17 --time 60s' : '--time 10s';
   const commandLine = `${workload} --swarm wide --nemesis ${['all', ...outside].join()} ${pace}`;
   return { ...search, words: commandLine.split(' ') };
-}
-
-/** Lists the faults of a search that even a correct system need not survive. */
-export function listFaultsOutsideAssumptions(search: BugSearch): readonly string[] {
-  const { nemesis } = createSearchPlanner(search)(1);
-  return nemesis.filter((name) => nemeses[name]?.effects?.violatesAssumption !== undefined);
 }
 
 export function findBug({ system, bug }: BugSearch): Bug | null {

@@ -78,8 +78,7 @@ export function renderBugsPage(
       ]),
     ),
     '## Control runs',
-    'Without a planted bug, the same arguments must never produce an invalid run, unless they include ' +
-      '[faults outside the assumptions](../concepts/simulator.md#faults-outside-the-assumptions). A run is *unknown* if its faults had no effect.',
+    'Without a planted bug, the same arguments must never produce an invalid run. A run is *unknown* if its faults had no effect.',
     table(
       ['system', 'arguments', 'seeds', 'invalid', 'unknown'],
       controls.map(({ search, seeds: tried, invalid, unknown }) => [
