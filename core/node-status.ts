@@ -21,7 +21,7 @@ export interface NodeStatus {
   readonly members?: readonly NodeId[];
   readonly commitIndex?: number;
   readonly appliedIndex?: number;
-  /** Whether the system is restoring its redundancy, and may not survive another failure yet. */
+  /** @internal Whether the system is restoring its redundancy, and may not survive another failure yet. */
   readonly isDegraded?: boolean;
   /** Counters by name (elections, messages, fsyncs, …). */
   readonly counters?: Readonly<Record<string, number>>;

@@ -220,7 +220,7 @@ export interface ProtocolStatus extends RoleInfo {
   readonly members?: readonly NodeId[];
   readonly commitIndex: number;
   readonly appliedIndex: number;
-  /** Whether the system is restoring its redundancy, and may not survive another failure yet. */
+  /** @internal Whether the system is restoring its redundancy, and may not survive another failure yet. */
   readonly isDegraded?: boolean;
 }
 

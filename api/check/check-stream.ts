@@ -30,7 +30,7 @@ import { createWitness } from './witness.ts';
 export const sampleSize = 100_000;
 
 /**
- * Checks a history while it is read. Only the checker keeps state; this function retains no events.
+ * Checks a history while it is read. Events are kept only after a violation, and only a bounded number.
  */
 export async function checkStream(
   history: OpenedHistory,

@@ -1,7 +1,7 @@
 import { beforeAll } from 'vitest';
 
 /**
- * Leaves out the reports of runs in this process until disposal. Drawing takes most of a short
+ * Leaves out the reports of runs in this process until disposal. Drawing takes much of a short
  * run's CPU time, and stalls the clients of concurrent runs.
  */
 export async function skipReports(): Promise<Disposable> {

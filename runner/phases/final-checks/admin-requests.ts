@@ -2,13 +2,12 @@ import type { StatusSample } from '../../../core/nemesis.ts';
 import type { Administration } from '../../../core/protocol.ts';
 import type { AdministrationResult } from '../../../core/system.ts';
 import { findLeader } from '../../observer.ts';
-import type { CheckContext } from './check-context.ts';
+import { type CheckContext, pollIntervalMs, pollStatuses } from './check-context.ts';
 import { minTimeoutMs, minTimeoutRatio, probeTimeoutMs } from './probes.ts';
 import { deadlineMs } from './serving.ts';
 
 /** As long as the membership fault has to heal: a new member may have a long log to copy. */
 const changeDeadlineMs = 60_000;
-const pollIntervalMs = 50;
 
 /** How an administrative request ended, over all its attempts. */
 export interface Completion {
@@ -87,14 +86,10 @@ export function describeLostResponses(
 
 /** Polls until `describe` finds nothing wrong, and otherwise resolves with its last description. */
 export async function waitForEffect(
-  { test: { clock }, observer, stopConditions }: CheckContext,
+  context: CheckContext,
   describe: (sample: StatusSample) => string | null,
 ): Promise<string | null> {
-  const endNs = clock.nowNs() + deadlineMs * 1e6;
-  for (;;) {
-    const wrong = describe(await observer.look());
-    if (wrong === null || stopConditions.signal.aborted) return null;
-    if (clock.nowNs() >= endNs) return `${wrong} ${deadlineMs / 1000} s after the acknowledgement`;
-    await clock.sleep(pollIntervalMs);
-  }
+  const wrong = describe(await pollStatuses(context, (sample) => describe(sample) === null));
+  if (wrong === null || context.stopConditions.signal.aborted) return null;
+  return `${wrong} ${deadlineMs / 1000} s after the acknowledgement`;
 }

@@ -4,6 +4,7 @@ import type { Rng } from '../../../core/rng.ts';
 import { findMembers } from '../../observer.ts';
 import type { RunContext } from '../../run-context.ts';
 import type { Prober } from './probes.ts';
+import { deadlineMs } from './serving.ts';
 
 /** The context of a check that changes the healed cluster. */
 export interface CheckContext extends RunContext {
@@ -16,6 +17,8 @@ export interface CheckContext extends RunContext {
 /** Probing more nodes than this would take a large part of a run's time. */
 const maxProbedNodes = 7;
 
+export const pollIntervalMs = 50;
+
 /** Lists the nodes that are members according to the leader, or to any node if there is none. */
 export function listMembers({ cluster }: RunContext, sample: StatusSample): readonly Node[] {
   const [anyStatus] = Object.values(sample.statuses);
@@ -26,4 +29,17 @@ export function listMembers({ cluster }: RunContext, sample: StatusSample): read
 /** Returns the nodes, or a random sample of them in a large cluster. */
 export function chooseProbedNodes(nodes: readonly Node[], rng: Rng): readonly Node[] {
   return nodes.length <= maxProbedNodes ? nodes : rng.shuffle(nodes).slice(0, maxProbedNodes);
+}
+
+/** Polls the nodes until the condition holds or the deadline passes. Resolves with the last sample. */
+export async function pollStatuses(
+  { test: { clock }, observer, stopConditions }: RunContext,
+  isDone: (sample: StatusSample) => boolean,
+): Promise<StatusSample> {
+  const endNs = clock.nowNs() + deadlineMs * 1e6;
+  for (;;) {
+    const sample = await observer.look();
+    if (isDone(sample) || stopConditions.signal.aborted || clock.nowNs() >= endNs) return sample;
+    await clock.sleep(pollIntervalMs);
+  }
 }

@@ -1,13 +1,11 @@
 import type { Link, Node } from '../../../core/cluster.ts';
 import type { StatusSample } from '../../../core/nemesis.ts';
 import { listLeaders } from '../../observer.ts';
-import { type CheckContext, chooseProbedNodes } from './check-context.ts';
-import { deadlineMs, findServiceFailure } from './serving.ts';
+import { type CheckContext, chooseProbedNodes, pollStatuses } from './check-context.ts';
+import { findServiceFailure } from './serving.ts';
 
 /** A failure that is never healed: a dead node, an isolated node, or one broken link. */
 export type LastingFault = 'kill' | 'isolate' | 'cut-link';
-
-const pollIntervalMs = 50;
 
 /**
  * Injects a fault that the system must tolerate, and checks that the other members serve requests
@@ -25,7 +23,8 @@ export async function findFailoverFailure(
   );
   if (members.length < 3 || kinds.length === 0) return null;
 
-  const leaders = listLeaders(await waitForRedundancy(context));
+  // A system need not tolerate a fault while it is still repairing the previous one.
+  const leaders = listLeaders(await pollStatuses(context, isRedundant));
   const leading = members.filter(({ id }) => leaders.includes(id));
   const target = rng.pick(leading.length > 0 && rng.float() < 0.5 ? leading : members);
   const others = members.filter((node) => node !== target);
@@ -40,22 +39,8 @@ export async function findFailoverFailure(
   return failure === null ? null : `with ${cause} and no other fault, ${failure}`;
 }
 
-/**
- * A system need not tolerate a fault while it is still repairing the previous one. If the repair
- * does not end by the deadline, the check proceeds. Resolves with the last sample.
- */
-async function waitForRedundancy({
-  test: { clock },
-  observer,
-  stopConditions,
-}: CheckContext): Promise<StatusSample> {
-  const endNs = clock.nowNs() + deadlineMs * 1e6;
-  for (;;) {
-    const sample = await observer.look();
-    const isDegraded = Object.values(sample.statuses).some((status) => status?.isDegraded === true);
-    if (!isDegraded || clock.nowNs() >= endNs || stopConditions.signal.aborted) return sample;
-    await clock.sleep(pollIntervalMs);
-  }
+function isRedundant({ statuses }: StatusSample): boolean {
+  return Object.values(statuses).every((status) => status?.isDegraded !== true);
 }
 
 /** Injects the fault, and resolves with its description. */
