@@ -1,20 +1,24 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../core/json.ts';
-import { checkOne } from '../testing/check-text.ts';
+import { checkOne, checkText } from '../testing/check-text.ts';
+import { toJsonLines } from '../testing/records.ts';
 import type { CheckedFile } from './check-source.ts';
 import { sampleSize } from './check-stream.ts';
 import type { CheckOptions } from './check.ts';
 
 type Row = readonly [f: string, input: Json, output?: Json, type?: string];
 
-/** Checks operations that run one after the other. */
-function checkRows(rows: readonly Row[], options: CheckOptions = {}): Promise<CheckedFile> {
-  const events = rows.flatMap(([f, input, output = input, type = 'ok'], at) => [
+/** The events of operations that run one after the other. */
+function toEvents(rows: readonly Row[]) {
+  return rows.flatMap(([f, input, output = input, type = 'ok'], at) => [
     { process: at % 2, type: 'invoke', f, value: input },
     { process: at % 2, type, f, value: output },
   ]);
-  return checkOne({ ...options, events });
+}
+
+function checkRows(rows: readonly Row[], options: CheckOptions = {}): Promise<CheckedFile> {
+  return checkOne({ ...options, events: toEvents(rows) });
 }
 
 /** Checks the same operations in a layout that is not Jepsen's. */
@@ -67,7 +71,7 @@ describe('a violation that another interpretation explains', () => {
         ['push', 2],
         ['pop', null, 1],
       ],
-      'unknown',
+      'invalid',
       '--rename',
     ],
     [
@@ -190,6 +194,13 @@ describe('a history of push and pop', () => {
     expect(notes).toEqual([expect.stringContaining('invalid as fifo-queue too')]);
     expect((await checkRows(rows, { model: 'stack' })).notes).toEqual([]);
   });
+});
+
+it('a damaged line does not hide an earlier violation in a stream whose order is known', async () => {
+  const rows: Row[] = [['write', 4], ['write', 5], read(4), ...Array<Row>(20_000).fill(read(5))];
+  const text = `${toJsonLines(toEvents(rows))}\n{"process":\n${toJsonLines(toEvents([read(5)]))}`;
+  const call = { stream: true, model: 'register', sort: 'no' } as const;
+  expect((await checkText('h.jsonl', text, call)).verdict.valid).toBe('invalid');
 });
 
 it('gives no advice that would leave the history invalid', async () => {

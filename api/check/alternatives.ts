@@ -154,20 +154,12 @@ function advise(condition: string, flags: string): Pick<Alternative, 'advice' | 
   return { advice: `if ${condition}, use ${flags}`, flags };
 }
 
-/** Many libraries also call the operations of a queue `push` and `pop`. */
-const stackAsQueue: Alternative = {
-  effect: 'doubt',
-  isPeer: true,
-  model: 'fifo-queue',
-  rewrite: (some) => reinterpretEvents(some, { push: 'enqueue', pop: 'dequeue' }, 'nothing'),
-  ...advise('this is a queue', '--rename push=enqueue,pop=dequeue'),
-};
-
 /** A short history with a violation often fits a different model by chance. */
 const minOperationsForOtherModel = 20;
 
 /** Lists the models and checkers that have the same operations as the guessed one. */
-function* listSiblings({ chosen, events, operations }: InvalidHistory): Generator<Alternative> {
+function* listSiblings(history: InvalidHistory): Generator<Alternative> {
+  const { chosen, events, operations } = history;
   const effect = operations >= minOperationsForOtherModel ? 'doubt' : 'hint';
   const useModel = (model: string, condition: string) => ({
     model,
@@ -187,7 +179,14 @@ function* listSiblings({ chosen, events, operations }: InvalidHistory): Generato
       };
       break;
     case 'stack':
-      yield stackAsQueue;
+      yield {
+        // Many recorders also call the operations of a queue `push` and `pop`.
+        effect: isGuessed(history) ? 'doubt' : effect,
+        isPeer: true,
+        model: 'fifo-queue',
+        rewrite: (some) => reinterpretEvents(some, { push: 'enqueue', pop: 'dequeue' }, 'nothing'),
+        ...advise('this is a queue', '--rename push=enqueue,pop=dequeue'),
+      };
       break;
     case 'mutex':
       yield { effect, ...useModel('reentrant-mutex', 'the holder may acquire the lock again') };

@@ -21,8 +21,6 @@ const needsFlags: Readonly<Record<string, Parameters<typeof checkFlagsFor>[0]>> 
   'adversarial/reg-init-88.jsonl': { options: { init: '88' } },
   'adversarial/pq-race.jsonl': { model: 'priority-queue' },
   'adversarial/pq-wrong.jsonl': { model: 'priority-queue' },
-  // It is also a valid history of a queue.
-  'adversarial/stack-cycle-3b.jsonl': { model: 'stack' },
   'synthetic/pqueue-n300-c5.jsonl': { model: 'priority-queue' },
 };
 
