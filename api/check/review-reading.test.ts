@@ -276,3 +276,42 @@ it.each<[string, (row: Row, at: number) => unknown]>([
   expect(verdict.valid).toBe('valid');
   expect(notes).toContain('fields not used: "extra"');
 });
+
+describe('events with one field for starts and another for ends', () => {
+  /** The last read is logged before the completion of a write, and misses that write. */
+  function record(stamp: (id: number, time: number) => number, [start, end]: readonly string[]) {
+    const events = Array.from({ length: 20 }, (_, id) => {
+      const [client, op] = [id % 2, id % 2 === 0 ? 'write' : 'read'];
+      const result = id - (id === 19 ? 2 : 0);
+      return [
+        {
+          client,
+          op,
+          phase: 'invoke',
+          ...(op === 'write' && { value: id + 1 }),
+          [start!]: stamp(id, 10 * id),
+        },
+        {
+          client,
+          op,
+          phase: 'ok',
+          ...(op === 'read' && { result }),
+          [end!]: stamp(id, 10 * id + 5),
+        },
+      ];
+    }).flat();
+    return events.with(-3, events.at(-2)!).with(-2, events.at(-3)!);
+  }
+
+  it('are not valid if their times show a violation', async () => {
+    const events = record((_, time) => time, ['started', 'finished']);
+    expect((await checkRecords(events)).verdict.summary).toContain('the times disagree');
+    expect((await checkRecords(events, { sort: 'time' })).verdict.valid).toBe('invalid');
+    expect((await checkRecords(events, { sort: 'no' })).verdict.valid).toBe('valid');
+  });
+
+  it('have no times if the fields hold IDs', async () => {
+    const { notes } = await checkRecords(record((id) => id, ['invocation', 'completion']));
+    expect(notes.join()).not.toContain('time=');
+  });
+});

@@ -22,6 +22,7 @@ export function inferLayout(beginning: readonly HistoryRecord[], mapping: Mappin
   const isEtcd = inferEtcd(finder);
   const envelopes: Envelopes = isEtcd ? {} : inferValues(finder);
   inferProcess(finder);
+  if (shape === 'events') inferSeparateTimes(finder);
   const remaining = shape === 'events' ? (['time', 'index', 'node'] as const) : (['node'] as const);
   for (const role of remaining) {
     finder.assign(role, finder.find(conventionalNames[role])[0]);
@@ -107,6 +108,26 @@ function inferInterval(finder: FieldFinder): boolean {
   if (countFound() + found.length < 2) return false;
   for (const { role, field } of found) if (countFound() < 2) finder.assign(role, field);
   return true;
+}
+
+/** Names such as `request` and `response` also suit IDs and data, which increase less often. */
+const minIncreasingShare = 0.8;
+
+/** Without a field for the time of an event, invocations may have a start and completions an end. */
+function inferSeparateTimes(finder: FieldFinder): void {
+  if (finder.has('time') || finder.find(conventionalNames.time).length > 0) return;
+  const [start] = finder.find(conventionalNames.start);
+  const [end] = finder.find(conventionalNames.end);
+  if (start === undefined || end === undefined) return;
+  if (finder.collect(end, finder.select('request')).length > 0) return;
+  // A completion may repeat its start, so the end takes precedence.
+  const fields = [end, start];
+  const times = finder.sample.map(compileGetter(fields));
+  const ends = finder.select('response').map(compileGetter([end]));
+  if (![...times, ...ends].every((time) => isTimeLike(time ?? null))) return;
+  const increases = times.slice(1).filter((time, at) => (time ?? 0) > (times[at] ?? 0));
+  if (increases.length < minIncreasingShare * times.length) return;
+  for (const field of fields) finder.add('time', field);
 }
 
 /** Prefers the field according to which each process does one operation at a time. */
