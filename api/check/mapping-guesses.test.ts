@@ -347,3 +347,21 @@ describe('a field that is the outcome of some kinds and holds data in others', (
     expect(await generate(create())).toContain("//   record.result in 'put': ");
   });
 });
+
+it('a reused mapping does not take a written placeholder for a lost write', async () => {
+  const mapping = save(
+    'zero.ts',
+    "export default (row) => ({ ...row, outcome: row.output === 0 ? 'not-found' : 'ok' });",
+  );
+  const check = async (last: number, options?: CheckOptions) => {
+    const rows = [5, last].flatMap((input, at) => [
+      { process: 0, op: 'write', input, start: 4 * at, end: 4 * at + 1 },
+      { process: 0, op: 'read', output: at === 0 ? 5 : 0, start: 4 * at + 2, end: 4 * at + 3 },
+    ]);
+    return (await checkRecords(rows, { ...options, mapping })).verdict;
+  };
+  expect((await check(0)).summary).toContain('valid with --init 0');
+  expect((await check(0, { init: 0 })).valid).toBe('valid');
+  expect((await check(0, { init: null })).valid).toBe('invalid');
+  expect((await check(6)).valid).toBe('invalid');
+});

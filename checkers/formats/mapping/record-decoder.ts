@@ -48,7 +48,7 @@ export class RecordDecoder {
   readonly outcomes: OutcomeDecoder;
   readonly get: Readonly<Record<Role, Getter>>;
   private readonly layout: Layout;
-  private readonly init: Json;
+  private readonly init: Json | undefined;
   private readonly names: OpNames;
   private readonly fieldAudit: FieldAudit;
   /** A custom model defines its own inputs and outputs. */
@@ -65,7 +65,7 @@ export class RecordDecoder {
 
   constructor(layout: Layout, options: ReadOptions) {
     this.layout = layout;
-    this.init = options.init ?? null;
+    this.init = options.init;
     this.names = createOpNames(options);
     const getters = roles.map((role) => [role, compileGetter(layout.fields[role])]);
     this.get = Object.fromEntries(getters) as Record<Role, Getter>;
@@ -231,14 +231,25 @@ export class RecordDecoder {
   /** A read that found nothing returns null, unless its placeholder is the initial value. */
   private readNothing(fields: JsonObject, op: string): Json {
     const placeholder = queries.has(op) ? (this.get.output(fields) ?? null) : null;
-    if (sameData(placeholder, this.init)) return placeholder;
+    if (sameData(placeholder, this.init ?? null)) return placeholder;
     if (!this.hasPlaceholder && !isBlank(placeholder) && this.layout.dialect === 'function') {
       this.hasPlaceholder = true;
-      this.findings.notes.add(
-        `the mapping takes a ${op} of ${quote(placeholder)} for 'not-found', which is checked as null`,
-      );
+      this.reportPlaceholder(op, placeholder);
     }
     return null;
+  }
+
+  /** The mapping may come from a history in which no client wrote this value. */
+  private reportPlaceholder(op: string, init: Json): void {
+    const problem = `the mapping takes a ${op} of ${quote(init)} for 'not-found', which is checked as null`;
+    this.findings.notes.add(problem);
+    if (this.init !== undefined) return;
+    const choice = {
+      condition: `if ${quote(init)} is the initial value`,
+      otherwise: { init: null },
+    };
+    const remedy = { init };
+    this.findings.addRival({ problem, remedy, choice, threatens: 'invalid', isSpeculative: true });
   }
 
   private inspect(fields: JsonObject, context: RecordContext): void {

@@ -124,7 +124,11 @@ export class ValueAudit {
       this.findings.notes.add(`the output of ${op} differs from its input and is not checked`);
       return;
     }
-    const problem = `${op} ${quote(input)} returned ${quote(output)} in ${quote(field)}, which dtest would not check`;
+    const step =
+      this.layout.dialect === 'function'
+        ? ' (remove it from the mapping, or check it with your own --model)'
+        : '';
+    const problem = `${op} ${quote(input)} returned ${quote(output)} in ${quote(field)}, which dtest would not check${step}`;
     const flags = op === 'cas' && output === 1 ? casFlags : [];
     const candidates = flags.map((meanings) => ({ values: { [`${field}@cas`]: meanings } }));
     this.report('output', `of ${op}`, { line, problem, candidates });
