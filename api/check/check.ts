@@ -8,11 +8,19 @@ import { createCheckProcess } from './check-process.ts';
 import { type CheckedFile, openSourceHistory, resolveCheckerRequest } from './check-source.ts';
 import { isInputError } from './input-errors.ts';
 import { type FileContext, type Session, type SourceOpener, startFile } from './file-context.ts';
-import { inMemoryName, createEventSource, openSource, standardInput } from './history-source.ts';
+import {
+  inMemoryName,
+  createEventSource,
+  joinFiles,
+  openSource,
+  standardInput,
+} from './history-source.ts';
 import { ensureOrdered } from './in-order.ts';
 import type { CheckStep } from './check-request.ts';
 import type { OpenedHistory } from './opened-history.ts';
 import { type HistoryOptions, createSettings } from './settings.ts';
+import { doubtSeparateFiles } from './split-history.ts';
+import { maxAlternativeSteps } from './try-alternatives.ts';
 import { withRunOutcome } from './workload-checker.ts';
 
 /** The options of `check`: the flags of `dtest check` in camel case, and progress callbacks. */
@@ -123,7 +131,24 @@ export async function checkEach(
       found.push({ file: name, error: messageOf(error) });
     }
   }
-  return combineResults(names.length, found);
+  if (work.signal.aborted || !found.every((file) => 'verdict' in file))
+    return combineResults(names.length, found);
+  return combineResults(
+    names.length,
+    await doubtSeparateFiles(found, () => checkJoined(found, work)),
+  );
+}
+
+/** The joined file takes the name of the first, whose extension may determine the format. */
+function checkJoined(files: readonly CheckedFile[], work: CheckState): Promise<CheckedFile> {
+  const paths = files.map(({ file }) => file);
+  const [name = ''] = paths;
+  const budget = { maxSteps: maxAlternativeSteps, ...work.settings.budget };
+  return checkOne(name, (stop) => joinFiles(name, paths, stop), {
+    ...work,
+    settings: { ...work.settings, budget },
+    afterCheck: () => Promise.resolve(),
+  });
 }
 
 function combineResults(wanted: number, files: CheckResult['files']): CheckResult {

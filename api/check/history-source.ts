@@ -56,12 +56,18 @@ function openDirectory(argument: string, signal?: AbortSignal): Promise<HistoryS
   if (isRoundDirectory(argument))
     return writeTemporaryFile(argument, roundHistory(argument), signal);
   const clients = listClientHistories(argument);
-  if (clients.length > 0)
-    return copyToTemporaryFile(argument, Readable.from(concatenateFiles(clients)), {
-      isCompressed: 'maybe',
-      signal,
-    });
+  if (clients.length > 0) return joinFiles(argument, clients, signal);
   return openFile(findHistoryFile(argument), signal);
+}
+
+/** Opens the concatenation of several files as one history. */
+export function joinFiles(
+  name: string,
+  paths: readonly string[],
+  signal?: AbortSignal,
+): Promise<HistorySource> {
+  const joined = Readable.from(concatenateFiles(paths));
+  return copyToTemporaryFile(name, joined, { isCompressed: 'maybe', signal });
 }
 
 async function openFile(name: string, signal?: AbortSignal): Promise<HistorySource> {

@@ -26,6 +26,10 @@ const minResults = 5;
 export const writtenLater =
   'was written only later, so clients may have different clocks, or the times or the order of the records may be misread';
 
+/** The cause if no operation of the file has the value as its input. */
+export const neverWritten =
+  'was never written, so inputs or results may be encoded or in other fields';
+
 /** After any other update, such as an increment, a result need not be an input. */
 const verbatimUpdates = new Set(['write', 'put', 'cas', 'append', 'delete', 'enqueue', 'push']);
 
@@ -147,7 +151,7 @@ class WrittenValues {
     if (this.explains(access)) return writtenLater;
     return this.findKeys(access.value).length > 0
       ? 'was written only to other keys, so the keys may be misread'
-      : 'was never written, so inputs or results may be encoded or in other fields';
+      : neverWritten;
   }
 
   /** A list or an appended string ends with its latest write. */

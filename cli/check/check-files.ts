@@ -18,6 +18,7 @@ import { validateOutputPaths, writeFiles } from '../shared/ci/output-files.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
 import { withProgress } from '../shared/with-progress.ts';
 import { parseCheckerFlags } from '../../api/check/option-values.ts';
+import { formatJoinAdvice } from './join-advice.ts';
 import { describeChecking } from './progress.ts';
 import { formatFileResult, formatTotals } from './verdict-text.ts';
 
@@ -139,7 +140,9 @@ function createOutcome(
       const results = files.map((file) =>
         'verdict' in file ? formatFileResult(file, { ...flags, command }) : formatUnreadable(file),
       );
-      const total = paths.length > 1 ? [formatTotals(outcomes)] : [];
+      const mayBeParts = checkedFiles.some(({ verdict }) => verdict.details?.mayBePart === true);
+      const advice = mayBeParts ? formatJoinAdvice(paths, flags.command) : [];
+      const total = paths.length > 1 ? [[formatTotals(outcomes), ...advice].join('\n')] : [];
       return [...results, ...total].join(flags.quiet ? '\n' : '\n\n');
     },
     json: { schema: 1, valid, files: checkedFiles, unreadable },

@@ -10,6 +10,7 @@ import type { Linearization } from '../../core/evidence.ts';
 import { listLinearizations } from '../../reports/evidence/linearizations.ts';
 import { shorten } from '../../reports/markup/visible.ts';
 import { standardInput } from '../../api/check/history-source.ts';
+import { neverWritten } from '../../api/check/unsupported-reading.ts';
 
 interface TextOptions {
   readonly quiet: boolean;
@@ -46,6 +47,8 @@ type Choice = Readonly<Record<'condition' | 'flags', string>>;
 function suggestNextSteps(checked: CheckedFile, typed = ''): string[] {
   const { file, verdict, operations, guessed, model, checkers, stoppedBy } = checked;
   if (stoppedBy !== undefined) return stoppedBy === 'timeout' ? ['raise --timeout'] : [];
+  // The advice concerns all files, and follows the last one.
+  if (verdict.details?.mayBePart === true) return [];
   const other =
     model === null
       ? '--checker NAME chooses another checker (dtest list checkers)'
@@ -71,7 +74,8 @@ function suggestNextSteps(checked: CheckedFile, typed = ''): string[] {
   }
   if (choices.length > 0) {
     const confirm = guessed && model !== null && !choices.at(-1)?.startsWith('otherwise');
-    return [...choices, ...(confirm ? [`otherwise: ${base} --model ${model}`] : [])];
+    const parts = verdict.summary.includes(neverWritten) ? [otherFilesHint] : [];
+    return [...choices, ...parts, ...(confirm ? [`otherwise: ${base} --model ${model}`] : [])];
   }
   if (verdict.checker === 'input') {
     const advice = (verdict.details?.advice ?? []) as readonly string[];
@@ -87,10 +91,12 @@ function suggestNextSteps(checked: CheckedFile, typed = ''): string[] {
   ];
 }
 
+const otherFilesHint = 'if other clients have their own files, name all files in one command';
 const initialRegistersHint = `if the registers had initial values, use --init '{"x": 0, "y": 0}'`;
 
 /** Formats the numbers of operations by outcome, and the assumed values. */
-function describeCoverage({ counts = {}, assumed = {} }: CheckedFile): readonly string[] {
+function describeCoverage(checked: CheckedFile): readonly string[] {
+  const { counts = {}, assumed = {} } = checked;
   const operations = Object.entries(counts).map(([op, { ok, fail, info }]) => {
     const failed = fail > 0 ? `, ${count(fail)} failed` : '';
     const indeterminate = info > 0 ? `, ${count(info)} indeterminate` : '';
@@ -100,10 +106,19 @@ function describeCoverage({ counts = {}, assumed = {} }: CheckedFile): readonly 
   const flags = Object.keys(assumed).map((flag) => `--${flag}`);
   return [
     ...(operations.length > 0 ? [`  operations: ${operations.join('; ')}`] : []),
+    ...describeOmitted(checked),
     ...(values.length > 0
       ? [`  assumed: ${values.join(', ')} (change with ${flags.join(', ')})`]
       : []),
   ];
+}
+
+/** Explains why the summary may count fewer operations than the file has. */
+function describeOmitted({ verdict, operations }: CheckedFile): readonly string[] {
+  if (verdict.valid !== 'valid' || verdict.checker !== 'linearizable') return [];
+  const omitted = operations - Number(verdict.details?.operations ?? operations);
+  if (omitted <= 0) return [];
+  return [`  omitted: ${plural(omitted, 'operation')} that failed or had no visible effect`];
 }
 
 /** Formats the totals of several files: `3 files: 1 valid, 2 invalid`. */

@@ -1,0 +1,28 @@
+import { existsSync } from 'node:fs';
+import { extname, isAbsolute } from 'node:path';
+import { shellQuote } from '../../core/shell-quote.ts';
+import { escapeLine } from '../../reports/markup/terminal.ts';
+
+/** Formats the next steps for files that may be parts of one history. `typed` is the command that checked them. */
+export function formatJoinAdvice(paths: readonly string[], typed: string): readonly string[] {
+  const joined = shellQuote(findUnusedName(extname(paths[0] ?? '')));
+  const check = paths.reduce(
+    (command, path, at) =>
+      command.replace(` ${shellQuote(path)} `, () => (at === 0 ? ` ${joined} ` : ' ')),
+    `${typed} `,
+  );
+  // Unlike cat, awk ends the last line of each file. It takes `client=1.json` for an assignment.
+  const operands = paths.map((path) =>
+    shellQuote(path.includes('=') && !isAbsolute(path) ? `./${path}` : path),
+  );
+  return [
+    `  next: if they are one history: awk 1 ${operands.join(' ')} > ${joined} && ${check.trimEnd()}`,
+    '  next: otherwise, check each file with its own command',
+  ].map(escapeLine);
+}
+
+function findUnusedName(extension: string): string {
+  let name = `joined${extension}`;
+  for (let number = 2; existsSync(name); number++) name = `joined-${number}${extension}`;
+  return name;
+}
