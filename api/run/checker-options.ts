@@ -2,7 +2,7 @@ import { defaultSettleMs } from '../../checkers/final-reads.ts';
 import type { Checker } from '../../core/checker.ts';
 import { suggestWeakerGuarantee } from '../../core/guarantee.ts';
 import type { Plan } from '../../core/run.ts';
-import type { System } from '../../core/system.ts';
+import type { System, SystemTraits } from '../../core/system.ts';
 import type { PlannedCheckerOptions, Workload, WorkloadOptions } from '../../core/workload.ts';
 import { checkerOptions, describeCheckerFlag, forbidOrAllow } from '../check/checker-options.ts';
 import { formatCheckerFlags, parseCheckerFlags } from '../check/option-values.ts';
@@ -98,6 +98,18 @@ export function planCheckerOptions(
     chosen.settleMs ?? chooseDeadline(workload, system, { ...plan, checkerOptions: chosen });
   const options = settleMs === undefined ? chosen : { ...chosen, settleMs };
   return Object.keys(options).length === 0 ? {} : { checkerOptions: options };
+}
+
+/** For a workload that the user did not choose, drops the system's checker options of other workloads. */
+export function withApplicableOptions(system: System, workload: Workload): System {
+  const supported = listCheckerFlags(workload);
+  const declare: SystemTraits['checkerOptions'] = (context) =>
+    Object.fromEntries(
+      Object.entries(system.traits?.checkerOptions?.(context) ?? {}).filter(
+        ([name]) => supported.includes(toFlagName(name)) || !(name in runCheckerOptions),
+      ),
+    );
+  return { ...system, traits: { ...system.traits, checkerOptions: declare } };
 }
 
 /** Weakens the guarantee if the system lacks optional operations. Throws if the options ask for more. */

@@ -10,7 +10,7 @@ import {
 import { getSmokeTest } from '../../workloads/smoke-tests.ts';
 import { listSupportedWorkloads } from '../registry/parts.ts';
 import { adaptToWorkload } from '../registry/workload-support.ts';
-import { planCheckerOptions } from '../run/checker-options.ts';
+import { planCheckerOptions, withApplicableOptions } from '../run/checker-options.ts';
 import { defaultRunOptions } from '../run/options.ts';
 import type { Exchange, Finding } from './finding.ts';
 import { type Trial, highKeys } from './trial.ts';
@@ -96,7 +96,7 @@ export function toFindingExchanges(exchanges: OpenSession['exchanges']): readonl
 }
 
 function planOptions(trial: Trial, workload: Workload): WorkloadOptions {
-  const system = adaptToWorkload(workload, trial.system);
+  const system = withApplicableOptions(adaptToWorkload(workload, trial.system), workload);
   const options = { ...load, settings: trial.settings, world: trial.cluster.world };
   return { ...options, ...planCheckerOptions({ workload, system }, defaultRunOptions, options) };
 }
