@@ -25,7 +25,7 @@ export function listCaveats(run: Run): string[] {
         ? 'Some pods have no persistent volume'
         : 'The nodes wrote nothing to their data directories';
     return [
-      `${why}, and one was killed before the violation. If the system is not designed to survive restarts, run with --nemesis ${run.plan.nodes > 1 ? 'partition' : 'pause'}.`,
+      `${why}, and one was killed before the violation. The system may save its data too late. If it is not designed to survive restarts, run with --nemesis ${run.plan.nodes > 1 ? 'partition' : 'pause'}.`,
     ];
   }
   const lacksBaseline =

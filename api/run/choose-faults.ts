@@ -97,7 +97,7 @@ function draftFaults(options: FaultOptions, context: FaultPlanContext): FaultDra
     nemesis === undefined &&
     context.world !== 'sim' &&
     parts.system.driver.dialect !== 'maelstrom' &&
-    parts.workload.defaultFaults?.includes('partition') !== false;
+    !hasOwnFaults(parts);
   // A campaign generates its own schedule.
   const isTargeted = options.nemesisInterval === undefined && swarm === null;
   if (usesTopology && (isTargeted || hasFaultsByRole(scope.topology))) {
@@ -112,6 +112,14 @@ function draftFaults(options: FaultOptions, context: FaultPlanContext): FaultDra
   return { nemesis: nameFaults(kinds, scope), faults: planFaults(toPlanOptions(kinds, context)) };
 }
 
+/**
+ * Whether the workload's default faults replace those of the topology. A workload that also
+ * suits Maelstrom programs leaves out kills only for their sake.
+ */
+function hasOwnFaults({ workload }: Parts): boolean {
+  return workload.dialect !== 'any' && workload.defaultFaults?.includes('partition') === false;
+}
+
 /** Targeted faults also force a failover in a quorum, and end with a restart of all nodes. */
 function draftDefaultFaults(
   context: FaultPlanContext,
@@ -120,7 +128,10 @@ function draftDefaultFaults(
 ): FaultDraft {
   const { system, workload } = context.parts;
   const { topology } = scope;
-  const usual = [...new Set(['partition', ...(workload.defaultFaults ?? []), 'kill'])];
+  const { defaultFaults = ['partition'] } = workload;
+  // A seed's plan depends on the order of the kinds.
+  const first = defaultFaults.filter((kind) => kind === 'partition');
+  const usual = [...new Set([...first, ...defaultFaults, 'kill'])];
   const isByRole = hasFaultsByRole(topology);
   const kinds = isByRole
     ? listRoleFaults({ ...scope, usual })

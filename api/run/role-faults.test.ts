@@ -219,3 +219,14 @@ describe('statement faults', () => {
     expect(() => planLocally(roles, { nemesis })).toThrow(message);
   });
 });
+
+it.each<[Fields, readonly string[]]>([
+  [{ nodes: 3 }, ['kill', 'pause']],
+  [shop, ['kill', 'partition', 'pause', 'reset']],
+])('a generator of IDs with %j is restarted too', (fields, kinds) => {
+  const system = createSystem({ ...fields, client: http({ generate: 'POST /id -> id' }) });
+  const options = { ...defaultRunOptions, seed: 1 };
+  const { faults, fullRestart } = createPlan(resolveParts('unique-ids', system), 'docker', options);
+  expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(kinds));
+  expect(fullRestart).toBe(true);
+});
