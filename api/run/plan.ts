@@ -14,6 +14,7 @@ import { findBug } from './bug.ts';
 import { createChecker, planCheckerOptions } from './checker-options.ts';
 import { type FaultOptions, chooseFaults } from './choose-faults.ts';
 import { parseDuration } from '../durations.ts';
+import { toClientName } from '../../systems/custom/client-call.ts';
 import { UsageError, messageOf } from '../failure.ts';
 import { assertLoadBalancerSupported } from '../load-balancer/compatibility.ts';
 import { hasSameDialect, listMissingOperations } from '../registry/workload-support.ts';
@@ -207,9 +208,10 @@ function assertWorkloadSupported(
   const missing = listMissingOperations(workload, offered);
   if (missing.length === 0) return;
   const fitting = listSupportedWorkloads(system).map(({ name }) => name);
+  const format = (ops: readonly string[]): string => ops.map(toClientName).join(', ');
   const choice = fitting.length === 0 ? '' : `; its workloads are ${fitting.join(', ')}`;
   throw new UsageError(
-    `the workload "${workload.name}" needs ${missing.join(', ')}, which the system "${system.name}" does not support (it has ${system.driver.operations.join(', ') || 'no `client`'})${choice}`,
+    `the workload "${workload.name}" needs ${format(missing)}, which the system "${system.name}" does not support (it has ${format(system.driver.operations) || 'no `client`'})${choice}`,
   );
 }
 

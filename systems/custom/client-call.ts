@@ -9,6 +9,11 @@ const names: Readonly<Record<OpName, string>> = {
 };
 const opNames = new Map(Object.entries(names).map(([op, name]) => [name, op]));
 
+/** Returns the name under which a client defines an operation. */
+export function toClientName(op: OpName): string {
+  return names[op] ?? op;
+}
+
 /** Converts a client's function names to the operation names that workloads use. */
 export function toOperationNames(own: readonly string[]): readonly OpName[] {
   return own
@@ -32,7 +37,7 @@ export function getKey({ key = 'default' }: Op): string {
 /** Converts an operation to the name and arguments that a user-defined client receives. */
 export function toClientCall(operation: Op): ClientCall {
   const { op, value } = operation;
-  const name = names[op] ?? op;
+  const name = toClientName(op);
   const words = { key: getKey(operation) };
   if (op === 'cas') {
     const [from = null, to = null] = value as readonly Json[];
