@@ -17,6 +17,7 @@ import {
   createVerdict,
 } from './findings.ts';
 import { valueKey, formatValue } from './models/value.ts';
+import { type LateElementCounter, createLateElementCounter } from './queue-takers.ts';
 
 /** How often a queue returns an acknowledged element. */
 export type Delivery = 'exactly-once' | 'at-least-once' | 'at-most-once';
@@ -30,6 +31,7 @@ export interface QueueAccountOptions {
 
 interface Account {
   readonly at: (event: OpEvent) => string;
+  readonly countLate: LateElementCounter;
   readonly lost: Tally;
   readonly duplicated: Tally;
   readonly unexpected: Tally;
@@ -39,6 +41,8 @@ interface Account {
   recovered: number;
   /** Missing elements that indeterminate dequeues may have taken. */
   perhapsLost: number;
+  /** Those of them that were enqueued long after these dequeues had ended. */
+  probablyLost: number;
   /** Whether an indeterminate `drain`, which could explain any loss, is among these dequeues. */
   isUnbounded: boolean;
   /** Elements that may still be in the queue. */
@@ -92,10 +96,12 @@ export function checkQueueDelivery(history: History, options: QueueAccountOption
     delivered: 0,
     recovered: 0,
     perhapsLost: 0,
+    probablyLost: 0,
     left: 0,
   };
   const account: Account = {
     at: createEventTimeFormatter(operations),
+    countLate: createLateElementCounter(history),
     lost,
     duplicated,
     unexpected,
@@ -103,7 +109,13 @@ export function checkQueueDelivery(history: History, options: QueueAccountOption
     ...counts,
   };
   for (const own of groupByKey(operations).values()) checkQueue(account, own);
-  const { at: _at, unexpected: _unexpected, isUnbounded: _isUnbounded, ...details } = account;
+  const {
+    at: _at,
+    countLate: _countLate,
+    unexpected: _unexpected,
+    isUnbounded: _isUnbounded,
+    ...details
+  } = account;
   return createVerdict({
     checker,
     violations: {
@@ -119,12 +131,13 @@ export function checkQueueDelivery(history: History, options: QueueAccountOption
 
 function summarize({ lost, duplicated, delivered, recovered, perhapsLost, left }: Account): string {
   const losses = lost.count() === 0 ? 'no element was lost' : `${lost.count()} elements were lost`;
-  const taken = perhapsLost === 0 ? '' : `, ${perhapsLost} attributed to indeterminate dequeues`;
-  return `${losses}, and ${delivered} came out (${recovered} from indeterminate enqueues, ${duplicated.count()} duplicated, ${left} left${taken})`;
+  const taken =
+    perhapsLost === 0 ? '' : ` if indeterminate dequeues took the ${perhapsLost} missing`;
+  return `${losses}${taken}, and ${delivered} came out (${recovered} from indeterminate enqueues, ${duplicated.count()} duplicated, ${left} left)`;
 }
 
 function listInconclusiveReasons(
-  { delivered, perhapsLost, isUnbounded, left }: Account,
+  { delivered, perhapsLost, probablyLost, isUnbounded, left }: Account,
   { delivery, drained }: QueueAccountOptions,
 ): string[] {
   const inconclusiveReasons: string[] = [];
@@ -132,6 +145,11 @@ function listInconclusiveReasons(
   if (forbidsLoss && isUnbounded) {
     inconclusiveReasons.push(
       `${perhapsLost} elements are missing, but an indeterminate drain may have taken them`,
+    );
+  }
+  if (forbidsLoss && probablyLost > 0) {
+    inconclusiveReasons.push(
+      `${probablyLost} acknowledged elements never came out, and only indeterminate dequeues that had ended long before could have taken them`,
     );
   }
   if (forbidsLoss && drained && left > 0) {
@@ -278,9 +296,10 @@ function checkMissing(
   operations: readonly Operation[],
   missing: readonly MissingElement[],
 ): void {
-  const takers = operations
-    .filter((each) => each.invoke.op !== 'enqueue' && outcomeOf(each) === 'info')
-    .map(({ invoke }) => invoke);
+  const takers = operations.filter(
+    (each) => each.invoke.op !== 'enqueue' && outcomeOf(each) === 'info',
+  );
+  const taken: OpEvent[] = [];
   let next = 0;
   let free = 0;
   const byDeadline = missing.toSorted(
@@ -288,12 +307,12 @@ function checkMissing(
   );
   for (const { value, enqueued, empty } of byDeadline) {
     for (let taker = takers[next]; taker !== undefined; taker = takers[++next]) {
-      if (taker.index > empty.complete.index) break;
-      free += taker.op === 'drain' ? Infinity : 1;
+      if (taker.invoke.index > empty.complete.index) break;
+      free += taker.invoke.op === 'drain' ? Infinity : 1;
     }
     if (free > 0) {
       free--;
-      account.perhapsLost++;
+      taken.push(enqueued);
       account.isUnbounded ||= free === Infinity;
       continue;
     }
@@ -313,4 +332,6 @@ function checkMissing(
       },
     });
   }
+  account.perhapsLost += taken.length;
+  if (free !== Infinity) account.probablyLost += account.countLate(taken, takers);
 }

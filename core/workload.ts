@@ -76,6 +76,8 @@ export interface Guarantee {
    * an invalid verdict, as they could a missing element but not a duplicate.
    */
   readonly mayHoldLater?: (verdict: Verdict) => boolean;
+  /** Returns whether later final operations could still decide an unknown verdict. Default: false. */
+  readonly mayBeDecidedLater?: (verdict: Verdict) => boolean;
 }
 
 /** A read of the recovery check. */

@@ -39,7 +39,10 @@ const guarantees: Readonly<Record<string, (options: CheckerOptions) => Guarantee
   'leader-election': () => ({ mayHoldLater: (verdict) => !hasFindings('sameTerm')(verdict) }),
   'total-queue': ({ delivery = 'exactly-once' }) => ({
     name: `${delivery} delivery`,
-    ...(delivery !== 'at-most-once' && { mayHoldLater: hasFindings('lost') }),
+    ...(delivery !== 'at-most-once' && {
+      mayHoldLater: hasFindings('lost'),
+      mayBeDecidedLater: ({ details }) => Number(details?.probablyLost) > 0,
+    }),
   }),
   'unordered-queue': ({ delivery = 'exactly-once' }) => ({ name: `${delivery} delivery` }),
   lock: ({ fencing }) => ({

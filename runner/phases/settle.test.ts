@@ -181,6 +181,31 @@ describe('a queue', () => {
     expect(run.reason).toContain(words);
   });
 
+  it.each<[string, number, readonly number[], string, string]>([
+    ['soon after is excused', 1000, [], 'valid', 'converged'],
+    ['long after is not excused', 8000, [], 'unknown', 'timed-out'],
+    ['long after is waited for', 8000, [30_000], 'valid', 'converged'],
+  ])(
+    'with an indeterminate dequeue: a missing element from %s',
+    async (_, gapMs, delays, ...expected) => {
+      let [timeoutMs, missing]: (number | undefined)[] = [];
+      const script = createQueue((element) => (element === missing ? delays : [0]));
+      const respond: Script['respond'] = (node, op, scene) => {
+        if (op.op === 'dequeue' && scene.nowMs > 500 && timeoutMs === undefined) {
+          timeoutMs = scene.nowMs;
+          return { phase: 'info', reason: 'timeout', error: 'no reply' };
+        }
+        if (op.op === 'enqueue' && scene.nowMs > (timeoutMs ?? Infinity) + gapMs)
+          missing ??= Number(op.value);
+        return script.respond(node, op, scene);
+      };
+      const options = { ...quiet, time: '10s', workload: 'queue', keys: 1 };
+      const run = await runScript({ ...script, respond }, options);
+      expect([run.valid, run.execution.settling?.outcome], run.reason).toEqual(expected);
+      expect(run.reason.includes('took the 1 missing')).toBe(gapMs < 5000);
+    },
+  );
+
   it('that delivers at most once may lose elements, and is not waited for', async () => {
     const script = createQueue((element) => (element === 7 ? [] : [0]));
     const run = await runScript(script, { ...quiet, workload: 'queue', delivery: 'at-most-once' });

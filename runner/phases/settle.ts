@@ -166,9 +166,11 @@ async function assess(
     .then(() => checker.check(history, { signal }))
     .catch(() => null);
   if (verdict?.valid === 'valid') return 'converged';
+  const guarantee = workload.guarantee?.(plan);
+  if (verdict?.valid === 'unknown' && guarantee?.mayBeDecidedLater?.(verdict) === true) return null;
   if (verdict?.valid !== 'invalid') return signal.aborted ? 'interrupted' : 'abandoned';
   // With an explicit deadline, any guarantee is given that time.
-  const mayHoldLater = workload.guarantee?.(plan).mayHoldLater?.(verdict) ?? true;
+  const mayHoldLater = guarantee?.mayHoldLater?.(verdict) ?? true;
   // A workload without final operations has nothing to poll.
   return mayHoldLater && results.size > 0 ? null : 'abandoned';
 }
