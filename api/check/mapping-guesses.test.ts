@@ -365,3 +365,18 @@ it('a reused mapping does not take a written placeholder for a lost write', asyn
   expect((await check(0, { init: null })).valid).toBe('invalid');
   expect((await check(6)).valid).toBe('invalid');
 });
+
+it('an update that was answered as not applied does not explain a later read', async () => {
+  const put = (value: string, ok: boolean, unknown = false) => ({
+    op: 'put',
+    key: 'k',
+    value,
+    ok,
+    unknown,
+  });
+  const get = (result: string) => ({ op: 'get', key: 'k', result, ok: true, unknown: false });
+  const rows = rounds((n) => [put(`v${n}`, true), put(`w${n}`, false, n % 2 === 0), get(`v${n}`)]);
+  const check = async (last: string) =>
+    (await checkMapped(sequence(...rows, get(last)))).verdict.valid;
+  expect([await check('w24'), await check('w23')]).toEqual(['valid', 'unknown']);
+});

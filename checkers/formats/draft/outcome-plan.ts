@@ -118,7 +118,7 @@ class OutcomePlan {
     const refusals = this.select('fail').filter(isRefusal);
     const failures = this.select('fail').filter((rule) => !refusals.includes(rule));
     this.add(failures.map((rule) => (isGuess(rule) ? { ...rule, outcome: 'assumed-fail' } : rule)));
-    for (const rule of this.unapplied) this.push({ type: 'rule', rule }, rule.replies);
+    for (const reply of collectReplies(this.unapplied)) remaining.delete(reply);
     return refusals;
   }
 
@@ -134,7 +134,7 @@ class OutcomePlan {
       .sort((one, other) => one.replies.length - other.replies.length);
   }
 
-  /** Settles the operations that ended in an error or never returned. */
+  /** Settles the operations that ended in an error, never returned or were not applied. */
   addErrors(gaps: readonly Rule[]): void {
     const { sources, interval } = this.context;
     this.add(listUnreturned(gaps, interval));
@@ -144,6 +144,9 @@ class OutcomePlan {
       const harmless = own.flatMap(({ values }) => values);
       this.push({ type: 'error', column, harmless }, this.erroneous);
     }
+    // If timeouts have their own mark, this is an answer, which must not explain a later violation.
+    const outcome = this.doubts.length > 0 ? 'assumed-fail' : 'info';
+    for (const rule of this.unapplied) this.push({ type: 'rule', rule: { ...rule, outcome } }, []);
     const replies = listInstant([...this.remaining], interval);
     if (replies.length > 0) this.push({ type: 'instant', replies }, replies);
   }
