@@ -213,6 +213,7 @@ it.each<[string, readonly Row[], string, string]>([
   ['an initial value', [read(9), ['write', 4], read(4)], 'unknown', '--init 9'],
   ['an initial value that only a cas saw', [['cas', [0, 4]], read(4)], 'unknown', '--init 0'],
   ['an omitted zero', [read(0), ['cas', [null, 4]], read(4)], 'unknown', 'expects 0'],
+  ['a zero for an absent key', [read(null), ['cas', [0, 4]], read(4)], 'unknown', 'absent key'],
   ['a value from the future', [read(9), ['write', 9]], 'invalid', '--init 9'],
   ['a marker for an error', [['write', 4], read(-1), read(4)], 'unknown', '-1 was read'],
   [

@@ -41,7 +41,10 @@ export function isGuessed({ chosen, customLayout }: InvalidHistory): boolean {
 export function* listAlternatives(history: InvalidHistory): Generator<Alternative> {
   const { chosen, events, format, options, customLayout } = history;
   yield* listValueConversions(events, isGuessed(history));
-  if (singleValueModels.has(chosen.model) && isGuessed(history)) yield* listOmittedZeros(events);
+  if (singleValueModels.has(chosen.model) && isGuessed(history)) {
+    yield* listOmittedZeros(events);
+    yield* listExpectedZeros(events);
+  }
   if (singleValueModels.has(chosen.model) && options.init === undefined) {
     yield* listInitialValues(history);
     if (isGuessed(history)) yield* listAbsentValues(history);
@@ -113,23 +116,38 @@ function* listInitialValues(history: InvalidHistory): Generator<Alternative> {
 
 /** Many encoders omit a zero, so a cas without an expected value may have expected the zero that reads return. */
 function* listOmittedZeros(events: Iterable<HistoryEvent>): Generator<Alternative> {
-  const lacksExpected = ({ op, value }: OpEvent): boolean =>
-    op === 'cas' && Array.isArray(value) && value[0] === null;
-  if (!someEvent(events, lacksExpected) || isReturned(events, null)) return;
+  if (!someEvent(events, expects(null)) || isReturned(events, null)) return;
   for (const init of zeroValues.filter((zero) => isReturned(events, zero))) {
-    yield {
-      effect: 'doubt',
-      advice: `if a cas without an expected value expects ${JSON.stringify(init)}, convert it with --write-mapping`,
-      flags: '--write-mapping',
-      options: { init },
-      rewrite: (some) =>
-        mapEvents(some, (event) =>
-          lacksExpected(event)
-            ? { ...event, value: (event.value as readonly Json[]).with(0, init) }
-            : event,
-        ),
-    };
+    const condition = `a cas without an expected value expects ${JSON.stringify(init)}`;
+    yield { ...replaceExpected(condition, null, init), options: { init } };
   }
+}
+
+/** Conversely, a cas may expect a zero where a read returns null. */
+function* listExpectedZeros(events: Iterable<HistoryEvent>): Generator<Alternative> {
+  for (const zero of zeroValues.filter((each) => someEvent(events, expects(each)))) {
+    if (!isReturned(events, null) || collectWrittenValues(events).has(valueKey(zero))) continue;
+    yield replaceExpected(`a cas from ${JSON.stringify(zero)} expects an absent key`, zero, null);
+  }
+}
+
+function expects(expected: Json): (event: OpEvent) => boolean {
+  return ({ op, value }) => op === 'cas' && Array.isArray(value) && value[0] === expected;
+}
+
+function replaceExpected(condition: string, from: Json, to: Json): Alternative {
+  const isAffected = expects(from);
+  return {
+    effect: 'doubt',
+    advice: `if ${condition}, convert it with --write-mapping`,
+    flags: '--write-mapping',
+    rewrite: (some) =>
+      mapEvents(some, (event) =>
+        isAffected(event)
+          ? { ...event, value: (event.value as readonly Json[]).with(0, to) }
+          : event,
+      ),
+  };
 }
 
 function isReturned(events: Iterable<HistoryEvent>, result: Json): boolean {

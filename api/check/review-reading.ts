@@ -28,11 +28,11 @@ export async function checkAndReview(
     ({ isSpeculative = false }) => `${isSpeculative}`,
   );
   let outcome = await reviewReading(history, request, { outcome: first, rivals: supported });
-  if (outcome.verdict.valid === 'invalid') {
+  if (outcome.verdict.checker !== 'input' && findValidity(outcome) === 'invalid') {
     const verdict = await trySpeculations(history, request, speculations);
-    if (verdict === undefined) return outcome;
-    outcome = { ...first, verdict };
+    if (verdict !== undefined) outcome = { ...first, verdict };
   }
+  if (outcome.verdict.valid === 'invalid') return outcome;
   // A later doubt withdraws the verdict that this note is about.
   return { ...outcome, notes: outcome.notes.filter((note) => !confirmsViolation(note)) };
 }

@@ -232,20 +232,20 @@ export class RecordDecoder {
   private readNothing(fields: JsonObject, op: string): Json {
     const placeholder = queries.has(op) ? (this.get.output(fields) ?? null) : null;
     if (sameData(placeholder, this.init ?? null)) return placeholder;
-    if (!this.hasPlaceholder && !isBlank(placeholder) && this.layout.dialect === 'function') {
+    if (!this.hasPlaceholder && placeholder !== null && this.layout.dialect === 'function') {
       this.hasPlaceholder = true;
       this.reportPlaceholder(op, placeholder);
     }
     return null;
   }
 
-  /** The mapping may come from a history in which no client wrote this value. */
+  /** The mapping may come from a history in which no client wrote or expected this value. */
   private reportPlaceholder(op: string, init: Json): void {
     const problem = `the mapping takes a ${op} of ${quote(init)} for 'not-found', which is checked as null`;
-    this.findings.notes.add(problem);
+    if (!isBlank(init)) this.findings.notes.add(problem);
     if (this.init !== undefined) return;
     const choice = {
-      condition: `if ${quote(init)} is the initial value`,
+      condition: `if ${quote(init)} is the value of an absent key`,
       otherwise: { init: null },
     };
     const remedy = { init };
