@@ -70,3 +70,11 @@ it('a system without a leader is not told to follow one, whatever roles it repor
     'expected every node to be ready within 60 s of the start, got: n1: not ready',
   );
 });
+
+it('a request for the leader that selects no field uses the whole body', async () => {
+  await using server = await oddServer();
+  const client = http({ read: 'GET /say/200?1' });
+  const leader = 'GET /say/200?true';
+  const { driver } = await createSystemFromDefinition({ name: 'odd', client, leader });
+  expect(await driver.inspect(server.node)).toMatchObject({ role: 'leader' });
+});

@@ -148,15 +148,14 @@ function createQueries({ ready, leader }: Pick<SystemDefinition, 'ready' | 'lead
 
 /**
  * Converts a request template to a function. The fields that it selects are the leader or an array of
- * leaders, the term, and the shard.
+ * leaders, the term, and the shard. Without fields, the whole body is the leader.
  */
 function toQuery(given: string | NodeQuery | undefined): NodeQuery | null {
   if (typeof given !== 'string') return given ?? null;
   const { length } = parseRequest(given).answers;
   return async (node) => {
     const selected = await node.request(given);
-    const values = length > 1 ? (selected as readonly unknown[]) : [selected];
-    const [leader, term, shard] = values.slice(0, length);
+    const [leader, term, shard] = length > 1 ? (selected as readonly unknown[]) : [selected];
     return Array.isArray(leader) ? (leader as unknown[]) : { leader, term, shard };
   };
 }
