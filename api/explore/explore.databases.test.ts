@@ -177,6 +177,20 @@ describe('a library in the process of the test', () => {
     ]);
   });
 
+  it('reports a hang that takes two cases in a row, as if each leaked a connection', async () => {
+    let errorsInRow = 0;
+    const leak: Scenario<'db'> = (context) =>
+      Promise.resolve(select(context)).then(
+        () => void (errorsInRow = 0),
+        () => (++errorsInRow < 2 ? undefined : new Promise(() => undefined)),
+      );
+    const pin = 'reset after test>db SELECT ? with rows; close after test>db SELECT ? with rows';
+    const { valid, reason, failures } = await run(defineServer(), leak, { pin, timeout: '1s' });
+    expect(valid).toBe('invalid');
+    expect(reason).toContain('after 2 cases in a row');
+    expect(failures).toMatchObject([{ kind: 'hang', pin }]);
+  });
+
   it('needs a pair of faults to exhaust one retry on Redis, and its secrets are masked', async () => {
     const system = defineSystem({ name: 'counter', roles: { db: redis() } });
     const write: Scenario<'db'> = async ({ db, id, defer }) => {

@@ -99,7 +99,7 @@ export class Runner {
       [plan],
       ...(earlier.length > 0 ? [earlier.slice(-1)] : []),
       ...(isFaulted && !isTimed ? Array.from({ length: maxRepeats - 1 }, () => [plan]) : []),
-      ...(earlier.length > 1 ? [[...earlier, plan]] : []),
+      ...(earlier.length > 0 ? [[...earlier, plan]] : []),
     ];
     for (const cases of suspects) {
       const failure = await this.#reproduce(cases.filter((each) => formatPin(each) !== ''));
@@ -145,9 +145,11 @@ export class Runner {
       if (run.problem === undefined) continue;
       if (!isReached) return undefined;
       const prefix = isAftermath ? 'the next run, without faults, failed: ' : '';
-      const pin = formatPin(...cases.slice(0, at + 1));
+      const causes = cases.slice(0, at + 1);
+      const sequence = causes.length > 1 ? `after ${causes.length} cases in a row, ` : '';
+      const message = sequence + prefix + run.problem.message;
       const steps = isAftermath ? [...lastSteps, ...run.steps] : run.steps;
-      return { ...run.problem, message: prefix + run.problem.message, pin, steps };
+      return { ...run.problem, message, pin: formatPin(...causes), steps };
     }
     return undefined;
   }
