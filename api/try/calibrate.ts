@@ -259,7 +259,7 @@ async function checkAbsence(trial: Trial, { key, read }: RoundTrip): Promise<Mis
   const consequence =
     outcome.phase === 'ok'
       ? `the client must return null for a key without a value. ${noLine}`
-      : `${noLine}, so such a read counts as failed. Only if the service never responds like this for a key that has a value, describe it with an \`absent\` condition`;
+      : `${noLine}, so such a read counts as failed. Only if the service never responds like this for a key that has a value, describe it with an \`absent\` condition: \`read: { request: '…', absent: { status: …, body: … } }\``;
   return {
     did: 'read a key that was never written',
     came: formatOutcome(outcome),

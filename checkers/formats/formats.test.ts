@@ -368,7 +368,7 @@ describe("Jepsen's nemesis", () => {
     const onNote = (message: string): void => void skipped.push(message);
     const events = getFormat('jepsen-edn').read([text], { file: 'h.txt', onNote });
     expect([...events]).toEqual([]);
-    expect(skipped).toEqual(['2 lines are not from a client or a fault, and skipped']);
+    expect(skipped).toEqual([expect.stringContaining('skipped 2 lines that no client wrote')]);
   });
 });
 

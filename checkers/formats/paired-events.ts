@@ -117,8 +117,8 @@ function describeAnnotations(names: readonly string[]): string {
 }
 
 function describeSkippedLines(count: number): string {
-  const lines = count === 1 ? '1 line is' : `${count} lines are`;
-  return `${lines} not from a client or a fault, and skipped`;
+  const lines = count === 1 ? '1 line' : `${count} lines`;
+  return `skipped ${lines} that no client wrote, such as nemesis operations that dtest does not know`;
 }
 
 function describeUnanswered(count: number): string {
