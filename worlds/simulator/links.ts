@@ -10,9 +10,9 @@ export interface Links {
   /** Sends a message, which may be lost, delayed, duplicated or reordered. */
   send(from: NodeId, to: NodeId, deliver: Deliver): void;
   /** Cuts these links and heals all others. */
-  cut(createLinks: readonly Link[]): void;
+  cut(links: readonly Link[]): void;
   /** Impairs these links and removes the impairments of all others. */
-  impair(createLinks: readonly (Link & LinkImpairments)[]): void;
+  impair(links: readonly (Link & LinkImpairments)[]): void;
   /** Disables background loss and reordering. Injected impairments still apply. */
   calm(): void;
   readonly counts: LinkCounts;

@@ -29,9 +29,9 @@ export function startOperation(context: StepContext, id: number, request: Reques
     values: [],
     versions: [],
     failures: 0,
-    overtaken: 0,
+    invalidatedReads: 0,
     retryReason: 'no-quorum',
-    look: null,
+    snapshotRead: null,
     attempt: null,
     retryAtMs: Infinity,
     isCanceled: false,
@@ -83,7 +83,7 @@ export function startAttempt(context: StepContext, operation: Operation): void {
   operation.versions.length = 0;
   const parts = splitByShard(steps, shards);
   const usesSnapshotRead = needsSnapshotRead(steps, parts.length > 1 && isolation === 'snapshot');
-  if (usesSnapshotRead && operation.overtaken < maxSnapshotReads)
+  if (usesSnapshotRead && operation.invalidatedReads < maxSnapshotReads)
     startSnapshotRead(context, operation);
   else executeParts(context, operation, parts);
 }
@@ -147,7 +147,7 @@ export function scheduleRetry(
 ): void {
   const { state, nowMs } = context;
   operation.failures += 1;
-  operation.look = null;
+  operation.snapshotRead = null;
   operation.retryReason = reason;
   if (reason === 'locked') state.counters.conflicts += 1;
   const jitter = hashOf(`${state.life}/${++state.numbers}`) / 2 ** 53;

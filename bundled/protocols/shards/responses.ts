@@ -39,8 +39,8 @@ export function handleShardResponse(
     const read = parseRead(response);
     if (read !== null) reply(context, operation.id, { kind: 'ok', value: read.value });
     else retryOrReply(context, operation, response);
-  } else if (call.kind === 'look') {
-    if (operation.look?.id === call.look)
+  } else if (call.kind === 'snapshot-read') {
+    if (operation.snapshotRead?.id === call.readId)
       handleSnapshotRead(context, operation, call.key, response);
   } else if (call.kind === 'alone') {
     handleSingleShardResponse(context, operation, call.part, response);
@@ -82,7 +82,7 @@ function handleSnapshotRead(
 }
 
 function retryAfterChange(context: StepContext, operation: Operation): void {
-  operation.overtaken += 1;
+  operation.invalidatedReads += 1;
   scheduleRetry(context, operation, 'locked');
 }
 

@@ -11,18 +11,18 @@ import type { SnapshotRead, Operation, StepContext } from './state.ts';
  */
 export function startSnapshotRead(context: StepContext, operation: Operation): void {
   const keys = new Set(operation.steps.map(({ key }) => key));
-  const begun: SnapshotRead = { id: ++context.state.numbers, keys, before: null, now: new Map() };
-  operation.look = begun;
-  readAllKeys(context, operation, begun);
+  const read: SnapshotRead = { id: ++context.state.numbers, keys, before: null, now: new Map() };
+  operation.snapshotRead = read;
+  readAllKeys(context, operation, read);
 }
 
 function readAllKeys(
   context: StepContext,
   { id }: Operation,
-  { id: startSnapshotRead, keys }: SnapshotRead,
+  { id: readId, keys }: SnapshotRead,
 ): void {
   for (const key of keys) {
-    const call = { kind: 'look', operation: id, look: startSnapshotRead, key } as const;
+    const call = { kind: 'snapshot-read', operation: id, readId, key } as const;
     callShard(context, shardOf(key, context.state.settings.shards), { op: 'get', key }, call);
   }
 }
@@ -41,18 +41,18 @@ export function recordRead(
     version,
   }: { readonly key: string; readonly value: Value; readonly version: number },
 ): 'done' | 'changed' | 'pending' {
-  const { look: seen, steps, values, versions } = operation;
-  if (seen === null) throw new Error('expected an operation that looks, got one that does not');
-  const { keys, before, now } = seen;
+  const { snapshotRead, steps, values, versions } = operation;
+  if (snapshotRead === null) throw new Error('expected a snapshot read in progress, got none');
+  const { keys, before, now } = snapshotRead;
   now.set(key, { value, version });
   if (now.size < keys.size) return 'pending';
   // A single key needs no second round.
   if (before === null && keys.size > 1) {
-    operation.look = { ...seen, before: now, now: new Map() };
-    readAllKeys(context, operation, operation.look);
+    operation.snapshotRead = { ...snapshotRead, before: now, now: new Map() };
+    readAllKeys(context, operation, operation.snapshotRead);
     return 'pending';
   }
-  operation.look = null;
+  operation.snapshotRead = null;
   const hasChanged = (each: string): boolean =>
     now.get(each)?.version !== before?.get(each)?.version;
   if (before !== null && [...keys].some(hasChanged)) return 'changed';

@@ -41,13 +41,13 @@ export interface Operation {
   /** Number of failed attempts. `retryReason` is the reason for the last one. */
   failures: number;
   /** Number of snapshot reads invalidated by concurrent writes. */
-  overtaken: number;
+  invalidatedReads: number;
   retryReason: RetryReason;
   /** The result of each step, as far as known. */
   readonly values: Value[];
   /** The version of each step's key in the snapshot read. Empty if there was none. */
   readonly versions: number[];
-  look: SnapshotRead | null;
+  snapshotRead: SnapshotRead | null;
   /** The two-phase commit in progress, if the operation spans shards. */
   attempt: Attempt | null;
   /** When to retry after a conflict. Infinity while an attempt is in flight. */
@@ -99,9 +99,9 @@ export interface PendingCall {
 export type Call =
   | { readonly kind: 'read'; readonly operation: number }
   | {
-      readonly kind: 'look';
+      readonly kind: 'snapshot-read';
       readonly operation: number;
-      readonly look: number;
+      readonly readId: number;
       readonly key: string;
     }
   | { readonly kind: 'alone'; readonly operation: number; readonly part: ShardPart }

@@ -38,14 +38,21 @@ function timeOutCall(context: StepContext, id: number, pending: PendingCall): vo
   const { call } = pending;
   handleShardResponse(context, { id, reply: { kind: 'unknown', reason: 'no answer in time' } });
   if (call.kind !== 'prepare') return;
-  const { attempt: startAttempt, part } = call;
-  const late = { kind: 'late', shard: part.shard, attempt: startAttempt } as const;
+  const { attempt, part } = call;
+  const late = { kind: 'late', shard: part.shard, attempt } as const;
   context.state.calls.set(id, { ...pending, call: late, dueMs: Infinity });
 }
 
-function timeoutReply({ look, attempt: under, retryAtMs, request, retryReason }: Operation): Reply {
+function timeoutReply({
+  snapshotRead,
+  attempt,
+  retryAtMs,
+  request,
+  retryReason,
+}: Operation): Reply {
   if (retryAtMs < Infinity) return { kind: 'refused', reason: retryReason };
-  if (look !== null || under?.isDeciding === false) return { kind: 'refused', reason: 'no-quorum' };
+  if (snapshotRead !== null || attempt?.isDeciding === false)
+    return { kind: 'refused', reason: 'no-quorum' };
   const reason = `no shard said in time what became of the ${request.op}`;
   return { kind: 'unknown', reason };
 }
