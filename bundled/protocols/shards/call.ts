@@ -7,11 +7,19 @@ import type { PendingCall, Call, StepContext } from './state.ts';
 export function callShard(context: StepContext, shard: number, request: Request, call: Call): void {
   const { state, shards, nowMs } = context;
   const id = ++state.numbers;
-  // A single-shard write is not idempotent, so it is never retried.
-  const dueMs = call.kind === 'alone' ? Infinity : nowMs + shardTimeoutMs(context, shard);
+  const dueMs = nowMs + chooseTimeoutMs(context, shard, call);
   state.calls.set(id, { call, shard, sinceMs: nowMs, dueMs });
   scheduleTickBy(context, dueMs);
   shards.step(state, shard, { kind: 'request', id, request }, context);
+}
+
+function chooseTimeoutMs(context: StepContext, shard: number, call: Call): number {
+  // A single-shard write is not idempotent, so it is never retried.
+  if (call.kind === 'alone') return Infinity;
+  const timeoutMs = shardTimeoutMs(context, shard);
+  if (call.kind !== 'prepare') return timeoutMs;
+  const operation = context.state.operations.get(call.operation);
+  return Math.max(timeoutMs, operation?.minPrepareTimeoutMs ?? 0);
 }
 
 function shardTimeoutMs({ state }: StepContext, shard: number): number {

@@ -33,6 +33,7 @@ export function startOperation(context: StepContext, id: number, request: Reques
     retryReason: 'no-quorum',
     snapshotRead: null,
     attempt: null,
+    minPrepareTimeoutMs: 0,
     retryAtMs: Infinity,
     isCanceled: false,
   };

@@ -50,6 +50,11 @@ export interface Operation {
   snapshotRead: SnapshotRead | null;
   /** The two-phase commit in progress, if the operation spans shards. */
   attempt: Attempt | null;
+  /**
+   * Twice the wait for its last prepare that timed out, or 0. The shard's timeout does not suffice:
+   * the fast reads of each new attempt would shorten it again, so no prepare would ever be in time.
+   */
+  minPrepareTimeoutMs: number;
   /** When to retry after a conflict. Infinity while an attempt is in flight. */
   retryAtMs: number;
   /** Whether the client has stopped waiting. */

@@ -35,9 +35,11 @@ export function handleTimeouts(context: StepContext): void {
 }
 
 function timeOutCall(context: StepContext, id: number, pending: PendingCall): void {
-  const { call } = pending;
+  const { call, sinceMs, dueMs } = pending;
   handleShardResponse(context, { id, reply: { kind: 'unknown', reason: 'no answer in time' } });
   if (call.kind !== 'prepare') return;
+  const operation = context.state.operations.get(call.operation);
+  if (operation !== undefined) operation.minPrepareTimeoutMs = 2 * (dueMs - sinceMs);
   const { attempt, part } = call;
   const late = { kind: 'late', shard: part.shard, attempt } as const;
   context.state.calls.set(id, { ...pending, call: late, dueMs: Infinity });
