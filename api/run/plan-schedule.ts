@@ -94,10 +94,10 @@ function planOne(scheduled: ScheduledFault, context: ScheduleContext): PlannedFa
 }
 
 /** Returns the IDs of nodes that are given by their IDs, their names or their roles. */
-function resolveNodes(words: readonly string[], { topology }: NemesisScope): readonly NodeId[] {
+function resolveNodes(targets: readonly string[], { topology }: NemesisScope): readonly NodeId[] {
   const references = mapNodeReferences(topology);
-  assertKnown(words, [...references.keys()], topology.roles ? 'a role or a node' : 'a node');
-  return [...new Set(words.flatMap((word) => references.get(word) ?? []))];
+  assertKnown(targets, [...references.keys()], topology.roles ? 'a role or a node' : 'a node');
+  return [...new Set(targets.flatMap((target) => references.get(target) ?? []))];
 }
 
 /** Restricts the choices to the variants that can target exactly the named nodes. */

@@ -50,11 +50,11 @@ export interface TriedCluster {
   readonly findings: readonly Finding[];
   readonly logs: Readonly<Record<NodeId, readonly string[]>>;
   /** Set if no write was read back, or if it did not reach the other nodes. */
-  readonly setback?: Setback;
+  readonly startProblem?: StartProblem;
 }
 
 /** A problem that another way to start the cluster may solve. */
-interface Setback {
+interface StartProblem {
   readonly finding: Finding;
   readonly isWritable: boolean;
   readonly alternatives: readonly Change[];
@@ -82,8 +82,8 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
     const came = messageOf(error);
     const finding = { ...start, came, result: 'wrong', next: adviseOnStartError(came) } as const;
     const hasExited = came.includes('its log:');
-    const setback = { finding, isWritable: false, alternatives: hasExited ? reordered : [] };
-    return { findings: [finding], logs: earlyLogs, setback };
+    const startProblem = { finding, isWritable: false, alternatives: hasExited ? reordered : [] };
+    return { findings: [finding], logs: earlyLogs, startProblem };
   }
   await using cluster = started;
   await using _system = { [Symbol.asyncDispose]: async () => system.driver.close?.() };
@@ -94,7 +94,7 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
   ): Promise<TriedCluster> => ({
     findings: [...earlier, finding],
     logs: await readLogTails(cluster),
-    setback: {
+    startProblem: {
       finding,
       isWritable: false,
       alternatives: [...(await listPortChanges(trial)), ...reordered],
@@ -135,7 +135,7 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
   return {
     findings: [ready, ...proposals, ...rest],
     logs,
-    ...(finding && { setback: { finding, isWritable: true, alternatives: reordered } }),
+    ...(finding && { startProblem: { finding, isWritable: true, alternatives: reordered } }),
   };
 }
 

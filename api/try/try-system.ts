@@ -131,16 +131,20 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
 /** If the cluster does not work, starts it in other ways, and proposes the first that does. */
 async function tryAlternatives(request: ClusterTrial): Promise<TriedCluster> {
   const tried = await tryCluster(request);
-  const { setback } = tried;
-  if (setback === undefined) return tried;
-  const { finding } = setback;
-  for (const change of setback.alternatives) {
+  const { startProblem } = tried;
+  if (startProblem === undefined) return tried;
+  const { finding } = startProblem;
+  for (const change of startProblem.alternatives) {
     const system = await loadChanged(request.system, [change]);
     if (system === null) continue;
     const other = await tryCluster({ ...request, system, changes: [change] });
-    if (other.setback !== undefined && (setback.isWritable || !other.setback.isWritable)) continue;
+    if (
+      other.startProblem !== undefined &&
+      (startProblem.isWritable || !other.startProblem.isWritable)
+    )
+      continue;
     // The second trial may have ended before the check that failed.
-    if (setback.isWritable && !other.findings.some(isReplicated)) continue;
+    if (startProblem.isWritable && !other.findings.some(isReplicated)) continue;
     const next = 'dtest started the cluster again with the proposed line, and this check passed';
     return {
       findings: [{ ...finding, next, change }, ...other.findings],

@@ -110,7 +110,7 @@ export function listLeaderSteps({ fromNs, toNs, roles, trace }: Scene): Candidat
 }
 
 /** A period in which one node acknowledged updates. */
-interface Reign {
+interface WritePeriod {
   readonly node: string;
   readonly first: Operation;
   readonly fromNs: number;
@@ -129,8 +129,8 @@ export function listWriterSteps(scene: Scene): Candidate[] {
   const { history, faults, fromNs, toNs, members, nodes } = scene;
   if (members.length === 0 || nodes.size === 0) return [];
   const calmNs = faults[0]?.begin.timeNs ?? toNs;
-  const reigns: Reign[] = [];
-  const latest = new Map<string, Reign>();
+  const periods: WritePeriod[] = [];
+  const latest = new Map<string, WritePeriod>();
   let wasRejected = false as boolean;
   visitOperations(history, (operation) => {
     const { complete } = operation;
@@ -145,35 +145,35 @@ export function listWriterSteps(scene: Scene): Candidate[] {
       last.count++;
       return;
     }
-    const reign = { node, first: operation, fromNs: timeNs, toNs: timeNs, count: 1 };
-    reigns.push(reign);
-    latest.set(node, reign);
+    const period = { node, first: operation, fromNs: timeNs, toNs: timeNs, count: 1 };
+    periods.push(period);
+    latest.set(node, period);
   });
   const firstWriters = new Set(
-    reigns.filter((each) => each.fromNs < calmNs).map(({ node }) => node),
+    periods.filter((each) => each.fromNs < calmNs).map(({ node }) => node),
   );
   if (!wasRejected || firstWriters.size !== 1) return [];
-  const steps = reigns
+  const steps = periods
     .filter((each) => each.fromNs <= toNs && each.toNs >= fromNs - maxGapNs)
-    .map((reign): Candidate => {
-      const { node, first, count } = reign;
-      const rivals = reigns.filter(
-        (each) => each.node !== node && each.fromNs <= reign.fromNs && each.toNs > reign.fromNs,
+    .map((period): Candidate => {
+      const { node, first, count } = period;
+      const rivals = periods.filter(
+        (each) => each.node !== node && each.fromNs <= period.fromNs && each.toNs > period.fromNs,
       );
       const shared = rivals.map(
         (each) => `; ${each.node} also acknowledges updates, until ${formatSeconds(each.toNs)}`,
       );
-      const isAlone = reign === reigns[0] && latest.size === 1;
+      const isAlone = period === periods[0] && latest.size === 1;
       return {
         kind: 'role',
-        timeNs: reign.fromNs,
-        endNs: reign.toNs,
+        timeNs: period.fromNs,
+        endNs: period.toNs,
         nodes: [node],
         label: 'acknowledges updates',
-        text: `${node} acknowledges ${plural(count, 'update')} from here to ${formatSeconds(reign.toNs)}${isAlone ? '; no other node ever does' : shared.join('')}`,
+        text: `${node} acknowledges ${plural(count, 'update')} from here to ${formatSeconds(period.toNs)}${isAlone ? '; no other node ever does' : shared.join('')}`,
         events: [first.complete?.index ?? first.invoke.index],
         weight:
-          reign === reigns[0] ? weights.context : weights.suspect + (rivals.length > 0 ? 15 : 0),
+          period === periods[0] ? weights.context : weights.suspect + (rivals.length > 0 ? 15 : 0),
       };
     });
   return decay(steps, 12);

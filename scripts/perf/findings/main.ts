@@ -28,21 +28,21 @@ const running: string[] = [];
 function nextTrial(): Trial | undefined {
   if (minutes > 0 && performance.now() > minutes * 60_000) return undefined;
   const measured = readMeasured(counts);
-  const runsOf = ({ words }: Trial): number =>
-    (measured[words]?.runs ?? 0) + running.filter((each) => each === words).length;
+  const runsOf = ({ commandLine }: Trial): number =>
+    (measured[commandLine]?.runs ?? 0) + running.filter((each) => each === commandLine).length;
   const open = wanted.filter((trial) => runsOf(trial) < tries);
   return open.sort((one, other) => runsOf(one) - runsOf(other))[0];
 }
 
 async function runWorker(): Promise<void> {
   for (let trial = nextTrial(); trial !== undefined; trial = nextTrial()) {
-    const { name, words, expected } = trial;
-    running.push(words);
-    const tried = await runTrial(words, expected);
-    running.splice(running.indexOf(words), 1);
+    const { name, commandLine, expected } = trial;
+    running.push(commandLine);
+    const tried = await runTrial(commandLine, expected);
+    running.splice(running.indexOf(commandLine), 1);
     const measured = readMeasured(counts);
-    const tally = addRun(measured[words] ?? noRuns, tried);
-    writeMeasured(counts, { ...measured, [words]: tally });
+    const tally = addRun(measured[commandLine] ?? noRuns, tried);
+    writeMeasured(counts, { ...measured, [commandLine]: tally });
     const surprise =
       tried.kept === undefined ? '' : `; this one ${tried.valid}, ${tried.kept}: ${tried.reason}`;
     process.stdout.write(
@@ -54,9 +54,9 @@ async function runWorker(): Promise<void> {
 await Promise.all(Array.from({ length: lanes }, runWorker));
 const measured = readMeasured(counts);
 await writePages(measured);
-const isWrong = ({ words, expected, isOpen }: Trial): boolean => {
+const isWrong = ({ commandLine, expected, isOpen }: Trial): boolean => {
   if (isOpen === true) return false;
-  const { runs, invalid } = measured[words] ?? noRuns;
+  const { runs, invalid } = measured[commandLine] ?? noRuns;
   return expected === 'valid' ? invalid > 0 : runs > 0 && invalid === 0;
 };
 // Exit explicitly, because a client library may still have a timer running.

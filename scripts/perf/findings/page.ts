@@ -105,12 +105,12 @@ function shownRow(finding: DatabaseFinding, measured: Measurements): readonly st
 
 function countedCells(
   verdict: 'valid' | 'invalid',
-  words: string,
+  commandLine: string,
   measured: Measurements,
 ): string[] {
-  const { seconds = [] } = measured[words] ?? {};
+  const { seconds = [] } = measured[commandLine] ?? {};
   const takes = seconds.length === 0 ? '–' : `${Math.round(median(seconds))} s`;
-  return [countOf(verdict, measured[words]), takes, `\`dtest run ${words}\``];
+  return [countOf(verdict, measured[commandLine]), takes, `\`dtest run ${commandLine}\``];
 }
 
 function countOf(verdict: 'valid' | 'invalid', tally: Tally | undefined): string {

@@ -3,9 +3,9 @@ import { noRuns, addRun } from './measured.ts';
 import { trials } from './trials.ts';
 import { planTrial } from './try.ts';
 
-it.each(trials)('$name is a valid command with enough time for its faults', ({ words }) => {
-  const { plan } = planTrial(`${words} --seed 1`);
-  expect(plan.faults.length > 0).toBe(!words.includes('--nemesis none'));
+it.each(trials)('$name is a valid command with enough time for its faults', ({ commandLine }) => {
+  const { plan } = planTrial(`${commandLine} --seed 1`);
+  expect(plan.faults.length > 0).toBe(!commandLine.includes('--nemesis none'));
 });
 
 it('counts every run, and keeps the violation with the fewest operations', () => {

@@ -8,7 +8,7 @@ export interface Trial {
   /** `KIND/NAME`, which `--only` is matched against. */
   readonly name: string;
   /** Arguments of `dtest run`. */
-  readonly words: string;
+  readonly commandLine: string;
   readonly expected: 'valid' | 'invalid';
   /** Whether either verdict is acceptable. */
   readonly isOpen?: boolean;
@@ -16,7 +16,7 @@ export interface Trial {
 
 export const trials: readonly Trial[] = [
   ...databaseFindings.flatMap(({ name, run, trigger, cure }): Trial[] => [
-    { name: `flaw/${name}`, words: `${run} ${trigger}`, expected: 'invalid' },
+    { name: `flaw/${name}`, commandLine: `${run} ${trigger}`, expected: 'invalid' },
     ...(cure === undefined ? [] : [validTrial(`cure/${name}`, `${run} ${cure}`)]),
   ]),
   ...absentFindings.map(({ name, run }) => validTrial(`absent/${name}`, run)),
@@ -29,6 +29,6 @@ export const trials: readonly Trial[] = [
   })),
 ];
 
-function validTrial(name: string, words: string): Trial {
-  return { name, words, expected: 'valid' };
+function validTrial(name: string, commandLine: string): Trial {
+  return { name, commandLine, expected: 'valid' };
 }
