@@ -15,6 +15,7 @@ import { systems } from '../../systems/index.ts';
 import { ComposeError } from '../../systems/custom/compose/compose-error.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { getErrorCode } from '../../systems/custom/outcomes.ts';
+import { createDatabase } from '../../systems/databases/index.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { workloads } from '../../workloads/index.ts';
 import { UsageError, messageOf } from '../failure.ts';
@@ -94,7 +95,7 @@ export function getBundledSystem(name: string): System {
       `expected a system that can be simulated, got ${name}; test yours with dtest run --system ${name}`,
     );
   }
-  return lookUp('system', systems, name);
+  return createDatabase(name) ?? lookUp('system', systems, name);
 }
 
 /** Returns whether the text looks like a file path: it has a separator or a script extension. */

@@ -52,25 +52,39 @@ const librariesBySystem: Readonly<Record<string, string>> = {
   'valkey-cluster': valkeyLibrary,
 };
 
-/** Third-party databases, defined with the same `defineSystem` API as custom systems. */
+/**
+ * Third-party databases, defined with the same `defineSystem` API as custom systems. A run needs
+ * its own instance, from `createDatabase`.
+ */
 export const databases: Readonly<Record<string, System>> = Object.fromEntries(
-  definitions.map((definition) => {
-    // Every run starts with empty data directories, so there are no old keys to check for.
-    const defined = createCustomSystem(definition, { directory: '.' }, null);
-    const system = {
-      ...defined,
-      traits: {
-        ...defined.traits,
-        mayHoldOldKeys: false,
-        needsBaseline: false,
-        mayKeepFormerLeader: true,
-      },
-    };
-    const library = librariesBySystem[system.name];
-    const ready = library === undefined ? system : withRequiredLibrary(system, library);
-    return [system.name, withLocks(withBugs(ready, bugsBySystem[system.name]))];
-  }),
+  definitions.map((definition) => [definition.name, createSystem(definition)]),
 );
+
+/**
+ * Creates an instance of the database with this name, if there is one. An instance remembers the
+ * addresses of its nodes, so concurrent runs that shared one would reach each other's clusters.
+ */
+export function createDatabase(name: string): System | undefined {
+  const definition = definitions.find((each) => each.name === name);
+  return definition && createSystem(definition);
+}
+
+function createSystem(definition: (typeof definitions)[number]): System {
+  // Every run starts with empty data directories, so there are no old keys to check for.
+  const defined = createCustomSystem(definition, { directory: '.' }, null);
+  const system = {
+    ...defined,
+    traits: {
+      ...defined.traits,
+      mayHoldOldKeys: false,
+      needsBaseline: false,
+      mayKeepFormerLeader: true,
+    },
+  };
+  const library = librariesBySystem[system.name];
+  const ready = library === undefined ? system : withRequiredLibrary(system, library);
+  return withLocks(withBugs(ready, bugsBySystem[system.name]));
+}
 
 function withBugs(system: System, bugs: readonly Bug[] = []): System {
   if (bugs.length === 0) return system;
