@@ -21,8 +21,8 @@ export interface SoakRequest extends Trial {
 
 export interface SoakOutcome {
   /**
-   * `vacuous` means that the history is valid and the cluster recovered, but a fault was not
-   * injected or had no effect.
+   * `vacuous` means that the history is valid and the nodes became ready, but a fault had no effect,
+   * or the interrupt after the last fault cut the recovery check short.
    */
   readonly verdict: 'valid' | 'vacuous' | 'unknown' | 'invalid' | 'error' | 'killed';
   readonly reason?: string;
