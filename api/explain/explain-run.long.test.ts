@@ -22,7 +22,7 @@ function runWithBug(bug: string, seed: number): Promise<Run> {
 /** Runs a bug of two-phase commit without invariants, so that the clients see it. */
 function runShards(workload: string, bug: string, flags: string): Promise<Run> {
   const args = `${workload} --invariants off --nodes 3 --rate 100 ${flags}`.split(' ');
-  return runOf(createSearchPlanner({ system: 'shards', bug, words: args })(1));
+  return runOf(createSearchPlanner({ system: 'shards', bug, words: args })(2));
 }
 
 /** The terminal's text, on one line. */
@@ -63,7 +63,7 @@ describe('the explanation of a simulated run', () => {
       '--time 6s --nemesis kill:one,power:after-sending,partition:isolate-one --nemesis-interval 400ms --set recoverMs=200';
     const run = await runShards('bank', '2pc-timeout-abort', flags);
     expect(await explainInWords({ ...run, facts: { campaign: '' } })).toMatch(
-      /total 500.*transfer \{from: 1, to: 0, amount: 2\}.*aborted.*shard 2 key 0: 84 → 86.*total 502/u,
+      /total 504.*total 500.*transfer \{from: 1, to: 3, amount: 4\}.*shard 2 transaction (\S+): .*shard 2 key 3: 111 → 115.*shard 1 transaction \1: .*\[\1 abort\]/u,
     );
   });
 
