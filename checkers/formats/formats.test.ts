@@ -368,7 +368,9 @@ describe("Jepsen's nemesis", () => {
     const onNote = (message: string): void => void skipped.push(message);
     const events = getFormat('jepsen-edn').read([text], { file: 'h.txt', onNote });
     expect([...events]).toEqual([]);
-    expect(skipped).toEqual([expect.stringContaining('skipped 2 lines that no client wrote')]);
+    expect(skipped).toEqual([
+      'skipped 2 lines that no client wrote, such as nemesis operations that dtest does not know',
+    ]);
   });
 });
 
