@@ -191,6 +191,37 @@ describe('a library in the process of the test', () => {
     expect(failures).toMatchObject([{ kind: 'hang', pin }]);
   });
 
+  it('reports a hang that builds up while another process is killed', async () => {
+    const pidFile = join(store, 'web.pid');
+    const program = join(import.meta.dirname, 'testing/shop.ts');
+    const command = ['sh', '-c', 'echo $$ >"$0"; exec "$@"', pidFile, process.execPath, program];
+    const roles = {
+      db,
+      web: { ...defineShopRole('web'), command },
+      worker: defineShopRole('worker'),
+    };
+    // As if each error leaked one of two connections of the web process.
+    const leaking = new Set<string>();
+    const leak: Scenario<'web' | 'db'> = async (context) => {
+      await Promise.resolve(select(context)).catch(async () => {
+        const pid = readFileSync(pidFile, 'utf8');
+        if (leaking.has(pid)) await new Promise(() => undefined);
+        leaking.add(pid);
+      });
+      await enqueue(context);
+    };
+    const pin = [
+      'reset after test>db SELECT ? with rows',
+      'kill before worker>db COMMIT of INSERT INTO charges VALUES (?)',
+      'close after test>db SELECT ? with rows',
+    ].join('; ');
+    const { failures } = await run(defineSystem({ name: 'jobs', roles }), leak, {
+      pin,
+      timeout: '5s',
+    });
+    expect(failures).toMatchObject([{ kind: 'hang', pin }]);
+  });
+
   it('needs a pair of faults to exhaust one retry on Redis, and its secrets are masked', async () => {
     const system = defineSystem({ name: 'counter', roles: { db: redis() } });
     const write: Scenario<'db'> = async ({ db, id, defer }) => {

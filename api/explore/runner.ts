@@ -46,7 +46,7 @@ export class Runner {
   readonly background = new Set<string>();
   readonly #options: RunnerOptions;
   readonly #uncaught: unknown[] = [];
-  /** The cases since a process was last started. */
+  /** The cases since all processes were last started. */
   #history: Case[] = [];
   #usual: Pick<CaseRun, 'durationMs' | 'longestSilenceMs' | 'concurrency'> | undefined;
   #ids: CaseIds = { first: 0, current: 0 };
@@ -95,11 +95,14 @@ export class Runner {
     this.#isPatient ||= wasHasty;
     const isTimed = timedProblems.includes(problem.kind);
     const earlier = this.#history.filter((each) => each !== plan);
+    const sinceKill = earlier.slice(Math.max(0, earlier.findLastIndex(killsProcess)));
     const suspects = [
       [plan],
       ...(earlier.length > 0 ? [earlier.slice(-1)] : []),
       ...(isFaulted && !isTimed ? Array.from({ length: maxRepeats - 1 }, () => [plan]) : []),
-      ...(earlier.length > 0 ? [[...earlier, plan]] : []),
+      ...(sinceKill.length > 0 ? [[...sinceKill, plan]] : []),
+      // The processes that were not killed have kept their state.
+      ...(earlier.length > sinceKill.length ? [[...earlier, plan]] : []),
     ];
     for (const cases of suspects) {
       const failure = await this.#reproduce(cases.filter((each) => formatPin(each) !== ''));
@@ -161,7 +164,7 @@ export class Runner {
     this.#ids = nextIds();
     const timeoutMs = Math.max(this.#options.timeoutMs, testbed.isCold ? minColdTimeoutMs : 0);
     testbed.isCold = false;
-    const isKill = plan.faults.some(({ kind }) => kind.name === 'kill');
+    const isKill = killsProcess(plan);
     // In an interleaving, requests that would overlap run one after the other.
     const turns = plan.switches === undefined ? 1 : Math.max(1, this.#usual?.concurrency ?? 1);
     const usualMs = turns * (this.#usual?.durationMs ?? timeoutMs) + (isKill ? this.#coldMs : 0);
@@ -178,7 +181,6 @@ export class Runner {
       stallMs: Math.max(usualStallMs, plan.switches?.length === 0 ? timeoutMs / 2 : 0),
     });
     this.#needsReset = run.problem !== undefined;
-    if (isKill) this.#history = [];
     if (plan.faults.length > 0) this.#history.push(plan);
     return run;
   }
@@ -195,4 +197,8 @@ export class Runner {
     });
     await sleep(durationMs);
   }
+}
+
+function killsProcess({ faults }: Case): boolean {
+  return faults.some(({ kind }) => kind.name === 'kill');
 }
