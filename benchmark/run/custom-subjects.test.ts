@@ -8,7 +8,7 @@ import { parseSubjects } from './subjects.ts';
 const file = resolve(import.meta.dirname, '../../systems/custom/testing/kv.system.ts');
 
 it('a custom system is benchmarked by its file, alongside other systems', async () => {
-  const { words: args, known, custom } = await loadSubjects(['raft', file, `${file}:reads=own`]);
+  const { args, known, custom } = await loadSubjects(['raft', file, `${file}:reads=own`]);
   expect(custom?.name).toBe('small-kv');
   expect(parseSubjects(args, [], known).map(({ name, system }) => [name, system])).toEqual([
     ['raft', 'raft'],
@@ -34,7 +34,7 @@ it.each([
   { paths: ['v1.2/api/a.mjs', 'Next/api/a.mjs'], names: ['kv-v1-2', 'kv-next'] },
 ])('checkouts of one system are named after their directories: $names', async (each) => {
   const files = writeSystemFiles(each.paths);
-  const { words: args, known } = await loadSubjects(files);
+  const { args, known } = await loadSubjects(files);
   expect(args).toEqual(each.names);
   expect(args.map((name) => known[name]?.file?.path)).toEqual(files);
 });
@@ -43,4 +43,9 @@ it('two systems with the same name in one directory are rejected', async () => {
   await expect(loadSubjects(writeSystemFiles(['a.mjs', 'b.mjs']))).rejects.toThrow(
     'rename one of them',
   );
+});
+
+it('gives each benchmark its own instance of a database, which remembers addresses', async () => {
+  const [first, second] = await Promise.all([loadSubjects(['mongodb']), loadSubjects(['mongodb'])]);
+  expect(first.known.mongodb?.launch).not.toBe(second.known.mongodb?.launch);
 });

@@ -2,6 +2,7 @@ import { dirname, sep } from 'node:path';
 import type { System } from '../../core/system.ts';
 import { UsageError } from '../../api/failure.ts';
 import { findSystem, isPath } from '../../api/registry/find-system.ts';
+import { createDatabases } from '../../systems/databases/index.ts';
 import { type SystemsByName, benchmarkableSystems } from './subjects.ts';
 
 export interface LoadedSubjects {
@@ -9,7 +10,7 @@ export interface LoadedSubjects {
    * The arguments with files replaced by system names: `./pairkv.system.ts:ack=majority` becomes
    * `pairkv:ack=majority`.
    */
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   readonly known: SystemsByName;
   /** The first custom system, which determines the world for all subjects. */
   readonly custom: System | undefined;
@@ -42,8 +43,8 @@ export async function loadSubjects(given: readonly string[]): Promise<LoadedSubj
   });
   const [first] = custom.values();
   return {
-    words: args,
-    known: { ...benchmarkableSystems, ...Object.fromEntries(custom) },
+    args,
+    known: { ...benchmarkableSystems, ...createDatabases(), ...Object.fromEntries(custom) },
     custom: first,
   };
 }

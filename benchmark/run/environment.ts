@@ -29,7 +29,7 @@ export interface BenchEnvironment {
  * load. Validation comes first, because probing Docker is slow.
  */
 export async function resolveEnvironment(options: ResolvedBenchOptions): Promise<BenchEnvironment> {
-  const { words: systems, known, custom } = await loadSubjects(omitEmpty(options.systems));
+  const { args: systems, known, custom } = await loadSubjects(omitEmpty(options.systems));
   const named = { ...options, systems };
   const guess = custom === undefined ? 'local' : guessWorld(options.world, custom);
   const first = parseBenchRequest(named, isWorldName(options.world) ? options.world : guess, known);

@@ -56,9 +56,12 @@ const librariesBySystem: Readonly<Record<string, string>> = {
  * Third-party databases, defined with the same `defineSystem` API as custom systems. A run needs
  * its own instance, from `createDatabase`.
  */
-export const databases: Readonly<Record<string, System>> = Object.fromEntries(
-  definitions.map((definition) => [definition.name, createSystem(definition)]),
-);
+export const databases: Readonly<Record<string, System>> = createDatabases();
+
+/** Creates an instance of every database, by name. */
+export function createDatabases(): Readonly<Record<string, System>> {
+  return Object.fromEntries(definitions.map((each) => [each.name, createSystem(each)]));
+}
 
 /**
  * Creates an instance of the database with this name, if there is one. An instance remembers the
