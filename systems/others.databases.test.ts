@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { execaSync } from 'execa';
+import { isInstalled } from '../core/testing/programs.ts';
 import { eventually } from '../core/testing/eventually.ts';
 import type { Op } from '../core/event.ts';
 import type { Json } from '../core/json.ts';
@@ -22,7 +22,7 @@ const steps: readonly (readonly [name: string, value: Json, answer: Json])[] = [
 /** Third-party programs are tested only if they are installed. */
 function isMissing(name: string): boolean {
   const program = systems[name]?.launch.program?.name ?? '';
-  return execaSync('which', [program], { reject: false }).failed;
+  return !isInstalled(program);
 }
 
 describe.each([

@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { execaSync } from 'execa';
 import { expect, it } from 'vitest';
+import { isInstalled } from '../../core/testing/programs.ts';
 import { runWithoutReports } from '../testing/run-without-reports.ts';
 
-const isMissing = execaSync('which', ['valkey-server'], { reject: false }).failed;
+const isMissing = !isInstalled('valkey-server');
 
 it.skipIf(isMissing)('concurrent runs of a database form separate clusters', async (context) => {
   const store = mkdtempSync(join(tmpdir(), 'dtest-concurrent-'));

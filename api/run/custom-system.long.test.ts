@@ -6,9 +6,6 @@ import { program } from '../../systems/custom/program.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
 import { UsageError, run } from '../../index.ts';
 import { runWithoutReports } from '../testing/run-without-reports.ts';
-import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
-
-skipReportsInFile();
 
 const store = createSuiteDirectory();
 

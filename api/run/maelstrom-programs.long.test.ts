@@ -3,9 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { type RunOptions, UsageError, replay, run } from '../../index.ts';
 import { runWithoutReports } from '../testing/run-without-reports.ts';
-import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
-
-skipReportsInFile();
 
 const store = createSuiteDirectory();
 

@@ -5,16 +5,17 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { execaSync } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { isInstalled } from '../../core/testing/programs.ts';
 import { operationsOf } from '../../core/history.ts';
+import type { Run } from '../../core/run.ts';
 import type { ImageSpec } from '../../core/system.ts';
 import { buildImages } from '../../docker/index.ts';
-import { type RunOptions, type RunResult, defineSystem, http, run } from '../../index.ts';
+import { type RunOptions, defineSystem, http } from '../../index.ts';
 import { databases } from '../../systems/databases/index.ts';
-import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
-
-skipReportsInFile();
+import { systems } from '../../systems/index.ts';
+import { createRunRequest } from './run.ts';
+import { recordRun } from './saved-run.ts';
 
 const isPublished = process.env.DTEST_DOCKER_REACH === 'published';
 
@@ -24,12 +25,34 @@ beforeAll(() => {
 });
 afterAll(() => {
   rmSync(store, { recursive: true });
+  vi.restoreAllMocks();
 });
 
-async function expectValidRun(options: RunOptions): Promise<RunResult> {
-  const result = await run({
-    world: 'docker',
-    store,
+function listPackages(image: ImageSpec): readonly string[] {
+  return ('packages' in image ? image.packages : undefined) ?? [];
+}
+
+/** An image for each database would take several times as long to build. */
+const sharedImage: ImageSpec = {
+  kind: 'packages',
+  packages: [
+    ...new Set(Object.values(systems).flatMap(({ launch }) => listPackages(launch.image))),
+  ].sort(),
+};
+
+/** Runs a test without reports, in the shared image if the system comes from Debian's packages. */
+async function runInDocker(options: RunOptions): Promise<Run> {
+  const request = await createRunRequest({ world: 'docker', store, ...options });
+  const { launch } = request.parts.system;
+  const isPackaged = listPackages(launch.image).length > 0;
+  if (isPackaged) vi.spyOn(launch, 'image', 'get').mockReturnValue(sharedImage);
+  const { run } = await recordRun(request, {});
+  if (isPackaged) expect(run.facts.images).toEqual(await buildImages(sharedImage, () => undefined));
+  return run;
+}
+
+async function expectValidRun(options: RunOptions): Promise<Run> {
+  const run = await runInDocker({
     // So short a run may have no successful cas.
     workload: 'rw',
     nemesis: 'none',
@@ -38,12 +61,12 @@ async function expectValidRun(options: RunOptions): Promise<RunResult> {
     seed: 1,
     ...options,
   });
-  expect(result.valid, result.reason).toBe('valid');
-  expect(result.facts).toMatchObject({ reach: 'published' });
-  for (const { fault, injected, failed, bit } of result.faults) {
+  expect(run.results.valid, run.results.reason).toBe('valid');
+  expect(run.facts).toMatchObject({ reach: 'published' });
+  for (const { fault, injected, failed, bit } of run.results.faults) {
     expect([fault, injected > 0, failed, bit > 0]).toEqual([fault, true, 0, true]);
   }
-  return result;
+  return run;
 }
 
 describe.runIf(isPublished).concurrent('through published ports', () => {
@@ -80,10 +103,15 @@ describe.runIf(isPublished).concurrent('through published ports', () => {
     writeFileSync(nemesisFile, JSON.stringify([kill]));
     const system = await defineSlowService('killed');
     const options = { concurrency: 1, readRatio: 0, time: '4s' };
-    const result = await expectValidRun({ ...options, system, nemesis: undefined, nemesisFile });
+    const { history } = await expectValidRun({
+      ...options,
+      system,
+      nemesis: undefined,
+      nemesisFile,
+    });
     // While the process is dying, its socket may accept any number of connections.
-    const death = [...result.run.history.events()].find(({ phase }) => phase === 'active')!;
-    const writes = operationsOf(result.run.history).flatMap(({ invoke, complete }) =>
+    const death = [...history.events()].find(({ phase }) => phase === 'active')!;
+    const writes = operationsOf(history).flatMap(({ invoke, complete }) =>
       complete?.op === 'write' && invoke.index > death.index ? [complete] : [],
     );
     const reasons = writes.map((write) => ('reason' in write ? write.reason : undefined));
@@ -125,27 +153,15 @@ const runs: Readonly<Record<string, RunOptions>> = {
 };
 
 describe.runIf(isPublished).concurrent('a database with published ports', () => {
-  const launches = Object.values(databases).map(({ launch }) => launch);
-  const listPackages = (image: ImageSpec): readonly string[] =>
-    ('packages' in image ? image.packages : undefined) ?? [];
-
-  // An image for each database would take several times as long to build.
   beforeAll(async () => {
-    const packaged = launches.filter(({ image }) => listPackages(image).length > 0);
-    const packages = [...new Set(packaged.flatMap(({ image }) => listPackages(image)))].sort();
-    const image = { kind: 'packages', packages } as const;
-    await buildImages(image, () => undefined);
-    for (const launch of packaged) vi.spyOn(launch, 'image', 'get').mockReturnValue(image);
-  });
-  afterAll(() => {
-    vi.restoreAllMocks();
+    await buildImages(sharedImage, () => undefined);
   });
 
   it("is invalid with etcd's serializable reads", async () => {
     const faults = { nemesis: 'partition:isolate-leader', nemesisInterval: '3s', time: '10s' };
     const options = { system: 'etcd', nodes: 3, reads: 'local', failFast: true } as const;
-    const { valid } = await run({ ...options, ...faults, world: 'docker', store, rate: 200 });
-    expect(valid).toBe('invalid');
+    const { results } = await runInDocker({ ...options, ...faults, rate: 200 });
+    expect(results.valid).toBe('invalid');
   });
 
   it('has a run here if it is bundled', () => {
@@ -161,7 +177,7 @@ describe.runIf(isPublished).concurrent('a database with published ports', () => 
 
   it.for(Object.entries(runs))('%s is valid', async ([system, options], { skip }) => {
     const program = programs[system];
-    skip(program !== undefined && execaSync('which', [program], { reject: false }).failed);
+    skip(program !== undefined && !isInstalled(program));
     await expectValidRun({ system, ...options });
   });
 });

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { isInstalled } from '../../core/testing/programs.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import {
   clusterConfigs,
@@ -21,7 +22,7 @@ afterEach(() => {
   rmSync(dataDir, { recursive: true });
 });
 
-const hasRedisTools = spawnSync('redis-benchmark', ['--version']).status === 0;
+const hasRedisTools = isInstalled('redis-benchmark');
 const run = promisify(execFile);
 
 describe.skipIf(!hasRedisTools)('redis-tools (skipped if not installed)', () => {

@@ -1,8 +1,8 @@
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { isInstalled } from '../../core/testing/programs.ts';
 import { type RunOptions, createRunRequest } from '../../api/run/run.ts';
 import { recordRun } from '../../api/run/saved-run.ts';
 import type { Run } from '../../core/run.ts';
@@ -36,7 +36,7 @@ const cases = listEntries().flatMap(({ row, shape, entry }) => {
 });
 type Case = (typeof cases)[number];
 
-const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
+const hasRedis = isInstalled('redis-server');
 const store = mkdtempSync(join(tmpdir(), 'dtest-matrix-'));
 const runs = new Map<Case, Promise<Run>>();
 

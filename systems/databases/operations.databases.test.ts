@@ -1,6 +1,6 @@
 // cspell:ignore sqlstate
-import { execaSync } from 'execa';
 import { expect, it } from 'vitest';
+import { isInstalled } from '../../core/testing/programs.ts';
 import type { Json } from '../../core/json.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import { foreignCluster } from '../testing/local-cluster.ts';
@@ -23,10 +23,6 @@ const steps: readonly (readonly [op: string, key: string, value: Json, answer: J
   ['read', 'list', null, null],
 ];
 
-function isMissing(program: string): boolean {
-  return execaSync('which', [program], { reject: false }).failed;
-}
-
 it.concurrent.for([
   { name: 'postgresql', program: 'psql', nodes: 1 },
   { name: 'mariadb', program: 'mariadbd', nodes: 1 },
@@ -35,7 +31,7 @@ it.concurrent.for([
   // With three shards, the client has to follow redirects.
   { name: 'valkey-cluster', program: 'valkey-server', nodes: 6 },
 ])('$name serves every operation', async ({ name, program, nodes }, { skip }) => {
-  skip(isMissing(program));
+  skip(!isInstalled(program));
   const system = databases[name]!;
   await using cluster = await foreignCluster(system, nodes);
   await system.driver.setup?.(cluster.nodes);
@@ -56,7 +52,7 @@ it.concurrent.for([
 it.concurrent(
   'a deadlock is not definite on a Galera node outside the primary component',
   async ({ skip }) => {
-    skip(isMissing('mariadbd'));
+    skip(!isInstalled('mariadbd'));
     // A server without replication reports the cluster status "Disconnected".
     await using cluster = await foreignCluster(databases.mariadb!, 1);
     const [address] = Object.values(cluster.nodes[0]!.addresses);

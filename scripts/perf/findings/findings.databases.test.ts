@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import { execaSync } from 'execa';
 import { expect, it } from 'vitest';
+import { isInstalled } from '../../../core/testing/programs.ts';
 import { databaseFindings } from '../../../systems/databases/findings/index.ts';
 import { runTrial } from './try.ts';
 
@@ -17,10 +17,6 @@ const some = [
     isHere: existsSync('/usr/share/java/zookeeper.jar'),
   },
 ] as const;
-
-function isInstalled(program: string): boolean {
-  return !execaSync('which', [program], { reject: false }).failed;
-}
 
 it.concurrent.for(some)('$name, with its $side', async ({ name, side, isHere }, { skip }) => {
   skip(!isHere);

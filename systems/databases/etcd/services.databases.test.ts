@@ -1,11 +1,11 @@
-import { execaSync } from 'execa';
 import { expect, it } from 'vitest';
+import { isInstalled } from '../../../core/testing/programs.ts';
 import type { Json } from '../../../core/json.ts';
 import { eventually } from '../../../core/testing/eventually.ts';
 import { systems } from '../../index.ts';
 import { foreignCluster } from '../../testing/local-cluster.ts';
 
-const isMissing = execaSync('which', ['etcd'], { reject: false }).failed;
+const isMissing = !isInstalled('etcd');
 const etcd = systems.etcd!;
 
 it.skipIf(isMissing)('etcd serves transactions, watches and locks', async () => {

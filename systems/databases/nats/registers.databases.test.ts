@@ -1,10 +1,10 @@
-import { execaSync } from 'execa';
 import { expect, it } from 'vitest';
+import { isInstalled } from '../../../core/testing/programs.ts';
 import { eventually } from '../../../core/testing/eventually.ts';
 import { foreignCluster } from '../../testing/local-cluster.ts';
 import { databases } from '../index.ts';
 
-const isMissing = execaSync('which', ['nats-server'], { reject: false }).failed;
+const isMissing = !isInstalled('nats-server');
 
 it.skipIf(isMissing)(
   'a missing message is no value, but a missing stream is an error',
