@@ -1,6 +1,6 @@
 /**
  * The facts about the platform on which dtest runs. No other module reads them from Node.js or names
- * /proc and /sys (`eslint.config.js`), so `DTEST_PLATFORM` can replace them in tests and in
+ * /proc and /sys (`oxlint.config.ts`), so `DTEST_PLATFORM` can replace them in tests and in
  * `.ci/emulate`. Every call reads the variable again.
  */
 import { mkdirSync, readFileSync, readlinkSync, symlinkSync } from 'node:fs';

@@ -15,7 +15,7 @@ export interface NodeDefinition<State, Message> extends SimulatedSystemDefinitio
    * Runs at every start of a node, with freshly loaded modules. It may return a function that describes
    * the node's current state as plain data, for `status`, invariants, coverage points and explanations.
    */
-  // eslint-disable-next-line @typescript-eslint/no-invalid-void-type -- It need not return anything.
+  // oxlint-disable-next-line typescript/no-invalid-void-type -- It need not return anything.
   main(env: NodeEnv<Message>): Promise<(() => State) | void> | (() => State) | void;
   /** Reports a node's role, term and leader. Default: no leader, and every node serves requests. */
   readonly status?: (state: State) => Partial<ProtocolStatus>;

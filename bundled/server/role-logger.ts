@@ -9,7 +9,7 @@ export function createRoleLogger(getRole: () => RoleInfo, log: Log): () => void 
   return () => {
     const now = getRole();
     const { role, term, leader } = now;
-    if (last !== null && role === last.role && term === last.term && leader === last.leader) return;
+    if (role === last?.role && term === last.term && leader === last.leader) return;
     last = now;
     log('info', `role is now ${role}`, { role, term, leader: leader ?? null });
   };

@@ -4,7 +4,7 @@
  */
 export function compileFunction(parameter: string, body: string): unknown {
   try {
-    // eslint-disable-next-line @typescript-eslint/no-implied-eval -- callers insert only plain names and numbers
+    // oxlint-disable-next-line typescript/no-implied-eval -- callers insert only plain names and numbers
     return new Function(parameter, body);
   } catch (error) {
     if (error instanceof EvalError) return undefined;

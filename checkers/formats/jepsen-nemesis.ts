@@ -28,7 +28,7 @@ export function createFaultReader(): FaultReader {
     const exact = readExportedFault(line);
     if (exact !== null) return exact;
     const { f, value, timeNs } = line;
-    const isDone = pending !== null && pending.f === f;
+    const isDone = pending?.f === f;
     const meaning: NemesisAction | null =
       isDone && pending !== null ? pending.meaning : parseAction(f, killsNodes);
     pending = isDone || meaning === null ? null : { f, meaning };

@@ -48,7 +48,7 @@ interface MappedEvent extends MappedParts {
  * read several times, always from its beginning.
  */
 export type MappingFunction = (
-  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- only the user knows the fields
+  // oxlint-disable-next-line typescript/no-explicit-any -- only the user knows the fields
   record: Readonly<Record<string, any>>,
   source: { readonly line: number; readonly text: string },
 ) => MappedOperation | MappedEvent | readonly MappedOperation[] | readonly MappedEvent[] | null;

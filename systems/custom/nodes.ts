@@ -78,7 +78,7 @@ export function toAddress({ hostname, port, protocol }: URL): Address {
 /** Parses an entry of `addresses`: `host:port`, or an HTTP or HTTPS URL without a path. */
 export function parseAddress(text: string): Address {
   const url = /^\s*https?:\/\//i.test(text) ? URL.parse(text) : null;
-  if (url !== null && url.href === `${url.origin}/`) return toAddress(url);
+  if (url instanceof URL && url.href === `${url.origin}/`) return toAddress(url);
   const [, host = '', port = ''] = /^([^/]+):(\d+)$/.exec(text.trim()) ?? [];
   if (host !== '') return { host: host.replace(/^\[|\]$/g, ''), port: Number(port) };
   throw new Error(

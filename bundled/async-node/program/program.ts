@@ -162,6 +162,6 @@ async function respond(serve: Handlers['serve'], invocation: string): Promise<st
 }
 
 function report(error: unknown): void {
-  // eslint-disable-next-line no-console -- This is the node's own log.
+  // oxlint-disable-next-line no-console -- This is the node's own log.
   console.error('a request failed:', error);
 }

@@ -41,7 +41,7 @@ const closeTimeoutMs = 30_000;
 
 type Listener = (...args: never[]) => unknown;
 
-// eslint-disable-next-line max-lines-per-function -- A class must be created in each node.
+// oxlint-disable-next-line max-lines-per-function -- A class must be created in each node.
 export function createWebSocketClass({
   Emitter,
   connections,

@@ -18,7 +18,7 @@ async function listCommandLines({ text, load }: InitProject): Promise<readonly s
   await load();
   const source = text.replace(/^import.*/, '').replace('export default', 'return');
   const keep = (value: unknown): unknown => value;
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval
+  // oxlint-disable-next-line typescript/no-implied-eval
   const evaluate = new Function('defineSystem', 'http', source) as (
     ...imports: unknown[]
   ) => SystemDefinition;

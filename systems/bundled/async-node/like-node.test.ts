@@ -157,7 +157,7 @@ describe('the event loop of a simulated node', () => {
     'continues a promise whose handler is a built-in function': async ({ require }) => {
       const emitter = new (require('events'))();
       const text = Promise.resolve('aGk=').then(atob);
-      // eslint-disable-next-line @typescript-eslint/unbound-method -- That is the case to test.
+      // oxlint-disable-next-line typescript/unbound-method -- That is the case to test.
       const bytes = await text.then(Buffer.from);
       return [bytes.toString('hex'), await text.then(emitter.emit.bind(emitter, 'none'))];
     },

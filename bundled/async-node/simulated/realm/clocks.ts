@@ -84,7 +84,7 @@ function useLocale(prototype: object, names: readonly string[], position = 0): v
 
 function simulateIntl(intl: Methods, wallMs: () => number): object {
   const prototype = (intl.DateTimeFormat as Method).prototype as Methods;
-  // eslint-disable-next-line @typescript-eslint/unbound-method -- It is called with its receiver.
+  // oxlint-disable-next-line typescript/unbound-method -- It is called with its receiver.
   const getFormat = Object.getOwnPropertyDescriptor(prototype, 'format')?.get as () => Method;
   const formatToParts = prototype.formatToParts as Method;
   Object.defineProperty(prototype, 'format', {

@@ -75,7 +75,7 @@ function splitHardState(writes: Writes, effect: RaftEffect): RaftEffect[] {
   const hard = findHardState(effect);
   const before = writes.vote;
   if (hard !== undefined) writes.vote = hard.vote;
-  if (hard === undefined || hard.vote === null || before === null || hard.vote === before) {
+  if (hard === undefined || before === null || hard.vote === null || hard.vote === before) {
     return assignWriteNumber(writes, effect);
   }
   const first: RaftRecord = { ...hard, vote: before };

@@ -13,7 +13,7 @@ export default defineNode({
       (queue = queue.then(async () => {
         if (op === 'read') return JSON.parse(await readFile(`k${key}`, 'utf8').catch(() => 'null'));
         await writeFile(`k${key}`, JSON.stringify(value));
-        // eslint-disable-next-line no-console -- Tests look for it in the node's log.
+        // oxlint-disable-next-line no-console -- Tests look for it in the node's log.
         console.log('stored', value);
         return null;
       }));
