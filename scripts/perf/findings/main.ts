@@ -1,8 +1,10 @@
+import { chooseWorld } from '../../../api/worlds/worlds.ts';
+import { messageOf } from '../../../core/message-of.ts';
 import { readScriptFlags } from '../script-flags.ts';
 import { measuredFile, noRuns, readMeasured, addRun, writeMeasured } from './measured.ts';
 import { writePages } from './page.ts';
 import { type Trial, trials } from './trials.ts';
-import { runTrial } from './try.ts';
+import { planTrial, runTrial } from './try.ts';
 
 const usage = `Usage: npm run findings -- [flags]
 
@@ -51,6 +53,14 @@ async function runWorker(): Promise<void> {
   }
 }
 
+// A missing Docker daemon must not end the script while other clusters are running.
+for (const { name, commandLine } of tries === 0 ? [] : wanted) {
+  const { plan, parts } = planTrial(commandLine);
+  await chooseWorld(plan.world, parts.system).catch((error: unknown) => {
+    process.stderr.write(`${name} cannot run, so leave it out with --only: ${messageOf(error)}\n`);
+    process.exit(2);
+  });
+}
 await Promise.all(Array.from({ length: lanes }, runWorker));
 const measured = readMeasured(counts);
 await writePages(measured);

@@ -44,7 +44,7 @@ export const redisFindings: readonly DatabaseFinding[] = [
     anomaly: 'stale read',
     summary: 'Reads from a replica can return stale values.',
     source: 'https://redis.io/commands/readonly',
-    run: 'register --system redis-sentinel --nemesis none --time 30s --fail-fast',
+    run: 'register --system redis-sentinel --nemesis congestion:delay --nemesis-interval 2s --rate 200 --time 10s --fail-fast',
     trigger: '--set reads=any',
     cure: '--set reads=primary',
   },
