@@ -26,7 +26,7 @@ export function describeExercised({ results }: Pick<Run, 'results'>): ExercisedR
   const rows: ExercisedRow[] = [
     ['exercised', describeEvents(exercised)],
     ['at risk', describeRisk(results.faults)],
-    ['succeeded', listCounts(operations, 'operation kind')],
+    ['succeeded', `${listCounts(operations, 'operation kind')} (in all phases)`],
     ['served by', [listCounts(nodes, 'node'), ...describeIdleNodes(idleNodes)].join('; ')],
     ...checks,
     ['not tried', shorten(notTried.join('; '), 1500)],
