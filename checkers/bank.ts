@@ -220,7 +220,7 @@ function checkAccounts(
   const missing = [...accounts.difference(shown)];
   const strange = [...shown.difference(accounts)];
   if (missing.length + strange.length === 0) return;
-  const words = [
+  const clauses = [
     ...(missing.length > 0 ? [`without the accounts ${missing.slice(0, 8).join(', ')}`] : []),
     ...(strange.length > 0
       ? [`with the unexpected accounts ${strange.slice(0, 8).join(', ')}`]
@@ -228,7 +228,7 @@ function checkAccounts(
   ];
   wrongAccounts.add({
     severity: missing.length + strange.length,
-    message: `process ${read.process} read balances${formatKeySuffix(read)} at ${at(read)} ${words.join(' and ')}`,
+    message: `process ${read.process} read balances${formatKeySuffix(read)} at ${at(read)} ${clauses.join(' and ')}`,
     events: [read],
     evidence: {
       index: read.index,

@@ -133,7 +133,7 @@ function checkKey(analysis: Analysis, { key, own, readings }: KeyHistory): void 
 /** Builds the finding for a key. `views` are its last reads, grouped by result. */
 function describeDivergence({ at }: Analysis, key: string, views: readonly (readonly OpEvent[])[]) {
   const bySize = views.toSorted((one, other) => other.length - one.length);
-  const words = bySize.slice(0, 4).map((events) => {
+  const clauses = bySize.slice(0, 4).map((events) => {
     const [first] = events;
     if (first === undefined) return '';
     const more = events.length > 1 ? ` and ${events.length - 1} others` : '';
@@ -142,7 +142,7 @@ function describeDivergence({ at }: Analysis, key: string, views: readonly (read
   const left = bySize.length > 4 ? `, and ${bySize.length - 4} other values` : '';
   return {
     severity: views.length,
-    message: `after all updates${key === '' ? '' : ` of key ${JSON.stringify(key)}`}, ${words.join(', but ')}${left}`,
+    message: `after all updates${key === '' ? '' : ` of key ${JSON.stringify(key)}`}, ${clauses.join(', but ')}${left}`,
     events: bySize.slice(0, 4).flatMap((events) => events.slice(0, 1)),
     evidence: {
       key,

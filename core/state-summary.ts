@@ -48,13 +48,13 @@ export function formatFields(fields: object, depth = 0): string {
   const all = Object.entries(fields).filter(
     ([name, each]) => each !== undefined && !bookkeeping.has(name),
   );
-  const words = all.slice(0, maxFields).map(([name, each]) => {
+  const parts = all.slice(0, maxFields).map(([name, each]) => {
     const text = formatBriefly(each, depth + 1);
     return name === 'kind' || name === 'op'
       ? text
       : `${name}${/^\d/u.test(name) ? ':' : ''} ${text}`;
   });
-  return [...words, ...(all.length > maxFields ? ['…'] : [])].join(', ');
+  return [...parts, ...(all.length > maxFields ? ['…'] : [])].join(', ');
 }
 
 /**
@@ -80,11 +80,11 @@ function formatKnownValue(
     return rest.round === 0 ? 'none' : `${inner(rest.round)}.${String(rest.node)}`;
   if (typeof op !== 'string' || key === undefined) return null;
   const what = op === 'cas' ? [key, from, to] : [key, value ?? amount];
-  const words = [
+  const parts = [
     ...what.filter((each) => each !== undefined).map(inner),
     formatFields(rest, maxDepth),
   ];
-  return `${op}(${words.filter((each) => each !== '').join(', ')})`;
+  return `${op}(${parts.filter((each) => each !== '').join(', ')})`;
 }
 
 /**

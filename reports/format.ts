@@ -80,14 +80,14 @@ export function formatFields(
   limit: number,
 ): string {
   const entries = Object.entries(values).filter(([, value]) => value !== undefined && value !== 0);
-  const words = entries.map(([name, value]) => {
+  const fields = entries.map(([name, value]) => {
     const spaced = name.replace(
       /([a-z])([A-Z])/gu,
       (_, a: string, b: string) => `${a} ${b.toLowerCase()}`,
     );
     return `${spaced} ${typeof value === 'number' ? digits(value) : plainText(value, limit)}`;
   });
-  return clip(words.join(', '), limit);
+  return clip(fields.join(', '), limit);
 }
 
 /** Describes what changed while the faults of one kind were active. */

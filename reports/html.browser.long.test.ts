@@ -71,7 +71,7 @@ describe.skipIf(lacksBrowser)('report.html in a browser (skipped without Chromiu
     expect(zoomed[1] - zoomed[0]).toBeGreaterThan(4);
     expect(zoomed[1] - zoomed[0]).toBeLessThan(9);
     expect(await axisOf(opened, 2)).toEqual(zoomed);
-    expect(await page.locator('.window-words').first().textContent()).toContain(
+    expect(await page.locator('.window-caption').first().textContent()).toContain(
       'windows of 100 ms',
     );
     await canvas.dblclick({ position: { x: width / 2, y: height / 2 } });
@@ -139,9 +139,9 @@ describe.skipIf(lacksBrowser)('report.html in a browser (skipped without Chromiu
     await page.keyboard.press('ArrowDown');
     expect(await details()).not.toBe(first);
     for (let step = 0; step < 30; step++) await page.keyboard.press('ArrowRight');
-    const range = await stage.locator('.range-words').textContent();
+    const range = await stage.locator('.range-caption').textContent();
     await page.keyboard.press('+');
-    await expect.poll(() => stage.locator('.range-words').textContent()).not.toBe(range);
+    await expect.poll(() => stage.locator('.range-caption').textContent()).not.toBe(range);
     await page.keyboard.press('Tab');
     expect(await stage.locator('.scene:focus').count()).toBe(0);
     expect(opened.complaints).toEqual([]);
@@ -176,7 +176,7 @@ describe.skipIf(lacksBrowser)('report.html in a browser (skipped without Chromiu
     await page.locator('.plot').first().focus();
     await page.keyboard.press('+');
     await expect
-      .poll(() => page.locator('[data-stage="operations"] .range-words').textContent())
+      .poll(() => page.locator('[data-stage="operations"] .range-caption').textContent())
       .toMatch(/^7\.\d+ s to 22\.\d+ s$/u);
   });
 

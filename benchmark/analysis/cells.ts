@@ -49,7 +49,7 @@ export function createCell(
   rest: Omit<BenchCell, 'id' | 'subject' | 'system' | 'settings'>,
 ): BenchCell {
   const { nodes, load, mix, valueBytes, fault } = rest;
-  const words = [
+  const idParts = [
     name,
     `n${nodes}`,
     `c${load.clients}`,
@@ -58,7 +58,7 @@ export function createCell(
     `v${valueBytes}`,
     ...(fault === null ? [] : [fault]),
   ];
-  return { id: words.join(' '), subject: name, system, settings, ...rest };
+  return { id: idParts.join(' '), subject: name, system, settings, ...rest };
 }
 
 /** One scheduled measurement. */

@@ -64,7 +64,7 @@ export function buildComparison(request: ComparisonRequest): Comparison {
     schema: 1,
     kind,
     things: sides.map(({ cells: _, ...thing }) => thing),
-    basis: basis.words,
+    basis: basis.description,
     confidence: 1 - falseAlarmRate,
     marginPercent,
     rows: analyzed.map(({ row }) => row),

@@ -28,7 +28,7 @@ export interface SavedBench {
 const interleavedBasis: Basis = {
   paired: true,
   betweenSessions: () => 0,
-  words:
+  description:
     'The systems were interleaved in one benchmark, so rounds are compared in pairs and machine drift affects both equally. Each change is a geometric mean of their ratios, with a t interval.',
 };
 
@@ -66,7 +66,7 @@ function separateSessionsBasis(first: SavedBench, named: boolean): Basis {
         estimateRatioSpread(usable.map(computeMean), within) ?? defaultSessionSpread,
       );
     },
-    words:
+    description:
       'These benchmarks ran at different times, so changes on the machine may appear as a ' +
       `difference; ${allowed}. Measure both systems in one benchmark for a more reliable result. ` +
       'Each change is a ratio of geometric means, with a t interval.',

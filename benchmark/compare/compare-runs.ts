@@ -45,7 +45,7 @@ function blockBasis(paired: boolean, { runs: [baseline], siblings }: RunGroup): 
     paired,
     hasBlocks: true,
     betweenSessions,
-    words:
+    description:
       `One run each. Both are split into time blocks, which are compared with ${beside}. ` +
       `One run cannot show how much runs differ, so this is less certain; ${allowance} ` +
       'To detect smaller changes, use several runs of each (joined by commas) or dtest bench.',
@@ -55,7 +55,7 @@ function blockBasis(paired: boolean, { runs: [baseline], siblings }: RunGroup): 
 const repetitionBasis: Basis = {
   paired: false,
   betweenSessions: (figure) => (isRatio(figure) ? 0.02 : 0),
-  words:
+  description:
     'Several runs of each. Each change is a ratio of geometric means, with a t interval that allows for a standard deviation of 2 % between sessions.',
 };
 

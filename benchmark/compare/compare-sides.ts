@@ -22,7 +22,7 @@ export interface Basis {
    */
   readonly betweenSessions: (figure: string, cell: Cell) => number;
   /** Description of the method and its limits, for reports. */
-  readonly words: string;
+  readonly description: string;
 }
 
 export interface CompareSidesOptions {

@@ -42,7 +42,7 @@ describe('comparison charts', () => {
   it('omit cells that only one benchmark measured', () => {
     const more = sampleBench({ seed: 6, clients: [16, 64, 256] });
     const { series } = chart([saved(old!, 'b/1'), saved(more, 'b/2')], 'throughput-p99');
-    expect(series.map(({ words }) => words)).toEqual([
+    expect(series.map(({ pointLabels }) => pointLabels)).toEqual([
       ['16', '64'],
       ['16', '64'],
     ]);

@@ -23,7 +23,7 @@ function evaluate(cells: Record<string, number[]>, metric = 'p99', isGeneratorLi
   const analyzed = compareSides(
     [side('old', (values) => values.map(() => 10)), side('new', (values) => values)],
     {
-      basis: { paired: true, betweenSessions: () => 0, words: '' },
+      basis: { paired: true, betweenSessions: () => 0, description: '' },
       metrics: [metric],
       primary: [metric],
       alpha: 0.05,

@@ -10,7 +10,7 @@ export const smallRunArgs = '--nodes 3 --rate 50 --time 4s --nemesis-interval 1s
 );
 
 /** Creates the plan of a short simulated register run, with additional command-line arguments. */
-export function smallPlan(seed: number, ...words: readonly string[]): Plan {
-  const options = parseArguments(runOptions, [...smallRunArgs, ...words]);
+export function smallPlan(seed: number, ...args: readonly string[]): Plan {
+  const options = parseArguments(runOptions, [...smallRunArgs, ...args]);
   return createPlan(getBundledParts('register', options.system), 'sim', { ...options, seed });
 }

@@ -13,7 +13,7 @@ import type { CommandOutcome } from '../shared/outcome.ts';
  * code is 0 only if every file was understood.
  */
 export async function explainInputs(
-  words: readonly string[],
+  paths: readonly string[],
   options: HistoryOptions,
 ): Promise<CommandOutcome> {
   using interrupt = interruptible(() => undefined);
@@ -23,7 +23,7 @@ export async function explainInputs(
   const session = { settings, subprocess, signal };
   const files: ExplainedInput[] = [];
   const stopped: { readonly file: string; readonly reason: string }[] = [];
-  for (const file of words) {
+  for (const file of paths) {
     // A small file is explained without a turn of the event loop, which delivers signals.
     await setImmediate();
     const outcome = await runTaskOnFile({ name: 'explain', argument: undefined }, file, session);

@@ -32,8 +32,8 @@ export async function writeMapping(
   const stem = file === '-' ? '' : basename(file).replace(/(?:\.\w+)?(?:\.gz)?$/, '');
   const path = output ?? `${stem.replace(/^[-.]+/, '') || 'history'}.mapping.ts`;
   if (!/\.m?ts$/.test(path)) throw new UsageError(`expected --output to end in .ts, got ${path}`);
-  const words = ['dtest', 'check', file, ...keptFlags, '--mapping', path];
-  const command = words.map(shellQuote).join(' ');
+  const args = ['dtest', 'check', file, ...keptFlags, '--mapping', path];
+  const command = args.map(shellQuote).join(' ');
   using interrupt = interruptible(() => undefined);
   const settings = await createSettings(options);
   await using subprocess = createCheckProcess();

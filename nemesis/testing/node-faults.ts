@@ -28,7 +28,7 @@ export function testNodeFaults(world: World): void {
       });
     });
     afterAll(() => stand[Symbol.asyncDispose]());
-    const call = (...words: unknown[]) => ask(stand.node, ...words);
+    const call = (...args: unknown[]) => ask(stand.node, ...args);
     const read = async (name: string) => String(await call('read', name));
     const logged = async (line: string) => (await stand.node.logs()).split(line).length - 1;
     const untilAhead = (isWanted: (seconds: number) => boolean) =>

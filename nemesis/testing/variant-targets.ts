@@ -14,8 +14,8 @@ export function testVariantTargets(world: World): void {
       stand = await startWitnessCluster(world, { nodes: ['n1', 'n2', 'n3'], linkFaults: true });
     });
     afterAll(() => stand[Symbol.asyncDispose]());
-    const askAll = (...words: unknown[]) =>
-      Promise.all(stand.cluster.nodes.map((node) => ask(node, ...words)));
+    const askAll = (...args: unknown[]) =>
+      Promise.all(stand.cluster.nodes.map((node) => ask(node, ...args)));
     const linksThatCarried = async (word: string) => {
       const heard = (await askAll('heard')).flat();
       return links.filter((link) => heard.includes(`${word} ${link}`));

@@ -42,9 +42,9 @@ process.on('SIGCONT', () => resumed++);
 net.createServer((socket) => socket.on('error', () => {}).on('data', (word) => (heard += word))).listen(place.listen.peer);
 console.log('started ' + version);
 net.createServer((socket) => socket.on('error', () => {}).on('data', (line) => {
-  const [act, ...words] = JSON.parse(line);
+  const [act, ...args] = JSON.parse(line);
   let answer;
-  try { answer = acts[act](...words) ?? 'ok'; } catch (error) { answer = error.code ?? error.name; }
+  try { answer = acts[act](...args) ?? 'ok'; } catch (error) { answer = error.code ?? error.name; }
   socket.end(JSON.stringify(answer));
 })).listen(place.listen.client.port, place.listen.client.host);
 `;
@@ -79,9 +79,9 @@ export const witness: System = {
  * Sends a command to the test program on a node, which uses its disk, clock or memory on request.
  * Resolves with its response, its error code, or `no answer`.
  */
-export async function ask({ addresses }: Node, ...words: readonly unknown[]): Promise<unknown> {
+export async function ask({ addresses }: Node, ...args: readonly unknown[]): Promise<unknown> {
   const socket = connect(addresses.client!);
-  socket.write(JSON.stringify(words));
+  socket.write(JSON.stringify(args));
   const output = await text(socket).catch(() => '');
   return output === '' ? 'no answer' : JSON.parse(output);
 }

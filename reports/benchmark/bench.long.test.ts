@@ -45,7 +45,7 @@ describe('benchmark charts', () => {
   it('plot latency against throughput in order of load, with the range of the rounds', () => {
     const [curve] = charts(bench);
     const raft = curve!.series.find(({ label }) => label === 'raft')!;
-    expect(raft.words).toEqual(['1', '16', '64']);
+    expect(raft.pointLabels).toEqual(['1', '16', '64']);
     expect([...raft.x].sort((a, b) => a - b)).toEqual(raft.x);
     const cells = summarizeCells(bench).filter(
       ({ cell }) => cell.subject === 'raft' && cell.nodes === 3 && cell.fault === null,

@@ -110,7 +110,7 @@ function buildCurve(cells: readonly MeasuredCell[], metric: LatencyMetric): Seri
         : `${formatLoad(cell.load)}, limited by the generator`,
     ),
     nameOf: values.map((_, at) => at),
-    words: values.map(({ cell }) => formatLoadShort(cell.load)),
+    pointLabels: values.map(({ cell }) => formatLoadShort(cell.load)),
     limited: values.map(({ limitedBy }) => limitedBy !== null),
   };
 }

@@ -108,11 +108,11 @@ function commonBand(plotted: readonly PlottedRound[]): Band | null {
 }
 
 function describeRoundFaults(plotted: readonly PlottedRound[]): string {
-  const words = plotted.flatMap(({ measured: { cell }, round }) =>
+  const clauses = plotted.flatMap(({ measured: { cell }, round }) =>
     round.faults.map(
       ({ summary, beginMs, endMs }) =>
         `${shorten(cell.subject, 30)}: ${shorten(summary, 60)} from ${(beginMs / 1000).toFixed(1)} s to ${(endMs / 1000).toFixed(1)} s`,
     ),
   );
-  return words.length === 0 ? 'No faults.' : `${words.join('; ')}.`;
+  return clauses.length === 0 ? 'No faults.' : `${clauses.join('; ')}.`;
 }

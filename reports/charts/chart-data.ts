@@ -58,7 +58,7 @@ function gather(run: ReportInput): ChartData {
   const cut = seen.total - seen.length;
   const hidden = new Set(seen.faults.map((event) => event.faultId)).size - maxBands;
   const name = shorten(run.name, 60);
-  const words = [
+  const clauses = [
     ...(plan === undefined ? [name] : describePlan(name, plan)),
     ...(cut > 0 ? [`first ${count(seen.length)} of ${count(seen.total)} operations`] : []),
     ...(hidden > 0 ? [`first ${count(maxBands)} faults`] : []),
@@ -82,7 +82,7 @@ function gather(run: ReportInput): ChartData {
     idlePeriods,
     drawnS: toAxisPosition(endS, idlePeriods),
     toPosition: (timeS) => toAxisPosition(timeS, idlePeriods),
-    line: words.join(', '),
+    line: clauses.join(', '),
   };
 }
 

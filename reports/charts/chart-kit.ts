@@ -18,7 +18,7 @@ export function buildChartConfig(
   const plugins = [createFaultPlugin(definition, theme)];
   if (series.some(({ low }) => low !== undefined))
     plugins.push(createErrorBarPlugin(definition, theme));
-  if (series.some(({ words }) => words !== undefined))
+  if (series.some(({ pointLabels }) => pointLabels !== undefined))
     plugins.push(createPointLabelPlugin(definition, theme));
   const base = { ...chartConfig(definition, theme), plugins };
   const drawn = series[0]?.drawn;

@@ -66,7 +66,7 @@ export interface Series {
   readonly low?: readonly (number | null)[];
   readonly high?: readonly (number | null)[];
   /** A label to draw beside each point. */
-  readonly words?: readonly string[];
+  readonly pointLabels?: readonly string[];
   /** Marks points that the load generator limited. They are drawn hollow. */
   readonly limited?: readonly boolean[];
 }

@@ -42,7 +42,7 @@ export function createPointLabelPlugin(
   theme: Theme,
 ): Plugin<'scatter'> {
   return {
-    id: 'dtest-words',
+    id: 'dtest-point-labels',
     afterDatasetsDraw(chart: Chart) {
       const ctx = chart.ctx;
       ctx.save();
@@ -52,16 +52,16 @@ export function createPointLabelPlugin(
       ctx.fillStyle = theme.faint;
       const drawn: Record<'x' | 'y' | 'right', number>[] = [];
       definition.series.forEach((series, at) => {
-        if (series.words === undefined || !chart.isDatasetVisible(at)) return;
+        if (series.pointLabels === undefined || !chart.isDatasetVisible(at)) return;
         chart.getDatasetMeta(at).data.forEach(({ x, y }, index) => {
-          const word = series.words?.[index] ?? '';
-          const right = x + ctx.measureText(word).width + theme.fontSize * 0.5;
+          const label = series.pointLabels?.[index] ?? '';
+          const right = x + ctx.measureText(label).width + theme.fontSize * 0.5;
           const isTaken = drawn.some(
             (other) => x < other.right && other.x < right && Math.abs(y - other.y) < theme.fontSize,
           );
           if (isTaken) return;
           drawn.push({ x, y, right });
-          ctx.fillText(word, x + theme.fontSize * 0.5, y + theme.fontSize * 0.3);
+          ctx.fillText(label, x + theme.fontSize * 0.5, y + theme.fontSize * 0.3);
         });
       });
       ctx.restore();

@@ -40,7 +40,7 @@ export function chartFigure(
     still && canDraw
       ? markup`<img alt="" src="data:image/png;base64,${trusted(base64(renderPng(chart, stillSize)))}">`
       : null;
-  return markup`<figure><figcaption><h3>${chart.title}</h3><span class="small faint value">${caption}</span> <span class="small window-words"></span></figcaption>
+  return markup`<figure><figcaption><h3>${chart.title}</h3><span class="small faint value">${caption}</span> <span class="small window-caption"></span></figcaption>
 <div class="plot" data-chart="${chart.name}" tabindex="0" role="img" aria-label="${chart.description}">${picture}<canvas></canvas></div></figure>`;
 }
 

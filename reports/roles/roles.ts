@@ -136,14 +136,14 @@ const maxListedTerms = 12;
 export function describeLeaderTerms(spans: readonly RoleSpan[]): string {
   const terms = spans.filter(({ role }) => role === 'leader');
   if (terms.length === 0) return 'No node reported being the leader.';
-  const words = terms
+  const clauses = terms
     .slice(0, maxListedTerms)
     .map(
       ({ node, term, fromS, toS }) =>
         `${shorten(node, 16)} led term ${String(term)} from ${fromS.toFixed(1)} s to ${toS.toFixed(1)} s`,
     );
   const hidden = terms.length - maxListedTerms;
-  return `${words.join('; ')}${hidden > 0 ? `; and ${count(hidden)} more` : ''}.`;
+  return `${clauses.join('; ')}${hidden > 0 ? `; and ${count(hidden)} more` : ''}.`;
 }
 
 function byNumber(one: string, other: string): number {

@@ -38,14 +38,17 @@ export function getKey({ key = 'default' }: Op): string {
 export function toClientCall(operation: Op): ClientCall {
   const { op, value } = operation;
   const name = toClientName(op);
-  const words = { key: getKey(operation) };
+  const common = { key: getKey(operation) };
   if (op === 'cas') {
     const [from = null, to = null] = value as readonly Json[];
-    return { name, variables: { ...words, from, to } };
+    return { name, variables: { ...common, from, to } };
   }
-  if (op === 'release') return { name, variables: { ...words, token: value } };
+  if (op === 'release') return { name, variables: { ...common, token: value } };
   if (op === 'acquire' || op === 'guarded-write' || op === 'renew-lease') {
-    return { name, variables: { ...words, ...(value as Readonly<Record<string, Json>>) } };
+    return { name, variables: { ...common, ...(value as Readonly<Record<string, Json>>) } };
   }
-  return { name, variables: value === null || name === 'increment' ? words : { ...words, value } };
+  return {
+    name,
+    variables: value === null || name === 'increment' ? common : { ...common, value },
+  };
 }

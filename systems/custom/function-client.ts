@@ -22,7 +22,7 @@ import { probeConnection } from './reachable.ts';
 import { RolledBack, createTransactionFunction } from './transactions.ts';
 import { toClientCall } from './client-call.ts';
 
-type OperationFunction = (words: unknown, node: ClientTarget<unknown>) => unknown;
+type OperationFunction = (variables: unknown, node: ClientTarget<unknown>) => unknown;
 
 interface Connection {
   readonly opened: unknown;

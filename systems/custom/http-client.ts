@@ -151,8 +151,8 @@ function createPing({
   const isOutside = redirects.length > 0 && redirects.at(-1)?.node === undefined;
   // RFC 9110, 9.3.7.
   if (read === undefined || isOutside) return { method: 'OPTIONS', path: '*', body: undefined };
-  const words = { ...toClientCall(op).variables, unique: createUniqueNumber() };
-  return { method: read.method, ...renderRequest(read, words) };
+  const templateValues = { ...toClientCall(op).variables, unique: createUniqueNumber() };
+  return { method: read.method, ...renderRequest(read, templateValues) };
 }
 
 function classifyReply(completed: CompletedRequest): Outcome {

@@ -46,8 +46,8 @@ export function startSubprocess({
   let gone: RequestResult | null = null;
 
   const failPending = (why: string): void => {
-    const words = findErrorLine(lastLines);
-    const output = words === undefined ? '' : `; it said: ${words}`;
+    const errorLine = findErrorLine(lastLines);
+    const output = errorLine === undefined ? '' : `; it said: ${errorLine}`;
     gone ??= { kind: 'gone', why: `${why}${output}` };
     for (const resolve of waiting.values()) resolve(gone);
     waiting.clear();

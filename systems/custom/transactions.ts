@@ -26,7 +26,7 @@ export class RolledBack extends Error {
 export function createTransactionFunction(
   operations: Operations<unknown>,
   { op, key: first, value }: Op,
-): ((words: unknown, node: ClientTarget<unknown>) => Promise<Json>) | undefined {
+): ((variables: unknown, node: ClientTarget<unknown>) => Promise<Json>) | undefined {
   const execute = steps[op];
   const { transaction } = operations;
   if (execute === undefined || transaction === undefined) return undefined;

@@ -147,7 +147,7 @@ function showsDifference(
   const basis: Basis = {
     paired: !isSeparate,
     betweenSessions: () => (isSeparate ? sessionSpread : 0),
-    words: '',
+    description: '',
   };
   return looks.some(({ rounds: used, alpha }) =>
     buildComparison({

@@ -17,9 +17,9 @@ describeScenarios(join(import.meta.dirname, 'scenarios'), () => text);
 
 it('a transcript keeps its comments and replaces the outputs', () => {
   const transcript = '# why\nadd 1 2 by=3\n----\nold\nlines\n\nfail\n';
-  const played = replay(transcript, ({ verb, words, named }) => {
+  const played = replay(transcript, ({ verb, positionals, named }) => {
     if (verb === 'fail') throw new Error('no');
-    return [`${words.join('+')}, ${named.by ?? ''}`];
+    return [`${positionals.join('+')}, ${named.by ?? ''}`];
   });
   expect(played).toBe('# why\nadd 1 2 by=3\n----\n1+2, 3\n\nfail\n----\nerror: no\n');
 });

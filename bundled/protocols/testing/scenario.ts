@@ -45,7 +45,7 @@ export function playScenario<State, Message>(
   let cluster: ScriptedCluster<State, Message> | undefined;
   return replay(transcript, (command) => {
     if (command.verb === 'nodes') {
-      cluster = new ScriptedCluster(text, Number(command.words[0]), command.named);
+      cluster = new ScriptedCluster(text, Number(command.positionals[0]), command.named);
       return [];
     }
     if (cluster === undefined) throw new Error('expected `nodes` as the first command');

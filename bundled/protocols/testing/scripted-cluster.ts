@@ -48,8 +48,8 @@ export class ScriptedCluster<State, Message> {
 
   /** Executes a command, and returns its output. */
   execute(command: Command): readonly string[] {
-    const [node = '', ...rest] = command.words;
-    const nodesOrAll = node === '' ? this.#ids : command.words;
+    const [node = '', ...rest] = command.positionals;
+    const nodesOrAll = node === '' ? this.#ids : command.positionals;
     switch (command.verb) {
       case 'tick':
         this.#tick(node);

@@ -15,7 +15,7 @@ import { messageOf } from '../../../core/message-of.ts';
 export interface Command {
   readonly verb: string;
   /** Positional arguments. */
-  readonly words: readonly string[];
+  readonly positionals: readonly string[];
   /** Arguments of the form `name=value`. */
   readonly named: Readonly<Record<string, string>>;
 }
@@ -56,7 +56,7 @@ function parseCommand(text: string): Command {
   const named = rest.filter((word) => word.includes('=')).map((word) => word.split('=', 2));
   return {
     verb,
-    words: rest.filter((word) => !word.includes('=')),
+    positionals: rest.filter((word) => !word.includes('=')),
     named: Object.fromEntries(named) as Record<string, string>,
   };
 }

@@ -50,9 +50,9 @@ export function startCharts(chartSet: ChartSet): ChartRange {
     const isWhole = shownFrom <= 0 && shownTo >= end;
     const fromS = timeAt(shownFrom, idlePeriods);
     const toS = timeAt(shownTo, idlePeriods);
-    const words = `${fromS.toFixed(3)} s to ${toS.toFixed(3)} s`;
+    const caption = `${fromS.toFixed(3)} s to ${toS.toFixed(3)} s`;
     for (const element of document.querySelectorAll('.chart-range'))
-      element.textContent = isWhole ? 'whole run' : words;
+      element.textContent = isWhole ? 'whole run' : caption;
   };
   const show = (fromS: number, toS: number): void => {
     const spanS = Math.min(end, Math.max(end / 1e5, toS - fromS));
@@ -114,9 +114,9 @@ function zoomChart(each: MountedChart, fromS: number, toS: number, theme: Theme)
     if (definition.yScale === 'linear' && height !== undefined)
       Object.assign(height, { max: chosen === undefined ? definition.yMax : highest * 1.08 });
   }
-  const words = plot.closest('figure')?.querySelector('.window-words');
-  if (words !== null && words !== undefined)
-    words.textContent =
+  const caption = plot.closest('figure')?.querySelector('.window-caption');
+  if (caption !== null && caption !== undefined)
+    caption.textContent =
       chosen === undefined
         ? ''
         : `Zoomed in: windows of ${(chosen.widthS * 1000).toLocaleString('en-US')} ms.`;

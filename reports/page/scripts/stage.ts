@@ -103,7 +103,7 @@ function paint(state: StageState): void {
   };
   drawScene({ ctx, view: state.view, palette }, state.scene, source.faults);
   setText(root, '.note', state.scene.note);
-  setText(root, '.range-words', `${fromS.toFixed(4)} s to ${toS.toFixed(4)} s`);
+  setText(root, '.range-caption', `${fromS.toFixed(4)} s to ${toS.toFixed(4)} s`);
 }
 
 function setText(root: Element, selector: string, text: string): void {
