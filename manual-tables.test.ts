@@ -1,7 +1,7 @@
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { format, resolveConfig } from 'prettier';
 import { describe, expect, it } from 'vitest';
+import { formatPage } from './scripts/docs/format-page.ts';
 import { checkers, pageOf } from './checkers/index.ts';
 import { models } from './checkers/models/index.ts';
 import { formatWorld } from './core/cluster.ts';
@@ -166,7 +166,7 @@ describe('the tables in the manual match the code (npm run docs rewrites them)',
         throw new Error(`expected a table of manual-tables.test.ts, got ${name}`);
       return `<!-- table of ${name} -->\n\n${markdown(table())}\n\n<!-- end of table -->`;
     });
-    const tidy = await format(written, { ...(await resolveConfig(path)), filepath: path });
+    const tidy = await formatPage(written);
     if (isAccepting) writeFileSync(path, tidy);
     else expect(text).toBe(tidy);
   });

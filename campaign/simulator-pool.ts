@@ -85,7 +85,9 @@ export function createSimulatorPool(workers: number): RunPool {
 
 /** The result of a task: the thread's response, or how the thread ended. */
 type TaskOutcome =
-  TaskResponse | { readonly kind: 'died'; readonly error: Error } | { readonly kind: 'overdue' };
+  | TaskResponse
+  | { readonly kind: 'died'; readonly error: Error }
+  | { readonly kind: 'overdue' };
 
 interface Reply {
   readonly answer: TaskOutcome;

@@ -60,7 +60,12 @@ export interface FaultTime {
 
 /** A way of acting on a real node that depends on the user, the kernel, the engine or the image. */
 export type NodeMechanism =
-  'pause' | 'cpu-limit' | 'memory-limit' | 'open-files-limit' | 'disk-throttle' | 'wall-clock';
+  | 'pause'
+  | 'cpu-limit'
+  | 'memory-limit'
+  | 'open-files-limit'
+  | 'disk-throttle'
+  | 'wall-clock';
 
 interface PreflightContext {
   /** Tries a mechanism on every node, and rejects with the first reason why it does not work. */

@@ -93,7 +93,8 @@ export type Effect<Message, Result = Value | readonly Value[]> =
 
 /** The effects of a custom protocol. It may reply with any JSON value, and add a line to its node's log. */
 export type ProtocolEffect<Message> =
-  Effect<Message, Json> | { readonly kind: 'log'; readonly message: string };
+  | Effect<Message, Json>
+  | { readonly kind: 'log'; readonly message: string };
 
 /** A client's operation as the history records it. `key` is null if it has none. */
 export interface Invocation {

@@ -185,7 +185,8 @@ export interface SimulationSupport {
   readonly coveragePoints?: readonly CoveragePoint[];
   /** Summarizes a node's state for explanations. Null while it starts. Default: the fields of the state. */
   readonly summarizeState?:
-    ((...args: Parameters<SummarizeState>) => StateSummary | null) | undefined;
+    | ((...args: Parameters<SummarizeState>) => StateSummary | null)
+    | undefined;
   /** Lets explanations say where a write was applied, aborted or overwritten. */
   readonly readKey?: ReadKey;
   readonly campaign?: CampaignHints;

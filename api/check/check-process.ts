@@ -23,7 +23,9 @@ export interface TaskJob<Name extends TaskName = TaskName> extends Omit<CheckJob
 }
 
 export type ParentMessage =
-  CheckJob | TaskJob | { readonly kind: 'stop'; readonly isTimeout: boolean };
+  | CheckJob
+  | TaskJob
+  | { readonly kind: 'stop'; readonly isTimeout: boolean };
 
 export type ChildMessage =
   | { readonly kind: 'ready' }

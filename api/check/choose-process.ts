@@ -66,7 +66,8 @@ export async function checkResponsively(
 }
 
 let evidenceRunner:
-  { readonly script: Script; readonly context: { verdict?: Verdict } } | undefined;
+  | { readonly script: Script; readonly context: { verdict?: Verdict } }
+  | undefined;
 
 /** Evidence is computed synchronously on first access. Only `node:vm` can put a time limit on that. */
 function findEvidenceQuickly(verdict: Verdict): void {

@@ -7,7 +7,8 @@ import { type Task, type TaskName, type TaskResult, performTask } from './tasks.
 
 /** The result of a task, or why it has none: `stopped because the time limit of 5000 ms ran out`. */
 export type TaskOutcome<Name extends TaskName> =
-  { readonly result: TaskResult<Name> } | { readonly stopped: string };
+  | { readonly result: TaskResult<Name> }
+  | { readonly stopped: string };
 
 /** Every task takes a fraction of a second for a file of this size. */
 const maxInProcessBytes = 100_000;

@@ -141,7 +141,8 @@ export type Given<Table extends Options> = {
 /** The validated options, with their defaults. */
 export type Completed<Table extends Options> = {
   readonly [Name in keyof Table]: Table[Name] extends
-    { readonly default: unknown } | { readonly kind: 'switch' }
+    | { readonly default: unknown }
+    | { readonly kind: 'switch' }
     ? ParsedValue<Table[Name]>
     : ParsedValue<Table[Name]> | undefined;
 };

@@ -10,20 +10,17 @@ const store = createSuiteDirectory();
 const system = { ...smallKv, cwd: resolve(import.meta.dirname, '../../systems/custom/testing') };
 const options = { store, world: 'local', time: '3s', concurrency: 3 } as const;
 
-it.concurrent(
-  'a durable service passes the baseline, an isolated leader and a full restart',
-  async () => {
-    const { valid, reason, verdict, run: saved } = await runWithoutReports({ ...options, system });
-    expect(valid, reason).toBe('valid');
-    const details = Object.fromEntries(verdict.parts!.map((part) => [part.checker, part.details]));
-    expect(details.baseline).toMatchObject({ readers: ['n1', 'n2', 'n3'] });
-    expect(details.recovery).toMatchObject({
-      restarted: true,
-      succeeded: ['cas', 'read', 'write'],
-    });
-    expect(saved.command).toContain('--nemesis default');
-  },
-);
+it.concurrent('a durable service passes the baseline, an isolated leader and a full restart', async () => {
+  const { valid, reason, verdict, run: saved } = await runWithoutReports({ ...options, system });
+  expect(valid, reason).toBe('valid');
+  const details = Object.fromEntries(verdict.parts!.map((part) => [part.checker, part.details]));
+  expect(details.baseline).toMatchObject({ readers: ['n1', 'n2', 'n3'] });
+  expect(details.recovery).toMatchObject({
+    restarted: true,
+    succeeded: ['cas', 'read', 'write'],
+  });
+  expect(saved.command).toContain('--nemesis default');
+});
 
 it.concurrent('a client that selects no field gives UNKNOWN with the raw response', async () => {
   const client = http({ read: 'GET /kv/{key}', write: 'PUT /kv/{key} {"value": {value}}' });

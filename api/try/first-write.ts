@@ -10,7 +10,8 @@ import { type Attempt, type Trial, invokeOnce, listExchanges, sortLeaderFirst } 
 
 /** The node that accepted a write, or why the remaining checks would be meaningless. */
 export type FirstWrite =
-  { readonly serving: Node; readonly roundTrip?: RoundTrip } | { readonly problem: Finding };
+  | { readonly serving: Node; readonly roundTrip?: RoundTrip }
+  | { readonly problem: Finding };
 
 /** A write of `marker`, and a read whose response contains it. The client may understand neither. */
 export interface RoundTrip {

@@ -180,19 +180,14 @@ it.concurrent.each([
   expect(listProblems(result)).toEqual(checks.map((did): unknown => expect.stringContaining(did)));
 });
 
-it.concurrent(
-  'distinguishes a client that confuses values, unconnected nodes, and data lost in a kill',
-  async () => {
-    const swapped = { cas: 'POST /keys/{key} {"from": {to}, "to": {from}}' } as const;
-    const result = await tried(copies({ FORGETS: '1', ALONE: '1' }, swapped));
-    expect(result.valid).toBe('invalid');
-    expect(listProblems(result)).toEqual([
-      expect.stringMatching(/^cas from 1 to 2 when the value is 1.*does not know/),
-      expect.stringMatching(
-        /^write 7341 through n1, then read through n2.*did not return the value/,
-      ),
-      expect.stringMatching(/^cut all links.*--nemesis kill/),
-      expect.stringMatching(/^write, kill all nodes.*as a violation/),
-    ]);
-  },
-);
+it.concurrent('distinguishes a client that confuses values, unconnected nodes, and data lost in a kill', async () => {
+  const swapped = { cas: 'POST /keys/{key} {"from": {to}, "to": {from}}' } as const;
+  const result = await tried(copies({ FORGETS: '1', ALONE: '1' }, swapped));
+  expect(result.valid).toBe('invalid');
+  expect(listProblems(result)).toEqual([
+    expect.stringMatching(/^cas from 1 to 2 when the value is 1.*does not know/),
+    expect.stringMatching(/^write 7341 through n1, then read through n2.*did not return the value/),
+    expect.stringMatching(/^cut all links.*--nemesis kill/),
+    expect.stringMatching(/^write, kill all nodes.*as a violation/),
+  ]);
+});

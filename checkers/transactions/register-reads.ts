@@ -4,7 +4,12 @@ import { micro, outcome } from './transaction.ts';
 
 /** The anomalies that a single read exhibits in any transaction order. */
 export type ReadFault =
-  'garbage-read' | 'G1a' | 'G1b' | 'internal' | 'future-read' | 'unrepeatable';
+  | 'garbage-read'
+  | 'G1a'
+  | 'G1b'
+  | 'internal'
+  | 'future-read'
+  | 'unrepeatable';
 
 export interface FaultyRead {
   readonly fault: ReadFault;

@@ -4,7 +4,8 @@ import { findConfigDirectory, getField, getText, readJson } from '../client-conf
 
 /** Credentials in the form of the Engine API's `X-Registry-Auth` header. Never print them. */
 export type Credentials = { readonly serveraddress: string } & (
-  { readonly username: string; readonly password: string } | { readonly identitytoken: string }
+  | { readonly username: string; readonly password: string }
+  | { readonly identitytoken: string }
 );
 
 /** The user's login to one registry. */

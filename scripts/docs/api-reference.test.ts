@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { format, resolveConfig } from 'prettier';
 import { beforeAll, expect, it } from 'vitest';
+import { formatPage } from './format-page.ts';
 import { formatApiReference } from './api-reference.ts';
 import { type ApiItem, readPublicApi } from './public-api.ts';
 
@@ -14,8 +14,7 @@ beforeAll(() => {
 
 it('docs/reference/api.md matches the exports of index.ts (npm run docs rewrites it)', async () => {
   const path = join(root, 'docs/reference/api.md');
-  const options = { ...(await resolveConfig(path)), filepath: path };
-  const page = await format(formatApiReference(items), options);
+  const page = await formatPage(formatApiReference(items));
   if (process.env.DTEST_UPDATE === undefined) expect(readFileSync(path, 'utf8')).toBe(page);
   else writeFileSync(path, page);
 });

@@ -41,7 +41,10 @@ type Predicate<Status> = { test(response: ServiceResponse<Status>): unknown }['t
 
 /** A status, a pattern, a predicate, or a list of conditions of which one must match. */
 export type Condition<Status = AnyStatus> =
-  Status | ResponsePattern<Status> | Predicate<Status> | readonly Condition<Status>[];
+  | Status
+  | ResponsePattern<Status>
+  | Predicate<Status>
+  | readonly Condition<Status>[];
 
 /**
  * What the responses of a service mean. The conditions of an operation are tested before those of

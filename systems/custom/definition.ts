@@ -107,7 +107,8 @@ export interface SystemDefinition<Connection = undefined> {
    * are contents. Default: none.
    */
   readonly files?:
-    Readonly<Record<string, string>> | ((node: StartingNode) => Readonly<Record<string, string>>);
+    | Readonly<Record<string, string>>
+    | ((node: StartingNode) => Readonly<Record<string, string>>);
   /**
    * Log files to collect from each node, as paths or glob patterns such as `logs/*.log`. Relative
    * paths are resolved against `dataDir`. Default: none.

@@ -16,7 +16,8 @@ export interface Exchange {
 
 /** After `unsent`, the request cannot have reached the server. After `late` and `lost`, it may have. */
 export type Reply =
-  HttpResponse | { readonly kind: 'unsent' | 'late' | 'lost'; readonly error: unknown };
+  | HttpResponse
+  | { readonly kind: 'unsent' | 'late' | 'lost'; readonly error: unknown };
 
 export interface HttpResponse {
   readonly kind: 'answer';

@@ -49,24 +49,23 @@ it.concurrent.for([
   expect(answers).toEqual(steps.map(([, , , answer]) => answer));
 });
 
-it.concurrent(
-  'a deadlock is not definite on a Galera node outside the primary component',
-  async ({ skip }) => {
-    skip(!isInstalled('mariadbd'));
-    // A server without replication reports the cluster status "Disconnected".
-    await using cluster = await foreignCluster(databases.mariadb!, 1);
-    const [address] = Object.values(cluster.nodes[0]!.addresses);
-    const raiseDeadlock = async (isGalera: boolean): Promise<unknown> => {
-      const server = await eventually('the server', () =>
-        openMariadb(address!, { isGalera }).catch(() => undefined),
-      );
-      const error = await server
-        .query("signal sqlstate '40001' set mysql_errno = 1213")
-        .catch((error: unknown) => error);
-      server.close();
-      return error;
-    };
-    expect(await raiseDeadlock(false)).toMatchObject({ name: 'NotDone' });
-    expect(await raiseDeadlock(true)).toMatchObject({ name: 'Error', errno: 1213 });
-  },
-);
+it.concurrent('a deadlock is not definite on a Galera node outside the primary component', async ({
+  skip,
+}) => {
+  skip(!isInstalled('mariadbd'));
+  // A server without replication reports the cluster status "Disconnected".
+  await using cluster = await foreignCluster(databases.mariadb!, 1);
+  const [address] = Object.values(cluster.nodes[0]!.addresses);
+  const raiseDeadlock = async (isGalera: boolean): Promise<unknown> => {
+    const server = await eventually('the server', () =>
+      openMariadb(address!, { isGalera }).catch(() => undefined),
+    );
+    const error = await server
+      .query("signal sqlstate '40001' set mysql_errno = 1213")
+      .catch((error: unknown) => error);
+    server.close();
+    return error;
+  };
+  expect(await raiseDeadlock(false)).toMatchObject({ name: 'NotDone' });
+  expect(await raiseDeadlock(true)).toMatchObject({ name: 'Error', errno: 1213 });
+});

@@ -20,7 +20,8 @@ interface ExecutedRequests {
 
 /** A log record: an executed request or a drain configuration. */
 export type BackendRecord =
-  readonly [life: string, id: number, key: string, value: string] | readonly [drain: Drain];
+  | readonly [life: string, id: number, key: string, value: string]
+  | readonly [drain: Drain];
 
 /**
  * Applies an append to the backend's data at most once. Returns `new` if it was applied, `done` for

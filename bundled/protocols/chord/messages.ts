@@ -46,7 +46,11 @@ export interface Notify {
 }
 
 export type ChordMessage =
-  FindRequest | FindResponse | NeighborsRequest | NeighborsResponse | Notify;
+  | FindRequest
+  | FindResponse
+  | NeighborsRequest
+  | NeighborsResponse
+  | Notify;
 
 const fields: Fields<ChordMessage['kind']> = {
   find: { id: isNatural, point: isNatural },

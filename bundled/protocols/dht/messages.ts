@@ -52,4 +52,5 @@ export type StoreMessage =
 
 /** A message between nodes: either a storage message or an overlay message. */
 export type DhtMessage<Inner> =
-  StoreMessage | { readonly kind: 'overlay'; readonly message: Inner };
+  | StoreMessage
+  | { readonly kind: 'overlay'; readonly message: Inner };

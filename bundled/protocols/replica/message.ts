@@ -5,7 +5,9 @@ import { type ReplicaRequest, isCount, isRequest } from './command.ts';
 
 /** The messages between replicas: consensus messages, and forwarded requests with their replies. */
 export type ReplicaMessage<Message> =
-  { readonly kind: 'agree'; readonly message: Message } | ForwardingMessage | Bundle;
+  | { readonly kind: 'agree'; readonly message: Message }
+  | ForwardingMessage
+  | Bundle;
 
 export type ForwardingMessage = Forward | ForwardReply;
 

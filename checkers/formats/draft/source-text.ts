@@ -9,7 +9,8 @@ export const spread = '...';
 
 /** A piece of a generated mapping: code, with the reason for it, or a question that the user must answer. */
 export type Choice =
-  { readonly code: string; readonly reason?: string | undefined } | { readonly question: string };
+  | { readonly code: string; readonly reason?: string | undefined }
+  | { readonly question: string };
 
 /** Escapes everything that could end a line or change how it is displayed. */
 function escapeControls(text: string): string {

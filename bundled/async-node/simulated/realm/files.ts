@@ -196,7 +196,8 @@ class Handle {
       };
     }
     const [offset = 0, length = data.length - offset, position = null] = rest as (
-      number | undefined
+      | number
+      | undefined
     )[];
     this.#assertPositional('write', data, offset);
     return {
