@@ -73,8 +73,10 @@ describe('a queued campaign', () => {
     const { failures, problems } = await campaign({
       ...small,
       world: 'local',
-      nemesis: 'none',
-      rate: 500,
+      // A healthy follower may keep up with the clients.
+      nemesis: 'congestion:delay',
+      time: '6s',
+      rate: 200,
       reads: 'local',
       seeds: '1',
       queue: redis.url,
