@@ -80,11 +80,11 @@ const ways: Readonly<Record<string, () => Promise<readonly string[]>>> = {
 
 describe.each(Object.entries(ways).slice(0, isThorough ? undefined : 1))(
   'installed from %s',
-  (way, words) => {
+  (way, getArgs) => {
     let directory = '';
     beforeAll(async () => {
       directory = await emptyDirectory(way);
-      await install(directory, ...(await words()));
+      await install(directory, ...(await getArgs()));
     });
 
     it('dtest is three packages without install scripts, and less than 50 MB', async () => {
@@ -118,6 +118,8 @@ describe.each(Object.entries(ways).slice(0, isThorough ? undefined : 1))(
         '3',
         '-t',
         '5s',
+        '--rate',
+        '200',
         '--nemesis',
         'partition:isolate-leader',
         '--json',
@@ -257,7 +259,7 @@ describe('every command and entry point of the tarball', () => {
   });
 
   it("run starts nodes of a bundled store and of a user's protocol", async () => {
-    const flags = '-w local -n 3 -t 2s --nemesis partition --nemesis-interval 500ms';
+    const flags = '-w local -n 3 -t 2s --rate 200 --nemesis partition --nemesis-interval 500ms';
     // A run this short is unknown if no partition had an effect.
     for (const system of ['raft', 'protocol/register.protocol.ts']) {
       expect(await dtest(`run --system ${system} ${flags}`, [0, 2])).toMatch(/[1-9][\d,]* ok/);
@@ -277,7 +279,8 @@ describe('every command and entry point of the tarball', () => {
   });
 
   it('run partitions nodes in network namespaces', async () => {
-    const line = 'run -w local -n 3 -t 2s --nemesis partition --nemesis-interval 500ms --json';
+    const line =
+      'run -w local -n 3 -t 2s --rate 200 --nemesis partition --nemesis-interval 500ms --json';
     const stdout = await dtest(line, [0, 2], { DTEST_LOCAL_NETWORK: 'namespaces' });
     const network = process.platform === 'linux' ? 'namespaces' : 'proxies';
     expect(JSON.parse(stdout)).toMatchObject({ facts: { network } });

@@ -16,7 +16,7 @@ interface RunJson extends Results {
 
 /** A duration that a test never reaches, because something else stops the run. */
 const longMs = 300_000;
-const longCalm = `-n 3 -t ${longMs}ms --nemesis none`;
+const longCalm = `-n 3 -t ${longMs}ms --rate 200 --nemesis none`;
 
 /**
  * Defines the end-to-end tests that every non-simulated cluster environment (`world`) must pass.
@@ -38,7 +38,7 @@ export function acceptance(
       const { directory, run } = createWorkspace(home, world);
       // Other variants may cut only a link between followers, which can be idle for as long as the cut lasts.
       const faults = '--nemesis partition:isolate-leader,kill,pause --nemesis-interval 2s';
-      const json = await run(`register -s ${system} -n 3 -t 8s ${faults}`);
+      const json = await run(`register -s ${system} -n 3 -t 8s --rate 200 ${faults}`);
       expect(json.valid, json.reason).toBe('valid');
       for (const { fault, injected, bit } of json.faults) {
         expect([fault, injected > 0, bit > 0]).toEqual([fault, true, true]);
@@ -128,7 +128,8 @@ export function acceptance(
 
     it('ends at the first violation when asked, long before its time', async () => {
       const { directory, run } = createWorkspace(home, world);
-      const { valid, stats, path } = await run(`register --reads local ${longCalm} --fail-fast`);
+      const flags = `--reads local -n 3 -t ${longMs}ms --nemesis none --fail-fast`;
+      const { valid, stats, path } = await run(`register ${flags}`);
       expect([valid, stats.durationMs < longMs]).toEqual(['invalid', true]);
       expect(await leftBehind(join(directory, path))).toEqual([]);
     });
