@@ -74,6 +74,9 @@ export function createBenchProgress(options: BenchProgressOptions): BenchProgres
     begin(planned) {
       now.planned = planned;
       now.roundMs = performance.now();
+      // The timer may report before the round announces its first stage.
+      now.stage = 'starting';
+      now.stageMs = now.roundMs;
     },
     stage(name) {
       now.stage = name;
