@@ -31,7 +31,7 @@ export function describeRole({
 }: RoleInfo & Pick<NodeStatus, 'shards'>): string {
   if (shards !== undefined && (role === 'leader' || role === 'follower')) {
     const led = Object.keys(shards).filter((name) => shards[name]?.role === 'leader');
-    return led.length === 0 ? role : `leader of shard ${shorten(led.join(', '), 40)}`;
+    return led.length === 0 ? role : `leader of group ${shorten(led.join(', '), 40)}`;
   }
   if (role === 'equal') return serving;
   if (role === 'other' && term === 0) return notServing;
