@@ -1,10 +1,15 @@
 import { expect, it } from 'vitest';
+import { detectNamespaces } from '../../../worlds/local/namespaces/support.ts';
 import { noRuns, addRun } from './measured.ts';
 import { trials } from './trials.ts';
 import { planTrial } from './try.ts';
 
+// Without network namespaces, faults on the links of a database need containers.
+const world = detectNamespaces().problem === undefined ? '' : ' --world docker';
+
 it.each(trials)('$name is a valid command with enough time for its faults', ({ commandLine }) => {
-  const { plan } = planTrial(`${commandLine} --seed 1`);
+  const flags = commandLine.includes('--world') ? '' : world;
+  const { plan } = planTrial(`${commandLine} --seed 1${flags}`);
   expect(plan.faults.length > 0).toBe(!commandLine.includes('--nemesis none'));
 });
 
