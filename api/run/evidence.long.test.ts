@@ -29,6 +29,9 @@ function chooseLength(faults: Scenario['faults']): RunOptions {
   return faults ? { nemesis: faults, time: '3s', rate: 60 } : { nemesis: 'none', ops: 90 };
 }
 
+/** These need a write to n2. It refuses requests, so it gets few, and all of them could be reads. */
+const triggeredByWrite: readonly Behavior[] = ['throws', 'exits', 'kills-itself', 'logs-errors'];
+
 function createOptions(
   behavior: Behavior,
   { definition, faults, ...options }: Scenario = {},
@@ -49,7 +52,8 @@ function createOptions(
     ...definition,
   });
   const common = { world: 'local', concurrency: 3, seed: 5, store: directory };
-  return { ...common, ...chooseLength(faults), system, ...options };
+  const mix = triggeredByWrite.includes(behavior) ? { readRatio: 0 } : {};
+  return { ...common, ...chooseLength(faults), ...mix, system, ...options };
 }
 
 function runService(behavior: Behavior, scenario?: Scenario): Promise<RecordedResult> {
@@ -110,8 +114,9 @@ describe.concurrent('a node that dtest did not stop', () => {
 
   it('is found by its log if a shell loop restarts it', async ({ expect }) => {
     const loop = ['sh', '-c', 'while :; do "$0" "$1"; done', process.execPath, service];
-    const { reason } = await runService('throws', { definition: { command: loop } });
-    expect(reason).toBe(
+    const result = await runService('throws', { definition: { command: loop } });
+    expect(readReport(result, 'nodes/n2/node.log')).toContain('RangeError');
+    expect(result.reason).toBe(
       'node crash: n2 logged an uncaught exception: RangeError: slot 12 is before the snapshot',
     );
   });
@@ -125,7 +130,9 @@ describe.concurrent('a node that dtest did not stop', () => {
 
 describe.concurrent('what a run exercised', () => {
   it('is in the terminal, the reports and the JSON', async ({ expect }) => {
-    const result = await run(createOptions('silent', { faults: [killN2] }));
+    // The writes would show the leader only if several nodes got one before the kill.
+    const definition = { leader: ({ id }: { id: string }) => id === 'n1' };
+    const result = await run(createOptions('silent', { definition, faults: [killN2] }));
     const { exercised } = JSON.parse(readReport(result, 'results.json')) as RunResult;
     expect(result.valid, result.reason).toBe('valid');
     expect(exercised).toMatchObject({ failovers: 0, restarts: 1, expectedExits: 0 });
