@@ -28,6 +28,7 @@ const bin = join(import.meta.dirname, '../../../bin/dtest.js');
 
 /** Runs that take tens of milliseconds each, including faults. */
 const short: CampaignOptions = {
+  workloads: 'register',
   nodes: 3,
   rate: 50,
   time: '2s',
@@ -107,6 +108,8 @@ async function startWarmWorkers(count: number) {
   const workers = Array.from({ length: count }, () => startWorker(redis));
   const runsPerSecond = async (): Promise<number> => {
     const { done, elapsedMs } = await campaign({
+      workloads: 'register',
+      time: '10s',
       swarm: 'off',
       save: 0,
       seeds: `1..${150 * count}`,
