@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { tries } from '../core/testing/tries.ts';
 import type { OpEvent } from '../core/event.ts';
 import { historyOf, operationsOf } from '../core/history.ts';
 import type { Verdict } from '../core/verdict.ts';
@@ -113,7 +114,7 @@ it('agrees with comparing every pair of last reads', () => {
       const unsure = found.perhaps > 0 || found.agreed === 0;
       expect(verdict.valid).toBe(found.diverged > 0 ? 'invalid' : unsure ? 'unknown' : 'valid');
     }),
-    { numRuns: 2000 },
+    { numRuns: tries(2000) },
   );
-  expect(Math.min(...Object.values(seen))).toBeGreaterThan(20);
+  expect(Math.min(...Object.values(seen))).toBeGreaterThan(tries(20));
 });

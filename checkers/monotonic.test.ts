@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { tries } from '../core/testing/tries.ts';
 import type { OpEvent } from '../core/event.ts';
 import { historyOf, operationsOf } from '../core/history.ts';
 import type { Verdict } from '../core/verdict.ts';
@@ -75,7 +76,7 @@ it('agrees with comparing all pairs', () => {
       const expected = backs.length > 0 ? 'invalid' : pairs.length > 0 ? 'valid' : 'unknown';
       expect(verdictOn(events, { growth, realTime }).valid).toBe(expected);
     }),
-    { numRuns: 2000 },
+    { numRuns: tries(2000) },
   );
 });
 
@@ -87,7 +88,7 @@ it('accepts every linearizable counter', () => {
       violations++;
       expect(isLinearizable(historyOf(events), createBundledModel('counter'))).toBe(false);
     }),
-    { numRuns: 1500 },
+    { numRuns: tries(1500) },
   );
-  expect(violations).toBeGreaterThan(10);
+  expect(violations).toBeGreaterThan(tries(10));
 });

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { tries } from '../core/testing/tries.ts';
 import type { OpEvent } from '../core/event.ts';
 import { historyOf, operationsOf } from '../core/history.ts';
 import type { Verdict } from '../core/verdict.ts';
@@ -163,7 +164,7 @@ it('agrees with trying every assignment of missing elements to indeterminate deq
         expect(valid === 'invalid' ? valid : 'not invalid').toBe(expected);
       }
     }),
-    { numRuns: 2000 },
+    { numRuns: tries(2000) },
   );
 });
 
@@ -176,9 +177,9 @@ it('accepts every linearizable history', () => {
       violations++;
       expect(isLinearizable(historyOf(events), model)).toBe(false);
     }),
-    { numRuns: 500 },
+    { numRuns: tries(500) },
   );
-  expect(violations).toBeGreaterThan(10);
+  expect(violations).toBeGreaterThan(tries(10));
 });
 
 describe.skipIf(!hasCorpus)('recorded queues (skipped without the corpus)', () => {

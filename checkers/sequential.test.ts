@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { tries } from '../core/testing/tries.ts';
 import type { LinearizabilityFailure } from '../core/evidence.ts';
 import type { OpEvent } from '../core/event.ts';
 import { historyOf } from '../core/history.ts';
@@ -154,9 +155,9 @@ describe('against every interleaving', () => {
         seen[expected ? 'valid' : 'invalid']++;
         if (expected && !linear) seen.beyond++;
       }),
-      { numRuns: 3000 },
+      { numRuns: tries(3000) },
     );
-    expect(Math.min(...Object.values(seen))).toBeGreaterThan(15);
+    expect(Math.min(...Object.values(seen))).toBeGreaterThan(tries(15));
   });
 
   it.each(Object.keys(generatorsByModel))('agrees on mutated histories of %s', async (name) => {
@@ -178,7 +179,7 @@ describe('against every interleaving', () => {
         if (valid === 'unknown') expect(() => isSequential(historyOf(events), model)).toThrow();
         else expect(valid).toBe(isSequential(historyOf(events), model) ? 'valid' : 'invalid');
       }),
-      { numRuns: 300 },
+      { numRuns: tries(300) },
     );
   });
 });

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { tries } from '../core/testing/tries.ts';
 import type { OpEvent } from '../core/event.ts';
 import { historyOf, operationsOf } from '../core/history.ts';
 import type { Validity, Verdict } from '../core/verdict.ts';
@@ -173,9 +174,9 @@ it('finds the same sets of broken guarantees as the closure', () => {
         if (valid === 'valid') expect(reference(events, others)).toBe(verdict.valid === 'invalid');
       }
     }),
-    { numRuns: 4000 },
+    { numRuns: tries(4000) },
   );
-  expect(Math.min(...Object.values(blamed))).toBeGreaterThan(3);
+  expect(Math.min(...Object.values(blamed))).toBeGreaterThan(tries(3));
 });
 
 it('agrees with the closure, and accepts every linearizable history', () => {
@@ -190,7 +191,7 @@ it('agrees with the closure, and accepts every linearizable history', () => {
         expect(isLinearizable(historyOf(events), createBundledModel('register'))).toBe(false);
       }
     }),
-    { numRuns: 4000 },
+    { numRuns: tries(4000) },
   );
-  expect(Math.min(...Object.values(seen))).toBeGreaterThan(20);
+  expect(Math.min(...Object.values(seen))).toBeGreaterThan(tries(20));
 });

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { tries } from '../core/testing/tries.ts';
 import type { OpEvent } from '../core/event.ts';
 import { historyOf, operationsOf } from '../core/history.ts';
 import type { Verdict } from '../core/verdict.ts';
@@ -176,7 +177,7 @@ it('agrees with looking for every element in every read', () => {
       }
       expect(details).toMatchObject({ seen: expected.seen, neverRead: expected.neverRead });
     }),
-    { numRuns: 3000 },
+    { numRuns: tries(3000) },
   );
 });
 

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { tries } from '../../core/testing/tries.ts';
 import type { EvidenceOperation } from '../../core/evidence.ts';
 import { historyOf } from '../../core/history.ts';
 import { createBundledModel } from '../models/index.ts';
@@ -55,9 +56,9 @@ describe.each(['cas-register', 'kv', 'fifo-queue', 'stack', 'priority-queue', 's
             expect(fromNs).toBeLessThanOrEqual(toNs);
           }
         }),
-        { numRuns: 500 },
+        { numRuns: tries(500) },
       );
-      expect(failed).toBeGreaterThan(10);
+      expect(failed).toBeGreaterThan(tries(10));
     });
 
     it('has no earlier violation, and no read that can be removed', () => {
@@ -101,7 +102,7 @@ describe.each(['cas-register', 'kv', 'fifo-queue', 'stack', 'priority-queue', 's
             expect(createDecider(model, left, 'search').run(Infinity)).toBe('valid');
           }
         }),
-        { numRuns: 300 },
+        { numRuns: tries(300) },
       );
     });
   },

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { tries } from '../../core/testing/tries.ts';
 import type { DependencyKind } from '../../core/evidence.ts';
 import { runToCompletion } from '../work.ts';
 import {
@@ -91,9 +92,9 @@ describe('cycle search', () => {
         }
         expect(undecided.size).toBe(0);
       }),
-      { numRuns: 10_000 },
+      { numRuns: tries(10_000) },
     );
-    expect([...seen.values()].every((count) => count > 20)).toBe(true);
+    expect([...seen.values()].every((count) => count > tries(20))).toBe(true);
     expect(seen.size).toBe(cycleBases.length * orders.length);
   });
 
@@ -111,7 +112,7 @@ describe('cycle search', () => {
           }
         }
       }),
-      { numRuns: 2000 },
+      { numRuns: tries(2000) },
     );
   });
 
@@ -192,7 +193,7 @@ describe('strongly connected components', () => {
           }
         }
       }),
-      { numRuns: 2000 },
+      { numRuns: tries(2000) },
     );
   });
 

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { tries } from '../../core/testing/tries.ts';
 import { historyOf } from '../../core/history.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { brief } from '../testing/brief.ts';
@@ -72,9 +73,9 @@ it('agrees with comparing all pairs, and accepts every snapshot isolation histor
         valid: forked ? 'invalid' : 'valid',
       });
     }),
-    { numRuns: 1000 },
+    { numRuns: tries(1000) },
   );
-  expect(violations).toBeGreaterThan(100);
+  expect(violations).toBeGreaterThan(tries(100));
 });
 
 /** Published cases, which are not part of this repository. */

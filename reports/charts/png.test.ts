@@ -73,6 +73,6 @@ describe('a chart as PNG', () => {
 
   it('is deterministic, byte for byte', () => {
     const [chart] = buildRunCharts(sampleRun({ ops: 100 }));
-    expect(renderPng(chart!)).toEqual(renderPng(chart!));
+    expect(Buffer.compare(renderPng(chart!), renderPng(chart!))).toBe(0);
   });
 });

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { tries } from '../../../core/testing/tries.ts';
 import { historyOf } from '../../../core/history.ts';
 import { createBundledModel } from '../../models/index.ts';
 import { brief } from '../../testing/brief.ts';
@@ -47,8 +48,8 @@ describe.each(models)('a contradiction on a %s', (model) => {
         }
       }
     });
-    fc.assert(property, { numRuns: 1500 });
-    expect(contradicted).toBeGreaterThan(model === 'kv' ? 5 : 50);
+    fc.assert(property, { numRuns: tries(1500) });
+    expect(contradicted).toBeGreaterThan(tries(model === 'kv' ? 5 : 50));
   });
 });
 

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { tries } from '../../../core/testing/tries.ts';
 import { historyOf } from '../../../core/history.ts';
 import type { Model } from '../../models/model.ts';
 import { createBundledModel } from '../../models/index.ts';
@@ -40,7 +41,7 @@ describe('createSearch', () => {
         expect(inPieces).toBe(answer);
         expect(pieces.stuck()).toBe(whole.stuck());
       }),
-      { numRuns: 300 },
+      { numRuns: tries(300) },
     );
   });
 
@@ -131,7 +132,7 @@ describe('createSearch', () => {
         );
         expect(answer).toBe(isLinearizable(history, forgetful));
       }),
-      { numRuns: 1000 },
+      { numRuns: tries(1000) },
     );
   });
 });

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { tries } from '../../../core/testing/tries.ts';
 import type { OpEvent } from '../../../core/event.ts';
 import { historyOf } from '../../../core/history.ts';
 import type { Model } from '../../models/model.ts';
@@ -68,7 +69,7 @@ describe.each(Object.keys(models))('%s', (name) => {
             expected,
           ]);
         }),
-        { numRuns },
+        { numRuns: tries(numRuns) },
       );
     },
   );
@@ -122,7 +123,7 @@ describe('a nondeterministic model', () => {
         const found = answers(model, events, 'drop');
         expect(found).toEqual([expected, expected, expected, expected]);
       }),
-      { numRuns: 1500 },
+      { numRuns: tries(1500) },
     );
     expect(seen).toEqual(new Set([true, false]));
   });

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { tries } from '../../../core/testing/tries.ts';
 import type { CheckContext } from '../../../core/checker.ts';
 import type { HistoryEvent, OpEvent } from '../../../core/event.ts';
 import { historyOf } from '../../../core/history.ts';
@@ -53,7 +54,7 @@ describe.each(Object.keys(models))('%s, streamed', (name) => {
           expect(verdict.valid).toBe(expected ? 'valid' : 'invalid');
         },
       ),
-      { numRuns: 400 },
+      { numRuns: tries(400) },
     );
   });
 });
