@@ -1,7 +1,10 @@
-import { type IncomingMessage, type Server, type ServerResponse, createServer } from 'node:http';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Address } from '../../../core/cluster.ts';
 import { listen } from '../listen.ts';
+
+// An import would also load the WebSocket client, which slows every start.
+const { createServer } = process.getBuiltinModule('node:http');
 
 /** The response of an HTTP endpoint. */
 export interface Page {

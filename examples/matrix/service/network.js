@@ -1,5 +1,7 @@
-import { request } from 'node:http';
 import { json } from 'node:stream/consumers';
+
+// An import would also load the WebSocket client, which slows every start.
+const { request } = process.getBuiltinModule('node:http');
 
 const timeoutMs = 500;
 

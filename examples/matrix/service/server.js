@@ -1,8 +1,10 @@
 // Serves one kind of object from one kind of store. The variable CONFIG selects both, and a defect.
-import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { electByHeartbeats, electByLease } from './elections.js';
 import { objects } from './objects.js';
+
+// An import would also load the WebSocket client, which slows every start.
+const { createServer } = process.getBuiltinModule('node:http');
 
 const config = JSON.parse(process.env.CONFIG);
 const object = objects[config.object];
