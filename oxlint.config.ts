@@ -31,6 +31,7 @@ const outside = [
   'cli/',
   'scripts/',
   'bin/',
+  'vitest.config.ts',
   '**/*.test.ts',
   'examples/',
   '**/testing/**',
@@ -161,7 +162,6 @@ export default defineConfig({
   jsPlugins: [{ name: 'eslint-js', specifier: 'oxlint-plugin-eslint' }],
   categories: { correctness: 'off' },
   options: { typeAware: true, reportUnusedDisableDirectives: 'error' },
-  ignorePatterns: ['cli/testing/released/', '*.config.js', '*.config.ts'],
   rules: {
     ...enable(syntaxRules),
     'typescript/ban-ts-comment': ['error', { minimumDescriptionLength: 10 }],

@@ -21,7 +21,7 @@ const every = '**/*.test.ts';
 
 // `npm test` runs the plain suite, and `npm run test:NAME` another. DTEST_SUITE may name several, with
 // commas between them.
-const names = (process.env['DTEST_SUITE'] ?? 'plain').split(',');
+const names = (process.env.DTEST_SUITE ?? 'plain').split(',');
 const chosen = names.map((name) => {
   if (name === 'plain') return { include: [every], exclude: Object.values(endings) };
   const ending = endings[name];

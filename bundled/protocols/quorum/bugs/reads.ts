@@ -55,7 +55,7 @@ function withCas(base: Quorum): Quorum {
     step(state, input, nowMs) {
       const reads = readsOf(state);
       const continueCas = (effects: QuorumEffect[]): QuorumEffect[] =>
-        effects.flatMap((effect) => {
+        effects.flatMap((effect): QuorumEffect[] => {
           const cas = effect.kind === 'reply' ? reads.get(effect.id) : undefined;
           if (effect.kind !== 'reply' || cas === undefined) return [effect];
           reads.delete(effect.id);
