@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { isThorough } from '../core/testing/tries.ts';
 import type { CheckContext, Checker } from '../core/checker.ts';
 import type { OpEvent } from '../core/event.ts';
 import { historyOf } from '../core/history.ts';
@@ -56,7 +57,7 @@ describe.each(all.map(([checker, history]) => ({ name: checker.name, checker, hi
   ({ name, checker, history }) => {
     const check = async (context: CheckContext) => checker.check(history, context);
 
-    it('reaches a verdict without limits, and with generous ones', async () => {
+    it.runIf(isThorough)('reaches a verdict without limits, and with generous ones', async () => {
       expect(await check({})).toMatchObject({ checker: name, valid: 'valid' });
       expect(await check({ timeoutMs: 600_000, maxMemoryMb: 10_000 })).toMatchObject({
         valid: 'valid',

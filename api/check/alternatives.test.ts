@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { isThorough } from '../../core/testing/tries.ts';
 import type { Json } from '../../core/json.ts';
 import { checkOne, checkText } from '../testing/check-text.ts';
 import { toJsonLines } from '../testing/records.ts';
@@ -169,7 +170,7 @@ describe('a history of push and pop', () => {
     await fc.assert(property);
   });
 
-  it.each([
+  it.runIf(isThorough).each([
     ['invalid', 'pop'],
     ['unknown', 'shift'],
   ] as const)('is %s if a stream fails after its sample', async (valid, take) => {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { isThorough } from '../../core/testing/tries.ts';
 import { historyOf } from '../../core/history.ts';
 import { getFailureSignature } from '../../runner/shrink/signature.ts';
 import { lock } from '../../workloads/lock.ts';
@@ -7,20 +8,29 @@ import { simulate } from '../run/simulate.ts';
 import { createBudget } from './budget.ts';
 import { searchPlan } from './search-plan.ts';
 
-it('a shrunk bank is still opened, and does not fail without its bug', async () => {
-  const args = 'bank -n 3 --rate 200 --time 500ms --nemesis none'.split(' ');
-  const plan = createSearchPlanner({ system: 'raft', bug: 'client-txn-in-steps', words: args })(1);
-  const {
-    execution,
-    results: { verdict },
-  } = await simulate(plan);
-  const search = { signature: getFailureSignature(verdict)!, verdict, budget: createBudget('100') };
-  const { best } = (await searchPlan({ ...execution, plan }, search))!;
-  expect(best.operations?.[0]?.op).toBe('open-accounts');
-  expect(best.operations?.length).toBeLessThan(15);
-  const mended = await simulate({ ...best, settings: { ...best.settings, bug: 'none' } });
-  expect(mended.results.valid).not.toBe('invalid');
-});
+it.runIf(isThorough)(
+  'a shrunk bank is still opened, and does not fail without its bug',
+  async () => {
+    const args = 'bank -n 3 --rate 200 --time 500ms --nemesis none'.split(' ');
+    const plan = createSearchPlanner({ system: 'raft', bug: 'client-txn-in-steps', words: args })(
+      1,
+    );
+    const {
+      execution,
+      results: { verdict },
+    } = await simulate(plan);
+    const search = {
+      signature: getFailureSignature(verdict)!,
+      verdict,
+      budget: createBudget('100'),
+    };
+    const { best } = (await searchPlan({ ...execution, plan }, search))!;
+    expect(best.operations?.[0]?.op).toBe('open-accounts');
+    expect(best.operations?.length).toBeLessThan(15);
+    const mended = await simulate({ ...best, settings: { ...best.settings, bug: 'none' } });
+    expect(mended.results.valid).not.toBe('invalid');
+  },
+);
 
 it("a candidate is discarded if a client releases another's lock", () => {
   const isMisused = (process: number) => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { isThorough } from '../../core/testing/tries.ts';
 import { compareBenches } from '../compare/compare-benches.ts';
 import { parseGates } from '../compare/gate.ts';
 import { type SampleOptions, sampleBench } from '../compare/testing/sample-bench.ts';
@@ -18,7 +19,7 @@ function next(options: Partial<SampleOptions>, { gate = '', elapsedMs = 100 } = 
 }
 
 describe('a benchmark without a fixed number of rounds', () => {
-  it('doubles its rounds while it is inconclusive, up to twenty', () => {
+  it.runIf(isThorough)('doubles its rounds while it is inconclusive, up to twenty', () => {
     expect([5, 10, 20].map((rounds) => next({ rounds }))).toEqual([10, 20, null]);
   });
 

@@ -5,6 +5,7 @@ import { loadImage } from 'canvas';
 import * as canvasModule from 'canvas';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { isThorough } from '../../core/testing/tries.ts';
 import { sampleRun } from '../testing/sample-run.ts';
 import { buildRunCharts } from './all.ts';
 import { pictureSize, renderPng } from './png.ts';
@@ -57,7 +58,7 @@ async function inkIn(png: Uint8Array, region: { width: number; height: number })
 }
 
 describe('a chart as PNG', () => {
-  it('has its text on a system without any font', async () => {
+  it.runIf(isThorough)('has its text on a system without any font', async () => {
     const titled = await renderWithoutSystemFonts('Latency of every operation');
     const bare = await renderWithoutSystemFonts('');
     const title = { width: 1200, height: 2 * 34 };

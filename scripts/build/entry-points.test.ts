@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { isThorough } from '../../core/testing/tries.ts';
 import { findEntryPoints } from './entry-points.js';
 
 const imports = `import { fork as start } from 'node:child_process';
@@ -42,7 +43,7 @@ it.each([
   );
 });
 
-it('resolves every entry point of dtest', () => {
+it.runIf(isThorough)('resolves every entry point of dtest', () => {
   expect(findEntryPoints(join(import.meta.dirname, '../..'))).toContain(
     'benchmark/load/thread/metronome.ts',
   );

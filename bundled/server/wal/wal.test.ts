@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { tries } from '../../../core/testing/tries.ts';
 import { rngOf } from '../../../core/rng.ts';
 import { type PowerLossDisk, createPowerLossDisk } from '../testing/power-loss-disk.ts';
 import { type Disk, StorageCorruption, type StorageFailure } from './disk.ts';
@@ -321,7 +322,7 @@ describe('crashes', () => {
           base = kept;
         }
       }),
-      { numRuns: 1000 },
+      { numRuns: tries(2000) },
     );
   });
 });

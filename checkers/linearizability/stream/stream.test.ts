@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { tries } from '../../../core/testing/tries.ts';
+import { isThorough, tries } from '../../../core/testing/tries.ts';
 import type { CheckContext } from '../../../core/checker.ts';
 import type { HistoryEvent, OpEvent } from '../../../core/event.ts';
 import { historyOf } from '../../../core/history.ts';
@@ -169,26 +169,29 @@ describe('a stream', () => {
     expect(streamed('register', stale).verdict.summary).toMatch(/key 999: .* the state was 2999$/);
   });
 
-  it('treats an operation as indeterminate if it blocks too many events, and reports that', () => {
-    const waiting = brief('9 invoke write 7');
-    const others = Array.from(
-      { length: 110_000 },
-      (_, at) =>
-        [
-          { index: 2 * at + 1, timeNs: 0, process: 0, phase: 'invoke', op: 'write', value: at },
-          { index: 2 * at + 2, timeNs: 0, process: 0, phase: 'ok', op: 'write', value: at },
-        ] as OpEvent[],
-    ).flat();
-    const events = [...waiting, ...others];
-    const { verdict } = streamed('register', events);
-    expect(verdict.valid).toBe('unknown');
-    expect(verdict.summary).toContain('had to wait');
-    const stale = brief('1 invoke read \n 1 ok read 3').map((event) => ({
-      ...event,
-      index: event.index + 300_000,
-    }));
-    expect(streamed('register', [...events, ...stale]).verdict.valid).toBe('invalid');
-  });
+  it.runIf(isThorough)(
+    'treats an operation as indeterminate if it blocks too many events, and reports that',
+    () => {
+      const waiting = brief('9 invoke write 7');
+      const others = Array.from(
+        { length: 110_000 },
+        (_, at) =>
+          [
+            { index: 2 * at + 1, timeNs: 0, process: 0, phase: 'invoke', op: 'write', value: at },
+            { index: 2 * at + 2, timeNs: 0, process: 0, phase: 'ok', op: 'write', value: at },
+          ] as OpEvent[],
+      ).flat();
+      const events = [...waiting, ...others];
+      const { verdict } = streamed('register', events);
+      expect(verdict.valid).toBe('unknown');
+      expect(verdict.summary).toContain('had to wait');
+      const stale = brief('1 invoke read \n 1 ok read 3').map((event) => ({
+        ...event,
+        index: event.index + 300_000,
+      }));
+      expect(streamed('register', [...events, ...stale]).verdict.valid).toBe('invalid');
+    },
+  );
 
   it('is unknown at the end of its budget, and names the key', () => {
     const enqueues = Array.from({ length: 12 }, (_, at) => at);

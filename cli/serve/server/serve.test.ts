@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { isThorough } from '../../../core/testing/tries.ts';
 import { isAllowedHost, isLoopback, isSameOrigin, createCsrfToken } from './guard.ts';
 import { entryId, parseEntryId } from './paths.ts';
 import { sampleEvents, sampleStore } from './testing/sample-store.ts';
@@ -88,7 +89,7 @@ describe('the list', () => {
     expect((await request('/?system=new')).text).toContain('other words');
   });
 
-  it('handles a thousand runs on repeated requests', async () => {
+  it.runIf(isThorough)('handles a thousand runs on repeated requests', async () => {
     using many = sampleStore();
     for (let number = 0; number < 1000; number++) many.run({ number });
     await using own = await serverOf(many);
