@@ -1,4 +1,5 @@
 // Runs before each test file.
+import { flushCompileCache } from 'node:module';
 import fc from 'fast-check';
 import { forgetSecrets } from '../secrets/mask.ts';
 import './resolve-package-name.ts';
@@ -7,3 +8,5 @@ import './resolve-package-name.ts';
 fc.configureGlobal({ seed: Number(process.env.DTEST_PROPERTY_SEED ?? 1) });
 // Files share a process, and the secrets of one would be masked in the next.
 forgetSecrets();
+// Vitest kills its workers, so they would never write the cache for the processes that tests start.
+flushCompileCache();
