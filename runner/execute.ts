@@ -19,7 +19,14 @@ import { type Observer, observe } from './observer.ts';
 import { areLinksUsed } from './faults/link-use.ts';
 import { shouldVerifyHealing, verifyHealing } from './faults/healing.ts';
 import { createKeyGuard } from './clients/key-guard.ts';
-import { type Monitoring, findEarlyExits, monitorCluster, unlessCrashed } from './monitor.ts';
+import {
+  type Logs,
+  type Monitoring,
+  findEarlyExits,
+  monitorCluster,
+  readLogs,
+  unlessCrashed,
+} from './monitor.ts';
 import { createProgressMeter } from './progress.ts';
 import { listViolatedAssumptions } from './faults/violated-assumptions.ts';
 import { explainInterruption } from './phases/readiness.ts';
@@ -166,6 +173,8 @@ async function runClients(
   await using workers = createWorkers({ ...clientOptions, concurrency, firstKey, guarded });
   // In real time, some clients take seconds to start, which must not count as the system's latency.
   if (test.world.time === undefined) await workers.connect();
+  // Must finish before the workload, or a crash in its first operations would count as part of startup.
+  const startupLogs = await readLogs(cluster);
 
   const recorder = createRecorder(sink, clock, stopConditions.see);
   // The run's clock starts after the baseline.
@@ -178,16 +187,18 @@ async function runClients(
     intervalMs: inspectIntervalMs,
     onSample: listener.onSample,
   });
-  return await runPhases({ ...ready, recorder, observer, workers, readsAbsentKeys }, balancer);
+  const context = { ...ready, recorder, observer, workers, readsAbsentKeys };
+  return await runPhases(context, balancer, startupLogs);
 }
 
 /** Runs the workload under faults, heals them, waits for recovery, and performs the final reads. */
 async function runPhases(
   context: RunContext,
   balancer: LoadBalancer | undefined,
+  startupLogs: Logs,
 ): Promise<Execution> {
   const { test, cluster, recorder, observer, meter, stopConditions } = context;
-  using monitor = monitorCluster(context);
+  using monitor = monitorCluster(context, startupLogs);
 
   const { mainEndNs, unissued, unhealed, driver } = await runMainPhase(context);
   const healing = await verifyHealingIfPossible(context, unhealed);

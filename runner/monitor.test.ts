@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { listExitedByDesign } from './monitor.ts';
+import { type Script, createStore, runScript } from './testing/scripted-cluster.ts';
 
 /** A node with one incarnation for each exit code. Null stands for one that still runs. */
 function createNode(id: string, ...codes: (number | null)[]) {
@@ -18,4 +19,24 @@ it('a node has exited by design only if its last process ended with a declared e
     recorder: { nowNs: () => 1e9 },
   } as never);
   expect(exited.map(({ id }) => id)).toEqual(['n1']);
+});
+
+it.each([
+  ['before the workload', 'valid', 0],
+  ["at the workload's first write", 'invalid', 1],
+])('a run with a crash that is logged %s is %s', async (_, expected, writesBeforeCrash) => {
+  const store = createStore();
+  const exception = 'Exception in thread "main" java.lang.IllegalStateException';
+  let writes = 0;
+  const script: Script = {
+    system: { traits: { defaultNodes: 3 } },
+    respond(node, op, scene) {
+      if (op.op === 'write') writes++;
+      return store.respond(node, op, scene);
+    },
+    readLog: () => (writes >= writesBeforeCrash ? exception : ''),
+  };
+  const { valid, reason } = await runScript(script, { time: '3s', rate: 50, nemesis: 'none' });
+  expect(valid, reason).toBe(expected);
+  expect(reason.includes(exception)).toBe(expected === 'invalid');
 });

@@ -40,20 +40,19 @@ type MonitorContext = Pick<RunContext, 'test' | 'cluster' | 'recorder'>;
 
 /**
  * Starts monitoring the processes and links of a ready cluster. `finish` returns the link samples,
- * process lifetimes and crashes.
+ * process lifetimes and crashes. Exceptions in `startupLogs` are not crashes: while a cluster forms,
+ * a program may fail and be restarted until its peers are up.
  */
-export function monitorCluster(context: MonitorContext): Monitor {
+export function monitorCluster(context: MonitorContext, startupLogs: Logs): Monitor {
   const { test, cluster, recorder } = context;
   const nodes = cluster.nodes.filter(isMonitored);
-  // While a cluster forms, a program may fail and be restarted until its peers are up.
-  const startupLogs = readLogs(nodes);
   const sampler = sampleLinks(cluster.network, test, recorder.nowNs);
   return {
     async finish() {
       const links = await sampler?.finish();
       if (nodes.length === 0) return { links };
       // Logs first: an exit after this point has no exception in them that would count twice.
-      const logs = { startup: await startupLogs, final: await readLogs(nodes) };
+      const logs = { startup: startupLogs, final: await readLogs(cluster) };
       const lifetimes = await listLifetimes(nodes, recorder.nowNs);
       return { links, lifetimes, ...findCrashes(context, lifetimes, logs) };
     },
@@ -61,14 +60,15 @@ export function monitorCluster(context: MonitorContext): Monitor {
   };
 }
 
-type Logs = ReadonlyMap<NodeId, string>;
+export type Logs = ReadonlyMap<NodeId, string>;
 
-async function readLogs(nodes: readonly Node[]): Promise<Logs> {
+/** Reads the logs of the monitored nodes. */
+export async function readLogs({ nodes }: Cluster): Promise<Logs> {
   const read = async (node: Node): Promise<[NodeId, string]> => [
     node.id,
     await node.logs().catch(() => ''),
   ];
-  return new Map(await Promise.all(nodes.map(read)));
+  return new Map(await Promise.all(nodes.filter(isMonitored).map(read)));
 }
 
 async function listLifetimes(

@@ -39,6 +39,8 @@ export interface Script {
   /** Default: every node serves clients, and none reports a leader. */
   inspect?(node: string, scene: Scene): NodeStatus;
   onStart?(node: string, scene: Scene): void;
+  /** Makes the nodes monitored. A log takes a second to read, as from a busy Docker daemon. */
+  readonly readLog?: (node: string) => string;
   readonly storesData?: boolean;
   /** When the world reports that it has lost control, after which links cannot be changed. */
   readonly controlLostMs?: number;
@@ -72,7 +74,7 @@ export async function runScript(
 ) {
   const time = createSimulation();
   const { clock } = time;
-  const { controlLostMs = Infinity } = script;
+  const { controlLostMs = Infinity, readLog } = script;
   const running = new Set(['n1', 'n2', 'n3']);
   let cut: readonly Link[] = [];
   let cutAtMs = 0;
@@ -102,6 +104,10 @@ export async function runScript(
       },
       isRunning: () => Promise.resolve(running.has(id)),
       logs: () => Promise.resolve(''),
+      ...(readLog && {
+        logs: () => clock.sleep(1000).then(() => readLog(id)),
+        incarnations: () => Promise.resolve([]),
+      }),
       storesData: () => Promise.resolve(script.storesData === true),
     })),
     network: {
