@@ -3,9 +3,13 @@ import { flushCompileCache } from 'node:module';
 import fc from 'fast-check';
 import { forgetSecrets } from '../secrets/mask.ts';
 import './resolve-package-name.ts';
+import { isThorough } from './tries.ts';
 
 // Every property test has the same cases in each run. To try other cases, set DTEST_PROPERTY_SEED.
-fc.configureGlobal({ seed: Number(process.env.DTEST_PROPERTY_SEED ?? 1) });
+fc.configureGlobal({
+  seed: Number(process.env.DTEST_PROPERTY_SEED ?? 1),
+  numRuns: isThorough ? 100 : 25,
+});
 // Files share a process, and the secrets of one would be masked in the next.
 forgetSecrets();
 // Vitest kills its workers, so they would never write the cache for the processes that tests start.
