@@ -27,8 +27,8 @@ it.runIf(isThorough)(
     const { best } = (await searchPlan({ ...execution, plan }, search))!;
     expect(best.operations?.[0]?.op).toBe('open-accounts');
     expect(best.operations?.length).toBeLessThan(15);
-    const mended = await simulate({ ...best, settings: { ...best.settings, bug: 'none' } });
-    expect(mended.results.valid).not.toBe('invalid');
+    const fixed = await simulate({ ...best, settings: { ...best.settings, bug: 'none' } });
+    expect(fixed.results.valid).not.toBe('invalid');
   },
 );
 

@@ -322,7 +322,7 @@ describe('crashes', () => {
           base = kept;
         }
       }),
-      { numRuns: tries(2000) },
+      { numRuns: tries(5000) },
     );
   });
 });
