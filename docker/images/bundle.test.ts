@@ -2,22 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { bundledFiles, listImportedPackages } from './bundle.ts';
-
-describe('the packages that code imports', () => {
-  it.each([
-    ["import { pack } from 'msgpackr';", ['msgpackr']],
-    ["import a, { type B } from '@scope/name/deep/file.js';", ['@scope/name']],
-    ["import 'effects';", ['effects']],
-    ["export { x } from 'exported';", ['exported']],
-    ["import {\n  one,\n  two,\n} from 'lines';", ['lines']],
-    ["import type { Only } from 'types';", []],
-    ["import { readFile } from 'node:fs';\nimport { mine } from './mine.ts';", []],
-    ["const text = `import x from 'quoted'`;", []],
-  ])('in %j are %j', (text, expected) => {
-    expect(listImportedPackages([{ path: 'a.ts', content: Buffer.from(text) }])).toEqual(expected);
-  });
-});
+import { bundledFiles } from './bundle.ts';
 
 describe('the bundle', () => {
   let root: string;
@@ -29,7 +14,11 @@ describe('the bundle', () => {
     writeFileSync(join(root, path), text);
   };
 
-  it('contains only the source files and the packages that they need', () => {
+  const declare = (directories: string[], packages: string[]) =>
+    write('pkg/docker/images/bundled/contents.json', JSON.stringify({ directories, packages }));
+
+  it('contains only the declared source files and packages, with their dependencies', () => {
+    declare(['core', 'bundled'], ['used']);
     write('pkg/core/a.ts', '');
     write('pkg/core/a.test.ts', "import { it } from 'vitest';");
     write('pkg/core/testing/model.ts', "import fc from 'fast-check';");
@@ -53,7 +42,7 @@ describe('the bundle', () => {
   });
 
   it('names the package that is missing', () => {
-    write('bundled/server/main.ts', "import 'nowhere-to-be-found';");
-    expect(() => bundledFiles(root)).toThrow('needs the package nowhere-to-be-found');
+    declare([], ['nowhere-to-be-found']);
+    expect(() => bundledFiles(join(root, 'pkg'))).toThrow('needs the package nowhere-to-be-found');
   });
 });

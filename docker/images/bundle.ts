@@ -2,50 +2,34 @@ import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ContextFile } from './tags.ts';
 
-/** The directories of this package that the bundled server needs. */
-const sourceDirectories = ['core', 'bundled'];
+/** What a node needs. The build fails if a node's program imports anything else. */
+interface ImageContents {
+  /** Directories of this package. */
+  readonly directories: readonly string[];
+  readonly packages: readonly string[];
+}
+
+const contentsFile = 'docker/images/bundled/contents.json';
 /** Directories to skip: test helpers, and packages, which are collected by name. */
 const skipped = new Set(['testing', 'node_modules']);
 
 /**
  * Lists the files of the bundled image: this package's code as it is (TypeScript in a checkout,
- * JavaScript when installed), and the packages that it imports, found by scanning it.
+ * JavaScript when installed), and the packages that it imports.
  */
 export function bundledFiles(packageRoot: string): ContextFile[] {
-  const own = sourceDirectories
-    .filter((directory) => existsSync(join(packageRoot, directory)))
+  const { directories, packages } = JSON.parse(
+    readFileSync(join(packageRoot, contentsFile), 'utf8'),
+  ) as ImageContents;
+  const own = directories
     .flatMap((directory) => listFiles(packageRoot, directory).filter((path) => isProgram(path)))
     .map((path) => contextFile(packageRoot, path, path));
   const manifest = JSON.stringify({ name: 'dtest-host', private: true, type: 'module' });
   return [
     ...own,
     { path: 'package.json', content: Buffer.from(manifest) },
-    ...collectPackages(packageRoot, listImportedPackages(own)),
+    ...collectPackages(packageRoot, packages),
   ];
-}
-
-/** Lists the packages that the files import, ignoring type-only imports. */
-export function listImportedPackages(files: readonly ContextFile[]): string[] {
-  const names = new Set<string>();
-  for (const { content } of files) {
-    const text = Buffer.from(content).toString('utf8');
-    const found = text.matchAll(
-      /^(?:import|export)\s+(?!type\b)(?:[^'";]*?from\s+)?['"]([^'"]+)['"]/gm,
-    );
-    for (const [, from] of found) {
-      const name = from === undefined ? undefined : packageName(from);
-      if (name !== undefined) names.add(name);
-    }
-  }
-  return [...names].sort();
-}
-
-function packageName(from: string): string | undefined {
-  if (from.startsWith('.') || from.startsWith('node:')) return undefined;
-  return from
-    .split('/')
-    .slice(0, from.startsWith('@') ? 2 : 1)
-    .join('/');
 }
 
 /** Collects the packages and their transitive dependencies in a flat `node_modules/`. */

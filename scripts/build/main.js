@@ -4,6 +4,7 @@ import { cpSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:f
 import { basename, join } from 'node:path';
 import { compile } from './compile.js';
 import { findEntryPoints } from './entry-points.js';
+import { verifyImageContents } from './image-contents.js';
 import { bundlePackages } from './packages.js';
 import { bundleProgram } from './program.js';
 import { dropUnusedTypes } from './types.js';
@@ -34,5 +35,6 @@ const { name, version, exports, dependencies } = JSON.parse(
 writeFileSync(join(dist, 'package.json'), JSON.stringify({ name, version, type: 'module' }));
 dropUnusedTypes(dist, join(root, exports['.'].types));
 await bundlePackages({ root, dist, installed: Object.keys(dependencies) });
+verifyImageContents(dist, entryPoints);
 // Standard output of `npm pack` must stay machine-readable.
 process.stderr.write(`built ${readdirSync(dist, { recursive: true }).length} files into dist/\n`);

@@ -1,0 +1,1 @@
+export function verifyImageContents(dist: string, entryPoints: readonly string[]): void;
