@@ -132,7 +132,7 @@ export type { MergeOptions, MergeStep } from './campaign/merge/merge.ts';
 export type { CompareOptions, CompareResult } from './benchmark/compare/command/compare.ts';
 export type { CampaignStep } from './campaign/simulate-seeds.ts';
 export { type DtestConfig, defineConfig } from './api/define-config.ts';
-export { UsageError } from './api/failure.ts';
+export { UsageError } from './core/failure.ts';
 export { type NemesisDefinition, defineNemesis } from './systems/custom/faults/define-nemesis.ts';
 export type { NemesisContext, NemesisNode } from './systems/custom/faults/nemesis-context.ts';
 export type { DataFiles } from './core/real-node.ts';

@@ -1,6 +1,6 @@
 import { openClusters } from '../worlds/existing/open-clusters.ts';
 import { escapeOutput } from '../reports/markup/terminal.ts';
-import { messageOf } from './failure.ts';
+import { messageOf } from '../core/failure.ts';
 
 let isHealing = false;
 

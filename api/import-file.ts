@@ -1,5 +1,5 @@
 import { importFile as importAny } from '../systems/custom/import-file.ts';
-import { UsageError, messageOf } from './failure.ts';
+import { UsageError, messageOf } from '../core/failure.ts';
 
 /**
  * Imports a user's file and returns its default export. Throws `UsageError` if the file cannot be

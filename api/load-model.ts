@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { models } from '../checkers/models/index.ts';
 import type { ModelEntry } from '../checkers/models/model.ts';
-import { UsageError } from './failure.ts';
+import { UsageError } from '../core/failure.ts';
 import { importFile } from './import-file.ts';
-import { lookUp } from './lookup.ts';
+import { lookUp } from '../core/lookup.ts';
 
 /** Loads the model that `--model` names: a bundled one, or a file such as `./my-model.ts`. */
 export async function loadModel(text: string): Promise<ModelEntry> {

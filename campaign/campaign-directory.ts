@@ -5,7 +5,7 @@ import { splitLines } from '../checkers/formats/lines.ts';
 import { textChunks } from '../results/lines.ts';
 import { isLink, readJson, writeJson } from '../results/run-directory.ts';
 import { createTimestampedDirectory } from '../results/timestamped-directory.ts';
-import { UsageError, messageOf } from '../api/failure.ts';
+import { UsageError, messageOf } from '../core/failure.ts';
 import { quoteSavedCommand } from '../api/saved-data/saved-command.ts';
 import { shellQuote } from '../core/shell-quote.ts';
 import type { CampaignPlan } from './campaign-plan.ts';

@@ -1,4 +1,4 @@
-import { UsageError } from '../api/failure.ts';
+import { UsageError } from '../core/failure.ts';
 import { unmaskSettings } from '../api/run/masked-settings.ts';
 import { parseSetting } from '../api/run/settings.ts';
 import type { Combination } from './combinations.ts';

@@ -2,7 +2,7 @@ import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { UsageError } from '../api/failure.ts';
+import { UsageError } from '../core/failure.ts';
 import { describeVariedOptions } from './campaign-plan.ts';
 import {
   type Axis,

@@ -3,7 +3,7 @@ import { currentRevision } from '../core/revision.ts';
 import type { Plan } from '../core/run.ts';
 import { bundledSystems } from '../systems/index.ts';
 import { workloads } from '../workloads/index.ts';
-import { UsageError } from '../api/failure.ts';
+import { UsageError } from '../core/failure.ts';
 import { findSystem } from '../api/registry/find-system.ts';
 import { type Parts, resolveParts } from '../api/registry/parts.ts';
 import { createPlan } from '../api/run/plan.ts';

@@ -7,7 +7,7 @@ import type { Outcome } from '../reports/campaign/campaign-summary.ts';
 import { createNodeNamer } from '../reports/node-names.ts';
 import { exceptionsChecker } from '../runner/verdict/exceptions.ts';
 import { classifyFailure, classifyReason } from '../runner/verdict/failure-kind.ts';
-import { messageOf } from '../api/failure.ts';
+import { messageOf } from '../core/failure.ts';
 
 /** A summary of one run, small enough to keep for a million runs. */
 export interface Digest {

@@ -1,5 +1,5 @@
 import { plural } from '../reports/format.ts';
-import { UsageError } from '../api/failure.ts';
+import { UsageError } from '../core/failure.ts';
 import type { ProgressOptions } from '../api/progress-options.ts';
 import { type SeedCoverage, selectParents } from './breeding.ts';
 import { parseCombinationFlags } from './campaign-plan.ts';

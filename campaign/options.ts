@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import type { Completed, Option, Options, SeveralOption } from '../api/options/option.ts';
+import type { Completed, Option, Options, SeveralOption } from '../core/option.ts';
 import { storeOption } from '../api/options/store.ts';
 import { runOptions } from '../api/run/options.ts';
 import { trustValuesOption } from '../api/saved-data/trust-option.ts';

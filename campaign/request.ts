@@ -2,7 +2,7 @@ import { takeFirst } from '../core/first-of.ts';
 import { count, plural } from '../reports/format.ts';
 import { markAsLocal } from '../results/local-mark.ts';
 import { parseDuration } from '../api/durations.ts';
-import { UsageError } from '../api/failure.ts';
+import { UsageError } from '../core/failure.ts';
 import { toFlagName } from '../api/options/accept.ts';
 import { formatArguments } from '../api/options/arguments.ts';
 import { readPackageJson } from '../api/package-root.ts';

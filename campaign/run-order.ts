@@ -1,4 +1,4 @@
-import { UsageError } from '../api/failure.ts';
+import { UsageError } from '../core/failure.ts';
 import { type SeedRange, countSeeds } from './seeds.ts';
 
 /** Identifies a run within a campaign. */

@@ -1,4 +1,4 @@
-import { UsageError } from '../api/failure.ts';
+import { UsageError } from '../core/failure.ts';
 import type { Planner } from './combinations.ts';
 import type { Digest } from './digest.ts';
 import { type FailureGroups, createFailureGroups } from './failure-groups.ts';

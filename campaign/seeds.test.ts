@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { UsageError } from '../api/failure.ts';
+import { UsageError } from '../core/failure.ts';
 import { countSeeds, parseSeeds, iterateSeeds } from './seeds.ts';
 
 describe('parseSeeds', () => {

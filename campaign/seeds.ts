@@ -1,4 +1,4 @@
-import { UsageError } from '../api/failure.ts';
+import { UsageError } from '../core/failure.ts';
 
 /** An inclusive range of seeds. */
 export interface SeedRange {

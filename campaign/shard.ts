@@ -1,4 +1,4 @@
-import { UsageError } from '../api/failure.ts';
+import { UsageError } from '../core/failure.ts';
 
 /**
  * Shard `number` of `of`: a subset of a campaign's runs that a machine determines without

@@ -1,7 +1,7 @@
 import type { Plan } from '../core/run.ts';
 import { sameData } from '../core/same-data.ts';
 import { UnsupportedUse } from '../core/unsupported-use.ts';
-import { messageOf } from '../api/failure.ts';
+import { messageOf } from '../core/failure.ts';
 import { simulate } from '../api/run/simulate.ts';
 import { verifyPlan } from '../api/run/verify.ts';
 import { formatDifference } from '../worlds/simulator/run-twice.ts';

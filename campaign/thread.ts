@@ -2,7 +2,7 @@ import { parentPort } from 'node:worker_threads';
 import type { Json } from '../core/json.ts';
 import type { Plan } from '../core/run.ts';
 import { classifyFailure } from '../runner/verdict/failure-kind.ts';
-import { messageOf } from '../api/failure.ts';
+import { messageOf } from '../core/failure.ts';
 import { loadParts } from '../api/registry/parts.ts';
 import type { Digest } from './digest.ts';
 import { simulateToDigest } from './simulate-to-digest.ts';

@@ -1,7 +1,7 @@
 // Finds and runs a command with oclif.
 import { Config, type Interfaces, run, settings } from '@oclif/core';
 import { delayJitOptimization } from '../api/compile-late.ts';
-import { lookUp } from '../api/lookup.ts';
+import { lookUp } from '../core/lookup.ts';
 import { readPackageJson, packageRoot } from '../api/package-root.ts';
 import { entryPath } from '../core/entry-point.ts';
 

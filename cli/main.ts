@@ -6,7 +6,7 @@ import { exitCodeAfterFailedWrite, exitCodes } from '../core/exit-codes.ts';
 import { NotText } from '../results/lines.ts';
 import { formatParseError } from './shared/parse-errors.ts';
 import { exitAfterHealing } from '../api/exit-after-healing.ts';
-import { UsageError, messageOf } from '../api/failure.ts';
+import { UsageError, messageOf } from '../core/failure.ts';
 import { checkWithoutFlags, isCheckWithoutFlags } from './check/without-flags.ts';
 
 /** Runs one command line, then exits the process with its exit code. */

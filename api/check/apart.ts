@@ -1,6 +1,6 @@
 // The entry point of the subprocess that checks histories for `check-process.ts`.
 import { delayJitOptimization } from '../compile-late.ts';
-import { messageOf } from '../failure.ts';
+import { messageOf } from '../../core/failure.ts';
 import type { CheckJob, ChildMessage, ParentMessage, TaskJob } from './check-process.ts';
 import { checkSource } from './check-source.ts';
 import { inputErrors } from './input-errors.ts';

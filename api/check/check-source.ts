@@ -6,7 +6,7 @@ import type { CheckContext } from '../../core/checker.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Explanation } from '../../reports/explanation/explanation.ts';
 import { loadModel } from '../load-model.ts';
-import type { Completed } from '../options/option.ts';
+import type { Completed } from '../../core/option.ts';
 import { type AssumedValues, listAssumedValues } from './assumed-values.ts';
 import type { CheckerSelection } from './choose-checker.ts';
 import { type PlainSource, describeSkippedFiles } from './history-source.ts';

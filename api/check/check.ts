@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { History } from '../../core/history.ts';
 import { type Validity, mergeValidity } from '../../core/verdict.ts';
-import { UsageError, messageOf } from '../failure.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { checkResponsively, createStoppedResult } from './choose-process.ts';
 import { createCheckProcess } from './check-process.ts';

@@ -11,8 +11,8 @@ import { needsRealTime } from '../../checkers/transactions/levels.ts';
 import { weakLevels } from '../../checkers/transactions/weak-levels.ts';
 import type { Checker } from '../../core/checker.ts';
 import type { HistoryEvent } from '../../core/event.ts';
-import { UsageError, messageOf } from '../failure.ts';
-import { lookUp } from '../lookup.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
+import { lookUp } from '../../core/lookup.ts';
 import { checkerOptions, modelledCheckers } from './checker-options.ts';
 
 /**

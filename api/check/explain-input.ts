@@ -5,7 +5,7 @@ import { OutOfOrder } from '../../checkers/formats/order/order-watch.ts';
 import type { HistoryRecord } from '../../checkers/formats/record.ts';
 import { type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { JsonObject } from '../../core/json.ts';
-import { messageOf } from '../failure.ts';
+import { messageOf } from '../../core/failure.ts';
 import { findAdvice } from './advice.ts';
 import { type CheckSettings, openUncheckedHistory } from './check-source.ts';
 import { isInputError } from './input-errors.ts';

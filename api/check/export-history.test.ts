@@ -10,7 +10,7 @@ import type { HistoryEvent } from '../../core/event.ts';
 import type { Model } from '../../checkers/models/model.ts';
 import { checkFiles } from '../../cli/check/check-files.ts';
 import { exportHistory } from './export-history.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { checkFlagsFor, filesOf } from '../../cli/testing/check-flags-for.ts';
 
 let directory = '';

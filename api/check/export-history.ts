@@ -1,5 +1,5 @@
 import { rename, rm, stat, writeFile } from 'node:fs/promises';
-import { UsageError, messageOf } from '../failure.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
 import { createCheckProcess } from './check-process.ts';
 import { type TaskOutcome, runTaskOnFile } from './run-task.ts';
 import { type HistoryOptions, createSettings } from './settings.ts';

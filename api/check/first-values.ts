@@ -3,7 +3,7 @@ import { parseExactJson } from '../../core/exact-json.ts';
 import type { History } from '../../core/history.ts';
 import type { Json } from '../../core/json.ts';
 import { valueKey, toCanonicalJson } from '../../checkers/models/value.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 
 /** The initial values of the keys of a history. */
 export interface FirstValues {

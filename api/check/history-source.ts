@@ -18,7 +18,7 @@ import { Readable } from 'node:stream';
 import { isLinux } from '../../core/platform.ts';
 import { historyFile } from '../../results/run-directory.ts';
 import { isRoundDirectory, roundHistory } from '../../results/op-log/round-history.ts';
-import { UsageError, messageOf } from '../failure.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
 
 /** The display name of `-`. */
 export const standardInput = 'standard input';

@@ -1,7 +1,7 @@
 import { BadInput } from '../../checkers/formats/bad-input.ts';
 import { NotKeyed } from '../../checkers/formats/keyed.ts';
 import { NotText } from '../../results/lines.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 
 /** The errors that are caused by a file or an option, not by dtest. */
 export const inputErrors = [UsageError, BadInput, NotKeyed, NotText] as const;

@@ -12,7 +12,7 @@ import {
 import { type TimeUnit, timeUnits } from '../../checkers/formats/times.ts';
 import { parseExactJson } from '../../core/exact-json.ts';
 import { type Json, isObject } from '../../core/json.ts';
-import { UsageError, messageOf } from '../failure.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
 
 /** The options that describe the fields of a history. */
 export interface MappingFlags {

@@ -12,8 +12,8 @@ import type { ModelEntry } from '../../checkers/models/model.ts';
 import type { HistoryEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { textChunks } from '../../results/lines.ts';
-import { UsageError } from '../failure.ts';
-import { lookUp } from '../lookup.ts';
+import { UsageError } from '../../core/failure.ts';
+import { lookUp } from '../../core/lookup.ts';
 import type { PlainSource } from './history-source.ts';
 import {
   type FirstValues,

@@ -1,6 +1,6 @@
 import { checkerOptions, storedForbid, toStoredValue } from './checker-options.ts';
 import { formatDuration, parseDuration } from '../durations.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import type { CheckerOptions } from '../../checkers/index.ts';
 import { parseExactJson } from '../../core/exact-json.ts';
 import type { Json, JsonObject } from '../../core/json.ts';

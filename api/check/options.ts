@@ -1,5 +1,5 @@
 import { roles } from '../../checkers/formats/mapping/mapping.ts';
-import type { Options } from '../options/option.ts';
+import type { Options } from '../../core/option.ts';
 
 /** The options that say how to read a history file, for every command that takes one. */
 export const readingOptions = {

@@ -2,7 +2,7 @@ import { minRecordedOperations } from '../../checkers/formats/record.ts';
 import { models } from '../../checkers/models/index.ts';
 import type { Checker } from '../../core/checker.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import { messageOf } from '../failure.ts';
+import { messageOf } from '../../core/failure.ts';
 import type { CheckerSelection, ChosenChecker } from './choose-checker.ts';
 import { type ReadDiagnostics, unknown } from './check-request.ts';
 import type { Witness } from './witness.ts';

@@ -1,5 +1,5 @@
 import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 
 /** The meaning of a read that returns null: the key had no value, or the result is unknown. */
 export type NilReads = 'nothing' | 'unknown';

@@ -5,8 +5,8 @@ import { describeUnrecognized } from '../../checkers/formats/mapping/findings.ts
 import { type EventWriter, writers } from '../../checkers/formats/write-jepsen.ts';
 import type { HistoryEvent } from '../../core/event.ts';
 import { escapeOutput } from '../../reports/markup/terminal.ts';
-import { UsageError } from '../failure.ts';
-import { lookUp } from '../lookup.ts';
+import { UsageError } from '../../core/failure.ts';
+import { lookUp } from '../../core/lookup.ts';
 import { type CheckSettings, openUncheckedHistory } from './check-source.ts';
 import type { PlainSource } from './history-source.ts';
 import { ensureOrdered } from './in-order.ts';

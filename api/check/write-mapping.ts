@@ -2,7 +2,7 @@ import { draftMapping } from '../../checkers/formats/draft/draft-mapping.ts';
 import type { MappingFunction } from '../../checkers/formats/mapping-function.ts';
 import type { HistoryRecord } from '../../checkers/formats/record.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { type CheckSettings, openUncheckedHistory } from './check-source.ts';
 import type { PlainSource } from './history-source.ts';
 import { parseRenames } from './reinterpreted-events.ts';

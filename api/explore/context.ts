@@ -5,7 +5,7 @@ import type { Address } from '../../core/cluster.ts';
 import type { Json } from '../../core/json.ts';
 import { discoverInHeaders } from '../../core/secrets/discover.ts';
 import { formatDuration, parseDuration } from '../durations.ts';
-import { UsageError, messageOf } from '../failure.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
 import type { CaseClock } from './case-clock.ts';
 import type { Scenario, ScenarioResponse, ScenarioRole, ScenarioTools } from './scenario.ts';
 import type { Scheduler } from './scheduler.ts';

@@ -18,7 +18,7 @@ import { createTimestampedDirectory } from '../../results/timestamped-directory.
 import { waitForReadiness } from '../../runner/phases/readiness.ts';
 import type { DefinedSystem } from '../../systems/custom/definition.ts';
 import { parseDuration } from '../durations.ts';
-import { UsageError, messageOf } from '../failure.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
 import { validateOptions } from '../options/accept.ts';
 import { ownerMark } from '../owner.ts';
 import type { ProgressOptions } from '../progress-options.ts';

@@ -1,4 +1,4 @@
-import type { Given, Options } from '../options/option.ts';
+import type { Given, Options } from '../../core/option.ts';
 import { runOptions } from '../run/options.ts';
 
 /** The options of `dtest explore`. */

@@ -5,7 +5,7 @@ import type { StatementConnection } from '../../core/statement.ts';
 import type { Problem, Step } from '../../reports/exploration/exploration.ts';
 import { runWithOwner } from '../../systems/custom/stray-errors.ts';
 import { formatDuration } from '../durations.ts';
-import { UsageError, messageOf } from '../failure.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
 import { CaseClock } from './case-clock.ts';
 import type { Case } from './cases.ts';
 import { TimeoutError, createContext, isAssertion } from './context.ts';

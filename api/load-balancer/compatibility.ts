@@ -1,6 +1,6 @@
 import type { WorldName } from '../../core/cluster.ts';
 import type { System } from '../../core/system.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 
 /**
  * Returns the reason, as a clause, why a load balancer cannot be used with this system and world

@@ -1,6 +1,6 @@
-import { UsageError } from '../failure.ts';
-import { lookUp } from '../lookup.ts';
-import type { Completed, Option, Options, TextOption } from './option.ts';
+import { UsageError } from '../../core/failure.ts';
+import { lookUp } from '../../core/lookup.ts';
+import type { Completed, Option, Options, TextOption } from '../../core/option.ts';
 
 /**
  * Validates options against a table and adds the defaults. A name may be spelled as a property

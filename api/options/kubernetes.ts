@@ -1,4 +1,4 @@
-import type { Options } from './option.ts';
+import type { Options } from '../../core/option.ts';
 
 /** The options of `--world kubernetes`. */
 export const kubernetesOptions = {

@@ -1,4 +1,4 @@
-import type { Option } from './option.ts';
+import type { Option } from '../../core/option.ts';
 
 export const storeOption = {
   kind: 'text',

@@ -18,8 +18,8 @@ import { getErrorCode } from '../../systems/custom/outcomes.ts';
 import { createDatabase } from '../../systems/databases/index.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { workloads } from '../../workloads/index.ts';
-import { UsageError, messageOf } from '../failure.ts';
-import { lookUp } from '../lookup.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
+import { lookUp } from '../../core/lookup.ts';
 
 /**
  * Resolves `--system`: a bundled system, a file such as `./my-system.ts`, a Maelstrom program such

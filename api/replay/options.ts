@@ -1,5 +1,5 @@
 import { kubernetesOptions } from '../options/kubernetes.ts';
-import type { Options } from '../options/option.ts';
+import type { Options } from '../../core/option.ts';
 import { storeOption } from '../options/store.ts';
 import { trustValuesOption } from '../saved-data/trust-option.ts';
 

@@ -1,6 +1,6 @@
 import type { World } from '../../core/system.ts';
 import { type RecordedRun, createExplicitPlan } from '../../runner/explicit-plan.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import type { Parts } from '../registry/parts.ts';
 import { type SavedRun, isFinished } from '../run/open-run.ts';
 import { type ConvertedPlan, convertPlan } from './convert-plan.ts';

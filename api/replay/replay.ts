@@ -4,7 +4,7 @@ import { type Validity, mergeValidity } from '../../core/verdict.ts';
 import { plural } from '../../reports/format.ts';
 import { type Interval, wilsonInterval } from '../../runner/verdict/confidence.ts';
 import { validateOptions } from '../options/accept.ts';
-import type { Completed, Given } from '../options/option.ts';
+import type { Completed, Given } from '../../core/option.ts';
 import { type Parts, loadParts } from '../registry/parts.ts';
 import { type RunResult, cleanAndRun } from '../run/run-result.ts';
 import { type SavedRun, admitRun, isFinished, openRun } from '../run/open-run.ts';

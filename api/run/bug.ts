@@ -2,7 +2,7 @@ import type { Bug } from '../../core/bug.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
 import { systems } from '../../systems/index.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { findNearest } from '../../core/nearest.ts';
 
 /** The planted bug that the settings enable, or null. */

@@ -7,9 +7,9 @@ import type { PlannedCheckerOptions, Workload, WorkloadOptions } from '../../cor
 import { checkerOptions, describeCheckerFlag, forbidOrAllow } from '../check/checker-options.ts';
 import { formatCheckerFlags, parseCheckerFlags } from '../check/option-values.ts';
 import { parseDuration } from '../durations.ts';
-import { UsageError, messageOf } from '../failure.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
 import { validateOptions, toFlagName } from '../options/accept.ts';
-import type { Completed } from '../options/option.ts';
+import type { Completed } from '../../core/option.ts';
 import { defaultDeadlineMs } from '../../runner/phases/settle.ts';
 import type { RunOption, RunOptionTable } from './run-option.ts';
 

@@ -11,7 +11,7 @@ import {
   planFaults,
 } from '../../runner/faults/fault-plan.ts';
 import { usesNamespaces } from '../../worlds/local/network-mode.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { type Parts, getNemeses } from '../registry/parts.ts';
 import { whyTooFewNodes, whyFaultUnsupported } from '../worlds/compatibility.ts';
 import { chooseUpgrade } from './choose-upgrade.ts';

@@ -1,7 +1,7 @@
 import { formatWorld } from '../../core/cluster.ts';
 import type { Plan } from '../../core/run.ts';
 import type { System } from '../../core/system.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { assertValidSettings } from '../worlds/compatibility.ts';
 import { parseSetting, resolveSettings } from './settings.ts';
 

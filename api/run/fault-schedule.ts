@@ -3,7 +3,7 @@ import { extname, resolve } from 'node:path';
 import { isObject } from '../../core/json.ts';
 import { assertKnown } from '../../core/nearest.ts';
 import { type Intensity, intensities } from '../../core/nemesis.ts';
-import { UsageError, messageOf } from '../failure.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
 import { importFile } from '../import-file.ts';
 
 /** One entry of a fault schedule (`--nemesis-file`, or an array as `nemesis`). Times are strings such as `5s` or `500ms`. */

@@ -3,7 +3,7 @@ import type { Plan } from '../../core/run.ts';
 import { mask, maskData } from '../../core/secrets/mask.ts';
 import { type Settings, defaultOf } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { parseSetting, resolveSettings } from './settings.ts';
 
 /** The system file has this value, so the user need not give it again. */

@@ -19,7 +19,7 @@ import type { Mode } from '../../core/run.ts';
 import { faultAliases, faultGroups, faultsInAll, findFaultGroup } from '../../nemesis/catalog.ts';
 import { nemeses } from '../../nemesis/index.ts';
 import type { NemesisChoice } from '../../runner/faults/fault-plan.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { targetsExactly } from './named-targets.ts';
 
 /** The role or the node at which a fault is aimed, and the role at the other end of its links. */

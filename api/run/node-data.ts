@@ -10,7 +10,7 @@ import type { Run } from '../../core/run.ts';
 import type { World } from '../../core/system.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { defaultStateDir, ensureStateDirectory } from '../../worlds/local/state-directory.ts';
-import { messageOf } from '../failure.ts';
+import { messageOf } from '../../core/failure.ts';
 
 const maxKeptRuns = 3;
 const maxBytesPerNode = 500e6;

@@ -21,7 +21,7 @@ import { quoteSavedCommand } from '../saved-data/saved-command.ts';
 import { type Origin, findOrigin } from '../saved-data/trust.ts';
 import { admitPlan } from './saved-paths.ts';
 import type { SavedTest } from './saved-run.ts';
-import { UsageError, messageOf } from '../failure.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
 
 /** A saved run. It has no results if dtest was killed before the verdict. */
 export interface SavedRun {

@@ -9,7 +9,7 @@ import { readsSetting } from '../../bundled/protocols/settings.ts';
 import { formatDuration } from '../durations.ts';
 import { validateOptions } from '../options/accept.ts';
 import { kubernetesOptions } from '../options/kubernetes.ts';
-import type { Completed, Given } from '../options/option.ts';
+import type { Completed, Given } from '../../core/option.ts';
 import { storeOption } from '../options/store.ts';
 import { runCheckerOptions } from './checker-options.ts';
 import {

@@ -1,7 +1,7 @@
 import type { Run } from '../../core/run.ts';
 import { reporters } from '../../reports/index.ts';
 import { renderAll } from '../../reports/render-all.ts';
-import { messageOf } from '../failure.ts';
+import { messageOf } from '../../core/failure.ts';
 import { type RunDirectory, tryWriteArtifacts } from '../../results/run-directory.ts';
 
 /**

@@ -1,7 +1,7 @@
 import type { Json } from '../../core/json.ts';
 import type { Plan, Results, Run } from '../../core/run.ts';
 import type { RunListener } from '../../runner/test.ts';
-import { messageOf } from '../failure.ts';
+import { messageOf } from '../../core/failure.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { removeLeftovers } from '../worlds/clean-worlds.ts';
 import { retainNodeData } from './node-data.ts';

@@ -3,7 +3,7 @@ import { relative, resolve } from 'node:path';
 import type { Plan } from '../../core/run.ts';
 import type { Workload } from '../../core/workload.ts';
 import { workloads } from '../../workloads/index.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { findSystem } from '../registry/find-system.ts';
 import { findPlannedWorkload, getWorkload } from '../registry/parts.ts';
 import { supportsWorkload } from '../registry/workload-support.ts';

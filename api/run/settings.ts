@@ -1,7 +1,7 @@
 import { type Settings, discoverInSettings, withDefaults } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
-import { UsageError } from '../failure.ts';
-import { lookUp } from '../lookup.ts';
+import { UsageError } from '../../core/failure.ts';
+import { lookUp } from '../../core/lookup.ts';
 
 export type GivenSetting = readonly [name: string, value: string];
 

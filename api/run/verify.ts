@@ -6,7 +6,7 @@ import {
   formatDifference,
   runTwice,
 } from '../../worlds/simulator/run-twice.ts';
-import { UsageError, messageOf } from '../failure.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
 import { simulate } from './simulate.ts';
 
 /**

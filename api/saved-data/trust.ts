@@ -6,7 +6,7 @@ import { type Settings, defaultOf } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
 import { mask } from '../../core/secrets/mask.ts';
 import { isMarkedAsLocal } from '../../results/local-mark.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { isPath } from '../registry/find-system.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
 import {

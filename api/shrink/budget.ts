@@ -1,5 +1,5 @@
 import { parseDuration } from '../durations.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 
 /**
  * The limit for shrinking a failure. A number of runs gives a reproducible result; a time limit

@@ -1,6 +1,6 @@
 import type { Results } from '../../core/run.ts';
 import type { Progress } from '../../runner/test.ts';
-import type { Completed } from '../options/option.ts';
+import type { Completed } from '../../core/option.ts';
 import type { SavedRun } from '../run/open-run.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import type { shrinkOptions } from './options.ts';

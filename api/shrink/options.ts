@@ -1,4 +1,4 @@
-import type { Options } from '../options/option.ts';
+import type { Options } from '../../core/option.ts';
 import { storeOption } from '../options/store.ts';
 import { trustValuesOption } from '../saved-data/trust-option.ts';
 

@@ -5,7 +5,7 @@ import { ensureOrdered } from '../check/in-order.ts';
 import { checkHistory } from '../check/check-history.ts';
 import { openSourceHistory, resolveCheckerRequest } from '../check/check-source.ts';
 import { type HistoryFileOptions, createSettings } from '../check/settings.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import type { ShrinkWork } from './failed-run.ts';
 import { type ShrunkHistory, shrinkFailingHistory } from './shrink-history.ts';
 

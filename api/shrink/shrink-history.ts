@@ -6,7 +6,7 @@ import { plural } from '../../reports/format.ts';
 import { ddmin } from '../../runner/shrink/ddmin.ts';
 import { type HistoryParts, splitHistory } from '../../runner/shrink/history-parts.ts';
 import { writeArtifacts } from '../../results/run-directory.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { findSavedWorkload } from '../run/saved-paths.ts';
 import { createBudget } from './budget.ts';
 import { findCause, hasSameCause } from './cause.ts';

@@ -3,7 +3,7 @@ import type { Plan } from '../../core/run.ts';
 import { plural } from '../../reports/format.ts';
 import { createExplicitPlan } from '../../runner/explicit-plan.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { loadParts } from '../registry/parts.ts';
 import { toRecordedRun } from '../replay/repetition.ts';
 import { admitRun } from '../run/open-run.ts';

@@ -1,7 +1,7 @@
 import { getFailureSignature } from '../../runner/shrink/signature.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { validateOptions } from '../options/accept.ts';
-import type { Given } from '../options/option.ts';
+import type { Given } from '../../core/option.ts';
 import { type HistoryFileOptions, rejectHistoryFileOptions } from '../check/settings.ts';
 import { isHistoryFile } from '../run/history-file.ts';
 import { openRun } from '../run/open-run.ts';

@@ -1,5 +1,5 @@
 import { kubernetesOptions } from '../options/kubernetes.ts';
-import type { Given, Options } from '../options/option.ts';
+import type { Given, Options } from '../../core/option.ts';
 import { runOptions } from '../run/options.ts';
 
 /** The options of `dtest try`. */

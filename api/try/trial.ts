@@ -5,7 +5,7 @@ import type { Settings } from '../../core/settings.ts';
 import type { Client, System } from '../../core/system.ts';
 import { type ReadinessListener, waitForReadiness } from '../../runner/phases/readiness.ts';
 import { leaseMs } from '../../workloads/critical-sections.ts';
-import { messageOf } from '../failure.ts';
+import { messageOf } from '../../core/failure.ts';
 import { type Change, type Exchange, toExchanges } from './finding.ts';
 
 /** The cluster of `dtest try`. It has no other clients and no faults but those of the checks. */

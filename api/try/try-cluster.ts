@@ -5,7 +5,7 @@ import { type NodeId, nodeIds } from '../../core/node-id.ts';
 import { listClientNodes } from '../../core/roles.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { System, World, WorldOptions } from '../../core/system.ts';
-import { messageOf } from '../failure.ts';
+import { messageOf } from '../../core/failure.ts';
 import { findUnusedKeys } from '../../runner/clients/unused-keys.ts';
 import { monitorStart } from '../../runner/phases/start-monitor.ts';
 import { ownerMark } from '../owner.ts';

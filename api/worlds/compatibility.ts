@@ -6,7 +6,7 @@ import { listStatementRoutes } from '../../core/statement-routes.ts';
 import type { System } from '../../core/system.ts';
 import { explainUnsupportedFault } from '../../worlds/existing/fault-actions.ts';
 import { adviseOnProblem, findNamespaceSupport } from '../../worlds/local/network-mode.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 
 /** Why a system cannot run in a world, as a clause; null if it can. */
 export function whyWorldUnsupported(system: System, world: WorldName): string | null {

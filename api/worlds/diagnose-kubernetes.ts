@@ -1,7 +1,7 @@
 import type { KubernetesOptions } from '../../core/kubernetes.ts';
 import { type KubernetesFacts, inspectKubernetes } from '../../worlds/kubernetes/doctor.ts';
 import { chooseHelperImage } from '../../worlds/kubernetes/world.ts';
-import { messageOf } from '../failure.ts';
+import { messageOf } from '../../core/failure.ts';
 import { isOwnerAlive, ownerMark } from '../owner.ts';
 import type { Finding } from './finding.ts';
 import { findHelperImage } from './worlds.ts';

@@ -2,7 +2,7 @@ import { availableParallelism, totalmem } from 'node:os';
 import type { KubernetesOptions } from '../../core/kubernetes.ts';
 import { getArch, getOs } from '../../core/platform.ts';
 import type { NamespaceProblem } from '../../worlds/local/namespaces/support.ts';
-import { messageOf } from '../failure.ts';
+import { messageOf } from '../../core/failure.ts';
 import { ownerMark } from '../owner.ts';
 import { readPackageJson } from '../package-root.ts';
 import type { Finding } from './finding.ts';

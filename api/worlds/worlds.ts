@@ -1,7 +1,7 @@
 import { type WorldName, formatWorld } from '../../core/cluster.ts';
 import type { KubernetesOptions } from '../../core/kubernetes.ts';
 import type { System, World } from '../../core/system.ts';
-import { UsageError } from '../failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { whyWorldUnsupported } from './compatibility.ts';
 
 /** Worlds are loaded on demand: the Docker client alone takes 0.2 s. */

@@ -13,7 +13,7 @@ import { writeArtifacts } from '../../results/run-directory.ts';
 import { compareSources } from '../compare/command/compare.ts';
 import { type CriteriaOptions, parseCriteria } from '../compare/command/criteria.ts';
 import { openSources, labelOf } from '../compare/command/sources.ts';
-import { UsageError, messageOf } from '../../api/failure.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
 import type { ResolvedBenchOptions } from './options.ts';
 import { hasBadRounds } from './staging.ts';
 

@@ -13,7 +13,7 @@ import { computeRoundMs } from '../analysis/warm-up.ts';
 import { type RunDirectory, createRunDirectory } from '../../results/run-directory.ts';
 import { describeMachine } from '../../api/machine-facts.ts';
 import { validateOptions } from '../../api/options/accept.ts';
-import type { Given } from '../../api/options/option.ts';
+import type { Given } from '../../core/option.ts';
 import type { ProgressOptions } from '../../api/progress-options.ts';
 import { removeLeftovers } from '../../api/worlds/clean-worlds.ts';
 import { type Baseline, openBaseline } from './baseline.ts';

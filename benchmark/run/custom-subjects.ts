@@ -1,6 +1,6 @@
 import { dirname, sep } from 'node:path';
 import type { System } from '../../core/system.ts';
-import { UsageError } from '../../api/failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { findSystem, isPath } from '../../api/registry/find-system.ts';
 import { createDatabases } from '../../systems/databases/index.ts';
 import { type SystemsByName, benchmarkableSystems } from './subjects.ts';

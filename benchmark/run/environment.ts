@@ -1,7 +1,7 @@
 import { formatWorld } from '../../core/cluster.ts';
 import type { System, World } from '../../core/system.ts';
 import { defaultThreadCount } from '../load/generator.ts';
-import { UsageError } from '../../api/failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import {
   type ChosenWorld,
   chooseWorld,

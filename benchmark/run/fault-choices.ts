@@ -3,7 +3,7 @@ import type { WorldName } from '../../core/cluster.ts';
 import { rngOf } from '../../core/rng.ts';
 import type { System } from '../../core/system.ts';
 import type { Subject } from '../analysis/cells.ts';
-import { UsageError } from '../../api/failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { parseNemesis } from '../../api/run/nemesis-choice.ts';
 import { whyFaultUnsupported, whyTooFewNodes } from '../../api/worlds/compatibility.ts';
 import type { NemesisChoice } from '../../runner/faults/fault-plan.ts';

@@ -1,6 +1,6 @@
 import type { Load } from '../../core/bench.ts';
 import { type Threshold, parseThreshold } from '../../runner/verdict/thresholds.ts';
-import { UsageError, messageOf } from '../../api/failure.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
 import { parseIntegers, parseNumbers } from './number-lists.ts';
 import type { ResolvedBenchOptions } from './options.ts';
 

@@ -3,7 +3,7 @@ import { renderBench } from '../../reports/benchmark/render-bench.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { type RunDirectory, writeArtifacts } from '../../results/run-directory.ts';
 import { compareSources } from '../compare/command/compare.ts';
-import { messageOf } from '../../api/failure.ts';
+import { messageOf } from '../../core/failure.ts';
 import { labelOf } from '../compare/command/sources.ts';
 
 /**

@@ -4,8 +4,8 @@ import { discoverInSettings } from '../../core/settings.ts';
 import { nullSystems } from '../load/null/index.ts';
 import type { Subject } from '../analysis/cells.ts';
 import { systems } from '../../systems/index.ts';
-import { UsageError } from '../../api/failure.ts';
-import { lookUp } from '../../api/lookup.ts';
+import { UsageError } from '../../core/failure.ts';
+import { lookUp } from '../../core/lookup.ts';
 import { type GivenSetting, parseSetting, resolveSettings } from '../../api/run/settings.ts';
 import { assertUnmasked } from '../../api/run/masked-settings.ts';
 

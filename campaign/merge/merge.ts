@@ -4,9 +4,9 @@ import { plural } from '../../reports/format.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
 import { openJournal } from '../../results/journal.ts';
 import { markAsLocal } from '../../results/local-mark.ts';
-import { UsageError } from '../../api/failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { validateOptions } from '../../api/options/accept.ts';
-import type { Given } from '../../api/options/option.ts';
+import type { Given } from '../../core/option.ts';
 import type { ProgressOptions } from '../../api/progress-options.ts';
 import { findOrigin } from '../../api/saved-data/trust.ts';
 import {

@@ -3,7 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
 import { readJson, savedFiles } from '../../results/run-directory.ts';
-import { UsageError } from '../../api/failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { type SavedCampaign, campaignFile, openCampaign } from '../campaign-directory.ts';
 
 /** The campaign of one shard, loaded from disk. */

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { UsageError } from '../../api/failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { resultsFile } from '../campaign-directory.ts';
 import type { RunOrder } from '../run-order.ts';
 import type { ResultLine } from '../result-line.ts';

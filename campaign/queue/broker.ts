@@ -1,6 +1,6 @@
 import { Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
-import { messageOf } from '../../api/failure.ts';
+import { messageOf } from '../../core/failure.ts';
 import { type Presence, createPresence } from './presence.ts';
 import { formatQueueAddress } from './queue-url.ts';
 

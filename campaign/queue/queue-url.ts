@@ -1,5 +1,5 @@
-import { UsageError } from '../../api/failure.ts';
-import type { TextOption } from '../../api/options/option.ts';
+import { UsageError } from '../../core/failure.ts';
+import type { TextOption } from '../../core/option.ts';
 import { discoverSecrets } from '../../core/secrets/discover.ts';
 
 export const queueOption = {

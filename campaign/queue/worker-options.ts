@@ -1,4 +1,4 @@
-import type { Options } from '../../api/options/option.ts';
+import type { Options } from '../../core/option.ts';
 import { campaignOptions } from '../options.ts';
 import { queueOption } from './queue-url.ts';
 

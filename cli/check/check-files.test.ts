@@ -7,7 +7,7 @@ import { BadInput } from '../../checkers/formats/bad-input.ts';
 import { NotKeyed } from '../../checkers/formats/keyed.ts';
 import { NotText } from '../../results/lines.ts';
 import { checkFiles } from './check-files.ts';
-import { UsageError } from '../../api/failure.ts';
+import { UsageError } from '../../core/failure.ts';
 import { checkFlagsFor, filesOf } from '../testing/check-flags-for.ts';
 
 let directory = '';

@@ -7,8 +7,8 @@ import {
 import { type DrawnCheck, checkAndDraw } from '../../api/check/check-and-draw.ts';
 import type { CheckStep } from '../../api/check/check-request.ts';
 import type { checkOptions } from '../../api/check/options.ts';
-import { UsageError } from '../../api/failure.ts';
-import type { Given } from '../../api/options/option.ts';
+import { UsageError } from '../../core/failure.ts';
+import type { Given } from '../../core/option.ts';
 import { escapeLine } from '../../reports/markup/terminal.ts';
 import { exitCodeOf, exitCodes } from '../../core/exit-codes.ts';
 import { type CheckReport, checkJunit, checkMarkdown } from '../shared/ci/check-report.ts';

@@ -4,7 +4,7 @@ import { pickCheckerFlags, parseCheckerFlags } from '../../api/check/option-valu
 import { checkOptions, readingOptions } from '../../api/check/options.ts';
 import type { HistoryFileOptions } from '../../api/check/settings.ts';
 import { validateOptions } from '../../api/options/accept.ts';
-import type { Option } from '../../api/options/option.ts';
+import type { Option } from '../../core/option.ts';
 import { describeFlag, flagsFor, junitFlag, markdownFlag, optionsAmong } from '../shared/flags.ts';
 
 /** The flags that select and configure checkers, for every command that checks history files. */

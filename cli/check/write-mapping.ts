@@ -4,7 +4,7 @@ import { createCheckProcess } from '../../api/check/check-process.ts';
 import { describeGaps } from '../../api/check/load-mapping.ts';
 import { runTaskOnFile } from '../../api/check/run-task.ts';
 import { type HistoryOptions, createSettings } from '../../api/check/settings.ts';
-import { UsageError, messageOf } from '../../api/failure.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
 import { findGaps, gapMarker } from '../../checkers/formats/draft/source-text.ts';
 import { exitCodeOf } from '../../core/exit-codes.ts';

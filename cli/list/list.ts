@@ -1,5 +1,5 @@
-import { UsageError } from '../../api/failure.ts';
-import { lookUp } from '../../api/lookup.ts';
+import { UsageError } from '../../core/failure.ts';
+import { lookUp } from '../../core/lookup.ts';
 import { findSystem, isPath } from '../../api/registry/find-system.ts';
 import { findNearest } from '../../core/nearest.ts';
 import { type Catalog, type Entry, describeCustomSystem, listers } from './catalog.ts';

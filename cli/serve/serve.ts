@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isLoopback } from './server/guard.ts';
 import { type RunningServer, startServer } from './server/server.ts';
-import { UsageError, messageOf } from '../../api/failure.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
 import { interruptible } from '../shared/interrupt.ts';
 import { openInBrowser } from '../shared/open-in-browser.ts';
 

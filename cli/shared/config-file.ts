@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { UsageError, messageOf } from '../../api/failure.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
 import { importFile } from '../../api/import-file.ts';
 import { toFlagName, normalizeValue, toPropertyName } from '../../api/options/accept.ts';
-import type { Options } from '../../api/options/option.ts';
+import type { Options } from '../../core/option.ts';
 import { runOptions } from '../../api/run/options.ts';
 import { isObject } from '../../core/json.ts';
 import { type ParsedLine, isSpecified } from './given-options.ts';

@@ -1,6 +1,6 @@
 import { Flags, type Interfaces } from '@oclif/core';
 import { toFlagName } from '../../api/options/accept.ts';
-import type { Option, Options } from '../../api/options/option.ts';
+import type { Option, Options } from '../../core/option.ts';
 
 export const quietFlag = Flags.boolean({
   char: 'q',

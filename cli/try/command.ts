@@ -50,7 +50,7 @@ export default class Try extends BaseCommand {
       },
     });
     const { trySystem } = await import('../../api/try/try-system.ts');
-    const { UsageError } = await import('../../api/failure.ts');
+    const { UsageError } = await import('../../core/failure.ts');
     const { formatTryResult } = await import('./format.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const system = line.args.system ?? configured ?? defaultFiles.find((path) => existsSync(path));

@@ -1,7 +1,7 @@
 // Generates docs/reference/api.md. `npm run docs` writes the page through api-reference.test.ts.
 import { checkerOptions } from '../../api/check/checker-options.ts';
 import { checkOptions } from '../../api/check/options.ts';
-import type { Options } from '../../api/options/option.ts';
+import type { Options } from '../../core/option.ts';
 import { replayOptions } from '../../api/replay/options.ts';
 import { runOptions } from '../../api/run/options.ts';
 import { shrinkOptions } from '../../api/shrink/options.ts';

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { exitCodes } from '../../core/exit-codes.ts';
-import { messageOf } from '../../api/failure.ts';
+import { messageOf } from '../../core/failure.ts';
 
 /** The default of each flag. A flag with a numeric default requires an integer. */
 type Defaults = Readonly<Record<string, string | number>>;

@@ -1,7 +1,7 @@
 import type { ComparisonCriteria } from '../build-comparison.ts';
 import { formatMetricNames, findMetric, metricSpecs } from '../metrics.ts';
 import { type Gate, parseGates } from '../gate.ts';
-import { UsageError, messageOf } from '../../../api/failure.ts';
+import { UsageError, messageOf } from '../../../core/failure.ts';
 
 /** The options that `bench` and `compare` share. */
 export interface CriteriaOptions {

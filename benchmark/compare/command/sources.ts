@@ -15,7 +15,7 @@ import {
   savedFiles,
 } from '../../../results/run-directory.ts';
 import type { SavedTest } from '../../../api/run/saved-run.ts';
-import { UsageError, messageOf } from '../../../api/failure.ts';
+import { UsageError, messageOf } from '../../../core/failure.ts';
 import { isFinished, toRun, openRun } from '../../../api/run/open-run.ts';
 import { quoteSavedCommand } from '../../../api/saved-data/saved-command.ts';
 import { shellQuote } from '../../../core/shell-quote.ts';

@@ -1,6 +1,6 @@
 /* Chooses the sources of a system file: flags, or else the project's files, which the user may correct. */
 import { join } from 'node:path';
-import { messageOf } from '../../../api/failure.ts';
+import { messageOf } from '../../../core/failure.ts';
 import { findNamespaceSupport } from '../../../worlds/local/network-mode.ts';
 import { formatObject } from '../../../worlds/kubernetes/objects.ts';
 import { countNodes } from '../sources/compose-roles.ts';

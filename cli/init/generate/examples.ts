@@ -1,6 +1,6 @@
 /* Chooses the write and the read from which the client is generated. */
 // cspell:ignore urlencode
-import { UsageError } from '../../../api/failure.ts';
+import { UsageError } from '../../../core/failure.ts';
 import { type HttpExample, makeCurlStrict, parseCurl } from '../sources/curl.ts';
 import { type ShellCommand, listGivenCommands } from '../sources/shell.ts';
 import { listTextCalls } from '../sources/text-calls.ts';

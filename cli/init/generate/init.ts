@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { UsageError } from '../../../api/failure.ts';
+import { UsageError } from '../../../core/failure.ts';
 import { type Project, readProject } from '../sources/project.ts';
 import { type UserInput, analyzeProject } from './analyze.ts';
 import type { ClientSection } from './client.ts';

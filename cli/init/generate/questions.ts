@@ -1,5 +1,5 @@
 /* The questions of `dtest init` on a terminal. Each shows what was found, which an empty answer accepts. */
-import { UsageError } from '../../../api/failure.ts';
+import { UsageError } from '../../../core/failure.ts';
 
 /** Asks a question, and resolves with an empty string if it is skipped. */
 export type Ask = (question: string) => Promise<string>;

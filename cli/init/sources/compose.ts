@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { messageOf } from '../../../api/failure.ts';
+import { messageOf } from '../../../core/failure.ts';
 import {
   type Service,
   findComposeFiles,

@@ -1,7 +1,7 @@
 /* Reads the commands with which the user starts a cluster. */
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { UsageError } from '../../../api/failure.ts';
+import { UsageError } from '../../../core/failure.ts';
 import { parseStartCommand } from './settings.ts';
 import { type ShellCommand, listGivenCommands, parseShellCommand } from './shell.ts';
 import { type StartGroup, findScriptGroup } from './start-commands.ts';

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { execa } from 'execa';
 import { parse } from 'yaml';
-import { UsageError, messageOf } from '../../../api/failure.ts';
+import { UsageError, messageOf } from '../../../core/failure.ts';
 import {
   type KubernetesObject,
   formatObject,

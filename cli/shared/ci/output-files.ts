@@ -1,6 +1,6 @@
 import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { UsageError, messageOf } from '../../../api/failure.ts';
+import { UsageError, messageOf } from '../../../core/failure.ts';
 
 /** The paths of the requested CI reports. */
 export interface ReportFiles {

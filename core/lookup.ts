@@ -1,4 +1,4 @@
-import { findNearest } from '../core/nearest.ts';
+import { findNearest } from './nearest.ts';
 import { UsageError } from './failure.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { maskSecrets } from '../core/secrets/mask.ts';
+import { maskSecrets } from './secrets/mask.ts';
 
 /** An error in the user's arguments or input. The CLI exits with code 254. */
 export class UsageError extends Error {
