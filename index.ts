@@ -6,8 +6,8 @@
  * file, which imports this too, costs next to nothing.
  */
 export { type ModelDefinition, defineModel } from './checkers/models/define-model.ts';
-export type { MappedOutcome, MappingFunction } from './checkers/formats/mapping-function.ts';
-export type { Mapping } from './checkers/formats/mapping/mapping.ts';
+export type { MappedOutcome, MappingFunction } from './histories/formats/mapping-function.ts';
+export type { Mapping } from './histories/mapping/mapping.ts';
 export type { Model, ModelEntry, ModelOperation } from './checkers/models/model.ts';
 export { type Channel, channel, closed } from './core/concurrent/channel.ts';
 export { type Mutex, mutex } from './core/concurrent/mutex.ts';

@@ -27,6 +27,8 @@ const outside = [
   'docker/',
   'worlds/existing/',
   'results/',
+  'histories/check/',
+  'histories/review/',
   'api/',
   'cli/',
   'scripts/',

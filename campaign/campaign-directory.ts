@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { readdir, truncate } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { splitLines } from '../checkers/formats/lines.ts';
+import { splitLines } from '../histories/formats/lines.ts';
 import { textChunks } from '../results/lines.ts';
 import { isLink, readJson, writeJson } from '../results/run-directory.ts';
 import { createTimestampedDirectory } from '../results/timestamped-directory.ts';

@@ -3,8 +3,8 @@ import { delayJitOptimization } from '../compile-late.ts';
 import { messageOf } from '../../core/failure.ts';
 import type { CheckJob, ChildMessage, ParentMessage, TaskJob } from './check-process.ts';
 import { checkSource } from './check-source.ts';
-import { inputErrors } from './input-errors.ts';
-import type { CheckStep } from './check-request.ts';
+import { inputErrors } from '../../histories/check/input-errors.ts';
+import type { CheckStep } from '../../histories/check/check-request.ts';
 import { isAllocationFailure, retryWithLessMemory } from './out-of-memory.ts';
 import { performTask } from './tasks.ts';
 

@@ -5,9 +5,9 @@ import { addAbortListener } from 'node:events';
 import { isTimeout } from '../../checkers/work.ts';
 import { entryUrl } from '../../core/entry-point.ts';
 import type { CheckSettings, CheckedFile, CheckCallbacks } from './check-source.ts';
-import { inputErrors } from './input-errors.ts';
-import type { PlainSource } from './history-source.ts';
-import type { CheckStep } from './check-request.ts';
+import { inputErrors } from '../../histories/check/input-errors.ts';
+import type { PlainSource } from '../../histories/check/history-source.ts';
+import type { CheckStep } from '../../histories/check/check-request.ts';
 import type { Task, TaskName, TaskResult } from './tasks.ts';
 
 export interface CheckJob {

@@ -1,4 +1,4 @@
-import type { Mapping } from '../../checkers/formats/mapping/mapping.ts';
+import type { Mapping } from '../../histories/mapping/mapping.ts';
 import type { CheckerOptions } from '../../checkers/index.ts';
 import type { ModelEntry } from '../../checkers/models/model.ts';
 import { isTimeout } from '../../checkers/work.ts';
@@ -7,16 +7,19 @@ import type { Verdict } from '../../core/verdict.ts';
 import type { Explanation } from '../../reports/explanation/explanation.ts';
 import { loadModel } from '../load-model.ts';
 import type { Completed } from '../../core/option.ts';
-import { type AssumedValues, listAssumedValues } from './assumed-values.ts';
-import type { CheckerSelection } from './choose-checker.ts';
-import { type PlainSource, describeSkippedFiles } from './history-source.ts';
-import type { CheckRequest } from './check-request.ts';
+import { type AssumedValues, listAssumedValues } from '../../histories/review/assumed-values.ts';
+import type { CheckerSelection } from '../../histories/check/choose-checker.ts';
+import { type PlainSource, describeSkippedFiles } from '../../histories/check/history-source.ts';
+import type { CheckRequest } from '../../histories/check/check-request.ts';
 import { type MappingFunctionSource, loadMappingFunction } from './load-mapping.ts';
-import { type OpenedHistory, openHistory } from './opened-history.ts';
+import { type OpenedHistory, openHistory } from '../../histories/check/opened-history.ts';
 import type { checkOptions } from './options.ts';
-import { checkAndReview } from './review-reading.ts';
-import { explainMissingLinearization, listVerdictNotes } from './verdict-notes.ts';
-import type { OperationCounts } from './witness.ts';
+import { checkAndReview } from '../../histories/review/review-reading.ts';
+import {
+  explainMissingLinearization,
+  listVerdictNotes,
+} from '../../histories/review/verdict-notes.ts';
+import type { OperationCounts } from '../../histories/check/witness.ts';
 import { type RunOutcome, withSavedRunChecker } from './workload-checker.ts';
 
 /** The result of checking one history. */

@@ -6,7 +6,7 @@ import type { ProgressOptions } from '../progress-options.ts';
 import { checkResponsively, createStoppedResult } from './choose-process.ts';
 import { createCheckProcess } from './check-process.ts';
 import { type CheckedFile, openSourceHistory, resolveCheckerRequest } from './check-source.ts';
-import { isInputError } from './input-errors.ts';
+import { isInputError } from '../../histories/check/input-errors.ts';
 import { type FileContext, type Session, type SourceOpener, startFile } from './file-context.ts';
 import {
   inMemoryName,
@@ -14,13 +14,13 @@ import {
   joinFiles,
   openSource,
   standardInput,
-} from './history-source.ts';
-import { ensureOrdered } from './in-order.ts';
-import type { CheckStep } from './check-request.ts';
-import type { OpenedHistory } from './opened-history.ts';
+} from '../../histories/check/history-source.ts';
+import { ensureOrdered } from '../../histories/check/in-order.ts';
+import type { CheckStep } from '../../histories/check/check-request.ts';
+import type { OpenedHistory } from '../../histories/check/opened-history.ts';
 import { type HistoryOptions, createSettings } from './settings.ts';
 import { doubtSeparateFiles } from './split-history.ts';
-import { maxAlternativeSteps } from './try-alternatives.ts';
+import { maxAlternativeSteps } from '../../histories/review/try-alternatives.ts';
 import { withRunOutcome } from './workload-checker.ts';
 
 /** The options of `check`: the flags of `dtest check` in camel case, and progress callbacks. */

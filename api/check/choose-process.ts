@@ -13,8 +13,8 @@ import {
   checkSource,
   openSourceHistory,
 } from './check-source.ts';
-import type { PlainSource } from './history-source.ts';
-import { type CheckStep, describeStop, unknown } from './check-request.ts';
+import type { PlainSource } from '../../histories/check/history-source.ts';
+import { type CheckStep, describeStop, unknown } from '../../histories/check/check-request.ts';
 import { describeOutOfMemory } from './out-of-memory.ts';
 
 /** No step of reading or checking a file of this size blocks for long, except finding its evidence. */

@@ -9,10 +9,10 @@ import {
   openSourceHistory,
   resolveCheckerRequest,
 } from './check-source.ts';
-import { takeFirst } from './event-visit.ts';
+import { takeFirst } from '../../histories/check/event-visit.ts';
 import { describeCheck } from './describe-check.ts';
-import type { PlainSource } from './history-source.ts';
-import { ensureOrdered } from './in-order.ts';
+import type { PlainSource } from '../../histories/check/history-source.ts';
+import { ensureOrdered } from '../../histories/check/in-order.ts';
 
 /** The number of events that are sampled to decide whether a history has times. */
 const sampleSize = 20_000;

@@ -1,18 +1,18 @@
-import type { LooseEvent } from '../../checkers/formats/loose-event.ts';
-import { type Field, type Layout, readPath } from '../../checkers/formats/mapping/layout.ts';
-import { type Role, roles } from '../../checkers/formats/mapping/mapping.ts';
-import { OutOfOrder } from '../../checkers/formats/order/order-watch.ts';
-import type { HistoryRecord } from '../../checkers/formats/record.ts';
+import type { LooseEvent } from '../../histories/formats/loose-event.ts';
+import { type Field, type Layout, readPath } from '../../histories/mapping/layout.ts';
+import { type Role, roles } from '../../histories/mapping/mapping.ts';
+import { OutOfOrder } from '../../histories/formats/order/order-watch.ts';
+import type { HistoryRecord } from '../../histories/formats/record.ts';
 import { type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { messageOf } from '../../core/failure.ts';
-import { findAdvice } from './advice.ts';
+import { findAdvice } from '../../histories/review/advice.ts';
 import { type CheckSettings, openUncheckedHistory } from './check-source.ts';
-import { isInputError } from './input-errors.ts';
-import type { PlainSource } from './history-source.ts';
-import { collectDiagnostics } from './check-request.ts';
-import type { OpenedHistory } from './opened-history.ts';
-import { publishProblem } from './unrecognized.ts';
+import { isInputError } from '../../histories/check/input-errors.ts';
+import type { PlainSource } from '../../histories/check/history-source.ts';
+import { collectDiagnostics } from '../../histories/check/check-request.ts';
+import type { OpenedHistory } from '../../histories/check/opened-history.ts';
+import { publishProblem } from '../../histories/review/unrecognized.ts';
 
 export type ExplainedEvent = Pick<OpEvent, 'process' | 'phase' | 'value'> &
   Pick<LooseEvent, 'op' | 'key' | 'timeNs' | 'error'>;

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { formatEdn } from '../../checkers/formats/edn/print.ts';
+import { formatEdn } from '../../histories/formats/edn/print.ts';
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { checkOne } from '../testing/check-text.ts';
 import { toJsonLines } from '../testing/records.ts';
-import { isInputError } from './input-errors.ts';
+import { isInputError } from '../../histories/check/input-errors.ts';
 
 interface Operation {
   readonly client: number;

@@ -2,7 +2,7 @@ import { createCheckSignal } from '../../checkers/work.ts';
 import type { CheckProcess } from './check-process.ts';
 import type { CheckSettings } from './check-source.ts';
 import { alwaysNeedsSubprocess } from './choose-process.ts';
-import type { HistorySource, PlainSource } from './history-source.ts';
+import type { HistorySource, PlainSource } from '../../histories/check/history-source.ts';
 
 /** What all files of one command share. */
 export interface Session {

@@ -1,15 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { findGaps, gapMarker } from '../../checkers/formats/draft/source-text.ts';
-import { parseJson } from '../../checkers/formats/json.ts';
-import type { MappingFunction } from '../../checkers/formats/mapping-function.ts';
-import {
-  type Mapping,
-  type Role,
-  mergeMappings,
-  roles,
-} from '../../checkers/formats/mapping/mapping.ts';
-import { type TimeUnit, timeUnits } from '../../checkers/formats/times.ts';
+import { findGaps, gapMarker } from '../../histories/mapping/draft/source-text.ts';
+import { parseJson } from '../../histories/formats/json.ts';
+import type { MappingFunction } from '../../histories/formats/mapping-function.ts';
+import { type Mapping, type Role, mergeMappings, roles } from '../../histories/mapping/mapping.ts';
+import { type TimeUnit, timeUnits } from '../../histories/formats/times.ts';
 import { parseExactJson } from '../../core/exact-json.ts';
 import { type Json, isObject } from '../../core/json.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';

@@ -1,4 +1,4 @@
-import { roles } from '../../checkers/formats/mapping/mapping.ts';
+import { roles } from '../../histories/mapping/mapping.ts';
 import type { Options } from '../../core/option.ts';
 
 /** The options that say how to read a history file, for every command that takes one. */

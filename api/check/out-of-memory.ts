@@ -10,11 +10,11 @@ import {
   isStreamed,
   resolveCheckerRequest,
 } from './check-source.ts';
-import { chooseChecker } from './choose-checker.ts';
-import { takeFirst, visitEvents } from './event-visit.ts';
-import type { PlainSource } from './history-source.ts';
-import { ensureOrdered } from './in-order.ts';
-import { describeSource, unknown } from './check-request.ts';
+import { chooseChecker } from '../../histories/check/choose-checker.ts';
+import { takeFirst, visitEvents } from '../../histories/check/event-visit.ts';
+import type { PlainSource } from '../../histories/check/history-source.ts';
+import { ensureOrdered } from '../../histories/check/in-order.ts';
+import { describeSource, unknown } from '../../histories/check/check-request.ts';
 
 /** The number of events from which the checker is inferred. */
 const sampleEvents = 10_000;

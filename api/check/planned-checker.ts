@@ -5,8 +5,8 @@ import { workloads } from '../../workloads/index.ts';
 import { createChecker, listCheckerFlags } from '../run/checker-options.ts';
 import { type PortablePlan, findSavedWorkload } from '../run/saved-paths.ts';
 import { findOrigin } from '../saved-data/trust.ts';
-import { checkerOptions } from './checker-options.ts';
-import type { ChosenChecker } from './choose-checker.ts';
+import { checkerOptions } from '../../histories/check/checker-options.ts';
+import type { ChosenChecker } from '../../histories/check/choose-checker.ts';
 
 export interface PlannedCheckerRequest {
   /** The run's directory. */

@@ -1,7 +1,7 @@
-import { describeStop } from './check-request.ts';
+import { describeStop } from '../../histories/check/check-request.ts';
 import { alwaysNeedsSubprocess, hasFunctions } from './choose-process.ts';
 import { type FileContext, type Session, startFile } from './file-context.ts';
-import { openSource } from './history-source.ts';
+import { openSource } from '../../histories/check/history-source.ts';
 import { describeOutOfMemory } from './out-of-memory.ts';
 import { type Task, type TaskName, type TaskResult, performTask } from './tasks.ts';
 

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
-import { formats } from '../../checkers/formats/index.ts';
-import type { MappingFunction } from '../../checkers/formats/mapping-function.ts';
-import type { Mapping } from '../../checkers/formats/mapping/mapping.ts';
+import { formats } from '../../histories/formats/index.ts';
+import type { MappingFunction } from '../../histories/formats/mapping-function.ts';
+import type { Mapping } from '../../histories/mapping/mapping.ts';
 import { checkers } from '../../checkers/index.ts';
 import type { ModelEntry } from '../../checkers/models/model.ts';
 import type { CheckContext } from '../../core/checker.ts';
@@ -12,7 +12,10 @@ import { lookUp } from '../../core/lookup.ts';
 import { toFlagName, validateOptions } from '../options/accept.ts';
 import type { Given } from '../../core/option.ts';
 import type { CheckSettings } from './check-source.ts';
-import { type CheckerOptionsInput, splitCheckerOptions } from './checker-options.ts';
+import {
+  type CheckerOptionsInput,
+  splitCheckerOptions,
+} from '../../histories/check/checker-options.ts';
 import { loadMapping, loadMappingFunction, pickMappingFunction } from './load-mapping.ts';
 import { checkOptions, readingOptions } from './options.ts';
 

@@ -1,11 +1,11 @@
 // Some recorders write one file for each client. On its own, such a file reads values that nobody wrote.
 import { statSync } from 'node:fs';
-import { minRecordedOperations } from '../../checkers/formats/record.ts';
+import { minRecordedOperations } from '../../histories/formats/record.ts';
 import { unwritten } from '../../checkers/linearizability/explain/contradiction.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { CheckedFile } from './check-source.ts';
-import { isInputError } from './input-errors.ts';
-import { neverWritten } from './unsupported-reading.ts';
+import { isInputError } from '../../histories/check/input-errors.ts';
+import { neverWritten } from '../../histories/review/unsupported-reading.ts';
 
 /** The trial copies all files. */
 const maxJoinedBytes = 64 * 1024 * 1024;

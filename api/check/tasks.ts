@@ -1,7 +1,7 @@
 // The work on a history other than checking it. Arguments and results are plain data, so that a task can
 // run in the subprocess.
 import type { CheckSettings } from './check-source.ts';
-import type { PlainSource } from './history-source.ts';
+import type { PlainSource } from '../../histories/check/history-source.ts';
 
 /** Each task is loaded on demand, because most commands run none. */
 const tasks = {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { findGaps } from '../../checkers/formats/draft/source-text.ts';
+import { findGaps } from '../../histories/mapping/draft/source-text.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { checkOne } from '../testing/check-text.ts';
 import {
@@ -12,7 +12,7 @@ import {
 } from '../testing/recorder-layouts.ts';
 import { toJsonLines } from '../testing/records.ts';
 import type { CheckedFile } from './check-source.ts';
-import { isInputError } from './input-errors.ts';
+import { isInputError } from '../../histories/check/input-errors.ts';
 import type { CheckOptions } from './check.ts';
 import { createFileSaver, generateForFile } from './testing/mapping-files.ts';
 

@@ -1,15 +1,15 @@
 import { createWriteStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { describeUnrecognized } from '../../checkers/formats/mapping/findings.ts';
-import { type EventWriter, writers } from '../../checkers/formats/write-jepsen.ts';
+import { describeUnrecognized } from '../../histories/mapping/findings.ts';
+import { type EventWriter, writers } from '../../histories/formats/write-jepsen.ts';
 import type { HistoryEvent } from '../../core/event.ts';
 import { escapeOutput } from '../../reports/markup/terminal.ts';
 import { UsageError } from '../../core/failure.ts';
 import { lookUp } from '../../core/lookup.ts';
 import { type CheckSettings, openUncheckedHistory } from './check-source.ts';
-import type { PlainSource } from './history-source.ts';
-import { ensureOrdered } from './in-order.ts';
+import type { PlainSource } from '../../histories/check/history-source.ts';
+import { ensureOrdered } from '../../histories/check/in-order.ts';
 
 /**
  * Writes a history in the format `form` to `path`, or to standard output without one, in bounded

@@ -1,11 +1,11 @@
-import { draftMapping } from '../../checkers/formats/draft/draft-mapping.ts';
-import type { MappingFunction } from '../../checkers/formats/mapping-function.ts';
-import type { HistoryRecord } from '../../checkers/formats/record.ts';
+import { draftMapping } from '../../histories/mapping/draft/draft-mapping.ts';
+import type { MappingFunction } from '../../histories/formats/mapping-function.ts';
+import type { HistoryRecord } from '../../histories/formats/record.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { UsageError } from '../../core/failure.ts';
 import { type CheckSettings, openUncheckedHistory } from './check-source.ts';
-import type { PlainSource } from './history-source.ts';
-import { parseRenames } from './reinterpreted-events.ts';
+import type { PlainSource } from '../../histories/check/history-source.ts';
+import { parseRenames } from '../../histories/check/reinterpreted-events.ts';
 
 /** The first records are all kept. A later one is kept if it has a new field or a new word. */
 const minSampleRecords = 3_000;

@@ -11,7 +11,7 @@ import { type Scene, createScene } from '../../reports/explanation/scene.ts';
 import type { RunTrace } from '../../reports/explanation/trace.ts';
 import { historyFile } from '../../results/run-directory.ts';
 import { encodeAppended, encodeKey } from '../../systems/json-bytes.ts';
-import { readNodeLogs } from '../check/run-logs.ts';
+import { readNodeLogs } from '../../histories/check/run-logs.ts';
 import { type Parts, loadParts } from '../registry/parts.ts';
 import { simulate } from '../run/simulate.ts';
 import { isSameHistory } from '../run/trace-messages.ts';

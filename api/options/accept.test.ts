@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { splitCheckerOptions } from '../check/checker-options.ts';
-import { formatCheckerFlags, parseCheckerFlags } from '../check/option-values.ts';
+import { splitCheckerOptions } from '../../histories/check/checker-options.ts';
+import { formatCheckerFlags, parseCheckerFlags } from './option-values.ts';
 import { type RunFlags, runOptions } from '../run/options.ts';
 import { shrinkOptions } from '../shrink/options.ts';
 import { validateOptions } from './accept.ts';

@@ -1,7 +1,7 @@
 import type { Checker } from '../../core/checker.ts';
 import { stateGuarantee } from '../../core/guarantee.ts';
 import type { Workload, WorkloadOptions } from '../../core/workload.ts';
-import { formatCheckerFlags } from '../check/option-values.ts';
+import { formatCheckerFlags } from '../options/option-values.ts';
 
 /** Wraps a workload so that its verdicts name the guarantee that was checked. */
 export function withStatedGuarantee(workload: Workload): Workload {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { splitLines } from '../../checkers/formats/lines.ts';
+import { splitLines } from '../../histories/formats/lines.ts';
 import { textChunks } from '../../results/lines.ts';
 import { historyFile } from '../../results/run-directory.ts';
 

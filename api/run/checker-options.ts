@@ -4,8 +4,12 @@ import { suggestWeakerGuarantee } from '../../core/guarantee.ts';
 import type { Plan } from '../../core/run.ts';
 import type { System, SystemTraits } from '../../core/system.ts';
 import type { PlannedCheckerOptions, Workload, WorkloadOptions } from '../../core/workload.ts';
-import { checkerOptions, describeCheckerFlag, forbidOrAllow } from '../check/checker-options.ts';
-import { formatCheckerFlags, parseCheckerFlags } from '../check/option-values.ts';
+import {
+  checkerOptions,
+  describeCheckerFlag,
+  forbidOrAllow,
+} from '../../histories/check/checker-options.ts';
+import { formatCheckerFlags, parseCheckerFlags } from '../options/option-values.ts';
 import { parseDuration } from '../durations.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { validateOptions, toFlagName } from '../options/accept.ts';

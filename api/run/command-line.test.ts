@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { bank } from '../../workloads/bank.ts';
-import { checkerOptions } from '../check/checker-options.ts';
+import { checkerOptions } from '../../histories/check/checker-options.ts';
 import { toFlagName } from '../options/accept.ts';
 import { parseArguments } from '../options/arguments.ts';
 import type { Option } from '../../core/option.ts';

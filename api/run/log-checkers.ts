@@ -16,7 +16,7 @@ import { isLogText, listExpectedExits } from '../../runner/verdict/crash-excuses
 import { listTargetsOf } from '../../runner/faults/fault-windows.ts';
 import { findUncaughtExceptions, normalizeLine } from '../../runner/verdict/uncaught-exceptions.ts';
 import { type RunDirectory, historyFile } from '../../results/run-directory.ts';
-import { readNodeLogs } from '../check/run-logs.ts';
+import { readNodeLogs } from '../../histories/check/run-logs.ts';
 import { getNemeses } from '../registry/parts.ts';
 
 export interface LogCheckerOptions {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { dtestJsonl } from '../../checkers/formats/dtest-jsonl.ts';
+import { dtestJsonl } from '../../histories/formats/dtest-jsonl.ts';
 import type { History } from '../../core/history.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import type { Plan, PlannedOperation, Results, Run } from '../../core/run.ts';

@@ -1,8 +1,8 @@
 import { join, parse } from 'node:path';
 import { getFailureSignature } from '../../runner/shrink/signature.ts';
-import { openSource } from '../check/history-source.ts';
-import { ensureOrdered } from '../check/in-order.ts';
-import { checkHistory } from '../check/check-history.ts';
+import { openSource } from '../../histories/check/history-source.ts';
+import { ensureOrdered } from '../../histories/check/in-order.ts';
+import { checkHistory } from '../../histories/check/check-history.ts';
 import { openSourceHistory, resolveCheckerRequest } from '../check/check-source.ts';
 import { type HistoryFileOptions, createSettings } from '../check/settings.ts';
 import { UsageError } from '../../core/failure.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../core/json.ts';
 import type { Validity } from '../../core/verdict.ts';
-import { guessFormat } from '../formats/guess.ts';
+import { guessFormat } from '../../histories/formats/guess.ts';
 import { createBundledModel, models } from '../models/index.ts';
 import { linearizable } from './index.ts';
 import {

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { type History, historyOf } from '../../core/history.ts';
 import type { Json } from '../../core/json.ts';
 import type { Validity } from '../../core/verdict.ts';
-import { getFormat } from '../formats/index.ts';
+import { getFormat } from '../../histories/formats/index.ts';
 
 /**
  * The directory of published histories with known verdicts, which is not part of the repository.

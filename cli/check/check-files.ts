@@ -5,7 +5,7 @@ import {
   checkBriefly,
 } from '../../api/check/check.ts';
 import { type DrawnCheck, checkAndDraw } from '../../api/check/check-and-draw.ts';
-import type { CheckStep } from '../../api/check/check-request.ts';
+import type { CheckStep } from '../../histories/check/check-request.ts';
 import type { checkOptions } from '../../api/check/options.ts';
 import { UsageError } from '../../core/failure.ts';
 import type { Given } from '../../core/option.ts';
@@ -17,7 +17,7 @@ import { checkNotices } from '../shared/ci/notices.ts';
 import { validateOutputPaths, writeFiles } from '../shared/ci/output-files.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
 import { withProgress } from '../shared/with-progress.ts';
-import { parseCheckerFlags } from '../../api/check/option-values.ts';
+import { parseCheckerFlags } from '../../api/options/option-values.ts';
 import { formatJoinAdvice } from './join-advice.ts';
 import { describeChecking } from './progress.ts';
 import { formatFileResult, formatTotals } from './verdict-text.ts';

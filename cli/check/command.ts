@@ -5,7 +5,7 @@ import { validateOptions } from '../../api/options/accept.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { optionsAmong } from '../shared/flags.ts';
 import { checkFlags } from './flags.ts';
-import { pickCheckerFlags } from '../../api/check/option-values.ts';
+import { pickCheckerFlags } from '../../api/options/option-values.ts';
 
 export default class Check extends BaseCommand {
   static override readonly summary = 'Check existing histories, without a cluster.';

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { formats } from '../../checkers/formats/index.ts';
+import { formats } from '../../histories/formats/index.ts';
 import { checkFiles } from './check-files.ts';
 import { checkFlagsFor } from '../testing/check-flags-for.ts';
 

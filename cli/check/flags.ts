@@ -1,6 +1,6 @@
 import { Flags } from '@oclif/core';
-import { checkerOptions, describeCheckerFlag } from '../../api/check/checker-options.ts';
-import { pickCheckerFlags, parseCheckerFlags } from '../../api/check/option-values.ts';
+import { checkerOptions, describeCheckerFlag } from '../../histories/check/checker-options.ts';
+import { pickCheckerFlags, parseCheckerFlags } from '../../api/options/option-values.ts';
 import { checkOptions, readingOptions } from '../../api/check/options.ts';
 import type { HistoryFileOptions } from '../../api/check/settings.ts';
 import { validateOptions } from '../../api/options/accept.ts';

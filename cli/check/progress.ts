@@ -1,4 +1,4 @@
-import type { CheckStep } from '../../api/check/check-request.ts';
+import type { CheckStep } from '../../histories/check/check-request.ts';
 import { count, digits } from '../../reports/format.ts';
 import type { ProgressLine } from '../shared/progress-line.ts';
 

@@ -2,15 +2,15 @@ import type { Validity } from '../../core/verdict.ts';
 import { count, plural } from '../../reports/format.ts';
 import type { CheckedFile } from '../../api/check/check-source.ts';
 import { describeCheck } from '../../api/check/describe-check.ts';
-import { modelledCheckers } from '../../api/check/checker-options.ts';
+import { modelledCheckers } from '../../histories/check/checker-options.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
 import { escapeLine } from '../../reports/markup/terminal.ts';
 import { formatEvidenceLines } from './evidence-lines.ts';
 import type { Linearization } from '../../core/evidence.ts';
 import { listLinearizations } from '../../reports/evidence/linearizations.ts';
 import { shorten } from '../../reports/markup/visible.ts';
-import { standardInput } from '../../api/check/history-source.ts';
-import { neverWritten } from '../../api/check/unsupported-reading.ts';
+import { standardInput } from '../../histories/check/history-source.ts';
+import { neverWritten } from '../../histories/review/unsupported-reading.ts';
 
 interface TextOptions {
   readonly quiet: boolean;

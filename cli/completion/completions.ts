@@ -1,5 +1,5 @@
 import type { Command } from '@oclif/core';
-import { storedForbid } from '../../api/check/checker-options.ts';
+import { storedForbid } from '../../histories/check/checker-options.ts';
 
 /** The flags and values that a shell can complete for a command. */
 export interface CommandCompletions {

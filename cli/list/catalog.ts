@@ -1,4 +1,4 @@
-import { formats } from '../../checkers/formats/index.ts';
+import { formats } from '../../histories/formats/index.ts';
 import { type CheckerEntry, checkers } from '../../checkers/index.ts';
 import { models } from '../../checkers/models/index.ts';
 import type { Bug } from '../../core/bug.ts';
@@ -16,7 +16,7 @@ import { databaseFindings } from '../../systems/databases/findings/index.ts';
 import { systems } from '../../systems/index.ts';
 import { workloads } from '../../workloads/index.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
-import { checkerOptions, modelledCheckers } from '../../api/check/checker-options.ts';
+import { checkerOptions, modelledCheckers } from '../../histories/check/checker-options.ts';
 import { listSupportedWorkloads } from '../../api/registry/parts.ts';
 import { supportsWorkload } from '../../api/registry/workload-support.ts';
 import { loadWorld, worldNames } from '../../api/worlds/worlds.ts';

@@ -26,7 +26,8 @@ const checkRoots = ['cli/main.js', 'cli/check/check-files.js'];
 const hotPaths = [
   'api/(?:check|options)',
   'cli/check',
-  'checkers/(?:formats|linearizability(?!/stream)|models/(?:kv|register|texts|value))',
+  'histories',
+  'checkers/(?:linearizability(?!/stream)|models/(?:kv|register|texts|value))',
   'reports/(?:evidence|explanation/(?:explain|notes|operation-steps|scene))',
 ];
 const hotModules = new RegExp(String.raw`^(?:${hotPaths.join('|')})\b`);

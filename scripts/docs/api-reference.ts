@@ -1,5 +1,5 @@
 // Generates docs/reference/api.md. `npm run docs` writes the page through api-reference.test.ts.
-import { checkerOptions } from '../../api/check/checker-options.ts';
+import { checkerOptions } from '../../histories/check/checker-options.ts';
 import { checkOptions } from '../../api/check/options.ts';
 import type { Options } from '../../core/option.ts';
 import { replayOptions } from '../../api/replay/options.ts';

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { splitLines } from '../../../checkers/formats/lines.ts';
+import { splitLines } from '../../../histories/formats/lines.ts';
 import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
 import type { Verdict } from '../../../core/verdict.ts';
 import { textChunks } from '../../../results/lines.ts';

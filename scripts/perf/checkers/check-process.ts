@@ -1,7 +1,7 @@
 // The process that `measure.ts` starts. It generates the history that its argument describes, checks
 // it, and prints a `Measurement`.
 import { delayJitOptimization } from '../../../api/compile-late.ts';
-import { getFormat } from '../../../checkers/formats/index.ts';
+import { getFormat } from '../../../histories/formats/index.ts';
 import { type History, historyOf } from '../../../core/history.ts';
 import { createChecker } from '../histories/checker.ts';
 import { generateLines } from '../histories/generate.ts';

@@ -1,0 +1,137 @@
+import type { Layout } from '../mapping/layout.ts';
+import type { Checker } from '../../core/checker.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
+import type { Verdict } from '../../core/verdict.ts';
+import { isCustomLayout } from '../review/alternatives.ts';
+import type { ChosenChecker } from './choose-checker.ts';
+import { type VisitResult, takeFirst, visitEvents } from './event-visit.ts';
+import {
+  type CheckRequest,
+  type CheckOutcome,
+  collectDiagnostics,
+  emptyHistoryVerdict,
+  describeReadStop,
+  createReadWatch,
+} from './check-request.ts';
+import { isInputError } from './input-errors.ts';
+import type { OpenedHistory } from './opened-history.ts';
+import { explainViolation } from './explain-violation.ts';
+import {
+  type AlternativeResults,
+  applyAlternatives,
+  tryAlternatives,
+  tryPeers,
+} from '../review/try-alternatives.ts';
+import { rejectUnrecognized } from '../review/unrecognized.ts';
+import { createErrorVerdict, qualifyVerdict } from '../review/qualify-verdict.ts';
+import { createWitness } from './witness.ts';
+
+/** A stream's checker is inferred from this many events, and alternatives are tried on them. */
+export const sampleSize = 100_000;
+
+/**
+ * Checks a history while it is read. Events are kept only after a violation, and only a bounded number.
+ */
+export async function checkStream(
+  history: OpenedHistory,
+  chosen: ChosenChecker,
+  request: CheckRequest,
+): Promise<CheckOutcome> {
+  const diagnostics = collectDiagnostics();
+  const witness = createWitness(request.selection.options.init);
+  const { budget, selection, signal } = request;
+  const watch = createReadWatch(history, request);
+  const stream = chosen.checker.stream?.({ ...budget, signal });
+  if (stream === undefined) throw new Error(`expected ${chosen.checker.name} to stream`);
+  const found: Verdict[] = [];
+  const visit = await visitEvents(history.events(diagnostics), watch, (event) => {
+    if (!isFaultEvent(event)) witness.take(event);
+    const end = safely(chosen.checker, () => stream.next(event));
+    if (end !== null) found.push(end);
+    return end === null;
+  });
+  const { operations } = visit;
+  const [
+    end = finalizeVerdict(
+      safely(chosen.checker, () => stream.end()),
+      visit,
+      request,
+    ),
+  ] = found;
+  const stoppedAtViolation = end.valid === 'invalid' && visit.stopped === 'by its visitor';
+  // The rest of the file may show that the order of its beginning was wrong, or raise doubts.
+  if (stoppedAtViolation && !history.isOrderSure()) {
+    const rest = await visitEvents(history.events(diagnostics), watch, yes);
+    if (rest.stopped !== null) {
+      diagnostics.onDoubt(
+        `${describeReadStop(rest, request)}, before the order of the events was confirmed`,
+      );
+    }
+  }
+  const refused = rejectUnrecognized(diagnostics, operations);
+  if (refused !== null) return refused;
+  const violation = { verdict: end, events: visit.count };
+  const verdict = stoppedAtViolation
+    ? await explainViolation(violation, chosen, history, { ...budget, signal })
+    : operations === 0
+      ? emptyHistoryVerdict
+      : end;
+  const gaps = verdict.valid === 'valid' ? witness.describeGaps() : [];
+  // The client and the initial state of a saved run are known.
+  const explained =
+    verdict.valid === 'invalid' && selection.savedRun === undefined
+      ? applyAlternatives(verdict, await tryOnSample(history, chosen, request, visit.count))
+      : { verdict, notes: [] };
+  return {
+    chosen,
+    verdict: qualifyVerdict(explained.verdict, { chosen, selection, witness, diagnostics }),
+    operations,
+    counts: witness.countOperations(),
+    notes: [...new Set([...chosen.notes, ...diagnostics.notes, ...explained.notes, ...gaps])],
+  };
+}
+
+/** Tries the alternatives to a violation at a position, on the events that may be kept in memory. */
+function tryOnSample(
+  history: OpenedHistory,
+  chosen: ChosenChecker,
+  { selection: { options }, budget, signal }: CheckRequest,
+  position: number,
+): Promise<AlternativeResults> {
+  let customLayout: Layout | undefined;
+  const onLayout = (layout: Layout): void => {
+    if (isCustomLayout(layout)) customLayout = layout;
+  };
+  const events: HistoryEvent[] = [];
+  try {
+    for (const event of takeFirst(history.events({ onLayout }), sampleSize)) events.push(event);
+  } catch (error) {
+    // A stream ends at its violation, so a damaged line after it does not matter.
+    if (!isInputError(error)) throw error;
+  }
+  const operations = events.filter(({ phase }) => phase === 'invoke').length;
+  const sample = { events, operations, format: history.format, customLayout, chosen, options };
+  const context = { ...budget, signal };
+  // A sample without the violation can rule an alternative out, but cannot support one.
+  return position <= sampleSize ? tryAlternatives(sample, context) : tryPeers(sample, context);
+}
+
+const yes = (): boolean => true;
+
+function safely<Result>(checker: Checker, action: () => Result): Result | Verdict {
+  try {
+    return action();
+  } catch (error) {
+    return createErrorVerdict(checker, error);
+  }
+}
+
+/**
+ * A violation at the beginning makes the whole history invalid. Without one, the rest of the
+ * history is unknown.
+ */
+function finalizeVerdict(verdict: Verdict, visit: VisitResult, request: CheckRequest): Verdict {
+  if (visit.stopped === null || verdict.valid === 'invalid') return verdict;
+  const soFar = verdict.valid === 'valid' ? 'no violation until then' : verdict.summary;
+  return { ...verdict, valid: 'unknown', summary: `${describeReadStop(visit, request)}: ${soFar}` };
+}

@@ -1,0 +1,162 @@
+import { pushAll } from '../../core/arrays.ts';
+import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
+import { type Json, isObject } from '../../core/json.ts';
+import { Batches } from './batches.ts';
+import { operationsWithInput, definiteRefusals } from '../mapping/conventions.ts';
+
+export interface CompletionOptions {
+  readonly onNote?: ((note: string) => void) | undefined;
+  /** Called with missing information that could explain an apparent violation. */
+  readonly onDoubt?: ((doubt: string) => void) | undefined;
+}
+
+/** Operations that are indeterminate if they return `false`. */
+const indeterminateIfFalse: ReadonlySet<string> = new Set(['write', 'put', 'append', 'delete']);
+
+/**
+ * Finds the operations for which an invocation without an input means that it was not recorded: it
+ * appears only in the completions, because each client chose its value itself, or only after a success.
+ */
+function findOperationsWithoutInput(beginning: readonly HistoryEvent[]): ReadonlySet<string> {
+  const invokedWithInput = new Set<string>();
+  const completedWithValue = new Set<string>();
+  const inputs = new Map<number, Json>();
+  const succeededWithNull = new Set<string>();
+  const invokedWithNull = new Set<string>();
+  for (const event of beginning) {
+    if (isFaultEvent(event) || !operationsWithInput.has(event.op)) continue;
+    const { op, phase, process, value } = event;
+    if (phase === 'invoke') {
+      (value === null ? invokedWithNull : invokedWithInput).add(op);
+      inputs.set(process, value);
+    } else if (hasValue(event)) completedWithValue.add(op);
+    if (phase === 'ok' && inputs.get(process) === null) succeededWithNull.add(op);
+  }
+  const isUnrecorded = (op: string): boolean =>
+    invokedWithInput.has(op) ? !succeededWithNull.has(op) : completedWithValue.has(op);
+  return new Set([...invokedWithNull].filter(isUnrecorded));
+}
+
+/**
+ * Returns the events with two corrections: an input that only the completion has is copied to its
+ * invocation, and an `ok` completion with the result `false` becomes `fail` or `info`.
+ */
+export function interpretCompletions(
+  events: Batches<HistoryEvent>,
+  beginning: readonly HistoryEvent[],
+  options: CompletionOptions,
+): Batches<HistoryEvent> {
+  return new Batches(interpretBatches(events, beginning, options));
+}
+
+function* interpretBatches(
+  events: Batches<HistoryEvent>,
+  beginning: readonly HistoryEvent[],
+  { onNote, onDoubt }: CompletionOptions,
+): Generator<readonly HistoryEvent[]> {
+  const waiting = createInputBuffer(findOperationsWithoutInput(beginning));
+  /** Processes whose open invocation has the input `false`, which the completion may repeat. */
+  const hasFalseInput = new Set<number>();
+  let refused = 0;
+  const interpretBatch = (batch: readonly HistoryEvent[]): readonly HistoryEvent[] => {
+    const ready: HistoryEvent[] = [];
+    for (const event of batch) {
+      const interpreted = isFaultEvent(event) ? event : interpretRefusal(event, hasFalseInput);
+      if (interpreted !== event) refused++;
+      if (waiting.concerns(interpreted)) pushAll(ready, waiting.take(interpreted));
+      else ready.push(interpreted);
+    }
+    return ready;
+  };
+  for (const batch of events.arrays()) yield interpretBatch(batch);
+  yield waiting.rest();
+  if (refused > 0) onNote?.(describeRefusals(refused));
+  const { filled, missing } = waiting.counts();
+  if (filled > 0)
+    onNote?.(`${filled} inputs appear only in completions, and were copied to their invocations`);
+  if (missing === 0) return;
+  onDoubt?.(
+    `${missing} operations may have taken effect with values that the file does not have (supply them with --write-mapping)`,
+  );
+}
+
+function describeRefusals(count: number): string {
+  const operations = count === 1 ? '1 operation' : `${count} operations`;
+  return `${operations} completed ok with the result false, which is treated as a failure`;
+}
+
+function interpretRefusal(event: OpEvent, hasFalseInput: Set<number>): OpEvent {
+  const { op, phase, process, value } = event;
+  if (phase === 'invoke') {
+    if (value === false) hasFalseInput.add(process);
+    else if (hasFalseInput.size > 0) hasFalseInput.delete(process);
+    return event;
+  }
+  if (phase !== 'ok' || !isRefusal(value) || hasFalseInput.has(process)) return event;
+  if (definiteRefusals.has(op)) return { ...event, phase: 'fail', error: 'returned false' };
+  return indeterminateIfFalse.has(op)
+    ? { ...event, phase: 'info', error: 'returned false' }
+    : event;
+}
+
+const names = ['ok', 'success', 'succeeded', 'applied', 'swapped'] as const;
+
+function isRefusal(value: Json): boolean {
+  return value === false || (isObject(value) && names.some((name) => value[name] === false));
+}
+
+/** Buffers events while an invocation waits for its input. */
+interface InputBuffer {
+  /** Whether the event must pass through the buffer. */
+  concerns(event: HistoryEvent): boolean;
+  /** Adds an event, and returns the events that no longer have to wait, in order. */
+  take(event: HistoryEvent): Iterable<HistoryEvent>;
+  rest(): readonly HistoryEvent[];
+  /** The numbers of invocations that did and did not get an input from their completion. */
+  counts(): { readonly filled: number; readonly missing: number };
+}
+
+/** The size of the buffer. An invocation that waits longer keeps a null input. */
+const maxBufferedEvents = 200_000;
+
+function createInputBuffer(operations: ReadonlySet<string>): InputBuffer {
+  let held: HistoryEvent[] = [];
+  /** The position in `held` of the waiting invocation of each process. */
+  const invocations = new Map<number, number>();
+  let [filled, missing] = [0, 0];
+  const release = (): readonly HistoryEvent[] => {
+    const all = held;
+    held = [];
+    missing += invocations.size;
+    invocations.clear();
+    return all;
+  };
+  const settle = (event: OpEvent): void => {
+    const position = invocations.get(event.process);
+    if (position === undefined) return;
+    invocations.delete(event.process);
+    if (hasValue(event)) {
+      held[position] = { ...(held[position] as OpEvent), value: event.value };
+      filled++;
+    } else if (event.phase !== 'fail') missing++;
+  };
+  const needsValue = (event: HistoryEvent): event is OpEvent =>
+    event.phase === 'invoke' && event.value === null && operations.has(event.op);
+  return {
+    concerns: (event) => operations.size > 0 && (invocations.size > 0 || needsValue(event)),
+    take(event) {
+      if (!isFaultEvent(event)) settle(event);
+      if (needsValue(event)) invocations.set(event.process, held.length);
+      held.push(event);
+      return invocations.size === 0 || held.length > maxBufferedEvents ? release() : [];
+    },
+    rest: release,
+    counts: () => ({ filled, missing }),
+  };
+}
+
+/** `true` and `OK` are acknowledgements, not values. */
+function hasValue({ value }: OpEvent): boolean {
+  if (value === null || typeof value === 'boolean') return false;
+  return typeof value !== 'string' || value.toLowerCase() !== 'ok';
+}

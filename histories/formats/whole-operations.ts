@@ -1,0 +1,193 @@
+import { type Batches, batchSize } from './batches.ts';
+import { freeArray } from './free-array.ts';
+import { type Lane, createLanes } from './lanes.ts';
+import type { LooseEvent } from './loose-event.ts';
+import { quote } from '../mapping/findings.ts';
+import { nameField } from '../mapping/layout.ts';
+import { OperationTable, type WholeOperation } from './operation-table.ts';
+import { orderIntervals } from './order/intervals.ts';
+import type { Reading } from './reading.ts';
+import type { HistoryRecord } from './record.ts';
+import { isNever } from './times.ts';
+
+/** Times that all lie this close together are counters, not measurements. */
+const minSpanNs = 1_000;
+
+/** Reads records that have a start and an end, as Porcupine's operations do, and yields their events in order. */
+export function* readWholeOperations(
+  records: Batches<HistoryRecord>,
+  reading: Reading,
+): Generator<readonly LooseEvent[]> {
+  const file = records.peek(1)[0]?.where.file ?? '';
+  const operations = new OperationTable();
+  for (const batch of records.arrays()) addOperations(operations, batch, reading);
+  const { notes } = reading.decoder.findings;
+  const order = orderIntervals(operations, (isExact) => {
+    notes.add(exactTies);
+    if (!isExact) notes.add(looseTies);
+  });
+  const isTimed = measureSpan(operations.startsNs) >= minSpanNs;
+  const acquireLane = createLanes(reading.onMissingClient);
+  /** By operation, one more than the index of its lane; zero until it starts. */
+  const laneNumbers = new Int32Array(operations.length);
+  /** By lane, its latest operation. */
+  const started: StartedOperation[] = [];
+  const start = (index: number): StartedOperation => {
+    const operation = operations.take(index);
+    const lane = acquireLane(operation.process);
+    const where = { file, line: operation.line };
+    const process = reading.numberProcess(lane.process, true, { where });
+    laneNumbers[index] = lane.index + 1;
+    return (started[lane.index] = { operation, lane, process, where });
+  };
+  const createNextEvent = (index: number): LooseEvent => {
+    const laneNumber = laneNumbers[index] as number;
+    const isStart = laneNumber === 0;
+    const current = isStart ? start(index) : (started[laneNumber - 1] as StartedOperation);
+    const { operation, lane, process, where } = current;
+    if (!isStart) lane.release();
+    return createEvent(operation, { process, isStart, isTimed, where });
+  };
+  const createBatch = (from: number): readonly LooseEvent[] => {
+    const events: LooseEvent[] = [];
+    const to = Math.min(from + batchSize, order.length);
+    for (let place = from; place < to; place++)
+      events.push(createNextEvent(order[place] as number));
+    return events;
+  };
+  for (let from = 0; from < order.length; from += batchSize) yield createBatch(from);
+  freeArray(order);
+  freeArray(laneNumbers);
+  operations.free();
+}
+
+interface StartedOperation extends Pick<LooseEvent, 'process' | 'where'> {
+  readonly operation: WholeOperation;
+  readonly lane: Lane;
+}
+
+function addOperations(
+  operations: OperationTable,
+  records: readonly HistoryRecord[],
+  reading: Reading,
+): void {
+  for (const record of records) {
+    const operation = readOperation(record, reading);
+    if (operation !== null) operations.add(operation);
+  }
+}
+
+function measureSpan(times: Float64Array): number {
+  let min = Infinity;
+  let max = -Infinity;
+  for (const time of times) {
+    min = Math.min(min, time);
+    max = Math.max(max, time);
+  }
+  return max - min;
+}
+
+const exactTies =
+  'an operation that starts when the same client ends another is taken to follow it';
+const looseTies =
+  'the clock is too coarse to do that for all clients at once; some such operations count as concurrent, as in Porcupine';
+
+interface EventOptions extends Pick<LooseEvent, 'process' | 'where'> {
+  readonly isStart: boolean;
+  readonly isTimed: boolean;
+}
+
+function createEvent(
+  operation: WholeOperation,
+  { process, isStart, isTimed, where }: EventOptions,
+): LooseEvent {
+  const { op, key, input, output, phase, error, startNs, endNs, node } = operation;
+  return {
+    process,
+    isNamed: false,
+    phase: isStart ? 'invoke' : phase,
+    op: op ?? 'txn',
+    key,
+    value: isStart ? input : output,
+    timeNs: isTimed ? (isStart ? startNs : endNs) : undefined,
+    dueNs: undefined,
+    reason: undefined,
+    error: isStart ? undefined : error,
+    node,
+    isFinal: false,
+    index: undefined,
+    where,
+  };
+}
+
+function readOperation(record: HistoryRecord, reading: Reading): WholeOperation | null {
+  const { fields, where } = record;
+  const { decoder } = reading;
+  const { get } = decoder;
+  const content =
+    get.start(fields) ?? get.end(fields) ?? get.operation(fields) ?? get.input(fields);
+  if ((content ?? null) === null || get.process(fields) === 'nemesis') {
+    reading.skip(record);
+    return null;
+  }
+  const { startNs, endNs: returnNs } = readInterval(record, reading);
+  // An operation that failed had no effect, even if its end was not recorded.
+  const endNs = returnNs ?? (decoder.outcomes.hasFailed(fields) ? startNs : undefined);
+  const decoded = decoder.decode(record, endNs === undefined ? 'pending' : 'whole');
+  const node = get.node(fields);
+  const operation: WholeOperation = {
+    startNs,
+    endNs: endNs ?? Infinity,
+    process: decoded.process,
+    op: decoded.op,
+    key: decoded.key,
+    input: decoded.input,
+    output: decoded.output,
+    phase: decoded.outcome?.phase ?? 'invoke',
+    error: decoded.outcome?.error,
+    node: typeof node === 'string' ? node : undefined,
+    line: where.line,
+  };
+  if (reading.onRecord !== undefined) {
+    const process = reading.numberProcess(decoded.process ?? 0, true, record);
+    const ends = endNs === undefined ? [true] : [true, false];
+    const events = ends.map((isStart) =>
+      createEvent(operation, { process, isStart, isTimed: true, where }),
+    );
+    reading.onRecord(record, events);
+  }
+  return operation;
+}
+
+function readInterval(
+  { fields, where: { line } }: HistoryRecord,
+  { decoder: { get, findings }, times, layout }: Reading,
+): { readonly startNs: number; readonly endNs: number | undefined } {
+  const start = get.start(fields);
+  const end = get.end(fields);
+  const duration = get.duration(fields);
+  const durationNs = isNever(duration) ? undefined : times.readDuration(duration, line);
+  let startNs = times.readTime('start', start, line);
+  let endNs = isNever(end) ? undefined : times.readTime('end', end, line);
+  if (durationNs !== undefined && endNs !== undefined) startNs ??= endNs - durationNs;
+  if (durationNs !== undefined && startNs !== undefined) endNs ??= startNs + durationNs;
+  if (startNs === undefined) {
+    findings.report(`time ${nameField(layout, 'start')}`, {
+      field: nameField(layout, 'start'),
+      line,
+      problem: 'this operation has no start time',
+    });
+    return { startNs: 0, endNs: undefined };
+  }
+  if (endNs === undefined || endNs >= startNs) return { startNs, endNs };
+  // A return that never came may be negative, or the zero value of a number or of Go's time.Time.
+  if (!(Number(end) <= 0) && !(typeof end === 'string' && end.startsWith('0001-01-01'))) {
+    const field = nameField(layout, 'end');
+    findings.report('negative duration', {
+      field,
+      line,
+      problem: `this operation ends (${quote(field)}: ${quote(end)}) before it starts (${quote(start)})`,
+    });
+  }
+  return { startNs, endNs: undefined };
+}

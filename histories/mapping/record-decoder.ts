@@ -1,0 +1,289 @@
+import type { Key } from '../../core/event.ts';
+import type { Json, JsonObject } from '../../core/json.ts';
+import { sameData } from '../../core/same-data.ts';
+import { BadInput } from '../formats/bad-input.ts';
+import type { ReadOptions } from '../formats/format.ts';
+import { type OpNames, createOpNames } from '../formats/op-names.ts';
+import { type HistoryRecord, minRecordedOperations } from '../formats/record.ts';
+import { type EventType, operationsWithInput, queries, updates } from './conventions.ts';
+import { FieldAudit } from './field-audit.ts';
+import { Findings, quote } from './findings.ts';
+import {
+  type Field,
+  type Getter,
+  type Layout,
+  compileGetter,
+  hasSeparateOutput,
+  isBlank,
+  isZero,
+  nameField,
+} from './layout.ts';
+import { type Role, formatValue, roles } from './mapping.ts';
+import { type DecodedOutcome, OutcomeDecoder } from './outcome.ts';
+import { expandField } from './shorthand.ts';
+import { FileTotals, type RecordContext } from './unknown-field.ts';
+import { ValueAudit } from './value-audit.ts';
+
+/** `whole` is a completed operation in one record, and `pending` one that never returned. */
+type RecordKind = EventType | 'whole' | 'pending';
+
+/** The parts of a client operation that one record contains. */
+export interface DecodedRecord {
+  readonly process: Json | undefined;
+  /** As the file names it. Undefined if the record does not. */
+  readonly op: string | undefined;
+  readonly key: Key | undefined;
+  readonly input: Json;
+  readonly output: Json;
+  /** Undefined unless the record completes the operation. */
+  readonly outcome: DecodedOutcome | undefined;
+}
+
+/** The invocation that a completion belongs to. */
+export type Invocation = Pick<DecodedRecord, 'op' | 'key' | 'input'>;
+
+/** Applies a layout to the records of one file, and audits whatever the layout does not cover. */
+export class RecordDecoder {
+  readonly findings = new Findings();
+  readonly outcomes: OutcomeDecoder;
+  readonly get: Readonly<Record<Role, Getter>>;
+  private readonly layout: Layout;
+  private readonly init: Json | undefined;
+  private readonly names: OpNames;
+  private readonly fieldAudit: FieldAudit;
+  /** A custom model defines its own inputs and outputs. */
+  private readonly valueAudit: ValueAudit | undefined;
+  /** Reads the output of an update, which is its input field only if no other field is an output. */
+  private readonly getOwnOutput: Getter;
+  private readonly nodes = new Set<Json | undefined>();
+  private readonly totals = new FileTotals();
+  private completions = 0;
+  private hasIndeterminate = false;
+  private hasPlaceholder = false;
+  /** Whether an operation failed for which, unlike for a cas, that is no ordinary result. */
+  private hasError = false;
+
+  constructor(layout: Layout, options: ReadOptions) {
+    this.layout = layout;
+    this.init = options.init;
+    this.names = createOpNames(options);
+    const getters = roles.map((role) => [role, compileGetter(layout.fields[role])]);
+    this.get = Object.fromEntries(getters) as Record<Role, Getter>;
+    const { input, output } = layout.fields;
+    const isOwn = ({ path }: Field): boolean => input.every((field) => field.path !== path);
+    this.getOwnOutput = compileGetter(output.some(isOwn) ? output.filter(isOwn) : output);
+    this.outcomes = new OutcomeDecoder(layout, this.findings);
+    this.fieldAudit = new FieldAudit({
+      dialect: layout.dialect,
+      fields: Object.values(layout.fields).flat(),
+      settled: [...listEventFields(layout), ...(layout.mapping.ignore ?? [])],
+      adopt: (name, value) => this.outcomes.adopt(name, value),
+    });
+    this.valueAudit =
+      options.hasCustomModel === true ? undefined : new ValueAudit(layout, this.findings);
+  }
+
+  decode(record: HistoryRecord, kind: RecordKind, invocation?: Invocation): DecodedRecord {
+    const { get } = this;
+    const { dialect } = this.layout;
+    const isInvocation = kind === 'invoke' || kind === 'whole' || kind === 'pending';
+    const isCompletion = kind !== 'invoke' && kind !== 'pending';
+    const fields = this.expand(record.fields, isInvocation, isCompletion);
+    // This may adopt a new outcome field, so it comes first.
+    const needsInspection =
+      dialect !== 'function' && (this.fieldAudit.needsInspection(fields) || dialect === 'etcd');
+    const { line } = record.where;
+    const written = this.readOperation(fields, line);
+    const named = written ?? invocation?.op;
+    const op = this.names.of(named ?? 'txn');
+    const input = isInvocation ? this.readInput(fields, op, line) : invocation?.input;
+    const type = kind === 'whole' ? 'return' : kind;
+    const outcome =
+      type === 'invoke' || type === 'pending'
+        ? undefined
+        : this.outcomes.decode(fields, { type, op, line });
+    const context: RecordContext = {
+      line,
+      isInvocation,
+      isCompletion,
+      isOk: outcome?.phase === 'ok',
+      isOutcomeAssumed: outcome?.isAssumed ?? false,
+      process: get.process(fields) ?? undefined,
+      op: named === undefined ? undefined : op,
+      key: get.key(fields) ?? undefined,
+      input,
+      output:
+        outcome &&
+        (outcome.hasNoOutput
+          ? this.readNothing(fields, op)
+          : this.readOutput(fields, op, invocation)),
+      missingTime: this.findMissingTime(fields, kind),
+    };
+    const key = expectKey(context.key, record);
+    if (key !== undefined && invocation !== undefined && key !== invocation.key) {
+      this.reportKeyChange(key, invocation, line);
+    }
+    this.totals.count(context);
+    if (isCompletion) this.completions++;
+    this.hasIndeterminate ||= outcome?.phase === 'info';
+    this.hasError ||= outcome?.phase === 'fail' && op !== 'cas';
+    if (key === undefined && isInvocation && this.nodes.size < 2) this.nodes.add(get.node(fields));
+    this.valueAudit?.check(context, fields);
+    if (needsInspection) this.inspect(fields, context);
+    return {
+      process: context.process,
+      // An invocation and its completion may spell the name differently.
+      op:
+        invocation?.op !== undefined && this.names.of(invocation.op) === op
+          ? invocation.op
+          : written,
+      key,
+      input: input === undefined || this.isPlaceholder(input, op, kind) ? null : input,
+      output: context.output ?? null,
+      outcome,
+    };
+  }
+
+  /** Completes the findings. */
+  finish(): void {
+    this.fieldAudit.finish(this.totals, this.findings);
+    this.outcomes.finish();
+    this.valueAudit?.finish(this.totals);
+    this.doubtStatedFailures();
+    const [node] = this.layout.fields.node;
+    if (node === undefined || node.source === 'given' || this.totals.hasKeys) return;
+    if (this.layout.dialect !== 'custom' || this.nodes.size < 2) return;
+    const problem = `no field is the key, and ${quote(node.path)} was taken for a server`;
+    const remedy = { fields: { key: node.path } };
+    this.findings.addRival({ problem, remedy, threatens: 'invalid' });
+  }
+
+  /** A recorder that never reports an indeterminate outcome may call a timeout a failure. */
+  private doubtStatedFailures(): void {
+    const isRecorded =
+      this.layout.dialect === 'custom' && this.completions >= minRecordedOperations;
+    if (!isRecorded || this.hasIndeterminate || !this.hasError) return;
+    for (const [value, { path, line }] of this.findings.statedFailures)
+      this.findings.doubtFailure(path, value, line);
+  }
+
+  /** Whether the input field of a read contains its output or a zero value, not an argument. */
+  private isPlaceholder(input: Json, op: string, kind: RecordKind): boolean {
+    if (this.layout.dialect !== 'custom' || !queries.has(op)) return false;
+    return isZero(input) || (kind !== 'invoke' && !hasSeparateOutput(this.layout));
+  }
+
+  private findMissingTime(fields: JsonObject, kind: RecordKind): RecordContext['missingTime'] {
+    if (kind === 'whole') return undefined;
+    if (kind === 'pending') return this.layout.fields.duration.length > 0 ? 'duration' : 'end';
+    return isBlank(this.get.time(fields)) ? 'time' : undefined;
+  }
+
+  private expand(fields: JsonObject, isInvocation: boolean, isCompletion: boolean): JsonObject {
+    const { request, response } = this.layout;
+    const expanded = isInvocation ? expandField(fields, request, 'request') : fields;
+    return isCompletion ? expandField(expanded, response, 'response') : expanded;
+  }
+
+  private readOperation(fields: JsonObject, line: number): string | undefined {
+    if (this.layout.dialect === 'etcd') return 'request';
+    const op = this.get.operation(fields) ?? undefined;
+    if (op === undefined || typeof op === 'string') return op;
+    const field = nameField(this.layout, 'operation');
+    this.findings.report(`operation ${formatValue(op)}`, {
+      field,
+      line,
+      problem: `${quote(field)}: ${quote(op)} is not the name of an operation`,
+    });
+    return formatValue(op);
+  }
+
+  private readInput(fields: JsonObject, op: string, line: number): Json | undefined {
+    const { get, layout } = this;
+    const input = get.input(fields);
+    if (layout.fields.expected.length + layout.fields.replacement.length === 0) return input;
+    const expected = get.expected(fields);
+    const replacement = get.replacement(fields);
+    if (op === 'cas') {
+      if (Array.isArray(input) && isZero(expected) && isZero(replacement)) return input as Json;
+      return layout.fields.expected.length === 0
+        ? input
+        : [expected ?? null, replacement ?? input ?? null];
+    }
+    if (!isZero(expected)) {
+      const field = nameField(layout, 'expected');
+      this.findings.report('condition', {
+        field,
+        line,
+        problem: `this ${op} has the expected value ${quote(expected)}, but only cas takes one`,
+      });
+    }
+    return input ?? (isZero(replacement) ? input : replacement);
+  }
+
+  private readOutput(fields: JsonObject, op: string, invocation?: Invocation): Json | undefined {
+    // A client that chooses the value itself records it in the completion.
+    if (invocation?.input === null && operationsWithInput.has(op))
+      return this.get.output(fields) ?? this.get.input(fields);
+    return (updates.has(op) ? this.getOwnOutput : this.get.output)(fields);
+  }
+
+  /** A read that found nothing returns null, unless its placeholder is the initial value. */
+  private readNothing(fields: JsonObject, op: string): Json {
+    const placeholder = queries.has(op) ? (this.get.output(fields) ?? null) : null;
+    if (sameData(placeholder, this.init ?? null)) return placeholder;
+    if (!this.hasPlaceholder && placeholder !== null && this.layout.dialect === 'function') {
+      this.hasPlaceholder = true;
+      this.reportPlaceholder(op, placeholder);
+    }
+    return null;
+  }
+
+  /** The mapping may come from a history in which no client wrote or expected this value. */
+  private reportPlaceholder(op: string, init: Json): void {
+    const problem = `the mapping takes a ${op} of ${quote(init)} for 'not-found', which is checked as null`;
+    if (!isBlank(init)) this.findings.notes.add(problem);
+    if (this.init !== undefined) return;
+    const choice = {
+      condition: `if ${quote(init)} is the value of an absent key`,
+      otherwise: { init: null },
+    };
+    const remedy = { init };
+    this.findings.addRival({ problem, remedy, choice, threatens: 'invalid', isSpeculative: true });
+  }
+
+  private inspect(fields: JsonObject, context: RecordContext): void {
+    const { fieldAudit, layout } = this;
+    fieldAudit.inspect(fields, context);
+    if (layout.dialect !== 'etcd') return;
+    fieldAudit.inspectEtcd(nameField(layout, 'input'), context.input, context);
+    fieldAudit.inspectEtcd(nameField(layout, 'output'), context.output, context);
+  }
+
+  private reportKeyChange(key: Key, invocation: Invocation, line: number): void {
+    if (key === '') return;
+    const field = nameField(this.layout, 'key');
+    const invoked = invocation.key === undefined ? 'none' : quote(invocation.key);
+    this.findings.report('key change', {
+      field,
+      line,
+      problem: `this completion has the key ${quote(key)}, but its invocation has ${invoked}`,
+    });
+  }
+}
+
+/** The fields of Jepsen and of dtest's export that the event reader uses directly. */
+function listEventFields({ shape, dialect }: Layout): readonly string[] {
+  if (shape !== 'events') return [];
+  return ['final?', 'final', 'keyed', 'due', ...(dialect === 'jepsen' ? ['reason'] : [])];
+}
+
+function expectKey(key: Json | undefined, { where }: HistoryRecord): Key | undefined {
+  if (typeof key === 'string' || typeof key === 'number') return key;
+  if (key === undefined) return undefined;
+  throw new BadInput(
+    where,
+    'a key that is a number or a string (--write-mapping can convert it)',
+    JSON.stringify(key),
+  );
+}

@@ -1,0 +1,38 @@
+import type { ReadOptions } from '../formats/format.ts';
+import type { Findings } from './findings.ts';
+import type { Layout } from './layout.ts';
+import { formatValue, roles } from './mapping.ts';
+
+/**
+ * Reports the guesses, notes, rival readings and unrecognized input found while reading a file to the
+ * callbacks in `options`.
+ */
+export function reportFindings(findings: Findings, options: ReadOptions): void {
+  const listGuesses = (title: string, guesses: ReadonlySet<string>): void => {
+    if (guesses.size > 0) options.onNote?.(`${title}: ${[...guesses].join(', ')}`);
+  };
+  listGuesses('guessed fields (change with --map)', findings.guessedFields);
+  listGuesses('guessed values (change with --map-value)', findings.guessedValues);
+  for (const note of findings.notes) options.onNote?.(note);
+  for (const rival of findings.rivals.values()) options.onRival?.(rival);
+  // An unknown field often explains the other problems, so those come second.
+  const { true: fields = [], false: others = [] } = Object.groupBy(
+    findings.unrecognized,
+    ([kind]) => String(kind.startsWith('unknown ')),
+  );
+  for (const [, problem] of [...fields, ...others]) options.onUnrecognized?.(problem);
+}
+
+/** Adds the guesses in an inferred layout to the findings. */
+export function recordGuesses({ fields, mapping }: Layout, findings: Findings): void {
+  for (const role of roles) {
+    for (const { path, source, isEnvelope, values = {} } of fields[role]) {
+      const isImplied =
+        isEnvelope && fields.output.some((each) => each.path.startsWith(`${path}.`));
+      if (source === 'guessed' && !isImplied) findings.guessedFields.add(`${role}=${path}`);
+      const pairs = Object.entries(values).map(([from, to]) => `${from}=${formatValue(to)}`);
+      if (pairs.length > 0 && mapping.values?.[path] === undefined)
+        findings.guessedValues.add(`${path}:${pairs.join(',')}`);
+    }
+  }
+}

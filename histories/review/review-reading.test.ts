@@ -1,0 +1,317 @@
+import { describe, expect, it } from 'vitest';
+import type { MappingFunction } from '../formats/mapping-function.ts';
+import { checkRecords } from '../../api/testing/check-text.ts';
+import { type Row, get, put, read, sequence, write } from '../../api/testing/records.ts';
+import type { CheckOptions } from '../../api/check/check.ts';
+
+describe('an initial value beside the history', () => {
+  const rest = [write(1), read(1)];
+  const counter = [{ f: 'add', value: 1 }, read(8)];
+  const checkDocument = (fields: Row, rows: readonly Row[], options?: CheckOptions) =>
+    checkRecords([{ ...fields, operations: sequence(...rows) }], options);
+
+  it.each<[string, readonly Row[], string, string]>([
+    ['a read of nothing', [read(null), ...rest], 'invalid', 'valid'],
+    ['the sum of a counter', counter, 'valid', 'invalid'],
+  ])('needs a decision if it changes the verdict: %s', async (_, rows, ifSo, otherwise) => {
+    const fields = { initial_value: 7 };
+    expect((await checkDocument(fields, rows)).verdict).toMatchObject({
+      valid: 'unknown',
+      details: { choices: [{ flags: '--init 7' }, { flags: '--init null' }] },
+    });
+    expect((await checkDocument(fields, rows, { init: 7 })).verdict.valid).toBe(ifSo);
+    expect((await checkDocument(fields, rows, { init: null })).verdict.valid).toBe(otherwise);
+  });
+
+  it.each<[string, Row, readonly Row[], string]>([
+    ['no read sees it', { initial_value: 7 }, rest, 'valid'],
+    ['it is null', { initial_value: null }, [read(null), ...rest], 'valid'],
+    ['a later read is stale', { init: 7 }, [...rest, write(2), read(1)], 'invalid'],
+    ['reads suggest another value', { initialNodes: 3 }, [read(0), ...rest], 'unknown'],
+  ])('leaves the verdict unchanged if %s', async (_, fields, rows, valid) => {
+    expect((await checkDocument(fields, rows)).verdict.valid).toBe(valid);
+  });
+});
+
+describe('a number with any name beside the history', () => {
+  const check = (fields: Row) =>
+    checkRecords([{ ...fields, operations: sequence({ f: 'add', value: 1 }, read(11)) }]);
+  const others = { seed: 1, nodes: 3, clients: 4, seconds: 60 };
+
+  it('needs a decision if it makes the history valid', async () => {
+    expect((await check({ ...others, start_value: 10, limit: 5 })).verdict).toMatchObject({
+      valid: 'unknown',
+      details: { choices: [{ flags: '--init 10' }, { flags: '--init null' }] },
+    });
+  });
+
+  it('gets no note otherwise', async () => {
+    const { verdict, notes } = await check(others);
+    expect(verdict.valid).toBe('invalid');
+    expect(notes.join()).not.toContain('may be the initial value');
+  });
+});
+
+it('says if the evidence comes from another reading', async () => {
+  const ok = { status: 'ok' };
+  const failed = put(2, { status: 'failed', error: 'no reply' });
+  const { notes } = await checkRecords(sequence(put(1, ok), failed, get(3, ok)));
+  expect(notes.slice(-2)).toEqual([
+    expect.stringContaining('the verdict is the same with --map-value'),
+    expect.stringContaining('the evidence below shows the history as read with those flags'),
+  ]);
+});
+
+describe('advice', () => {
+  const findAdvice = async (records: readonly Row[]): Promise<unknown> =>
+    (await checkRecords(records)).verdict.details?.advice;
+  const rounds = (make: (n: number) => readonly Row[]): readonly Row[] =>
+    sequence(...Array.from({ length: 12 }, (_, n) => make(n + 1)).flat());
+
+  it('names the field whose values are read back', async () => {
+    const records = rounds((n) => [
+      put(undefined, { serial: n, sent: `v${n}` }),
+      get(`v${n}`, { serial: -n }),
+    ]);
+    expect(await findAdvice(records)).toEqual(['--map input=sent']);
+  });
+
+  it('names the meaning of 0 and 1 for a cas alone', async () => {
+    const cas = (n: number, result: number): Row => ({
+      op: 'cas',
+      key: 'k',
+      old: 0,
+      new: n,
+      result,
+    });
+    const records = sequence(put(0), cas(1, 1), cas(7, 0), get(undefined, { result: 1 }));
+    expect(await findAdvice(records)).toEqual(['--map-value result@cas:0=fail,1=ok']);
+    const mapped = await checkRecords(records, { mapValue: ['result@cas:0=fail,1=ok'] });
+    expect(mapped.counts).toMatchObject({ cas: { ok: 1, fail: 1 }, get: { ok: 1 } });
+    expect(mapped.verdict.valid).toBe('valid');
+  });
+
+  it.each<[string, (n: number) => readonly Row[]]>([
+    [
+      'a flag that could be an outcome',
+      (n) => [put(n, { cached: n % 2 === 0 }), get(n, { cached: true })],
+    ],
+    [
+      'a field that is no key',
+      (n) => [write(n, { zone: 'a' }), read(n, { zone: n % 2 ? 'a' : 'b' })],
+    ],
+    [
+      'an outcome that no write survives',
+      (n) => [put(n, { status: 503 }), get(n, { status: 200 })],
+    ],
+  ])('is to write a mapping for %s', async (_, make) => {
+    expect(await findAdvice(rounds(make))).toEqual(['--write-mapping']);
+  });
+});
+
+it('translates a missing outcome only for the operations that have its field', async () => {
+  const cas = (more: Row): Row => ({ op: 'cas', key: 'k', old: 1, ...more });
+  const records = sequence(put(1), cas({ new: 2, swapped: true }), cas({ new: 3 }), get(2));
+  const { verdict, counts } = await checkRecords(records, { mapValue: ['swapped:null=fail'] });
+  expect(counts).toMatchObject({ put: { ok: 1 }, cas: { ok: 1, fail: 1 }, get: { ok: 1 } });
+  expect(verdict.valid).toBe('valid');
+});
+
+describe('two signals that disagree', () => {
+  const failed = put(2, { status: 'failed', error: 'no reply' });
+  const ok = { status: 'ok' };
+  const late = (value: number): readonly Row[] =>
+    [
+      [0, 'invoke', write(1), 10],
+      [0, 'ok', write(1), 20],
+      [1, 'invoke', write(2), 30],
+      [2, 'invoke', read(null), 50],
+      [2, 'ok', read(value), 60],
+      [1, 'ok', write(2), 40],
+    ].map(([process, type, row, time]) => ({ process, type, ...(row as Row), time }));
+
+  it.each<[readonly Row[], RegExp, readonly Row[], string]>([
+    [
+      sequence(put(1, ok), failed, get(2, ok)),
+      /"status": "failed" may not be definite, given "error": "no reply"/,
+      sequence(put(1, ok), failed, get(3, ok)),
+      'invalid',
+    ],
+    [
+      sequence(put(1, ok), put(2, { ...ok, unknown: true }), get(1, ok)),
+      /"unknown": true and "status": "ok" disagree/,
+      sequence(put(1, ok), put(2, { ...ok, unknown: true }), get(2, ok)),
+      'valid',
+    ],
+    [late(1), /lines and the times disagree.*--sort no.*--sort time/, late(2), 'valid'],
+    [
+      late(1)
+        .map((row, index) => ({ ...row, index }))
+        .toReversed(),
+      /indexes and the times disagree/,
+      late(7),
+      'invalid',
+    ],
+  ])('make the verdict unknown only if they change it: %#', async (open, names, settled, valid) => {
+    const { verdict } = await checkRecords(open);
+    expect(verdict.valid).toBe('unknown');
+    expect(verdict.summary).toMatch(names);
+    expect((await checkRecords(settled)).verdict.valid).toBe(valid);
+  });
+});
+
+/** The verdict, and then the verdict after each choice that it offers. */
+async function followChoices(records: readonly Row[], call: CheckOptions = {}): Promise<string[]> {
+  const { verdict } = await checkRecords(records, call);
+  const verdicts: string[] = [verdict.valid];
+  for (const { flags } of (verdict.details?.choices ?? []) as readonly { flags: string }[]) {
+    const mapValue = flags
+      .split(/ (?=--)/)
+      .map((flag) => flag.replace(/^--map-value '?(.*?)'?$/, '$1'));
+    verdicts.push((await checkRecords(records, { ...call, mapValue })).verdict.valid);
+  }
+  return verdicts;
+}
+
+describe('a failure whose effect is read', () => {
+  const cas = (more: Row): Row => ({ op: 'cas', key: 'k', old: 1, new: 2, ...more });
+  const ok = { ok: true };
+  const done = { status: 'ok' };
+  const events = (type: string): readonly Row[] => [
+    { client: 0, type: 'invoke', ...put(1) },
+    { client: 0, type: 'ok', ...put(1) },
+    { client: 0, type: 'invoke', ...put(2) },
+    { client: 0, type, ...put(2) },
+    { client: 1, type: 'invoke', ...get(null) },
+    { client: 1, type: 'ok', ...get(2) },
+  ];
+
+  it.each<[string, readonly Row[]]>([
+    ['a flag', sequence(put(1, ok), cas({ ok: false }), get(2, ok))],
+    ['a result', sequence(put(1), cas({ result: false }), get(undefined, { result: 2 }))],
+    ['a status', sequence(put(1, done), put(2, { status: 'FAILED' }), get(2, done))],
+    ['a type', events('failed')],
+  ])('is a question if only %s denies success', async (_, records) => {
+    expect(await followChoices(records)).toEqual(['unknown', 'valid', 'invalid']);
+  });
+
+  const earlier = Array.from({ length: 20 }, (_, n) => put(10 + n, done));
+  const rejected = [put(2, { status: 'rejected' }), get(2, done)];
+  const earlierEvents = earlier.flatMap(() => events('fail').slice(0, 2));
+
+  it.each<[string, readonly Row[]]>([
+    ['a status', sequence(...earlier, ...rejected)],
+    ['a type', [...earlierEvents, ...events('fail')]],
+  ])('is a question if %s of a long history never reports a timeout', async (_, records) => {
+    expect(await followChoices(records)).toEqual(['unknown', 'valid', 'invalid']);
+  });
+
+  it('is a question if a mapping function assumes it', async () => {
+    const mapping: MappingFunction = ({ client, op, value, start, end, lost }) =>
+      ({
+        process: client as number,
+        op: op as string,
+        [op === 'put' ? 'input' : 'output']: value as number,
+        start: start as number,
+        end: end as number,
+        outcome: lost === true ? 'assumed-fail' : 'ok',
+      }) as const;
+    const records = sequence(put(1), put(2, { lost: true }), get(2));
+    expect(await followChoices(records, { mapping })).toEqual(['unknown', 'valid', 'invalid']);
+  });
+
+  it.each<[string, readonly Row[]]>([
+    ["Jepsen's word states it", events('fail')],
+    ['it was rejected', sequence(put(1, done), put(2, { status: 'rejected' }), get(2, done))],
+    [
+      'timeouts have their own word',
+      sequence(put(3, { status: 'timeout' }), ...earlier, ...rejected),
+    ],
+    [
+      'timeouts have their own field',
+      sequence(put(1, ok), cas({ ok: false }), get(2, ok), cas({ ok: false, error: 'timeout' })),
+    ],
+    [
+      'a stale read remains',
+      sequence(put(1, ok), cas({ ok: false }), get(2, ok), put(3, ok), get(1, ok)),
+    ],
+  ])('is a violation if %s', async (_, records) => {
+    expect(await followChoices(records)).toEqual(['invalid']);
+  });
+});
+
+describe('a result that was never written', () => {
+  it.each<[unknown, CheckOptions, readonly string[]]>([
+    ['timeout', {}, ['unknown', 'valid', 'invalid']],
+    ['E_GONE', {}, ['unknown', 'valid', 'invalid', 'invalid']],
+    [-1, { model: 'kv' }, ['unknown', 'valid', 'invalid', 'invalid']],
+    [99, {}, ['invalid']],
+  ])('is a question only if it is unlike the values: %s', async (result, call, verdicts) => {
+    const records = sequence(put(1), get(1), get(result), put(2), get(2));
+    expect(await followChoices(records, call)).toEqual(verdicts);
+  });
+
+  it('is a question if it is also the input of a write to another key', async () => {
+    const values = Array.from({ length: 8 }, (_, n) => put(n));
+    const records = sequence(...values, put('E_GONE', { key: 'other' }), get('E_GONE'), get(7));
+    expect(await followChoices(records)).toEqual(['unknown', 'valid', 'invalid', 'invalid']);
+  });
+
+  it('does not turn a read that timed out into one that found nothing', async () => {
+    const records = sequence(get(-1), put(1), get(-1, { error: 'timeout' }), get(1));
+    const { verdict } = await checkRecords(records, { mapValue: ['value@get:-1=not-found'] });
+    expect(verdict.valid).toBe('valid');
+  });
+});
+
+it.each<[string, (row: Row, at: number) => unknown]>([
+  ['constant for one operation', ({ op }) => (op === 'get' ? 'quorum' : undefined)],
+  ['determined by the client', ({ client }) => `region ${client as number}`],
+  ['a measurement', (_, at) => 1000 + ((at * 7919) % 997)],
+])('only lists a field that is %s', async (_, make) => {
+  const rows = sequence(...Array.from({ length: 15 }, (__, n) => [put(n), get(n), get(n)]).flat());
+  const { verdict, notes } = await checkRecords(
+    rows.map((row, at) => ({ ...row, extra: make(row, at) })),
+  );
+  expect(verdict.valid).toBe('valid');
+  expect(notes).toContain('fields not used: "extra"');
+});
+
+describe('events with one field for starts and another for ends', () => {
+  /** The last read is logged before the completion of a write, and misses that write. */
+  function record(stamp: (id: number, time: number) => number, [start, end]: readonly string[]) {
+    const events = Array.from({ length: 20 }, (_, id) => {
+      const [client, op] = [id % 2, id % 2 === 0 ? 'write' : 'read'];
+      const result = id - (id === 19 ? 2 : 0);
+      return [
+        {
+          client,
+          op,
+          phase: 'invoke',
+          ...(op === 'write' && { value: id + 1 }),
+          [start!]: stamp(id, 10 * id),
+        },
+        {
+          client,
+          op,
+          phase: 'ok',
+          ...(op === 'read' && { result }),
+          [end!]: stamp(id, 10 * id + 5),
+        },
+      ];
+    }).flat();
+    return events.with(-3, events.at(-2)!).with(-2, events.at(-3)!);
+  }
+
+  it('are not valid if their times show a violation', async () => {
+    const events = record((_, time) => time, ['started', 'finished']);
+    expect((await checkRecords(events)).verdict.summary).toContain('the times disagree');
+    expect((await checkRecords(events, { sort: 'time' })).verdict.valid).toBe('invalid');
+    expect((await checkRecords(events, { sort: 'no' })).verdict.valid).toBe('valid');
+  });
+
+  it('have no times if the fields hold IDs', async () => {
+    const { notes } = await checkRecords(record((id) => id, ['invocation', 'completion']));
+    expect(notes.join()).not.toContain('time=');
+  });
+});

@@ -1,0 +1,49 @@
+import { type Unrecognized, describeUnrecognized } from '../mapping/findings.ts';
+import type { JsonObject } from '../../core/json.ts';
+import type { ReadDiagnostics, CheckOutcome } from '../check/check-request.ts';
+
+/**
+ * Returns an `unknown` result if parts of the history were not recognized, and otherwise null. No
+ * verdict on a history that may have been misread can be trusted, whether valid or invalid.
+ */
+export function rejectUnrecognized(
+  { unrecognized, notes }: ReadDiagnostics,
+  operations: number,
+): CheckOutcome | null {
+  // A stream may be read twice.
+  const problems = new Map(unrecognized.map((each) => [describeUnrecognized(each), each]));
+  const [summary, ...others] = problems.keys();
+  if (summary === undefined) return null;
+  const details = { unrecognized: [...problems.values()].map((each) => publishProblem(each, [])) };
+  return {
+    chosen: null,
+    verdict: { checker: 'input', valid: 'unknown', summary, details },
+    operations,
+    notes: [...others, ...new Set(notes)],
+  };
+}
+
+/** A problem as `--json` shows it. `options` are the advised flags. */
+export function publishProblem({ field, line, problem }: Unrecognized, options: readonly string[]) {
+  return { field, ...(line === undefined ? {} : { line }), problem, options };
+}
+
+/** Adds the flags that resolve all problems to a result of `rejectUnrecognized`. */
+export function addAdvice(outcome: CheckOutcome, advice: readonly string[]): CheckOutcome {
+  const { verdict } = outcome;
+  const options = advice.length === 0 ? [] : [advice.join(' ')];
+  const problems = (verdict.details?.unrecognized ?? []) as readonly JsonObject[];
+  const details = { unrecognized: problems.map((each) => ({ ...each, options })), advice };
+  // The problem that the advice names comes first.
+  const described = [verdict.summary, ...outcome.notes];
+  const at = Math.max(
+    0,
+    problems.findIndex(({ field }) => advice[0]?.endsWith(`=${field as string}`)),
+  );
+  const summary = [described[at], ...options].join('; use ');
+  return {
+    ...outcome,
+    notes: described.toSpliced(at, 1),
+    verdict: { ...verdict, summary, details },
+  };
+}
