@@ -137,8 +137,8 @@ export { type NemesisDefinition, defineNemesis } from './systems/custom/faults/d
 export type { NemesisContext, NemesisNode } from './systems/custom/faults/nemesis-context.ts';
 export type { DataFiles } from './core/real-node.ts';
 export type { MembershipHooks } from './systems/custom/faults/administration.ts';
-export type { ExploreOptions } from './api/explore/explore.ts';
-export type { Scenario } from './api/explore/scenario.ts';
+export type { ExploreOptions } from './explore/explore.ts';
+export type { Scenario } from './explore/scenario.ts';
 export type { Exploration } from './reports/exploration/exploration.ts';
 export type { ReplayOptions, ReplayResult } from './api/replay/replay.ts';
 export type { ScheduledFault } from './api/run/fault-schedule.ts';
@@ -156,8 +156,8 @@ export const check: typeof import('./api/check/check.ts').check = async (call) =
 export const run: typeof import('./api/run/run.ts').run = async (call) =>
   (await import('./api/run/run.ts')).run(call);
 
-export const explore: typeof import('./api/explore/explore.ts').explore = async (...call) =>
-  (await import('./api/explore/explore.ts')).explore(...call);
+export const explore: typeof import('./explore/explore.ts').explore = async (...call) =>
+  (await import('./explore/explore.ts')).explore(...call);
 
 export const replay: typeof import('./api/replay/replay.ts').replay = async (call) =>
   (await import('./api/replay/replay.ts')).replay(call);

@@ -24,6 +24,7 @@ const outside = [
   'benchmark/load/',
   'benchmark/compare/command/',
   'campaign/',
+  'explore/',
   'docker/',
   'worlds/existing/',
   'results/',

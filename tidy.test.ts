@@ -37,8 +37,9 @@ const mayImport: Record<string, readonly string[]> = {
   api: belowApi,
   benchmark: [...belowApi, 'api'],
   campaign: [...belowApi, 'api'],
-  cli: [...belowApi, 'api', 'benchmark', 'campaign', 'index.ts'],
-  scripts: [...belowApi, 'api', 'benchmark', 'campaign', 'cli', 'index.ts'],
+  explore: [...belowApi, 'api'],
+  cli: [...belowApi, 'api', 'benchmark', 'campaign', 'explore', 'index.ts'],
+  scripts: [...belowApi, 'api', 'benchmark', 'campaign', 'explore', 'cli', 'index.ts'],
 };
 
 const root = import.meta.dirname;

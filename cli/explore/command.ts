@@ -1,6 +1,6 @@
 import { Console } from 'node:console';
 import { Args, Flags } from '@oclif/core';
-import { exploreOptions } from '../../api/explore/options.ts';
+import { exploreOptions } from '../../explore/options.ts';
 import { formatArguments } from '../../api/options/arguments.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
@@ -50,8 +50,8 @@ export default class Explore extends BaseCommand {
   async run(): Promise<unknown> {
     const line = await this.parse(Explore);
     const { junit, quiet, scenario } = line.flags;
-    const { exploreScenarios } = await import('../../api/explore/explore.ts');
-    const { loadScenarios } = await import('../../api/explore/load-file.ts');
+    const { exploreScenarios } = await import('../../explore/explore.ts');
+    const { loadScenarios } = await import('../../explore/load-file.ts');
     const { renderExplorationJunit } = await import('../../reports/exploration/junit.ts');
     const { formatExploration } = await import('../../reports/exploration/text.ts');
     const { validateOutputPaths, writeFiles } = await import('../shared/ci/output-files.ts');

@@ -2,7 +2,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { defineShop, schema } from '../../../api/explore/testing/shop-system.ts';
+import { defineShop, schema } from '../../../explore/testing/shop-system.ts';
 import { explore, postgres } from '../../../index.ts';
 import { median } from '../statistics.ts';
 

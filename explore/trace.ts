@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isPausable } from '../../core/cluster.ts';
+import { isPausable } from '../core/cluster.ts';
 import {
   type Statement,
   type StatementDecision,
@@ -8,8 +8,8 @@ import {
   type StatementReply,
   clientCaller,
   supportsAction,
-} from '../../core/statement.ts';
-import type { Step } from '../../reports/exploration/exploration.ts';
+} from '../core/statement.ts';
+import type { Step } from '../reports/exploration/exploration.ts';
 import type { PlacedFault } from './cases.ts';
 import { type FaultKind, faultKinds } from './faults.ts';
 import { type Position, type Positions, mentionsId } from './positions.ts';

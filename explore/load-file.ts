@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { importModule } from '../../systems/custom/import-file.ts';
-import { UsageError, messageOf } from '../../core/failure.ts';
+import { importModule } from '../systems/custom/import-file.ts';
+import { UsageError, messageOf } from '../core/failure.ts';
 import type { Scenario } from './scenario.ts';
 
 /** Loads the `scenarios` of a system file. With `wanted`, only those whose name contains that text. */

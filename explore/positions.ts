@@ -7,7 +7,7 @@
  * case's ID, that they return rows, or for COMMIT, the statement that it commits.
  */
 import { createHash } from 'node:crypto';
-import type { Statement, StatementMoment, StatementReply } from '../../core/statement.ts';
+import type { Statement, StatementMoment, StatementReply } from '../core/statement.ts';
 
 export interface Position {
   readonly label: string;

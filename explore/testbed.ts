@@ -1,18 +1,18 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Address, Cluster, Node } from '../../core/cluster.ts';
-import { type Database, findDatabaseAddress } from '../../core/database.ts';
-import { isMonitored } from '../../core/incarnation.ts';
-import { type Role, listStartStages, mapNodeNames } from '../../core/roles.ts';
-import { type Statement, type StatementProxies, clientCaller } from '../../core/statement.ts';
-import type { System } from '../../core/system.ts';
-import type { Problem } from '../../reports/exploration/exploration.ts';
-import { waitForReadiness } from '../../runner/phases/readiness.ts';
-import { matchesExpectedExit } from '../../runner/verdict/crash-excuses.ts';
-import { describeExit } from '../../runner/verdict/crashes.ts';
-import { toRoleEndpoint } from '../../systems/custom/database-role.ts';
-import type { RoleEndpoint } from '../../systems/custom/peer.ts';
-import { type DatabaseClient, openDatabase } from '../../systems/databases/database-client.ts';
-import { realClock } from '../real-clock.ts';
+import type { Address, Cluster, Node } from '../core/cluster.ts';
+import { type Database, findDatabaseAddress } from '../core/database.ts';
+import { isMonitored } from '../core/incarnation.ts';
+import { type Role, listStartStages, mapNodeNames } from '../core/roles.ts';
+import { type Statement, type StatementProxies, clientCaller } from '../core/statement.ts';
+import type { System } from '../core/system.ts';
+import type { Problem } from '../reports/exploration/exploration.ts';
+import { waitForReadiness } from '../runner/phases/readiness.ts';
+import { matchesExpectedExit } from '../runner/verdict/crash-excuses.ts';
+import { describeExit } from '../runner/verdict/crashes.ts';
+import { toRoleEndpoint } from '../systems/custom/database-role.ts';
+import type { RoleEndpoint } from '../systems/custom/peer.ts';
+import { type DatabaseClient, openDatabase } from '../systems/databases/database-client.ts';
+import { realClock } from '../api/real-clock.ts';
 
 /** A role as the scenario reaches it: through the proxies. */
 export interface TestbedRole {

@@ -1,5 +1,5 @@
-import { assertKnown } from '../../core/nearest.ts';
-import type { StatementAction, StatementMoment } from '../../core/statement.ts';
+import { assertKnown } from '../core/nearest.ts';
+import type { StatementAction, StatementMoment } from '../core/statement.ts';
 
 /** A fault that can occur at a statement. */
 export interface FaultKind {

@@ -1,4 +1,4 @@
-import { UsageError } from '../../core/failure.ts';
+import { UsageError } from '../core/failure.ts';
 import { type FaultKind, faultKinds } from './faults.ts';
 
 /** One way to run a scenario. */

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Failure, Problem } from '../../reports/exploration/exploration.ts';
+import type { Failure, Problem } from '../reports/exploration/exploration.ts';
 import { type Case, formatPin, inOrder, withoutFaults } from './cases.ts';
 import { type CaseIds, Positions, mentionsId } from './positions.ts';
 import { type CaseOptions, type CaseRun, runCase } from './run-case.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Statement } from '../../core/statement.ts';
+import type { Statement } from '../core/statement.ts';
 import { type Switch, formatPin, parsePin } from './cases.ts';
 import { Positions } from './positions.ts';
 import { Interleavings } from './queues.ts';

@@ -7,7 +7,7 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import { type Statement, clientCaller } from '../../core/statement.ts';
+import { type Statement, clientCaller } from '../core/statement.ts';
 import type { Switch } from './cases.ts';
 import { formatPosition } from './positions.ts';
 

@@ -3,17 +3,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findDatabaseAddress } from '../../core/database.ts';
-import type { Exploration, ScenarioResult } from '../../reports/exploration/exploration.ts';
+import { findDatabaseAddress } from '../core/database.ts';
+import type { Exploration, ScenarioResult } from '../reports/exploration/exploration.ts';
 import {
   type DefinedSystem,
   type RoleDefinition,
   defineSystem,
-} from '../../systems/custom/definition.ts';
-import { openRedis } from '../../systems/databases/redis-connection.ts';
-import { postgres, redis } from '../../systems/databases/roles.ts';
-import { startOnStage } from '../../worlds/local/testing/heartbeats.ts';
-import { findSystem } from '../registry/find-system.ts';
+} from '../systems/custom/definition.ts';
+import { openRedis } from '../systems/databases/redis-connection.ts';
+import { postgres, redis } from '../systems/databases/roles.ts';
+import { startOnStage } from '../worlds/local/testing/heartbeats.ts';
+import { findSystem } from '../api/registry/find-system.ts';
 import { type ExploreOptions, explore } from './explore.ts';
 import type { Scenario } from './scenario.ts';
 import { defineShop, defineShopRole, schema } from './testing/shop-system.ts';

@@ -1,5 +1,5 @@
-import type { Given, Options } from '../../core/option.ts';
-import { runOptions } from '../run/options.ts';
+import type { Given, Options } from '../core/option.ts';
+import { runOptions } from '../api/run/options.ts';
 
 /** The options of `dtest explore`. */
 export const exploreOptions = {

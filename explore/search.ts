@@ -1,7 +1,7 @@
-import type { Validity } from '../../core/verdict.ts';
-import type { CaseResult, Failure, ScenarioResult } from '../../reports/exploration/exploration.ts';
-import { plural } from '../../reports/format.ts';
-import { formatDuration } from '../durations.ts';
+import type { Validity } from '../core/verdict.ts';
+import type { CaseResult, Failure, ScenarioResult } from '../reports/exploration/exploration.ts';
+import { plural } from '../reports/format.ts';
+import { formatDuration } from '../api/durations.ts';
 import { type Case, formatPin, inOrder } from './cases.ts';
 import type { FaultKind } from './faults.ts';
 import { Interleavings, listFaultCases } from './queues.ts';

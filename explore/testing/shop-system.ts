@@ -1,4 +1,4 @@
-import { type RoleDefinition, defineSystem } from '../../../systems/custom/definition.ts';
+import { type RoleDefinition, defineSystem } from '../../systems/custom/definition.ts';
 
 export const schema = `
   CREATE TABLE IF NOT EXISTS orders (id bigint PRIMARY KEY);

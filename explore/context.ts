@@ -1,11 +1,11 @@
 import { request as sendHttp } from 'node:http';
 import { text as readText } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Address } from '../../core/cluster.ts';
-import type { Json } from '../../core/json.ts';
-import { discoverInHeaders } from '../../core/secrets/discover.ts';
-import { formatDuration, parseDuration } from '../durations.ts';
-import { UsageError, messageOf } from '../../core/failure.ts';
+import type { Address } from '../core/cluster.ts';
+import type { Json } from '../core/json.ts';
+import { discoverInHeaders } from '../core/secrets/discover.ts';
+import { formatDuration, parseDuration } from '../api/durations.ts';
+import { UsageError, messageOf } from '../core/failure.ts';
 import type { CaseClock } from './case-clock.ts';
 import type { Scenario, ScenarioResponse, ScenarioRole, ScenarioTools } from './scenario.ts';
 import type { Scheduler } from './scheduler.ts';

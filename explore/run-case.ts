@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
-import { maskExternalText } from '../../core/secrets/mask.ts';
-import type { StatementConnection } from '../../core/statement.ts';
-import type { Problem, Step } from '../../reports/exploration/exploration.ts';
-import { runWithOwner } from '../../systems/custom/stray-errors.ts';
-import { formatDuration } from '../durations.ts';
-import { UsageError, messageOf } from '../../core/failure.ts';
+import { maskExternalText } from '../core/secrets/mask.ts';
+import type { StatementConnection } from '../core/statement.ts';
+import type { Problem, Step } from '../reports/exploration/exploration.ts';
+import { runWithOwner } from '../systems/custom/stray-errors.ts';
+import { formatDuration } from '../api/durations.ts';
+import { UsageError, messageOf } from '../core/failure.ts';
 import { CaseClock } from './case-clock.ts';
 import type { Case } from './cases.ts';
 import { TimeoutError, createContext, isAssertion } from './context.ts';

@@ -1,5 +1,5 @@
-import type { Json } from '../../core/json.ts';
-import type { RoleEndpoint } from '../../systems/custom/peer.ts';
+import type { Json } from '../core/json.ts';
+import type { RoleEndpoint } from '../systems/custom/peer.ts';
 
 /**
  * A test that `explore` runs many times, and that must pass under every fault. `Role` has the names
