@@ -131,7 +131,7 @@ export type { WorkerResult, WorkerOptions, WorkerStep } from './campaign/queue/w
 export type { MergeOptions, MergeStep } from './campaign/merge/merge.ts';
 export type { CompareOptions, CompareResult } from './benchmark/compare/command/compare.ts';
 export type { CampaignStep } from './campaign/simulate-seeds.ts';
-export { type DtestConfig, defineConfig } from './api/define-config.ts';
+export { type DtestConfig, defineConfig } from './api/plan/define-config.ts';
 export { UsageError } from './core/failure.ts';
 export { type NemesisDefinition, defineNemesis } from './systems/custom/faults/define-nemesis.ts';
 export type { NemesisContext, NemesisNode } from './systems/custom/faults/nemesis-context.ts';
@@ -141,7 +141,7 @@ export type { ExploreOptions } from './explore/explore.ts';
 export type { Scenario } from './explore/scenario.ts';
 export type { Exploration } from './reports/exploration/exploration.ts';
 export type { ReplayOptions, ReplayResult } from './api/replay/replay.ts';
-export type { ScheduledFault } from './api/run/fault-schedule.ts';
+export type { ScheduledFault } from './api/plan/fault-schedule.ts';
 export type { RunResult } from './api/run/run-result.ts';
 export type { RunOptions } from './api/run/run.ts';
 export type { ShrinkOptions } from './api/shrink/shrink.ts';

@@ -1,6 +1,6 @@
 import { UsageError } from '../core/failure.ts';
-import { unmaskSettings } from '../api/run/masked-settings.ts';
-import { parseSetting } from '../api/run/settings.ts';
+import { unmaskSettings } from '../api/plan/masked-settings.ts';
+import { parseSetting } from '../api/plan/settings.ts';
 import type { Combination } from './combinations.ts';
 import { maskData } from '../core/secrets/mask.ts';
 

@@ -6,9 +6,9 @@ import { workloads } from '../workloads/index.ts';
 import { UsageError } from '../core/failure.ts';
 import { findSystem } from '../api/registry/find-system.ts';
 import { type Parts, resolveParts } from '../api/registry/parts.ts';
-import { createPlan } from '../api/run/plan.ts';
+import { createPlan } from '../api/plan/plan.ts';
 import { parseArguments } from '../api/options/arguments.ts';
-import { runOptions } from '../api/run/options.ts';
+import { runOptions } from '../api/plan/options.ts';
 import { isWorldName } from '../api/worlds/worlds.ts';
 import { type Parent, chooseAncestors } from './breeding.ts';
 

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import type { Completed, Option, Options, SeveralOption } from '../core/option.ts';
 import { storeOption } from '../api/options/store.ts';
-import { runOptions } from '../api/run/options.ts';
+import { runOptions } from '../api/plan/options.ts';
 import { trustValuesOption } from '../api/saved-data/trust-option.ts';
 import { queueOption } from './queue/queue-url.ts';
 

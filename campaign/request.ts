@@ -25,7 +25,7 @@ import { createSavedPlanner, getSavedSystem, standsFor } from './saved-planners.
 import { type ExplorationOptions, exploreSeeds } from './exploration.ts';
 import { type SeedRange, countSeeds, parseSeeds, iterateSeeds } from './seeds.ts';
 import { type Shard, allRuns, parseShard, countShardSeeds } from './shard.ts';
-import { assertUnmasked } from '../api/run/masked-settings.ts';
+import { assertUnmasked } from '../api/plan/masked-settings.ts';
 
 /** A validated campaign that is ready to start or resume. */
 export interface CampaignRequest {

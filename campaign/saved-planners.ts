@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { parseArguments } from '../api/options/arguments.ts';
 import { isPath } from '../api/registry/find-system.ts';
-import { runOptions } from '../api/run/options.ts';
+import { runOptions } from '../api/plan/options.ts';
 import { type Origin, admitSystem, assertValuesTrusted } from '../api/saved-data/trust.ts';
 import { type Combination, type Planner, createPlanner } from './combinations.ts';
 

@@ -2,7 +2,7 @@ import type { Plan } from '../core/run.ts';
 import { sameData } from '../core/same-data.ts';
 import { UnsupportedUse } from '../core/unsupported-use.ts';
 import { messageOf } from '../core/failure.ts';
-import { simulate } from '../api/run/simulate.ts';
+import { simulate } from '../api/plan/simulate.ts';
 import { verifyPlan } from '../api/run/verify.ts';
 import { formatDifference } from '../worlds/simulator/run-twice.ts';
 import {

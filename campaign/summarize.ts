@@ -7,7 +7,7 @@ import type {
 import { describeCombination } from '../reports/campaign/tables.ts';
 import { count, plural } from '../reports/format.ts';
 import { exitCodes } from '../core/exit-codes.ts';
-import { formatRunCommand } from '../api/run/command-line.ts';
+import { formatRunCommand } from '../api/plan/command-line.ts';
 import { listCoveragePoints } from './coverage.ts';
 import {
   type CampaignPlan,

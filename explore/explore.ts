@@ -25,7 +25,7 @@ import type { ProgressOptions } from '../api/progress-options.ts';
 import { realClock } from '../api/real-clock.ts';
 import { findSystem } from '../api/registry/find-system.ts';
 import { createRunId } from '../api/run/run-id.ts';
-import { parseSetting, resolveSettings } from '../api/run/settings.ts';
+import { parseSetting, resolveSettings } from '../api/plan/settings.ts';
 import { removeLeftovers } from '../api/worlds/clean-worlds.ts';
 import { assertValidSettings, assertWorldSupported } from '../api/worlds/compatibility.ts';
 import { chooseWorld } from '../api/worlds/worlds.ts';

@@ -1,5 +1,5 @@
 import type { Given, Options } from '../core/option.ts';
-import { runOptions } from '../api/run/options.ts';
+import { runOptions } from '../api/plan/options.ts';
 
 /** The options of `dtest explore`. */
 export const exploreOptions = {

@@ -4,7 +4,7 @@ import type { Results } from '../../core/run.ts';
 import { type Verdict, mergeValidity } from '../../core/verdict.ts';
 import { historyFile, planFile, readJson, resultsFile } from '../../results/run-directory.ts';
 import { isOfFinishedRun, isUnfoundedVerdict } from '../../results/saved-results.ts';
-import type { PortablePlan } from '../run/saved-paths.ts';
+import type { PortablePlan } from '../saved-data/saved-paths.ts';
 import type { CheckerSelection } from '../../histories/check/choose-checker.ts';
 
 /** The verdict of the run that recorded a history. It also depends on logs, crashes and the effect of faults. */

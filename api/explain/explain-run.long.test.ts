@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Plan, Run } from '../../core/run.ts';
 import { formatExplanation } from '../../reports/explanation/text.ts';
 import { listSearches, createSearchPlanner } from '../../scripts/bugs/search.ts';
-import { simulate } from '../run/simulate.ts';
+import { simulate } from '../plan/simulate.ts';
 import { explainRun } from './explain-run.ts';
 
 async function runOf(plan: Plan): Promise<Run> {

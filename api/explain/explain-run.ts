@@ -13,8 +13,8 @@ import { historyFile } from '../../results/run-directory.ts';
 import { encodeAppended, encodeKey } from '../../systems/json-bytes.ts';
 import { readNodeLogs } from '../../histories/check/run-logs.ts';
 import { type Parts, loadParts } from '../registry/parts.ts';
-import { simulate } from '../run/simulate.ts';
-import { isSameHistory } from '../run/trace-messages.ts';
+import { simulate } from '../plan/simulate.ts';
+import { isSameHistory } from './trace-messages.ts';
 import { findNecessaryFaults } from './necessary-faults.ts';
 import { createTraceRecorder } from './trace-recorder.ts';
 

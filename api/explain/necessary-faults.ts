@@ -3,7 +3,7 @@ import type { Verdict } from '../../core/verdict.ts';
 import type { Necessity, Scene } from '../../reports/explanation/scene.ts';
 import { getFailureSignature } from '../../runner/shrink/signature.ts';
 import type { Parts } from '../registry/parts.ts';
-import { simulate } from '../run/simulate.ts';
+import { simulate } from '../plan/simulate.ts';
 
 /** The limits of the repeated runs. Simulated events are counted, so that the result is deterministic. */
 const maxRuns = 5;

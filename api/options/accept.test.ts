@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { splitCheckerOptions } from '../../histories/check/checker-options.ts';
 import { formatCheckerFlags, parseCheckerFlags } from './option-values.ts';
-import { type RunFlags, runOptions } from '../run/options.ts';
+import { type RunFlags, runOptions } from '../plan/options.ts';
 import { shrinkOptions } from '../shrink/options.ts';
 import { validateOptions } from './accept.ts';
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { defaultRunOptions } from '../run/options.ts';
+import { defaultRunOptions } from '../plan/options.ts';
 import { getBundledParts } from '../registry/parts.ts';
 import type { SavedRun } from '../run/open-run.ts';
-import { createPlan } from '../run/plan.ts';
+import { createPlan } from '../plan/plan.ts';
 import type { World } from '../../core/system.ts';
 import { planRepetition } from './repetition.ts';
 

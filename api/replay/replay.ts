@@ -14,7 +14,7 @@ import { chooseWorld } from '../worlds/worlds.ts';
 import { compareHistories } from './compare-histories.ts';
 import { replayOptions } from './options.ts';
 import { type Repetition, planRepetition } from './repetition.ts';
-import { unmaskPlan } from '../run/masked-settings.ts';
+import { unmaskPlan } from '../plan/masked-settings.ts';
 
 /** The options of `replay`: the flags of `dtest replay` in camel case, and progress callbacks. */
 export interface ReplayOptions extends Given<typeof replayOptions>, ProgressOptions {

@@ -8,7 +8,7 @@ import { formatSummary } from '../../reports/summary.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { type RunResult, type RunOptions, defineSystem, http, run } from '../../index.ts';
 import { type RecordedResult, runWithoutReports } from '../testing/run-without-reports.ts';
-import type { ScheduledFault } from './fault-schedule.ts';
+import type { ScheduledFault } from '../plan/fault-schedule.ts';
 import type { Behavior } from './testing/scripted-service.ts';
 
 const store = createSuiteDirectory();

@@ -17,7 +17,7 @@ import {
   writeArtifacts,
 } from '../../results/run-directory.ts';
 import { createRunId } from './run-id.ts';
-import { type TestRequest, createTest } from './create-test.ts';
+import { type TestRequest, createTest } from '../plan/create-test.ts';
 
 /** Executes a test and writes its events to the run's directory as they happen. */
 export async function executeIntoDirectory(

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { classifyFailure } from '../../runner/verdict/failure-kind.ts';
 import { smallPlan } from '../../campaign/testing/small-plan.ts';
 import { getBundledSystem } from '../registry/find-system.ts';
-import { formatRunCommand } from './command-line.ts';
-import { simulate } from './simulate.ts';
+import { formatRunCommand } from '../plan/command-line.ts';
+import { simulate } from '../plan/simulate.ts';
 
 it('with invariants off, only clients and observers detect violations, and the command has the flag', async () => {
   const findFailingChecker = async (invariants: string): Promise<string | undefined> => {

@@ -16,7 +16,7 @@ import {
 } from '../../index.ts';
 import { formatSummary } from '../../reports/summary.ts';
 import { type RecordedResult, runWithoutReports } from '../testing/run-without-reports.ts';
-import type { ScheduledFault } from './fault-schedule.ts';
+import type { ScheduledFault } from '../plan/fault-schedule.ts';
 import { BrokenOff } from './saved-run.ts';
 
 const store = createSuiteDirectory();

@@ -19,7 +19,7 @@ import {
 import { isOfFinishedRun, isUnfoundedVerdict } from '../../results/saved-results.ts';
 import { quoteSavedCommand } from '../saved-data/saved-command.ts';
 import { type Origin, findOrigin } from '../saved-data/trust.ts';
-import { admitPlan } from './saved-paths.ts';
+import { admitPlan } from '../saved-data/saved-paths.ts';
 import type { SavedTest } from './saved-run.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 

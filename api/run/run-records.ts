@@ -9,7 +9,7 @@ import {
   tryWriteArtifacts,
 } from '../../results/run-directory.ts';
 import { type ExplainOptions, explainRun } from '../explain/explain-run.ts';
-import { traceViolationMessages } from './trace-messages.ts';
+import { traceViolationMessages } from '../explain/trace-messages.ts';
 
 /**
  * Returns an invalid run extended with the network messages around its violations and the

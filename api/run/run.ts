@@ -9,10 +9,10 @@ import { findSystem } from '../registry/find-system.ts';
 import { resolveParts } from '../registry/parts.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { chooseWorld, guessWorld } from '../worlds/worlds.ts';
-import { type ScheduledFault, findFaultSchedule } from './fault-schedule.ts';
+import { type ScheduledFault, findFaultSchedule } from '../plan/fault-schedule.ts';
 import { type RunResult, cleanAndRun } from './run-result.ts';
-import { type RunFlags, runOptions } from './options.ts';
-import { createPlan } from './plan.ts';
+import { type RunFlags, runOptions } from '../plan/options.ts';
+import { createPlan } from '../plan/plan.ts';
 import type { RunRequest } from './saved-run.ts';
 
 /** The options of `run`: the flags of `dtest run` in camel case, and progress callbacks. */

@@ -22,11 +22,11 @@ import {
   tryWriteArtifacts,
 } from '../../results/run-directory.ts';
 import { markAsLocal } from '../../results/local-mark.ts';
-import { getPlantedBug } from './bug.ts';
-import { formatRunCommand } from './command-line.ts';
+import { getPlantedBug } from '../plan/bug.ts';
+import { formatRunCommand } from '../plan/command-line.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
 import { executeIntoDirectory } from './execute-into-directory.ts';
-import { createChecker } from './checker-options.ts';
+import { createChecker } from '../plan/checker-options.ts';
 import { analyzeLogs } from './log-checkers.ts';
 import { describeMachine } from '../machine-facts.ts';
 import { type Parts, loadParts } from '../registry/parts.ts';
@@ -34,10 +34,10 @@ import { findCounterexample } from '../../reports/evidence/witness.ts';
 import type { WithStatusSamples } from '../../reports/records.ts';
 import { renderReports } from './render-reports.ts';
 import { withRecords } from './run-records.ts';
-import { type PortablePlan, makePortable } from './saved-paths.ts';
-import type { TestRequest } from './create-test.ts';
-import { listUnsupported } from './unsupported.ts';
-import { assertUnmasked, maskPlan } from './masked-settings.ts';
+import { type PortablePlan, makePortable } from '../saved-data/saved-paths.ts';
+import type { TestRequest } from '../plan/create-test.ts';
+import { listUnsupported } from '../plan/unsupported.ts';
+import { assertUnmasked, maskPlan } from '../plan/masked-settings.ts';
 
 export interface RunRequest extends TestRequest {
   readonly store: string;

@@ -7,7 +7,7 @@ import {
   runTwice,
 } from '../../worlds/simulator/run-twice.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
-import { simulate } from './simulate.ts';
+import { simulate } from '../plan/simulate.ts';
 
 /**
  * Checks determinism: simulates a plan twice and compares every step. A run that aborts must do so

@@ -17,8 +17,8 @@ import { markAsLocal } from '../../results/local-mark.ts';
 import { createSettingSpecs } from '../../systems/custom/settings.ts';
 import { bundledSystems, systems } from '../../systems/index.ts';
 import { getBundledParts, resolveParts } from '../registry/parts.ts';
-import { defaultRunOptions } from '../run/options.ts';
-import { createPlan } from '../run/plan.ts';
+import { defaultRunOptions } from '../plan/options.ts';
+import { createPlan } from '../plan/plan.ts';
 import { admitSystem, assertValuesTrusted, findOrigin, queueOrigin } from './trust.ts';
 
 const start = process.cwd();

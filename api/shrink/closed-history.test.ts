@@ -9,9 +9,9 @@ import { rngOf } from '../../core/rng.ts';
 import { splitHistory } from '../../runner/shrink/history-parts.ts';
 import { leaseMs } from '../../workloads/critical-sections.ts';
 import { getBundledParts } from '../registry/parts.ts';
-import { defaultRunOptions } from '../run/options.ts';
-import { createPlan } from '../run/plan.ts';
-import { simulate } from '../run/simulate.ts';
+import { defaultRunOptions } from '../plan/options.ts';
+import { createPlan } from '../plan/plan.ts';
+import { simulate } from '../plan/simulate.ts';
 
 /** Of 400 histories, how many must have had a subset, and a subset that had to shrink further. */
 const enough = {

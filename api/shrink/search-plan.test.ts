@@ -4,7 +4,7 @@ import { historyOf } from '../../core/history.ts';
 import { getFailureSignature } from '../../runner/shrink/signature.ts';
 import { lock } from '../../workloads/lock.ts';
 import { createSearchPlanner } from '../../scripts/bugs/search.ts';
-import { simulate } from '../run/simulate.ts';
+import { simulate } from '../plan/simulate.ts';
 import { createBudget } from './budget.ts';
 import { searchPlan } from './search-plan.ts';
 

@@ -10,7 +10,7 @@ import { type Shrunk, type Test, shrink } from '../../runner/shrink/search.ts';
 import { type Setup, extractSetup } from '../../runner/shrink/setup.ts';
 import { defaultConditions } from '../../worlds/simulator/conditions.ts';
 import { loadParts } from '../registry/parts.ts';
-import { simulate } from '../run/simulate.ts';
+import { simulate } from '../plan/simulate.ts';
 import type { Budget } from './budget.ts';
 import { type Cause, findCause, hasSameCause } from './cause.ts';
 

@@ -7,7 +7,7 @@ import { ddmin } from '../../runner/shrink/ddmin.ts';
 import { type HistoryParts, splitHistory } from '../../runner/shrink/history-parts.ts';
 import { writeArtifacts } from '../../results/run-directory.ts';
 import { UsageError } from '../../core/failure.ts';
-import { findSavedWorkload } from '../run/saved-paths.ts';
+import { findSavedWorkload } from '../saved-data/saved-paths.ts';
 import { createBudget } from './budget.ts';
 import { findCause, hasSameCause } from './cause.ts';
 import type { FailedRun, ShrinkWork } from './failed-run.ts';

@@ -4,9 +4,9 @@ import type { System } from '../../core/system.ts';
 import { parseArguments } from '../options/arguments.ts';
 import { getBundledSystem } from '../registry/find-system.ts';
 import { type Parts, resolveParts } from '../registry/parts.ts';
-import { defaultRunOptions, runOptions } from '../run/options.ts';
-import { createPlan } from '../run/plan.ts';
-import { simulate } from '../run/simulate.ts';
+import { defaultRunOptions, runOptions } from '../plan/options.ts';
+import { createPlan } from '../plan/plan.ts';
+import { simulate } from '../plan/simulate.ts';
 
 /** The options of a run of a bundled system that differ from the defaults. */
 export type PlanChoices = Partial<Parameters<typeof createPlan>[2]> & {

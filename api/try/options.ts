@@ -1,6 +1,6 @@
 import { kubernetesOptions } from '../options/kubernetes.ts';
 import type { Given, Options } from '../../core/option.ts';
-import { runOptions } from '../run/options.ts';
+import { runOptions } from '../plan/options.ts';
 
 /** The options of `dtest try`. */
 export const tryOptions = {

@@ -10,8 +10,8 @@ import {
 import { getSmokeTest } from '../../workloads/smoke-tests.ts';
 import { listSupportedWorkloads } from '../registry/parts.ts';
 import { adaptToWorkload } from '../registry/workload-support.ts';
-import { planCheckerOptions, withApplicableOptions } from '../run/checker-options.ts';
-import { defaultRunOptions } from '../run/options.ts';
+import { planCheckerOptions, withApplicableOptions } from '../plan/checker-options.ts';
+import { defaultRunOptions } from '../plan/options.ts';
 import type { Exchange, Finding } from './finding.ts';
 import { type Trial, highKeys } from './trial.ts';
 

@@ -17,7 +17,7 @@ import { plural } from '../../reports/format.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { getDefaultNodes } from '../../core/system.ts';
 import { maskData } from '../../core/secrets/mask.ts';
-import { parseSetting, resolveSettings } from '../run/settings.ts';
+import { parseSetting, resolveSettings } from '../plan/settings.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { removeLeftovers } from '../worlds/clean-worlds.ts';
 import { assertValidSettings, assertWorldSupported } from '../worlds/compatibility.ts';
@@ -27,7 +27,7 @@ import { type Finding, getFindingValidity } from './finding.ts';
 import { isReplicated } from './other-nodes.ts';
 import { type TryFlags, tryOptions } from './options.ts';
 import { type ClusterTrial, type TriedCluster, tryCluster } from './try-cluster.ts';
-import { assertUnmasked } from '../run/masked-settings.ts';
+import { assertUnmasked } from '../plan/masked-settings.ts';
 
 /** The options of `trySystem`: the flags of `dtest try` in camel case, and progress callbacks. */
 export interface TryOptions extends TryFlags, ProgressOptions<string> {

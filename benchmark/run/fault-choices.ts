@@ -4,7 +4,7 @@ import { rngOf } from '../../core/rng.ts';
 import type { System } from '../../core/system.ts';
 import type { Subject } from '../analysis/cells.ts';
 import { UsageError } from '../../core/failure.ts';
-import { parseNemesis } from '../../api/run/nemesis-choice.ts';
+import { parseNemesis } from '../../api/plan/nemesis-choice.ts';
 import { whyFaultUnsupported, whyTooFewNodes } from '../../api/worlds/compatibility.ts';
 import type { NemesisChoice } from '../../runner/faults/fault-plan.ts';
 import { isNullSystem } from './null-systems.ts';

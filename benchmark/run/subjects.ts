@@ -6,8 +6,8 @@ import type { Subject } from '../analysis/cells.ts';
 import { systems } from '../../systems/index.ts';
 import { UsageError } from '../../core/failure.ts';
 import { lookUp } from '../../core/lookup.ts';
-import { type GivenSetting, parseSetting, resolveSettings } from '../../api/run/settings.ts';
-import { assertUnmasked } from '../../api/run/masked-settings.ts';
+import { type GivenSetting, parseSetting, resolveSettings } from '../../api/plan/settings.ts';
+import { assertUnmasked } from '../../api/plan/masked-settings.ts';
 
 /** Systems by their names. */
 export type SystemsByName = Readonly<Record<string, System>>;

@@ -1,8 +1,8 @@
 import type { Plan } from '../../core/run.ts';
 import { parseArguments } from '../../api/options/arguments.ts';
 import { getBundledParts } from '../../api/registry/parts.ts';
-import { runOptions } from '../../api/run/options.ts';
-import { createPlan } from '../../api/run/plan.ts';
+import { runOptions } from '../../api/plan/options.ts';
+import { createPlan } from '../../api/plan/plan.ts';
 
 /** A few virtual seconds on three nodes, which is enough to detect stale reads. */
 export const smallRunArgs = '--nodes 3 --rate 50 --time 4s --nemesis-interval 1s --swarm off'.split(

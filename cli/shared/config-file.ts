@@ -5,7 +5,7 @@ import { UsageError, messageOf } from '../../core/failure.ts';
 import { importFile } from '../../api/import-file.ts';
 import { toFlagName, normalizeValue, toPropertyName } from '../../api/options/accept.ts';
 import type { Options } from '../../core/option.ts';
-import { runOptions } from '../../api/run/options.ts';
+import { runOptions } from '../../api/plan/options.ts';
 import { isObject } from '../../core/json.ts';
 import { type ParsedLine, isSpecified } from './given-options.ts';
 import { readJson } from '../../results/run-directory.ts';

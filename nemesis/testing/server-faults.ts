@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { ownerMark } from '../../api/owner.ts';
 import { realClock } from '../../api/real-clock.ts';
-import { resolveSettings } from '../../api/run/settings.ts';
+import { resolveSettings } from '../../api/plan/settings.ts';
 import { healthyDisk } from '../../core/cluster.ts';
 import { hasStorage } from '../../core/real-node.ts';
 import type { World } from '../../core/system.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { simulate } from '../../api/run/simulate.ts';
+import { simulate } from '../../api/plan/simulate.ts';
 import { planCommand } from '../../api/testing/plans.ts';
 import { createPlanner } from '../../campaign/combinations.ts';
 

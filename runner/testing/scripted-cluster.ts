@@ -1,9 +1,9 @@
 import { getBundledParts } from '../../api/registry/parts.ts';
-import { createChecker } from '../../api/run/checker-options.ts';
+import { createChecker } from '../../api/plan/checker-options.ts';
 import { adaptToWorkload } from '../../api/registry/workload-support.ts';
-import { type RunFlags, defaultRunOptions } from '../../api/run/options.ts';
-import { createPlan } from '../../api/run/plan.ts';
-import { createTest } from '../../api/run/create-test.ts';
+import { type RunFlags, defaultRunOptions } from '../../api/plan/options.ts';
+import { createPlan } from '../../api/plan/plan.ts';
+import { createTest } from '../../api/plan/create-test.ts';
 import type { Cluster, Link } from '../../core/cluster.ts';
 import { type Op, type OpEvent, type Outcome, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';

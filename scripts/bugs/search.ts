@@ -5,12 +5,12 @@ import { nemeses } from '../../nemesis/index.ts';
 import { classifyFailure } from '../../runner/verdict/failure-kind.ts';
 import { bundledSystems } from '../../systems/index.ts';
 import { parseArguments } from '../../api/options/arguments.ts';
-import { runOptions } from '../../api/run/options.ts';
-import { formatRunCommand } from '../../api/run/command-line.ts';
+import { runOptions } from '../../api/plan/options.ts';
+import { formatRunCommand } from '../../api/plan/command-line.ts';
 import { getBundledSystem } from '../../api/registry/find-system.ts';
 import { getBundledParts } from '../../api/registry/parts.ts';
-import { createPlan } from '../../api/run/plan.ts';
-import { simulate } from '../../api/run/simulate.ts';
+import { createPlan } from '../../api/plan/plan.ts';
+import { simulate } from '../../api/plan/simulate.ts';
 
 /** A search for one planted bug: `dtest run` arguments that are tried with successive seeds. */
 export interface BugSearch {

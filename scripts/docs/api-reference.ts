@@ -3,7 +3,7 @@ import { checkerOptions } from '../../histories/check/checker-options.ts';
 import { checkOptions } from '../../api/check/options.ts';
 import type { Options } from '../../core/option.ts';
 import { replayOptions } from '../../api/replay/options.ts';
-import { runOptions } from '../../api/run/options.ts';
+import { runOptions } from '../../api/plan/options.ts';
 import { shrinkOptions } from '../../api/shrink/options.ts';
 import { tryOptions } from '../../api/try/options.ts';
 import { compareOptions } from '../../benchmark/compare/command/options.ts';

@@ -1,4 +1,4 @@
-import type { RunFlags } from '../../api/run/options.ts';
+import type { RunFlags } from '../../api/plan/options.ts';
 import type { WorldName } from '../../core/cluster.ts';
 import { isAvailableIn } from '../../core/nemesis.ts';
 import { rngOf } from '../../core/rng.ts';

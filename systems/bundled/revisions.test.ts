@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { simulate } from '../../api/run/simulate.ts';
+import { simulate } from '../../api/plan/simulate.ts';
 import { planCommand } from '../../api/testing/plans.ts';
 
 it('a plan of the third revision reproduces the rejected write that was applied', async () => {

@@ -1,8 +1,8 @@
 import { parseArguments } from '../../../api/options/arguments.ts';
 import { getBundledParts } from '../../../api/registry/parts.ts';
-import { runOptions } from '../../../api/run/options.ts';
-import { createPlan } from '../../../api/run/plan.ts';
-import { type SimulationResult, simulate } from '../../../api/run/simulate.ts';
+import { runOptions } from '../../../api/plan/options.ts';
+import { createPlan } from '../../../api/plan/plan.ts';
+import { type SimulationResult, simulate } from '../../../api/plan/simulate.ts';
 import type { AnyProtocol } from '../../../bundled/protocols/store.ts';
 import { splitArguments } from '../../../core/bug.ts';
 import type { Counters } from '../../../core/protocol.ts';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type * as CompileLate from '../../../../api/compile-late.ts';
-import type * as Simulate from '../../../../api/run/simulate.ts';
+import type * as Simulate from '../../../../api/plan/simulate.ts';
 import type * as Search from '../../../bugs/search.ts';
 import type { RunMeasurement, RunRequest } from './checkout.ts';
 
@@ -15,7 +15,7 @@ async function importFirst<Module>(...paths: readonly string[]): Promise<Module>
   throw new Error(`expected a checkout of dtest in ${directory}, got no ${paths[0]}`);
 }
 
-const { simulate } = await importFirst<typeof Simulate>('api/run/simulate.ts');
+const { simulate } = await importFirst<typeof Simulate>('api/plan/simulate.ts');
 const { createSearchPlanner } = await importFirst<typeof Search>(
   'scripts/bugs/search.ts',
   // Its path in the last release.

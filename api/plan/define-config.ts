@@ -1,4 +1,4 @@
-import type { RunFlags } from './run/options.ts';
+import type { RunFlags } from './options.ts';
 
 /** `opsPerKey` → `ops-per-key`. */
 type FlagOf<Name extends string> = Name extends `${infer Head}${infer Tail}`

@@ -7,9 +7,9 @@ import { UsageError } from '../../core/failure.ts';
 import { findSystem } from '../registry/find-system.ts';
 import { findPlannedWorkload, getWorkload } from '../registry/parts.ts';
 import { supportsWorkload } from '../registry/workload-support.ts';
-import { getCurrentProject } from '../saved-data/project.ts';
-import { type Origin, admitSystem, admitSystemFile, findOwnFile } from '../saved-data/trust.ts';
-import { resolveSettings } from './settings.ts';
+import { getCurrentProject } from './project.ts';
+import { type Origin, admitSystem, admitSystemFile, findOwnFile } from './trust.ts';
+import { resolveSettings } from '../plan/settings.ts';
 
 /** A plan as `test.json` stores it, which has no path that is specific to one checkout. */
 export interface PortablePlan {

@@ -7,7 +7,7 @@ import type { MessageRecord } from '../../reports/messages/message-record.ts';
 import { type MessageCollector, createMessageCollector } from '../../reports/messages/collect.ts';
 import { findEvidenceRegions } from '../../reports/operations/evidence-regions.ts';
 import type { Trace } from '../../worlds/simulator/trace.ts';
-import { simulate } from './simulate.ts';
+import { simulate } from '../plan/simulate.ts';
 
 /** Messages are recorded only for the first violations, to keep the run's directory small. */
 const maxWindows = 3;

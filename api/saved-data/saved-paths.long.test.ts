@@ -16,7 +16,7 @@ import {
   startStagingCluster,
 } from '../../worlds/existing/testing/staging-cluster.ts';
 import { makePortable } from './saved-paths.ts';
-import type { SavedTest } from './saved-run.ts';
+import type { SavedTest } from '../run/saved-run.ts';
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'dtest-checkouts-')));
 const artifact = join(root, 'downloads/artifact');

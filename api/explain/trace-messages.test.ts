@@ -3,7 +3,7 @@ import { isFaultEvent } from '../../core/event.ts';
 import { historyOf } from '../../core/history.ts';
 import type { Run } from '../../core/run.ts';
 import { type PlanChoices, planBundled } from '../testing/plans.ts';
-import { simulate } from './simulate.ts';
+import { simulate } from '../plan/simulate.ts';
 import { traceViolationMessages } from './trace-messages.ts';
 
 async function simulated(choices: PlanChoices): Promise<Run> {
