@@ -17,6 +17,7 @@ const outside = [
   'bundled/async-node/',
   'worlds/kubernetes/',
   'worlds/links/',
+  'worlds/load-balancer/',
   'worlds/local/',
   'worlds/shared/',
   'worlds/statements/',

@@ -1,9 +1,9 @@
 import type { Clock } from '../core/clock.ts';
-import type { Node } from '../core/cluster.ts';
 import type { HistoryEvent } from '../core/event.ts';
+import type { OpenLoadBalancer } from '../core/load-balancer.ts';
 import type { Nemesis, StatusSample } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
-import type { Plan, RunStats } from '../core/run.ts';
+import type { Plan } from '../core/run.ts';
 import type { System, World, WorldOptions } from '../core/system.ts';
 import type { Workload } from '../core/workload.ts';
 
@@ -63,16 +63,3 @@ export interface RunListener {
   /** Ends the main phase early. Faults are still healed, and the history is checked. */
   readonly signal?: AbortSignal | undefined;
 }
-
-/** A load balancer between the clients and the nodes. */
-export interface LoadBalancer extends AsyncDisposable {
-  /** The only node that clients see. Faults never target it. */
-  readonly node: Node;
-  /**
-   * Resolves with the bytes, requests or connections sent to each node. Called once, after the last
-   * operation.
-   */
-  readonly shares: () => Promise<NonNullable<RunStats['shares']>>;
-}
-
-export type OpenLoadBalancer = (nodes: readonly Node[]) => Promise<LoadBalancer>;

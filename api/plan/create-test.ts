@@ -2,7 +2,7 @@ import { isFirstRevision } from '../../core/revision.ts';
 import type { Plan } from '../../core/run.ts';
 import type { System, World } from '../../core/system.ts';
 import type { Test } from '../../runner/test.ts';
-import { chooseLoadBalancer } from '../load-balancer/choose-load-balancer.ts';
+import { chooseLoadBalancer } from '../../worlds/load-balancer/choose-load-balancer.ts';
 import { lookUp } from '../../core/lookup.ts';
 import { ownerMark } from '../owner.ts';
 import { type Parts, getNemeses } from '../registry/parts.ts';

@@ -3,7 +3,7 @@ import { intensities } from '../../core/nemesis.ts';
 import { getDefaultNodes } from '../../core/system.ts';
 import { transportSetting, defaultTransport } from '../../core/transport.ts';
 import { policies } from '../../bundled/protocols/balancer/pool.ts';
-import { balancerPrograms } from '../load-balancer/programs.ts';
+import { balancerPrograms } from '../../worlds/load-balancer/programs.ts';
 import { forwardSetting } from '../../bundled/protocols/replica/settings.ts';
 import { readsSetting } from '../../bundled/protocols/settings.ts';
 import { formatDuration } from '../durations.ts';

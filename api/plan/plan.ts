@@ -16,7 +16,7 @@ import { type FaultOptions, chooseFaults } from './choose-faults.ts';
 import { parseDuration } from '../durations.ts';
 import { toClientName } from '../../systems/custom/client-call.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
-import { assertLoadBalancerSupported } from '../load-balancer/compatibility.ts';
+import { assertLoadBalancerSupported } from '../../worlds/load-balancer/compatibility.ts';
 import { hasSameDialect, listMissingOperations } from '../registry/workload-support.ts';
 import { type Parts, listSupportedWorkloads } from '../registry/parts.ts';
 import { type RunChoices, runOptions } from './options.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
-import type { RunOptions } from '../run/run.ts';
-import { type RecordedResult, runWithoutReports } from '../testing/run-without-reports.ts';
+import type { RunOptions } from '../../api/run/run.ts';
+import { type RecordedResult, runWithoutReports } from '../../api/testing/run-without-reports.ts';
 
 const store = createSuiteDirectory();
 

@@ -1,7 +1,7 @@
 import type { Node } from '../../core/cluster.ts';
 import type { System } from '../../core/system.ts';
 import { policies } from '../../bundled/protocols/balancer/pool.ts';
-import type { OpenLoadBalancer } from '../../runner/test.ts';
+import type { OpenLoadBalancer } from '../../core/load-balancer.ts';
 import { lookUp } from '../../core/lookup.ts';
 import { openLoadBalancer } from './load-balancer.ts';
 import { balancerPrograms } from './programs.ts';

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { createBalancerNode } from '../../core/balancer-node.ts';
 import type { Node } from '../../core/cluster.ts';
-import type { LoadBalancer } from '../../runner/test.ts';
-import { loopback, reservePorts, waitUntilListening } from '../../worlds/local/ports.ts';
+import type { LoadBalancer } from '../../core/load-balancer.ts';
+import { loopback, reservePorts, waitUntilListening } from '../local/ports.ts';
 import { type BalancerProgram, formatAddress } from './programs.ts';
 
 /**

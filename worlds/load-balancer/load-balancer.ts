@@ -3,7 +3,7 @@ import { type Server, type Socket, createServer } from 'node:net';
 import { createBalancerNode } from '../../core/balancer-node.ts';
 import type { Address, Node } from '../../core/cluster.ts';
 import { type Policy, createPool } from '../../bundled/protocols/balancer/pool.ts';
-import type { LoadBalancer } from '../../runner/test.ts';
+import type { LoadBalancer } from '../../core/load-balancer.ts';
 import { type BackendConnections, createBackendConnections } from './backend-connections.ts';
 import { startHealthChecks } from './health-checks.ts';
 import { serveHttp } from './serve-http.ts';
