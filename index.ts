@@ -68,19 +68,19 @@ export type {
   Conditions,
   ResponsePattern,
   ServiceResponse,
-} from './systems/custom/conditions.ts';
+} from './systems/custom/clients/conditions.ts';
 export {
   type GrpcCall,
   type GrpcOperation,
   type GrpcOptions,
   grpc,
-} from './systems/custom/grpc.ts';
+} from './systems/custom/clients/grpc.ts';
 export {
   type HttpOperation,
   type HttpOptions,
   type HttpRequest,
   http,
-} from './systems/custom/http-requests.ts';
+} from './systems/custom/clients/http-requests.ts';
 export { DefiniteFailure } from './core/definite-failure.ts';
 export { type ClientTarget, DataLoss, type Operations } from './systems/custom/operations.ts';
 export type {
@@ -95,14 +95,14 @@ export type {
 } from './systems/custom/peer.ts';
 export { type DatabaseOptions, postgres, redis } from './systems/databases/roles.ts';
 export { secret } from './systems/custom/secret.ts';
-export { program } from './systems/custom/program.ts';
+export { program } from './systems/custom/clients/program.ts';
 export {
   type TcpOptions,
   type TextOperation,
   resp,
   shell,
   tcp,
-} from './systems/custom/text-requests.ts';
+} from './systems/custom/clients/text-requests.ts';
 export type { TlsOptions } from './systems/custom/tls-options.ts';
 export type {
   Effect,

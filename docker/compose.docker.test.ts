@@ -12,7 +12,7 @@ import { nodeIds } from '../core/node-id.ts';
 import { isLinux } from '../core/platform.ts';
 import type { System, WorldOptions } from '../core/system.ts';
 import { eventually } from '../core/testing/eventually.ts';
-import { http } from '../systems/custom/http-requests.ts';
+import { http } from '../systems/custom/clients/http-requests.ts';
 import { execute } from './execute.ts';
 import { ensureImages } from './images/index.ts';
 import { imageId } from './images/pull-and-build.ts';

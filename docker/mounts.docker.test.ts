@@ -18,7 +18,7 @@ import { collectFaultNeeds } from '../core/fault-needs.ts';
 import { nodeIds } from '../core/node-id.ts';
 import { hasStorage } from '../core/real-node.ts';
 import { nemeses } from '../nemesis/index.ts';
-import { http } from '../systems/custom/http-requests.ts';
+import { http } from '../systems/custom/clients/http-requests.ts';
 import { execute } from './execute.ts';
 import { ensureImages } from './images/index.ts';
 import { docker as world } from './index.ts';

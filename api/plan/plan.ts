@@ -14,7 +14,7 @@ import { findBug } from './bug.ts';
 import { createChecker, planCheckerOptions } from './checker-options.ts';
 import { type FaultOptions, chooseFaults } from './choose-faults.ts';
 import { parseDuration } from '../durations.ts';
-import { toClientName } from '../../systems/custom/client-call.ts';
+import { toClientName } from '../../systems/custom/clients/client-call.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { assertLoadBalancerSupported } from '../../worlds/load-balancer/compatibility.ts';
 import { hasSameDialect, listMissingOperations } from '../registry/workload-support.ts';

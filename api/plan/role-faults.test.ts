@@ -3,7 +3,7 @@ import { formatRoles } from '../../core/roles.ts';
 import type { Plan } from '../../core/run.ts';
 import { createCustomSystem } from '../../systems/custom/create-system.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
-import { http } from '../../systems/custom/http-requests.ts';
+import { http } from '../../systems/custom/clients/http-requests.ts';
 import { postgres, redis } from '../../systems/databases/roles.ts';
 import { resolveParts } from '../registry/parts.ts';
 import { listRunArguments } from './command-line.ts';

@@ -2,7 +2,7 @@ import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import type { Operations } from '../../systems/custom/operations.ts';
-import { program } from '../../systems/custom/program.ts';
+import { program } from '../../systems/custom/clients/program.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
 import { UsageError, run } from '../../index.ts';
 import { runWithoutReports } from '../testing/run-without-reports.ts';

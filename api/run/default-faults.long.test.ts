@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
-import { http } from '../../systems/custom/http-requests.ts';
+import { http } from '../../systems/custom/clients/http-requests.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
 import { runWithoutReports } from '../testing/run-without-reports.ts';
 

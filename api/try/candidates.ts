@@ -10,7 +10,7 @@ import {
   isNotLeaderText,
   removeFieldNames,
   suggestsIndeterminate,
-} from '../../systems/custom/failure-signals.ts';
+} from '../../systems/custom/clients/failure-signals.ts';
 import { type RawResponse, escapeText, parseJson, saysAbsent, toPattern } from './responses.ts';
 
 /** A response, and the response to a read that returned a value. Their common lines say nothing. */

@@ -1,7 +1,7 @@
 /* Waits until some node accepts a write, since a cluster may serve reads long before it has a leader. */
 import type { Node } from '../../core/cluster.ts';
 import type { Key, Outcome } from '../../core/event.ts';
-import { suggestsIndeterminate } from '../../systems/custom/failure-signals.ts';
+import { suggestsIndeterminate } from '../../systems/custom/clients/failure-signals.ts';
 import { formatOutcome, formatRequest } from './deviation.ts';
 import { type Finding, unknownCause } from './finding.ts';
 import { type ProbeStep, listProbeCases } from './probe-cases.ts';

@@ -2,7 +2,7 @@
 import type { Outcome } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { sameData } from '../../core/same-data.ts';
-import { isNotLeaderText } from '../../systems/custom/failure-signals.ts';
+import { isNotLeaderText } from '../../systems/custom/clients/failure-signals.ts';
 import { getLongResponse } from '../../systems/custom/raw-exchange.ts';
 
 /** The last response of an exchange. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createCustomSystem } from '../../systems/custom/create-system.ts';
-import { http } from '../../systems/custom/http-requests.ts';
+import { http } from '../../systems/custom/clients/http-requests.ts';
 import { listTrialWorkloads } from './smoke-tests.ts';
 import type { Trial } from './trial.ts';
 

@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
-import { type HttpRequest, http } from '../../systems/custom/http-requests.ts';
+import { type HttpRequest, http } from '../../systems/custom/clients/http-requests.ts';
 import type { Operations } from '../../systems/custom/operations.ts';
 import { reservePorts } from '../../worlds/local/ports.ts';
 import type { Finding } from './finding.ts';

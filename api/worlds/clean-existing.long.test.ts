@@ -35,7 +35,7 @@ beforeAll(async () => {
   writeFileSync(
     system,
     `import { writeFileSync } from 'node:fs';
-import { http } from ${JSON.stringify(join(root, 'systems/custom/http-requests.ts'))};
+import { http } from ${JSON.stringify(join(root, 'systems/custom/clients/http-requests.ts'))};
 const pids = ${JSON.stringify(pids)};
 export default {
   name: 'staging',

@@ -30,7 +30,7 @@ require('node:http').createServer(({ url }, response) => {
   response.end(JSON.stringify(values.get(key) ?? null));
 }).listen(PORT, HOST);`;
 
-const httpModule = new URL('../../systems/custom/http-requests.ts', import.meta.url).href;
+const httpModule = new URL('../../systems/custom/clients/http-requests.ts', import.meta.url).href;
 const redirectingSystem = `import { http } from '${httpModule}';
 export default {
   name: 'redirecting',

@@ -5,7 +5,7 @@ import { getBundledSystem } from '../../api/registry/find-system.ts';
 import type { Clock } from '../../core/clock.ts';
 import type { Cluster, Node } from '../../core/cluster.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
-import { http } from '../../systems/custom/http-requests.ts';
+import { http } from '../../systems/custom/clients/http-requests.ts';
 import { createSystemFromDefinition } from '../../systems/custom/load.ts';
 import { nodeAt, oddServer } from '../../systems/custom/testing/odd-server.ts';
 import { waitForReadiness } from './readiness.ts';

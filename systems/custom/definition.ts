@@ -7,13 +7,13 @@ import type { ImageSpec, SystemTraits } from '../../core/system.ts';
 import type { WorkloadDefinition } from '../../core/workload.ts';
 import type { MembershipHooks, TransferHook } from './faults/administration.ts';
 import { assertFieldShapes, fieldShapes } from './field-shapes.ts';
-import type { GrpcClient } from './grpc.ts';
-import type { HttpClient, HttpRequest } from './http-requests.ts';
+import type { GrpcClient } from './clients/grpc.ts';
+import type { HttpClient, HttpRequest } from './clients/http-requests.ts';
 import { hasLeader } from './leadership.ts';
 import type { CustomOperations, Operations } from './operations.ts';
 import type { ExistingNode, QueryTarget, SetupTarget, StartedNode, StartingNode } from './peer.ts';
-import type { ProgramClient } from './program.ts';
-import type { TextClient } from './text-requests.ts';
+import type { ProgramClient } from './clients/program.ts';
+import type { TextClient } from './clients/text-requests.ts';
 import type { TlsOptions } from './tls-options.ts';
 
 /** A user-defined system: how to start its nodes and how clients talk to them. */

@@ -1,25 +1,25 @@
 import type { Node } from '../../core/cluster.ts';
 import type { Driver } from '../../core/system.ts';
 import { createStartHooks } from './after-start.ts';
-import { toOperationNames } from './client-call.ts';
-import type { ClientOptions } from './client-options.ts';
+import { toOperationNames } from './clients/client-call.ts';
+import type { ClientOptions } from './clients/client-options.ts';
 import type { SystemDefinition } from './definition.ts';
 import type { Directory } from './directory.ts';
 import type { NodeKnowledge } from './faults/bound-nemesis.ts';
-import { createFunctionClient } from './function-client.ts';
-import { createGrpcConnector } from './grpc-client.ts';
-import { createHttpClient } from './http-client.ts';
-import type { HttpClient } from './http-requests.ts';
+import { createFunctionClient } from './clients/function-client.ts';
+import { createGrpcConnector } from './clients/grpc-client.ts';
+import { createHttpClient } from './clients/http-client.ts';
+import type { HttpClient } from './clients/http-requests.ts';
 import { createInspector } from './inspect.ts';
-import { KeyUse } from './key-use.ts';
+import { KeyUse } from './clients/key-use.ts';
 import { hasLeader } from './leadership.ts';
 import type { NodeNames } from './node-names.ts';
 import { createTargetFactory } from './node-requests.ts';
 import type { ClusterPeer, SetupTarget } from './peer.ts';
-import { createProgramPool } from './program-client.ts';
+import { createProgramPool } from './clients/program-client.ts';
 import { runSetup } from './setup.ts';
 import { systemClock } from './system-clock.ts';
-import { createTextClient } from './text-client.ts';
+import { createTextClient } from './clients/text-client.ts';
 import { withTransactions } from './transactions.ts';
 
 interface DriverParts {

@@ -4,7 +4,7 @@ import { describeLastExit } from '../../core/incarnation.ts';
 import type { SetupOptions } from '../../core/system.ts';
 import { createDeadline } from './deadline.ts';
 import type { SystemDefinition } from './definition.ts';
-import { isNotLeaderText } from './failure-signals.ts';
+import { isNotLeaderText } from './clients/failure-signals.ts';
 import { runGuarded } from './guarded.ts';
 import { isDefiniteFailure } from '../../core/definite-failure.ts';
 import { formatError } from './outcomes.ts';

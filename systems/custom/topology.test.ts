@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Node } from '../../core/cluster.ts';
 import type { NodeConfig, System } from '../../core/system.ts';
 import type { SystemDefinition } from './definition.ts';
-import { http } from './http-requests.ts';
+import { http } from './clients/http-requests.ts';
 import { createSystemFromDefinition } from './load.ts';
 import { createNodeNames } from './node-names.ts';
 import { attachSystem } from './testing/attached-system.ts';

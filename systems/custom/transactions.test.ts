@@ -1,6 +1,6 @@
 import { afterAll, expect, it } from 'vitest';
 import type { Op } from '../../core/event.ts';
-import { createFunctionClient } from './function-client.ts';
+import { createFunctionClient } from './clients/function-client.ts';
 import { DefiniteFailure } from '../../core/definite-failure.ts';
 import type { Operations } from './operations.ts';
 import { createClientOptions } from './testing/loopback.ts';

@@ -4,7 +4,7 @@ import { ownerMark } from '../../api/owner.ts';
 import { loadWorld } from '../../api/worlds/worlds.ts';
 import type { Node } from '../../core/cluster.ts';
 import { eventually } from '../../core/testing/eventually.ts';
-import { http } from '../../systems/custom/http-requests.ts';
+import { http } from '../../systems/custom/clients/http-requests.ts';
 import { createSystemFromDefinition } from '../../systems/custom/load.ts';
 import { testContext } from './testing/cluster.ts';
 

@@ -10,7 +10,7 @@ import type { PodControl } from '../../core/kubernetes.ts';
 import type { Stoppable, Upgradable } from '../../core/real-node.ts';
 import type { System, WorldOptions } from '../../core/system.ts';
 import { eventually } from '../../core/testing/eventually.ts';
-import { http } from '../../systems/custom/http-requests.ts';
+import { http } from '../../systems/custom/clients/http-requests.ts';
 import { createSystemFromDefinition } from '../../systems/custom/load.ts';
 import { createKubectl } from './kubectl.ts';
 import { testContext } from './testing/cluster.ts';

@@ -1,6 +1,6 @@
 /* Generates the `client` field of a system file. */
 import { relative } from 'node:path';
-import { findMissingLibraries } from '../../../systems/custom/grpc-libraries.ts';
+import { findMissingLibraries } from '../../../systems/custom/clients/grpc-libraries.ts';
 import type { HttpExample } from '../sources/curl.ts';
 import { type GuessedCalls, describeMissingCalls } from './calls.ts';
 import { type Line, type Section, formatProperty, indent, quote } from './code.ts';

@@ -1,5 +1,5 @@
 import { defineSystem } from '../definition.ts';
-import { http } from '../http-requests.ts';
+import { http } from '../clients/http-requests.ts';
 import type { StartingNode } from '../peer.ts';
 
 /**

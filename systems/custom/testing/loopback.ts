@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
-import type { ClientOptions } from '../client-options.ts';
+import type { ClientOptions } from '../clients/client-options.ts';
 import { toPeer } from '../nodes.ts';
 import { systemClock } from '../system-clock.ts';
 

@@ -2,7 +2,7 @@ import type { OpName } from '../../../core/event.ts';
 import { oneOf, integerSetting } from '../../../core/setting-kinds.ts';
 import type { System } from '../../../core/system.ts';
 import { lockOperations } from '../../locks/lock-client.ts';
-import { createFunctionClient } from '../../custom/function-client.ts';
+import { createFunctionClient } from '../../custom/clients/function-client.ts';
 import { toPeer } from '../../custom/nodes.ts';
 import type { Operations } from '../../custom/operations.ts';
 import { locks } from './locks.ts';

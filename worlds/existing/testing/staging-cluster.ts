@@ -87,7 +87,7 @@ function createSystemSource(ports: readonly number[]): string {
     JSON.stringify(resolve(import.meta.dirname, '../../..', path));
   const at = Object.fromEntries(names.map((name, index) => [name, `127.0.0.1:${ports[index]}`]));
   return `import { defineNemesis } from ${source('systems/custom/faults/define-nemesis.ts')};
-import { http } from ${source('systems/custom/http-requests.ts')};
+import { http } from ${source('systems/custom/clients/http-requests.ts')};
 
 async function call(hook, name = '') {
   const response = await fetch('http://127.0.0.1:${ports.at(-1)}/' + hook + '/' + name);

@@ -1,11 +1,11 @@
 import { createServer } from 'node:http';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Op } from '../../core/event.ts';
-import type { SystemDefinition } from './definition.ts';
+import type { Op } from '../../../core/event.ts';
+import type { SystemDefinition } from '../definition.ts';
 import { http } from './http-requests.ts';
-import { DataLoss } from './operations.ts';
-import { attachSystem } from './testing/attached-system.ts';
-import { listen } from './testing/loopback.ts';
+import { DataLoss } from '../operations.ts';
+import { attachSystem } from '../testing/attached-system.ts';
+import { listen } from '../testing/loopback.ts';
 
 /** Responds with the headers of the request. */
 const server = createServer((request, response) => response.end(JSON.stringify(request.headers)));

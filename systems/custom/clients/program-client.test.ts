@@ -1,11 +1,11 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Op } from '../../core/event.ts';
+import type { Op } from '../../../core/event.ts';
 import { program } from './program.ts';
 import { createProgramPool } from './program-client.ts';
-import { createClientOptions } from './testing/loopback.ts';
-import { createManualClock } from './testing/manual-clock.ts';
+import { createClientOptions } from '../testing/loopback.ts';
+import { createManualClock } from '../testing/manual-clock.ts';
 
-const directory = import.meta.dirname;
+const directory = `${import.meta.dirname}/..`;
 const odd = program([process.execPath, 'testing/odd-client.ts']);
 const pool = createProgramPool(odd, directory);
 afterAll(() => pool.close());

@@ -1,8 +1,8 @@
-import { assertKnown } from '../../core/nearest.ts';
+import { assertKnown } from '../../../core/nearest.ts';
 import { type GrpcService, type Message, findMethod } from './grpc-service.ts';
 import type { GrpcClient } from './grpc.ts';
 import { type ParsedRequest, renderRequest } from './http-requests.ts';
-import { formatError } from './outcomes.ts';
+import { formatError } from '../outcomes.ts';
 
 /**
  * Validates each call against the proto file. Throws on an unknown method or field, because the

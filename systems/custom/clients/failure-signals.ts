@@ -2,7 +2,7 @@
  * Common ways in which a body contradicts its status. A signal never decides an outcome: it only
  * keeps dtest from recording `ok` or `fail` until the system file says what the response means.
  */
-import type { Json, JsonObject } from '../../core/json.ts';
+import type { Json, JsonObject } from '../../../core/json.ts';
 
 export interface FailureSignal {
   /** A body pattern that matches the response, as source code for the error message. */

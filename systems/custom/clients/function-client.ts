@@ -1,13 +1,13 @@
-import type { Op, Outcome } from '../../core/event.ts';
-import type { Client } from '../../core/system.ts';
-import { maskExternalText } from '../../core/secrets/mask.ts';
+import type { Op, Outcome } from '../../../core/event.ts';
+import type { Client } from '../../../core/system.ts';
+import { maskExternalText } from '../../../core/secrets/mask.ts';
 import { decodeArguments, encodeResult } from './bigint-values.ts';
 import type { ClientOptions } from './client-options.ts';
-import { createDeadline } from './deadline.ts';
-import { type GuardedCall, runGuarded } from './guarded.ts';
+import { createDeadline } from '../deadline.ts';
+import { type GuardedCall, runGuarded } from '../guarded.ts';
 import { KeyUse } from './key-use.ts';
-import { isDefiniteFailure } from '../../core/definite-failure.ts';
-import { type ClientTarget, type OpenTarget, type Operations, isDataLoss } from './operations.ts';
+import { isDefiniteFailure } from '../../../core/definite-failure.ts';
+import { type ClientTarget, type OpenTarget, type Operations, isDataLoss } from '../operations.ts';
 import {
   okOutcome,
   hasResult,
@@ -16,10 +16,10 @@ import {
   rejectedOutcome,
   isRejection,
   formatError,
-} from './outcomes.ts';
-import { createExchangeRecorder } from './raw-exchange.ts';
-import { probeConnection } from './reachable.ts';
-import { RolledBack, createTransactionFunction } from './transactions.ts';
+} from '../outcomes.ts';
+import { createExchangeRecorder } from '../raw-exchange.ts';
+import { probeConnection } from '../reachable.ts';
+import { RolledBack, createTransactionFunction } from '../transactions.ts';
 import { toClientCall } from './client-call.ts';
 
 type OperationFunction = (variables: unknown, node: ClientTarget<unknown>) => unknown;

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { type AddressInfo, type Socket, createServer } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { isAcknowledgment } from './failure-signals.ts';
-import type { Op, Outcome } from '../../core/event.ts';
-import { toPeer } from './nodes.ts';
-import type { Peer } from './peer.ts';
-import { systemClock } from './system-clock.ts';
+import type { Op, Outcome } from '../../../core/event.ts';
+import { toPeer } from '../nodes.ts';
+import type { Peer } from '../peer.ts';
+import { systemClock } from '../system-clock.ts';
 import { createTextClient } from './text-client.ts';
 import { type TextClient, resp, shell, tcp } from './text-requests.ts';
 

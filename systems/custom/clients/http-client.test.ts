@@ -1,13 +1,13 @@
 import { createServer } from 'node:net';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Op, Outcome } from '../../core/event.ts';
-import { eventually } from '../../core/testing/eventually.ts';
+import type { Op, Outcome } from '../../../core/event.ts';
+import { eventually } from '../../../core/testing/eventually.ts';
 import { createHttpClient } from './http-client.ts';
 import { type HttpOptions, type HttpRequest, http } from './http-requests.ts';
-import { systemClock } from './system-clock.ts';
-import { createClientOptions, listen } from './testing/loopback.ts';
-import { createManualClock } from './testing/manual-clock.ts';
-import { oddServer } from './testing/odd-server.ts';
+import { systemClock } from '../system-clock.ts';
+import { createClientOptions, listen } from '../testing/loopback.ts';
+import { createManualClock } from '../testing/manual-clock.ts';
+import { oddServer } from '../testing/odd-server.ts';
 
 const server = await oddServer();
 afterAll(() => server[Symbol.asyncDispose]());

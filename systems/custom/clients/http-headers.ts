@@ -1,8 +1,8 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
-import type { Json } from '../../core/json.ts';
-import { discoverInHeaders } from '../../core/secrets/discover.ts';
-import { isSecretName } from '../../core/secrets/positions.ts';
-import { assertMatches, isNumber, isString, recordOf, shape } from './shapes.ts';
+import type { Json } from '../../../core/json.ts';
+import { discoverInHeaders } from '../../../core/secrets/discover.ts';
+import { isSecretName } from '../../../core/secrets/positions.ts';
+import { assertMatches, isNumber, isString, recordOf, shape } from '../shapes.ts';
 
 type HeaderValues = Readonly<Record<string, string>>;
 

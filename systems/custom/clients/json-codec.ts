@@ -1,5 +1,5 @@
-import { isLargeInteger, parseExactJson, toRawNumber } from '../../core/exact-json.ts';
-import type { Json } from '../../core/json.ts';
+import { isLargeInteger, parseExactJson, toRawNumber } from '../../../core/exact-json.ts';
+import type { Json } from '../../../core/json.ts';
 
 /**
  * Reads and writes the JSON of one service without rounding integers. A large integer is a string

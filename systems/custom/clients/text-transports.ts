@@ -2,10 +2,10 @@
 import { once } from 'node:events';
 import { type Socket, connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Address } from '../../core/cluster.ts';
-import { type RespReply, createReplyParser } from '../../core/wire/resp-reply.ts';
+import type { Address } from '../../../core/cluster.ts';
+import { type RespReply, createReplyParser } from '../../../core/wire/resp-reply.ts';
 import type { Reply } from './http-exchange.ts';
-import { runShellCommand } from './shell-command.ts';
+import { runShellCommand } from '../shell-command.ts';
 
 /** As for HTTP, the request cannot have reached the node after `unsent`. */
 export type TextReply = TextResponse | Exclude<Reply, { readonly kind: 'answer' }>;

@@ -1,5 +1,5 @@
-import type { Op, OpName } from '../../core/event.ts';
-import type { Json } from '../../core/json.ts';
+import type { Op, OpName } from '../../../core/event.ts';
+import type { Json } from '../../../core/json.ts';
 
 /** The user-facing names of operations that workloads name differently. */
 const names: Readonly<Record<OpName, string>> = {

@@ -1,6 +1,6 @@
-import type { Op, Outcome } from '../../core/event.ts';
-import type { Client } from '../../core/system.ts';
-import { maskExternalText } from '../../core/secrets/mask.ts';
+import type { Op, Outcome } from '../../../core/event.ts';
+import type { Client } from '../../../core/system.ts';
+import { maskExternalText } from '../../../core/secrets/mask.ts';
 import type { ClientOptions } from './client-options.ts';
 import { type Subprocess, type Reply, startSubprocess } from './subprocess.ts';
 import { suggestsIndeterminate } from './failure-signals.ts';
@@ -13,9 +13,9 @@ import {
   failOutcome,
   rejectedOutcome,
   isRejection,
-} from './outcomes.ts';
+} from '../outcomes.ts';
 import type { ProgramClient } from './program.ts';
-import { attachExchange } from './raw-exchange.ts';
+import { attachExchange } from '../raw-exchange.ts';
 import { toClientCall } from './client-call.ts';
 
 /** Reuses idle programs, since starting one can take longer than all of its operations. */

@@ -1,8 +1,8 @@
 import { randomInt } from 'node:crypto';
-import { isLargeInteger } from '../../core/exact-json.ts';
-import type { Json } from '../../core/json.ts';
-import { assertKnown } from '../../core/nearest.ts';
-import { discoverInHeaders, discoverSecrets } from '../../core/secrets/discover.ts';
+import { isLargeInteger } from '../../../core/exact-json.ts';
+import type { Json } from '../../../core/json.ts';
+import { assertKnown } from '../../../core/nearest.ts';
+import { discoverInHeaders, discoverSecrets } from '../../../core/secrets/discover.ts';
 import {
   type Conditions,
   conditionNames,

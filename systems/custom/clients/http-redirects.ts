@@ -1,9 +1,9 @@
-import type { Address } from '../../core/cluster.ts';
-import { maskExternalText } from '../../core/secrets/mask.ts';
+import type { Address } from '../../../core/cluster.ts';
+import { maskExternalText } from '../../../core/secrets/mask.ts';
 import { type Exchange, type HttpResponse, type Reply, sendRequest } from './http-exchange.ts';
-import { formatAddress, toAddress } from './nodes.ts';
-import type { Peer } from './peer.ts';
-import type { Transport } from './transport.ts';
+import { formatAddress, toAddress } from '../nodes.ts';
+import type { Peer } from '../peer.ts';
+import type { Transport } from '../transport.ts';
 
 const maxRedirects = 5;
 

@@ -1,12 +1,12 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Address } from '../../core/cluster.ts';
-import type { Op, Outcome } from '../../core/event.ts';
-import type { Json } from '../../core/json.ts';
+import type { Address } from '../../../core/cluster.ts';
+import type { Op, Outcome } from '../../../core/event.ts';
+import type { Json } from '../../../core/json.ts';
 import { createHttpClient } from './http-client.ts';
 import { type HttpOperation, type HttpOptions, type HttpRequest, http } from './http-requests.ts';
-import { toPeer } from './nodes.ts';
-import { createClientOptions } from './testing/loopback.ts';
-import { type OddServer, oddServer } from './testing/odd-server.ts';
+import { toPeer } from '../nodes.ts';
+import { createClientOptions } from '../testing/loopback.ts';
+import { type OddServer, oddServer } from '../testing/odd-server.ts';
 
 const [first, second, outsider] = await Promise.all([oddServer(), oddServer(), oddServer()]);
 afterAll(() => Promise.all([first, second, outsider].map((each) => each[Symbol.asyncDispose]())));

@@ -1,10 +1,10 @@
 import { unescape } from 'node:querystring';
-import type { Op, Outcome } from '../../core/event.ts';
-import { type JsonObject, isObject } from '../../core/json.ts';
-import type { Client } from '../../core/system.ts';
+import type { Op, Outcome } from '../../../core/event.ts';
+import { type JsonObject, isObject } from '../../../core/json.ts';
+import type { Client } from '../../../core/system.ts';
 import { type Classification, type StatusMeaning, classifyResponse } from './classify.ts';
 import type { ClientOptions } from './client-options.ts';
-import { createDeadline } from './deadline.ts';
+import { createDeadline } from '../deadline.ts';
 import { isRouterPage } from './failure-signals.ts';
 import { grpcStatusNames, interpretGrpcStatus } from './grpc-status.ts';
 import { type Exchange, type HttpResponse, createAgent } from './http-exchange.ts';
@@ -16,11 +16,11 @@ import {
   createUniqueNumber,
   renderRequest,
 } from './http-requests.ts';
-import { formatAddress } from './nodes.ts';
-import { indeterminateOutcome, failOutcome, formatError } from './outcomes.ts';
-import { attachExchange, excerpt } from './raw-exchange.ts';
+import { formatAddress } from '../nodes.ts';
+import { indeterminateOutcome, failOutcome, formatError } from '../outcomes.ts';
+import { attachExchange, excerpt } from '../raw-exchange.ts';
 import { classifyRedirect, doubtFailure } from './redirect-outcomes.ts';
-import { explainConnectionError } from './tls.ts';
+import { explainConnectionError } from '../tls.ts';
 import { toClientCall } from './client-call.ts';
 
 /**

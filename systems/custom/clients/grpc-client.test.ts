@@ -3,14 +3,14 @@ import { createRequire } from 'node:module';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Op, Outcome } from '../../core/event.ts';
-import type { Json } from '../../core/json.ts';
-import type { Client } from '../../core/system.ts';
+import type { Op, Outcome } from '../../../core/event.ts';
+import type { Json } from '../../../core/json.ts';
+import type { Client } from '../../../core/system.ts';
 import { createGrpcConnector } from './grpc-client.ts';
 import { grpc } from './grpc.ts';
-import { createClientOptions, listen } from './testing/loopback.ts';
+import { createClientOptions, listen } from '../testing/loopback.ts';
 
-const directory = import.meta.dirname;
+const directory = `${import.meta.dirname}/..`;
 const load = createRequire(import.meta.url);
 
 interface Call {

@@ -1,18 +1,18 @@
 import { stripVTControlCharacters } from 'node:util';
-import type { Address } from '../../core/cluster.ts';
-import type { Op, Outcome, RawExchange } from '../../core/event.ts';
-import { type Json, isObject } from '../../core/json.ts';
-import type { Client } from '../../core/system.ts';
+import type { Address } from '../../../core/cluster.ts';
+import type { Op, Outcome, RawExchange } from '../../../core/event.ts';
+import { type Json, isObject } from '../../../core/json.ts';
+import type { Client } from '../../../core/system.ts';
 import { type Classification, classifyResponse } from './classify.ts';
 import { toClientCall } from './client-call.ts';
 import type { ClientOptions } from './client-options.ts';
-import { parseCommand } from './commands.ts';
-import { createDeadline } from './deadline.ts';
+import { parseCommand } from '../commands.ts';
+import { createDeadline } from '../deadline.ts';
 import { isAcknowledgment, isMissingKeyText, isNotLeaderText } from './failure-signals.ts';
 import { type ParsedRequest, createUniqueNumber, renderRequest } from './http-requests.ts';
-import { failOutcome, hasResult, indeterminateOutcome } from './outcomes.ts';
-import type { Peer } from './peer.ts';
-import { attachExchange, excerpt } from './raw-exchange.ts';
+import { failOutcome, hasResult, indeterminateOutcome } from '../outcomes.ts';
+import type { Peer } from '../peer.ts';
+import { attachExchange, excerpt } from '../raw-exchange.ts';
 import { classifyRedirect, doubtFailure } from './redirect-outcomes.ts';
 import type { TextClient } from './text-requests.ts';
 import {
@@ -24,7 +24,7 @@ import {
   runClient,
   sendLine,
 } from './text-transports.ts';
-import { explainConnectionError } from './tls.ts';
+import { explainConnectionError } from '../tls.ts';
 
 const maxRedirects = 5;
 /** The errors with which a node names another one. */

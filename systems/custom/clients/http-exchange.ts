@@ -1,8 +1,8 @@
 import { Agent, type IncomingHttpHeaders, request } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
-import type { Address } from '../../core/cluster.ts';
-import type { Transport } from './transport.ts';
+import type { Address } from '../../../core/cluster.ts';
+import type { Transport } from '../transport.ts';
 
 export interface Exchange {
   readonly method: string;

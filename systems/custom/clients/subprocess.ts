@@ -1,9 +1,9 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import type { Clock } from '../../core/clock.ts';
-import type { JsonObject } from '../../core/json.ts';
+import type { Clock } from '../../../core/clock.ts';
+import type { JsonObject } from '../../../core/json.ts';
 import type { JsonCodec } from './json-codec.ts';
-import { formatError } from './outcomes.ts';
+import { formatError } from '../outcomes.ts';
 
 /**
  * A subprocess that reads requests as JSON lines on standard input, and replies on standard output.

@@ -1,12 +1,12 @@
-import type { Op, Outcome } from '../../core/event.ts';
-import { encodeInteger } from '../../core/exact-json.ts';
-import type { Json, JsonObject } from '../../core/json.ts';
-import type { Client } from '../../core/system.ts';
-import { discoverInHeaders } from '../../core/secrets/discover.ts';
+import type { Op, Outcome } from '../../../core/event.ts';
+import { encodeInteger } from '../../../core/exact-json.ts';
+import type { Json, JsonObject } from '../../../core/json.ts';
+import type { Client } from '../../../core/system.ts';
+import { discoverInHeaders } from '../../../core/secrets/discover.ts';
 import { classifyResponse } from './classify.ts';
 import type { ClientOptions } from './client-options.ts';
 import type { ServiceResponse } from './conditions.ts';
-import { createDeadline } from './deadline.ts';
+import { createDeadline } from '../deadline.ts';
 import { checkCalls } from './grpc-check.ts';
 import {
   type CallError,
@@ -18,11 +18,11 @@ import {
 import { grpcStatusNames, interpretGrpcStatus } from './grpc-status.ts';
 import type { GrpcClient } from './grpc.ts';
 import { type ParsedRequest, renderRequest } from './http-requests.ts';
-import { indeterminateOutcome, failOutcome, formatError } from './outcomes.ts';
-import type { Peer } from './peer.ts';
-import { attachExchange, excerpt } from './raw-exchange.ts';
-import { probeConnection } from './reachable.ts';
-import { type Tls, explainConnectionError } from './tls.ts';
+import { indeterminateOutcome, failOutcome, formatError } from '../outcomes.ts';
+import type { Peer } from '../peer.ts';
+import { attachExchange, excerpt } from '../raw-exchange.ts';
+import { probeConnection } from '../reachable.ts';
+import { type Tls, explainConnectionError } from '../tls.ts';
 import { toClientCall } from './client-call.ts';
 
 export interface GrpcConnector {

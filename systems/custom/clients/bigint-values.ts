@@ -1,6 +1,6 @@
 /* Converts between the bigints of a user's functions and the JSON values of a history. */
-import { encodeInteger, isLargeInteger } from '../../core/exact-json.ts';
-import type { Json } from '../../core/json.ts';
+import { encodeInteger, isLargeInteger } from '../../../core/exact-json.ts';
+import type { Json } from '../../../core/json.ts';
 
 /** Clients that have returned a large bigint, and therefore expect one back, for example as a token. */
 const bigintClients = new WeakSet<object>();

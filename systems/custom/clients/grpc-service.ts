@@ -1,8 +1,8 @@
 import { dirname, resolve } from 'node:path';
-import { assertKnown } from '../../core/nearest.ts';
+import { assertKnown } from '../../../core/nearest.ts';
 import { type Libraries, loadLibraries } from './grpc-libraries.ts';
 import type { GrpcOptions } from './grpc.ts';
-import { formatError } from './outcomes.ts';
+import { formatError } from '../outcomes.ts';
 
 /** A generated `@grpc/grpc-js` client, with one function per method. */
 export type Stub = Readonly<Record<string, Method | undefined>> & { close(): void };

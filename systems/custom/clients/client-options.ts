@@ -1,8 +1,8 @@
-import type { Clock } from '../../core/clock.ts';
-import type { Settings } from '../../core/settings.ts';
-import type { ConnectOptions } from '../../core/system.ts';
-import type { ClusterPeer, Peer } from './peer.ts';
-import type { Transport } from './transport.ts';
+import type { Clock } from '../../../core/clock.ts';
+import type { Settings } from '../../../core/settings.ts';
+import type { ConnectOptions } from '../../../core/system.ts';
+import type { ClusterPeer, Peer } from '../peer.ts';
+import type { Transport } from '../transport.ts';
 
 /** Options for creating a client of a custom system. */
 export interface ClientOptions extends Pick<ConnectOptions, 'timeoutMs'> {
