@@ -1,17 +1,17 @@
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { formatPage } from './scripts/docs/format-page.ts';
-import { checkers, pageOf } from './checkers/index.ts';
-import { models } from './checkers/models/index.ts';
-import { formatWorld } from './core/cluster.ts';
-import { type SettingSpec, formatDefault } from './core/settings.ts';
-import type { Dialect } from './core/workload.ts';
-import { defects, listEntries, matrix, shapes } from './examples/matrix/cells.ts';
-import { faultsInAll } from './nemesis/catalog.ts';
-import { nemeses, groupMechanisms } from './nemesis/index.ts';
-import { systems } from './systems/index.ts';
-import { workloads } from './workloads/index.ts';
+import { formatPage } from '../docs/format-page.ts';
+import { checkers, pageOf } from '../../checkers/index.ts';
+import { models } from '../../checkers/models/index.ts';
+import { formatWorld } from '../../core/cluster.ts';
+import { type SettingSpec, formatDefault } from '../../core/settings.ts';
+import type { Dialect } from '../../core/workload.ts';
+import { defects, listEntries, matrix, shapes } from '../../examples/matrix/cells.ts';
+import { faultsInAll } from '../../nemesis/catalog.ts';
+import { nemeses, groupMechanisms } from '../../nemesis/index.ts';
+import { systems } from '../../systems/index.ts';
+import { workloads } from '../../workloads/index.ts';
 
 /**
  * Tables in the pages that the code decides. A page has `<!-- table of NAME -->` before and
@@ -148,7 +148,7 @@ function markdown({ columns, rows }: Table): string {
 }
 
 const pages = ['docs/guides', 'docs/reference', 'docs/appendix'].flatMap((directory) =>
-  readdirSync(join(import.meta.dirname, directory))
+  readdirSync(join(import.meta.dirname, '../..', directory))
     .filter((name) => name.endsWith('.md'))
     .map((name) => join(directory, name)),
 );

@@ -42,7 +42,7 @@ const mayImport: Record<string, readonly string[]> = {
   scripts: [...belowApi, 'api', 'benchmark', 'campaign', 'explore', 'cli', 'index.ts'],
 };
 
-const root = import.meta.dirname;
+const root = join(import.meta.dirname, '../..');
 
 function sources(directory: string): string[] {
   return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {

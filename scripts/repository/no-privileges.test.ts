@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 /** The directories of bundled parts. A file may import anything from its own directory. */
 const partDirectories = ['nemesis', 'workloads', 'systems/databases'];
 
-const root = import.meta.dirname;
+const root = join(import.meta.dirname, '../..');
 
 /** A name that a file imports or re-exports. It is `*` for a whole module. */
 interface Reference {
