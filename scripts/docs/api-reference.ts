@@ -16,8 +16,11 @@ import type { ApiItem, Field } from './public-api.ts';
 
 /** The sections of the page. An export belongs to the first section that matches its file. */
 const sections: readonly (readonly [title: string, paths: RegExp])[] = [
-  ['Running tests', /^(api\/(run|replay|shrink|try)\/|api\/progress|runner\/|core\/run\.)/],
-  ['Checking histories', /^(api\/(check\/|record)|checkers\/formats\/|core\/verdict)/],
+  [
+    'Running tests',
+    /^(api\/(run|replay|shrink|try)\/|api\/plan\/(?!define-config)|api\/progress|runner\/|core\/run\.)/,
+  ],
+  ['Checking histories', /^(api\/(check\/|record)|histories\/|core\/verdict)/],
   ['Campaigns', /^(reports\/)?campaign\//],
   ['Benchmarks', /^(benchmark|reports\/comparison)\//],
   ['Defining faults', /nemesis|faults\/|cluster\.ts|real-node/],

@@ -52,6 +52,10 @@ function sources(directory: string): string[] {
   });
 }
 
+function isProduct(path: string): boolean {
+  return !/\.(test|bench)\.ts$|\/testing\//.test(path);
+}
+
 function importsOf(path: string): string[] {
   const text = readFileSync(path, 'utf8');
   const found = text.matchAll(/(?:from|import)\s*\(?\s*'(\.[^']+)'/g);
@@ -76,13 +80,11 @@ describe.each(directories)('%s/', (directory) => {
 
   it('imports only what the table allows', () => {
     const allowed = new Set([directory, ...(mayImport[directory] ?? [])]);
-    const wrong = paths
-      .filter((path) => !/\.(test|bench)\.ts$|\/testing\//.test(path))
-      .flatMap((path) =>
-        importsOf(path)
-          .filter((target) => !allowed.has(target.split('/')[0] ?? ''))
-          .map((target) => `${relative(root, path)} imports ${target}`),
-      );
+    const wrong = paths.filter(isProduct).flatMap((path) =>
+      importsOf(path)
+        .filter((target) => !allowed.has(target.split('/')[0] ?? ''))
+        .map((target) => `${relative(root, path)} imports ${target}`),
+    );
     expect(wrong).toEqual([]);
   });
 
@@ -90,6 +92,34 @@ describe.each(directories)('%s/', (directory) => {
     const wrong = paths.filter((path) => !/\/[a-z0-9]+([-.][a-z0-9]+)*\.ts$/.test(path));
     expect(wrong.map((path) => relative(root, path))).toEqual([]);
   });
+});
+
+/** The directories of `api/`. Each may import only earlier ones, and the files beside them. */
+const apiLayers = [
+  'options',
+  'registry',
+  'worlds',
+  'plan',
+  'saved-data',
+  'check',
+  'explain',
+  'run',
+  'replay',
+  'shrink',
+  'try',
+];
+
+it('imports within api/ point one way', () => {
+  const layerOf = (path: string): number => apiLayers.indexOf(path.split('/')[1] ?? '');
+  const wrong = sources(join(root, 'api'))
+    .filter(isProduct)
+    .flatMap((path) =>
+      importsOf(path)
+        .filter((target) => target.startsWith('api/'))
+        .filter((target) => layerOf(target) > layerOf(relative(root, path)))
+        .map((target) => `${relative(root, path)} imports ${target}`),
+    );
+  expect(wrong).toEqual([]);
 });
 
 /** Circles of files that import each other, types included: `a.ts → b.ts → a.ts`. */
