@@ -8,12 +8,10 @@ import { maskData, maskError, maskSecrets } from '../core/secrets/mask.ts';
 import { type System, getDefaultNodes } from '../core/system.ts';
 import { mergeValidity } from '../core/verdict.ts';
 import type { Exploration, ScenarioResult } from '../reports/exploration/exploration.ts';
-import { renderExplorationJunit } from '../reports/exploration/junit.ts';
-import { renderExplorationPage } from '../reports/exploration/page.ts';
 import { type PinFormat, formatExploration } from '../reports/exploration/text.ts';
 import { escapeOutput } from '../reports/markup/terminal.ts';
 import { createNodeNamer } from '../reports/node-names.ts';
-import { jsonArtifact, tryWriteArtifacts } from '../results/run-directory.ts';
+import { tryWriteArtifacts } from '../results/run-directory.ts';
 import { createTimestampedDirectory } from '../results/timestamped-directory.ts';
 import { waitForReadiness } from '../runner/phases/readiness.ts';
 import type { DefinedSystem } from '../systems/custom/definition.ts';
@@ -33,6 +31,7 @@ import { parsePin } from './cases.ts';
 import { toolNames } from './context.ts';
 import { selectFaults } from './faults.ts';
 import { type ExploreFlags, exploreOptions } from './options.ts';
+import { saveExploration } from './save.ts';
 import type { Scenario } from './scenario.ts';
 import { Search, type SearchOptions, defaultBudget } from './search.ts';
 import { Testbed } from './testbed.ts';
@@ -139,11 +138,7 @@ export async function exploreScenarios(
     path: directory.path,
     scenarios: results,
   });
-  const unwritten = await tryWriteArtifacts(directory, [
-    jsonArtifact('exploration.json', exploration),
-    { path: 'junit.xml', content: renderExplorationJunit(exploration, formatPin) },
-    { path: 'report.html', content: await renderExplorationPage(exploration, formatPin) },
-  ]);
+  const unwritten = await saveExploration(exploration, formatPin);
   for (const line of unwritten) onNote?.(`warning: ${line}`);
   return exploration;
 }
