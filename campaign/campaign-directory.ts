@@ -1,4 +1,4 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { readdir, truncate } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { splitLines } from '../histories/formats/lines.ts';
@@ -10,8 +10,9 @@ import { quoteSavedCommand } from '../api/saved-data/saved-command.ts';
 import { shellQuote } from '../core/shell-quote.ts';
 import type { CampaignPlan } from './campaign-plan.ts';
 import type { ResultLine } from './result-line.ts';
+import { detectKind, isFile, rejectOtherKind, resultKinds } from '../results/kinds.ts';
 
-export const campaignFile = 'campaign.json';
+export const campaignFile = resultKinds.campaign.marker;
 export const resultsFile = 'results.jsonl';
 export const savedFile = 'saved.jsonl';
 
@@ -60,12 +61,12 @@ export async function openCampaign(store: string, text: string): Promise<SavedCa
 }
 
 async function findCampaign(store: string, text: string): Promise<string> {
-  const isFile = existsSync(text) && statSync(text).isFile();
-  const candidates = [isFile ? dirname(text) : text, join(store, 'campaign', text)];
-  const found = candidates.find((each) => existsSync(join(each, campaignFile)));
+  const candidates = [isFile(text) ? dirname(text) : text, join(store, 'campaign', text)];
+  const found = candidates.find((each) => detectKind(each, ['campaign']));
   if (found !== undefined) return found;
   const newest = text === 'latest' ? await findNewest(join(store, 'campaign')) : undefined;
   if (newest !== undefined) return newest;
+  rejectOtherKind(store, text, '--resume to name a campaign');
   throw new UsageError(
     `expected --resume to name a campaign: a directory with a ${campaignFile}, or "latest" in the store ${store}; got "${text}"`,
   );
@@ -75,7 +76,7 @@ async function findNewest(directory: string): Promise<string | undefined> {
   const names = await readdir(directory).catch(() => [] as string[]);
   // The name is printed as part of a command, and dtest's own never need quoting.
   const campaigns = names
-    .filter((name) => shellQuote(name) === name && existsSync(join(directory, name, campaignFile)))
+    .filter((name) => shellQuote(name) === name && detectKind(join(directory, name), ['campaign']))
     .sort();
   const newest = campaigns.at(-1);
   return newest === undefined ? undefined : join(directory, newest);

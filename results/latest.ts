@@ -22,7 +22,8 @@ export async function repairLatest(store: string, files: readonly string[]): Pro
   await repaired.catch(() => undefined);
 }
 
-async function findNewestDirectory(
+/** Finds the newest directory of any name that contains one of `files`. */
+export async function findNewestDirectory(
   store: string,
   files: readonly string[],
 ): Promise<string | undefined> {

@@ -1,10 +1,10 @@
-import { existsSync, lstatSync, statSync } from 'node:fs';
-import { mkdir, readFile, readdir, realpath, rename, rm, writeFile } from 'node:fs/promises';
+import { lstatSync } from 'node:fs';
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, normalize, relative, resolve, sep } from 'node:path';
 import type { Artifact } from '../core/reporter.ts';
 import { messageOf } from '../core/message-of.ts';
 import { maskData } from '../core/secrets/mask.ts';
-import { repairLatest, pointLatestAt } from './latest.ts';
+import { pointLatestAt } from './latest.ts';
 import { createTimestampedDirectory } from './timestamped-directory.ts';
 
 /** The directory of a run: `<store>/<name>/<timestamp>/`. */
@@ -23,9 +23,6 @@ export const statusSamplesFile = 'sightings.jsonl';
 export const messagesFile = 'messages.json';
 export const explanationFile = 'explanation.json';
 
-/** Every run or benchmark directory contains one of these files. */
-export const savedFiles = [planFile, benchFile] as const;
-
 /** Creates a unique run directory, and points `<store>/latest` at it. */
 export async function createRunDirectory(
   store: string,
@@ -37,28 +34,6 @@ export async function createRunDirectory(
   const { path, timestamp } = await createTimestampedDirectory(join(store, name), startedAt);
   await pointLatestAt(store, path);
   return { path, name, timestamp };
-}
-
-/**
- * Finds a run by its directory, a file in it, `latest` or `<name>/<timestamp>`. A test name, or its
- * directory, selects that test's newest run.
- */
-export async function findRunDirectory(store: string, text: string): Promise<RunDirectory> {
-  if (text === 'latest') await repairLatest(store, savedFiles);
-  const path = resolve(text);
-  const isFile = existsSync(path) && statSync(path).isFile();
-  const candidates = [isFile ? dirname(path) : path, resolve(store, text)];
-  for (const candidate of candidates) {
-    // Resolve the `latest` link now, because the next run moves it.
-    if (existsSync(join(candidate, planFile))) return toRunDirectory(await realpath(candidate));
-  }
-  for (const runs of [resolve(store, text), path]) {
-    const newest = await findNewestRun(runs);
-    if (newest !== undefined) return toRunDirectory(newest);
-  }
-  throw new Error(
-    `expected a run: a directory with a ${planFile}, or a name under ${store} such as "latest", got "${text}"`,
-  );
 }
 
 /** Writes a JSON file atomically. */
@@ -156,13 +131,6 @@ async function writeAtomically(path: string, content: string | Uint8Array): Prom
   }
 }
 
-async function findNewestRun(directory: string): Promise<string | undefined> {
-  const names = await readdir(directory).catch(() => [] as string[]);
-  const runs = names.filter((name) => existsSync(join(directory, name, planFile))).sort();
-  const newest = runs.at(-1);
-  return newest === undefined ? undefined : join(directory, newest);
-}
-
-function toRunDirectory(path: string): RunDirectory {
+export function toRunDirectory(path: string): RunDirectory {
   return { path, name: basename(dirname(path)), timestamp: basename(path) };
 }

@@ -19,12 +19,13 @@ import { pointLatestAt } from './latest.ts';
 import { textChunks } from './lines.ts';
 import {
   createRunDirectory,
-  findRunDirectory,
+  toRunDirectory,
   resolveInside,
   planFile,
   writeArtifacts,
   writeJson,
 } from './run-directory.ts';
+import { findResult } from './kinds.ts';
 
 let directory = '';
 beforeEach(() => {
@@ -153,3 +154,7 @@ it('text chunks never split a character', () => {
   writeFileSync(path, text);
   expect([...textChunks(path)].join('')).toBe(text);
 });
+
+async function findRunDirectory(store: string, text: string) {
+  return toRunDirectory((await findResult(store, text, ['run'])).path);
+}

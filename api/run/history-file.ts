@@ -1,14 +1,14 @@
-import { existsSync, statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
-import { benchFile, planFile } from '../../results/run-directory.ts';
+import { basename, dirname } from 'node:path';
+import { detectKind, isFile, resultKinds } from '../../results/kinds.ts';
 
 /**
  * Whether an argument names a standalone history file, rather than a saved run. A shrunk history
  * counts as standalone.
  */
 export function isHistoryFile(argument: string): boolean {
-  if (!existsSync(argument) || !statSync(argument).isFile()) return false;
-  const directory = dirname(argument);
-  const isSaved = [planFile, benchFile].some((file) => existsSync(join(directory, file)));
-  return !isSaved || /(?:\.edn|\.log|shrunk\.jsonl)(?:\.gz)?$/u.test(basename(argument));
+  if (!isFile(argument)) return false;
+  const kind = detectKind(dirname(argument));
+  if (kind === undefined) return true;
+  if (kind !== 'run' && kind !== 'bench') return basename(argument) !== resultKinds[kind].marker;
+  return /(?:\.edn|\.log|shrunk\.jsonl)(?:\.gz)?$/u.test(basename(argument));
 }

@@ -8,13 +8,13 @@ import type { Plan, PlannedOperation, Results, Run } from '../../core/run.ts';
 import { textChunks } from '../../results/lines.ts';
 import {
   type RunDirectory,
-  findRunDirectory,
   historyFile,
   operationsFile,
   planFile,
   readJson,
   resultsFile,
   statusSamplesFile,
+  toRunDirectory,
 } from '../../results/run-directory.ts';
 import { isOfFinishedRun, isUnfoundedVerdict } from '../../results/saved-results.ts';
 import { quoteSavedCommand } from '../saved-data/saved-command.ts';
@@ -22,6 +22,7 @@ import { type Origin, findOrigin } from '../saved-data/trust.ts';
 import { admitPlan } from '../saved-data/saved-paths.ts';
 import type { SavedTest } from './saved-run.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
+import { findResult } from '../../results/kinds.ts';
 
 /** A saved run. It has no results if dtest was killed before the verdict. */
 export interface SavedRun {
@@ -34,7 +35,7 @@ export interface SavedRun {
 
 /** Opens a saved run as data. Nothing may be loaded from its plan before `admitRun`. */
 export async function openRun(store: string, text: string): Promise<SavedRun> {
-  const directory = await findRunDirectory(store, text).catch(throwUsageError);
+  const directory = toRunDirectory((await findResult(store, text, ['run'])).path);
   const read = validateSavedTest(
     await readJson(join(directory.path, planFile)).catch(throwUsageError),
     directory,

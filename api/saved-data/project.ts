@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { containsPath } from '../../core/contains-path.ts';
+import { isFile } from '../../results/kinds.ts';
 
 /** The root of the repository that contains a directory, or else of the nearest package. */
 export function findProjectRoot(start: string): string | undefined {
@@ -48,10 +49,6 @@ export function isTracked(file: string, project: string): boolean | undefined {
   } catch {
     return undefined;
   }
-}
-
-export function isFile(path: string): boolean {
-  return existsSync(path) && statSync(path).isFile();
 }
 
 /** A directory and its ancestors, nearest first. */

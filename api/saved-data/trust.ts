@@ -5,17 +5,12 @@ import type { Plan } from '../../core/run.ts';
 import { type Settings, defaultOf } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
 import { mask } from '../../core/secrets/mask.ts';
+import { isFile } from '../../results/kinds.ts';
 import { isMarkedAsLocal } from '../../results/local-mark.ts';
 import { UsageError } from '../../core/failure.ts';
 import { isPath } from '../registry/find-system.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
-import {
-  findProjectRoot,
-  getCurrentProject,
-  isFile,
-  isTracked,
-  listMatchingFiles,
-} from './project.ts';
+import { findProjectRoot, getCurrentProject, isTracked, listMatchingFiles } from './project.ts';
 
 // Saved runs, benchmarks and campaigns, and the batches of a queue, are data. This file is the only
 // place that decides when such data may select code or reach a command line. The manual states the

@@ -2,9 +2,10 @@ import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
-import { readJson, savedFiles } from '../../results/run-directory.ts';
+import { readJson } from '../../results/run-directory.ts';
 import { UsageError } from '../../core/failure.ts';
 import { type SavedCampaign, campaignFile, openCampaign } from '../campaign-directory.ts';
+import { detectKind, rejectOtherKind } from '../../results/kinds.ts';
 
 /** The campaign of one shard, loaded from disk. */
 export interface CampaignShard extends SavedCampaign {
@@ -22,6 +23,7 @@ export async function openShards(
   for (const directory of directories) {
     const inside = await findCampaigns(directory, maxDepth);
     if (inside.length === 0) {
+      rejectOtherKind('.', directory, 'campaigns');
       throw new UsageError(
         `expected campaigns in ${directory}, directories with a ${campaignFile}, got ${existsSync(directory) ? 'none' : 'no such directory'}`,
       );
@@ -37,8 +39,8 @@ export async function openShards(
 const maxDepth = 5;
 
 async function findCampaigns(directory: string, depth: number): Promise<readonly string[]> {
-  if (existsSync(join(directory, campaignFile))) return [directory];
-  if (depth === 0 || savedFiles.some((name) => existsSync(join(directory, name)))) return [];
+  if (detectKind(directory, ['campaign'])) return [directory];
+  if (depth === 0 || detectKind(directory, ['run', 'bench'])) return [];
   const entries = await readdir(directory, { withFileTypes: true }).catch(() => []);
   const inside = entries.filter((entry) => entry.isDirectory());
   const found = await Promise.all(

@@ -11,7 +11,7 @@ import { UsageError } from '../../core/failure.ts';
 import { isHistoryFile } from '../../api/run/history-file.ts';
 import { reportBench } from './bench-report.ts';
 import { type HistoryReportRequest, reportHistory } from './history-report.ts';
-import { locateResult } from '../../benchmark/compare/command/sources.ts';
+import { findResult } from '../../results/kinds.ts';
 import { checkRun } from '../../api/run/saved-run.ts';
 import { openInBrowser } from '../shared/open-in-browser.ts';
 import { renderReports } from '../../api/run/render-reports.ts';
@@ -40,9 +40,9 @@ export async function generateReport(
 ): Promise<CommandOutcome> {
   if (isHistoryFile(text)) return reportHistory(text, request);
   rejectHistoryFileOptions(request.fileOptions, text);
-  const found = await locateResult(request.store, text);
-  if (found?.kind === 'bench') return reportBench(found.path, request);
-  return reportRun(text, request);
+  const found = await findResult(request.store, text, ['run', 'bench']);
+  if (found.kind === 'bench') return reportBench(found.path, request);
+  return reportRun(found.path, request);
 }
 
 async function reportRun(

@@ -5,7 +5,7 @@ export default class Serve extends BaseCommand {
   static override readonly summary = 'Browse the results directory in a local web interface.';
 
   static override readonly description = [
-    'Lists and filters runs, benchmarks and campaigns. It also shows reports, trends, comparisons and runs in progress, and can download or delete results. Press Ctrl-C to stop it.',
+    'Lists and filters runs, benchmarks, campaigns and explorations. It also shows reports, trends, comparisons and runs in progress, and can download or delete results. Press Ctrl-C to stop it.',
     'The server accepts only local connections. It has no authentication: with --allow-remote, anyone who can reach the port can read and delete results.',
   ].join('\n\n');
 

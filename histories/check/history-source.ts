@@ -19,6 +19,7 @@ import { isLinux } from '../../core/platform.ts';
 import { historyFile } from '../../results/run-directory.ts';
 import { isRoundDirectory, roundHistory } from '../../results/op-log/round-history.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
+import { rejectOtherKind } from '../../results/kinds.ts';
 
 /** The display name of `-`. */
 export const standardInput = 'standard input';
@@ -151,6 +152,7 @@ function findHistoryFile(argument: string): string {
   if (found === join(argument, 'history.edn') && existsSync(text) && lacksFinalPolls(found))
     return text;
   if (found !== undefined) return found;
+  rejectOtherKind('.', argument, 'a history file, or the directory of a run or a benchmark round');
   throw new UsageError(
     `expected a history file or a run directory, but ${argument} has no ${historyFiles.join(', ')}. ` +
       'Each file is a separate history; to join JSON files that have one client each, run: awk 1 FILES > history.jsonl',

@@ -1,19 +1,17 @@
-import { existsSync, statSync } from 'node:fs';
-import { readdir, realpath } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { readdir } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import type { SavedBench } from '../compare-benches.ts';
 import type { RunGroup } from '../compare-runs.ts';
 import { listPlanDifferences } from '../warnings.ts';
 import type { Bench } from '../../../core/bench.ts';
 import type { Results, Run, RunStats } from '../../../core/run.ts';
-import { repairLatest } from '../../../results/latest.ts';
 import {
-  benchFile,
-  planFile,
-  readJson,
-  resultsFile,
-  savedFiles,
-} from '../../../results/run-directory.ts';
+  type SavedLocation,
+  detectKind,
+  findResult,
+  locateResult,
+} from '../../../results/kinds.ts';
+import { benchFile, planFile, readJson, resultsFile } from '../../../results/run-directory.ts';
 import type { SavedTest } from '../../../api/run/saved-run.ts';
 import { UsageError, messageOf } from '../../../core/failure.ts';
 import { isFinished, toRun, openRun } from '../../../api/run/open-run.ts';
@@ -51,63 +49,14 @@ export async function openSources(store: string, args: readonly string[]): Promi
   return { kind: 'runs', groups: withUniqueLabels(groups) as [RunGroup, ...RunGroup[]] };
 }
 
-/** The location and kind of a saved result. */
-export interface SavedLocation {
-  readonly kind: 'bench' | 'run';
-  readonly path: string;
-}
-
 /**
  * Resolves one argument. Commas separate repetitions, unless the whole argument is an existing
  * result.
  */
 async function resolveArgument(store: string, arg: string): Promise<readonly SavedLocation[]> {
-  const whole = await locateResult(store, arg);
-  if (whole !== undefined) return [whole];
-  const parts = arg.split(',').filter((each) => each !== '');
-  return Promise.all(
-    parts.map(async (each) => {
-      const part = await locateResult(store, each);
-      if (part !== undefined) return part;
-      throw new UsageError(
-        `expected a run or a benchmark: a directory with a ${planFile} or ${benchFile}, or a name under ${store} such as "latest" or "register-raft", got "${each}"`,
-      );
-    }),
-  );
-}
-
-/**
- * Resolves a directory, a file in it, `latest`, or a name in the results directory (to its newest
- * result).
- */
-export async function locateResult(
-  store: string,
-  text: string,
-): Promise<SavedLocation | undefined> {
-  if (text === '' || text.includes('\0')) return undefined;
-  if (text === 'latest') await repairLatest(store, savedFiles);
-  const typed = resolve(text);
-  const isFile = existsSync(typed) && statSync(typed).isFile();
-  for (const candidate of [isFile ? dirname(typed) : typed, resolve(store, text)]) {
-    const kind = kindOf(candidate);
-    if (kind !== undefined) return { kind, path: await realpath(candidate) };
-  }
-  return (await findNewest(typed)) ?? findNewest(resolve(store, text));
-}
-
-function kindOf(directory: string): SavedLocation['kind'] | undefined {
-  if (existsSync(join(directory, benchFile))) return 'bench';
-  return existsSync(join(directory, planFile)) ? 'run' : undefined;
-}
-
-async function findNewest(directory: string): Promise<SavedLocation | undefined> {
-  const names = await readdir(directory).catch(() => [] as string[]);
-  for (const name of names.sort().reverse()) {
-    const path = join(directory, name);
-    const kind = kindOf(path);
-    if (kind !== undefined) return { kind, path };
-  }
-  return undefined;
+  const isWhole = locateResult(store, arg) !== undefined;
+  const parts = isWhole ? [arg] : arg.split(',').filter((each) => each !== '');
+  return Promise.all(parts.map((each) => findResult(store, each, ['run', 'bench'])));
 }
 
 async function loadBench(parts: readonly SavedLocation[], arg: string): Promise<SavedBench> {
@@ -146,7 +95,7 @@ async function readSiblingBenches(
 ): Promise<readonly Bench[]> {
   const directory = dirname(path);
   const names = (await readdir(directory).catch(() => [])).filter(
-    (name) => !named.has(join(directory, name)) && existsSync(join(directory, name, benchFile)),
+    (name) => !named.has(join(directory, name)) && detectKind(join(directory, name)) === 'bench',
   );
   const read = names
     .sort()

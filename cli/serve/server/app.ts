@@ -17,7 +17,7 @@ import { shorten } from '../../../reports/markup/visible.ts';
 import { moduleText } from '../../../reports/package-files.ts';
 import { joinModules } from '../../../reports/page/join-modules.ts';
 import { repairLatest } from '../../../results/latest.ts';
-import { savedFiles } from '../../../results/run-directory.ts';
+import { detectKind, latestMarkers } from '../../../results/kinds.ts';
 import { parseFilter, filterEntries, paginate } from './filter.ts';
 import { type Token, isAllowedHost, isSameOrigin } from './guard.ts';
 import { commonHeaders, pagePolicy, reportPolicy } from './headers.ts';
@@ -29,7 +29,6 @@ import { type EntryPage, renderEntryPage } from './pages/entry-page.ts';
 import { renderListPage } from './pages/list-page.ts';
 import { serveStyle } from './pages/style.ts';
 import { renderTrendsPage } from './pages/trends-page.ts';
-import { detectEntryKind } from './entry.ts';
 import { formatEntryId, parseEntryId } from './paths.ts';
 import { sendEntryNotFound, sendMessage, findRequested } from './reply.ts';
 import { sendFile, sendZip } from './send.ts';
@@ -48,7 +47,13 @@ export interface AppOptions {
 
 /** Maximum number of concurrent live streams. */
 const maxLiveStreams = 8;
-const watchers = { run: watchRun, bench: watchBench, campaign: watchCampaign };
+/** An exploration is saved only when it ends, so it has no live state. */
+const watchers = {
+  run: watchRun,
+  bench: watchBench,
+  campaign: watchCampaign,
+  exploration: () => [],
+};
 
 /** Creates the web application of `dtest serve`. */
 export function createApp(options: AppOptions): Hono {
@@ -218,7 +223,7 @@ function createLiveHandler({ store, signal }: AppOptions): (context: Context) =>
       stream.onAbort(() => gone.abort());
       const either = AbortSignal.any([gone.signal, signal]);
       try {
-        const watch = watchers[(await detectEntryKind(found.directory)) ?? 'run'];
+        const watch = watchers[detectKind(found.directory) ?? 'run'];
         for await (const state of watch(found.directory, either)) {
           await stream.writeSSE({ event: 'state', data: JSON.stringify(state) });
         }
@@ -261,5 +266,5 @@ async function deleteEntry(
 async function removeEntry(store: string, directory: string): Promise<void> {
   await rm(directory, { recursive: true, force: true });
   await rmdir(dirname(directory)).catch(() => undefined);
-  await repairLatest(store, savedFiles);
+  await repairLatest(store, latestMarkers);
 }

@@ -10,16 +10,16 @@ import type { Bench } from '../../../core/bench.ts';
 import type { RunStats } from '../../../core/run.ts';
 import type { Validity } from '../../../core/verdict.ts';
 import { plural } from '../../../reports/format.ts';
-import { benchFile, historyFile, planFile, resultsFile } from '../../../results/run-directory.ts';
+import { historyFile } from '../../../results/run-directory.ts';
 import { progressFile, progressStaleMs } from '../../../results/progress-file.ts';
 import { isUnfoundedVerdict } from '../../../results/saved-results.ts';
 import { type Related, findCampaign, listSavedRuns } from './related.ts';
-
-export type EntryKind = 'run' | 'bench' | 'campaign';
+import { filterItems } from '../../../reports/evidence/json.ts';
+import { type ResultKind, detectKind, resultKinds } from '../../../results/kinds.ts';
 
 /** The summary of a result directory, for the list. Its strings are untrusted and truncated. */
 export interface Entry {
-  readonly kind: EntryKind;
+  readonly kind: ResultKind;
   readonly name: string;
   readonly timestamp: string;
   /** ISO 8601. Falls back to the timestamp in the directory's name. */
@@ -43,18 +43,6 @@ export interface Entry {
   readonly related: readonly Related[];
 }
 
-/**
- * The file that identifies each kind of entry, and the file that marks its end. The end file
- * appears when a run or campaign finishes, and disappears when a benchmark does.
- */
-export const markers: Readonly<
-  Record<EntryKind, { readonly start: string; readonly end: string }>
-> = {
-  run: { start: planFile, end: resultsFile },
-  bench: { start: benchFile, end: progressFile },
-  campaign: { start: 'campaign.json', end: 'summary.json' },
-};
-
 /** dtest never writes a larger file, so its contents are ignored. */
 const maxFileBytes = 256 * 1024 * 1024;
 /** A directory that has not changed for this long is no longer being written. */
@@ -65,10 +53,10 @@ const quietMs = 120_000;
  * result.
  */
 export async function readEntry(path: string, nowMs: number): Promise<Entry | null> {
-  const kind = await detectEntryKind(path);
-  if (kind === null) return null;
-  const { start, end } = markers[kind];
-  const first = await tryReadJson(join(path, start));
+  const kind = detectKind(path);
+  if (kind === undefined) return null;
+  const { marker, end } = resultKinds[kind];
+  const first = await tryReadJson(join(path, marker));
   const startedAt = parseStartTime(first?.startedAt, basename(path));
   const named = { kind, name: basename(dirname(path)), timestamp: basename(path), startedAt };
   if (kind === 'bench') {
@@ -81,7 +69,7 @@ export async function readEntry(path: string, nowMs: number): Promise<Entry | nu
   const last = await tryReadJson(join(path, end));
   const parsed = describe(kind, first, last ?? {});
   if (parsed.workload === '' || (last !== null && parsed.valid === null)) {
-    const reason = `its ${parsed.workload === '' ? start : end} cannot be read`;
+    const reason = `its ${parsed.workload === '' ? marker : end} cannot be read`;
     return { ...named, ...parsed, state: 'broken', reason };
   }
   const state = last === null ? await stateOf(path, kind, nowMs) : 'finished';
@@ -98,26 +86,14 @@ export async function getBenchState(path: string, nowMs: number): Promise<Entry[
   return nowMs - found.mtimeMs < progressStaleMs ? 'running' : 'unfinished';
 }
 
-/**
- * Detects which kind of result a directory holds: `run`, `bench` or `campaign`. Returns null if it
- * holds none.
- */
-export async function detectEntryKind(path: string): Promise<EntryKind | null> {
-  for (const kind of ['run', 'bench', 'campaign'] as const) {
-    const found = await stat(join(path, markers[kind].start)).catch(() => null);
-    if (found?.isFile() === true) return kind;
-  }
-  return null;
-}
-
 async function stateOf(
   path: string,
-  kind: 'run' | 'campaign',
+  kind: ResultKind,
   nowMs: number,
 ): Promise<'running' | 'unfinished'> {
   const growing = [
     ...(kind === 'campaign' ? ['results.jsonl', progressFile] : [historyFile]),
-    markers[kind].start,
+    resultKinds[kind].marker,
   ];
   for (const file of growing) {
     const found = await stat(join(path, file)).catch(() => null);
@@ -142,7 +118,7 @@ async function tryReadJson(path: string): Promise<JsonObject | null> {
 export type EntrySummary = Omit<Entry, 'kind' | 'name' | 'timestamp' | 'state' | 'startedAt'>;
 
 function describe(
-  kind: 'run' | 'campaign',
+  kind: Exclude<ResultKind, 'bench'>,
   first: JsonObject | null,
   last: JsonObject,
 ): EntrySummary {
@@ -171,6 +147,19 @@ function describe(
         metrics: {},
         related: listSavedRuns(last),
       };
+    case 'exploration': {
+      const scenarios = filterItems(last.scenarios, isObject);
+      return {
+        system: text(last.system),
+        workload: text(scenarios.map(({ name }) => text(name)).join(', ')),
+        world: 'local',
+        valid: validityOf(last.valid),
+        reason: text(scenarios.find(({ valid }) => valid === last.valid)?.reason),
+        command: '',
+        metrics: {},
+        related: [],
+      };
+    }
   }
 }
 

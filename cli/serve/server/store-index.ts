@@ -1,8 +1,9 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { forEachConcurrent } from '../../../core/concurrent/for-each-concurrent.ts';
-import { type Entry, markers, readEntry } from './entry.ts';
+import { type Entry, readEntry } from './entry.ts';
 import { type EntryId, entryId, resolveEntryDirectory, formatEntryId } from './paths.ts';
+import { resultKinds } from '../../../results/kinds.ts';
 
 /**
  * A cached index of the results directory, newest first. An entry is reread only when its files
@@ -24,7 +25,7 @@ interface CachedEntry {
   readonly entry: Entry | null;
 }
 
-/** Creates a cached index of the runs, benchmarks and campaigns in the results directory. */
+/** Creates a cached index of the results directory. */
 export function createStoreIndex(store: string): StoreIndex {
   const cache = new Map<string, CachedEntry>();
   const refresh = async (id: EntryId): Promise<Entry | null> => {
@@ -81,7 +82,7 @@ async function listDirectories(path: string): Promise<readonly string[]> {
 }
 
 async function stampOf(path: string): Promise<string> {
-  const files = Object.values(markers).flatMap(({ start, end }) => [start, end]);
+  const files = Object.values(resultKinds).flatMap(({ marker, end }) => [marker, end]);
   const stamps = await Promise.all(
     [...new Set(files)].map(async (file) => {
       const found = await stat(join(path, file)).catch(() => null);

@@ -8,7 +8,7 @@ import type { Entry } from '../entry.ts';
 import { formatEntryId } from '../paths.ts';
 import type { Related } from '../related.ts';
 import { renderLayout, renderVerdictMark, renderTime } from './layout.ts';
-import { describeEntry } from './list-page.ts';
+import { describeEntry, hasMetrics } from './list-page.ts';
 
 export interface EntryPage {
   readonly entry: Entry;
@@ -17,10 +17,10 @@ export interface EntryPage {
   readonly token: string;
 }
 
-/** The report files of runs, benchmarks and campaigns. */
+/** The report files of all kinds of results. */
 const reports: ReadonlySet<string> = new Set(['report.html', 'bench-report.html', 'summary.html']);
 
-/** Renders the page of a run, benchmark or campaign: its result, files and actions. */
+/** Renders the page of a result: its verdict, files and actions. */
 export function renderEntryPage({ entry, files, token }: EntryPage): string {
   const id = formatEntryId(entry);
   const report = files.find(({ path }) => reports.has(path));
@@ -46,7 +46,7 @@ ${entry.command !== '' && markup`<div class="command"><pre><code>${clip(entry.co
 </section>
 ${isFollowed(entry) && liveSection(entry)}
 <div class="actions">${report && markup`<a class="button" href="/run/${id}/file/${report.path}">Open the report</a>`}
-<a class="button" href="/run/${id}/zip">Download as zip</a>${trendLink(entry)}</div>
+<a class="button" href="/run/${id}/zip">Download as zip</a>${hasMetrics(entry) && trendLink(entry)}</div>
 ${relatedSection(entry)}
 ${metricsSection(entry)}
 ${pictures.length > 0 && markup`<section><h2>Charts</h2><div class="gallery">${pictures}</div></section>`}
@@ -63,7 +63,7 @@ function encodedPath(path: string): string {
 }
 
 function trendLink({ kind, system, workload }: Entry): Markup | null {
-  if (kind === 'campaign' || workload === '') return null;
+  if (workload === '') return null;
   const query = new URLSearchParams({ kind, system, workload }).toString();
   return markup`<a class="button" href="/trends?${query}">Trend</a>`;
 }
@@ -111,7 +111,8 @@ const liveTiles = {
 } as const;
 
 /** Renders the live section, which the page's script fills in. */
-function liveSection(entry: Entry): Markup {
+function liveSection(entry: Entry): Markup | null {
+  if (entry.kind === 'exploration') return null;
   const tile = (name: string, show: string): Markup =>
     markup`<div><dt>${name}</dt><dd data-show="${show}">–</dd></div>`;
   const tiles = Object.entries(liveTiles[entry.kind]).map(([show, name]) => tile(name, show));

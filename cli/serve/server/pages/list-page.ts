@@ -7,6 +7,7 @@ import type { Entry } from '../entry.ts';
 import { type Filter, type Page, listFilterValues } from '../filter.ts';
 import { formatEntryId } from '../paths.ts';
 import { renderLayout, renderVerdictMark, renderTime } from './layout.ts';
+import { allKinds } from '../../../../results/kinds.ts';
 
 export interface ListPage {
   readonly store: string;
@@ -36,7 +37,7 @@ function empty(count: number): Markup {
 /** Renders the filters as a GET form, so that every view has a URL. */
 export function renderFilterForm(all: readonly Entry[], filter: Filter, more?: Markup): Markup {
   return markup`<form class="filters" method="get">
-${renderSelect({ name: 'kind' }, ['run', 'bench', 'campaign'], filter.kind)}
+${renderSelect({ name: 'kind' }, allKinds, filter.kind)}
 ${renderSelect({ name: 'system' }, listFilterValues(all, 'system'), filter.system)}
 ${renderSelect({ name: 'workload' }, listFilterValues(all, 'workload'), filter.workload)}
 ${renderSelect({ name: 'verdict' }, ['valid', 'invalid', 'unknown', 'running', 'unfinished', 'broken'], filter.verdict)}
@@ -94,8 +95,13 @@ function renderLink(entry: Entry): Markup {
   return markup`<a href="/run/${formatEntryId(entry)}">${renderTime(entry.startedAt)}</a>`;
 }
 
+/** Whether an entry can be compared with others, and has a trend. */
+export function hasMetrics({ kind }: Entry): boolean {
+  return kind === 'run' || kind === 'bench';
+}
+
 function renderCheckbox(entry: Entry): Markup | null {
-  if (entry.kind === 'campaign') return null;
+  if (!hasMetrics(entry)) return null;
   const id = formatEntryId(entry);
   return markup`<input type="checkbox" name="run" value="${id}" aria-label="Compare ${shorten(id, 120)}">`;
 }
