@@ -1,6 +1,15 @@
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
+/** The standard texts for packages that name a license but do not include it, by name and license. */
+const suppliedTexts = new Map([
+  ['@assemblyscript/loader Apache-2.0', '../../LICENSE'],
+  ['split-ca ISC', 'ISC.txt'],
+]);
+
+/** A shorter section of a README only names the license. */
+const minLicenseLength = 400;
+
 /** Returns the licenses of all packages that contain these files. Redistribution requires them. */
 export function licensesOf(files) {
   return findPackageDirectories(files)
@@ -48,9 +57,32 @@ function describePackage(directory) {
 
 function licenseOf(directory) {
   const { name, version, license } = describePackage(directory);
-  const title = `${name} ${version}: ${license}\n`;
-  const file = readdirSync(directory).find((each) => /^(licence|license|copying)/i.test(each));
-  return file === undefined
-    ? title
-    : `${title}\n${readFileSync(join(directory, file), 'utf8').trim()}\n`;
+  const text =
+    readMatchingFile(directory, /^(licence|license|copying)/i) ??
+    readReadmeSection(directory) ??
+    readSuppliedText(directory);
+  if (text === undefined) {
+    throw new Error(
+      `expected a license text for ${name} ${version}, found none; supply it in scripts/build/licenses.js`,
+    );
+  }
+  return `${name} ${version}: ${license}\n\n${text.trim()}\n`;
+}
+
+function readMatchingFile(directory, pattern) {
+  const file = readdirSync(directory).find((each) => pattern.test(each));
+  return file === undefined ? undefined : readFileSync(join(directory, file), 'utf8');
+}
+
+function readReadmeSection(directory) {
+  const sections = readMatchingFile(directory, /^readme/i)?.split(/^#+ */m) ?? [];
+  const section = sections.find((each) => /^licen[cs]e/i.test(each)) ?? '';
+  return section.length < minLicenseLength ? undefined : section.slice(section.indexOf('\n'));
+}
+
+function readSuppliedText(directory) {
+  const { name, license, author } = readManifest(directory);
+  const file = suppliedTexts.get(`${name} ${license}`);
+  if (file === undefined) return undefined;
+  return `Copyright (c) ${author}\n\n${readFileSync(join(import.meta.dirname, file), 'utf8')}`;
 }

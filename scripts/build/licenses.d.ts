@@ -1,0 +1,1 @@
+export function licensesOf(files: readonly string[]): string;
