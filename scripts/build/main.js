@@ -7,6 +7,7 @@ import { findEntryPoints } from './entry-points.js';
 import { verifyImageContents } from './image-contents.js';
 import { bundlePackages } from './packages.js';
 import { bundleProgram } from './program.js';
+import { verifyReplacements } from './replacements.js';
 import { dropUnusedTypes } from './types.js';
 
 const root = join(import.meta.dirname, '../..');
@@ -35,6 +36,7 @@ const { name, version, exports, dependencies } = JSON.parse(
 writeFileSync(join(dist, 'package.json'), JSON.stringify({ name, version, type: 'module' }));
 dropUnusedTypes(dist, join(root, exports['.'].types));
 await bundlePackages({ root, dist, installed: Object.keys(dependencies) });
+verifyReplacements();
 verifyImageContents(dist, entryPoints);
 // Standard output of `npm pack` must stay machine-readable.
 process.stderr.write(`built ${readdirSync(dist, { recursive: true }).length} files into dist/\n`);

@@ -5,6 +5,7 @@ import { dirname, join, relative } from 'node:path';
 import { build } from 'rolldown';
 import typescript from 'typescript';
 import { licensesOf, listPackages } from './licenses.js';
+import { defineReplacement } from './replacements.js';
 
 /**
  * Optional imports of bundled packages: native code with a JavaScript fallback, and the compiler
@@ -36,20 +37,24 @@ const postBanner = [
  */
 const useGlobalThis = {
   name: 'use-global-this',
-  transform: (code, id) =>
+  transform: defineReplacement('the global object of ejs', (code, id) =>
     /[\\/]ejs[\\/]/.test(id)
       ? code.replace("(new Function('return this;'))()", 'globalThis')
-      : null,
+      : code,
+  ),
 };
 
 /** oclif needs the result only for its version string, and loading the package slows every command. */
-const skipWslDetection = modules(new Map([['wsl-utils', 'export const isWsl = false;']]));
+const skipWslDetection = replaceModule('wsl-utils', 'export const isWsl = false;');
+
+const skipUnusedImports = neverCalled.map((name) => replaceModule(name, ''));
 
 /** As `importByPath` does for imports. */
 const requireChartJsByPath = {
   name: 'require-chart-js-by-path',
-  renderChunk: (code) =>
+  renderChunk: defineReplacement('the import of Chart.js', (code) =>
     code.replaceAll(`${chartJs.name}/auto`, `../${chartJs.name}/${chartJs.file}`),
+  ),
 };
 
 /**
@@ -66,7 +71,10 @@ export async function bundlePackages({ root, dist, installed }) {
     inlined.push(...(await bundle(name, { specifiers, from, to, installed })));
   }
   inlined.push(...copyChartJs(from, to));
-  importByPath(dist);
+  const rewrite = defineReplacement('imports of bundled packages', importByPath);
+  for (const path of listScripts(dist)) {
+    writeFileSync(path, rewrite(readFileSync(path, 'utf8'), path, dist));
+  }
   const list = JSON.stringify(listPackages(inlined), null, 2);
   writeFileSync(join(dist, 'bundled-dependencies.json'), `${list}\n`);
 }
@@ -75,19 +83,16 @@ export async function bundlePackages({ root, dist, installed }) {
  * Replaces the names of bundled packages in imports by relative paths. Yarn's Plug'n'Play resolves only
  * declared dependencies by name.
  */
-function importByPath(dist) {
-  for (const path of listScripts(dist)) {
-    const original = readFileSync(path, 'utf8');
-    let text = original;
-    for (const { fileName, pos } of listImports(original).toReversed()) {
-      const target = findBundledFile(dist, fileName);
-      if (target === undefined) continue;
-      const start = original.indexOf(fileName, pos);
-      const specifier = `./${relative(dirname(path), target)}`;
-      text = `${text.slice(0, start)}${specifier}${text.slice(start + fileName.length)}`;
-    }
-    if (text !== original) writeFileSync(path, text);
+function importByPath(original, path, dist) {
+  let text = original;
+  for (const { fileName, pos } of listImports(original).toReversed()) {
+    const target = findBundledFile(dist, fileName);
+    if (target === undefined) continue;
+    const start = original.indexOf(fileName, pos);
+    const specifier = `./${relative(dirname(path), target)}`;
+    text = `${text.slice(0, start)}${specifier}${text.slice(start + fileName.length)}`;
   }
+  return text;
 }
 
 function findBundledFile(dist, specifier) {
@@ -139,7 +144,7 @@ async function bundle(name, { specifiers, from, to, installed }) {
     external: [...triedInVain, ...installed, `${chartJs.name}/auto`],
     plugins: [
       modules(entries),
-      modules(new Map(neverCalled.map((each) => [each, '']))),
+      ...skipUnusedImports,
       useGlobalThis,
       skipWslDetection,
       requireChartJsByPath,
@@ -170,6 +175,15 @@ function modules(texts) {
     name: 'modules',
     resolveId: (name) => (texts.has(name) ? `\0${name}` : undefined),
     load: (id) => texts.get(id.slice(1)),
+  };
+}
+
+/** Creates a bundler plugin that replaces a package with this source. */
+function replaceModule(name, source) {
+  const redirect = defineReplacement(`the module ${name}`, (specifier) => `\0${specifier}`);
+  return {
+    ...modules(new Map([[name, source]])),
+    resolveId: (specifier) => (specifier === name ? redirect(specifier) : undefined),
   };
 }
 

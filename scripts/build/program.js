@@ -1,6 +1,6 @@
 // Joins the compiled modules into a few chunks, because Node.js spends more time on finding and linking
 // a small module than on running it. All entry points share the chunks, so a module exists only once.
-import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, relative } from 'node:path';
 import { build } from 'rolldown';
 import { compileEagerly } from './compile-eagerly.js';
@@ -13,6 +13,7 @@ import {
   listStaticImports,
   parseModule,
 } from './modules.js';
+import { defineReplacement } from './replacements.js';
 
 const chunkDirectory = 'chunks';
 
@@ -39,7 +40,8 @@ export async function bundleProgram(dist, entryPoints) {
   const modules = readdirSync(dist, { recursive: true })
     .filter((path) => path.endsWith('.js'))
     .map((path) => join(dist, path));
-  for (const path of modules) rewriteMissedImports(path);
+  const rewrite = defineReplacement('imports that end in .ts', rewriteMissedImports);
+  for (const path of modules) writeFileSync(path, rewrite(readFileSync(path, 'utf8'), path));
   const kept = collectModules(
     compiled.filter((path) => copiedAsSource.test(path)).map((path) => join(dist, path)),
     (module) => [...listStaticImports(module), ...listDynamicImports(module)],
@@ -76,15 +78,15 @@ export async function bundleProgram(dist, entryPoints) {
 }
 
 /** TypeScript leaves `.ts` in an `import(…)` that shares a block with a `using` declaration. */
-function rewriteMissedImports(path) {
-  const module = parseModule(path);
+function rewriteMissedImports(code, path) {
+  const module = parseModule(path, code);
   let { text } = module;
   for (const specifier of findDynamicSpecifiers(module)) {
     if (!/^\..*\.ts$/.test(specifier.text ?? '')) continue;
     const closingQuote = specifier.end - 1;
     text = `${text.slice(0, closingQuote - 'ts'.length)}js${text.slice(closingQuote)}`;
   }
-  if (text !== module.text) writeFileSync(path, text);
+  return text;
 }
 
 function nameChunk(path) {
@@ -95,15 +97,15 @@ function nameChunk(path) {
 function preserveImportMeta(dist) {
   return {
     name: 'preserve-import-meta',
-    transform(code, id) {
-      if (!code.includes('import.meta')) return null;
+    transform: defineReplacement('import.meta', (code, id) => {
+      if (!code.includes('import.meta')) return code;
       const module = parseModule(id, code);
       let text = code;
       for (const node of findNodes(module, isImportMeta).reverse()) {
         text = `${text.slice(0, node.getStart(module))}originalMeta${text.slice(node.end)}`;
       }
       return `${declareOriginalMeta(relative(dist, id))}\n${text}`;
-    },
+    }),
   };
 }
 
@@ -114,12 +116,13 @@ function preserveImportMeta(dist) {
 function requireBuiltins() {
   return {
     name: 'require-builtins',
-    renderChunk: (code) =>
+    renderChunk: defineReplacement('imports of built-in modules', (code) =>
       code.replaceAll(
         /^import (\{[^}]*\}) from ("node:[\w/]+");$/gm,
         (_, names, module) =>
           `const ${names.replaceAll(' as ', ': ')} = process.getBuiltinModule(${module});`,
       ),
+    ),
   };
 }
 
