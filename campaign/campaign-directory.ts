@@ -87,21 +87,11 @@ function throwUsageError(error: unknown): never {
   throw new UsageError(messageOf(error));
 }
 
-/** An older campaign keeps its final reads, so that its saved results remain reproducible. */
-function migratePlan(plan: CampaignPlan): CampaignPlan {
-  if (plan.hasRecoveryCheck === true) return plan;
-  const combinations = plan.combinations.map((each) => ({
-    ...each,
-    legacyFinalReads: true as const,
-  }));
-  return { ...plan, combinations };
-}
-
 function validatePlan(value: unknown, path: string): CampaignPlan {
   const plan = value as Partial<CampaignPlan> | null;
   const isPlan = typeof plan?.seeds === 'string' && Array.isArray(plan.combinations);
   if (plan?.schema === 1 && isPlan) {
-    return migratePlan({ ...(plan as CampaignPlan), command: quoteSavedCommand(plan.command) });
+    return { ...(plan as CampaignPlan), command: quoteSavedCommand(plan.command) };
   }
   throw new UsageError(
     `expected a ${campaignFile} of schema 1 in ${path}, got something else; was it written by a newer dtest?`,

@@ -1,5 +1,4 @@
 import type { WorldName } from '../core/cluster.ts';
-import { currentRevision } from '../core/revision.ts';
 import type { Plan } from '../core/run.ts';
 import { bundledSystems } from '../systems/index.ts';
 import { workloads } from '../workloads/index.ts';
@@ -19,8 +18,6 @@ export interface Combination {
   readonly words: readonly string[];
   /** The seeds from which others are derived. Present only with `--breed`. */
   readonly parents?: readonly Parent[];
-  /** See `Plan.legacyFinalReads`. */
-  readonly legacyFinalReads?: true;
   /** See `Plan.revision`. */
   readonly revision?: number;
 }
@@ -97,15 +94,12 @@ export async function expandCombinations(axes: readonly Axis[]): Promise<Expansi
  * instead, so a combination that the user did not type needs `createSavedPlanner`.
  */
 export async function createPlanner(combination: Combination, system?: string): Promise<Planner> {
-  const { workload, words, parents = [], revision = 1 } = combination;
-  const options = { ...parseArguments(runOptions, words), revision };
+  const { workload, words, parents = [] } = combination;
+  const options = parseArguments(runOptions, words);
   const parts = resolveParts(workload, await findSystem(system ?? options.system));
   const world = resolveWorld(options.world);
-  const isLegacy = combination.legacyFinalReads === true && world === 'sim';
-  const planFor = (seed: number): Plan => ({
-    ...createPlan(parts, world, { ...options, seed, ancestors: chooseAncestors(seed, parents) }),
-    ...(isLegacy && { legacyFinalReads: true }),
-  });
+  const planFor = (seed: number): Plan =>
+    createPlan(parts, world, { ...options, seed, ancestors: chooseAncestors(seed, parents) });
   planFor(0);
   return { combination, parts, planFor };
 }
@@ -153,7 +147,7 @@ async function toCombination(choice: Choice, name: string | undefined): Promise<
     workload === 'register' &&
     !choice.has('world') &&
     system.driver.operations.includes('delete');
-  return { workload: addsDeletes ? 'kv-cas' : workload, words, revision: currentRevision };
+  return { workload: addsDeletes ? 'kv-cas' : workload, words, revision: 4 };
 }
 
 /**

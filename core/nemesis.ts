@@ -96,7 +96,7 @@ export interface Nemesis {
   readonly name: string;
   /** One sentence for `dtest list`. */
   readonly summary: string;
-  /** Seeds choose by position, so the order must not change. */
+  /** Seeds choose among them by position. */
   readonly variants: readonly string[];
   readonly selection?: FaultSelection;
   readonly requires?: FaultRequirements;
@@ -126,7 +126,7 @@ export interface Nemesis {
 
 /** The rules by which a plan selects a fault and its variants. */
 export interface FaultSelection {
-  /** Variants that are used only if the user names them, so that published seeds keep their faults. */
+  /** Variants that are used only if the user names them. */
   readonly optInVariants?: readonly string[];
   /**
    * The fault waits for states that other faults cause. It therefore lasts longer than they do, and

@@ -64,15 +64,9 @@ export interface Plan {
   readonly faults: readonly PlannedFault[];
   /** After the main phase, all nodes are killed and restarted if they store data. */
   readonly fullRestart?: true;
-  /**
-   * The plan comes from a simulated run or campaign that was saved without a recovery check. It ends
-   * with the final reads of that version, so that its seed gives the same history.
-   */
+  /** Has no effect. Some plans of dtest 0.1.0 have it. */
   readonly legacyFinalReads?: true;
-  /**
-   * The revision of the search that made the plan, which determines the checks of a simulated run.
-   * Default: 1.
-   */
+  /** Has no effect. It is 4 in new plans, because the saved format keeps its fields. */
   readonly revision?: number;
   /** Options of the workload's checker, as `check` takes them; absent if the defaults apply. */
   readonly checkerOptions?: PlannedCheckerOptions;

@@ -163,18 +163,11 @@ export interface Constraints {
 /** What the simulator needs to run a system in memory and to inspect its nodes. */
 export interface SimulationSupport {
   readonly createProtocol?: (settings: Settings) => Protocol<unknown, unknown>;
-  /** The settings that nodes also get, so that they behave as they did in a plan's revision. */
-  readonly getRevisionSettings?: (revision: number) => Settings;
   /**
    * Whether no node ever mutates any part of a message after sending or receiving it. The simulator
    * then delivers messages without copying them, in most seeds. Default: false.
    */
   readonly hasImmutableMessages?: boolean;
-  /**
-   * The final reads are repeated until they converge, as in a real world. Default: they wait for the whole
-   * deadline, because polls would change the histories of published seeds.
-   */
-  readonly pollsUntilSettled?: boolean;
   /** Its nodes can call `process.exit`, but `--expected-exit` cannot excuse that in the simulator. */
   readonly canExit?: boolean;
   /** Properties of the nodes' states that must hold after every step. */
@@ -466,8 +459,6 @@ export interface WorldOptions extends FaultNeeds {
   readonly settings: Settings;
   /** The seed of the nodes' random choices and, in the simulator, of the environment's. */
   readonly seed?: number;
-  /** See `Plan.revision`. Only the simulator uses it. Default: the current one. */
-  readonly revision?: number;
   /** The behavior of the simulated environment. Other worlds ignore it. */
   readonly conditions?: Conditions;
   /**

@@ -314,7 +314,6 @@ function startCluster(
     system,
     settings: plan.settings,
     seed: plan.seed,
-    revision: plan.revision ?? 1,
     ...(plan.conditions === undefined ? {} : { conditions: plan.conditions }),
     ...collectFaultNeeds(planned),
     ...(hasOptionalProxies && { statements: true }),

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Plan, Run } from '../../core/run.ts';
+import { findSeed } from '../../core/testing/find-seed.ts';
 import { formatExplanation } from '../../reports/explanation/text.ts';
 import { listSearches, createSearchPlanner } from '../../scripts/bugs/search.ts';
 import { simulate } from '../plan/simulate.ts';
@@ -17,6 +18,13 @@ function planWithBug(bug: string, seed: number): Plan {
 
 function runWithBug(bug: string, seed: number): Promise<Run> {
   return runOf(planWithBug(bug, seed));
+}
+
+function findFailure(bug: string): Promise<Run> {
+  return findSeed(
+    (seed) => runWithBug(bug, seed),
+    ({ results }) => results.valid === 'invalid',
+  );
 }
 
 /** Runs a bug of two-phase commit without invariants, so that the clients see it. */
@@ -39,12 +47,16 @@ describe('the explanation of a simulated run', () => {
     expect(text).toContain('Without injected faults, this seed does not fail in this way');
   });
 
+  it('shows a message that was sent before its writes were durable', async () => {
+    expect(await explainInWords(await findFailure('raft-vote-not-durable'))).toMatch(
+      /sends vote-reply .* with writes not synced/u,
+    );
+  });
+
   it('shows what a node lost for an invariant violation, and ends at the violating step', async () => {
-    // The current revision reports this bug at the first vote, before anything is lost.
-    const plan = { ...planWithBug('raft-vote-not-durable', 3), revision: 1 };
-    const explanation = (await explainRun(await runOf(plan)))!;
+    const explanation = (await explainRun(await findFailure('raft-own-vote-not-durable')))!;
     expect(formatExplanation(explanation).replaceAll(/\s+/gu, ' ')).toMatch(
-      /without this fault, the run passes.*sends vote-reply .* with writes not synced.*lost power.*vote: n2 → n1.*"vote durability" states/u,
+      /without this fault, the run passes.*lost power.*not synced.*last index: \d+ → \d+.*"vote durability" states/u,
     );
     const last = explanation.steps.findLast(({ kind }) => kind === 'trace');
     expect(last).toMatchObject({ isBlamed: true, rank: 0 });

@@ -29,7 +29,7 @@ it('stale reads pass only if they are allowed, and the verdict states the guaran
 });
 
 it.each([
-  ['register', '--stale-reads allow', { staleReads: 'allow', settleMs: 5000 }],
+  ['register', '--stale-reads allow', { staleReads: 'allow', settleMs: 120_000 }],
   ['set', '--stale-reads allow --settle 1500ms', { staleReads: 'allow', settleMs: 1500 }],
   ['lock', '--lease none --reentrant', { lease: 'none', reentrant: true }],
   ['txn-rw-register', '--assume linearizable-keys', { assume: ['linearizable-keys'] }],

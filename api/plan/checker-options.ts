@@ -98,8 +98,7 @@ export function planCheckerOptions(
     ...fromSystem,
     ...parseChoices(workload, given),
   });
-  const settleMs =
-    chosen.settleMs ?? chooseDeadline(workload, system, { ...plan, checkerOptions: chosen });
+  const settleMs = chosen.settleMs ?? chooseDeadline(workload, { ...plan, checkerOptions: chosen });
   const options = settleMs === undefined ? chosen : { ...chosen, settleMs };
   return Object.keys(options).length === 0 ? {} : { checkerOptions: options };
 }
@@ -135,15 +134,8 @@ function addImpliedOptions(
   );
 }
 
-/** A simulated step function waits for the whole deadline, so there it is part of what a seed does. */
-function chooseDeadline(
-  workload: Workload,
-  { simulation }: System,
-  plan: WorkloadOptions & Pick<Plan, 'world'>,
-): number | undefined {
-  if (plan.world === 'sim' && simulation?.pollsUntilSettled !== true) {
-    return plan.checkerOptions?.staleReads === 'allow' ? defaultSettleMs : undefined;
-  }
+/** Only an eventual guarantee has a default deadline. */
+function chooseDeadline(workload: Workload, plan: WorkloadOptions): number | undefined {
   return workload.guarantee?.(plan).mayHoldLater === undefined ? undefined : defaultDeadlineMs;
 }
 

@@ -46,8 +46,6 @@ export interface FaultPlanContext {
   readonly timeMs: number;
   readonly intervalMs: number;
   readonly seed: number;
-  /** See `Plan.revision`. */
-  readonly revision: number;
   readonly swarm: Swarm | null;
 }
 
@@ -103,10 +101,7 @@ function draftFaults(options: FaultOptions, context: FaultPlanContext): FaultDra
   if (usesTopology && (isTargeted || hasFaultsByRole(scope.topology))) {
     return draftDefaultFaults(context, scope, isTargeted);
   }
-  const named = chooseNemeses(nemesis, {
-    ...scope,
-    hasNoLeader: omitsLeaderFaults(context, swarm !== null),
-  });
+  const named = chooseNemeses(nemesis, scope);
   const kinds = nemesis?.trim() === 'all' ? (swarm?.faults(named) ?? named) : named;
   if (kinds.length > 0) assertMajorityRemains(scope);
   return { nemesis: nameFaults(kinds, scope), faults: planFaults(toPlanOptions(kinds, context)) };
@@ -157,19 +152,6 @@ function draftDefaultFaults(
   };
 }
 
-/**
- * Whether a system gets no faults for a leader, because it has none. Without a swarm, simulated
- * bundled systems keep those variants, which then pick any node, so that published seeds keep
- * their histories.
- */
-function omitsLeaderFaults(
-  { parts: { system }, world, revision }: FaultPlanContext,
-  hasSwarm: boolean,
-): boolean {
-  const hasPublishedSeeds = world === 'sim' && system.file === undefined && !hasSwarm;
-  return system.traits?.hasNoLeader === true && revision >= 3 && !hasPublishedSeeds;
-}
-
 function createScope(context: FaultPlanContext): NemesisScope {
   const { parts, world, mode, nodes, settings, swarm } = context;
   const { system, workload } = parts;
@@ -180,8 +162,7 @@ function createScope(context: FaultPlanContext): NemesisScope {
     topology: { nodes, roles: system.traits?.roles },
     databases: system.launch.databases,
     aims: swarm?.isWide === true,
-    // The command that reproduces a run has no swarm, and its names must select the same variants.
-    hasNoLeader: omitsLeaderFaults(context, false),
+    hasNoLeader: system.traits?.hasNoLeader === true,
     hasPacketLinks: () => world === 'local' && usesNamespaces(system),
     outside: (kind) => system.constraints?.violatedAssumption?.(kind, settings) ?? null,
     impossible: (kind) => whyFaultUnsupported(system, kind, world) ?? whyTooFewNodes(kind, nodes),

@@ -1,4 +1,3 @@
-import { isFirstRevision } from '../../core/revision.ts';
 import type { Plan } from '../../core/run.ts';
 import type { System, World } from '../../core/system.ts';
 import type { Test } from '../../runner/test.ts';
@@ -43,10 +42,7 @@ export function createTest(
 }
 
 function withPlannedInvariants(system: System, plan: Plan): System {
-  const { simulation } = system;
-  if (plan.invariants === 'off') {
-    return { ...system, simulation: { ...simulation, invariants: [], behaviorInvariants: [] } };
-  }
-  if (simulation === undefined || !isFirstRevision(plan)) return system;
-  return { ...system, simulation: { ...simulation, behaviorInvariants: [] } };
+  if (plan.invariants !== 'off') return system;
+  const simulation = { ...system.simulation, invariants: [], behaviorInvariants: [] };
+  return { ...system, simulation };
 }

@@ -1,7 +1,6 @@
 import { randomInt } from 'node:crypto';
 import type { Checker } from '../../core/checker.ts';
 import { type WorldName, formatWorld } from '../../core/cluster.ts';
-import { currentRevision, isFirstRevision } from '../../core/revision.ts';
 import type { Mode, Plan } from '../../core/run.ts';
 import type { Settings } from '../../core/settings.ts';
 import { type System, getDefaultNodes } from '../../core/system.ts';
@@ -34,8 +33,6 @@ type Choices = Omit<RunChoices, 'system'> &
   FaultOptions & {
     /** The seeds from which coverage-guided selection derived this one, parent first. */
     readonly ancestors?: readonly number[];
-    /** See `Plan.revision`. Default: the current one. */
-    readonly revision?: number;
   };
 
 /**
@@ -63,7 +60,6 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
       ? worldTraits[world].faultIntervalMs
       : 3 * progressBoundMs({ settings, timeoutMs });
   const nemesisIntervalMs = parseInterval(options) ?? pace?.intervalMs(timeMs) ?? defaultIntervalMs;
-  const revision = options.revision ?? currentRevision;
   if (world === 'sim' && system.simulation?.canExit && options.expectedExit?.length) {
     throw new UsageError(
       'expected --expected-exit with real processes; a simulated node may exit only on a disk error, so leave it out',
@@ -77,7 +73,6 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     nodes,
     timeMs,
     seed,
-    revision,
     swarm,
     intervalMs: nemesisIntervalMs,
   });
@@ -101,7 +96,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     ...named,
     nemesisIntervalMs: named.nemesisIntervalMs ?? nemesisIntervalMs,
     seed,
-    revision,
+    revision: 4,
     faults,
     thresholds: planThresholds(options.threshold),
     ...(options.expectedExit?.length ? { expectedExits: options.expectedExit } : {}),
@@ -134,13 +129,12 @@ function chooseSwarm(
   { workload, system }: Parts,
   world: WorldName,
 ): Swarm | null {
-  const { swarm = 'off', ancestors = [], seed, revision = currentRevision } = options;
+  const { swarm = 'off', ancestors = [], seed } = options;
   if (swarm === 'off') return null;
   const defaultNodes = Math.min(getDefaultNodes(system), world === 'sim' ? Infinity : 5);
-  const usesHints = world === 'sim' && !isFirstRevision({ revision });
-  const hints = usesHints ? system.simulation?.campaign : undefined;
+  const hints = world === 'sim' ? system.simulation?.campaign : undefined;
   const isWide = swarm === 'wide';
-  const mayFocus = isWide && world === 'sim' && revision >= 3 && options.mode !== 'liveness';
+  const mayFocus = isWide && world === 'sim' && options.mode !== 'liveness';
   // Custom code, and the faults and settings that a user names, may need other nodes.
   const maySingleNodeRun =
     system.file === undefined && options.nemesis?.trim() === 'all' && !options.set?.length;

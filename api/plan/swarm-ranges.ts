@@ -191,7 +191,7 @@ export function listFocusedRanges(maySingleNodeRun: boolean): readonly SwarmRang
   return [limits, restarts, transfers, memberChanges, truncations];
 }
 
-/** Lists the ranges that the second revision of the search added to `listWideRanges`. */
+/** Lists the ranges that a system with campaign hints gets in addition to `listWideRanges`. */
 export function listAddedRanges(defaultNodes: number): readonly SwarmRange[] {
   const nodes = defaultNodes > 5 ? [3, 5, defaultNodes] : minimal.nodes;
   return [burst, reconfiguration, { ...minimal, nodes }];

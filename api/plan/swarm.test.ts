@@ -1,4 +1,3 @@
-import { hash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { type PlanChoices, planBundled, planCommand } from '../testing/plans.ts';
 import { formatRunCommand, listRunArguments } from './command-line.ts';
@@ -48,7 +47,6 @@ describe('a swarm', () => {
     ]);
     expect(modes({ set: ['isolation=snapshot'] })).toEqual(['snapshot as default']);
     expect(modes({ consistency: 'serializable' })).toEqual(['strict-serializable as serializable']);
-    expect(modes({ revision: 1 })).toEqual(['strict-serializable as default']);
   });
 
   it('makes the same choices for the same seed, and others for other seeds', () => {
@@ -147,31 +145,6 @@ describe('a swarm', () => {
     };
     expect(shortest('shards')).toBeGreaterThanOrEqual(500);
     expect(shortest('ring')).toBeLessThan(500);
-  });
-
-  it('keeps the choices of the first revision', () => {
-    const choices = [1, 2, 3].map((seed) => {
-      const drawn = plan(seed, { swarm: 'wide', revision: 1 });
-      const { nodes, rate, timeoutMs, nemesisIntervalMs, faults } = drawn;
-      return [nodes, rate, timeoutMs, nemesisIntervalMs, faults.length];
-    });
-    expect(choices).toEqual([
-      [4, 100, 200, 2500, 11],
-      [5, 50, 500, 500, 61],
-      [5, 50, 500, 2500, 12],
-    ]);
-  });
-
-  it('keeps the choices of the second revision', () => {
-    const options = { ...defaultRunOptions, nemesis: 'all', swarm: 'wide', revision: 2 } as const;
-    const hashes = [raft, getBundledParts('kv', 'quorum')].map((parts) => {
-      const choices = seeds.map((seed) => {
-        const plan = createPlan(parts, 'sim', { ...options, seed });
-        return [formatRunCommand(plan, parts.system), plan.faults];
-      });
-      return hash('sha256', JSON.stringify(choices)).slice(0, 12);
-    });
-    expect(hashes).toEqual(['957868553b92', 'aa7b05bc243c']);
   });
 
   it('reaches limits, and interrupts restarts, transfers and membership changes', () => {

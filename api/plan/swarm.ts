@@ -45,8 +45,8 @@ interface SwarmOptions {
   /** The seeds from which this one inherits most of its choices, parent first. */
   readonly ancestors: readonly number[];
   /**
-   * Absent outside the simulator, for custom protocols without `roundTrips`, and in the first revision of the search,
-   * which all draw from fewer ranges and do not scale their timing.
+   * Absent outside the simulator and for custom protocols without `roundTrips`, which
+   * draw from fewer ranges and do not scale their timing.
    */
   readonly hints?: CampaignHints | undefined;
   /** With hints, each workload of a campaign makes its own choices from a seed. */

@@ -25,7 +25,7 @@ export interface ConvertedPlan {
 export function convertPlan(plan: Plan, world: WorldName, system: System): ConvertedPlan {
   if (plan.world === world) return { plan, left: [] };
   assertWorldSupported(system, world);
-  const { conditions, legacyFinalReads: _, ...rest } = plan;
+  const { conditions, ...rest } = plan;
   const nemeses = getNemeses(system);
   const isSupported = (kind: string, variant?: string): boolean => {
     const nemesis = nemeses[kind];

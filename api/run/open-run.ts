@@ -43,10 +43,8 @@ export async function openRun(store: string, text: string): Promise<SavedRun> {
   // A damaged plan may lack these.
   const saved: Partial<Plan> = read.plan;
   const plan = { ...read.plan, settings: saved.settings ?? {}, faults: saved.faults ?? [] };
-  const isLegacy = plan.world === 'sim' && read.hasRecoveryCheck !== true;
-  const migrated = isLegacy ? { ...plan, legacyFinalReads: true as const } : plan;
   const test = await withOperations(
-    { ...read, plan: migrated, command: quoteSavedCommand(read.command) },
+    { ...read, plan, command: quoteSavedCommand(read.command) },
     join(directory.path, operationsFile),
   );
   const results = await readResults(join(directory.path, resultsFile));

@@ -1,7 +1,6 @@
 import { type Cluster, hasPowerControl } from '../../core/cluster.ts';
 import type { Fault, Nemesis } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
-import { currentRevision, isFirstRevision } from '../../core/revision.ts';
 import { rngOf } from '../../core/rng.ts';
 import type { PlannedFault } from '../../core/run.ts';
 import type { SystemTraits } from '../../core/system.ts';
@@ -20,7 +19,6 @@ interface ChoiceContext {
   readonly cluster: Cluster;
   readonly observer: Observer;
   readonly traits?: SystemTraits | undefined;
-  readonly revision?: number;
 }
 
 /**
@@ -31,7 +29,7 @@ export function chooseFault(
   planned: PlannedFault,
   nemesis: Nemesis,
   busy: readonly ActiveFault[],
-  { cluster, observer, traits, revision = currentRevision }: ChoiceContext,
+  { cluster, observer, traits }: ChoiceContext,
 ): Fault | 'must wait' | null {
   const isInTheWay = (other: ActiveFault): boolean =>
     other.fault.kind === planned.kind ||
@@ -54,9 +52,8 @@ export function chooseFault(
     observer,
   });
   const { nodes: named } = planned;
-  const isLegacy = isFirstRevision({ revision });
   const members = observer.members();
-  const initialMembers = isLegacy ? undefined : findInitialMembers(observer);
+  const initialMembers = findInitialMembers(observer);
   const context = {
     ...(members === undefined ? {} : { members }),
     ...(initialMembers === undefined ? {} : { initialMembers }),
@@ -69,7 +66,7 @@ export function chooseFault(
     rng: rngOf(planned.draw, planned.variant),
   };
   let fault = reuseRecordedFault(planned, scopes);
-  if (fault !== null && !isLegacy) fault = relabelLeader(fault, scopes);
+  if (fault !== null) fault = relabelLeader(fault, scopes);
   for (const scope of scopes) fault ??= nemesis.choose(planned.variant, { ...context, ...scope });
   return fault?.alone === true && busy.length > 0 ? 'must wait' : fault;
 }

@@ -46,8 +46,6 @@ export interface FaultLoopOptions {
   /** The workload's read-only operations, if they are not named `read`. */
   readonly reads?: readonly string[] | undefined;
   readonly traits?: SystemTraits | undefined;
-  /** See `Plan.revision`. Default: the current one. */
-  readonly revision?: number;
   /** Lists the nodes that a supervisor would restart. They are started whenever a fault ends. */
   readonly listExited?: () => Promise<readonly Node[]>;
 }

@@ -36,7 +36,6 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
     interruption: listener.signal,
     reads: test.workload.reads,
     traits: test.system.traits,
-    revision: plan.revision ?? 1,
     listExited: () => listExitedByDesign(context),
   });
   const driver = createWorkloadDriver(context, faults);

@@ -5,9 +5,8 @@ import type { PlannedFault } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { type FaultLoop, createFaultLoop } from '../faults/fault-loop.ts';
 import { type KeyReadResult, readKeysOnEveryNode } from './key-reads.ts';
-import { runLegacyFinalReads } from './legacy-final-reads.ts';
 import { listViolatedAssumptions } from '../faults/violated-assumptions.ts';
-import { type PhaseOutcomes, finishPhase, inapplicable, unfinished } from './outcomes.ts';
+import { type PhaseOutcomes, finishPhase, unfinished } from './outcomes.ts';
 import { withStartOrder } from '../faults/start-order.ts';
 import { recoverWithRestarts } from '../faults/restarts.ts';
 import { type ResumeResult, resumeDeadlineMs, resumeWorkload } from './resume.ts';
@@ -63,13 +62,6 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
     ...finished,
   });
   meter.enter('final', { recorder, observer });
-  if (test.plan.legacyFinalReads === true) {
-    if (stopConditions.violated()) return { phases: listPhases({}) };
-    const unread = await runLegacyFinalReads(context, notRecovered === null);
-    const finalReads = finishPhase(describeUnread({ unread }));
-    return { phases: listPhases({ resume: inapplicable, finalReads }) };
-  }
-
   if (isReady() && !stopConditions.signal.aborted && (await shouldRestart(context))) {
     early = await settleBeforeRestart(context);
     if (early !== null && isStuck(early.settling?.outcome)) {

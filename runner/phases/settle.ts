@@ -18,7 +18,7 @@ export interface Settling {
 
 export interface FinalState {
   readonly reads: KeyReadResult;
-  /** Absent if the run has no deadline, or simulates a step function. */
+  /** Absent if the run has no deadline. */
   readonly settling?: Settling;
 }
 
@@ -41,16 +41,11 @@ const maxIntervalMs = 2000;
  * deadline, repeats that until the checker accepts the result or the deadline has passed.
  */
 export async function readFinalState(context: RunContext, retry: boolean): Promise<FinalState> {
-  const { test, meter, stopConditions } = context;
+  const { test, meter } = context;
   const settleMs = test.plan.checkerOptions?.settleMs;
-  const canPoll =
-    test.world.time === undefined || test.system.simulation?.pollsUntilSettled === true;
-  if (settleMs !== undefined && canPoll) {
+  if (settleMs !== undefined) {
     return pollUntilSettled(context, { settleMs, retry, isFinal: () => true });
   }
-  // Polls would change the history of a step function's saved seeds. The extra millisecond
-  // covers a timer that fires early.
-  if (settleMs !== undefined) await test.clock.sleep(settleMs + 1, stopConditions.signal);
   meter.say('reading every key on every node');
   await runFinalOperations(context, retry);
   return { reads: await readKeysOnEveryNode(context, { stage: 'recovery', retry }) };

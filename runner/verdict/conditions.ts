@@ -73,9 +73,9 @@ export const correctnessConditions: readonly CorrectnessCondition[] = [
   { id: 'operations-succeeded-again', check: ({ execution }) => execution.recovery ?? null },
 ];
 
-/** Saved campaigns and the catalog of planted bugs name the anomaly that followed an exception. */
-function countsExceptionsAsCrashes({ world, systemFile, revision = 1 }: Plan): boolean {
-  return world === 'sim' && systemFile !== undefined && revision >= 3;
+/** An exception in a user's code is the likely cause of any anomaly, so it is reported first. */
+function countsExceptionsAsCrashes({ world, systemFile }: Plan): boolean {
+  return world === 'sim' && systemFile !== undefined;
 }
 
 /** In the order in which the reason for UNKNOWN lists them. */

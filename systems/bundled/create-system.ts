@@ -5,7 +5,6 @@ import { type StoreName, stores } from '../../bundled/protocols/index.ts';
 import { storeBehaviorInvariants } from '../../bundled/protocols/behavior/index.ts';
 import { storeInvariants } from '../../bundled/protocols/invariants.ts';
 import { storeCoveragePoints } from '../../bundled/protocols/coverage-points.ts';
-import { getRevisionSettings } from '../../bundled/protocols/replica/legacy-forwarding.ts';
 import { selectProtocol } from '../../bundled/protocols/store.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { onOrOff } from '../../core/setting-kinds.ts';
@@ -81,7 +80,6 @@ export function createBundledSystem(options: BundledOptions): System {
     bugs,
     simulation: {
       createProtocol: (chosen) => selectProtocol(store, chosen),
-      getRevisionSettings,
       hasImmutableMessages: true,
       invariants: storeInvariants[name],
       behaviorInvariants: storeBehaviorInvariants[name],

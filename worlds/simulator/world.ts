@@ -10,7 +10,6 @@ import {
 import type { Conditions } from '../../core/conditions.ts';
 import type { ReportedViolation } from '../../core/invariant.ts';
 import type { NodeId } from '../../core/node-id.ts';
-import { currentRevision } from '../../core/revision.ts';
 import { rngOf } from '../../core/rng.ts';
 import type { World, WorldOptions } from '../../core/system.ts';
 import { type Ambushes, createAmbushes } from './ambush/ambushes.ts';
@@ -60,9 +59,7 @@ async function start(
   reached: Set<string>,
   options: WorldOptions,
 ): Promise<Cluster & Quiescence & Ambushable> {
-  const { system, nodes, seed = 0, conditions = defaultConditions } = options;
-  const added = system.simulation?.getRevisionSettings?.(options.revision ?? currentRevision);
-  const settings = { ...options.settings, ...added };
+  const { system, nodes, settings, seed = 0, conditions = defaultConditions } = options;
   const protocol = system.simulation?.createProtocol?.(settings);
   if (protocol === undefined) {
     throw new Error(

@@ -56,8 +56,7 @@ export function onForward<Inner, Message>(
   if (!state.nodes.includes(from) || from === state.self) return;
   state.counters.forwardsReceived += 1;
   const requester: Requester = { kind: 'node', node: from, boot, number };
-  const mayRepeat = state.hasLegacyForwarding ? isIdempotent(request) : request.op === 'get';
-  if (!mayRepeat) {
+  if (request.op !== 'get') {
     if (term <= state.bootTerm) {
       sendReply(context, requester, {
         kind: 'unknown',
@@ -94,11 +93,7 @@ export function onForwardReply<Inner, Message>(
   if (reply.kind === 'refused' && reply.reason === 'not-leader') {
     // The request is definitely not in that node's log, so it can be retried elsewhere.
     waitForLeader(context, pending);
-  } else if (
-    reply.kind === 'unknown' &&
-    isIdempotent(pending.request) &&
-    !state.hasLegacyForwarding
-  ) {
+  } else if (reply.kind === 'unknown' && isIdempotent(pending.request)) {
     pending.unresolved = pending.request.op !== 'get';
     waitForLeader(context, pending);
   } else {

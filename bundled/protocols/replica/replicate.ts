@@ -16,7 +16,6 @@ import { stepConsensus } from './step-consensus.ts';
 import { isSnapshotDue, takeMachineSnapshot } from './apply.ts';
 import { expire } from './expire.ts';
 import { dispatchQueued } from './dispatch.ts';
-import { hasLegacyForwarding } from './legacy-forwarding.ts';
 import { type ReplicaMessage, isReplicaMessage } from './message.ts';
 import { flushOutbox } from './outbox.ts';
 import { onLeaderChange } from './route.ts';
@@ -97,7 +96,6 @@ function init<Inner, Message>(
     agreement,
     boot,
     bootTerm: status.term,
-    hasLegacyForwarding: hasLegacyForwarding(options.settings),
     machine: snapshot === undefined ? machine.empty() : machine.restoreSnapshot(snapshot.machine),
     appliedIndex: snapshot?.index ?? 0,
     sinceSnapshot: { entries: 0, bytes: 0, snapshotBytes: snapshot?.machine.length ?? 0 },

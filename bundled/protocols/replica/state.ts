@@ -22,8 +22,6 @@ export interface ReplicaState<Inner> {
   readonly boot: string;
   /** The term at startup. Messages for an earlier incarnation were sent in this term or before. */
   readonly bootTerm: number;
-  /** See `legacy-forwarding.ts`. */
-  readonly hasLegacyForwarding: boolean;
   readonly agreement: Inner;
   machine: KvMachine;
   appliedIndex: number;

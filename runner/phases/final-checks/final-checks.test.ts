@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../api/plan/simulate.ts';
-import { type PlanChoices, planBundled, simulateChanged } from '../../../api/testing/plans.ts';
+import { type PlanChoices, planCommand, simulateChanged } from '../../../api/testing/plans.ts';
 import type { BalancerState } from '../../../bundled/protocols/balancer/state.ts';
 import type { QuorumState } from '../../../bundled/protocols/quorum/state.ts';
 import type { Op, Outcome } from '../../../core/event.ts';
@@ -157,8 +157,12 @@ describe('administrative requests', () => {
   const balancer = { workload: 'set', system: 'balancer' };
 
   it('a restarted node learns the last change by gossip before it is asked for the next', async () => {
-    const choices = { swarm: 'wide', nemesis: 'all', time: '10s', seed: 7_400_561 } as const;
-    const { results } = await simulate(planBundled({ ...balancer, ...choices, revision: 2 }));
+    const plan = planCommand(
+      'set --system balancer --nodes 3 --rate 50 --time 10s --read-ratio 0.9 --timeout 10s --nemesis ' +
+        'power:one,power:all,power:after-sending,power:after-syncing,disk:slow,disk:full,flaky:loss,flaky:slow,flaky:lag,' +
+        'membership:one,membership:leader,membership:minority,membership:swap --nemesis-interval 200ms --set resendMs=20 --seed 7400561',
+    );
+    const { results } = await simulate(plan);
     expect(results.valid, results.reason).toBe('valid');
   });
 

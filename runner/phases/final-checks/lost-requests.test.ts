@@ -6,11 +6,10 @@ import { interceptRequests, timeout } from '../../testing/changed-systems.ts';
 interface Behavior {
   /** How long a request takes that arrives while `inFlight` others wait on the same node. */
   readonly delayMs: (inFlight: number) => number;
-  readonly revision?: number;
 }
 
 /** Simulates Raft with delayed requests. One whose delay exceeds the timeout is never sent. */
-function runWith({ delayMs, revision = 2 }: Behavior): Promise<Results> {
+function runWith({ delayMs }: Behavior): Promise<Results> {
   const inFlight = new Map<string, number>();
   const delay = interceptRequests(async ({ node, clock, timeoutMs, send }) => {
     const others = inFlight.get(node) ?? 0;
@@ -20,7 +19,7 @@ function runWith({ delayMs, revision = 2 }: Behavior): Promise<Results> {
     inFlight.set(node, inFlight.get(node)! - 1);
     return waitMs < timeoutMs ? send() : timeout;
   });
-  const choices = { nodes: 3, concurrency: 9, time: '1s', nemesis: 'none', seed: 1, revision };
+  const choices = { nodes: 3, concurrency: 9, time: '1s', nemesis: 'none', seed: 1 };
   return simulateChanged(delay, choices);
 }
 
@@ -35,8 +34,4 @@ it('a fast cluster that drops concurrent requests makes the run invalid', async 
 it('a cluster that times out because its queues are long is valid', async () => {
   const { valid, reason } = await runWith({ delayMs: (inFlight) => 20 + 1000 * inFlight });
   expect(valid, reason).toBe('valid');
-});
-
-it('a plan of the first revision keeps its verdict', async () => {
-  expect((await runWith({ delayMs: dropsThird, revision: 1 })).valid).toBe('valid');
 });

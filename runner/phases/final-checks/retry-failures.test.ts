@@ -5,11 +5,11 @@ import type { Results } from '../../../core/run.ts';
 import { interceptRequests, timeout } from '../../testing/changed-systems.ts';
 
 /** Simulates Raft with clients whose selected operations time out. */
-function runWith(isLost: (op: Op, nowMs: number) => boolean, revision = 2): Promise<Results> {
+function runWith(isLost: (op: Op, nowMs: number) => boolean): Promise<Results> {
   const lose = interceptRequests(({ op, clock, send }) =>
     isLost(op, clock.nowNs() / 1e6) ? Promise.resolve(timeout) : send(),
   );
-  const choices = { nodes: 3, rate: 20, keys: 2, time: '3s', nemesis: 'none', seed: 1, revision };
+  const choices = { nodes: 3, rate: 20, keys: 2, time: '3s', nemesis: 'none', seed: 1 };
   return simulateChanged(lose, choices);
 }
 
@@ -30,8 +30,4 @@ it('a kind of operation that never succeeds makes the run invalid', async () => 
 it('a kind of operation that first succeeds after the main phase is no violation', async () => {
   const { valid, reason } = await runWith(({ op }, nowMs) => op === 'cas' && nowMs < 8000);
   expect(valid, reason).toBe('unknown');
-});
-
-it('a plan of the first revision keeps its verdict', async () => {
-  expect((await runWith(isWriteOfKey1, 1)).valid).toBe('valid');
 });

@@ -35,7 +35,6 @@ export async function createNodeSystem(
       createProtocol: () => protocol,
       // Each receiver parses its own copy.
       hasImmutableMessages: true,
-      pollsUntilSettled: true,
       canExit: true,
     },
     program: 'async-node',
