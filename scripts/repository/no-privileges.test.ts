@@ -64,7 +64,7 @@ const privileges = partDirectories.flatMap((directory) =>
     .filter((reference) => isPrivilege(reference, directory)),
 );
 
-/** A row of the table in docs/ARCHITECTURE.md. A row without imports allows any. */
+/** Files that may import more. An exception without imports allows any. */
 interface Exception {
   readonly files: readonly string[];
   /** Names, or files whose exports are all allowed. */
@@ -72,19 +72,109 @@ interface Exception {
   readonly reason: string;
 }
 
-function readExceptions(): Exception[] {
-  const page = readFileSync(join(root, 'docs/ARCHITECTURE.md'), 'utf8');
-  const section = page.split('\n## ').find((each) => each.startsWith('Bundled parts')) ?? '';
-  const listCode = (cell: string): string[] =>
-    [...cell.matchAll(/`([^`]+)`/g)].map((match) => match[1] ?? '');
-  return section
-    .split('\n')
-    .filter((line) => line.startsWith('| `'))
-    .map((line) => {
-      const [, files = '', imports = '', reason = ''] = line.split('|');
-      return { files: listCode(files), imports: listCode(imports), reason: reason.trim() };
-    });
-}
+const exceptions: readonly Exception[] = [
+  {
+    files: ['nemesis/ambush.ts', 'nemesis/simulated-machines.ts'],
+    imports: ['core/ambush.ts', 'core/cluster.ts'],
+    reason: "They act on the simulator's internals: protocol states, power supplies and disks.",
+  },
+  {
+    files: [
+      'workloads/define-workload.ts',
+      'workloads/custom-workload.ts',
+      'workloads/custom-checking.ts',
+      'workloads/checked-by.ts',
+    ],
+    imports: [],
+    reason:
+      'They are not parts: they implement `defineWorkload`, and the selection of checkers by name for all workloads.',
+  },
+  {
+    files: [
+      'workloads/smoke-tests.ts',
+      'workloads/single-object.ts',
+      'workloads/generators/recorded.ts',
+    ],
+    imports: [],
+    reason:
+      'They are not parts: the runner applies them to any workload, for the baseline and for replays.',
+  },
+  {
+    files: ['workloads/dht.ts'],
+    imports: ['checkers/dht.ts'],
+    reason: 'Its checker needs the size of the cluster, so it cannot be selected by name.',
+  },
+  {
+    files: ['systems/databases/index.ts', 'systems/databases/library.ts'],
+    imports: [],
+    reason:
+      'They are not parts: they register the definitions by name, and refuse a run whose client library is missing.',
+  },
+  {
+    files: ['systems/databases/roles.ts', 'systems/databases/database-client.ts'],
+    imports: [],
+    reason: 'They are not parts: they implement `postgres()` and `redis()`.',
+  },
+  {
+    files: ['systems/databases/etcd/', 'systems/databases/redis/'],
+    imports: [],
+    reason:
+      'They are the baselines of benchmarks, whose pipelined load clients need the internal `System`. A client of functions would limit the measured throughput.',
+  },
+  {
+    files: ['systems/databases/redis-connection.ts'],
+    imports: ['openResp', 'RespReply'],
+    reason: "dtest's RESP codec stands in for a Redis client library.",
+  },
+  {
+    files: ['systems/databases/redlock-bugs.ts', 'systems/databases/zookeeper/bugs.ts'],
+    imports: ['core/bug.ts'],
+    reason: 'Planted bugs, which test dtest itself.',
+  },
+  {
+    files: ['systems/databases/'],
+    imports: ['formatError', 'isLinux'],
+    reason: 'Short helpers, which give access to nothing.',
+  },
+  {
+    files: ['workloads/maelstrom/echo.ts'],
+    imports: ['checkers/echo.ts'],
+    reason: 'Its results name the fields differently from those of `dtest check`.',
+  },
+  {
+    files: ['workloads/maelstrom/kafka-checker.ts'],
+    imports: ['checkers/findings.ts', 'checkers/models/value.ts'],
+    reason:
+      'It formats findings for the reports, whose form is not promised. Custom checkers return `evidence`.',
+  },
+  {
+    files: [
+      'workloads/lock-smoke-test.ts',
+      'workloads/queue-smoke-test.ts',
+      'workloads/read-visibility.ts',
+    ],
+    imports: ['SmokeClient', 'Visibility', 'VisibilityTest', 'OpName'],
+    reason:
+      'Names of types that a custom `smokeTest` gets by inference, and that are not worth a promise.',
+  },
+  {
+    files: ['nemesis/', 'workloads/'],
+    imports: [
+      'Tally',
+      'sumTallies',
+      'settleAll',
+      'messageOf',
+      'sameData',
+      'mergeValidity',
+      'isLargeInteger',
+      'decodeNumber',
+      'readDeadlineMs',
+      'writeDeadlineMs',
+    ],
+    reason:
+      'Short pure helpers and constants, which give access to nothing and are not worth a promise.',
+  },
+];
 
 const isIn = (file: string, entry: string): boolean =>
   entry.endsWith('/') ? file.startsWith(entry) : file === entry;
@@ -95,9 +185,7 @@ function allows({ files, imports }: Exception, { file, source, name }: Reference
 }
 
 describe('bundled parts', () => {
-  const exceptions = readExceptions();
-
-  it('import only what the package exports, except as docs/ARCHITECTURE.md lists', () => {
+  it('import only what the package exports, except as listed', () => {
     const unlisted = privileges.filter((each) => !exceptions.some((row) => allows(row, each)));
     expect(unlisted.map(({ file, name, source }) => `${file}: ${name} of ${source}`)).toEqual([]);
   });
