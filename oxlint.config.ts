@@ -7,6 +7,7 @@ const outside = [
   'core/node-start.ts',
   'core/open-file.ts',
   'core/platform.ts',
+  'core/watchdog.ts',
   'systems/',
   'checkers/linearizability/workers.ts',
   'checkers/linearizability/search-thread.ts',

@@ -47,6 +47,8 @@ export async function connectEngine(timeoutsMs = connectTimeoutsMs): Promise<Eng
   }
 }
 
+const abortSignals = new WeakMap<Docker, AbortSignal>();
+
 /** Returns a client whose requests and streams end when the signal aborts, which cancels a pull or a build. */
 export function withAbortSignal({ modem }: Docker, signal: AbortSignal): Docker {
   const dial: typeof modem.dial = (request, callback) => {
@@ -54,7 +56,14 @@ export function withAbortSignal({ modem }: Docker, signal: AbortSignal): Docker 
     modem.dial({ ...request, abortSignal }, callback);
   };
   const options = { modem: Object.assign(Object.create(modem) as typeof modem, { dial }) };
-  return new Docker(options as Docker.DockerOptions);
+  const client = new Docker(options as Docker.DockerOptions);
+  abortSignals.set(client, signal);
+  return client;
+}
+
+/** Returns the signal of `withAbortSignal`, for the steps of a build that run outside the engine. */
+export function getAbortSignal(client: Docker): AbortSignal | undefined {
+  return abortSignals.get(client);
 }
 
 /** Explains a connection error to the user, with the remedy. */

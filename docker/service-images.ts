@@ -11,6 +11,7 @@ import { type Report, withProgress } from './images/progress.ts';
 import { imageId, pullImage } from './images/pull-and-build.ts';
 import { contentTag } from './images/tags.ts';
 import type { Labels } from './labels.ts';
+import { killAfterExit } from '../core/watchdog.ts';
 
 const buildTimeoutMs = 3_600_000;
 
@@ -154,13 +155,15 @@ async function runBuild(
     ...(target === undefined ? [] : [`--target=${target}`]),
     ...Object.entries(args).map(([name, value]) => `--build-arg=${name}=${value}`),
   ];
-  const result = await execa('docker', ['build', ...options, '--', context], {
+  const child = execa('docker', ['build', ...options, '--', context], {
     input: inline ?? '',
     all: true,
     reject: false,
     timeout: buildTimeoutMs,
     ...(signal && { cancelSignal: signal }),
   });
+  killAfterExit(child, 'TERM');
+  const result = await child;
   signal?.throwIfAborted();
   if (!result.failed) return;
   if (result.code === 'ENOENT') {

@@ -9,6 +9,7 @@ import { inputErrors } from '../../histories/check/input-errors.ts';
 import type { PlainSource } from '../../histories/check/history-source.ts';
 import type { CheckStep } from '../../histories/check/check-request.ts';
 import type { Task, TaskName, TaskResult } from './tasks.ts';
+import { killAfterExit } from '../../core/watchdog.ts';
 
 export interface CheckJob {
   /** `retry` checks a history that did not fit into memory, as a stream if the checker can. */
@@ -113,8 +114,7 @@ function spawnChild(): Child {
     serialization: 'advanced',
     stdio: ['ignore', 'inherit', 'pipe', 'ipc'],
   });
-  const kill = (): void => void child.kill('SIGKILL');
-  process.once('exit', kill);
+  killAfterExit(child);
   let isOutOfMemory = false;
   child.stderr?.setEncoding('utf8').on('data', (text: string) => {
     isOutOfMemory ||= /<--- Last few GCs|out of memory|invalid size error/i.test(text);
@@ -126,7 +126,6 @@ function spawnChild(): Child {
     ended: new Promise((resolve) => {
       child.on('error', resolve);
       child.on('close', (code, signal) => {
-        process.off('exit', kill);
         // If the whole machine runs out of memory, Linux kills the largest process.
         if (isOutOfMemory || signal === 'SIGKILL') resolve('out-of-memory');
         else if (signal !== null && stopSignals.includes(signal)) resolve('stopped');

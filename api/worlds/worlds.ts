@@ -1,13 +1,16 @@
+import { fileURLToPath } from 'node:url';
 import { type WorldName, formatWorld } from '../../core/cluster.ts';
 import type { KubernetesOptions } from '../../core/kubernetes.ts';
 import type { System, World } from '../../core/system.ts';
 import { UsageError } from '../../core/failure.ts';
 import { whyWorldUnsupported } from './compatibility.ts';
+import { entryUrl } from '../../core/entry-point.ts';
+import { runAfterExit } from '../../core/watchdog.ts';
 
 /** Worlds are loaded on demand: the Docker client alone takes 0.2 s. */
 const loaders: Readonly<Record<string, (options: KubernetesOptions) => Promise<World>>> = {
-  docker: async () => (await import('../../docker/index.ts')).docker,
-  local: async () => (await import('../../worlds/local/index.ts')).local,
+  docker: async () => withWatchdog((await import('../../docker/index.ts')).docker),
+  local: async () => withWatchdog((await import('../../worlds/local/index.ts')).local),
   there: async () => (await import('../../worlds/existing/index.ts')).existingWorld,
   sim: async () => (await import('../../worlds/simulator/index.ts')).createSimulatedWorld(),
   kubernetes: async (options) =>
@@ -16,6 +19,22 @@ const loaders: Readonly<Record<string, (options: KubernetesOptions) => Promise<W
       findHelperImage,
     ),
 };
+
+/** Has the watchdog remove each cluster that is not kept, if this process ends without doing so. */
+function withWatchdog(world: World): World {
+  const cleaner = [process.execPath, fileURLToPath(entryUrl('api/worlds/clean-main.ts'))];
+  return {
+    ...world,
+    async start(options) {
+      if (options.keep) return world.start(options);
+      await using undo = new AsyncDisposableStack();
+      undo.use(runAfterExit([...cleaner, world.name, options.owner, options.runId]));
+      const cluster = undo.use(await world.start(options));
+      const rest = undo.move();
+      return { ...cluster, [Symbol.asyncDispose]: () => rest.disposeAsync() };
+    },
+  };
+}
 
 /** Returns the local name of the helper image, which Docker and Kubernetes share. */
 export async function findHelperImage(): Promise<string> {

@@ -78,8 +78,7 @@ export default class Bench extends BaseCommand {
       {
         quiet: quiet || this.jsonEnabled(),
         describe: describeBench,
-        ending:
-          'removing the cluster; press Ctrl-C again to stop at once (dtest clean removes the rest)',
+        ending: 'removing the cluster; press Ctrl-C again to stop at once',
       },
       (progress) => bench({ ...options, systems, ...progress }).catch(line.blame),
     );

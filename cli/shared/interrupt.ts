@@ -8,7 +8,7 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 /**
  * Handles termination signals until it is disposed of. The first SIGINT, SIGTERM or SIGHUP aborts
  * the signal, and the command stops in an orderly way. The second one exits as soon as any existing
- * cluster is healed; the next run or `dtest clean` removes what is left.
+ * cluster is healed; the watchdog removes what is left.
  */
 export function interruptible(onFirst: () => void): Disposable & { readonly signal: AbortSignal } {
   const controller = new AbortController();

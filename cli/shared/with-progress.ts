@@ -9,8 +9,7 @@ export interface ProgressDisplay<Step> {
   readonly ending?: string;
 }
 
-const defaultInterruptMessage =
-  'ending early; press Ctrl-C again to stop at once (dtest clean removes the rest)';
+const defaultInterruptMessage = 'ending early; press Ctrl-C again to stop at once';
 
 /** Runs `work` with its progress on standard error. Ctrl-C aborts its signal. */
 export async function withProgress<Step, Result>(

@@ -64,8 +64,7 @@ export default class Try extends BaseCommand {
       {
         quiet: line.flags.quiet || this.jsonEnabled(),
         describe: (doing: string) => ({ text: doing, stage: doing }),
-        ending:
-          'removing the cluster; press Ctrl-C again to stop at once (dtest clean removes the rest)',
+        ending: 'removing the cluster; press Ctrl-C again to stop at once',
       },
       (progress) => trySystem({ ...options, system, ...progress }).catch(line.blame),
     );

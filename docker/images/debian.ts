@@ -1,11 +1,15 @@
 import type Docker from 'dockerode';
 import { execa } from 'execa';
+import { addAbortListener } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { getArch, getHomeDirectory, isLinux, isRootUser } from '../../core/platform.ts';
 import { imageId, importImage } from './pull-and-build.ts';
 import { type Report, withProgress } from './progress.ts';
+import { killAfterExit } from '../../core/watchdog.ts';
+import { sendToGroup } from '../../worlds/local/process-group.ts';
+import { getAbortSignal } from '../engine.ts';
 
 /** The base of every image if no registry is reachable. */
 export const debianReference = 'dtest/debian:bookworm';
@@ -14,7 +18,8 @@ const bootstrapTimeoutMs = 900_000;
 
 /**
  * Builds a minimal Debian as a tar file. File modes must not depend on the user's umask.
- * `--one-file-system` is needed because an interrupted debootstrap leaves /proc mounted.
+ * `--one-file-system` is needed because an interrupted debootstrap leaves /proc mounted. A signal
+ * without a trap would skip the EXIT trap.
  */
 const bootstrapScript = `
 set -eu
@@ -22,6 +27,7 @@ umask 022
 tar=$1
 root=$(mktemp -d "$tar.XXXXXX")
 trap 'rm -rf --one-file-system "$root" "$tar.part.$$"' EXIT
+trap 'exit 1' HUP INT PIPE TERM
 chmod 755 "$root"
 debootstrap --variant=minbase bookworm "$root" 1>&2
 rm -rf "$root"/var/lib/apt/lists/* "$root"/var/cache/apt/*
@@ -47,7 +53,9 @@ export async function ensureDebian(docker: Docker, report: Report): Promise<stri
   if ((await imageId(docker, debianReference)) !== undefined) return debianReference;
   const tar = join(cacheDirectory(), `debian-bookworm-${getArch()}.tar`);
   if (!existsSync(tar)) {
-    await withProgress("making a base image from Debian's packages", report, () => bootstrap(tar));
+    await withProgress("making a base image from Debian's packages", report, () =>
+      bootstrap(tar, getAbortSignal(docker)),
+    );
   }
   await withProgress(`importing ${debianReference}`, report, () =>
     importImage(docker, tar, debianReference),
@@ -55,19 +63,29 @@ export async function ensureDebian(docker: Docker, report: Report): Promise<stri
   return debianReference;
 }
 
-async function bootstrap(tar: string): Promise<void> {
+async function bootstrap(tar: string, signal: AbortSignal | undefined): Promise<void> {
   const missing = await explainNoBootstrap();
   if (missing !== null) throw new Error(missing);
   await mkdir(cacheDirectory(), { recursive: true });
-  const result = await execa('sh', ['-c', bootstrapScript, 'sh', tar], {
-    timeout: bootstrapTimeoutMs,
+  const child = execa('sh', ['-c', bootstrapScript, 'sh', tar], {
+    detached: true,
     reject: false,
     all: true,
   });
+  // The whole group gets SIGTERM, so that debootstrap unmounts before the script removes its files.
+  killAfterExit(child, 'TERM');
+  const timeout = AbortSignal.timeout(bootstrapTimeoutMs);
+  const ending = AbortSignal.any([timeout, signal ?? timeout]);
+  using _ = addAbortListener(ending, () => {
+    if (child.pid !== undefined) sendToGroup(child.pid, 'SIGTERM');
+  });
+  const result = await child;
+  signal?.throwIfAborted();
   if (result.failed) {
     const end = result.all.split('\n').slice(-10).join('\n');
+    const reason = timeout.aborted ? 'it timed out' : result.shortMessage;
     throw new Error(
-      `debootstrap failed (${result.shortMessage ?? 'no reason given'}). The end of its output:\n${end}`,
+      `debootstrap failed (${reason ?? 'no reason given'}). The end of its output:\n${end}`,
       { cause: result },
     );
   }

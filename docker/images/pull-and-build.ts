@@ -9,6 +9,7 @@ import { getStatusCode } from '../errors.ts';
 import { type EngineEvent, createTranscript } from './events.ts';
 import { type Credentials, findLogin } from './login.ts';
 import type { ContextFile } from './tags.ts';
+import { runAfterExit } from '../../core/watchdog.ts';
 
 /** The maximum time without output. apt-get in a build step can be quiet for a long time. */
 const buildSilenceMs = 300_000;
@@ -49,6 +50,7 @@ export async function imageId(docker: Docker, reference: string): Promise<string
 /** Builds an image. Rejects with the tail of the output if a step fails. */
 export async function buildImage(docker: Docker, build: Build): Promise<void> {
   const context = await mkdtemp(join(tmpdir(), 'dtest-build-'));
+  using _ = runAfterExit(['rm', '-rf', context]);
   try {
     await writeFile(join(context, 'Dockerfile'), build.recipe);
     for (const { path, content } of build.files) {

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { killAfterExit } from '../../core/watchdog.ts';
 
 /** How a shell command ended. */
 export interface ShellResult {
@@ -25,6 +26,7 @@ export function runShellCommand(
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
+    killAfterExit(child);
     const output = { stdout: '', stderr: '' };
     const kill = (): void => {
       try {

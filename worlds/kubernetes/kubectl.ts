@@ -1,6 +1,7 @@
 import type { Readable, Writable } from 'node:stream';
 import { execa } from 'execa';
 import { getOs } from '../../core/platform.ts';
+import { killAfterExit } from '../../core/watchdog.ts';
 
 /** The user's kubectl, bound to one context and one namespace. */
 export interface Kubectl {
@@ -73,6 +74,7 @@ export function createKubectl(context: string, namespace: string): Kubectl {
     },
     spawn(args) {
       const child = execa('kubectl', [...scope, ...args], { ...common, buffer: false });
+      killAfterExit(child);
       let errors = '';
       child.stderr.setEncoding('utf8').on('data', (text: string) => {
         errors = (errors + text).slice(-maxErrorLength);

@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { atExit } from '../local/at-exit.ts';
 import type { Kubectl, KubectlProcess } from './kubectl.ts';
 
 /** The state that all parts of one cluster share: whether it has failed or ended, and its subprocesses. */
@@ -32,7 +31,6 @@ export function createLifecycle(kubectl: Kubectl, onFailure: (error: unknown) =>
   const stopChildren = (): void => {
     for (const child of children) child.stop();
   };
-  const removeExitHook = atExit(stopChildren);
   return {
     signal,
     fail(error) {
@@ -63,7 +61,6 @@ export function createLifecycle(kubectl: Kubectl, onFailure: (error: unknown) =>
     end() {
       controller.abort(new Error('the cluster has been stopped'));
       stopChildren();
-      removeExitHook();
     },
   };
 }

@@ -6,6 +6,7 @@ import { killProcessTree } from './process-tree.ts';
 import { type ProcessEntry, processTable } from './process-table.ts';
 import { type FoundRun, type RunRecord, findRuns, isAlive, removeRunFile } from './run-record.ts';
 import { findMarkedProcesses, removeMarkedDirectory } from './run-mark.ts';
+import { findSegments, removeSegments } from './shared-memory.ts';
 import { removeThrottles } from './storage/throttle.ts';
 import { unmountVolume } from './storage/volume.ts';
 
@@ -41,10 +42,18 @@ async function cleanRun(run: FoundRun, options: CleanOptions): Promise<readonly 
 }
 
 /**
- * Kills the recorded processes that are still alive, and then any others that carry the run's mark.
+ * Kills the recorded processes that are still alive, and then any others that carry the run's mark,
+ * and removes their shared memory. A kill fault leaves it, because a node may recover from it.
  */
-async function killProcesses({ runId, mark, processes }: RunRecord): Promise<readonly string[]> {
+export async function killProcesses(record: RunRecord): Promise<readonly string[]> {
+  const { runId, mark, processes } = record;
   const lines: string[] = [];
+  const segments = [...(record.segments ?? [])];
+  // SIGKILL also kills paused processes.
+  const killGroup = ({ group }: ProcessEntry): Promise<void> =>
+    killProcessTree(group, async () => {
+      segments.push(...(await findSegments(group)));
+    });
   for (const [name, process] of Object.entries(processes)) {
     const entry = (await isAlive(process)) ? await processTable.look(process.pid) : null;
     if (entry === null) continue;
@@ -55,12 +64,10 @@ async function killProcesses({ runId, mark, processes }: RunRecord): Promise<rea
     await killGroup(entry);
     lines.push(`ended process ${entry.pid} of run ${runId}`);
   }
+  for (const id of await removeSegments(segments)) {
+    lines.push(`removed shared memory segment ${id} of run ${runId}`);
+  }
   return lines;
-}
-
-/** SIGKILL also kills paused processes. */
-async function killGroup({ group }: ProcessEntry): Promise<void> {
-  await killProcessTree(group);
 }
 
 async function removeDirectories({ runId, mark, folders, workDir }: RunRecord): Promise<string[]> {

@@ -8,7 +8,7 @@ import { getOs } from '../../core/platform.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { WorldOptions } from '../../core/system.ts';
 import { saveLogsOfFailedStart } from '../shared/failed-start.ts';
-import { atExit } from './at-exit.ts';
+import { killProcesses } from './clean.ts';
 import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';
 import { openDirectNetwork, startProxiedNetwork } from './links.ts';
 import { type NetworkMode, chooseNetworkMode } from './network-mode.ts';
@@ -68,6 +68,8 @@ async function attemptStart(
   );
   await createNodeDirectories(options, mark);
   const data = await openAllData(options, mark, undo);
+  // Killing the nodes leaves their daemons and their shared memory.
+  undo.defer(() => settleAll([killProcesses(runFile.getRecord())]));
 
   const exchange = system.launch.exchange?.({
     nodes: ids,
@@ -90,11 +92,6 @@ async function attemptStart(
     createNode(id, { options, mark, links, statements, runFile, exchange, data: data[at] }),
   );
   undo.defer(() => settleAll(nodes.map((node) => node.kill())));
-  undo.defer(
-    atExit(() => {
-      if (!keep) for (const node of nodes) node.killAtExit();
-    }),
-  );
   options.onProgress?.(`starting ${ids.join(', ')}`);
   await startNodes(nodes, links, options).catch(async (cause: unknown) => {
     await saveLogsOfFailedStart(nodes, options);
@@ -196,7 +193,6 @@ async function openAllData(
   const unmount = (): void => {
     for (const directory of directories) unmountVolume(directory);
   };
-  if (!options.keep) undo.defer(atExit(unmount));
   undo.defer(unmount);
   undo.defer(() => settleAll([removeThrottles(mark)]));
   return Promise.all(

@@ -21,6 +21,7 @@ import type { Program } from './node-start.ts';
 import { runCommand } from './run-command.ts';
 import { markedEnvironment } from './run-mark.ts';
 import type { RunFile } from './run-record.ts';
+import { findSegments } from './shared-memory.ts';
 import type { LocalStatementProxies } from './statement-proxies.ts';
 import type { DataAccess } from './storage/disk-tool.ts';
 import { createLocalThrottle } from './storage/throttle.ts';
@@ -151,5 +152,6 @@ function createBaseNode(id: NodeId, directory: string, context: NodeContext): Lo
     refreshPorts: namespace?.refresh,
     exchange,
     onSpawn: (process) => runFile.add(id, process),
+    recordResources: async (leader) => runFile.addSegments(await findSegments(leader)),
   });
 }

@@ -25,7 +25,7 @@ export interface NodeProcess {
   /** Sends SIGTERM to its group, and resolves with whether the whole group exited in time. */
   terminate(): Promise<boolean>;
   /** Sends SIGKILL to it and its descendants, and resolves when all have exited. */
-  kill(): Promise<void>;
+  kill(beforeKill?: (leader: number) => Promise<void>): Promise<void>;
 }
 
 export interface NodeProcessOptions {
@@ -104,10 +104,10 @@ export function spawnNodeProcess({
       terminated = terminateGroup(hasExited ? undefined : group);
       return terminated;
     },
-    kill: async () => {
+    kill: async (beforeKill) => {
       if (group === undefined) return;
       isStopped ||= !hasExited;
-      if (!hasExited) await killProcessTree(group);
+      if (!hasExited) await killProcessTree(group, beforeKill);
       const message = `expected process ${group} to exit after SIGKILL within ${killDeadlineMs} ms`;
       await withDeadline(gone, killDeadlineMs, () => new Error(message));
     },

@@ -55,6 +55,8 @@ export interface LocalNodeOptions {
   readonly exchange?: Exchange | undefined;
   /** Called for each process before dtest waits for it to start. */
   readonly onSpawn: (process: RecordedProcess) => Promise<void>;
+  /** Records what a process tree would leave behind. Called after its start and before it is killed. */
+  readonly recordResources?: (leader: number) => Promise<void>;
 }
 
 /**

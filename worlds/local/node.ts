@@ -10,7 +10,7 @@ import { dataDirOf } from './node-config.ts';
 import type { NodeProcess } from './node-process.ts';
 import { type LocalNodeOptions, type Activation, activate } from './node-start.ts';
 import { listProcessTree, freezeProcessTree } from './process-tree.ts';
-import { sendToGroup, signalGroup } from './process-group.ts';
+import { signalGroup } from './process-group.ts';
 import { isAlive } from './run-record.ts';
 
 /** A node that runs as a local process, with its descendants. */
@@ -20,8 +20,6 @@ interface SignalControls extends Pausable {
   readonly pids: () => Promise<readonly number[]>;
   /** Whether the node is running and not paused. */
   readonly isAwake: () => Promise<boolean>;
-  /** Sends SIGKILL synchronously without waiting, for use when dtest itself is exiting. */
-  killAtExit(): void;
 }
 
 export function createLocalNode(options: LocalNodeOptions): LocalNode {
@@ -36,7 +34,7 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
     const ending = activation;
     if (ending === undefined) return;
     ending.isKilled = true;
-    await ending.child?.kill();
+    await ending.child?.kill(options.recordResources);
     await options.refreshPorts?.();
     if (activation === ending) activation = undefined;
   };
@@ -54,6 +52,8 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
         activation = activate({ ...options, getProgram: wanted }, records);
       }
       await activation.started;
+      const leader = running()?.group;
+      if (leader !== undefined) await options.recordResources?.(leader);
     },
     kill,
     stop: async () => {
@@ -128,8 +128,5 @@ function createSignalControls(id: string, leader: () => number | undefined): Sig
     },
     pids: async () => (await listProcessTree(leader())).map(({ pid }) => pid),
     isAwake: () => Promise.resolve(leader() !== undefined && paused().length === 0),
-    killAtExit: () => {
-      for (const group of [leader() ?? [], paused()].flat()) sendToGroup(group, 'SIGKILL');
-    },
   };
 }

@@ -37,10 +37,18 @@ export async function freezeProcessTree(leader: number): Promise<readonly number
 
 /**
  * Kills a process tree. It is frozen first, because an orphan can no longer be traced to its
- * parent.
+ * parent. `inspect` runs while it is frozen.
  */
-export async function killProcessTree(leader: number): Promise<void> {
-  await signalGroup(await freezeProcessTree(leader), 'SIGKILL');
+export async function killProcessTree(
+  leader: number,
+  inspect?: (leader: number) => Promise<void>,
+): Promise<void> {
+  const groups = await freezeProcessTree(leader);
+  try {
+    await inspect?.(leader);
+  } finally {
+    await signalGroup(groups, 'SIGKILL');
+  }
 }
 
 /** Awaits an operation on a process, and ignores its failure if the process has exited. */

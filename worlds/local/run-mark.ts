@@ -1,5 +1,6 @@
 import { lstat, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { isLinux, procPath } from '../../core/platform.ts';
 import { type ProcessEntry, processTable } from './process-table.ts';
 
@@ -13,11 +14,10 @@ export function markedEnvironment(mark: string): Readonly<Record<string, string>
 
 /**
  * Finds the processes whose environment has this run's marker variable, including grandchildren and
- * those that started before they could be recorded. Only Linux exposes the environment of other
- * processes, so this finds none elsewhere.
+ * those that started before they could be recorded.
  */
 export async function findMarkedProcesses(mark: string): Promise<readonly ProcessEntry[]> {
-  if (!isLinux()) return [];
+  if (!isLinux()) return findWithPs(`${variable}=${mark}`);
   const entries = await processTable.all();
   const isMarked = await Promise.all(
     entries.map(async ({ pid }) => {
@@ -26,6 +26,16 @@ export async function findMarkedProcesses(mark: string): Promise<readonly Proces
     }),
   );
   return entries.filter((_, at) => isMarked[at]);
+}
+
+async function findWithPs(assignment: string): Promise<readonly ProcessEntry[]> {
+  // The option `e` appends the environment to the command.
+  const { stdout } = await execa('ps', ['axeww', '-o', 'pid=,command='], { reject: false }); // cspell:ignore axeww
+  const marked = stdout.split('\n').filter((line) => line.split(' ').includes(assignment));
+  const entries = await Promise.all(
+    marked.map((line) => processTable.look(Number.parseInt(line, 10))),
+  );
+  return entries.filter((entry) => entry !== null);
 }
 
 /** Creates a directory with a marker file that identifies its run. */

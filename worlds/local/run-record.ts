@@ -19,6 +19,8 @@ export interface RunRecord {
   readonly folders: readonly string[];
   /** Keyed by node ID, or by the name of a helper such as `proxies`. */
   readonly processes: Readonly<Record<string, RecordedProcess>>;
+  /** The identities of the shared memory segments that its processes have created. */
+  readonly segments?: readonly string[];
 }
 
 /** A process that leads its own process group. */
@@ -28,6 +30,8 @@ export type RecordedProcess = Pick<ProcessEntry, 'pid' | 'startedAt'>;
 export interface RunFile extends AsyncDisposable {
   /** Resolves once the process is in the record on disk. */
   add(name: string, process: RecordedProcess): Promise<void>;
+  addSegments(identities: readonly string[]): Promise<void>;
+  getRecord(): RunRecord;
 }
 
 /** Writes the record. Disposing removes it, unless one of its processes is still alive. */
@@ -37,12 +41,20 @@ export async function createRunFile(stateDir: string, first: RunRecord): Promise
   // Writes are serialized, and each stores the latest record.
   let written = writeFirst(path, record);
   await written;
+  const update = (changes: Partial<RunRecord>): Promise<void> => {
+    record = { ...record, ...changes };
+    written = written.then(() => writeAtomically(path, record));
+    return written;
+  };
   return {
-    add(name, { pid, startedAt }) {
-      record = { ...record, processes: { ...record.processes, [name]: { pid, startedAt } } };
-      written = written.then(() => writeAtomically(path, record));
-      return written;
+    add: (name, { pid, startedAt }) =>
+      update({ processes: { ...record.processes, [name]: { pid, startedAt } } }),
+    async addSegments(identities) {
+      const { segments = [] } = record;
+      const added = identities.filter((identity) => !segments.includes(identity));
+      if (added.length > 0) await update({ segments: [...segments, ...added] });
     },
+    getRecord: () => record,
     async [Symbol.asyncDispose]() {
       await written.catch(() => undefined);
       const lives = await Promise.all(Object.values(record.processes).map(isAlive));
@@ -69,22 +81,25 @@ export type FoundRun =
 export async function findRuns(stateDir: string): Promise<readonly FoundRun[]> {
   const directory = await ensureStateDirectory(stateDir, 'runs');
   const names = (await readdir(directory)).filter((name) => name.endsWith('.json'));
-  return Promise.all(names.sort().map((name) => readRun(join(directory, name))));
+  const runs = await Promise.all(names.sort().map((name) => readRun(join(directory, name))));
+  return runs.filter((run) => run !== null);
 }
 
-async function readRun(path: string): Promise<FoundRun> {
+/** Resolves with null if another process has just removed the record. */
+async function readRun(path: string): Promise<FoundRun | null> {
   try {
     const record: unknown = JSON.parse(await readFile(path, 'utf8'));
     if (isRunRecord(record)) return { path, record };
     return { path, problem: 'expected the record of a run, got other JSON' };
   } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
     return { path, problem: messageOf(error) };
   }
 }
 
 function isRunRecord(value: unknown): value is RunRecord {
   if (!isObject(value)) return false;
-  const { folders, processes, keep } = value;
+  const { folders, processes, keep, segments = [] } = value;
   const hasStrings = ['runId', 'owner', 'mark', 'workDir'].every(
     (name) => typeof value[name] === 'string' && value[name] !== '',
   );
@@ -93,6 +108,7 @@ function isRunRecord(value: unknown): value is RunRecord {
     typeof keep === 'boolean' &&
     Array.isArray(folders) &&
     folders.every((directory) => typeof directory === 'string') &&
+    Array.isArray(segments) &&
     isObject(processes) &&
     Object.values(processes).every(isRecordedProcess)
   );

@@ -4,6 +4,7 @@ import type { Clock } from '../../../core/clock.ts';
 import type { JsonObject } from '../../../core/json.ts';
 import type { JsonCodec } from './json-codec.ts';
 import { formatError } from '../outcomes.ts';
+import { killAfterExit } from '../../../core/watchdog.ts';
 
 /**
  * A subprocess that reads requests as JSON lines on standard input, and replies on standard output.
@@ -104,7 +105,7 @@ function spawnDetached(
   [file = '', ...words]: readonly string[],
   directory: string,
 ): ChildProcessWithoutNullStreams {
-  return spawn(file, words, {
+  const child = spawn(file, words, {
     cwd: directory,
     stdio: 'pipe',
     // A separate process group lets dtest kill its children too, and keeps Ctrl-C from reaching it.
@@ -112,6 +113,8 @@ function spawnDetached(
     // Python buffers output that does not go to a terminal.
     env: { ...process.env, PYTHONUNBUFFERED: '1' },
   });
+  killAfterExit(child);
+  return child;
 }
 
 const maxLines = 50;

@@ -38,10 +38,7 @@ export async function openData(
   };
 }
 
-/**
- * Unmounts the volume in a node's directory, and returns whether there was one. It is synchronous,
- * so that it can run at exit.
- */
+/** Unmounts the volume in a node's directory, and returns whether there was one. */
 export function unmountVolume(directory: string): boolean {
   if (!isLinux() || !existsSync(directory)) return false;
   const path = dataDirOf(realpathSync(directory));
