@@ -1,6 +1,8 @@
 // Declarations that this reaches mention `Disposable`, which a program's own settings may leave out.
 /// <reference lib="esnext.disposable" preserve="true" />
 
+import './api/node-version.ts';
+
 /**
  * What `import … from 'dtest'` gives. Each call loads its parts when it is made, so that a configuration
  * file, which imports this too, costs next to nothing.
