@@ -17,7 +17,8 @@ export interface StatusLine extends Disposable {
   note(text: string): void;
 }
 
-const plainIntervalMs = 5000;
+const minIntervalMs = 5000;
+const maxIntervalMs = 60_000;
 
 /**
  * Creates the progress display on standard error: one updating line on a terminal, otherwise plain
@@ -25,7 +26,8 @@ const plainIntervalMs = 5000;
  */
 export async function createStatusLine(quiet: boolean): Promise<StatusLine> {
   if (quiet) return { show: ignore, note: ignore, [Symbol.dispose]: ignore };
-  return process.stderr.isTTY ? liveLine() : plainLines();
+  if (process.stderr.isTTY) return liveLine();
+  return createPlainLines((text) => process.stderr.write(`${escapeOutput(text)}\n`));
 }
 
 async function liveLine(): Promise<StatusLine> {
@@ -49,20 +51,37 @@ async function liveLine(): Promise<StatusLine> {
   };
 }
 
-function plainLines(): StatusLine {
-  let lastMs = -Infinity;
-  let lastStage = '';
-  const write = (text: string): void => void process.stderr.write(`${escapeOutput(text)}\n`);
+/**
+ * Prints each new stage, and then the progress at intervals that double. A text that was printed
+ * before returns only as a sign of life, with the elapsed time.
+ */
+export function createPlainLines(write: (text: string) => void): StatusLine {
+  const startedMs = performance.now();
+  const printed = new Set<string>();
+  let current: ProgressLine | undefined;
+  let intervalMs = minIntervalMs;
+  let printedMs = startedMs;
+  const print = (text: string, nextIntervalMs: number): void => {
+    printedMs = performance.now();
+    intervalMs = Math.min(nextIntervalMs, maxIntervalMs);
+    write(printed.has(text) ? `${text} · ${seconds(printedMs - startedMs)} s so far` : text);
+    printed.add(text);
+  };
+  const printIfDue = (): void => {
+    if (current === undefined || performance.now() - printedMs < intervalMs) return;
+    print(current.text, 2 * intervalMs);
+  };
+  const timer = setInterval(printIfDue, 1000).unref();
   return {
-    show: ({ text, stage }) => {
-      const nowMs = performance.now();
-      if (stage === lastStage && nowMs - lastMs < plainIntervalMs) return;
-      lastMs = nowMs;
-      lastStage = stage;
-      write(text);
+    show(line) {
+      const isNew = line.stage !== current?.stage && !printed.has(line.text);
+      current = line;
+      if (isNew) print(line.text, minIntervalMs);
+      // Synchronous work blocks the timer.
+      else printIfDue();
     },
     note: write,
-    [Symbol.dispose]: ignore,
+    [Symbol.dispose]: () => clearInterval(timer),
   };
 }
 
