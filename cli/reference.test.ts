@@ -20,9 +20,26 @@ describe('--help', () => {
   it.each(Object.keys(commands))(
     'of %s names every value and groups all flags or none',
     async (name) => {
-      const help = await showHelp(name);
+      const help = await showHelp(name, 'all');
       expect(help).not.toMatch(/=<(value|option)>|convict|GLOBAL/);
       expect(/^FLAGS$/m.test(help)).toBe(!/^\w+ FLAGS$/m.test(help));
+    },
+  );
+
+  it.each(Object.entries(commands))(
+    'of %s has examples on one screen, and every flag with all',
+    async (name, command) => {
+      const short = await showHelp(name);
+      expect(short.split('\n').length).toBeLessThan(36);
+      expect(short).toMatch(/^EXAMPLES$/m);
+      const all = await showHelp(name, 'all');
+      if (all !== short) expect(short).toContain(`dtest ${name} --help all`);
+      const flags: Record<string, { hidden?: boolean }> = { json: {}, ...command.flags };
+      const visible = Object.keys(flags).filter((flag) => flags[flag]?.hidden !== true);
+      for (const flag of visible)
+        if (flag !== 'json') expect(all.replaceAll('[no-]', '')).toContain(`--${flag}`);
+      const common = 'commonFlags' in command ? Object.keys(command.commonFlags) : [];
+      expect(visible).toEqual(expect.arrayContaining(common));
     },
   );
 

@@ -4,6 +4,8 @@ import { BaseCommand } from '../shared/base-command.ts';
 import { flagsFor, junitFlag, markdownFlag, quietFlag } from '../shared/flags.ts';
 import { type ParsedLine, givenOptions } from '../shared/given-options.ts';
 import { runFlags } from '../run/flags.ts';
+import { warnOfIgnoredSystem } from '../shared/system-file.ts';
+import type { CommonFlags } from '../shared/help.ts';
 
 const { systems: systemsOption, ...otherOptions } = benchOptions;
 const inheritedOptions = ['nodes', 'quiet', 'seed', 'store', 'time', 'timeout'];
@@ -51,6 +53,19 @@ export default class Bench extends BaseCommand {
     quiet: quietFlag,
   };
 
+  static readonly commonFlags: CommonFlags = {
+    quick: 'Compare two systems in about a minute.',
+    world: 'docker, local, kubernetes or existing.',
+    nodes: 'Cluster sizes.',
+    concurrency: 'Numbers of clients.',
+    rate: 'Operations per second.',
+    time: 'Measured duration of each round.',
+    nemesis: 'Fault to inject in each round.',
+    baseline: 'An earlier benchmark to compare with.',
+    'fail-on': 'Exit with code 3 on a regression.',
+    json: 'Print the result as JSON.',
+  };
+
   async run(): Promise<unknown> {
     const { withConfigFile } = await import('../shared/config-file.ts');
     const line = await withConfigFile(
@@ -83,7 +98,9 @@ export default class Bench extends BaseCommand {
       (progress) => bench({ ...options, systems, ...progress }).catch(line.blame),
     );
     const isGated = options.failOn !== undefined;
-    return this.finish(await outputBench(finished, { junit, markdown }, { isGated }));
+    const outcome = await outputBench(finished, { junit, markdown }, { isGated });
+    const isChosen = systems.some((name) => name !== '');
+    return this.finish(isChosen ? outcome : warnOfIgnoredSystem(outcome, '--system'));
   }
 }
 

@@ -1,8 +1,10 @@
 import { campaignOptions } from '../../campaign/options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
-import { givenOptions } from '../shared/given-options.ts';
+import { givenOptions, isSpecified } from '../shared/given-options.ts';
 import { hideArgv } from '../shared/hide-argv.ts';
 import { campaignFlags } from './flags.ts';
+import { warnOfIgnoredSystem } from '../shared/system-file.ts';
+import type { CommonFlags } from '../shared/help.ts';
 
 export default class Campaign extends BaseCommand {
   static override readonly summary =
@@ -23,6 +25,19 @@ export default class Campaign extends BaseCommand {
   ];
 
   static override readonly flags = campaignFlags;
+
+  static readonly commonFlags: CommonFlags = {
+    systems: 'Systems under test, or all.',
+    workloads: 'Workloads, or all.',
+    nemesis: 'Faults to inject; see `dtest list faults`.',
+    seeds: 'Seeds for each combination, such as 1..1000.',
+    workers: 'Number of parallel runs.',
+    'time-limit': 'Stop after this much time.',
+    'fail-fast': 'Stop at the first failure.',
+    resume: 'Resume a campaign.',
+    junit: 'Write a JUnit XML report for CI.',
+    json: 'Print the result as JSON.',
+  };
 
   async run(): Promise<unknown> {
     const line = await this.parse(Campaign);
@@ -50,6 +65,8 @@ export default class Campaign extends BaseCommand {
       },
       (progress) => campaign({ ...givenOptions(line, campaignOptions), ...progress }),
     );
-    return this.finish(await outputCampaign(summary, { junit, markdown }));
+    const outcome = await outputCampaign(summary, { junit, markdown });
+    const isChosen = isSpecified(line, 'systems') || isSpecified(line, 'resume');
+    return this.finish(isChosen ? outcome : warnOfIgnoredSystem(outcome, '--systems'));
   }
 }

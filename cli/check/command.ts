@@ -6,6 +6,7 @@ import { BaseCommand } from '../shared/base-command.ts';
 import { optionsAmong } from '../shared/flags.ts';
 import { checkFlags } from './flags.ts';
 import { pickCheckerFlags } from '../../api/options/option-values.ts';
+import type { CommonFlags } from '../shared/help.ts';
 
 export default class Check extends BaseCommand {
   static override readonly summary = 'Check existing histories, without a cluster.';
@@ -41,6 +42,18 @@ export default class Check extends BaseCommand {
   };
 
   static override readonly flags = checkFlags;
+
+  static readonly commonFlags: CommonFlags = {
+    checker: 'Checkers to run; see `dtest list checkers`.',
+    model: 'A model file, or a name from `dtest list models`.',
+    mapping: 'How to read the records of your own format.',
+    consistency: 'Isolation level, such as serializable.',
+    'explain-input': 'Show how the first records are parsed.',
+    'write-mapping': 'Generate a mapping for the history.',
+    html: 'Write an HTML report.',
+    junit: 'Write a JUnit XML report for CI.',
+    json: 'Print the result as JSON.',
+  };
 
   async run(): Promise<unknown> {
     const { argv, flags } = await this.parse(Check);

@@ -3,6 +3,7 @@ import { compareOptions } from '../../benchmark/compare/command/options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { flagsFor, junitFlag, markdownFlag } from '../shared/flags.ts';
 import { givenOptions } from '../shared/given-options.ts';
+import type { CommonFlags } from '../shared/help.ts';
 
 export default class Compare extends BaseCommand {
   static override readonly summary =
@@ -44,6 +45,14 @@ export default class Compare extends BaseCommand {
       description: 'Write the comparison as a self-contained HTML page.',
     }),
     junit: junitFlag,
+  };
+
+  static readonly commonFlags: CommonFlags = {
+    'fail-on': 'Exit with code 3 on a regression.',
+    metrics: 'Metrics to compare, or all.',
+    html: 'Write the comparison as an HTML page.',
+    junit: 'Write a JUnit XML report for CI.',
+    json: 'Print the result as JSON.',
   };
 
   async run(): Promise<unknown> {

@@ -9,6 +9,7 @@ import { wantsColor } from '../shared/color.ts';
 import { flagsFor, junitFlag, quietFlag } from '../shared/flags.ts';
 import { givenOptions } from '../shared/given-options.ts';
 import { getProgramName } from '../shared/program-name.ts';
+import type { CommonFlags } from '../shared/help.ts';
 
 export default class Explore extends BaseCommand {
   static override readonly summary =
@@ -45,6 +46,16 @@ export default class Explore extends BaseCommand {
     ...flagsFor(exploreOptions),
     junit: junitFlag,
     quiet: quietFlag,
+  };
+
+  static readonly commonFlags: CommonFlags = {
+    scenario: 'Run only the scenarios with this in their name.',
+    faults: 'Faults to try at each statement.',
+    pairs: 'Also try a second fault after the first.',
+    pin: 'Run only this case, as a failure prints it.',
+    time: 'Budget of each scenario.',
+    junit: 'Write a JUnit XML report for CI.',
+    json: 'Print the result as JSON.',
   };
 
   async run(): Promise<unknown> {

@@ -1,6 +1,7 @@
 import { createInterface } from 'node:readline';
 import { Flags } from '@oclif/core';
 import { BaseCommand } from '../shared/base-command.ts';
+import type { CommonFlags } from '../shared/help.ts';
 
 export default class Init extends BaseCommand {
   static override readonly summary =
@@ -72,6 +73,15 @@ export default class Init extends BaseCommand {
       default: false,
       description: 'Overwrite an existing system file.',
     }),
+  };
+
+  static readonly commonFlags: CommonFlags = {
+    start: 'The command line of a node. Repeatable.',
+    setup: 'A command that forms the cluster.',
+    curl: 'An example of a call to the service. Repeatable.',
+    manifest: 'A Helm chart or Kubernetes manifests.',
+    nodes: 'Number of nodes.',
+    force: 'Overwrite an existing system file.',
   };
 
   async run(): Promise<unknown> {

@@ -2,6 +2,7 @@ import { Args } from '@oclif/core';
 import { replayOptions } from '../../api/replay/options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { flagsFor, quietFlag, verboseFlag } from '../shared/flags.ts';
+import type { CommonFlags } from '../shared/help.ts';
 
 export default class Replay extends BaseCommand {
   static override readonly summary =
@@ -30,6 +31,14 @@ export default class Replay extends BaseCommand {
     ...flagsFor(replayOptions),
     quiet: quietFlag,
     verbose: verboseFlag,
+  };
+
+  static readonly commonFlags: CommonFlags = {
+    times: 'Number of repetitions.',
+    world: 'World to replay in.',
+    system: 'System file to use instead of the saved one.',
+    store: 'Results directory.',
+    json: 'Print the result as JSON.',
   };
 
   async run(): Promise<unknown> {

@@ -1,6 +1,7 @@
 import { Args, Flags } from '@oclif/core';
 import { historyFileFlags, pickHistoryFileOptions } from '../check/flags.ts';
 import { BaseCommand } from '../shared/base-command.ts';
+import type { CommonFlags } from '../shared/help.ts';
 
 export default class Report extends BaseCommand {
   static override readonly summary =
@@ -47,6 +48,15 @@ export default class Report extends BaseCommand {
       description: 'Open the report in a browser.',
     }),
     ...historyFileFlags,
+  };
+
+  static readonly commonFlags: CommonFlags = {
+    open: 'Open the report in a browser.',
+    store: 'Results directory.',
+    checker: 'Checkers to run; see `dtest list checkers`.',
+    model: 'A model file, or a name from `dtest list models`.',
+    mapping: 'How to read the records of your own format.',
+    json: 'Print the result as JSON.',
   };
 
   async run(): Promise<unknown> {

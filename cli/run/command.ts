@@ -3,6 +3,7 @@ import { BaseCommand } from '../shared/base-command.ts';
 import { isSpecified } from '../shared/given-options.ts';
 import type { CommonFlags } from '../shared/help.ts';
 import { runFlags } from './flags.ts';
+import { warnOfIgnoredSystem } from '../shared/system-file.ts';
 
 export default class Run extends BaseCommand {
   static override readonly summary =
@@ -45,6 +46,7 @@ export default class Run extends BaseCommand {
     time: 'Duration of the workload and the faults.',
     nemesis: 'Faults to inject; see `dtest list faults`.',
     seed: 'Random seed for operations and faults.',
+    'fail-fast': 'Stop at the first violation.',
     keep: 'Leave the cluster running after the run.',
     junit: 'Write a JUnit XML report for CI.',
     json: 'Print the result as JSON.',
@@ -52,7 +54,7 @@ export default class Run extends BaseCommand {
 
   async run(): Promise<unknown> {
     const { withConfigFile } = await import('../shared/config-file.ts');
-    const { args, flags, blame } = await withConfigFile(
+    const line = await withConfigFile(
       (configured) => this.parse(Run, [...configured, ...this.argv]),
       {
         allowed: Object.keys(runFlags),
@@ -62,6 +64,7 @@ export default class Run extends BaseCommand {
           !(name === 'nemesis-file' && isSpecified(typed, 'nemesis')),
       },
     );
+    const { args, flags, blame } = line;
     const { verify, junit, markdown, quiet, verbose, json: _, ...options } = flags;
     const { run } = await import('../../api/run/run.ts');
     const { assertVerifiable } = await import('../../api/run/verify.ts');
@@ -75,6 +78,8 @@ export default class Run extends BaseCommand {
       { quiet: quiet || this.jsonEnabled(), describe: describeRun },
       (progress) => run({ ...options, workload: args.workload, ...progress }).catch(blame),
     );
-    return this.finish(await outputRun(finished, { verify, junit, markdown, quiet, verbose }));
+    const outcome = await outputRun(finished, { verify, junit, markdown, quiet, verbose });
+    const isChosen = isSpecified(line, 'system');
+    return this.finish(isChosen ? outcome : warnOfIgnoredSystem(outcome, '--system'));
   }
 }

@@ -48,6 +48,20 @@ class GroupedCommandHelp extends CommandHelp {
     return description === '' ? undefined : this.wrap(description);
   }
 
+  /** Restores the indentation of the first row, which oclif trims. */
+  override renderList(...[rows, options]: Parameters<CommandHelp['renderList']>): string {
+    const list = super.renderList(rows, options);
+    const indentation = /^ */.exec(rows[0]?.[0] ?? '')?.[0] ?? '';
+    // If the descriptions are below the flags, no row is indented.
+    return list.includes('\n\n') ? list : `${indentation}${list}`;
+  }
+
+  protected override examples(
+    examples: Command.Example[] | string | undefined,
+  ): string | undefined {
+    return super.examples(examples)?.replaceAll('\n\n', '\n');
+  }
+
   protected override groupFlags(flags: Command.Flag.Any[]): {
     flagGroups: Record<string, Command.Flag.Any[]>;
     mainFlags: Command.Flag.Any[];
@@ -66,7 +80,7 @@ const maxCommonExamples = 3;
 function selectHelp(command: Command.Loadable, requested: string | undefined): Command.Loadable {
   const commonFlags = command.commonFlags as CommonFlags | undefined;
   if (commonFlags === undefined || requested === 'all') return command;
-  const topics = groupByTopic(Object.values(command.flags));
+  const topics = groupByTopic(Object.values(command.flags)).filter(([name]) => name !== '');
   const topic = topics.find(([name]) => name.toLowerCase() === requested);
   if (topic !== undefined) {
     const flags = Object.fromEntries(topic[1].map((flag) => [flag.name, flag]));
@@ -77,10 +91,11 @@ function selectHelp(command: Command.Loadable, requested: string | undefined): C
     { ...command.flags[name], summary, description: '', helpGroup: '', default: undefined },
   ]);
   const names = topics.map(([name]) => name.toLowerCase()).join(', ');
+  const byTopic = names === '' ? '' : ` Instead of all, you can name a topic: ${names}.`;
   return {
     ...command,
     flags: Object.fromEntries(flags) as Command.Loadable['flags'],
-    description: `For more flags, use \`dtest ${command.id} --help TOPIC\` with ${names} or all.`,
+    description: `For details and all flags, use \`dtest ${command.id} --help all\`.${byTopic}`,
     examples: command.examples?.slice(0, maxCommonExamples) ?? [],
   };
 }
@@ -91,7 +106,9 @@ export class GroupedHelp extends Help {
 
   override showHelp(argv: string[]): Promise<void> {
     this.#requested = argv.findLast((word) => word !== '--help');
-    return super.showHelp(argv);
+    // oclif would take further words for the name of a subcommand.
+    const name = argv.find((word) => !word.startsWith('-'));
+    return super.showHelp(name === undefined || name === 'all' ? [] : [name]);
   }
 
   override showCommandHelp(command: Command.Loadable): Promise<void> {

@@ -4,6 +4,7 @@ import { shrinkOptions } from '../../api/shrink/options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { historyFileFlags, pickHistoryFileOptions } from '../check/flags.ts';
 import { flagsFor, optionsAmong, quietFlag } from '../shared/flags.ts';
+import type { CommonFlags } from '../shared/help.ts';
 
 export default class Shrink extends BaseCommand {
   static override readonly summary =
@@ -36,6 +37,15 @@ export default class Shrink extends BaseCommand {
     ...flagsFor(shrinkOptions),
     ...historyFileFlags,
     quiet: quietFlag,
+  };
+
+  static readonly commonFlags: CommonFlags = {
+    budget: 'Maximum number of runs, or a time limit.',
+    store: 'Results directory.',
+    checker: 'Checkers to run; see `dtest list checkers`.',
+    model: 'A model file, or a name from `dtest list models`.',
+    mapping: 'How to read the records of your own format.',
+    json: 'Print the result as JSON.',
   };
 
   async run(): Promise<unknown> {

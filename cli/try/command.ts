@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { Args } from '@oclif/core';
 import { formatArguments } from '../../api/options/arguments.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
@@ -9,9 +8,8 @@ import { getProgramName } from '../shared/program-name.ts';
 import { flagsFor, quietFlag } from '../shared/flags.ts';
 import { givenOptions } from '../shared/given-options.ts';
 import { runFlags } from '../run/flags.ts';
-
-/** The names that `dtest init` gives the system file. */
-const defaultFiles = ['./dtest.system.ts', './dtest.system.mts'];
+import { findSystemFile } from '../shared/system-file.ts';
+import type { CommonFlags } from '../shared/help.ts';
 
 export default class Try extends BaseCommand {
   static override readonly summary =
@@ -39,6 +37,14 @@ export default class Try extends BaseCommand {
 
   static override readonly flags = { ...flagsFor(tryOptions), quiet: quietFlag };
 
+  static readonly commonFlags: CommonFlags = {
+    world: 'docker, local, sim, kubernetes or existing.',
+    nodes: 'Number of nodes.',
+    set: 'Change a setting of the system.',
+    timeout: 'Client timeout.',
+    json: 'Print the result as JSON.',
+  };
+
   async run(): Promise<unknown> {
     const { withConfigFile } = await import('../shared/config-file.ts');
     let configured: string | undefined;
@@ -53,7 +59,7 @@ export default class Try extends BaseCommand {
     const { UsageError } = await import('../../core/failure.ts');
     const { formatTryResult } = await import('./format.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
-    const system = line.args.system ?? configured ?? defaultFiles.find((path) => existsSync(path));
+    const system = line.args.system ?? configured ?? findSystemFile();
     if (system === undefined) {
       throw new UsageError(
         'expected a file that defines a system, got none; dtest init writes one',
