@@ -1,3 +1,4 @@
+import { type ShellDialect, tokenizeShell } from '../../../core/shell-tokens.ts';
 import { type CodeLine, expandLines } from './expand.ts';
 import type { SourceFile } from './project.ts';
 
@@ -25,10 +26,12 @@ export interface DirectoryChange {
   readonly isInBlock: boolean;
 }
 
-/** A word such as `--name="a b"`, or an operator. */
-const token = /(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|<[\w-]+>|[^\s'"\\|;<>&]|&(?=\w))+|&&|[|;<>&]/gs;
-/** `"a b"` */
-const quotedPart = /'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)/gs;
+/** Documentation leaves placeholders such as `<port>`, and the `&` of a URL, unquoted. */
+const dialect: ShellDialect = {
+  unquoted: /<[\w-]+>|[^\s'"\\|;<>&]|&(?=\w)/,
+  unescape: (character, isQuoted) =>
+    isQuoted && !'"\\$'.includes(character) ? `\\${character}` : character,
+};
 /** `me@box:~/kv$ ` */
 const prompt = /^\s*(?:[$>%➜❯]\s+|#\s+(?=curl\s)|\S*@\S*[$#%]\s+)?/;
 /** `.\bin\kv.exe` */
@@ -45,8 +48,6 @@ const continuation = /\s*\\[ \t]*\r?\n\s*|\r?\n\s*(?=-)/g;
 const endOfCommand = /^(?:[|;<>&]$|#|\/\/$)/;
 /** `2>&1` */
 const numberedRedirection = /^\d>/;
-/** An escape inside double quotes: `\$` */
-const escapedCharacter = /\\(["\\$])/g;
 /** The backslash in `bin\kv`. */
 const windowsSeparator = /(?<=[\w.])\\(?=[\w.])/g;
 /** The end of `kv.exe`. */
@@ -81,7 +82,8 @@ export function parseShellCommand(given: string, from: string, output = ''): She
   };
   let words: string[] = [];
   let start = 0;
-  for (const { 0: word, index } of line.matchAll(token)) {
+  for (const { kind, text: word, value, index } of tokenizeShell(line, dialect)) {
+    if (kind === 'unbalanced') continue;
     const source = line.slice(start, index).trim();
     if (word === '&&' || (word === ';' && precedesCommand.test(words[0] ?? ''))) {
       changes.push(...listChanges(words));
@@ -91,7 +93,7 @@ export function parseShellCommand(given: string, from: string, output = ''): She
     } else if (endOfCommand.test(word) || numberedRedirection.test(line.slice(index))) {
       return finish(source, words, `${line.slice(index)}\n${output}`);
     } else {
-      words.push(removeQuotes(word));
+      words.push(value);
     }
   }
   return finish(line.slice(start).trim(), words, output);
@@ -109,14 +111,6 @@ export function listGivenCommands(lines: readonly string[], from: string): reado
 
 function listChanges([program, target]: readonly string[]): readonly DirectoryChange[] {
   return program === 'cd' && target !== undefined ? [{ target, isInBlock: true }] : [];
-}
-
-function removeQuotes(word: string): string {
-  return word.replaceAll(
-    quotedPart,
-    (_, single?: string, double?: string, escaped?: string) =>
-      single ?? double?.replaceAll(escapedCharacter, '$1') ?? escaped ?? '',
-  );
 }
 
 /**

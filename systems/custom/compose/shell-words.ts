@@ -1,8 +1,12 @@
-/** Spaces, a single-quoted string, text that may have escapes, a substitution, or an operator. */
-const piece =
-  /\s+|'([^']*)'|"((?:\\.|[^"\\])*)"|(\\.)|(`[^`]*`|\$\([^)]*\)|[^\s'"\\;&|<>`])|([;&|<>])/sy;
+import { type ShellDialect, tokenizeShell } from '../../../core/shell-tokens.ts';
 
 const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t' };
+
+/** A substitution stays in one word, with its spaces and quotes. */
+const dialect: ShellDialect = {
+  unquoted: /`[^`]*`|\$\([^)]*\)|[^\s'"\\;&|<>`]/,
+  unescape: (character) => escapes[character] ?? character,
+};
 
 /**
  * Splits a command into arguments as Compose does: with a shell's quotes and backslashes, but without
@@ -10,26 +14,13 @@ const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t' };
  */
 export function splitShellWords(command: string): readonly string[] {
   const words: string[] = [];
-  let word: string | undefined;
-  piece.lastIndex = 0;
-  while (piece.lastIndex < command.length) {
-    const match = piece.exec(command);
-    if (match === null) {
+  for (const { kind, index, text, value } of tokenizeShell(command, dialect)) {
+    if (kind === 'unbalanced') {
       throw new Error(`expected a command with balanced quotes, got ${JSON.stringify(command)}`);
     }
-    const [, singleQuoted, doubleQuoted, escaped, plain, operator] = match;
-    if (operator !== undefined) {
-      // The 2 of `2>file` belongs to the operator.
-      if (operator === '>' && /^\d/.test(word ?? '')) word = undefined;
-      break;
-    }
-    const unescaped = (doubleQuoted ?? escaped)?.replaceAll(
-      /\\(.)/gs,
-      (_, character: string) => escapes[character] ?? character,
-    );
-    const text = singleQuoted ?? unescaped ?? plain;
-    if (text === undefined && word !== undefined) words.push(word);
-    word = text === undefined ? undefined : (word ?? '') + text;
+    // The 2 of `2>file` belongs to the operator.
+    if (kind === 'operator' || (command[index + text.length] === '>' && /^\d/.test(value))) break;
+    words.push(value);
   }
-  return word === undefined ? words : [...words, word];
+  return words;
 }
