@@ -8,7 +8,7 @@ import { maskData, maskError, maskSecrets } from '../core/secrets/mask.ts';
 import { type System, getDefaultNodes } from '../core/system.ts';
 import { mergeValidity } from '../core/verdict.ts';
 import type { Exploration, ScenarioResult } from '../reports/exploration/exploration.ts';
-import { type PinFormat, formatExploration } from '../reports/exploration/text.ts';
+import { formatExploration } from '../reports/exploration/text.ts';
 import { escapeOutput } from '../reports/markup/terminal.ts';
 import { createNodeNamer } from '../reports/node-names.ts';
 import { tryWriteArtifacts } from '../results/run-directory.ts';
@@ -27,11 +27,12 @@ import { parseSetting, resolveSettings } from '../api/plan/settings.ts';
 import { removeLeftovers } from '../api/worlds/clean-worlds.ts';
 import { assertValidSettings, assertWorldSupported } from '../api/worlds/compatibility.ts';
 import { chooseWorld } from '../api/worlds/worlds.ts';
-import { parsePin } from './cases.ts';
+import { type Case, parsePin } from './cases.ts';
 import { toolNames } from './context.ts';
 import { selectFaults } from './faults.ts';
+import { createPinFormat, recordInputs } from './inputs.ts';
 import { type ExploreFlags, exploreOptions } from './options.ts';
-import { saveExploration } from './save.ts';
+import { makePathsRelative, saveExploration } from './save.ts';
 import type { Scenario } from './scenario.ts';
 import { Search, type SearchOptions, defaultBudget } from './search.ts';
 import { Testbed } from './testbed.ts';
@@ -52,15 +53,13 @@ export async function explore<Role extends string = string>(
   if (typeof scenario !== 'function') {
     throw new UsageError('expected explore(system, scenario), where the scenario is a function');
   }
-  const formatPin: PinFormat = (pin) => `{ pin: '${pin}' }`;
   const scenarios = { [scenario.name || 'scenario']: scenario as Scenario };
-  const exploration = await exploreScenarios(system, scenarios, { ...options, formatPin }).catch(
-    (error: unknown) => {
-      maskError(error);
-      throw error;
-    },
-  );
+  const exploration = await exploreScenarios(system, scenarios, options).catch((error: unknown) => {
+    maskError(error);
+    throw error;
+  });
   if (exploration.valid === 'valid') return exploration;
+  const formatPin = createPinFormat(exploration);
   const error = new Error(escapeOutput(formatExploration(exploration, { formatPin })));
   // Test runners print the enumerable properties of an error.
   throw Object.defineProperty(error, 'exploration', { value: exploration });
@@ -69,21 +68,32 @@ export async function explore<Role extends string = string>(
 /** Far from Unix times in seconds, which statements also mention. */
 const idRange = [1_000_000_000, 1_400_000_000] as const;
 
+interface ScenarioSource {
+  /** The file that exports the scenarios. */
+  readonly file?: string;
+  /** Replaces the option `pin`, which applies to every scenario. */
+  readonly pinsByScenario?: ReadonlyMap<string, readonly Case[]> | undefined;
+  /** Added to those of each scenario that does not fail. */
+  readonly warnings?: readonly string[];
+}
+
 /** Explores scenarios one after the other on one cluster, and saves the result. */
 export async function exploreScenarios(
   given: string | DefinedSystem,
   scenarios: Readonly<Record<string, Scenario>>,
   {
-    formatPin,
+    file,
+    pinsByScenario,
+    warnings = [],
     signal,
     onProgress,
     onNote,
     ...flags
-  }: ExploreOptions & { readonly formatPin: PinFormat },
+  }: ExploreOptions & ScenarioSource,
 ): Promise<Exploration> {
   const startedAt = new Date();
   const options = validateOptions(exploreOptions, flags);
-  const limits = parseLimits(options);
+  const limits = { ...parseLimits(options), pinsByScenario };
   const system = await findSystem(given);
   assertExplorable(system);
   const settings = resolveSettings(system, (options.set ?? []).map(parseSetting));
@@ -131,21 +141,25 @@ export async function exploreScenarios(
   }
 
   const exploration: Exploration = maskData({
+    schema: 1,
     valid: mergeValidity(results.map(({ valid }) => valid)),
     system: system.name,
     startedAt: startedAt.toISOString(),
     elapsedMs: Date.now() - startedAt.getTime(),
     path: directory.path,
-    scenarios: results,
+    scenarios: results.map((each) =>
+      each.valid === 'invalid' ? each : { ...each, warnings: [...each.warnings, ...warnings] },
+    ),
+    inputs: recordInputs(options, file),
   });
-  const unwritten = await saveExploration(exploration, formatPin);
+  const unwritten = await saveExploration(exploration);
   for (const line of unwritten) onNote?.(`warning: ${line}`);
   return exploration;
 }
 
 async function searchAll(
   scenarios: Readonly<Record<string, Scenario>>,
-  options: Limits & Pick<SearchOptions, 'testbed' | 'signal'>,
+  options: Limits & ScenarioSource & Pick<SearchOptions, 'testbed' | 'signal'>,
   onProgress: ExploreOptions['onProgress'],
 ): Promise<readonly ScenarioResult[]> {
   const results: ScenarioResult[] = [];
@@ -156,7 +170,8 @@ async function searchAll(
   for (const [name, scenario] of Object.entries(scenarios)) {
     if (options.signal?.aborted !== true) await search?.recover();
     const report = (message: string): void => onProgress?.(`${name} · ${message}`);
-    search = new Search({ ...options, name, scenario, nextIds, onProgress: report });
+    const pins = options.pinsByScenario?.get(name) ?? options.pins;
+    search = new Search({ ...options, pins, name, scenario, nextIds, onProgress: report });
     results.push(await search.run());
   }
   return results;
@@ -226,7 +241,7 @@ async function openTestbed(
 
 async function saveLogs({ nodes }: Cluster, path: string): Promise<void> {
   for (const node of nodes) {
-    const content = maskSecrets(await node.logs().catch(messageOf));
+    const content = makePathsRelative(maskSecrets(await node.logs().catch(messageOf)), path);
     await tryWriteArtifacts({ path }, [{ path: `nodes/${node.id}/node.log`, content }]);
   }
 }

@@ -12,7 +12,7 @@ import { isPath } from '../registry/find-system.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
 import { findProjectRoot, getCurrentProject, isTracked, listMatchingFiles } from './project.ts';
 
-// Saved runs, benchmarks and campaigns, and the batches of a queue, are data. This file is the only
+// Saved results of every kind, and the batches of a queue, are data. This file is the only
 // place that decides when such data may select code or reach a command line. The manual states the
 // same rule in docs/reference/saved-results.md.
 
@@ -112,13 +112,21 @@ interface ValueTrust {
  * command into the command lines, queries and configuration files that a system builds from it.
  * Every plan must pass this before it starts a run, which is then local.
  */
-export function assertValuesTrusted(
-  plan: Plan,
-  system: System,
-  { origin, trustValues, set = [] }: ValueTrust,
-): void {
-  if (origin.isLocal || trustValues) return;
-  const values = listUntrustedValues(plan, system, set);
+export function assertValuesTrusted(plan: Plan, system: System, trust: ValueTrust): void {
+  if (!acceptsAnyValue(trust)) rejectValues(listUntrustedValues(plan, system, trust.set ?? []));
+}
+
+/** Like `assertValuesTrusted`, for an exploration. Its pins are only compared with statements. */
+export function assertSettingsTrusted(settings: Settings, system: System, trust: ValueTrust): void {
+  if (!acceptsAnyValue(trust))
+    rejectValues(listUntrustedSettings(settings, system, trust.set ?? []));
+}
+
+function acceptsAnyValue({ origin, trustValues }: ValueTrust): boolean {
+  return origin.isLocal || trustValues;
+}
+
+function rejectValues(values: readonly string[]): void {
   if (values.length === 0) return;
   const rest = values.length > maxShown ? ` and ${values.length - maxShown} more` : '';
   throw new UsageError(

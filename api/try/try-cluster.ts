@@ -40,6 +40,8 @@ export interface ClusterTrial {
   readonly timeoutMs: number;
   /** An existing directory for the nodes' data. */
   readonly workDir: string;
+  /** Such a system only has to start, because an exploration uses no client and cuts no link. */
+  readonly hasOnlyScenarios?: boolean;
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((doing: string) => void) | undefined;
   /** Called with what a slow start is waiting for, and with the nodes' last log lines. */
@@ -105,6 +107,8 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
   const afterMs = Math.round((trial.clock.nowNs() - startedNs) / 1e6);
   const came = `ready after ${afterMs} ms${await describeLeader(trial)}`;
   const ready: Finding = { ...start, came, result: 'good' };
+  if (request.hasOnlyScenarios === true)
+    return { findings: [ready], logs: await readLogTails(cluster) };
   const [leader] = await sortLeaderFirst(trial);
   if (leader !== undefined && (await ignoresKeys(trial))) {
     // Calibration and the probe cases each need an unused key.

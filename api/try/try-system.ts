@@ -8,6 +8,7 @@ import { formatRoles } from '../../core/roles.ts';
 import type { Plan } from '../../core/run.ts';
 import { type Validity, mergeValidity } from '../../core/verdict.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
+import { listScenarios } from '../../systems/custom/import-file.ts';
 import { findOpenItems } from '../../systems/custom/open-items.ts';
 import { parseDuration } from '../durations.ts';
 import { validateOptions } from '../options/accept.ts';
@@ -54,6 +55,8 @@ export interface TryResult {
   readonly findings: readonly Finding[];
   /** The workloads that the system supports, the default one first. */
   readonly workloads: readonly string[];
+  /** The scenarios that its file exports for `dtest explore`. Absent if there are none. */
+  readonly scenarios?: readonly string[];
   /** The parts of the system's Compose files that are not applied. Absent if there are none. */
   readonly warnings?: readonly string[];
   /** What each node printed. Of a long log, the first and last errors and the end. */
@@ -75,7 +78,9 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
   assertWorldSupported(system, guessWorld(options.world, system));
   const nodes = options.nodes ?? getDefaultNodes(system);
   const { warnings = [], traits: { roles } = {} } = system;
+  const scenarios = await listScenarios(system);
   const common = {
+    ...(scenarios.length === 0 ? {} : { scenarios }),
     ...(warnings.length === 0 ? {} : { warnings }),
     system: system.name,
     nodes,
@@ -114,6 +119,7 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
       settings,
       timeoutMs,
       workDir,
+      hasOnlyScenarios: scenarios.length > 0 && common.workloads.length === 0,
       signal,
       onProgress: report,
       onNote: onNote && ((line: string) => onNote(nameNodes(line))),

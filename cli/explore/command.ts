@@ -1,14 +1,8 @@
-import { Console } from 'node:console';
 import { Args, Flags } from '@oclif/core';
 import { exploreOptions } from '../../explore/options.ts';
-import { formatArguments } from '../../api/options/arguments.ts';
-import { shellQuote } from '../../core/shell-quote.ts';
-import { exitCodes } from '../../core/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';
-import { wantsColor } from '../shared/color.ts';
-import { flagsFor, junitFlag, quietFlag } from '../shared/flags.ts';
+import { flagsFor, junitFlag, markdownFlag, quietFlag } from '../shared/flags.ts';
 import { givenOptions } from '../shared/given-options.ts';
-import { getProgramName } from '../shared/program-name.ts';
 import type { CommonFlags } from '../shared/help.ts';
 
 export default class Explore extends BaseCommand {
@@ -45,6 +39,7 @@ export default class Explore extends BaseCommand {
     }),
     ...flagsFor(exploreOptions),
     junit: junitFlag,
+    markdown: markdownFlag,
     quiet: quietFlag,
   };
 
@@ -60,39 +55,19 @@ export default class Explore extends BaseCommand {
 
   async run(): Promise<unknown> {
     const line = await this.parse(Explore);
-    const { junit, quiet, scenario } = line.flags;
+    const { junit, markdown, scenario } = line.flags;
     const { exploreScenarios } = await import('../../explore/explore.ts');
     const { loadScenarios } = await import('../../explore/load-file.ts');
-    const { renderExplorationJunit } = await import('../../reports/exploration/junit.ts');
-    const { formatExploration } = await import('../../reports/exploration/text.ts');
-    const { validateOutputPaths, writeFiles } = await import('../shared/ci/output-files.ts');
-    const { withProgress } = await import('../shared/with-progress.ts');
-    await validateOutputPaths({ junit });
+    const { validateOutputPaths } = await import('../shared/ci/output-files.ts');
+    const { showExploration } = await import('./output.ts');
+    await validateOutputPaths({ junit, markdown });
     const { file } = line.args;
-    using undo = new DisposableStack();
-    // What a scenario or its libraries log must not mix with the result.
-    undo.adopt(globalThis.console, (original) => (globalThis.console = original));
-    globalThis.console = new Console(process.stderr);
-    const scenarios = await loadScenarios(file, scenario);
-    const options = givenOptions(line, exploreOptions);
-    const { set, delay, timeout } = options;
-    const kept = formatArguments(exploreOptions, { set, delay, timeout });
-    const formatPin = (pin: string, name: string): string =>
-      `${getProgramName()} explore ${[file, ...kept, '--scenario', name, '--pin', pin].map(shellQuote).join(' ')}`;
-    const exploration = await withProgress(
-      {
-        quiet: quiet || this.jsonEnabled(),
-        describe: (text: string) => ({ text, stage: text.split(' · ')[0] ?? '' }),
-      },
-      (progress) => exploreScenarios(file, scenarios, { ...options, ...progress, formatPin }),
+    const options = { ...givenOptions(line, exploreOptions), file };
+    const quiet = line.flags.quiet || this.jsonEnabled();
+    return this.finish(
+      await showExploration({ quiet, junit, markdown }, async (progress) =>
+        exploreScenarios(file, await loadScenarios(file, scenario), { ...options, ...progress }),
+      ),
     );
-    undo.dispose();
-    const exitCode = exitCodes[exploration.valid];
-    return this.finish({
-      text: formatExploration(exploration, { formatPin, color: wantsColor() }),
-      json: { ...exploration, exitCode },
-      exitCode,
-      unwritten: await writeFiles([[junit, () => renderExplorationJunit(exploration, formatPin)]]),
-    });
   }
 }

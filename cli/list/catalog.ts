@@ -100,7 +100,7 @@ function describeSystem(system: System): Entry {
     bugs: bugs.map((bug) => bug.name),
     settings,
     more: [
-      `operations: ${operations.join(', ')}`,
+      `operations: ${operations.join(', ') || 'none'}`,
       `workloads: ${supported.join(', ') || 'none'}`,
       ...(bugs.length === 0 ? [] : [`--bug NAME: one of ${bugs.length} (dtest list bugs ${name})`]),
       ...settings.map(

@@ -2,6 +2,8 @@ import { UsageError } from '../../core/failure.ts';
 import { lookUp } from '../../core/lookup.ts';
 import { findSystem, isPath } from '../../api/registry/find-system.ts';
 import { findNearest } from '../../core/nearest.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
+import { listScenarios } from '../../systems/custom/import-file.ts';
 import { type Catalog, type Entry, describeCustomSystem, listers } from './catalog.ts';
 import { formatDetails, formatOverview, formatTable } from './format.ts';
 
@@ -20,9 +22,19 @@ export async function list(topic?: string, name?: string): Promise<Listing> {
     return { text: formatOverview(catalog), json: catalog };
   }
   if (name !== undefined) return listWithinKind(topic, name);
-  if (isPath(topic)) return showDetails(describeCustomSystem(await findSystem(topic)));
+  if (isPath(topic)) return showDetails(await describeFile(topic));
   if (Object.hasOwn(listers, topic)) return showTable(topic, await loadEntries(topic));
   return showDetails(selectByName(await loadCatalog(Object.keys(listers)), topic));
+}
+
+async function describeFile(path: string): Promise<Catalog> {
+  const system = await findSystem(path);
+  const scenarios = (await listScenarios(system)).map((name) => ({
+    name,
+    summary: `dtest explore ${shellQuote(path)} --scenario ${shellQuote(name)}`,
+    more: [],
+  }));
+  return { ...describeCustomSystem(system), ...(scenarios.length > 0 && { scenarios }) };
 }
 
 async function listWithinKind(kind: string, name: string): Promise<Listing> {

@@ -1,4 +1,5 @@
 import { Args } from '@oclif/core';
+import { validateOptions } from '../../api/options/accept.ts';
 import { replayOptions } from '../../api/replay/options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { flagsFor, quietFlag, verboseFlag } from '../shared/flags.ts';
@@ -14,17 +15,22 @@ export default class Replay extends BaseCommand {
       'with a 95 % Wilson confidence interval. In the simulator, ' +
       'each repetition after the first uses another seed with the same operations and faults.',
     '--world replays the run in another world and reports what cannot be reproduced there. dtest exits with code 1 if at least one repetition fails.',
+    'Of an exploration, the failed cases run again, and the output is that of `dtest explore`.',
   ].join('\n\n');
 
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %> latest',
     '<%= config.bin %> <%= command.id %> latest --times 5',
+    '<%= config.bin %> <%= command.id %> explore-shop',
     '<%= config.bin %> <%= command.id %> ~/Downloads/failed-run --system ./test/kv.system.ts',
     '<%= config.bin %> <%= command.id %> store/register-raft/2026-01-31T12-00-00.000 --world local',
   ];
 
   static override readonly args = {
-    run: Args.string({ default: 'latest', description: 'Run directory, run name, or latest.' }),
+    run: Args.string({
+      default: 'latest',
+      description: 'Directory or name of a run or exploration, or latest.',
+    }),
   };
 
   static override readonly flags = {
@@ -44,13 +50,25 @@ export default class Replay extends BaseCommand {
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Replay);
     const { quiet, verbose, json: _, ...options } = flags;
+    const { findResult } = await import('../../results/kinds.ts');
+    const validated = validateOptions(replayOptions, options);
+    const { kind, path } = await findResult(validated.store, args.run, ['run', 'exploration']);
+    if (kind === 'exploration') {
+      const { replayExploration } = await import('../../explore/replay.ts');
+      const { showExploration } = await import('../explore/output.ts');
+      return this.finish(
+        await showExploration({ quiet: quiet || this.jsonEnabled() }, (progress) =>
+          replayExploration(path, validated, progress),
+        ),
+      );
+    }
     const { replay } = await import('../../api/replay/replay.ts');
     const { outputReplay } = await import('./output.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const { describeRun } = await import('../shared/progress-line.ts');
     const replayed = await withProgress(
       { quiet: quiet || this.jsonEnabled(), describe: describeRun },
-      (progress) => replay({ ...options, run: args.run, ...progress }),
+      (progress) => replay({ ...options, run: path, ...progress }),
     );
     return this.finish(outputReplay(replayed, { verbose }));
   }

@@ -5,7 +5,7 @@ import type { CommonFlags } from '../shared/help.ts';
 
 export default class Report extends BaseCommand {
   static override readonly summary =
-    'Generate the HTML report of a saved run, a benchmark or a history file.';
+    'Generate the HTML report of a run, a benchmark, an exploration or a history file.';
 
   static override readonly description = [
     'The verdict comes from the saved results. If a run was aborted before its verdict, its history is checked first, and it is never valid.',
@@ -24,7 +24,8 @@ export default class Report extends BaseCommand {
   static override readonly args = {
     run: Args.string({
       default: 'latest',
-      description: 'Directory or name of a run or benchmark, latest, or a history file.',
+      description:
+        'Directory or name of a run, benchmark or exploration, latest, or a history file.',
     }),
   };
 

@@ -25,13 +25,15 @@ import {
   openRun,
   readStatusSamples,
 } from '../../api/run/open-run.ts';
+import { openExploration, writeReports } from '../../explore/save.ts';
+import { outputExploration } from '../explore/output.ts';
 
 export interface ReportRequest extends HistoryReportRequest {
   readonly store: string;
 }
 
 /**
- * Generates the HTML report of the saved run, benchmark or history file that `text` identifies, and
+ * Generates the HTML report of the saved result or history file that `text` identifies, and
  * opens it in a browser if requested.
  */
 export async function generateReport(
@@ -40,9 +42,17 @@ export async function generateReport(
 ): Promise<CommandOutcome> {
   if (isHistoryFile(text)) return reportHistory(text, request);
   rejectHistoryFileOptions(request.fileOptions, text);
-  const found = await findResult(request.store, text, ['run', 'bench']);
+  const found = await findResult(request.store, text, ['run', 'bench', 'exploration']);
   if (found.kind === 'bench') return reportBench(found.path, request);
+  if (found.kind === 'exploration') return reportExploration(found.path, request);
   return reportRun(found.path, request);
+}
+
+async function reportExploration(path: string, { open }: ReportRequest): Promise<CommandOutcome> {
+  const exploration = await openExploration(path);
+  const unwritten = await writeReports(exploration);
+  if (open && unwritten.length === 0) await openInBrowser(join(path, 'report.html'));
+  return { ...outputExploration(exploration), exitCode: exitCodes.valid, unwritten };
 }
 
 async function reportRun(

@@ -75,8 +75,14 @@ export default class Try extends BaseCommand {
       (progress) => trySystem({ ...options, system, ...progress }).catch(line.blame),
     );
     const exitCode = exitCodes[tried.valid];
-    const given = [system, ...formatArguments(tryOptions, options)].map(shellQuote).join(' ');
-    const text = formatTryResult(tried, given, getProgramName());
+    const format = (flags: typeof options): string =>
+      [system, ...formatArguments(tryOptions, flags)].map(shellQuote).join(' ');
+    const text = formatTryResult(
+      tried,
+      format(options),
+      getProgramName(),
+      format({ set: options.set }),
+    );
     return this.finish({ text, json: { ...tried, exitCode }, exitCode });
   }
 }

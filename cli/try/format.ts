@@ -3,20 +3,27 @@ import type { Exchange, Finding } from '../../api/try/finding.ts';
 import type { TryResult } from '../../api/try/try-system.ts';
 import { findFirstError } from '../../core/log-summary.ts';
 import { nameNodesInData } from '../../reports/node-names.ts';
+import { plural } from '../../reports/format.ts';
 
 const signs = { good: '✓', wrong: '✗', unclear: '?', skipped: '-' } as const;
 
 /**
  * Formats the result of `dtest try`: one line per check, advice for failures, and the next command.
- * `given` is the system and flags from the command line.
+ * `given` is the system and flags from the command line, and `givenToExplore` those that
+ * `dtest explore` also takes.
  */
-export function formatTryResult(tried: TryResult, given: string, program: string): string {
+export function formatTryResult(
+  tried: TryResult,
+  given: string,
+  program: string,
+  givenToExplore = given,
+): string {
   const findings = nameNodesInData(tried.findings, tried);
   return [
     ...findings.flatMap(formatFinding),
     ...(findings.some(isUnexplained) ? formatLogs(tried) : []),
     '',
-    formatNextStep(tried, given, program),
+    formatNextStep(tried, given, program, givenToExplore),
   ].join('\n');
 }
 
@@ -67,9 +74,10 @@ function formatLogs(tried: TryResult): readonly string[] {
 }
 
 function formatNextStep(
-  { valid, findings, workloads }: TryResult,
+  { valid, findings, workloads, scenarios }: TryResult,
   given: string,
   program: string,
+  givenToExplore: string,
 ): string {
   const wrong = findings.filter(
     (each) => each.result === 'wrong' && each.concernsService !== true,
@@ -81,6 +89,9 @@ function formatNextStep(
     return `${note}${wrong} to fix, then: ${program} try ${given}`;
   }
   const [workload] = workloads;
+  const explore =
+    scenarios && `${program} explore ${givenToExplore}   # ${plural(scenarios.length, 'scenario')}`;
+  if (workload === undefined && explore !== undefined) return `next: ${explore}`;
   if (workload === undefined)
     return `no workload fits its operations yet; ${program} list workloads says what each needs`;
   const nemesis = findings.find((finding) => finding.nemesis !== undefined)?.nemesis;
@@ -89,7 +100,7 @@ function formatNextStep(
     valid === 'invalid'
       ? 'dtest has no change to propose. A run can follow, but it may meet the same failures.\n'
       : '';
-  return `${summary}next: ${program} run ${workload} --system ${given}${faults}`;
+  return `${summary}next: ${program} run ${workload} --system ${given}${faults}${explore === undefined ? '' : `\nor:   ${explore}`}`;
 }
 
 /** A node's responses and logs may contain control characters. */

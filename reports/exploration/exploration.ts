@@ -2,6 +2,8 @@ import type { Validity } from '../../core/verdict.ts';
 
 /** The result of `explore`, which is also saved as `exploration.json`. */
 export interface Exploration {
+  /** The format version. Absent in older files. */
+  readonly schema?: 1;
   readonly valid: Validity;
   readonly system: string;
   /** ISO 8601. */
@@ -11,6 +13,17 @@ export interface Exploration {
   /** The directory with `report.html`, `junit.xml` and the nodes' logs. */
   readonly path: string;
   readonly scenarios: readonly ScenarioResult[];
+  /** What `dtest replay` needs besides the pins. Absent in older files. */
+  readonly inputs?: ExplorationInputs;
+}
+
+export interface ExplorationInputs {
+  /** The file of the scenarios, relative to the project. Absent if a program called `explore`. */
+  readonly file?: string;
+  /** The values of `set`, with secrets masked. */
+  readonly settings: Readonly<Record<string, string>>;
+  /** Options such as `timeout` and `delay`, if they differ from their defaults. */
+  readonly durations: Readonly<Record<string, string>>;
 }
 
 export interface ScenarioResult {

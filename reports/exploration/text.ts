@@ -38,13 +38,8 @@ export function formatScenario(
   options: TextOptions,
   isNamed = false,
 ): string {
-  const { name, valid, reason, cases, failures, warnings, elapsedMs } = scenario;
+  const { name, valid, reason, failures } = scenario;
   const title = isNamed ? `${oneLine(name, 100)}: ` : '';
-  const counts = (['passed', 'failed', 'inconclusive', 'not-reached'] as const)
-    .map((result) => [countCases(scenario, result), result.replace('-', ' ')] as const)
-    .filter(([number, result]) => number > 0 || result !== 'inconclusive')
-    .map(([number, result]) => `${count(number)} ${result}`);
-  const leftOut = formatLeftOut(scenario);
   return [
     `${formatVerdictWord(valid, options.color ?? false)}  ${title}${oneLine(reason, 500)}`,
     '',
@@ -53,13 +48,28 @@ export function formatScenario(
       ...formatFailure(failure, failure.pin === '' ? null : options.formatPin(failure.pin, name)),
       '',
     ]),
-    label('cases', `${count(cases.length)} ran in ${duration(elapsedMs)}: ${counts.join(', ')}`),
-    label('left out', leftOut ?? 'none'),
-    ...warnings.map((warning) => label('warning', oneLine(warning, 500))),
+    ...listFacts(scenario).map((fact) => label(...fact)),
   ].join('\n');
 }
 
-function formatFailure({ steps, log, doubt }: Failure, pin: string | null): readonly string[] {
+/** Lists what ran, what was left out and the warnings, each with its label. */
+export function listFacts(scenario: ScenarioResult): readonly (readonly [string, string])[] {
+  const { cases, warnings, elapsedMs } = scenario;
+  const counts = (['passed', 'failed', 'inconclusive', 'not-reached'] as const)
+    .map((result) => [countCases(scenario, result), result.replace('-', ' ')] as const)
+    .filter(([number, result]) => number > 0 || result !== 'inconclusive')
+    .map(([number, result]) => `${count(number)} ${result}`);
+  return [
+    ['cases', `${count(cases.length)} ran in ${duration(elapsedMs)}: ${counts.join(', ')}`],
+    ['left out', formatLeftOut(scenario) ?? 'none'],
+    ...warnings.map((warning) => ['warning', oneLine(warning, 500)] as const),
+  ];
+}
+
+export function formatFailure(
+  { steps, log, doubt }: Failure,
+  pin: string | null,
+): readonly string[] {
   return [
     ...formatSteps(steps),
     ...(log.length === 0 ? [] : ['', ...log.slice(0, 8).map((line) => `  ${oneLine(line, 200)}`)]),

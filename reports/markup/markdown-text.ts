@@ -18,9 +18,9 @@ export function cell(text: string, limit = 300): string {
 }
 
 /** Wraps text in a code fence that is longer than any run of backticks in it. */
-export function fenced(text: string): string {
-  const shown = revealHiddenCharacters(clip(text, 4000));
+export function fenced(text: string, language = 'sh', limit = 4000): string {
+  const shown = revealHiddenCharacters(clip(text, limit));
   const longest = Math.max(2, findMax([...shown.matchAll(/`+/gu)].map(([ticks]) => ticks.length)));
   const fence = '`'.repeat(longest + 1);
-  return `${fence}sh\n${shown}\n${fence}`;
+  return `${fence}${language}\n${shown}\n${fence}`;
 }

@@ -2,6 +2,8 @@ import { readFileSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { entryUrl } from '../../core/entry-point.ts';
+import { isObject } from '../../core/json.ts';
+import type { System } from '../../core/system.ts';
 
 const dtestUrl = entryUrl('index.ts').href;
 
@@ -11,6 +13,12 @@ const dtestUrl = entryUrl('index.ts').href;
  */
 export async function importFile(path: string): Promise<unknown> {
   return (await importModule(path)).default;
+}
+
+/** Lists the names of the scenarios for `dtest explore` that a system's file exports. */
+export async function listScenarios({ file }: System): Promise<readonly string[]> {
+  const { scenarios } = file === undefined ? {} : await importModule(file.path);
+  return isObject(scenarios) ? Object.keys(scenarios) : [];
 }
 
 /** Like `importFile`, but returns all exports. */

@@ -4,6 +4,8 @@ import type { Verdict } from '../../../core/verdict.ts';
 import type { CampaignSummary } from '../../../reports/campaign/campaign-summary.ts';
 import type { Comparison } from '../../../reports/comparison/comparison.ts';
 import { isFailedGate, markGate } from '../../../reports/comparison/format.ts';
+import type { Exploration } from '../../../reports/exploration/exploration.ts';
+import type { PinFormat } from '../../../reports/exploration/text.ts';
 import { formatMeasured } from '../../../reports/format.ts';
 import { historyFile } from '../../../results/run-directory.ts';
 import type { Notice } from './github.ts';
@@ -108,4 +110,22 @@ export function buildComparisonNotices({ gates, things, exitCode }: Comparison):
         message: gate.reasons.join('\n'),
       })),
   ];
+}
+
+/** Builds an annotation for each scenario that is not valid, with the pins of its failures. */
+export function buildExplorationNotices(
+  { scenarios, inputs }: Exploration,
+  formatPin: PinFormat,
+): readonly Notice[] {
+  return scenarios
+    .filter(({ valid }) => valid !== 'valid')
+    .map(({ name, valid, reason, failures }) => {
+      const pins = failures.flatMap(({ pin }) => (pin === '' ? [] : formatPin(pin, name)));
+      return {
+        level: levels[valid],
+        title: `${name}: ${valid}`,
+        message: [reason, ...pins].join('\n'),
+        ...(inputs?.file !== undefined && { file: inputs.file }),
+      };
+    });
 }

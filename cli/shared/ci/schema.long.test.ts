@@ -1,44 +1,15 @@
 import { chmodSync, readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
-import formats from 'ajv-formats';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { compareBenches } from '../../../benchmark/compare/compare-benches.ts';
 import { parseGates } from '../../../benchmark/compare/gate.ts';
 import { sampleBench } from '../../../benchmark/compare/testing/sample-bench.ts';
 import type { Bench } from '../../../core/bench.ts';
 import { createWorkspace } from '../../testing/workspace.ts';
+import { expectFits, validator } from './testing/schemas.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const { directory, json, read, write } = createWorkspace({ hasReports: false });
-
-/**
- * The schemas allow unknown fields, but every field that dtest writes must be documented in them,
- * except in `details`, whose fields depend on the checker.
- */
-function strict(schema: unknown): unknown {
-  if (Array.isArray(schema)) return schema.map(strict);
-  if (typeof schema !== 'object' || schema === null) return schema;
-  const inner = Object.fromEntries(
-    Object.entries(schema).map(([name, value]) => [
-      name,
-      name === 'details' ? value : strict(value),
-    ]),
-  );
-  return 'properties' in inner ? { ...inner, additionalProperties: false } : inner;
-}
-
-function validator(name: string): ValidateFunction {
-  const ajv = new Ajv2020({ strict: true, allErrors: true });
-  formats.default(ajv);
-  return ajv.compile(strict(JSON.parse(read(root, 'docs/schema', name))) as object);
-}
-
-function expectFits(name: string, value: unknown): void {
-  const validate = validator(name);
-  validate(JSON.parse(JSON.stringify(value)));
-  expect(validate.errors ?? []).toEqual([]);
-}
 
 describe('output matches the published schemas', () => {
   it.each(['--nemesis kill --seed 1', '--reads local --seed 7'])(

@@ -1,0 +1,48 @@
+// What a pin needs besides its scenario: how an exploration records it, and the command that has it.
+import { relative, resolve } from 'node:path';
+import { formatArguments } from '../api/options/arguments.ts';
+import { parseSetting } from '../api/plan/settings.ts';
+import { getCurrentProject } from '../api/saved-data/project.ts';
+import type { Completed, Option } from '../core/option.ts';
+import { shellQuote } from '../core/shell-quote.ts';
+import type { Exploration, ExplorationInputs } from '../reports/exploration/exploration.ts';
+import type { PinFormat } from '../reports/exploration/text.ts';
+import { exploreOptions } from './options.ts';
+
+/** `file` is the file of the scenarios, if they came from one. */
+export function recordInputs(
+  options: Completed<typeof exploreOptions>,
+  file?: string,
+): ExplorationInputs {
+  return {
+    ...(file !== undefined && { file: relative(getCurrentProject(), file) }),
+    settings: Object.fromEntries((options.set ?? []).map(parseSetting)),
+    durations: pickDurations(options),
+  };
+}
+
+/** Selects the durations that affect a single case and are not at their defaults. */
+export function pickDurations(
+  values: Readonly<Record<string, unknown>> = {},
+): ExplorationInputs['durations'] {
+  const picked: Record<string, string> = {};
+  for (const [name, option] of Object.entries<Option>(exploreOptions)) {
+    const value = values[name];
+    const affectsCase =
+      option.kind === 'text' && option.valueName === 'DURATION' && name !== 'time';
+    if (affectsCase && typeof value === 'string' && value !== option.default) picked[name] = value;
+  }
+  return picked;
+}
+
+/** Formats pins as commands for the working directory, or as options if a program called `explore`. */
+export function createPinFormat({ inputs }: Exploration, program = 'dtest'): PinFormat {
+  if (inputs !== undefined && inputs.file === undefined) return (pin) => `{ pin: '${pin}' }`;
+  const path =
+    inputs?.file === undefined ? 'FILE' : relative('.', resolve(getCurrentProject(), inputs.file));
+  const file = path.startsWith('-') ? `./${path}` : path;
+  const set = Object.entries(inputs?.settings ?? {}).map((setting) => setting.join('='));
+  const flags = formatArguments(exploreOptions, { ...pickDurations(inputs?.durations), set });
+  return (pin, scenario) =>
+    `${program} explore ${[file, ...flags, '--scenario', scenario, '--pin', pin].map(shellQuote).join(' ')}`;
+}

@@ -1,0 +1,24 @@
+import { cell, fenced } from '../markup/markdown-text.ts';
+import { formatVerdictMarkdown } from '../verdict-marks.ts';
+import type { Exploration } from './exploration.ts';
+import { type PinFormat, formatFailure, listFacts } from './text.ts';
+
+/** Renders `summary.md`, for CI job summaries and pull request comments. */
+export function renderExplorationMarkdown(
+  { valid, system, scenarios }: Exploration,
+  formatPin: PinFormat,
+): string {
+  const blocks = scenarios.flatMap((scenario) => [
+    `### ${formatVerdictMarkdown(scenario.valid)}: ${cell(scenario.name)}`,
+    cell(scenario.reason, 2000),
+    listFacts(scenario)
+      .map(([name, text]) => `- **${name}:** ${cell(text, 2000)}`)
+      .join('\n'),
+    ...scenario.failures.flatMap((failure) => [
+      `**Failure:** ${cell(failure.message, 1000)}`,
+      fenced(formatFailure(failure, null).join('\n'), 'text', 10_000),
+      ...(failure.pin === '' ? [] : [fenced(formatPin(failure.pin, scenario.name))]),
+    ]),
+  ]);
+  return `## ${formatVerdictMarkdown(valid)}: explore ${cell(system)}\n\n${blocks.join('\n\n')}\n`;
+}
