@@ -3,7 +3,7 @@ import type { FaultEvent } from '../../core/event.ts';
 import type { Fault } from '../../core/nemesis.ts';
 import { summarizeHealth } from '../load/metrics/generator-health.ts';
 import { type Latencies } from '../load/metrics/latencies.ts';
-import { type Measurement, measurePeriod } from '../load/metrics/measurement.ts';
+import { measurePeriod } from '../load/metrics/measurement.ts';
 import { listSuccessTimes, buildWindows } from '../load/metrics/windows.ts';
 import type { LoadOutput } from '../load/generator.ts';
 import type { System } from '../../core/system.ts';
@@ -13,6 +13,7 @@ import { isHashTable } from '../load/key-operations.ts';
 import { type InjectedFault, measureFaultCost } from '../analysis/fault-cost.ts';
 import { detectWarmUpMs } from '../analysis/warm-up.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
+import { decideRound } from './conditions.ts';
 import type { CpuUsage } from './server-cpu.ts';
 
 /** The raw record of a round. Times are nanoseconds on the round's clock. */
@@ -76,7 +77,11 @@ export async function analyzeRound(options: AnalyzeRoundOptions): Promise<BenchR
     serverCpuPerOperationUs: computeCpuPerOperationUs(options),
     ...(options.hasIntegerValues && { hasIntegerValues: true }),
     faults,
-    verdict: await checkRound(options, measured),
+    verdict: decideRound({
+      ...measured,
+      shares: cell.mix.shares,
+      history: await checkHistory(options),
+    }),
   };
 }
 
@@ -92,34 +97,15 @@ function encoded(all: Readonly<Record<string, Latencies>>): Record<string, strin
   return Object.fromEntries(Object.entries(all).map(([name, each]) => [name, each.encoded()]));
 }
 
-async function checkRound(
-  { system, cell, isChecked, generated, signal }: AnalyzeRoundOptions,
-  measured: Measurement,
-): Promise<RoundVerdict> {
-  const { counts, commonestError } = measured;
-  const why = commonestError === null ? '' : `: ${commonestError}`;
-  if (counts.ok === 0) {
-    return { valid: 'unknown', reason: `no operation succeeded while it was measured${why}` };
-  }
+async function checkHistory({
+  system,
+  isChecked,
+  generated,
+  signal,
+}: AnalyzeRoundOptions): Promise<RoundVerdict> {
   if (!isChecked) return { valid: 'unknown', reason: 'not checked: --journal off' };
   const check = isHashTable(system) ? checkHashTable : checkColumns;
-  const verdict = await check(generated.columns, signal);
-  const missing = findFailingOperation(cell, measured);
-  if (verdict.valid !== 'valid' || missing === undefined) return verdict;
-  return { valid: 'unknown', reason: `no ${missing} succeeded while it was measured${why}` };
-}
-
-/** With this many expected attempts, an operation is not missing by chance. */
-const minExpectedAttempts = 20;
-
-/** Finds a kind of operation that never succeeded. A history without reads is trivially valid. */
-function findFailingOperation({ mix }: BenchCell, measured: Measurement): string | undefined {
-  const { counts, latencies } = measured;
-  const attempts = counts.ok + counts.fail + counts.info;
-  return Object.entries(mix.shares).find(
-    ([name, share]) =>
-      share * attempts >= minExpectedAttempts && (latencies[name]?.count ?? 0) === 0,
-  )?.[0];
+  return await check(generated.columns, signal);
 }
 
 /** Lists the injected faults with their start and end times. */
