@@ -32,5 +32,5 @@ it.each([
   ['another one where it ends before', [invoke, fail], [invoke], 'from line 2'],
   ['another one where it goes on', [invoke], [invoke, telling], 'from line 2'],
 ])('a history is %s', (_, saved, again, words) => {
-  expect(compareHistories(directoryWith(...saved), directoryWith(...again))).toContain(words);
+  expect(compareHistories(directoryWith(...saved), directoryWith(...again)).note).toContain(words);
 });

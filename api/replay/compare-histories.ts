@@ -3,11 +3,16 @@ import { splitLines } from '../../histories/formats/lines.ts';
 import { textChunks } from '../../results/lines.ts';
 import { historyFile } from '../../results/run-directory.ts';
 
+export interface HistoryComparison {
+  readonly isSame: boolean;
+  readonly note: string;
+}
+
 /**
  * Compares the histories of two runs byte for byte and describes the result in one line. Failure
  * reasons are ignored if the saved history has none.
  */
-export function compareHistories(saved: string, replayed: string): string {
+export function compareHistories(saved: string, replayed: string): HistoryComparison {
   const mine = readHistoryLines(saved);
   let lacksReasons = false;
   for (const line of readHistoryLines(replayed)) {
@@ -19,9 +24,10 @@ export function compareHistories(saved: string, replayed: string): string {
   }
   const left = mine.next();
   if (left.done !== true) return describeDifference(left.value.number);
-  return lacksReasons
+  const note = lacksReasons
     ? 'the same history, except for the reasons of failures, which the saved history does not have'
     : 'the same history, byte for byte';
+  return { isSame: true, note };
 }
 
 function withoutReason(line: string): string {
@@ -34,6 +40,7 @@ function readHistoryLines(directory: string): ReturnType<typeof splitLines> {
   return splitLines(textChunks(path), path);
 }
 
-function describeDifference(line: number): string {
-  return `a different history from line ${line} of ${historyFile} on: dtest has changed since, or the simulation is not deterministic (dtest run --verify checks that)`;
+function describeDifference(line: number): HistoryComparison {
+  const note = `a different history from line ${line} of ${historyFile} on: dtest or the system has changed since, or the simulation is not deterministic (dtest run --verify checks that)`;
+  return { isSame: false, note };
 }

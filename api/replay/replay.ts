@@ -11,6 +11,7 @@ import { type SavedRun, admitRun, isFinished, openRun } from '../run/open-run.ts
 import type { ProgressOptions } from '../progress-options.ts';
 import { assertValuesTrusted } from '../saved-data/trust.ts';
 import { chooseWorld } from '../worlds/worlds.ts';
+import { readPackageJson } from '../package-root.ts';
 import { compareHistories } from './compare-histories.ts';
 import { replayOptions } from './options.ts';
 import { type Repetition, planRepetition } from './repetition.ts';
@@ -24,8 +25,10 @@ export interface ReplayOptions extends Given<typeof replayOptions>, ProgressOpti
 
 /** The results of replaying a saved run. */
 export interface ReplayResult {
-  /** The worst verdict of all runs. */
+  /** The worst verdict of all runs, or `unknown` if this dtest cannot repeat a simulated failure. */
   readonly valid: Validity;
+  /** Why the verdict is not that of the runs. Absent if it is. */
+  readonly reason?: string;
   readonly times: number;
   readonly failures: number;
   /** The 95% Wilson confidence interval of the failure rate. */
@@ -46,7 +49,9 @@ export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
   const plan = unmaskPlan(opened.test.plan, parts.system, options.set ?? []);
   const saved = { ...opened, test: { ...opened.test, plan } };
   const runs: RunResult[] = [];
-  const notes: string[] = describeFileChange(saved.test.plan, parts);
+  const fileChanges = describeFileChange(plan, parts);
+  const notes = [...fileChanges];
+  let hasDiverged = false;
   if (!isFinished(saved))
     notes.push('the saved run was aborted; this verdict is only that of the replay');
   for (let turn = 1; turn <= options.times && signal?.aborted !== true; turn++) {
@@ -77,9 +82,40 @@ export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
     };
     const finished = await cleanAndRun(request, { signal, onProgress, onNote });
     runs.push(finished);
-    if (repetition.isExact) notes.push(compareHistories(saved.directory.path, finished.path));
+    if (!repetition.isExact) continue;
+    const { isSame, note } = compareHistories(saved.directory.path, finished.path);
+    hasDiverged = !isSame;
+    notes.push(note);
   }
-  return summarizeReplays(runs, notes);
+  const result = summarizeReplays(runs, notes);
+  if (saved.results?.valid !== 'invalid' || result.valid === 'invalid') return result;
+  return qualifyAbsentFailure(result, saved, {
+    hasDiverged,
+    hasFileChanged: fileChanges.length > 0,
+  });
+}
+
+/**
+ * A simulation that diverges is another run, which says nothing about the saved failure. The history
+ * shows that whatever the version numbers are. Only a change of the user's own system is meant to diverge.
+ */
+function qualifyAbsentFailure(
+  result: ReplayResult,
+  { test: { facts } }: SavedRun,
+  {
+    hasDiverged,
+    hasFileChanged,
+  }: { readonly hasDiverged: boolean; readonly hasFileChanged: boolean },
+): ReplayResult {
+  const isOwnChange = hasFileChanged && facts.dtest === readPackageJson().version;
+  if (!hasDiverged || isOwnChange) {
+    const note =
+      'the saved failure did not recur, which does not prove a fix; dtest campaign tries many seeds';
+    return { ...result, notes: [...result.notes, note] };
+  }
+  const version = typeof facts.dtest === 'string' ? ` (dtest ${facts.dtest})` : '';
+  const reason = `the saved failure did not recur, but its seed now gives another run, so this does not show a fix; replay it with the code that saved it${version}, or search for it with dtest campaign`;
+  return { ...result, valid: 'unknown', reason };
 }
 
 /** Warns if the system file has changed, which may explain a different result. */

@@ -86,7 +86,7 @@ async function searchFrom(
   });
   if (shrunk !== null) return shrunk;
   throw new UsageError(
-    `expected the run to fail again in the same way (${labelFailureKind(signature)}), but it does not: dtest has changed since, or the run was edited; run it again with: ${test.command}`,
+    `expected the run to fail again in the same way (${labelFailureKind(signature)}), but it does not: dtest or the system has changed since, which does not show a fix; shrink it with the code that saved it, or try other seeds of: ${test.command}`,
   );
 }
 

@@ -1,5 +1,6 @@
 import type { ReplayResult } from '../../api/replay/replay.ts';
 import { formatSummary } from '../../reports/summary.ts';
+import { formatVerdictWord } from '../../reports/verdict-marks.ts';
 import { exitCodeAfterFailedWrite, exitCodeOf, exitCodes } from '../../core/exit-codes.ts';
 import { runJson } from '../run/run-json.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
@@ -9,12 +10,13 @@ export function outputReplay(
   replayed: ReplayResult,
   { verbose }: { readonly verbose: boolean },
 ): CommandOutcome {
-  const { runs, notes, valid, times, failures, interval } = replayed;
+  const { runs, notes, valid, reason, times, failures, interval } = replayed;
   const [only] = runs;
   const lines =
-    runs.length === 1 && only !== undefined
+    runs.length === 1 && reason === undefined && only !== undefined
       ? [formatSummary(only.run, { brief: !verbose })]
       : formatRepetitions(replayed);
+  if (reason !== undefined) lines.unshift(`${formatVerdictWord(valid, false)}  ${reason}`);
   const met = runs.every(({ thresholds }) => thresholds.every((each) => each.met));
   const unwritten = runs.flatMap(({ problems }) => problems);
   const isSaved = runs.every(({ exitCode }) => exitCode !== exitCodes.error);
@@ -27,6 +29,7 @@ export function outputReplay(
       failures,
       interval,
       valid,
+      ...(reason !== undefined && { reason }),
       notes,
       runs: runs.map(({ run }) => runJson(run)),
     },
