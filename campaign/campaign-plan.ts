@@ -1,4 +1,5 @@
 import { UsageError } from '../core/failure.ts';
+import { readPackageJson } from '../api/package-root.ts';
 import { unmaskSettings } from '../api/plan/masked-settings.ts';
 import { parseSetting } from '../api/plan/settings.ts';
 import type { Combination } from './combinations.ts';
@@ -19,6 +20,11 @@ export interface CampaignPlan {
   /** The shard, such as `3/16`, if the campaign is sharded. */
   readonly shard?: string;
   readonly combinations: readonly Combination[];
+}
+
+/** A seed gives the same run only within one version. */
+export function isOfThisVersion({ dtest }: CampaignPlan): boolean {
+  return dtest === readPackageJson().version;
 }
 
 /** Returns the flags and settings of a combination as a map from name to value. */

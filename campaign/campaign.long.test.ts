@@ -40,6 +40,7 @@ describe('campaign', () => {
       onProgress: () => ending.abort(),
     });
     expect([early.done, early.endedEarly]).toEqual([1, 'ended early by the user']);
+    expect(early.valid).toBe('unknown');
     const whole = await campaign({ resume: early.path, workers: 1, store });
     expect([whole.done, whole.endedEarly]).toEqual([6, null]);
     expect(readResults(whole)).toEqual(readResults(await campaign(call)));

@@ -9,9 +9,14 @@ import { exceptionsChecker } from '../runner/verdict/exceptions.ts';
 import { classifyFailure, classifyReason } from '../runner/verdict/failure-kind.ts';
 import { messageOf } from '../core/failure.ts';
 
+/** Why a run that may have failed has no verdict. */
+export type Gap = 'unrepeated-failure' | 'hang' | 'harness-error';
+
 /** A summary of one run, small enough to keep for a million runs. */
 export interface Digest {
   readonly outcome: Outcome;
+  /** Absent if the run has a verdict, or merely proved too little. */
+  readonly gap?: Gap;
   /** The failure signature, which is the same for all runs that fail in the same way. */
   readonly kind?: string;
   /** The full reason why the run is not valid. */
@@ -53,7 +58,7 @@ export interface CompletedRun {
   readonly plan?: Topology;
 }
 
-/** Summarizes a completed run. `threw` is the exception from a node's log, if any. */
+/** Summarizes a completed run. `threw` is the stack trace of a node's exception, if any. */
 export function createDigest(ended: CompletedRun, threw: string | null): Digest {
   const { results, virtualNs, events, history, reached } = ended;
   const { counts } = results.stats;
@@ -84,27 +89,23 @@ export function createDigest(ended: CompletedRun, threw: string | null): Digest 
 
 const emptyMetrics = { ok: 0, fail: 0, info: 0, faults: {}, virtualMs: 0, events: 0 } as const;
 
-/** Summarizes a run that was aborted by an exception. */
-export function createCrashDigest(error: unknown): Digest {
-  const stack = error instanceof Error ? (error.stack ?? '') : '';
-  const message = messageOf(error);
-  return {
-    ...describeCrash(stack.includes(message) ? stack : `${message}\n${stack}`),
-    ...emptyMetrics,
-  };
+/** Summarizes a run that was aborted after a node's exception. */
+export function createCrashDigest(stack: string): Digest {
+  return { ...describeCrash(stack), ...emptyMetrics };
 }
 
 /** Summarizes a failure that its seed did not repeat. */
 export function createNondeterminismDigest(failure: Digest, divergence: string): Digest {
   const { stack: _stack, toViolation: _toViolation, ...metrics } = failure;
   const kind = 'not deterministic: a seed failed, and then ran differently';
-  return { ...metrics, outcome: 'unknown', kind, reason: truncateReason(`${kind}; ${divergence}`) };
+  const reason = truncateReason(`${kind}; ${divergence}`);
+  return { ...metrics, outcome: 'unknown', gap: 'unrepeated-failure', kind, reason };
 }
 
 /** Summarizes a run that exceeded its deadline. */
 export function createTimeoutDigest(deadlineMs: number): Digest {
   const reason = `the run did not end within ${deadlineMs / 1000} s of real time`;
-  return { outcome: 'unknown', kind: reason, reason, ...emptyMetrics };
+  return { outcome: 'unknown', gap: 'hang', kind: reason, reason, ...emptyMetrics };
 }
 
 /**
@@ -112,8 +113,15 @@ export function createTimeoutDigest(deadlineMs: number): Digest {
  */
 export function createHarnessErrorDigest(error: unknown): Digest {
   const reason = messageOf(error);
-  const kind = classifyReason(reason);
-  return { outcome: 'unknown', kind, reason: truncateReason(reason), ...emptyMetrics };
+  const stack = error instanceof Error ? error.stack : undefined;
+  return {
+    outcome: 'unknown',
+    gap: 'harness-error',
+    kind: classifyReason(reason),
+    reason: truncateReason(reason),
+    ...(stack !== undefined && { stack: stack.slice(0, maxStackLength) }),
+    ...emptyMetrics,
+  };
 }
 
 function describeCrash(text: string): Pick<Digest, 'outcome' | 'kind' | 'reason' | 'stack'> {

@@ -8,19 +8,14 @@ import { formatArguments } from '../api/options/arguments.ts';
 import { readPackageJson } from '../api/package-root.ts';
 import { findOrigin } from '../api/saved-data/trust.ts';
 import { shellQuote } from '../core/shell-quote.ts';
-import {
-  type SavedLine,
-  campaignFile,
-  createCampaignDirectory,
-  openCampaign,
-} from './campaign-directory.ts';
-import { type CampaignPlan, unmaskCampaign } from './campaign-plan.ts';
+import { campaignFile, createCampaignDirectory, openCampaign } from './campaign-directory.ts';
+import { type CampaignPlan, isOfThisVersion, unmaskCampaign } from './campaign-plan.ts';
 import { planCombinations } from './axes.ts';
 import type { Planner } from './combinations.ts';
 import type { CampaignLimits } from './stop-condition.ts';
 import { type CampaignChoices, campaignPlanOptions } from './options.ts';
 import { formatQueueAddress, parseQueueUrl } from './queue/queue-url.ts';
-import type { ResultLine } from './result-line.ts';
+import { type SavedProgress, restoreProgress } from './saved-progress.ts';
 import { createSavedPlanner, getSavedSystem, standsFor } from './saved-planners.ts';
 import { type ExplorationOptions, exploreSeeds } from './exploration.ts';
 import { type SeedRange, countSeeds, parseSeeds, iterateSeeds } from './seeds.ts';
@@ -38,13 +33,24 @@ export interface CampaignRequest {
   readonly seeds: readonly SeedRange[];
   readonly shard: Shard;
   /** The results from before the campaign was resumed. */
-  readonly lines: Iterable<ResultLine>;
-  readonly saved: Iterable<SavedLine>;
+  readonly earlier: SavedProgress;
   readonly limits: CampaignLimits;
   /** The queue for remote workers, or undefined to run locally. */
   readonly queue: URL | undefined;
   /** Lines to print before the first run. */
   readonly heading: readonly string[];
+  /** Lines for the summary. */
+  readonly notes: readonly string[];
+}
+
+type Scope = Pick<CampaignRequest, 'seeds' | 'shard' | 'planners'>;
+
+export function countRunsPerCombination({ seeds, shard, planners }: Scope): readonly number[] {
+  return planners.map((_, combination) => countShardSeeds(shard, combination, countSeeds(seeds)));
+}
+
+export function countRuns(scope: Scope): number {
+  return countRunsPerCombination(scope).reduce((sum, each) => sum + each, 0);
 }
 
 /**
@@ -106,9 +112,7 @@ async function createCampaign(
     );
   }
   const shard = options.shard === undefined ? allRuns : parseShard(options.shard);
-  if (
-    fresh.every((_, combination) => countShardSeeds(shard, combination, countSeeds(seeds)) === 0)
-  ) {
+  if (countRuns({ seeds, shard, planners: fresh }) === 0) {
     throw new UsageError(
       `expected runs in shard ${shard.number} of ${shard.of}, but ${size} are too few for that many shards`,
     );
@@ -118,11 +122,7 @@ async function createCampaign(
   const planners =
     breed === 0 ? fresh : await exploreSeeds(fresh, { seeds: initialSeeds, workers, ...progress });
   const plan = {
-    schema: 1,
-    hasRecoveryCheck: true,
-    dtest: readPackageJson().version,
-    node: process.versions.node,
-    startedAt: new Date().toISOString(),
+    ...createHeader(),
     command: [
       'dtest campaign',
       ...formatArguments(campaignPlanOptions, options).map(shellQuote),
@@ -138,7 +138,20 @@ async function createCampaign(
   if (skipped > 0) {
     heading.push(`skipped: ${plural(skipped, 'unsupported combination')}`);
   }
-  return { plan, path, planners, seeds, shard, lines: [], saved: [], heading };
+  const earlier = restoreProgress(noResults, seeds, planners);
+  return { plan, path, planners, seeds, shard, earlier, heading, notes: [] };
+}
+
+const noResults = { lines: [], saved: [] };
+
+function createHeader(): Omit<CampaignPlan, 'command' | 'seeds' | 'combinations'> {
+  return {
+    schema: 1,
+    hasRecoveryCheck: true,
+    dtest: readPackageJson().version,
+    node: process.versions.node,
+    startedAt: new Date().toISOString(),
+  };
 }
 
 function describeWorkers({ world, workers, queue }: CampaignChoices): string {
@@ -159,14 +172,8 @@ async function resumeCampaign(
       `expected no --${toFlagName(extra)} with --resume, because a campaign keeps the options that it began with; start a new campaign to change them`,
     );
   }
-  const { plan: masked, ...rest } = await openCampaign(store, resume);
+  const { plan: masked, path, ...results } = await openCampaign(store, resume);
   const plan = unmaskCampaign(masked, set);
-  const { version } = readPackageJson();
-  if (plan.dtest !== version) {
-    throw new UsageError(
-      `expected a campaign of dtest ${version} in ${rest.path}, got one of ${plan.dtest}; results of two versions cannot be combined, so start a new campaign`,
-    );
-  }
   const systems = specified.has('systems') ? given : [];
   const saved = plan.combinations.map(getSavedSystem);
   const other = systems.find((named) => !saved.some((each) => standsFor(named, each)));
@@ -175,12 +182,40 @@ async function resumeCampaign(
       `expected --systems with --resume to name a system of the campaign (${[...new Set(saved)].join(', ')}), got ${other}; start a new campaign to change the systems`,
     );
   }
-  const trust = { origin: findOrigin([rest.path], campaignFile), systems, trustValues, set };
+  const trust = { origin: findOrigin([path], campaignFile), systems, trustValues, set };
   const planners = await Promise.all(
     plan.combinations.map((each) => createSavedPlanner(each, trust)),
   );
   const seeds = parseSeeds(plan.seeds);
   const shard = plan.shard === undefined ? allRuns : parseShard(plan.shard);
-  const heading = [`dtest campaign · continuing ${rest.path}`];
-  return { plan, ...rest, planners, seeds, shard, heading };
+  const earlier = restoreProgress(results, seeds, planners);
+  const heading = [`dtest campaign · continuing ${path}`];
+  const opened = { plan, path, planners, seeds, shard, earlier, heading, notes: [] };
+  if (earlier.tally.done() >= countRuns(opened)) {
+    return {
+      ...opened,
+      notes: [`the campaign had finished with dtest ${plan.dtest}, so no seed was run again`],
+    };
+  }
+  if (isOfThisVersion(plan)) return opened;
+  const restarted = await restartCampaign(opened, store);
+  if (trust.origin.isLocal) await markAsLocal(restarted.path, campaignFile);
+  return restarted;
+}
+
+/** Results of two versions cannot be combined, so all seeds run again, in a new directory. */
+async function restartCampaign(older: OpenedCampaign, store: string): Promise<OpenedCampaign> {
+  const plan = { ...older.plan, ...createHeader() };
+  const path = await createCampaignDirectory(store, plan);
+  const notes = [
+    `${older.path} was begun by dtest ${older.plan.dtest}, so all its seeds run again, in ${path}`,
+  ];
+  const { invalid, crashed } = older.earlier.tally.counts();
+  if (invalid + crashed > 0) {
+    notes.push(
+      `${plural(invalid + crashed, 'run')} had failed there; a seed may give another run now, so a pass does not show a fix`,
+    );
+  }
+  const earlier = restoreProgress(noResults, older.seeds, older.planners);
+  return { ...older, plan, path, earlier, heading: [`dtest campaign · ${path}`, ...notes], notes };
 }

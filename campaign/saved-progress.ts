@@ -5,7 +5,9 @@ import { type FailureGroups, createFailureGroups } from './failure-groups.ts';
 import { type RunOrder, type RunId, createRunOrder } from './run-order.ts';
 import type { ResultLine } from './result-line.ts';
 import type { RunPool } from './simulator-pool.ts';
-import type { CampaignRequest } from './request.ts';
+import type { SavedCampaign } from './campaign-directory.ts';
+import { findGap } from './older-results.ts';
+import type { SeedRange } from './seeds.ts';
 import { type Tally, createTally } from './tally.ts';
 
 /** The set of completed runs. */
@@ -21,17 +23,16 @@ export interface SavedProgress {
   readonly done: CompletedRuns;
   /** The sum of the wall-clock durations of all runs. */
   readonly wallMs: number;
-  /** The first run of every combination. */
+  /** The first repeatable run of every combination. */
   readonly firsts: readonly ResultLine[];
 }
 
 /** Rebuilds the progress of a campaign from its saved results, counting each run once. */
-export function restoreProgress({
-  lines,
-  saved,
-  seeds,
-  planners,
-}: Pick<CampaignRequest, 'lines' | 'saved' | 'seeds' | 'planners'>): SavedProgress {
+export function restoreProgress(
+  { lines, saved }: Pick<SavedCampaign, 'lines' | 'saved'>,
+  seeds: readonly SeedRange[],
+  planners: readonly Planner[],
+): SavedProgress {
   const done = createCompletedRuns(createRunOrder(seeds, planners.length));
   const tally = createTally(planners.length);
   const groups = createFailureGroups();
@@ -42,11 +43,12 @@ export function restoreProgress({
     const { combination } = line;
     if (done.has(line)) continue;
     done.add(line);
-    tally.add(line);
+    const gap = findGap(line);
+    tally.add(gap === undefined ? line : { ...line, gap });
     groups.add(line);
     const path = paths.get(runKey(line));
     if (path !== undefined) groups.saved(line, path);
-    if (!firsts.has(combination)) firsts.set(combination, line);
+    if (gap === undefined && !firsts.has(combination)) firsts.set(combination, line);
     wallMs += line.wallMs;
   }
   return { tally, groups, done, wallMs, firsts: [...firsts.values()] };

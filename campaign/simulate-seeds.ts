@@ -8,18 +8,13 @@ import { resultsFile } from './campaign-directory.ts';
 import { createClusterPool } from './cluster-pool.ts';
 import type { QueuedRuns } from './queue/queued-runs.ts';
 import type { RunId } from './run-order.ts';
-import {
-  type CompletedRuns,
-  type SavedProgress,
-  restoreProgress,
-  assertReproducible,
-} from './saved-progress.ts';
-import { createStopCondition } from './stop-condition.ts';
-import type { CampaignRequest } from './request.ts';
+import { type CompletedRuns, assertReproducible } from './saved-progress.ts';
+import { type Ending, completeEnding, createStopCondition } from './stop-condition.ts';
+import { type CampaignRequest, countRuns, countRunsPerCombination } from './request.ts';
 import type { ResultLine } from './result-line.ts';
 import { type FailureSaver, openFailureSaver } from './saver.ts';
-import { countSeeds, iterateSeeds } from './seeds.ts';
-import { shardIncludes, countShardSeeds } from './shard.ts';
+import { iterateSeeds } from './seeds.ts';
+import { shardIncludes } from './shard.ts';
 import { type SimulationJob, createSimulatorPool } from './simulator-pool.ts';
 import { summarizeCampaign } from './summarize.ts';
 
@@ -47,15 +42,14 @@ export async function simulateSeeds(
   request: CampaignRequest,
   progress: ProgressOptions<CampaignStep>,
 ): Promise<CampaignSummary> {
-  const { limits, planners, plan, path, store } = request;
-  const earlier = restoreProgress(request);
+  const { limits, planners, plan, path, store, earlier } = request;
   const before = earlier.tally.done();
   const isSimulated = planners[0]?.planFor(0).world === 'sim';
   await using pool = isSimulated
     ? createSimulatorPool(limits.workers)
     : createClusterPool({ atOnce: limits.workers, store, campaign: path });
   // Only simulated runs are deterministic.
-  if (isSimulated) await assertReproducible(earlier, planners, pool);
+  if (isSimulated && before < countRuns(request)) await assertReproducible(earlier, planners, pool);
   const startMs = performance.now();
   const { groups, tally } = earlier;
   await using remote = await connectRemoteWorkers(request, progress);
@@ -69,7 +63,7 @@ export async function simulateSeeds(
     groups,
     pool: archive,
   });
-  const endedEarly = await runRemaining(request, earlier, {
+  const ending = await runRemaining(request, {
     pool: remote ?? pool,
     workers: () => remote?.workers() ?? [],
     saver,
@@ -85,8 +79,8 @@ export async function simulateSeeds(
     workers: remote === null ? limits.workers : countThreads(remote.workers()),
     totals: countRunsPerCombination(request),
     elapsedMs: sessionMs + (before === 0 ? 0 : earlier.wallMs / limits.workers),
-    endedEarly,
-    problems: saver.problems,
+    ...ending,
+    problems: [...request.notes, ...saver.problems],
   });
 }
 
@@ -110,22 +104,19 @@ interface Executors extends Pick<QueuedRuns, 'workers'> {
   readonly progress: ProgressOptions<CampaignStep>;
 }
 
-/**
- * Executes the remaining runs, and waits until failures are saved. Returns the reason for stopping
- * early, or null.
- */
+/** Executes the remaining runs, and waits until failures are saved. */
 async function runRemaining(
   request: CampaignRequest,
-  { tally, groups, done }: SavedProgress,
   { pool, workers, saver, progress }: Executors,
-): Promise<string | null> {
+): Promise<Ending> {
+  const { tally, groups, done } = request.earlier;
   const { signal, onProgress, onNote } = progress;
   using stopCondition = createStopCondition(request.limits, signal);
   for (const line of request.heading) onNote?.(line);
   const results = join(request.path, resultsFile);
   await using journal = await openJournal<ResultLine>(results, { append: true });
   const before = tally.done();
-  const total = countRunsPerCombination(request).reduce((sum, each) => sum + each, 0);
+  const total = countRuns(request);
   const startMs = performance.now();
   const currentProgress = () => ({
     done: tally.done(),
@@ -162,12 +153,7 @@ async function runRemaining(
   });
   if (saver.pending() > 0) onProgress?.({ phase: 'saving', pending: saver.pending() });
   await saver.finished();
-  return tally.done() < total ? stopCondition.why() : null;
-}
-
-/** Counts the runs of each combination. */
-function countRunsPerCombination({ seeds, shard, planners }: CampaignRequest): readonly number[] {
-  return planners.map((_, combination) => countShardSeeds(shard, combination, countSeeds(seeds)));
+  return tally.done() < total ? stopCondition.why() : completeEnding;
 }
 
 /**

@@ -35,29 +35,16 @@ async function findDivergence(plan: Plan): Promise<string> {
   }
 }
 
-/** An exception becomes the outcome `crashed`. */
+/** A node's exception becomes the outcome `crashed`, even if the cluster survives it. */
 async function simulateOnce(plan: Plan): Promise<Digest> {
-  const thrown: string[] = [];
-  const onLog = (_: string, log: string): Promise<void> => {
-    thrown.push(...findExceptions(log));
-    return Promise.resolve();
-  };
+  let threw: string | undefined;
   try {
-    const run = await simulate(plan, { listener: { onLog } });
+    const run = await simulate(plan, { onThrow: ({ stack }) => void (threw ??= stack) });
     const ended = { ...run, history: run.execution.history };
-    return createDigest(ended, thrown[0] ?? null);
+    return createDigest(ended, threw ?? null);
   } catch (error) {
     if (error instanceof UnsupportedUse)
       return { ...createHarnessErrorDigest(error), endsCampaign: error.message };
-    return createCrashDigest(thrown[0] ?? error);
+    return threw === undefined ? createHarnessErrorDigest(error) : createCrashDigest(threw);
   }
-}
-
-/**
- * Extracts exceptions from a node's log. The cluster may survive a crashed node, so the log is the
- * only evidence.
- */
-function findExceptions(log: string): readonly string[] {
-  const [, message] = /the protocol threw: ([^]*?)(?:; input: |\n\d+\.\d+ |$)/u.exec(log) ?? [];
-  return message === undefined ? [] : [message];
 }

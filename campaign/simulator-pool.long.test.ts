@@ -46,10 +46,10 @@ describe('the simulator pool', () => {
     }
   });
 
-  it('reports a run that throws as crashed, and continues', async () => {
+  it('reports a run that throws as a harness error, and continues', async () => {
     const broken = { ...smallPlan(2), system: 'no-such-system' };
     const found = await digests([{ plan: broken }, { plan: smallPlan(3) }], 1);
-    expect(found.get(2)).toMatchObject({ outcome: 'crashed' });
+    expect(found.get(2)).toMatchObject({ outcome: 'unknown', gap: 'harness-error' });
     expect(found.get(2)?.reason).toContain('no-such-system');
     expect(found.get(2)?.stack).toContain('at ');
     expect(found.get(3)?.outcome).toBe('valid');

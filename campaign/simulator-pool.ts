@@ -4,7 +4,7 @@ import { forEachConcurrent } from '../core/concurrent/for-each-concurrent.ts';
 import { entryUrl } from '../core/entry-point.ts';
 import type { Json } from '../core/json.ts';
 import type { Plan } from '../core/run.ts';
-import { type Digest, createCrashDigest, createTimeoutDigest } from './digest.ts';
+import { type Digest, createHarnessErrorDigest, createTimeoutDigest } from './digest.ts';
 import type { TaskResponse, Task } from './thread.ts';
 
 /** Wall-clock limit per run. A simulated minute normally takes less than a second. */
@@ -102,7 +102,7 @@ interface Thread {
 function toDigest(answer: TaskOutcome): Digest {
   if (answer.kind === 'simulated') return answer.digest;
   if (answer.kind === 'overdue') return createTimeoutDigest(deadlineMs);
-  return createCrashDigest(
+  return createHarnessErrorDigest(
     answer.kind === 'died' ? answer.error : new Error(describeTaskFailure(answer)),
   );
 }

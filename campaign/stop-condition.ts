@@ -11,13 +11,21 @@ export interface CampaignLimits {
   readonly save: number;
 }
 
+/** Why some seeds of a campaign did not run. See `CampaignSummary`. */
+export interface Ending {
+  readonly endedEarly: string | null;
+  readonly reachedTimeLimit: boolean;
+}
+
+export const completeEnding: Ending = { endedEarly: null, reachedTimeLimit: false };
+
 /**
  * Stops a campaign early on a time limit, a failure limit or an interrupt, and reports the reason.
  */
 export interface StopCondition extends Disposable {
   readonly signal: AbortSignal;
   consider(line: ResultLine): void;
-  why(): string;
+  why(): Ending;
 }
 
 /**
@@ -38,9 +46,13 @@ export function createStopCondition(
       if (failures !== null && failed >= failures) enough.abort();
     },
     why() {
-      if (interrupted?.aborted === true) return 'ended early by the user';
-      if (late.signal.aborted) return 'the time limit ran out';
-      return failures === 1 ? 'ended at the first failure' : `ended after ${failed} failures`;
+      if (interrupted?.aborted === true)
+        return { endedEarly: 'ended early by the user', reachedTimeLimit: false };
+      if (late.signal.aborted)
+        return { endedEarly: 'the time limit ran out', reachedTimeLimit: true };
+      const endedEarly =
+        failures === 1 ? 'ended at the first failure' : `ended after ${failed} failures`;
+      return { endedEarly, reachedTimeLimit: false };
     },
     [Symbol.dispose]: () => cancel?.(),
   };

@@ -1,25 +1,25 @@
-import { labelFailureKind } from '../core/display-labels.ts';
-import type {
-  CampaignSummary,
-  CombinationSummary,
-  Group,
-} from '../reports/campaign/campaign-summary.ts';
-import { describeCombination } from '../reports/campaign/tables.ts';
+import { decide } from '../core/decision.ts';
+import { maskSecrets } from '../core/secrets/mask.ts';
+import { shellQuote } from '../core/shell-quote.ts';
+import type { CampaignSummary, CombinationSummary } from '../reports/campaign/campaign-summary.ts';
 import { count, plural } from '../reports/format.ts';
 import { exitCodes } from '../core/exit-codes.ts';
 import { formatRunCommand } from '../api/plan/command-line.ts';
+import { type CampaignFacts, campaignConditions } from './conditions.ts';
 import { listCoveragePoints } from './coverage.ts';
 import {
   type CampaignPlan,
   parseCombinationFlags,
   describeVariedOptions,
+  isOfThisVersion,
 } from './campaign-plan.ts';
 import type { Planner } from './combinations.ts';
 import type { FailureGroups } from './failure-groups.ts';
 import type { ResultLine } from './result-line.ts';
+import type { Ending } from './stop-condition.ts';
 import { type Tally, totalRuns } from './tally.ts';
 
-export interface SummaryInput {
+export interface SummaryInput extends Ending {
   readonly plan: CampaignPlan;
   readonly path: string;
   readonly workers: number;
@@ -29,7 +29,6 @@ export interface SummaryInput {
   readonly tally: Tally;
   readonly groups: FailureGroups;
   readonly elapsedMs: number;
-  readonly endedEarly: string | null;
   readonly problems: readonly string[];
 }
 
@@ -42,18 +41,24 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
   const commandOf = ({ combination, seed }: ResultLine): string => {
     const planner = planners[combination];
     if (planner === undefined) throw new Error(`expected a combination ${combination}, found none`);
-    return formatRunCommand(planner.planFor(seed), planner.parts.system);
+    return formatSeedCommand(plan, planner, seed);
   };
-  const combinations = planners.map((_, index) => combinationSummary(input, index));
-  const failures = groups.list(['invalid', 'crashed'], commandOf);
-  const unknowns = groups.list(['unknown'], commandOf);
-  const outcomes = tally.counts();
-  const { valid, reason } = computeVerdict({ combinations, failures, unknowns, outcomes });
-  const { dtest, node, startedAt, command, seeds, shard } = plan;
+  const facts = {
+    reachedTimeLimit: input.reachedTimeLimit,
+    done: tally.done(),
+    total: input.totals.reduce((sum, each) => sum + each, 0),
+    outcomes: tally.counts(),
+    combinations: planners.map((_, index) => combinationSummary(input, index)),
+    failures: groups.list(['invalid', 'crashed'], commandOf),
+    unknowns: groups.list(['unknown'], commandOf),
+  };
+  const { valid, unmet } = decide(campaignConditions, { ...facts, gaps: tally.gaps() });
+  const reason = unmet[0]?.reason ?? describeSuccess(facts);
+  const { dtest, node, startedAt, seeds, shard } = plan;
   return {
     schema: 1,
     path: input.path,
-    command,
+    command: withVersion(plan.command, plan),
     startedAt,
     dtest,
     node,
@@ -64,16 +69,11 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
     reason: endedEarly === null ? reason : `${reason}; ${endedEarly}`,
     exitCode: exitCodes[valid],
     endedEarly,
-    done: tally.done(),
-    total: input.totals.reduce((sum, each) => sum + each, 0),
-    outcomes,
+    ...facts,
     elapsedMs: Math.round(elapsedMs),
     seedsPerSecond: elapsedMs > 0 ? (1000 * tally.done()) / elapsedMs : 0,
     virtualMs: tally.virtualMs(),
     events: tally.events(),
-    combinations,
-    failures,
-    unknowns,
     faults: tally
       .faults()
       .map((each) => ({ ...each, effective: each.bit, runsAffected: each.runsBitten })),
@@ -106,36 +106,24 @@ function combinationSummary(
   };
 }
 
-/**
- * Computes the campaign's verdict. One violation or exception makes it invalid. Otherwise it is
- * valid if every combination has at least one valid run, and unknown if not. Inconclusive runs are
- * counted in the reason.
- */
-function computeVerdict(
-  summary: Pick<CampaignSummary, 'combinations' | 'failures' | 'unknowns' | 'outcomes'>,
-): Pick<CampaignSummary, 'valid' | 'reason'> {
-  const { combinations, failures, unknowns, outcomes: counts } = summary;
-  const runs = totalRuns(counts);
-  if (failures.length > 0) {
-    const failed = counts.invalid + counts.crashed;
-    const reason = `${count(failed)} of ${plural(runs, 'run')} failed, with ${plural(failures.length, 'kind')} of failure${describeSmallestFailure(failures)}`;
-    return { valid: 'invalid', reason };
-  }
-  const idle = combinations.filter(({ total, outcomes }) => total > 0 && outcomes.valid === 0);
-  if (idle.length > 0 || runs === 0) {
-    const [some] = idle;
-    const name = some === undefined ? '' : describeCombination(some);
-    const why = unknowns[0]?.kind ?? 'none was run';
-    const reason = `no run of ${name} was conclusive (${why})`;
-    return { valid: 'unknown', reason };
-  }
-  const rest = counts.unknown > 0 ? `; ${count(counts.unknown)} more inconclusive` : '';
-  const reason = `no failure in ${plural(counts.valid, 'run')} of ${plural(combinations.length, 'combination')}${rest}`;
-  return { valid: 'valid', reason };
+function describeSuccess({ outcomes, combinations }: Omit<CampaignFacts, 'gaps'>): string {
+  const rest = outcomes.unknown > 0 ? `; ${count(outcomes.unknown)} more inconclusive` : '';
+  return `no failure in ${plural(outcomes.valid, 'run')} of ${plural(combinations.length, 'combination')}${rest}`;
 }
 
-function describeSmallestFailure([first]: readonly Group[]): string {
-  const size = first?.examples[0]?.operations ?? 0;
-  const takes = size > 0 ? `; the smallest has ${plural(size, 'operation')}` : '';
-  return `${takes}: ${labelFailureKind(first?.kind ?? '')}`;
+/** Only the campaign's own version knows what a seed chose, so another one leaves that to the command. */
+function formatSeedCommand(campaign: CampaignPlan, planner: Planner, seed: number): string {
+  const plan = planner.planFor(seed);
+  if (isOfThisVersion(campaign)) return formatRunCommand(plan, planner.parts.system);
+  const { workload, words, parents = [] } = planner.combination;
+  // A derived seed depends on the rest of its campaign.
+  if (parents.length > 0) return withVersion(campaign.command, campaign);
+  const world = words.includes('--world') ? [] : ['--world', plan.world];
+  const args = ['dtest', 'run', workload, ...words, ...world, '--seed', String(seed)];
+  return withVersion(args.map((arg) => shellQuote(maskSecrets(arg))).join(' '), campaign);
+}
+
+function withVersion(command: string, plan: CampaignPlan): string {
+  // The version is saved data, and a line break in it would end the comment.
+  return isOfThisVersion(plan) ? command : `${command} # needs dtest ${encodeURI(plan.dtest)}`;
 }

@@ -6,6 +6,7 @@ import {
   type OutcomeCounts,
   outcomes,
 } from '../reports/campaign/campaign-summary.ts';
+import type { Gap } from './digest.ts';
 import { type ResultLine, countEffectiveFaults, countOperations } from './result-line.ts';
 
 /** Aggregates statistics of many runs in constant memory. */
@@ -13,6 +14,7 @@ export interface Tally {
   add(line: ResultLine): void;
   done(): number;
   counts(): OutcomeCounts;
+  gaps(): Readonly<Record<Gap, number>>;
   /** Returns a combination's outcome counts and its throughput in seeds per second per thread. */
   combination(index: number): { readonly counts: OutcomeCounts; readonly seedsPerSecond: number };
   faults(): readonly FaultSummary[];
@@ -38,6 +40,7 @@ type Counter = Record<Outcome, number>;
 /** Creates an accumulator of statistics over a campaign's runs. */
 export function createTally(combinations: number): Tally {
   const counts = zeroCounts();
+  const gaps = { 'unrepeated-failure': 0, hang: 0, 'harness-error': 0 };
   const parts = Array.from({ length: combinations }, () => ({
     counts: zeroCounts(),
     wallMs: 0,
@@ -52,6 +55,7 @@ export function createTally(combinations: number): Tally {
   return {
     add(line) {
       counts[line.outcome]++;
+      if (line.gap !== undefined) gaps[line.gap]++;
       const part = parts[line.combination];
       if (part !== undefined) {
         part.counts[line.outcome]++;
@@ -72,6 +76,7 @@ export function createTally(combinations: number): Tally {
     },
     done: () => totalRuns(counts),
     counts: () => ({ ...counts }),
+    gaps: () => ({ ...gaps }),
     combination(index) {
       const { counts: own, wallMs } = parts[index] ?? { counts: zeroCounts(), wallMs: 0 };
       return {

@@ -1,4 +1,3 @@
-import { defaultSettleMs } from '../../checkers/final-reads.ts';
 import type { Checker } from '../../core/checker.ts';
 import { suggestWeakerGuarantee } from '../../core/guarantee.ts';
 import type { Plan } from '../../core/run.ts';
@@ -33,7 +32,7 @@ export const runCheckerOptions = {
     description:
       'Deadline for the system to converge after the workload, such as 10s. ' +
       `The run ends as soon as it has. Default: ${defaultDeadlineMs / 1000}s if the guarantee is ` +
-      `eventual; ${defaultSettleMs / 1000}s for a simulated protocol.`,
+      'eventual.',
   },
   consistency: describeRunFlag('consistency'),
   assume: { ...describeRunFlag('assume'), kind: 'several', campaign: 'none' },

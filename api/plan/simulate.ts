@@ -1,3 +1,4 @@
+import type { Thrown } from '../../core/cluster.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import { type Execution, executeTest } from '../../runner/execute.ts';
 import { evaluateRun } from '../../runner/verdict/evaluate.ts';
@@ -26,15 +27,17 @@ export interface SimulateOptions {
   readonly trace?: Trace;
   /** See `SimulationOptions`. */
   readonly isUnoptimized?: boolean;
+  /** Receives the nodes' exceptions, also in a run that is then aborted. */
+  readonly onThrow?: (thrown: Thrown) => void;
 }
 
 /** Simulates and checks a plan in memory, for campaigns, shrinking and benchmarks. */
 export async function simulate(
   plan: Plan,
-  { parts, listener = {}, trace, isUnoptimized = false }: SimulateOptions = {},
+  { parts, listener = {}, trace, isUnoptimized = false, onThrow }: SimulateOptions = {},
 ): Promise<SimulationResult> {
   const found = parts ?? (await loadParts(plan));
-  const world = createSimulatedWorld({ trace, isUnoptimized });
+  const world = createSimulatedWorld({ trace, isUnoptimized }, onThrow);
   const { time, reached } = world;
   const test = createTest(
     { plan, parts: found, world, keep: false },

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
 import { plural } from '../../reports/format.ts';
-import { exitCodes } from '../../core/exit-codes.ts';
 import { openJournal } from '../../results/journal.ts';
 import { markAsLocal } from '../../results/local-mark.ts';
 import { UsageError } from '../../core/failure.ts';
@@ -22,9 +21,11 @@ import type { Planner } from '../combinations.ts';
 import { createRunOrder } from '../run-order.ts';
 import type { ResultLine } from '../result-line.ts';
 import { createSavedPlanner } from '../saved-planners.ts';
-import { restoreProgress } from '../saved-progress.ts';
-import { countSeeds, parseSeeds } from '../seeds.ts';
-import { parseShard } from '../shard.ts';
+import { type CompletedRuns, restoreProgress } from '../saved-progress.ts';
+import { countSeeds, iterateSeeds, parseSeeds } from '../seeds.ts';
+import { allRuns, parseShard, shardIncludes } from '../shard.ts';
+import { hasReachedTimeLimit } from '../older-results.ts';
+import { completeEnding } from '../stop-condition.ts';
 import { summarizeCampaign } from '../summarize.ts';
 import { writeSummary } from '../write-summary.ts';
 import { type OrderedResults, indexResults } from './ordered-results.ts';
@@ -45,7 +46,7 @@ export interface MergeStep {
 
 /**
  * Merges campaigns that were run with `shard`. Apart from timing, the result equals that of a
- * single machine. A missing shard turns a valid verdict into unknown; `campaign` with `resume` runs
+ * single machine. A missing or interrupted shard turns a valid verdict into unknown; `campaign` with `resume` runs
  * the missing seeds.
  */
 export async function merge(call: MergeOptions): Promise<CampaignSummary> {
@@ -115,12 +116,14 @@ async function summarizeMerged(
 ): Promise<CampaignSummary> {
   const { plan, lines, saved } = await openCampaign('', path);
   const seeds = parseSeeds(plan.seeds);
-  const { tally, groups, wallMs } = restoreProgress({ lines, saved, seeds, planners });
+  const { tally, groups, done, wallMs } = restoreProgress({ lines, saved }, seeds, planners);
   const total = countSeeds(seeds) * planners.length;
-  const gaps = tally.done() < total ? describeGaps(parts) : [];
-  const ends = parts.flatMap(({ summary }) => summary?.endedEarly ?? []);
+  const ending =
+    tally.done() === total
+      ? completeEnding
+      : { endedEarly: describeGaps(parts), reachedTimeLimit: isCutByTimeLimit(plan, parts, done) };
   const workers = parts.reduce((sum, part) => sum + (part.summary?.workers ?? 1), 0);
-  const summary = summarizeCampaign({
+  return summarizeCampaign({
     plan,
     path,
     planners,
@@ -130,19 +133,49 @@ async function summarizeMerged(
     totals: planners.map(() => countSeeds(seeds)),
     // As if the shards had run in parallel.
     elapsedMs: wallMs / workers,
-    endedEarly: [...new Set([...gaps, ...ends])].join('; ') || null,
+    ...ending,
     problems: [...new Set(parts.flatMap((part) => part.summary?.problems ?? []))],
   });
-  // A missing shard might have found a failure.
-  if (gaps.length === 0 || summary.valid !== 'valid') return summary;
-  return { ...summary, valid: 'unknown', exitCode: exitCodes.unknown };
+}
+
+/** Whether every missing run belongs to a shard that reached its time limit and has all its results. */
+function isCutByTimeLimit(
+  plan: CampaignPlan,
+  parts: readonly CampaignShard[],
+  done: CompletedRuns,
+): boolean {
+  const limited = parts
+    .filter(
+      ({ summary, lines }) =>
+        summary !== null &&
+        hasReachedTimeLimit(summary) &&
+        countLines(lines) === summary.done,
+    )
+    .map(({ plan: { shard } }) => (shard === undefined ? allRuns : parseShard(shard)));
+let seedAt = 0;
+for (const seed of iterateSeeds(parseSeeds(plan.seeds))) {
+for (const combination of plan.combinations.keys()) {
+if (done.has({ combination, seed })) continue;
+if (!limited.some((shard) => shardIncludes(shard, seedAt, combination))) return false;
+}
+seedAt++;
+}
+return true;
+}
+
+function countLines(lines: Iterable<ResultLine>): number {
+let count = 0;
+for (const _ of lines) count++;
+return count;
 }
 
 const maxListedShards = 20;
 
-/** Describes missing shards and campaigns that ended without a summary. */
-function describeGaps(parts: readonly CampaignShard[]): readonly string[] {
-  const cutOff = parts.filter(({ summary }) => summary === null);
+/** Describes the shards that are missing or ended early. */
+function describeGaps(parts: readonly CampaignShard[]): string {
+  const ends = parts.flatMap(({ path, summary }) =>
+    summary === null ? `cut off: ${path}` : (summary.endedEarly ?? []),
+  );
   const shards = parts.flatMap(({ plan }) =>
     plan.shard === undefined ? [] : parseShard(plan.shard),
   );
@@ -153,5 +186,8 @@ function describeGaps(parts: readonly CampaignShard[]): readonly string[] {
   const hidden = missing.length - maxListedShards;
   const listed = `${missing.slice(0, maxListedShards).join(', ')}${hidden > 0 ? ` and ${hidden} more` : ''}`;
   const gap = `missing: ${missing.length === 1 ? 'shard' : 'shards'} ${listed} of ${of}`;
-  return [...(missing.length === 0 ? [] : [gap]), ...cutOff.map(({ path }) => `cut off: ${path}`)];
+  return (
+    [...(missing.length === 0 ? [] : [gap]), ...new Set(ends)].join('; ') ||
+    'the shards lack some results'
+  );
 }

@@ -96,7 +96,7 @@ describe('dtest campaign', () => {
       if (line.includes('ending after')) break;
     }
     const { exitCode, stdout } = await child;
-    expect([exitCode, stdout.includes('ended early by the user')]).toEqual([0, true]);
+    expect([exitCode, stdout.includes('ended early by the user')]).toEqual([2, true]);
     const path = /--resume (\S+)/u.exec(stdout)?.[1] ?? '';
     const before = textOf(path, 'results.jsonl');
     expect(before.trim().split('\n').length).toBeLessThan(12);
@@ -118,6 +118,7 @@ describe('dtest campaign', () => {
     expect(failed.endedEarly).toBe('ended at the first failure');
     const late = await campaign(...args, '--nemesis', 'kill', '--time-limit', '100ms');
     expect([late.endedEarly, late.done < late.total]).toEqual(['the time limit ran out', true]);
+    expect([late.reachedTimeLimit, late.exitCode]).toEqual([true, late.outcomes.valid > 0 ? 0 : 2]);
   });
 
   it('is unknown if all runs of a combination are inconclusive', async () => {
@@ -142,13 +143,16 @@ describe('dtest campaign', () => {
     expect([exitCode, stderr.includes(message)], stderr).toEqual([254, true]);
   });
 
-  it('does not resume a campaign of another dtest version or other code', async () => {
+  it('never combines the results of two versions or of changed code', async () => {
     const { path } = await campaign(...small, '--nemesis', 'none', '--seeds', '1');
     const file = join(directory, path, 'campaign.json');
-    const plan = JSON.parse(readFileSync(file, 'utf8')) as object;
+    const plan = { ...(JSON.parse(readFileSync(file, 'utf8')) as object), seeds: '1..2' };
     writeFileSync(file, JSON.stringify({ ...plan, dtest: '0.0.1' }));
-    const older = await dtest('campaign', '--resume', path);
-    expect([older.exitCode, older.stderr.includes('got one of 0.0.1')]).toEqual([254, true]);
+    const before = textOf(path, 'results.jsonl');
+    const rerun = await campaign('--resume', path, '--workers', '1');
+    expect([rerun.done, rerun.exitCode, rerun.path === path]).toEqual([2, 0, false]);
+    expect(rerun.problems).toEqual([expect.stringContaining('was begun by dtest 0.0.1')]);
+    expect(textOf(path, 'results.jsonl')).toBe(before);
     writeFileSync(file, JSON.stringify(plan));
     const results = join(directory, path, 'results.jsonl');
     writeFileSync(results, readFileSync(results, 'utf8').replace(/"events":\d+/u, '"events":1'));

@@ -1,6 +1,6 @@
 import type { Validity } from '../../core/verdict.ts';
 
-/** The outcome of a campaign run: its verdict, or `crashed` if it threw an exception. */
+/** The outcome of a campaign run: its verdict, or `crashed` if a node threw an exception. */
 export type Outcome = Validity | 'crashed';
 
 export const outcomes: readonly Outcome[] = ['valid', 'invalid', 'crashed', 'unknown'];
@@ -27,6 +27,8 @@ export interface CampaignSummary {
   readonly reason: string;
   /** The reason why the campaign stopped before running all seeds, or `null`. */
   readonly endedEarly: string | null;
+  /** Whether only `--time-limit` kept seeds from running. Absent from summaries of older versions. */
+  readonly reachedTimeLimit?: boolean;
   readonly exitCode: number;
   readonly done: number;
   readonly total: number;

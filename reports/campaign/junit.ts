@@ -1,6 +1,11 @@
 import { labelFailureKind } from '../../core/display-labels.ts';
 import { plural } from '../format.ts';
-import { type JunitProblem, formatClassName, junitDocument } from '../junit-document.ts';
+import {
+  type JunitCase,
+  type JunitProblem,
+  formatClassName,
+  junitDocument,
+} from '../junit-document.ts';
 import type { CampaignSummary, Group } from './campaign-summary.ts';
 
 /**
@@ -9,17 +14,26 @@ import type { CampaignSummary, Group } from './campaign-summary.ts';
  */
 export function renderCampaignJunit(summary: CampaignSummary): string {
   const { combinations, command, seeds } = summary;
+  const cases = combinations.map((each, index): JunitCase => ({
+    name: [each.nemesis, each.settings].filter((part) => part !== '').join(', '),
+    className: formatClassName(each.system, each.workload),
+    problem: findProblem(summary, index),
+  }));
+  // A campaign can be unknown although each of its combinations has valid runs.
+  if (summary.valid === 'unknown') {
+    const text = listing(summary.unknowns);
+    cases.push({
+      name: 'verdict',
+      problem: { kind: 'failure', type: 'unknown', message: summary.reason, text },
+    });
+  }
   return junitDocument({
     name: 'campaign',
     className: 'dtest.campaign',
     startedAt: summary.startedAt,
     seconds: summary.elapsedMs / 1000,
     properties: { seed: seeds, command },
-    cases: combinations.map((each, index) => ({
-      name: [each.nemesis, each.settings].filter((part) => part !== '').join(', '),
-      className: formatClassName(each.system, each.workload),
-      problem: findProblem(summary, index),
-    })),
+    cases,
     output: `${command}\n${summary.path}/summary.html`,
   });
 }
@@ -43,9 +57,11 @@ function findProblem(summary: CampaignSummary, index: number): JunitProblem | nu
   return { kind: 'failure', type: 'unknown', message: 'all runs were inconclusive', text };
 }
 
-function listing(groups: readonly Group[], index: number): string {
+function listing(groups: readonly Group[], index?: number): string {
   const lines = groups.flatMap(({ kind, examples }) => {
-    const matching = examples.filter(({ combination }) => combination === index);
+    const matching = examples.filter(
+      ({ combination }) => index === undefined || combination === index,
+    );
     return matching.length === 0
       ? []
       : [

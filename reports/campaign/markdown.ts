@@ -20,6 +20,10 @@ export function renderCampaignMarkdown(summary: CampaignSummary): string {
     ...section('Failures', failures),
     ...section('Inconclusive', unknowns),
     formatMarkdownTable(buildCampaignFaultTable(summary)),
+    summary.problems
+      .slice(0, 20)
+      .map((problem) => `- ${cell(problem, 500)}`)
+      .join('\n'),
     fenced(summary.command),
   ];
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;

@@ -26,7 +26,7 @@ export function renderCampaignPage(summary: CampaignSummary): Promise<string> {
     id: 'unknowns',
     title: 'Inconclusive runs',
     about:
-      'These runs are neither valid nor invalid: their faults had no effect, or the check could not finish.',
+      'These runs are neither valid nor invalid: they proved too little, did not finish, or failed without repeating the failure.',
     groups: summary.unknowns,
   });
   return renderDocument({

@@ -35,7 +35,10 @@ export interface SimulatedWorld extends World {
  * Creates an in-memory world on virtual time, in which a seed determines the execution. Use a new
  * one for each run.
  */
-export function createSimulatedWorld(options?: SimulationOptions): SimulatedWorld {
+export function createSimulatedWorld(
+  options?: SimulationOptions,
+  onThrow?: (thrown: Thrown) => void,
+): SimulatedWorld {
   const time = createSimulation(options);
   const reached = new Set<string>();
   return {
@@ -43,7 +46,7 @@ export function createSimulatedWorld(options?: SimulationOptions): SimulatedWorl
     time,
     reached,
     unavailable: () => Promise.resolve(null),
-    start: (wanted) => start(time, reached, wanted),
+    start: (wanted) => start(time, reached, wanted, onThrow),
     clean: () => Promise.resolve([]),
   };
 }
@@ -58,6 +61,7 @@ async function start(
   time: Simulation,
   reached: Set<string>,
   options: WorldOptions,
+  onThrow?: (thrown: Thrown) => void,
 ): Promise<Cluster & Quiescence & Ambushable> {
   const { system, nodes, settings, seed = 0, conditions = defaultConditions } = options;
   const protocol = system.simulation?.createProtocol?.(settings);
@@ -103,6 +107,7 @@ async function start(
       ...createHooks(id, { time, invariantWatch, ambushes }),
       onThrow(each) {
         if (thrown.length < maxThrown) thrown.push(each);
+        onThrow?.(each);
       },
       onDeath: coverage.killed,
       moments: coveragePoints.filter(({ of }) => of === 'killed'),

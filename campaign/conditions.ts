@@ -1,0 +1,65 @@
+import { type Condition, met, notEstablished, violated } from '../core/decision.ts';
+import { labelFailureKind } from '../core/display-labels.ts';
+import type { CampaignSummary } from '../reports/campaign/campaign-summary.ts';
+import { describeCombination } from '../reports/campaign/tables.ts';
+import { count, plural } from '../reports/format.ts';
+import type { Gap } from './digest.ts';
+
+export interface CampaignFacts extends Pick<
+  CampaignSummary,
+  'done' | 'total' | 'reachedTimeLimit' | 'outcomes' | 'combinations' | 'failures' | 'unknowns'
+> {
+  readonly gaps: Readonly<Record<Gap, number>>;
+}
+
+/** What a valid campaign requires, whether it is local, queued, resumed or merged. */
+export const campaignConditions: readonly Condition<CampaignFacts>[] = [
+  {
+    id: 'no-run-failed',
+    assess({ failures, outcomes, done }) {
+      const [smallest] = failures;
+      if (smallest === undefined) return met;
+      const size = smallest.examples[0]?.operations ?? 0;
+      const takes = size > 0 ? `; the smallest has ${plural(size, 'operation')}` : '';
+      return violated(
+        `${count(outcomes.invalid + outcomes.crashed)} of ${plural(done, 'run')} failed, with ${plural(failures.length, 'kind')} of failure${takes}: ${labelFailureKind(smallest.kind)}`,
+      );
+    },
+  },
+  forbidGap(
+    'every-failure-repeated',
+    'unrepeated-failure',
+    'failed, but not repeatably: the system is not deterministic',
+  ),
+  forbidGap('no-run-hung', 'hang', 'did not end'),
+  forbidGap('no-harness-error', 'harness-error', 'ended with an error instead of a verdict'),
+  {
+    id: 'every-seed-ran',
+    assess: ({ done, total, reachedTimeLimit }) =>
+      done === total || reachedTimeLimit === true
+        ? met
+        : notEstablished(`only ${count(done)} of ${plural(total, 'run')} finished`),
+  },
+  {
+    id: 'every-combination-passed',
+    assess({ combinations, unknowns, done }) {
+      if (done === 0) return notEstablished('no seed was run');
+      const untested = combinations.find(
+        ({ total, outcomes }) => total > 0 && outcomes.valid === 0,
+      );
+      if (untested === undefined) return met;
+      const why = untested.done === 0 ? 'none was run' : (unknowns[0]?.kind ?? 'all failed');
+      return notEstablished(`no run of ${describeCombination(untested)} was conclusive (${why})`);
+    },
+  },
+];
+
+function forbidGap(id: string, gap: Gap, predicate: string): Condition<CampaignFacts> {
+  return {
+    id,
+    assess: ({ gaps, done }) =>
+      gaps[gap] === 0
+        ? met
+        : notEstablished(`${count(gaps[gap])} of ${plural(done, 'run')} ${predicate}`),
+  };
+}
