@@ -47,6 +47,7 @@ describe('any value that isMessage accepts', () => {
     const input = fc.oneof(anyMessage, anyRequest, fc.constantFrom('tick', 'persisted' as const));
     expectSingleReplies(balancer, {
       actions: fc.array(input, { maxLength: 60, size: 'max' }),
+      kinds: all,
       runs: 500,
       start: (state) => (action, id) => {
         if (action === 'tick') return [{ kind: action }];

@@ -115,6 +115,7 @@ function testMessages<Inner extends { readonly numbers: number }, Message extend
         actions: fc
           .tuple(inputs, node)
           .map(([all, from]) => all.map((each) => ({ ...each, from }))),
+        kinds: [...ofStore, ...ofOverlay],
         runs: 1000,
         start(state) {
           const first = { keys: state.numbers, ring: state.overlay.numbers };

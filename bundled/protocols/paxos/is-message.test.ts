@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { isPaxosMessage } from './is-message.ts';
 import type { PaxosMessage } from './messages.ts';
 import { paxos } from './paxos.ts';
-import { expectFieldsChecked, firstOfThree, wrongValues } from '../testing/messages.ts';
+import { expectFieldsChecked, firstOfThree, trackKinds, wrongValues } from '../testing/messages.ts';
 
 const ballot = { round: 3, node: 'n2' };
 
@@ -80,6 +80,7 @@ const anyMessage = fc.record({
   ballot: anyBallot,
   promised: anyBallot,
   granted: fc.boolean(),
+  goesOn: fc.boolean(),
   commands: fc.array(command, { maxLength: 4 }),
   reports: fc.array(fc.tuple(slot, slot, fc.constant('n3'), command), { maxLength: 2 }),
   values: fc.array(fc.tuple(slot, fc.constant('n3'), command), { maxLength: 4 }),
@@ -107,7 +108,8 @@ describe('any value that passes isMessage', () => {
         arbitrary: fc.constantFrom('tick', 'persisted', 'propose', 'read', 'administer' as const),
       },
     );
-    const property = fc.property(fc.array(input, { maxLength: 60 }), (inputs) => {
+    const tracked = trackKinds(messages);
+    const property = fc.property(fc.array(input, { maxLength: 60, size: 'max' }), (inputs) => {
       const state = paxos.init({ ...firstOfThree, settings: { alpha: '3' } });
       let nowMs = 0;
       for (const each of inputs) {
@@ -121,11 +123,13 @@ describe('any value that passes isMessage', () => {
           paxos.step(state, { kind: each, id: 3, request }, nowMs);
         } else if (each === 'read') paxos.step(state, { kind: each, id: 2 }, nowMs);
         else if (paxos.isMessage(each)) {
+          tracked.add(each);
           paxos.step(state, { kind: 'message', from: 'n2', message: each }, nowMs);
         }
       }
       expect(state.applied).toBe(state.chosen);
     });
     fc.assert(property, { numRuns: 2000 });
+    tracked.expectAll();
   });
 });

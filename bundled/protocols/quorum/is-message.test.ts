@@ -66,6 +66,7 @@ describe('any value that isMessage accepts', () => {
     );
     expectSingleReplies(quorum, {
       actions: fc.array(input, { maxLength: 60, size: 'max' }),
+      kinds: all,
       runs: 1000,
       start: (state) => (action, id) => {
         if (action === 'tick') return [{ kind: action }];

@@ -5,7 +5,7 @@ import { isRaftMessage } from './is-message.ts';
 import { lastIndexOf } from './log.ts';
 import type { RaftMessage } from './messages.ts';
 import { raft } from './raft.ts';
-import { firstOfThree } from '../testing/messages.ts';
+import { firstOfThree, trackKinds } from '../testing/messages.ts';
 
 const index = fc.oneof(fc.nat(8), fc.nat(), fc.constant(2 ** 48));
 const term = fc.oneof(fc.integer({ min: 1, max: 6 }), fc.constant(2 ** 40));
@@ -129,10 +129,26 @@ describe('a node that receives arbitrary messages', () => {
       { weight: 6, arbitrary: plausible.filter(isRaftMessage) },
       { weight: 1, arbitrary: fc.constantFrom('tick', 'propose', 'read', 'compact') },
     ),
-    { maxLength: 60 },
+    { maxLength: 60, size: 'max' },
   );
 
   it('does not crash, stays consistent and sends only valid messages', () => {
+    const kinds: Record<RaftMessage['kind'], true> = {
+      'pre-vote': true,
+      'pre-vote-reply': true,
+      vote: true,
+      'vote-reply': true,
+      append: true,
+      'append-reply': true,
+      'append-refusal': true,
+      commit: true,
+      heartbeat: true,
+      'heartbeat-reply': true,
+      snapshot: true,
+      'snapshot-reply': true,
+      'timeout-now': true,
+    };
+    const tracked = trackKinds(Object.keys(kinds).map((kind) => ({ kind })));
     fc.assert(
       fc.property(inputs, fc.constantFrom('index', 'lease'), (script, reads) => {
         const settings = { reads, snapshotChunk: '2', keepEntries: '1' };
@@ -141,6 +157,7 @@ describe('a node that receives arbitrary messages', () => {
         let written = 0;
         let applied = 0;
         const take = (input: ConsensusInput<RaftMessage>): void => {
+          if (input.kind === 'message') tracked.add(input.message);
           for (const effect of raft.step(state, input, nowMs)) {
             if (effect.kind === 'send') expect(isRaftMessage(effect.message)).toBe(true);
             if (effect.kind === 'persist' || effect.kind === 'compact') written += 1;
@@ -155,7 +172,9 @@ describe('a node that receives arbitrary messages', () => {
         };
         script.forEach((each, id) => {
           const from = id % 2 === 0 ? 'n2' : 'n3';
-          if (each === 'tick') nowMs = Math.max(nowMs, raft.wakeAt(state));
+          // A sole member has no timer.
+          if (each === 'tick' && raft.wakeAt(state) < Infinity)
+            nowMs = Math.max(nowMs, raft.wakeAt(state));
           if (each === 'tick') take({ kind: 'tick' });
           else if (each === 'compact') take({ kind: 'compact', index: applied, machine: 'state' });
           else if (each === 'read') take({ kind: 'read', id });
@@ -166,6 +185,7 @@ describe('a node that receives arbitrary messages', () => {
       }),
       { numRuns: 300 },
     );
+    tracked.expectAll();
   });
 
   it('ignores unknown senders', () => {

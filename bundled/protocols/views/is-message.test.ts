@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { isViewMessage } from './is-message.ts';
 import type { ViewMessage } from './messages.ts';
-import { expectFieldsChecked, wrongValues } from '../testing/messages.ts';
+import { stores } from '../index.ts';
+import { selectProtocol } from '../store.ts';
+import { expectAnyOrderHandled, expectFieldsChecked, wrongValues } from '../testing/messages.ts';
 
 /** One minimal message of each kind. */
 const messages: readonly ViewMessage[] = [
@@ -23,6 +25,16 @@ const messages: readonly ViewMessage[] = [
   { kind: 'snapshot', view: 2, index: 5, indexView: 1, size: 4, offset: 0, chunk: 'ab' },
   { kind: 'snapshot-reply', view: 2, index: 5, offset: 2 },
 ];
+
+it.each(['primary-backup', 'chain'] as const)(
+  '%s handles every kind of message in any order',
+  (name) => {
+    expectAnyOrderHandled(
+      selectProtocol(stores[name], {}),
+      messages.map((message) => ({ kind: 'agree', message })),
+    );
+  },
+);
 
 describe('isViewMessage', () => {
   it.each(messages)('accepts $kind, and rejects it if a field is missing or invalid', (message) => {
