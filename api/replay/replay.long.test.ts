@@ -31,5 +31,5 @@ it('a failure whose seed now gives another run is unknown, even within one versi
   });
   expect(exitCode).toBe(2);
   expect(json).toMatchObject({ valid: 'unknown', failures: 0, runs: [{ valid: 'valid' }] });
-  expect(text).toMatch(/^UNKNOWN .*does not show a fix.*a different history from line \d+/su);
+  expect(text).toMatch(/^. UNKNOWN .*does not show a fix.*a different history from line \d+/su);
 });

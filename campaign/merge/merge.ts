@@ -147,26 +147,24 @@ function isCutByTimeLimit(
   const limited = parts
     .filter(
       ({ summary, lines }) =>
-        summary !== null &&
-        hasReachedTimeLimit(summary) &&
-        countLines(lines) === summary.done,
+        summary !== null && hasReachedTimeLimit(summary) && countLines(lines) === summary.done,
     )
     .map(({ plan: { shard } }) => (shard === undefined ? allRuns : parseShard(shard)));
-let seedAt = 0;
-for (const seed of iterateSeeds(parseSeeds(plan.seeds))) {
-for (const combination of plan.combinations.keys()) {
-if (done.has({ combination, seed })) continue;
-if (!limited.some((shard) => shardIncludes(shard, seedAt, combination))) return false;
-}
-seedAt++;
-}
-return true;
+  let seedAt = 0;
+  for (const seed of iterateSeeds(parseSeeds(plan.seeds))) {
+    for (const combination of plan.combinations.keys()) {
+      if (done.has({ combination, seed })) continue;
+      if (!limited.some((shard) => shardIncludes(shard, seedAt, combination))) return false;
+    }
+    seedAt++;
+  }
+  return true;
 }
 
 function countLines(lines: Iterable<ResultLine>): number {
-let count = 0;
-for (const _ of lines) count++;
-return count;
+  let count = 0;
+  for (const _ of lines) count++;
+  return count;
 }
 
 const maxListedShards = 20;
