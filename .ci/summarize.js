@@ -2,6 +2,7 @@
 // (NAME.status), and for tests also Vitest's report (NAME.json). Exits with code 1 if anything failed.
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { isExpectedSkip } from './expected-skips.js';
 
 const maxSlowFiles = 20;
 const directory = process.argv[2];
@@ -41,7 +42,10 @@ function readStep(name) {
   const text = readFileSync(path, 'utf8');
   if (text === '') return { ...failed, failures: [`${name}: no test report, status ${status}`] };
   const { numPassedTests: passed, numPendingTests: skipped, testResults } = JSON.parse(text);
-  const failures = testResults.flatMap(listFailures);
+  const failures = testResults.flatMap((file) => [
+    ...listFailures(file),
+    ...listUnexpectedSkips(name, file),
+  ]);
   // An error outside any test is not in the report.
   if (failures.length === 0 && (status !== '0' || passed === 0)) {
     failures.push(`${name}: status ${status}, and ${passed} tests passed`);
@@ -58,6 +62,14 @@ function listFailures({ name, status, message, assertionResults }) {
   const tests = assertionResults.filter((test) => test.status === 'failed');
   if (tests.length === 0) return status === 'failed' ? [`${shorten(name)}: ${message}`] : [];
   return tests.map((test) => `${shorten(name)}: ${test.fullName}: ${test.failureMessages[0]}`);
+}
+
+function listUnexpectedSkips(step, { name, assertionResults }) {
+  return assertionResults
+    .filter(({ status }) => status !== 'passed' && status !== 'failed')
+    .map(({ fullName }) => `${shorten(name)}: ${fullName}`)
+    .filter((test) => !isExpectedSkip(step, test))
+    .map((test) => `${test}: skipped in ${step}, which .ci/expected-skips.js does not allow`);
 }
 
 /** Returns a path relative to the repository. Some stages run in a copy of it. */

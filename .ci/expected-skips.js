@@ -1,0 +1,81 @@
+// The tests that a step of `.ci/run` may skip. Any other skipped test fails its step, because it means
+// that a program is missing or that a condition is wrong.
+const isQuick = process.env.DTEST_CASES === 'some';
+const isRoot = process.getuid() === 0;
+
+/** Each entry of `tests` is a part of "FILE: FULL TITLE". */
+const expectations = [
+  {
+    reason: 'The corpus is not in the repository.',
+    appliesTo: () => process.env.DTEST_CORPUS === undefined,
+    tests: ['(skipped without the corpus)', '(skipped when absent)'],
+  },
+  {
+    reason: 'The step docker-as-root runs them.',
+    appliesTo: (step) => step === 'docker' || !isRoot,
+    tests: ['(needs root)'],
+  },
+  {
+    reason: 'The step published runs them.',
+    appliesTo: (step) => step === 'docker',
+    tests: ['api/run/published-ports.docker.test.ts'],
+  },
+  {
+    reason: 'Only a thorough run has the slowest tests.',
+    appliesTo: (step) => step === 'macos' || isQuick,
+    tests: [
+      'api/shrink/search-plan.test.ts',
+      'benchmark/compare/error-rates.test.ts',
+      'benchmark/run/staging.test.ts',
+      'checkers/linearizability/stream/stream.test.ts',
+      'checkers/work.test.ts',
+      'cli/installed.package.test.ts',
+      'cli/serve/server/serve.test.ts',
+      'histories/review/alternatives.test.ts',
+      'reports/charts/png.test.ts',
+      'scripts/build/entry-points.test.ts',
+    ],
+  },
+  {
+    reason: 'These contracts apply only to some faults and systems.',
+    appliesTo: () => true,
+    tests: [
+      'always leaves a quorum unaffected',
+      'counts every increment of a session once',
+      'responds to reads on an isolated node',
+      'reports the leader if forwarding is off',
+    ],
+  },
+  {
+    reason: 'They need a user who is not root, as in the step docker.',
+    appliesTo: (step) => step !== 'docker',
+    tests: ['without root, which is refused in advance'],
+  },
+  {
+    reason: 'Only root can mount file systems and create namespaces.',
+    appliesTo: () => !isRoot,
+    tests: ['a program in local', 'api/owner.test.ts', 'bundled/server/host.long.test.ts'],
+  },
+  {
+    reason: 'They need Linux, or a program that macOS lacks.',
+    appliesTo: (step) => step === 'macos',
+    tests: [
+      'api/owner.test.ts',
+      'docker/images/debian.test.ts',
+      'systems/custom/compose/compose-file.test.ts',
+      'worlds/local/cpu-control.test.ts',
+      'worlds/local/namespaces/support.test.ts',
+      'worlds/local/network-mode.test.ts',
+      'worlds/local/ports.test.ts',
+      'worlds/local/wall-clock.test.ts',
+    ],
+  },
+];
+
+export function isExpectedSkip(step, test) {
+  // This step selects its tests by title.
+  if (step === 'docker-as-root') return !test.endsWith('(needs root)');
+  return expectations.some(
+    ({ appliesTo, tests }) => appliesTo(step) && tests.some((part) => test.includes(part)),
+  );
+}
