@@ -28,12 +28,15 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: mamba-org/setup-micromamba@v2
+      # Ubuntu 24.04 denies user namespaces. A privileged container shares this setting with its host.
+      - run: echo 0 >/proc/sys/kernel/apparmor_restrict_unprivileged_userns
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: .ci/run ${{ matrix.stage }}
 
-  # Without root, .ci/run uses the runner's own Docker Engine.
+  # Without root, .ci/run uses the runner's own Docker Engine. It has a registry, so the stage published
+  # tests the public image of each database that has one.
   containers:
     name: ${{ matrix.stage }}
     runs-on: ubuntu-latest
@@ -47,7 +50,10 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 24
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run ${{ matrix.stage }}
+        env:
+          DTEST_CI_SUDO: '1'
 
   # .ci/kube needs Debian with cgroup v1, which GitHub's runners lack. Set the variable to the label of such a runner.
   kubernetes:

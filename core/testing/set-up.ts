@@ -10,6 +10,9 @@ fc.configureGlobal({
   seed: Number(process.env.DTEST_PROPERTY_SEED ?? 1),
   numRuns: isThorough ? 100 : 25,
 });
+// On GitHub's runners, the violations that tests expect would become annotations and job summaries.
+delete process.env.GITHUB_ACTIONS;
+delete process.env.GITHUB_STEP_SUMMARY;
 // Files share a process, and the secrets of one would be masked in the next.
 forgetSecrets();
 // Vitest kills its workers, so they would never write the cache for the processes that tests start.
