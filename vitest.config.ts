@@ -30,6 +30,10 @@ const chosen = names.map((name) => {
     `expected DTEST_SUITE to be plain, ${Object.keys(endings).join(', ')} or several, got ${name}`,
   );
 });
+/** These suites test the package as users install it. */
+const needsInstallation = names.some((name) =>
+  ['databases', 'docker', 'kubernetes', 'package'].includes(name),
+);
 const cores = availableParallelism();
 
 export default defineConfig({
@@ -40,6 +44,7 @@ export default defineConfig({
     isolate: false,
     // Node.js loads the modules, as it does for the program: that is several times faster.
     experimental: { viteModuleRunner: false, nodeLoader: false },
+    globalSetup: needsInstallation ? ['cli/testing/install.ts'] : [],
     setupFiles: ['core/testing/set-up.ts'],
     maxWorkers: cores,
     // As in `bin/start.js`. Otherwise each node and thread that a test starts would strip types

@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { systems as allSystems } from '../systems/index.ts';
 import { inProcess } from './testing/in-process.ts';
 import { createWorkspace } from './testing/workspace.ts';
+import { bin } from './testing/installation.ts';
 
-const bin = join(import.meta.dirname, '../bin/dtest.js');
 const { directory, dtest, write } = createWorkspace();
 
 const line = (process: number, type: string, f: string, value: unknown): string =>

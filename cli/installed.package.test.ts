@@ -16,18 +16,18 @@ import { findEntryPoints } from '../scripts/build/entry-points.js';
 import type { Results } from '../core/run.ts';
 import { isThorough } from '../core/testing/tries.ts';
 import { commands } from './commands.ts';
+import { inkInTitle } from './testing/chart-ink.ts';
+import { resolveInstalled } from './testing/installation.ts';
 import { type OrdinaryUser, ordinaryUser } from './testing/ordinary-user.ts';
-import { repositoryIn, tarballIn } from './testing/packed.ts';
 
 const root = join(import.meta.dirname, '..');
 const base = mkdtempSync(join(tmpdir(), 'dtest für alle '));
 chmodSync(base, 0o755);
 let user: OrdinaryUser;
-let tarball = '';
+const tarball = resolveInstalled('dtest.tgz');
 
 beforeAll(async () => {
   user = await ordinaryUser(base);
-  tarball = await tarballIn(base);
 });
 
 afterAll(async () => {
@@ -55,113 +55,82 @@ const npx = (cwd: string, ...args: readonly string[]) =>
     env: { DISABLE_SYSTEM_FONTS_LOAD: '1' },
   });
 
-/** Dark pixels in the title's region of a chart. */
-async function inkInTitle(path: string): Promise<number> {
-  const { createCanvas, loadImage } = await import('canvas');
-  const image = await loadImage(path);
-  const context = createCanvas(image.width, image.height).getContext('2d');
-  context.drawImage(image, 0, 0);
-  const { data } = context.getImageData(0, 0, 1200, 68);
-  return data.filter((value, at) => at % 4 === 0 && value < 128).length;
-}
-
 interface Lockfile {
   readonly packages: Readonly<Record<string, { readonly hasInstallScript?: boolean }>>;
 }
 
-const ways: Readonly<Record<string, () => Promise<readonly string[]>>> = {
-  'the tarball': () => Promise.resolve([tarball]),
-  'a git URL': async () => {
-    const { path, url } = await repositoryIn(base);
-    await user.owns(path);
-    return ['--allow-git=root', url];
-  },
-};
+describe('installed from the tarball', () => {
+  let directory = '';
+  beforeAll(async () => {
+    directory = await emptyDirectory('tarball');
+    await install(directory, tarball);
+  });
 
-describe.each(Object.entries(ways).slice(0, isThorough ? undefined : 1))(
-  'installed from %s',
-  (way, getArgs) => {
-    let directory = '';
-    beforeAll(async () => {
-      directory = await emptyDirectory(way);
-      await install(directory, ...(await getArgs()));
-    });
+  it('dtest is three packages without install scripts, and less than 50 MB', async () => {
+    const lockfile = readFileSync(join(directory, 'node_modules/.package-lock.json'), 'utf8');
+    const { packages } = JSON.parse(lockfile) as Lockfile;
+    expect(Object.keys(packages).length).toBe(3);
+    expect(Object.values(packages).filter((each) => each.hasInstallScript === true)).toEqual([]);
+    const { stdout } = await execa('du', ['-sk', join(directory, 'node_modules')]);
+    expect(Number.parseInt(stdout, 10)).toBeLessThan(50_000);
+  });
 
-    it('dtest is three packages without install scripts, and less than 50 MB', async () => {
-      const lockfile = readFileSync(join(directory, 'node_modules/.package-lock.json'), 'utf8');
-      const { packages } = JSON.parse(lockfile) as Lockfile;
-      expect(Object.keys(packages).length).toBe(3);
-      expect(Object.values(packages).filter((each) => each.hasInstallScript === true)).toEqual([]);
-      const { stdout } = await execa('du', ['-sk', join(directory, 'node_modules')]);
-      expect(Number.parseInt(stdout, 10)).toBeLessThan(50_000);
-    });
+  it('dtest lists its bundled dependencies with their versions and licenses', () => {
+    const dist = join(directory, 'node_modules/dtest/dist');
+    const text = readFileSync(join(dist, 'bundled-dependencies.json'), 'utf8');
+    const listed = JSON.parse(text) as { name: string; version: string; license: string }[];
+    // pg-protocol is a transitive dependency, and Chart.js is copied instead of bundled.
+    expect(listed.map(({ name }) => name)).toEqual(
+      expect.arrayContaining(['@oclif/core', 'chart.js', 'pg', 'pg-protocol']),
+    );
+    for (const { name, version, license } of listed) {
+      expect(version, name).toMatch(/^\d+\.\d+\.\d+/);
+      expect(license, name).toMatch(/^\(?\w/);
+    }
+  });
 
-    it('dtest lists its bundled dependencies with their versions and licenses', () => {
-      const dist = join(directory, 'node_modules/dtest/dist');
-      const text = readFileSync(join(dist, 'bundled-dependencies.json'), 'utf8');
-      const listed = JSON.parse(text) as { name: string; version: string; license: string }[];
-      // pg-protocol is a transitive dependency, and Chart.js is copied instead of bundled.
-      expect(listed.map(({ name }) => name)).toEqual(
-        expect.arrayContaining(['@oclif/core', 'chart.js', 'pg', 'pg-protocol']),
-      );
-      for (const { name, version, license } of listed) {
-        expect(version, name).toMatch(/^\d+\.\d+\.\d+/);
-        expect(license, name).toMatch(/^\(?\w/);
-      }
-    });
+  it('dtest runs a cluster, checks it and renders charts with text', async () => {
+    const args = [
+      '-w',
+      'local',
+      '-n',
+      '3',
+      '-t',
+      '5s',
+      '--rate',
+      '200',
+      '--nemesis',
+      'partition:isolate-leader',
+      '--json',
+    ];
+    const { stdout } = await npx(directory, 'run', 'register', ...args, '--nemesis-interval', '2s');
+    const json = JSON.parse(stdout) as Results & { path: string };
+    expect(json.valid, json.reason).toBe('valid');
+    const charts = join(directory, json.path, 'charts');
+    expect(await inkInTitle(join(charts, 'latency-raw.png'))).toBeGreaterThan(1000);
+    // Checks in worker threads, which must find their own file.
+    const check = await npx(directory, 'check', json.path, '--threads', '2');
+    expect(check.stdout).toMatch(/^VALID/);
+    const bin = join(directory, 'node_modules/dtest/bin/dtest.js');
+    const hardened = ['--disallow-code-generation-from-strings', bin, 'check', json.path];
+    expect((await execa(process.execPath, hardened, { cwd: directory })).stdout).toMatch(/^VALID/);
+  });
 
-    it('dtest runs a cluster, checks it and renders charts with text', async () => {
-      const args = [
-        '-w',
-        'local',
-        '-n',
-        '3',
-        '-t',
-        '5s',
-        '--rate',
-        '200',
-        '--nemesis',
-        'partition:isolate-leader',
-        '--json',
-      ];
-      const { stdout } = await npx(
-        directory,
-        'run',
-        'register',
-        ...args,
-        '--nemesis-interval',
-        '2s',
-      );
-      const json = JSON.parse(stdout) as Results & { path: string };
-      expect(json.valid, json.reason).toBe('valid');
-      const charts = join(directory, json.path, 'charts');
-      expect(await inkInTitle(join(charts, 'latency-raw.png'))).toBeGreaterThan(1000);
-      // Checks in worker threads, which must find their own file.
-      const check = await npx(directory, 'check', json.path, '--threads', '2');
-      expect(check.stdout).toMatch(/^VALID/);
-      const bin = join(directory, 'node_modules/dtest/bin/dtest.js');
-      const hardened = ['--disallow-code-generation-from-strings', bin, 'check', json.path];
-      expect((await execa(process.execPath, hardened, { cwd: directory })).stdout).toMatch(
-        /^VALID/,
-      );
-    });
-
-    it('a program gets the types, and wrong types are compile errors', async () => {
-      const program = `import { defineConfig, defineModel } from 'dtest';
+  it('a program gets the types, and wrong types are compile errors', async () => {
+    const program = `import { defineConfig, defineModel } from 'dtest';
 export const config = defineConfig({ nodes: 3 });
 // @ts-expect-error There is no such flag.
 export const wrong = defineConfig({ nodse: 3 });
 export const model: ReturnType<typeof defineModel> | undefined = undefined;
 `;
-      writeFileSync(join(directory, 'program.ts'), program);
-      const flags = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2024'];
-      const tsc = join(root, 'node_modules/typescript/bin/tsc');
-      const compile = [tsc, ...flags, 'program.ts'];
-      const { stdout } = await execa(process.execPath, compile, { cwd: directory, reject: false });
-      expect(stdout).toBe('');
-    });
-  },
-);
+    writeFileSync(join(directory, 'program.ts'), program);
+    const flags = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2024'];
+    const tsc = join(root, 'node_modules/typescript/bin/tsc');
+    const compile = [tsc, ...flags, 'program.ts'];
+    const { stdout } = await execa(process.execPath, compile, { cwd: directory, reject: false });
+    expect(stdout).toBe('');
+  });
+});
 
 describe('every command and entry point of the tarball', () => {
   let cwd = '';
@@ -359,6 +328,20 @@ describe('every command and entry point of the tarball', () => {
 function toJsonLines(events: readonly object[]): string {
   return events.map((event) => `${JSON.stringify(event)}\n`).join('');
 }
+
+describe.runIf(isThorough)('in Jest', () => {
+  it('the example of the manual passes', async () => {
+    const directory = await emptyDirectory('jest');
+    await install(directory, tarball, 'jest@30.5.2');
+    const page = readFileSync(join(root, 'docs/guides/library.md'), 'utf8');
+    const [, test = '', command = ''] =
+      /## Jest[^]*?```js\n([^]*?)```[^]*?^\$ (.*)/m.exec(page) ?? [];
+    writeFileSync(join(directory, 'raft.test.js'), test);
+    const { exitCode, stderr } = await user.run('sh', ['-c', command], { cwd: directory });
+    expect(exitCode, stderr).toBe(0);
+    expect(stderr).toContain('1 passed');
+  });
+});
 
 describe('installed without what is optional', () => {
   it('dtest runs, and reports that it rendered no charts', async () => {

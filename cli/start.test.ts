@@ -1,8 +1,6 @@
-import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-
-const bin = join(import.meta.dirname, '../bin/dtest.js');
+import { bin } from './testing/installation.ts';
 
 /** What Node.js does for a user without an entry in /etc/passwd. Only root could become one. */
 const withoutPasswdEntry = `

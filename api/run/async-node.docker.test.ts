@@ -1,10 +1,9 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
-import { run } from '../../index.ts';
-import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
+import { importInstalled } from '../../cli/testing/installation.ts';
 
-skipReportsInFile();
+const { run } = await importInstalled();
 
 const store = createSuiteDirectory();
 

@@ -6,10 +6,9 @@ import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts'
 import { ensureImages } from '../../docker/images/index.ts';
 import { everyAction } from '../../systems/custom/testing/every-action.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
-import { run } from '../../index.ts';
-import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
+import { importInstalled } from '../../cli/testing/installation.ts';
 
-skipReportsInFile();
+const { run } = await importInstalled();
 
 const program = resolve(import.meta.dirname, '../../systems/custom/testing/kv-service.ts');
 

@@ -2,10 +2,9 @@ import { readFileSync, globSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
-import { run } from '../../index.ts';
-import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
+import { importInstalled } from '../../cli/testing/installation.ts';
 
-skipReportsInFile();
+const { run } = await importInstalled();
 
 const store = createSuiteDirectory();
 afterEach(() => vi.unstubAllEnvs());

@@ -2,56 +2,60 @@
  * Whole runs through published ports, which is how dtest reaches containers on macOS. They take
  * minutes, so they run only with DTEST_DOCKER_REACH=published.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { isInstalled } from '../../core/testing/programs.ts';
-import { operationsOf } from '../../core/history.ts';
-import type { Run } from '../../core/run.ts';
+import { execa } from 'execa';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { bin } from '../../cli/testing/installation.ts';
+import type { HistoryEvent } from '../../core/event.ts';
+import { historyOf, operationsOf } from '../../core/history.ts';
 import type { ImageSpec } from '../../core/system.ts';
+import { isInstalled } from '../../core/testing/programs.ts';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
+import { debianReference } from '../../docker/images/debian.ts';
+import { packagedRecipe } from '../../docker/images/index.ts';
 import { buildImages } from '../../docker/index.ts';
-import { type RunOptions, defineSystem, http } from '../../index.ts';
+import type { RunOptions, RunResult } from '../../index.ts';
 import { databases } from '../../systems/databases/index.ts';
 import { systems } from '../../systems/index.ts';
-import { createRunRequest } from './run.ts';
-import { recordRun } from './saved-run.ts';
 
 const isPublished = process.env.DTEST_DOCKER_REACH === 'published';
 
-let store = '';
-beforeAll(() => {
-  store = mkdtempSync(join(tmpdir(), 'dtest-published-'));
-});
-afterAll(() => {
-  rmSync(store, { recursive: true });
-  vi.restoreAllMocks();
-});
+const store = createSuiteDirectory();
 
 function listPackages(image: ImageSpec): readonly string[] {
   return ('packages' in image ? image.packages : undefined) ?? [];
 }
 
-/** An image for each database would take several times as long to build. */
-const sharedImage: ImageSpec = {
-  kind: 'packages',
-  packages: [
-    ...new Set(Object.values(systems).flatMap(({ launch }) => listPackages(launch.image))),
-  ].sort(),
-};
+const hasImage = async (reference: string): Promise<boolean> =>
+  !(await execa('docker', ['image', 'inspect', reference], { reject: false })).failed;
 
-/** Runs a test without reports, in the shared image if the system comes from Debian's packages. */
-async function runInDocker(options: RunOptions): Promise<Run> {
-  const request = await createRunRequest({ world: 'docker', store, ...options });
-  const { launch } = request.parts.system;
-  const isPackaged = listPackages(launch.image).length > 0;
-  if (isPackaged) vi.spyOn(launch, 'image', 'get').mockReturnValue(sharedImage);
-  const { run } = await recordRun(request, {});
-  if (isPackaged) expect(run.facts.images).toEqual(await buildImages(sharedImage, () => undefined));
-  return run;
+/**
+ * Without a registry, dtest builds an image for each database from Debian's packages. One image with all
+ * of them, under each of those names, is built several times faster.
+ */
+async function shareOneImage(): Promise<void> {
+  const lists = Object.values(systems).map(({ launch }) => listPackages(launch.image));
+  const packages = [...new Set(lists.flat())].sort();
+  const { system } = await buildImages({ kind: 'packages', packages }, () => undefined);
+  for (const list of lists.filter(({ length }) => length > 0)) {
+    const { tag } = await packagedRecipe(list);
+    if (!(await hasImage(tag))) await execa('docker', ['tag', system.reference, tag]);
+  }
 }
 
-async function expectValidRun(options: RunOptions): Promise<Run> {
+/** Runs the installed program, with the options in its configuration file. */
+async function runInDocker({ workload = 'register', ...options }: RunOptions): Promise<RunResult> {
+  const cwd = mkdtempSync(join(store, 'project-'));
+  writeFileSync(join(cwd, 'dtest.config.json'), JSON.stringify({ world: 'docker', ...options }));
+  const args = [bin, 'run', workload, '--json'];
+  const { stdout, stderr } = await execa(process.execPath, args, { cwd, reject: false });
+  expect(stdout, stderr).toContain('"valid"');
+  const result = JSON.parse(stdout) as RunResult;
+  return { ...result, path: join(cwd, result.path) };
+}
+
+async function expectValidRun(options: RunOptions): Promise<RunResult> {
   const run = await runInDocker({
     // So short a run may have no successful cas.
     workload: 'rw',
@@ -61,17 +65,17 @@ async function expectValidRun(options: RunOptions): Promise<Run> {
     seed: 1,
     ...options,
   });
-  expect(run.results.valid, run.results.reason).toBe('valid');
+  expect(run.valid, run.reason).toBe('valid');
   expect(run.facts).toMatchObject({ reach: 'published' });
-  for (const { fault, injected, failed, bit } of run.results.faults) {
+  for (const { fault, injected, failed, bit } of run.faults) {
     expect([fault, injected > 0, failed, bit > 0]).toEqual([fault, true, 0, true]);
   }
   return run;
 }
 
 describe.runIf(isPublished).concurrent('through published ports', () => {
-  /** Defines a service that listens only some seconds after each start. */
-  const defineSlowService = async (name: string) => {
+  /** Writes the system file of a service that listens only some seconds after each start. */
+  const defineSlowService = async (name: string, fields = '') => {
     const { system: image } = await buildImages({ kind: 'bundled' }, () => undefined);
     const program = join(import.meta.dirname, '../../systems/custom/testing/kv-service.ts');
     const slow = {
@@ -82,18 +86,25 @@ describe.runIf(isPublished).concurrent('through published ports', () => {
     };
     const file = join(store, `${name}.yaml`);
     writeFileSync(file, JSON.stringify({ services: { slow } }));
-    return defineSystem({
-      name,
-      compose: { file, nodes: ['slow'] },
-      client: http({ read: 'GET /kv/{key} -> value', write: 'PUT /kv/{key} {"value": {value}}' }),
-    });
+    const path = join(store, `${name}.system.mjs`);
+    writeFileSync(
+      path,
+      `import { defineSystem, http } from 'dtest';
+      export default defineSystem({
+        name: '${name}',
+        compose: { file: '${name}.yaml', nodes: ['slow'] },
+        client: http({ read: 'GET /kv/{key} -> value', write: 'PUT /kv/{key} {"value": {value}}' }),
+        ${fields}
+      });`,
+    );
+    return path;
   };
 
   it('setup waits until the service listens', async () => {
-    const system = defineSystem({
-      ...(await defineSlowService('set-up')),
-      setup: ([node]) => node?.request('GET /status'),
-    });
+    const system = await defineSlowService(
+      'set-up',
+      "setup: ([node]) => node.request('GET /status')",
+    );
     await expectValidRun({ system });
   });
 
@@ -103,12 +114,14 @@ describe.runIf(isPublished).concurrent('through published ports', () => {
     writeFileSync(nemesisFile, JSON.stringify([kill]));
     const system = await defineSlowService('killed');
     const options = { concurrency: 1, readRatio: 0, time: '4s' };
-    const { history } = await expectValidRun({
+    const { path } = await expectValidRun({
       ...options,
       system,
       nemesis: undefined,
       nemesisFile,
     });
+    const lines = readFileSync(join(path, 'history.jsonl'), 'utf8').trim().split('\n');
+    const history = historyOf(lines.map((line) => JSON.parse(line) as HistoryEvent));
     // While the process is dying, its socket may accept any number of connections.
     const death = [...history.events()].find(({ phase }) => phase === 'active')!;
     const writes = operationsOf(history).flatMap(({ invoke, complete }) =>
@@ -154,14 +167,14 @@ const runs: Readonly<Record<string, RunOptions>> = {
 
 describe.runIf(isPublished).concurrent('a database with published ports', () => {
   beforeAll(async () => {
-    await buildImages(sharedImage, () => undefined);
+    if (await hasImage(debianReference)) await shareOneImage();
   });
 
   it("is invalid with etcd's serializable reads", async () => {
     const faults = { nemesis: 'partition:isolate-leader', nemesisInterval: '3s', time: '10s' };
     const options = { system: 'etcd', nodes: 3, reads: 'local', failFast: true } as const;
-    const { results } = await runInDocker({ ...options, ...faults, rate: 200 });
-    expect(results.valid).toBe('invalid');
+    const { valid } = await runInDocker({ ...options, ...faults, rate: 200 });
+    expect(valid).toBe('invalid');
   });
 
   it('has a run here if it is bundled', () => {
@@ -177,7 +190,7 @@ describe.runIf(isPublished).concurrent('a database with published ports', () => 
 
   it.for(Object.entries(runs))('%s is valid', async ([system, options], { skip }) => {
     const program = programs[system];
-    skip(program !== undefined && !isInstalled(program));
+    skip(program !== undefined && !isInstalled(program) && (await hasImage(debianReference)));
     await expectValidRun({ system, ...options });
   });
 });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, expect, it } from 'vitest';
 import type { Bench } from '../../core/bench.ts';
-import { packageRoot } from '../../api/package-root.ts';
+import { bin } from '../testing/installation.ts';
 
 const timeoutMs = 500_000;
 let directory = '';
@@ -13,8 +13,7 @@ afterEach(() => rm(directory, { recursive: true, force: true }));
 
 async function start(args: readonly string[]) {
   directory = await mkdtemp(join(tmpdir(), 'dtest-bench-'));
-  const script = join(packageRoot, 'bin/dtest.js');
-  const all = [script, 'bench', ...args, '--world', 'docker', '--seed', '1'];
+  const all = [bin, 'bench', ...args, '--world', 'docker', '--seed', '1'];
   const options = { cwd: directory, reject: false, timeout: timeoutMs } as const;
   return { process: execa(process.execPath, all, options) };
 }

@@ -5,8 +5,7 @@ import { execa } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Results } from '../../core/run.ts';
 import { eventually } from '../../core/testing/eventually.ts';
-
-const bin = join(import.meta.dirname, '../../bin/dtest.js');
+import { bin } from './installation.ts';
 
 interface RunJson extends Results {
   readonly path: string;

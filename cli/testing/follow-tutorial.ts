@@ -1,10 +1,11 @@
 // Follows a tutorial in a new project: the files, edits and commands are read from its page.
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished } from 'vitest';
 import { applyDiff } from './apply-diff.ts';
+import { resolveInstalled } from './installation.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -12,16 +13,6 @@ const root = join(import.meta.dirname, '../..');
 interface Expected {
   readonly exitCode: number;
   readonly output: RegExp;
-}
-
-/** Makes the checkout the project's dtest, without the time that a build takes. */
-function linkCheckout(cwd: string): void {
-  const directory = join(cwd, 'node_modules/dtest');
-  mkdirSync(directory, { recursive: true });
-  mkdirSync(join(cwd, 'node_modules/.bin'), { recursive: true });
-  writeFileSync(join(directory, 'package.json'), '{"type": "module", "main": "index.js"}');
-  writeFileSync(join(directory, 'index.js'), `export * from '${join(root, 'index.ts')}';`);
-  symlinkSync(join(root, 'bin/dtest.js'), join(cwd, 'node_modules/.bin/dtest'));
 }
 
 export async function followTutorial(
@@ -49,7 +40,8 @@ export async function followTutorial(
     expect(exitCode, `${command}\n${stdout}\n${stderr}`).toBe(expected.exitCode);
     expect(stdout).toMatch(expected.output);
     expect(shownOutput).toMatch(expected.output);
-    if (program === 'npm') linkCheckout(cwd);
+    if (program === 'npm')
+      await execa('npm', ['install', resolveInstalled('dtest.tgz')], { cwd, env });
   }
   expect(remaining).toEqual([]);
 }

@@ -1,4 +1,5 @@
-import { cpSync, existsSync, mkdtempDisposableSync, symlinkSync } from 'node:fs';
+import { mkdtempDisposableSync, symlinkSync } from 'node:fs';
+import { cp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -33,11 +34,12 @@ export async function repositoryIn(directory: string): Promise<{ path: string; u
   return { path, url: `git+${pathToFileURL(path).href}` };
 }
 
-async function copyWorkingTree(path: string): Promise<void> {
-  const list = ['ls-files', '-z', '--cached', '--others', '--exclude-standard'];
-  const { stdout } = await execa('git', list, { cwd: root });
-  for (const file of stdout.split('\0')) {
-    // The list ends with an empty name, and has files that were deleted and not yet committed.
-    if (file !== '' && existsSync(join(root, file))) cpSync(join(root, file), join(path, file));
-  }
+/** Copies without Git, because some tests run in a copy that is not a repository. */
+function copyWorkingTree(path: string): Promise<void> {
+  const ignored = ['.git', 'node_modules', 'dist', 'store'].map((name) => join(root, name));
+  return cp(root, path, {
+    recursive: true,
+    verbatimSymlinks: true,
+    filter: (source) => !ignored.includes(source),
+  });
 }

@@ -257,7 +257,7 @@ async function readRecipe(name: string): Promise<Recipe> {
   return { tag: `dtest/${name}:${tag}`, recipe, files: [] };
 }
 
-async function packagedRecipe(packages: readonly string[]): Promise<Recipe> {
+export async function packagedRecipe(packages: readonly string[]): Promise<Recipe> {
   const { recipe } = await readRecipe('packages');
   const tag = contentTag([
     { path: 'Dockerfile', content: Buffer.from(recipe) },

@@ -2,18 +2,18 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { type NemesisNode, run } from '../../index.ts';
+import type { NemesisNode } from '../../index.ts';
 import etcd from './etcd.system.ts';
-import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
+import { importInstalled } from '../../cli/testing/installation.ts';
 
-skipReportsInFile();
+const { run } = await importInstalled();
 
 const store = mkdtempSync(join(tmpdir(), 'dtest-etcd-hooks-'));
 afterAll(() => rmSync(store, { recursive: true }));
 
 const options = { system: etcd, store, world: 'local', time: '2s', rate: 50, concurrency: 3 };
 
-it.concurrent('etcd stays linearizable while its leader is replaced and transferred', async () => {
+it('etcd stays linearizable while its leader is replaced and transferred', async () => {
   const nemesis = [
     { fault: 'transfer', at: '100ms', for: '100ms' },
     { fault: 'membership:leader', at: '500ms', for: '500ms' },
@@ -26,7 +26,7 @@ it.concurrent('etcd stays linearizable while its leader is replaced and transfer
   ]);
 });
 
-it.concurrent('a member that is wiped without being removed crashes', async () => {
+it('a member that is wiped without being removed crashes', async () => {
   const remove = (node: NemesisNode): Promise<void> => node.wipe();
   const membership = { uses: ['wipe'] as const, remove, add: () => undefined };
   const nemesis = [{ fault: 'membership:follower', at: '500ms', for: '200ms' }];
@@ -34,7 +34,7 @@ it.concurrent('a member that is wiped without being removed crashes', async () =
   expect([valid, reason]).toEqual(['invalid', expect.stringContaining('node crash')]);
 });
 
-it.concurrent('a rollback of all nodes loses acknowledged writes', async () => {
+it('a rollback of all nodes loses acknowledged writes', async () => {
   const nemesis = [{ fault: 'rollback:all', at: '200ms', for: '1500ms' }];
   const { valid, reason } = await run({ ...options, nemesis, time: '4s', opsPerKey: 10 });
   expect([valid, reason]).toEqual(['invalid', expect.stringContaining('not linearizable')]);

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
 import { testContext } from '../../worlds/kubernetes/testing/cluster.ts';
+import { bin } from '../../cli/testing/installation.ts';
 
-const program = join(import.meta.dirname, '../../bin/dtest.js');
 const directory = mkdtempSync(join(tmpdir(), 'dtest-pairkv-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
@@ -15,7 +15,7 @@ async function runDtest(
   cwd = directory,
 ): Promise<{ exitCode: number | undefined; output: string }> {
   const options = { cwd, all: true, reject: false } as const;
-  const { exitCode, all } = await execa(process.execPath, [program, ...args], options);
+  const { exitCode, all } = await execa(process.execPath, [bin, ...args], options);
   return { exitCode, output: all };
 }
 

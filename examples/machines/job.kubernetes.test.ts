@@ -10,6 +10,7 @@ import {
 import { parseManifest } from '../../worlds/kubernetes/objects.ts';
 import { adminContext, eventuallyInCluster } from '../../worlds/kubernetes/testing/cluster.ts';
 import { ownerMark } from '../../api/owner.ts';
+import { resolveInstalled } from '../../cli/testing/installation.ts';
 
 interface Container {
   image: string;
@@ -25,26 +26,26 @@ interface JobSpec {
   };
 }
 
-const root = join(import.meta.dirname, '../..');
+const root = resolveInstalled('.');
 const kubectl = createKubectl(adminContext, createNamespaceName());
 
-/** Scales a Job down, and lets it run dtest from this checkout instead of from its image. */
+/** Scales a Job down, and lets it run the installed dtest instead of its image's. */
 function adaptJob(spec: JobSpec, variables: Readonly<Record<string, string>>): void {
   const pod = spec.template.spec;
   if (variables.SHARDS !== undefined) spec.completions = Number(variables.SHARDS);
   // A pod that ignored SIGTERM would outlast the test.
   pod.terminationGracePeriodSeconds = 3600;
-  pod.volumes.push({ name: 'checkout', hostPath: { path: root } });
+  pod.volumes.push({ name: 'dtest', hostPath: { path: root } });
   for (const container of pod.containers) {
     container.image = 'pairkv:example';
     container.resources = { requests: { cpu: '100m' } };
-    container.volumeMounts.push({ name: 'checkout', mountPath: root, readOnly: true });
+    container.volumeMounts.push({ name: 'dtest', mountPath: root, readOnly: true });
     for (const variable of container.env) {
       const value = variables[variable.name];
       if (value !== undefined) variable.value = value;
     }
     container.env.push(
-      { name: 'PATH', value: `${root}/node_modules/.bin:/usr/bin:/bin` },
+      { name: 'PATH', value: `${root}/node_modules/.bin:/usr/local/bin:/usr/bin:/bin` },
       { name: 'NODE_COMPILE_CACHE', value: `${root}/node_modules/.cache/dtest` },
     );
   }

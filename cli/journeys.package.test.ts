@@ -1,0 +1,3 @@
+import { defineJourneys } from './testing/journeys.ts';
+
+defineJourneys('local');

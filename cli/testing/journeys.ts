@@ -1,0 +1,124 @@
+import { globSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect, it } from 'vitest';
+import type { Bench } from '../../core/bench.ts';
+import type { Plan, Results } from '../../core/run.ts';
+import { findBrowser, launchBrowser, watchedPage } from '../../reports/testing/browser.ts';
+import { inkInTitle } from './chart-ink.ts';
+import { resolveInstalled } from './installation.ts';
+import { repositoryIn } from './packed.ts';
+import { type Project, setUpProjects } from './project.ts';
+import { commit, createRepository, runWorkflow } from './workflow.ts';
+
+/**
+ * Defines a test for each main use, from the installation to the report. No command names a world:
+ * `world` is the one that dtest must choose.
+ */
+export function defineJourneys(world: 'docker' | 'local'): void {
+  const createProject = setUpProjects({ hasDocker: world === 'docker' });
+  const readPlan = (project: Project): Plan =>
+    (JSON.parse(project.read('store/latest/test.json')) as { plan: Plan }).plan;
+  let failedJob: Project | undefined;
+
+  it('Raft and Paxos are valid under partitions and kills', async () => {
+    const project = await createProject('run');
+    // npm builds the package from a git URL, which is too slow to do twice.
+    await (world === 'local' ? installFromGit(project) : project.run('npm install "$TARBALL"'));
+    for (const [system, flags] of Object.entries({ raft: '', paxos: '--system paxos' })) {
+      expect(await project.run(`dtest run register ${flags}`)).toMatch(/^✓ VALID/m);
+      expect(readPlan(project)).toMatchObject({ system, world, nodes: 5 });
+      const { faults } = JSON.parse(project.read('store/latest/results.json')) as Results;
+      const effective = faults.filter(({ bit }) => bit > 0).map(({ fault }) => fault);
+      expect(effective).toEqual(expect.arrayContaining(['partition', 'kill']));
+    }
+    expect(await openPage(project, 'store/latest/report.html')).toContain('paxos');
+  });
+
+  it('the example workflow passes, and fails after a change that allows stale reads', async () => {
+    const project = await createProject('gate');
+    // The workflow's three kinds of faults fit into a shorter run if they are more frequent.
+    const configure = (more: object) => ({
+      'dtest.config.json': JSON.stringify({ nemesisInterval: '3s', ...more }),
+    });
+    await createRepository(project, configure({}));
+    const green = await runWorkflow(project, 'correctness.yml', { TIME: '20s' });
+    expect(green.exitCodes, green.output).toEqual([0]);
+    expect(readPlan(project).world).toBe(world);
+    expect(green.summary).toMatch(/^## ✅/mu);
+    expect(project.read('junit.xml')).not.toContain('<failure');
+
+    await commit(project, configure({ reads: 'local' }));
+    const red = await runWorkflow(project, 'correctness.yml', { TIME: '10s' });
+    expect(red.exitCodes, red.output).toEqual([1]);
+    expect(red.output).toMatch(/^::error .*not linearizable/m);
+    expect(red.summary).toMatch(/^## ❌/mu);
+    expect(project.read('junit.xml')).toContain('<failure');
+    failedJob = project;
+  });
+
+  it('a project that uses pnpm checks, replays and reports the run of that failed job', async () => {
+    if (failedJob === undefined) throw new Error('expected the run of the previous test');
+    const project = await createProject('reproduce');
+    await project.run('npx --yes pnpm@10.20.0 add --save-dev "$TARBALL"');
+    await project.run(`cp -RL '${failedJob.path}/store/latest' failed-run
+      rm -rf '${failedJob.path}' failed-run/report.html failed-run/charts`);
+    expect(await project.run('dtest check failed-run', 1)).toContain('INVALID');
+    expect(await project.run('dtest replay failed-run', 1)).toContain('not linearizable');
+    expect(readPlan(project).world).toBe(world);
+    await project.run('dtest report failed-run');
+    expect(await openPage(project, 'failed-run/report.html')).toContain('cannot be linearized');
+  });
+
+  it('a benchmark compares Raft with Paxos in charts', async () => {
+    const project = await createProject('compare');
+    await project.run('npm install "$TARBALL"');
+    // Without the preset, an inconclusive comparison continues for up to twenty minutes.
+    expect(await project.run('dtest bench raft paxos --quick')).toContain('throughput');
+    const { rounds, cells } = JSON.parse(project.read('store/latest/bench.json')) as Bench;
+    expect(cells).toMatchObject([
+      { system: 'raft', world },
+      { system: 'paxos', world },
+    ]);
+    expect(rounds.map(({ verdict }) => verdict.valid)).toEqual(Array(8).fill('valid'));
+    const charts = globSync(join(project.path, 'store/latest/charts/*.png'));
+    expect(charts).toContainEqual(expect.stringContaining('rate-over-time'));
+    for (const chart of charts) expect(await inkInTitle(chart), chart).toBeGreaterThan(1000);
+    expect(await openPage(project, 'store/latest/bench-report.html')).toMatch(/raft[^]*paxos/);
+  });
+}
+
+/** Installs dtest from a git URL, and expects the same package as from the tarball. */
+async function installFromGit(project: Project): Promise<void> {
+  const { url } = await repositoryIn(project.path);
+  await project.write({});
+  await project.run(`npm install --allow-git=root '${url}'`);
+  const describePackage = (directory: string) => ({
+    manifest: project.read(join(directory, 'package.json')),
+    // The name of a chunk has a hash of its content, which depends on where it was built.
+    files: readdirSync(directory, { recursive: true, encoding: 'utf8' })
+      .filter((path) => !/-[\w-]{8}\.js$/.test(path))
+      .sort(),
+  });
+  expect(describePackage(join(project.path, 'node_modules/dtest'))).toEqual(
+    describePackage(resolveInstalled('node_modules/dtest')),
+  );
+}
+
+/** Opens a report in a browser, waits until it has drawn a chart, and returns its text. */
+async function openPage(project: Project, path: string): Promise<string> {
+  const program = findBrowser();
+  if (program === undefined) throw new Error('expected Chromium on PATH, to open the reports');
+  await using browser = await launchBrowser(program);
+  const { page, complaints } = await watchedPage(browser);
+  await page.goto(pathToFileURL(join(project.path, path)).href);
+  const chart = page.locator('figure canvas:visible').first();
+  await chart.scrollIntoViewIfNeeded();
+  const hasInk = (canvas: HTMLCanvasElement): boolean => {
+    const blank = canvas.cloneNode() as HTMLCanvasElement;
+    return canvas.toDataURL() !== blank.toDataURL();
+  };
+  await expect.poll(() => chart.evaluate(hasInk)).toBe(true);
+  expect(complaints).toEqual([]);
+  return await page.locator('body').innerText();
+}
