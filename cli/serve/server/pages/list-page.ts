@@ -120,6 +120,7 @@ function throughputText({ kind, metrics }: Entry): string | Cell {
 /** Describes an entry, such as `register on raft (local)`. */
 export function describeEntry({ kind, name, system, workload, world }: Entry): string {
   if (workload === '') return shorten(name, 80);
+  if (kind === 'exploration') return `explore ${shorten(system, 80)}: ${shorten(workload, 60)}`;
   const where = world === '' ? '' : ` (${shorten(formatWorld(world), 30)})`;
   const subject = `${shorten(workload, 60)} on ${shorten(system, 80)}${where}`;
   if (kind === 'campaign') return `campaign: ${shorten(workload, 60)}${where}`;
