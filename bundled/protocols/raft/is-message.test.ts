@@ -168,6 +168,8 @@ describe('a node that receives arbitrary messages', () => {
           expect(state.commitIndex).toBeLessThanOrEqual(lastIndexOf(state.log));
           expect(state.appliedIndex).toBe(state.commitIndex);
           expect(state.log.baseIndex).toBeLessThanOrEqual(state.commitIndex);
+          // As the server does, finish the work that a leader has deferred.
+          if (input.kind !== 'tick' && raft.wakeAt(state) === -Infinity) take({ kind: 'tick' });
           expect(raft.wakeAt(state)).toBeGreaterThan(nowMs - 1);
         };
         script.forEach((each, id) => {
