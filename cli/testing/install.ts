@@ -12,6 +12,7 @@ const optionalPackages = [
   'rolldown',
   '@nats-io/transport-node',
   'amqplib',
+  'iovalkey',
   'mongodb',
   'socks',
 ] as const;
