@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { bin } from './testing/installation.ts';
@@ -18,9 +19,12 @@ it('dtest starts for a user without HOME, SHELL and an entry in /etc/passwd', as
   expect(stdout).toMatch(/^dtest\/\d/);
 });
 
-it.for([bin, join(bin, '../../index.ts')])('Node.js 22 is rejected by %s', async (path) => {
-  const preload = `data:text/javascript,Object.defineProperty(process.versions,'node',{value:'22.1.0'})`;
-  await expect(execa(process.execPath, ['--import', preload, path])).rejects.toThrow(
-    'dtest: expected Node.js 24 or newer, got 22.1.0; install one',
-  );
-});
+it.for([bin, join(import.meta.dirname, '../index.ts')])(
+  'Node.js 22 is rejected by %s',
+  async (path) => {
+    const preload = `data:text/javascript,Object.defineProperty(process.versions,'node',{value:'22.1.0'})`;
+    await expect(execa(process.execPath, ['--import', preload, path])).rejects.toThrow(
+      'dtest: expected Node.js 24 or newer, got 22.1.0; install one',
+    );
+  },
+);
