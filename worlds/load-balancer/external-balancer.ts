@@ -15,6 +15,8 @@ import { type BalancerProgram, formatAddress } from './programs.ts';
  */
 const supervisor = `
 directory=$1 signal=$2; shift 2
+# After dtest is killed, a message to standard error must not end the script.
+trap : PIPE
 exec 3<&0
 PATH=$PATH:/usr/sbin "$@" >>backends.log 2>>error.log &
 program=$!
