@@ -127,8 +127,8 @@ export interface SystemTraits {
   /** Its data may outlive the cluster, for example in a database beside the nodes. */
   readonly mayHoldOldKeys?: boolean;
   /**
-   * The first fault of each kind targets the leader, so that even a short run tests that. Bundled
-   * systems do not set it, because that would change what published seeds do.
+   * The first fault of each kind targets the leader, so that even a short run tests that.
+   * The simulator ignores it, because a search over many seeds should try every order.
    */
   readonly targetsLeaderFirst?: boolean;
   /** A run begins with the baseline, which tests the client and the cluster without faults. */

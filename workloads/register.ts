@@ -33,7 +33,7 @@ export const register: Workload = {
 /**
  * Returns the value that a cas expects. On a contended key, other writes are always in flight, and
  * the last observed value is gone. So every other cas that follows a write expects that write's
- * value. Not in the simulator, where that would change the histories of seeds.
+ * value. A simulated run always expects the last observed value.
  */
 export function guessValue(
   { seen, previous }: Slot,

@@ -17,6 +17,15 @@ it('the command that reproduces a run includes its intensity and upgrade target'
   );
 });
 
+it.each([1, 2, 3])('the first kill of a real cluster targets its leader (seed %i)', (seed) => {
+  expect(planned({ nemesis: 'kill', seed }).faults[0]?.variant).toBe('leader');
+});
+
+it('a simulated system without a leader gets no faults for one', () => {
+  const { faults } = planBundled({ system: 'quorum', nemesis: 'kill', nemesisInterval: '1s' });
+  expect(faults.map(({ variant }) => variant)).not.toContain('leader');
+});
+
 it('the default faults force no failover in a system without a leader', () => {
   const listVariants = (system: string) =>
     planned({ system })

@@ -172,9 +172,9 @@ function createScope(context: FaultPlanContext): NemesisScope {
 
 function toPlanOptions(
   kinds: readonly NemesisChoice[],
-  { parts, timeMs, intervalMs, seed }: FaultPlanContext,
+  { parts, world, timeMs, intervalMs, seed }: FaultPlanContext,
 ): FaultPlanOptions {
-  const leaderFirst = parts.system.traits?.targetsLeaderFirst === true;
+  const leaderFirst = world !== 'sim' && parts.system.traits?.targetsLeaderFirst === true;
   return { kinds, timeMs, intervalMs, leaderFirst, rng: rngOf(seed, 'faults') };
 }
 

@@ -102,6 +102,7 @@ export function createBundledSystem(options: BundledOptions): System {
     },
     traits: {
       hasNoLeader: store.hasNoLeader === true,
+      targetsLeaderFirst: store.hasNoLeader !== true,
       ...(defaultNodes === undefined ? {} : { defaultNodes }),
     },
   };
