@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { findSeed } from '../core/testing/find-seed.ts';
 import { createSuiteDirectory } from '../core/testing/temporary-directory.ts';
 import { UsageError, check, replay, run, shrink } from '../index.ts';
 
@@ -55,8 +56,10 @@ describe('run', () => {
 
 describe('a failed run', () => {
   it('is replayed and shrunk', async () => {
-    const failed = await run({ ...small, reads: 'local', rate: 200, seed: 1, time: '1s', store });
-    expect(failed.valid).toBe('invalid');
+    const failed = await findSeed(
+      (seed) => run({ ...small, reads: 'local', rate: 200, seed, time: '1s', store }),
+      ({ valid }) => valid === 'invalid',
+    );
     const again = await replay({ run: failed.path, store });
     expect([again.failures, again.notes]).toEqual([1, ['the same history, byte for byte']]);
     const shrunk = await shrink({ run: failed.path, budget: '20', store });

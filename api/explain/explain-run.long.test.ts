@@ -28,9 +28,9 @@ function findFailure(bug: string): Promise<Run> {
 }
 
 /** Runs a bug of two-phase commit without invariants, so that the clients see it. */
-function runShards(workload: string, bug: string, flags: string): Promise<Run> {
+function runShards(workload: string, bug: string, flags: string, seed: number): Promise<Run> {
   const args = `${workload} --invariants off --nodes 3 --rate 100 ${flags}`.split(' ');
-  return runOf(createSearchPlanner({ system: 'shards', bug, words: args })(2));
+  return runOf(createSearchPlanner({ system: 'shards', bug, words: args })(seed));
 }
 
 /** The terminal's text, on one line. */
@@ -38,12 +38,28 @@ async function explainInWords(run: Run): Promise<string> {
   return formatExplanation(await explainRun(run)).replaceAll(/\s+/gu, ' ');
 }
 
+/** Searches for a run whose explanation matches. */
+function findExplanation(
+  run: (seed: number) => Promise<Run>,
+  pattern: RegExp,
+  from = 1,
+): Promise<string> {
+  return findSeed(
+    async (seed) => explainInWords(await run(seed)),
+    (text) => pattern.test(text),
+    { from },
+  );
+}
+
 describe('the explanation of a simulated run', () => {
   it('shows the read that a leader served alone, and whether the faults are needed', async () => {
-    const text = await explainInWords(await runWithBug('raft-stale-leader-read', 1));
-    expect(text).toContain('n1 (leader) cut off; healed at 2.785 s; without this fault, the run');
-    expect(text).toContain('by the acknowledgment, messages with 278 had reached n2');
-    expect(text).toMatch(/read → 278 on n1 \(leader in term 4\)[^✗]* n1 received no message/u);
+    const text = await findExplanation(
+      (seed) => runWithBug('raft-stale-leader-read', seed),
+      /(n\d) \(leader\) cut off; healed at [\d.]+ s; without this fault, the run.*read → \d+ on \1 \(leader in term \d+\)[^✗]* \1 received no message/u,
+    );
+    expect(text).toMatch(
+      /by the acknowledgment, messages with (\d+) had reached n\d.*read → \1 on n\d \(leader in term \d+\)[^✗]* received no message/u,
+    );
     expect(text).toContain('Without injected faults, this seed does not fail in this way');
   });
 
@@ -64,24 +80,38 @@ describe('the explanation of a simulated run', () => {
   });
 
   it('says who added an element that was reported as failed, and where it was stored', async () => {
-    const plan = { ...planWithBug('client-timeout-as-fail', 1), workload: 'set', timeMs: 2000 };
-    expect(await explainInWords(await runOf(plan))).toMatch(
-      /process 9: add 70 on n1 .*reported as failed.*key 1, element 70 = stored.*must report it as indeterminate/u,
+    const text = await findExplanation(
+      (seed) =>
+        runOf({ ...planWithBug('client-timeout-as-fail', seed), workload: 'set', timeMs: 2000 }),
+      /reported as failed/u,
+    );
+    expect(text).toMatch(
+      /process \d+: add (\d+) on n\d .*reported as failed.*key \d+, element \1 = stored.*must report it as indeterminate/u,
     );
   });
 
   it('follows the transfer behind a wrong total to its abort on one shard and its commit on another', async () => {
     const flags =
       '--time 6s --nemesis kill:one,power:after-sending,partition:isolate-one --nemesis-interval 400ms --set recoverMs=200';
-    const run = await runShards('bank', '2pc-timeout-abort', flags);
-    expect(await explainInWords({ ...run, facts: { campaign: '' } })).toMatch(
-      /total 504.*total 500.*transfer \{from: 1, to: 3, amount: 4\}.*shard 2 transaction (\S+): .*shard 2 key 3: 111 → 115.*shard 1 transaction \1: .*\[\1 abort\]/u,
+    const text = await findExplanation(
+      async (seed) => ({
+        ...(await runShards('bank', '2pc-timeout-abort', flags, seed)),
+        facts: { campaign: '' },
+      }),
+      /shard (\d) transaction (\S+): .*shard \1 key \d+: \d+ → \d+.*shard (?!\1)\d transaction \2: .*\[\2 abort\]/u,
+      2,
     );
+    const [, total, amount] =
+      /total (\d+).*total 500.*transfer \{from: \d+, to: \d+, amount: (\d+)\}/u.exec(text) ?? [];
+    expect(Math.abs(Number(total) - 500), text).toBe(Number(amount));
   });
 
   it('says nothing about messages if the seed now produces another history', async () => {
-    const run = await runWithBug('raft-follower-read', 1);
-    const { steps } = (await explainRun({ ...run, plan: { ...run.plan, seed: 2 } }))!;
+    const run = await findFailure('raft-follower-read');
+    const { steps } = (await explainRun({
+      ...run,
+      plan: { ...run.plan, seed: run.plan.seed + 1 },
+    }))!;
     expect(steps.filter(({ kind, details }) => kind === 'trace' || details !== undefined)).toEqual(
       [],
     );

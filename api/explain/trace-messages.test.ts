@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { findSeed } from '../../core/testing/find-seed.ts';
 import { isFaultEvent } from '../../core/event.ts';
 import { historyOf } from '../../core/history.ts';
 import type { Run } from '../../core/run.ts';
@@ -13,9 +14,17 @@ async function simulated(choices: PlanChoices): Promise<Run> {
   return { name: 'x', path: 'x', startedAt: 'x', command: 'x', plan, facts: {}, history, results };
 }
 
+function findStaleRead(): Promise<Run> {
+  return findSeed(
+    (seed) => simulated({ reads: 'local', seed }),
+    ({ results }) => results.valid === 'invalid',
+    { from: 7 },
+  );
+}
+
 describe('the messages around a violation', () => {
   it("are recorded by rerunning the seed, on the run's clock", async () => {
-    const run = await simulated({ reads: 'local' });
+    const run = await findStaleRead();
     expect(run.results.valid).toBe('invalid');
     const record = await traceViolationMessages(run);
     expect(record!.windows.length).toBeGreaterThan(0);
@@ -46,7 +55,7 @@ describe('the messages around a violation', () => {
 
   it('are absent for a valid run, and for one that its seed no longer reproduces', async () => {
     expect(await traceViolationMessages(await simulated({ reads: 'index' }))).toBeNull();
-    const run = await simulated({ reads: 'local' });
+    const run = await findStaleRead();
     const events = [...run.history.events()].map((event) =>
       isFaultEvent(event) || event.index !== 30 ? event : { ...event, timeNs: event.timeNs + 1 },
     );

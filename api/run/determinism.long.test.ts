@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { findSeed } from '../../core/testing/find-seed.ts';
 import type { Plan } from '../../core/run.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { bundledSystems as systems } from '../../systems/index.ts';
@@ -56,8 +57,13 @@ describe.each(Object.keys(systems))('%s repeats every event and draw', (system) 
 });
 
 it('quiet events and shared messages do not change a run that stops at an invariant violation', async () => {
-  const plan = planFor('raft', 1, { bug: 'raft-quorum-half' });
-  expect((await simulate(plan)).results.valid).toBe('invalid');
+  const { plan } = await findSeed(
+    async (seed) => {
+      const candidate = planFor('raft', seed, { bug: 'raft-quorum-half' });
+      return { plan: candidate, ...(await simulate(candidate)) };
+    },
+    ({ results }) => results.valid === 'invalid',
+  );
   const { difference } = await compareWithUnoptimized(plan);
   expect(difference && formatDifference(difference)).toBeNull();
 });

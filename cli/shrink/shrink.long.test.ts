@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { findSeed } from '../../core/testing/find-seed.ts';
 import { createWorkspace } from '../testing/workspace.ts';
 
 interface Json {
@@ -20,9 +21,14 @@ describe('dtest replay and shrink in the sim world', () => {
   let right = '';
   let wrong = '';
   beforeAll(async () => {
-    const simulate = 'run register -w sim --rate 50 -t 5s --seed 2';
-    right = (await json(simulate)).path;
-    wrong = (await json(`${simulate} --nemesis all --reads local`)).path;
+    const simulate = 'run register -w sim --rate 50 -t 5s';
+    right = (await json(`${simulate} --seed 2`)).path;
+    const failed = await findSeed(
+      (seed) => json(`${simulate} --nemesis all --reads local --seed ${seed}`),
+      ({ valid }) => valid === 'invalid',
+      { from: 2 },
+    );
+    wrong = failed.path;
   });
 
   it('replays a run byte for byte', async () => {

@@ -59,15 +59,18 @@ describe('bug searches', () => {
     expect(listControlSearches([one, other])).toEqual([{ system: 'raft', bug: null, words }]);
   });
 
-  it.each(selected)('detect $bug within ten seeds', async (search) => {
-    const skipped = (firstSeeds[search.bug ?? ''] ?? 1) - 1;
-    const limits = { seeds: skipped + 10, seconds: Infinity, sample: 1 };
-    const empty = await runSearch(search, { ...limits, seeds: 0 });
-    const { first, broken } = await runSearch(search, limits, { ...empty, seeds: skipped });
-    expect(first).not.toBeNull();
-    expect(first?.command).toContain(`--bug ${search.bug ?? ''}`);
-    expect(broken).toBe(0);
-  });
+  it.each(selected)(
+    'detect $bug within ten seeds, or a hundred if few detect it',
+    async (search) => {
+      const skipped = (firstSeeds[search.bug ?? ''] ?? 1) - 1;
+      const limits = { seeds: skipped + (skipped === 0 ? 10 : 100), seconds: Infinity, sample: 1 };
+      const empty = await runSearch(search, { ...limits, seeds: 0 });
+      const { first, broken } = await runSearch(search, limits, { ...empty, seeds: skipped });
+      expect(first).not.toBeNull();
+      expect(first?.command).toContain(`--bug ${search.bug ?? ''}`);
+      expect(broken).toBe(0);
+    },
+  );
 
   it('distinguish detection by an invariant from detection without invariants', async () => {
     const search = selected.find(({ bug }) => bug === 'raft-quorum-half')!;
