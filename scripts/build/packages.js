@@ -15,12 +15,9 @@ const triedInVain = ['cpu-features', 'msgpackr-extract', 'typescript', /\.node$/
 
 /**
  * Imports that are loaded at startup but never used by dtest: dockerode's for BuildKit, and
- * mysql2's for AWS and non-UTF-8 encodings.
+ * mysql2's for AWS.
  */
-const neverCalled = [
-  ...['@grpc/grpc-js', '@grpc/proto-loader', 'protobufjs'],
-  ...['aws-ssl-profiles', 'iconv-lite'],
-];
+const neverCalled = ['@grpc/grpc-js', '@grpc/proto-loader', 'protobufjs', 'aws-ssl-profiles'];
 
 /** Reports embed the browser build of Chart.js, which also works in Node.js. */
 const chartJs = { name: 'chart.js', file: 'chart.umd.min.js', inlines: '@kurkle/color' };
