@@ -9,6 +9,7 @@ export default {
     'scripts/perf/compare/*.ts',
     'scripts/perf/simulator/compare/checkout-process.ts',
     'docker/images/build.ts',
+    'cli/testing/install.ts',
     '.ci/summarize.js',
     'examples/**',
     '**/*.{test,bench}.ts',

@@ -316,8 +316,10 @@ describe('every command and entry point of the tarball', () => {
     const notLoaded = findEntryPoints(root).filter(
       (path) => !loaded.includes(`/dist/${path.replace(/\.ts$/, '.js')}\n`),
     );
-    // The first is bundled into simulated nodes. Browsers run the others, which the tests above have found in pages.
+    // The first runs after a kill -9, as in testing/acceptance.ts. The second is bundled into simulated
+    // nodes. Browsers run the others, which the tests above have found in pages.
     expect(notLoaded).toEqual([
+      'api/worlds/clean-main.ts',
       'bundled/async-node/simulated/realm/main.ts',
       'cli/serve/server/pages/scripts/main.ts',
       'reports/page/scripts/main.ts',
@@ -356,6 +358,16 @@ describe('installed without what is optional', () => {
 
 describe.runIf(isThorough)('with an unsupported Node.js version', () => {
   const platform = `${process.platform}-${process.arch}`;
+
+  it.runIf(platform === 'linux-x64')('the library says so on Node.js 22', async () => {
+    const cwd = await emptyDirectory('node 22');
+    await install(cwd, tarball, `node-${platform}@22.22.0`);
+    const node = join(cwd, `node_modules/node-${platform}/bin/node`);
+    for (const program of ["import('dtest')", "require('dtest')"]) {
+      const { stderr } = await user.run(node, ['--eval', program], { cwd });
+      expect(stderr).toContain('dtest: expected Node.js 24 or newer, got 22.22.0');
+    }
+  });
 
   it.runIf(platform === 'linux-x64').each(['0.12.18', '8.16.2', '20.20.2'])(
     'dtest prints one line on %s, and exits with code 255',

@@ -69,17 +69,16 @@ export function acceptance(
       expect(await leftBehind(join(directory, 'store/latest'))).toEqual([]);
     });
 
-    it('what a kill -9 leaves is found and removed, and its history can be checked', async () => {
+    it('a kill -9 leaves nothing behind, and its history can be checked', async () => {
       const { directory, dtest } = createWorkspace(home, world);
       const child = dtest(`run -w ${world} ${longCalm}`);
       await waitUntilRunning(child.stderr);
       await waitForSuccesses(join(directory, 'store/latest/history.jsonl'));
       child.kill('SIGKILL');
       await child;
-      // Another test's kept cluster must not be removed.
-      const clean = await dtest('clean --leave-kept');
-      expect(clean.exitCode, clean.stderr).toBe(0);
-      expect(await leftBehind(join(directory, 'store/latest'))).toEqual([]);
+      await expect
+        .poll(() => leftBehind(join(directory, 'store/latest')), { interval: 500 })
+        .toEqual([]);
       const report = await dtest('report latest --json');
       const { valid, stats } = JSON.parse(report.stdout) as RunJson;
       expect([valid, stats.counts.ok > 0]).toEqual(['unknown', true]);
