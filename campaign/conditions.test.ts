@@ -81,6 +81,7 @@ const withoutEvidence: Readonly<Record<string, readonly [Digest[], string, strin
   'no-harness-error': [[passed, passed, aborted], 'unknown', 'with an error'],
   'every-seed-ran': [[passed, passed], 'unknown', 'only 2 of 3 runs'],
   'every-combination-passed': [[weak, weak, weak], 'unknown', 'no fault had an effect'],
+  'most-runs-conclusive': [[passed, weak, weak], 'unknown', '2 of 3 runs were inconclusive'],
 };
 
 it.each(campaignConditions)('a campaign is not valid without $id', async ({ id }) => {

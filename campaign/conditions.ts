@@ -52,6 +52,15 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
       return notEstablished(`no run of ${describeCombination(untested)} was conclusive (${why})`);
     },
   },
+  {
+    id: 'most-runs-conclusive',
+    assess: ({ outcomes, done, unknowns }) =>
+      2 * outcomes.unknown <= done
+        ? met
+        : notEstablished(
+            `${count(outcomes.unknown)} of ${plural(done, 'run')} were inconclusive (${unknowns[0]?.kind ?? 'no reason saved'})`,
+          ),
+  },
 ];
 
 function forbidGap(id: string, gap: Gap, predicate: string): Condition<CampaignFacts> {
