@@ -21,11 +21,22 @@ export interface Incarnation {
   readonly exit?: NodeExit;
 }
 
-/** A node whose processes dtest starts itself, and whose exits it can therefore see. */
+/** A node whose processes dtest starts itself, and whose exits and logs it can therefore see. */
 export interface Monitored {
   /** Returns every process of the node so far, oldest first. */
   incarnations(): Promise<readonly Incarnation[]>;
+  /**
+   * Yields everything that the node has logged, and throws if a part cannot be read. Local nodes
+   * continue at `cursor`, and advance it.
+   */
+  streamLogs(cursor?: LogCursor): AsyncIterable<LogChunk>;
 }
+
+/** Text of a log, or an entry of the system's `logs` for which a file was found. */
+export type LogChunk = string | { readonly matched: string };
+
+/** By path, how many bytes of a log file have been read. */
+export type LogCursor = Map<string, number>;
 
 /** Returns whether the node records the starts and exits of its processes. */
 export function isMonitored(node: Node): node is Node & Monitored {

@@ -1,18 +1,17 @@
 import type Docker from 'dockerode';
 import type { Node, Pausable, CpuLimit } from '../core/cluster.ts';
-import type { Monitored } from '../core/incarnation.ts';
+import type { LogChunk, Monitored } from '../core/incarnation.ts';
 import { messageOf } from '../core/message-of.ts';
 import type { StartKind } from '../core/node-start.ts';
 import { type Stoppable, stopGraceMs } from '../core/real-node.ts';
-import { demultiplex, tailOf } from './demultiplex.ts';
+import { collectLogEnd } from '../worlds/local/log-file.ts';
 import { ignoreStatus } from './errors.ts';
 import { trackExits } from './exits.ts';
-import { readFileLogs } from './file-logs.ts';
 import { createCpuLimiter } from './limits.ts';
+import { streamFileLogs, streamOutput } from './logs.ts';
 
 const killTimeoutMs = 10_000;
 const freezeTimeoutMs = 30_000;
-const maxLogBytes = 1 << 20;
 const killedCode = 137;
 
 export interface ContainerNode extends Node, Monitored, Pausable, CpuLimit, Stoppable {
@@ -53,6 +52,10 @@ export function createContainerNode(
     await starting?.catch(() => undefined);
     await exits.expectExit();
   };
+  async function* streamLogs(): AsyncGenerator<LogChunk> {
+    yield* streamOutput([...first.listContainers(), ...(second?.listContainers() ?? [])]);
+    yield* streamFileLogs(container(), version.fileLogs);
+  }
   return {
     id,
     addresses,
@@ -73,14 +76,8 @@ export function createContainerNode(
     getStart: exits.getStart,
     recordWipe: exits.recordWipe,
     isRunning: async () => (await state()).Running,
-    logs: async () => {
-      const printed = await readMergedOutput([
-        ...first.listContainers(),
-        ...(second?.listContainers() ?? []),
-      ]);
-      const written = await readFileLogs(container(), version.fileLogs).catch(() => '');
-      return [printed, written].filter((text) => text !== '').join('\n');
-    },
+    logs: () => collectLogEnd(streamLogs()),
+    streamLogs,
     pause: async () => {
       if (!(await state()).Paused) await freeze(container());
     },
@@ -95,24 +92,6 @@ export function createContainerNode(
       },
     }),
   };
-}
-
-async function readOutput(container: Docker.Container, timestamps: boolean): Promise<string> {
-  const output = await container.logs({ stdout: true, stderr: true, follow: false, timestamps });
-  return tailOf(demultiplex(output), maxLogBytes);
-}
-
-/**
- * Merges the logs of a node's containers by time. Docker's timestamps have a fixed width, so they
- * sort as strings.
- */
-async function readMergedOutput(containers: readonly Docker.Container[]): Promise<string> {
-  const needsMerge = containers.length > 1;
-  const texts = await Promise.all(containers.map((each) => readOutput(each, needsMerge)));
-  if (!needsMerge) return texts.join('');
-  const lines = texts.flatMap((text) => [...text.matchAll(/^(\S+Z) (.*)$/gm)]);
-  lines.sort(([, one = ''], [, other = '']) => Number(one > other) - Number(one < other));
-  return tailOf(lines.map(([, , line = '']) => `${line}\n`).join(''), maxLogBytes);
 }
 
 /**

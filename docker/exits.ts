@@ -10,7 +10,7 @@ import { demultiplex } from './demultiplex.ts';
  * Finds out whether a node's container exited by itself. Docker keeps the status of the last exit
  * until the next start, so it is enough to look before dtest starts or stops the container.
  */
-export interface ExitTracker extends Monitored {
+export interface ExitTracker {
   /** Prepares and starts the container with the given functions, and records that. */
   recordStart(
     prepare: (kind: StartKind) => Promise<void>,

@@ -18,8 +18,8 @@ import { dataDir } from './node-config.ts';
 import { createShell } from './shell.ts';
 import { type TarEntry, createTar } from './tar.ts';
 
-/** Log rotation keeps at least half of this per node, as JSON, which is more than dtest shows. */
-const logFiles = { 'max-size': '8m', 'max-file': '2' };
+/** Rotation would discard evidence. These options override a limit in the daemon's configuration. */
+const logFiles = { 'max-size': '1000g', 'max-file': '2' };
 
 export interface PodSpec {
   readonly id: NodeId;

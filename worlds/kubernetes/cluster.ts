@@ -1,4 +1,6 @@
 /* Deploys a system into a new namespace, and assembles its cluster. */
+import { mkdtempDisposableSync } from 'node:fs';
+import { join } from 'node:path';
 import { type Address, type Cluster, type Node, healthyLinks } from '../../core/cluster.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { KubernetesDeployment } from '../../core/kubernetes.ts';
@@ -193,9 +195,10 @@ async function reserveClientPorts(
 
 /** Returns the nodes of all workloads, in the order of their IDs. */
 async function createNodeStates(
-  { run, lifecycle, deployment }: StartContext,
+  { run, lifecycle, deployment, resources }: StartContext,
   createPorts: (ports: readonly PortSpec[]) => Promise<ClientPorts | undefined>,
 ): Promise<WatchedNode[]> {
+  const logs = resources.use(mkdtempDisposableSync(join(run.workDir, 'pod-logs-')));
   const watched: WatchedNode[] = [];
   for (const workload of deployment.manifest.workloads) {
     for (const [index, id] of workload.nodes.entries()) {
@@ -208,7 +211,7 @@ async function createNodeStates(
           version: 'original',
           clientPorts: await createPorts(workload.ports),
         },
-        history: createContainerHistory(workload.container.name, lifecycle),
+        history: createContainerHistory(workload.container.name, lifecycle, join(logs.path, id)),
       };
     }
   }

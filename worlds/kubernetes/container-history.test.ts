@@ -1,3 +1,9 @@
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { PassThrough, Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { finished } from 'node:stream/promises';
 import { expect, it } from 'vitest';
 import { createContainerHistory } from './container-history.ts';
 import type { ClusterEvent, Pod, Termination } from './resources.ts';
@@ -32,7 +38,7 @@ function play(scenario: Scenario) {
   const spawn = (): never => {
     throw new Error('expected no logs to be read');
   };
-  const history = createContainerHistory('db', { spawn, signal: AbortSignal.abort() });
+  const history = createContainerHistory('db', { spawn, signal: AbortSignal.abort() }, 'unused');
   history.observePod(
     createPod(running('c1', '2030-01-01T00:00:01Z'), { ...scenario, isDeleted: false }),
     false,
@@ -89,4 +95,21 @@ it('restarts by the kubelet are listed with their cause', () => {
     'the container db of pod/db-0 failed a probe',
     'the container db of pod/db-0 exited with code 2 during the deployment',
   ]);
+});
+
+it.each([
+  ['is whole if kubectl followed it to the end', '', true, 'the first line'],
+  ['is an error if kubectl failed', 'unexpected EOF', true, 'pod/db-0: unexpected EOF'],
+  ['is an error if kubectl ended before the container', '', false, 'it ended early'],
+])('a long log %s', async (_, errors, hasEnded, expected) => {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'dtest-pod-logs-'));
+  const stdout = Readable.from(['the first line\n', 'served\n'.repeat(400_000)]);
+  const ended = finished(stdout).then(() => errors);
+  const spawn = () => ({ stdin: new PassThrough(), stdout, ended, stop: () => undefined });
+  const { signal } = new AbortController();
+  const history = createContainerHistory('db', { spawn, signal }, join(directory.path, 'n1'));
+  history.observePod(createPod(running('c1', '2030-01-01T00:00:01Z'), {}), hasEnded);
+  history.listRuns()[0]?.start.recordResponse();
+  await ended;
+  expect(await text(history.streamLogs()).catch(String)).toContain(expected);
 });

@@ -1,10 +1,12 @@
 /* Records every run of every container of one node, across its pods: logs, exits and restarts. */
+import { appendFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Incarnation, NodeExit } from '../../core/incarnation.ts';
 import { summarizeLog } from '../../core/log-summary.ts';
+import { messageOf } from '../../core/message-of.ts';
 import { NodeStart } from '../../core/node-start.ts';
-import { logLimitBytes } from '../local/log-file.ts';
+import { collectLogEnd, readLogEnd, streamLogFile } from '../local/log-file.ts';
 import { sidecarName } from './instrument.ts';
 import type { Lifecycle } from './lifecycle.ts';
 import {
@@ -31,7 +33,9 @@ export interface ContainerRun {
   wasPaused?: boolean;
   /** Whether the kubelet has started the container again in the same pod. */
   wasRestarted?: boolean;
-  log: string;
+  readonly logPath: string;
+  /** Set when the log is no longer followed: to the error, or else to the empty string. */
+  logEnd?: string;
   /** Resolves when the log is complete. */
   logged?: Promise<unknown>;
 }
@@ -51,6 +55,7 @@ export interface ContainerHistory {
   /** Describes each restart of a container by the kubelet. */
   listRestarts(): readonly string[];
   readLogs(): Promise<string>;
+  streamLogs(): AsyncIterable<string>;
 }
 
 /** The kubelet's delays before these restarts add up to half a minute. */
@@ -59,10 +64,11 @@ const logTimeoutMs = 5000;
 const killedExitCode = 128 + constants.signals.SIGKILL;
 const terminatedExitCode = 128 + constants.signals.SIGTERM;
 
-/** `nodeContainer` is the container whose process is the node. */
+/** `nodeContainer` is the container whose process is the node. The paths of its logs begin with `logPrefix`. */
 export function createContainerHistory(
   nodeContainer: string,
   lifecycle: Pick<Lifecycle, 'spawn' | 'signal'>,
+  logPrefix: string,
 ): ContainerHistory {
   const runs = new Map<string, ContainerRun>();
   const killedPods = new Set<string | undefined>();
@@ -85,11 +91,11 @@ export function createContainerHistory(
       // A container may fail several times during the deployment.
       const hasResponded = listRuns().some(({ start }) => start.respondedMs !== undefined);
       const start = new NodeStart(hasResponded ? 'restart' : 'first');
-      run = { pod, container, start, startedAt, startedMs: performance.now(), log: '' };
+      const logPath = `${logPrefix}-${runs.size}.log`;
+      run = { pod, container, start, startedAt, startedMs: performance.now(), logPath };
       runs.set(id, run);
       if (killedPods.has(pod.metadata.uid)) endKilledRun(run);
       if (!lifecycle.signal.aborted) followLog(run, seen.isPrevious, lifecycle);
-      trimLogs(listAll());
     }
     if (run.termination !== undefined) return;
     if (isTerminating(pod)) run.endedBy ??= 'deletion';
@@ -127,14 +133,8 @@ export function createContainerHistory(
     findCrashLoop: () => findCrashLoop(listAll()),
     listIncarnations: () => listIncarnations(listRuns(), deployedMs),
     listRestarts: () => listRestarts(listAll(), deployedMs),
-    async readLogs() {
-      await Promise.all(
-        listAll()
-          .filter(({ endedMs }) => endedMs !== undefined)
-          .map(waitForLog),
-      );
-      return formatLogs(listAll(), nodeContainer);
-    },
+    readLogs: () => collectLogEnd(streamLogs(listAll(), nodeContainer)),
+    streamLogs: () => streamLogs(listAll(), nodeContainer),
   };
 }
 
@@ -209,23 +209,19 @@ function followLog(
 ): void {
   const mode = isPrevious ? '--previous' : '--follow';
   const child = lifecycle.spawn(['logs', run.pod.metadata.name, '-c', run.container, mode]);
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    run.log += text;
-    if (run.log.length > 2 * logLimitBytes) run.log = run.log.slice(-logLimitBytes);
-  });
+  const append = (data: Buffer | string): void => {
+    try {
+      appendFileSync(run.logPath, data);
+    } catch (error) {
+      run.logEnd ??= messageOf(error);
+    }
+  };
+  append('');
+  child.stdout.on('data', append);
   run.logged = child.ended.then((errors) => {
-    if (errors !== '') run.log += `[dtest] this log is incomplete: ${errors}\n`;
+    if (errors !== '') append(`[dtest] this log is incomplete: ${errors}\n`);
+    run.logEnd ??= errors;
   });
-}
-
-/** Drops the logs of old runs, which `formatLogs` would cut off anyway. */
-function trimLogs(runs: readonly ContainerRun[]): void {
-  let newerLength = 0;
-  for (const run of runs.toReversed()) {
-    const isNeeded = run.endedMs === undefined || run.endedBy === undefined;
-    if (newerLength > logLimitBytes && !isNeeded) run.log = '';
-    newerLength += run.log.length;
-  }
 }
 
 async function waitForLog({ logged }: ContainerRun): Promise<void> {
@@ -233,19 +229,21 @@ async function waitForLog({ logged }: ContainerRun): Promise<void> {
 }
 
 /** Joins the logs by pod. The node's own container comes last, because errors quote the last line. */
-function formatLogs(runs: readonly ContainerRun[], nodeContainer: string): string {
+async function* streamLogs(runs: readonly ContainerRun[], nodeContainer: string): AsyncGenerator<string> {
+  await Promise.all(runs.filter(({ endedMs }) => endedMs !== undefined).map(waitForLog));
   const isOwn = ({ container }: ContainerRun): number => Number(container === nodeContainer);
-  const text = [...Map.groupBy(runs, ({ pod }) => pod.metadata.uid).values()]
-    .flatMap((ofPod) => ofPod.toSorted((one, other) => isOwn(one) - isOwn(other)))
-    .map((run) => {
-      const { pod, container, startedAt } = run;
-      const log = isOwn(run) ? run.log : run.log.slice(-logLimitBytes / 16);
-      const heading = `[dtest] pod/${pod.metadata.name}, container ${container}, started at ${startedAt}`;
-      return `${heading}\n${log}${log === '' || log.endsWith('\n') ? '' : '\n'}`;
-    })
-    .join('');
-  if (text.length <= logLimitBytes) return text;
-  return text.slice(text.indexOf('\n', text.length - logLimitBytes) + 1);
+  const ordered = [...Map.groupBy(runs, ({ pod }) => pod.metadata.uid).values()]
+    .flatMap((ofPod) => ofPod.toSorted((one, other) => isOwn(one) - isOwn(other)));
+  for (const { pod, container, startedAt, logPath } of ordered) {
+    yield `[dtest] pod/${pod.metadata.name}, container ${container}, started at ${startedAt}\n`;
+    yield* streamLogFile(logPath);
+  }
+  for (const { pod, start, endedMs, logEnd } of runs) {
+    // A container that never served may be gone before kubectl reaches it.
+    if (start.respondedMs === undefined || logEnd === undefined) continue;
+    if (logEnd === '' && endedMs !== undefined) continue;
+    throw new Error(`kubectl logs pod/${pod.metadata.name}: ${logEnd || 'it ended early'}`);
+  }
 }
 
 /** Whether a container exited by itself after the deployment. */
@@ -277,7 +275,7 @@ async function readExit(run: ContainerRun): Promise<NodeExit> {
   const signal = Object.entries(constants.signals).find(([, number]) => exitCode === 128 + number);
   const isTelling = !['', 'Error', 'Completed'].includes(reason);
   const note = isTelling ? `[kubelet] ${[reason, message].filter(Boolean).join(': ')}\n` : '';
-  return { code: exitCode, signal: signal?.[0] ?? null, log: `${run.log}${note}` };
+  return { code: exitCode, signal: signal?.[0] ?? null, log: `${await readLogEnd(run.logPath)}${note}` };
 }
 
 function describeEnd(run: ContainerRun): string {

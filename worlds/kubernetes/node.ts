@@ -53,6 +53,7 @@ export function createPodNode(options: PodNodeOptions): PodNode {
     id: node.id,
     isRunning: () => Promise.resolve(findRun() !== undefined),
     logs: () => history.readLogs(),
+    streamLogs: () => history.streamLogs(),
     getStart: () => history.listRuns().at(-1)?.start,
     incarnations: () => history.listIncarnations(),
     storesData: () => Promise.resolve(storesData),

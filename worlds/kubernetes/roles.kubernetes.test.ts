@@ -1,3 +1,4 @@
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { ownerMark } from '../../api/owner.ts';
@@ -47,7 +48,7 @@ it("a Deployment's next pod inherits its node's partition, and serves clients th
     system,
     settings: {},
     linkFaults: true,
-    workDir: '',
+    workDir: tmpdir(),
   });
   const [first, second, store] = cluster.nodes as [Node, Node, Node];
   const entry = await cluster.openEntry?.();

@@ -1,3 +1,4 @@
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ownerMark } from '../../api/owner.ts';
@@ -39,7 +40,7 @@ async function start(
     nodes: ['n1', 'n2'],
     settings: { image: 'pairkv:example', version: 'old' },
     linkFaults: true,
-    workDir: '',
+    workDir: tmpdir(),
     ...options,
   });
 }

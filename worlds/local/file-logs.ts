@@ -1,15 +1,26 @@
-import { glob } from 'node:fs/promises';
+import { glob, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { readLogEnd } from './log-file.ts';
+import type { LogChunk, LogCursor } from '../../core/incarnation.ts';
+import { collectLogEnd, streamLogFile } from './log-file.ts';
 
-/** Reads the tails of a node's log files, each under a header as `tail` prints it. */
-export async function readFileLogs(
+/** Yields a node's log files, each under a header as `tail` prints it. */
+export async function* streamFileLogs(
   directory: string,
   patterns: readonly string[],
-): Promise<string> {
-  const texts: string[] = [];
-  for await (const path of glob(patterns, { cwd: directory })) {
-    texts.push(`==> ${path} <==\n${await readLogEnd(resolve(directory, path))}`);
+  cursor: LogCursor = new Map(),
+): AsyncGenerator<LogChunk> {
+  for (const pattern of patterns) {
+    for await (const name of glob(pattern, { cwd: directory })) {
+      const path = resolve(directory, name);
+      if (!(await stat(path)).isFile()) continue;
+      yield { matched: pattern };
+      yield `==> ${name} <==\n`;
+      yield* streamLogFile(path, cursor);
+    }
   }
-  return texts.join('\n');
+}
+
+/** Reads the tail of a node's log files. */
+export function readFileLogs(directory: string, patterns: readonly string[]): Promise<string> {
+  return collectLogEnd(streamFileLogs(directory, patterns));
 }

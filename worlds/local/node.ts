@@ -2,10 +2,10 @@ import { join } from 'node:path';
 import type { Node, Pausable } from '../../core/cluster.ts';
 import type { Monitored } from '../../core/incarnation.ts';
 import type { Stoppable } from '../../core/real-node.ts';
-import { readFileLogs } from './file-logs.ts';
+import { readFileLogs, streamFileLogs } from './file-logs.ts';
 import { createIncarnationLog } from './incarnation-log.ts';
 import { hasSockets } from './listening-ports.ts';
-import { readLogEnd } from './log-file.ts';
+import { readLogEnd, streamLogFile } from './log-file.ts';
 import { dataDirOf } from './node-config.ts';
 import type { NodeProcess } from './node-process.ts';
 import { type LocalNodeOptions, type Activation, activate } from './node-start.ts';
@@ -69,6 +69,10 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
     logs: async () => {
       const written = await readFileLogs(dataDirOf(options.directory), options.fileLogs ?? []);
       return [await readLogEnd(logPath), written].filter((text) => text !== '').join('\n');
+    },
+    async *streamLogs(cursor) {
+      yield* streamLogFile(logPath, cursor);
+      yield* streamFileLogs(dataDirOf(options.directory), options.fileLogs ?? [], cursor);
     },
     ...(options.avoidsConnections === true && {
       isListening: createListeningQuery(options, () => running()?.group),
