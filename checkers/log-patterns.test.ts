@@ -5,7 +5,6 @@ import type { Verdict } from '../core/verdict.ts';
 import {
   type LogPatternsOptions,
   commonPatterns,
-  splitLines,
   logPatterns,
 } from './log-patterns.ts';
 
@@ -62,7 +61,7 @@ it('uses custom patterns if they are given', () => {
 
 it('reads the logs again for each check', () => {
   const checker = logPatterns({
-    logs: () => [{ node: 'n1', lines: splitLines(['panic: ', 'gone\nfine\n']) }],
+    logs: () => [{ node: 'n1', lines: ['panic: gone', 'fine'].values() }],
   });
   const first = checker.check(historyOf([]));
   const second = checker.check(historyOf([]));
@@ -91,22 +90,4 @@ it('agrees with testing each line against each pattern', () => {
       }
     }),
   );
-});
-
-it('finds the same lines however the input is chunked', () => {
-  const text = fc.string({ unit: fc.constantFrom('a', 'b', '\n') });
-  fc.assert(
-    fc.property(text, fc.nat(5), (whole, size) => {
-      const pieces = whole.match(new RegExp(`[^]{1,${size + 1}}`, 'g')) ?? [];
-      const expected = whole.split('\n');
-      if (expected.at(-1) === '') expected.pop();
-      expect([...splitLines(pieces)]).toEqual(expected);
-    }),
-  );
-});
-
-it('keeps only the beginning of an endless line', () => {
-  const piece = 'x'.repeat(100_000);
-  const [line = ''] = splitLines(Array.from({ length: 100 }, () => piece));
-  expect(line.length).toBeLessThan(10_000);
 });

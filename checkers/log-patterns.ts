@@ -26,8 +26,6 @@ export interface LogPatternsOptions {
   readonly except?: RegExp;
 }
 
-/** Only the beginning of a longer line is searched. */
-const maxLineLength = 4096;
 /** A verdict shows this much of a line. */
 const shownCharacters = 200;
 
@@ -85,10 +83,9 @@ export function logPatterns(options: LogPatternsOptions = {}): Checker {
       for (const log of logs()) {
         nodes.add(log.node);
         let number = 0;
-        for (const line of log.lines) {
+        for (const text of log.lines) {
           number++;
           lines++;
-          const text = line.slice(0, maxLineLength);
           const at = patterns.findIndex(({ expression }) => text.search(expression) >= 0);
           const tally = tallies[at]?.[1];
           if (tally === undefined || (except !== undefined && text.search(except) >= 0)) continue;
@@ -111,8 +108,7 @@ export function findLogPattern(
   line: string,
   patterns: readonly LogPattern[],
 ): LogPattern | undefined {
-  const text = line.slice(0, maxLineLength);
-  return patterns.find(({ expression }) => text.search(expression) >= 0);
+  return patterns.find(({ expression }) => line.search(expression) >= 0);
 }
 
 interface Match {
@@ -138,17 +134,4 @@ function joinNames(patterns: readonly LogPattern[]): string {
   const names = patterns.map(({ name }) => name);
   const last = names.pop() ?? 'line that is wrong';
   return names.length === 0 ? last : `${names.join(', ')} or ${last}`;
-}
-
-/** Splits chunks of text into lines. The last line need not end with a newline. */
-export function* splitLines(chunks: Iterable<string>): Generator<string> {
-  let rest = '';
-  for (const chunk of chunks) {
-    const lines = (rest + chunk).split('\n');
-    rest = lines.pop() ?? '';
-    for (const line of lines) yield line.endsWith('\r') ? line.slice(0, -1) : line;
-    // A log may be one endless line, and only the beginning of a line is searched.
-    if (rest.length > 2 * maxLineLength) rest = rest.slice(0, maxLineLength);
-  }
-  if (rest !== '') yield rest;
 }

@@ -1,4 +1,5 @@
 import type { Address, Node } from './cluster.ts';
+import { assertRunning } from './incarnation.ts';
 import type { NodeId } from './node-id.ts';
 
 /** A role that `postgres()` or `redis()` defines. */
@@ -35,9 +36,8 @@ export async function startDatabases(
     await database.prepare(findDatabaseAddress(database, nodes), async () => {
       signal?.throwIfAborted();
       if (node === undefined) return false;
-      if (await node.isRunning()) return true;
-      const log = (await node.logs()).trimEnd().split('\n').slice(-10).join('\n');
-      throw new Error(`expected ${database.role} to start, but it exited; its log:\n${log}`);
+      await assertRunning(node, database.role);
+      return true;
     });
   }
 }

@@ -12,17 +12,25 @@ export interface FaultSpan {
   readonly end: FaultEvent | undefined;
 }
 
-/** Groups fault events by fault, in order of injection. Faults that could not be injected are omitted. */
+/** The events of one fault, by phase. */
+export type FaultPhases = Readonly<Partial<Record<FaultEvent['phase'], FaultEvent>>> & {
+  readonly events: readonly FaultEvent[];
+};
+
+/** Groups fault events by fault, in order of injection. Of a repeated phase, the first event counts. */
+export function assembleFaults(all: Iterable<FaultEvent>): FaultPhases[] {
+  return [...Map.groupBy(all, ({ faultId }) => faultId).values()].map((events) => ({
+    ...Object.fromEntries(events.toReversed().map((event) => [event.phase, event])),
+    events,
+  }));
+}
+
+/** Lists the faults without those that could not be injected. */
 export function collectFaultSpans(events: readonly FaultEvent[]): FaultSpan[] {
-  return [...Map.groupBy(events, ({ faultId }) => faultId).values()].flatMap((own) => {
-    const find = (phase: FaultEvent['phase']): FaultEvent | undefined =>
-      own.find((event) => event.phase === phase);
-    const active = find('active');
-    const begin = find('begin') ?? active;
-    const failed = find('failed');
+  return assembleFaults(events).flatMap((phases) => {
+    const { active, failed, begin = active, end = failed, heal = end } = phases;
     if (begin === undefined || (failed !== undefined && active === undefined)) return [];
-    const end = find('end') ?? failed;
-    return [{ begin, active, heal: find('heal') ?? end, end }];
+    return [{ begin, active, heal, end }];
   });
 }
 
@@ -44,7 +52,7 @@ export function describeFault(event: FaultEvent): string {
 }
 
 /** The nodes that a fault affected; empty if the history does not name them. */
-export function listFaultTargets({ begin }: FaultSpan): string[] {
+export function listFaultTargets({ begin }: Pick<FaultSpan, 'begin'>): string[] {
   const targets = readFaultField(begin, 'targets');
   return Array.isArray(targets) ? targets.filter((each) => typeof each === 'string') : [];
 }

@@ -43,12 +43,16 @@ export function isMonitored(node: Node): node is Node & Monitored {
   return 'incarnations' in node;
 }
 
-/** Describes how a node that is not running ended, as in `exited with code 1; its log: …`. */
-export async function describeLastExit(node: Node): Promise<string> {
+/** A node exited before the cluster was ready. The message ends with lines of its log. */
+export class ExitedAtStart extends Error {}
+
+/** Throws `ExitedAtStart` if the node's process has ended. */
+export async function assertRunning(node: Node, name: string = node.id): Promise<void> {
+  if (await node.isRunning()) return;
   const exit = isMonitored(node) ? (await node.incarnations()).at(-1)?.exit : undefined;
   const { code = null, signal = null, log = '' } = exit ?? {};
   const how = code === null ? `was ended by ${signal}` : `exited with code ${code}`;
-  return `${exit === undefined ? 'exited' : how}; its log:\n${summarizeLog(log || (await node.logs()))}`;
+  throw new ExitedAtStart(`expected ${name} to run, but it ${exit === undefined ? 'exited' : how}; its log:\n${summarizeLog(log || (await node.logs()))}`);
 }
 
 /**

@@ -141,6 +141,8 @@ export interface SystemTraits {
   readonly mustSurvive?: readonly string[];
   /** A log line that matches one of these makes a run invalid. */
   readonly logViolations?: readonly RegExp[];
+  /** The limit for each step of the start. Default: that of the step. */
+  readonly startTimeoutMs?: number | undefined;
   /** Returns the guarantee that it states for a workload, if that is not the workload's default. */
   readonly checkerOptions?: (run: {
     /** The name of the run's workload. */

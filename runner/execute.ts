@@ -20,14 +20,8 @@ import { type Observer, observe } from './observer.ts';
 import { areLinksUsed } from './faults/link-use.ts';
 import { shouldVerifyHealing, verifyHealing } from './faults/healing.ts';
 import { createKeyGuard } from './clients/key-guard.ts';
-import {
-  type Logs,
-  type Monitoring,
-  findEarlyExits,
-  monitorCluster,
-  readLogs,
-  unlessCrashed,
-} from './monitor.ts';
+import { type FinalLogs, readLogs, saveLogsOnDispose } from './logs/read.ts';
+import { type Monitor, type Monitoring, findExits, monitorCluster, unlessCrashed } from './monitor.ts';
 import { createProgressMeter } from './progress.ts';
 import { listViolatedAssumptions } from './faults/violated-assumptions.ts';
 import { explainInterruption } from './phases/readiness.ts';
@@ -95,6 +89,11 @@ export interface Execution extends Monitoring {
   readonly thrown?: readonly Thrown[] | undefined;
 }
 
+export interface ExecutionListener extends RunListener {
+  /** Called with what was recorded before the cluster stops, also if the harness has failed. */
+  readonly onRecorded?: ((execution: Execution) => void) | undefined;
+}
+
 const inspectIntervalMs = 150;
 
 /**
@@ -105,9 +104,10 @@ const inspectIntervalMs = 150;
 export async function executeTest(
   test: Test,
   sink: EventSink,
-  listener: RunListener,
+  listener: ExecutionListener,
 ): Promise<Execution> {
   const { system, clock } = test;
+  const { onRecorded } = listener;
   const stopConditions = createStopConditions(test, listener);
   using meter = createProgressMeter(test, listener);
 
@@ -117,7 +117,7 @@ export async function executeTest(
     listener,
   );
   const cluster = withAdministration(started, system, clock);
-  await using _logs = saveLogsOnDispose(cluster, listener);
+  await using logs = saveLogsOnDispose(cluster, test, listener.onLog);
   assertFaultsSupported(test, cluster);
   await using _system = closeOnDispose(system);
 
@@ -130,7 +130,7 @@ export async function executeTest(
   }
   const { notReady, baseline, baselineEvents = [] } = await starting;
   if (notReady !== null) {
-    const crashes = await findEarlyExits(test, cluster);
+    const crashes = await findExits(test, cluster.nodes);
     return { ...createEmptyExecution(cluster, stopConditions, notReady), baseline, crashes };
   }
   // A power failure should hit what clients wrote, not the installation.
@@ -138,12 +138,12 @@ export async function executeTest(
 
   const isSingle = system.driver.ignoresKeys?.(test.workload.operations) === true;
   if (isSingle) checked = { ...checked, workload: onSingleObject(test.workload) };
-  const ready = { test: checked, cluster, listener, meter, stopConditions };
+  const ready = { test: checked, cluster, listener, meter, stopConditions, logs, onRecorded };
   return { ...(await runClients(ready, sink, baselineEvents)), baseline };
 }
 
 /** The part of the context that exists once the cluster is ready. */
-type ReadyCluster = Pick<RunContext, 'test' | 'cluster' | 'listener' | 'meter' | 'stopConditions'>;
+type ReadyCluster = Pick<RunContext, 'test' | 'cluster' | 'listener' | 'meter' | 'stopConditions'> & { readonly logs: FinalLogs } & Pick<ExecutionListener, 'onRecorded'>;
 
 /** Connects the clients to keys that are not in use, and runs the phases with them. */
 async function runClients(
@@ -175,7 +175,7 @@ async function runClients(
   // In real time, some clients take seconds to start, which must not count as the system's latency.
   if (test.world.time === undefined) await workers.connect();
   // Must finish before the workload, or a crash in its first operations would count as part of startup.
-  const startupLogs = await readLogs(cluster);
+  const startupLogs = await readLogs(cluster.nodes, test);
 
   const recorder = createRecorder(sink, clock, stopConditions.see);
   // The run's clock starts after the baseline.
@@ -189,18 +189,51 @@ async function runClients(
     onSample: listener.onSample,
   });
   const context = { ...ready, recorder, observer, workers, readsAbsentKeys };
-  return await runPhases(context, balancer, startupLogs);
+  using monitor = monitorCluster(context, startupLogs, ready.logs);
+  try {
+    const execution = await runPhases(context, balancer, monitor);
+    ready.onRecorded?.(execution);
+    return execution;
+  } catch (error) {
+    // If this fails too, the first error is the one to report.
+    await collectAfterError(context, monitor).then(ready.onRecorded, () => undefined);
+    throw error;
+  }
+}
+
+/** Returns what was recorded before the harness failed, which may already prove a violation. */
+async function collectAfterError(
+  { test, cluster, recorder, observer, stopConditions }: RunContext,
+  monitor: Monitor,
+): Promise<Execution> {
+  // Rejects if the disk is full, for which no node is to blame.
+  await recorder.flush();
+  const monitoring = await monitor.finish().catch((): Monitoring => ({}));
+  const isEventual = test.workload.guarantee?.(test.plan).mayHoldLater !== undefined;
+  return {
+    ...createEmptyExecution(cluster, stopConditions, ''),
+    ...monitoring,
+    // The faults may not have been healed.
+    crashes: (monitoring.crashes ?? []).map((crash) =>
+      crash.failedAfterHealing ? { ...crash, excuse: 'refusing to start' } : crash,
+    ),
+    history: recorder.history(),
+    statusSamples: observer.statusSamples,
+    mainEndNs: Math.min(recorder.nowNs(), test.plan.timeMs * 1e6),
+    outside: listViolatedAssumptions(test),
+    phases: noPhaseFinished,
+    settling: isEventual ? { outcome: 'interrupted', afterMs: 0, polls: 0 } : undefined,
+    cutShort: 'ended by an error of the harness',
+  };
 }
 
 /** Runs the workload under faults, heals them, waits for recovery, and performs the final reads. */
 async function runPhases(
   context: RunContext,
   balancer: LoadBalancer | undefined,
-  startupLogs: Logs,
+  monitor: Monitor,
 ): Promise<Execution> {
   const { test, cluster, recorder, observer, meter, stopConditions } = context;
-  using monitor = monitorCluster(context, startupLogs);
-
   const { mainEndNs, unissued, unhealed, driver } = await runMainPhase(context);
   const healing = await verifyHealingIfPossible(context, unhealed);
   const notRecovered = await waitUntilHealthy(context, unhealed);
@@ -364,18 +397,6 @@ function closeOnDispose(system: System): AsyncDisposable {
   return {
     async [Symbol.asyncDispose]() {
       await system.driver.close?.();
-    },
-  };
-}
-
-/** Passes on the nodes' logs before the cluster stops, however the run ends. */
-function saveLogsOnDispose(cluster: Cluster, { onLog }: RunListener): AsyncDisposable {
-  return {
-    async [Symbol.asyncDispose]() {
-      for (const node of cluster.nodes) {
-        const log = await node.logs().catch((error: unknown) => `no log: ${String(error)}\n`);
-        await onLog?.(node.id, log);
-      }
     },
   };
 }

@@ -2,6 +2,7 @@ import type { Cluster, Node } from '../core/cluster.ts';
 import { type Monitored, isMonitored } from '../core/incarnation.ts';
 import type { NodeId } from '../core/node-id.ts';
 import {
+  type Declarations,
   type ExcuseContext,
   excuseCrash,
   listExpectedExits,
@@ -19,7 +20,8 @@ import { type LinkRecord, sampleLinks } from './faults/link-use.ts';
 import type { RunContext } from './run-context.ts';
 import type { Test } from './test.ts';
 import { findRefusedStarts } from './verdict/refused-starts.ts';
-import { findUncaughtExceptions } from './verdict/uncaught-exceptions.ts';
+import type { FinalLogs, Logs } from './logs/read.ts';
+import { findUncaughtExceptions } from './logs/uncaught-exceptions.ts';
 
 /** What dtest saw of processes and links. Each field is absent in worlds that cannot see it. */
 export interface Monitoring {
@@ -29,6 +31,7 @@ export interface Monitoring {
   /** The nodes that refused connections while their process ran, with no fault to explain it. */
   readonly wentDown?: readonly NodeId[] | undefined;
   readonly links?: LinkRecord | undefined;
+  readonly logs?: Omit<Logs, 'excerpts'> | undefined;
 }
 
 export interface Monitor extends Disposable {
@@ -43,36 +46,32 @@ type MonitorContext = Pick<RunContext, 'test' | 'cluster' | 'recorder'>;
  * process lifetimes and crashes. Exceptions in `startupLogs` are not crashes: while a cluster forms,
  * a program may fail and be restarted until its peers are up.
  */
-export function monitorCluster(context: MonitorContext, startupLogs: Logs): Monitor {
+export function monitorCluster(context: MonitorContext, startupLogs: Logs, finalLogs: FinalLogs): Monitor {
   const { test, cluster, recorder } = context;
-  const nodes = cluster.nodes.filter(isMonitored);
+  const { nodes } = cluster;
   const sampler = sampleLinks(cluster.network, test, recorder.nowNs);
   return {
     async finish() {
       const links = await sampler?.finish();
-      if (nodes.length === 0) return { links };
+      if (!nodes.some(isMonitored)) return { links };
       // Logs first: an exit after this point has no exception in them that would count twice.
-      const logs = { startup: startupLogs, final: await readLogs(cluster) };
+      const final = await finalLogs.read();
       const lifetimes = await listLifetimes(nodes, recorder.nowNs);
-      return { links, lifetimes, ...findCrashes(context, lifetimes, logs) };
+      const history = recorder.history();
+      const windows = listFaultWindows(history);
+      const wentDown = [...findNodesThatWentDown(history, windows, lifetimes)];
+      const seen = { lifetimes, startupLogs, logs: final, wentDown };
+      const crashes = findCrashes(seen, { ...test, windows });
+      const logs = { gaps: final.gaps, warnings: final.warnings };
+      return { links, lifetimes, crashes, wentDown, logs };
     },
     [Symbol.dispose]: () => sampler?.stop(),
   };
 }
 
-export type Logs = ReadonlyMap<NodeId, string>;
-
-/** Reads the logs of the monitored nodes. */
-export async function readLogs({ nodes }: Cluster): Promise<Logs> {
-  const read = async (node: Node): Promise<[NodeId, string]> => [
-    node.id,
-    await node.logs().catch(() => ''),
-  ];
-  return new Map(await Promise.all(nodes.filter(isMonitored).map(read)));
-}
-
-async function listLifetimes(
-  nodes: readonly (Node & Monitored)[],
+/** Lists the processes of the monitored nodes. */
+export async function listLifetimes(
+  nodes: readonly Node[],
   nowNs: () => number,
 ): Promise<Lifetime[]> {
   const list = async (node: Node & Monitored): Promise<Lifetime[]> =>
@@ -85,13 +84,13 @@ async function listLifetimes(
       endNs: endedAgoMs === undefined ? Infinity : Math.round(nowNs() - endedAgoMs * 1e6),
       ...(exit === undefined ? {} : { exit }),
     }));
-  return (await Promise.all(nodes.map(list))).flat();
+  return (await Promise.all(nodes.filter(isMonitored).map(list))).flat();
 }
 
-/** Lists the node process exits in a run that ended before its workload began. */
-export async function findEarlyExits(test: Test, { nodes }: Cluster): Promise<Crash[]> {
-  const lifetimes = await listLifetimes(nodes.filter(isMonitored), () => 0);
-  return listExits(lifetimes, { ...test, windows: [] });
+/** Lists the exits of nodes that no nemesis has touched: before a workload, or in an exploration. */
+export async function findExits(declarations: Declarations, nodes: readonly Node[]): Promise<Crash[]> {
+  const lifetimes = await listLifetimes(nodes, () => 0);
+  return listExits(lifetimes, { ...declarations, nemeses: new Map(), windows: [] });
 }
 
 /**
@@ -106,7 +105,7 @@ export async function unlessCrashed<Result>(
   try {
     return await step;
   } catch (error) {
-    const crashes = await findEarlyExits(test, cluster);
+    const crashes = await findExits(test, cluster.nodes);
     if (crashes.every(({ excuse }) => excuse !== undefined)) throw error;
     return { crashes };
   }
@@ -117,7 +116,7 @@ export async function hasCrashed(
   node: NodeId,
   { test, cluster, recorder }: MonitorContext,
 ): Promise<boolean> {
-  const lifetimes = await listLifetimes(cluster.nodes.filter(isMonitored), recorder.nowNs);
+  const lifetimes = await listLifetimes(cluster.nodes, recorder.nowNs);
   const windows = listFaultWindows(recorder.history());
   return listExits(lifetimes, { ...test, windows }).some(
     (crash) =>
@@ -133,7 +132,7 @@ export async function listExitedByDesign({
 }: MonitorContext): Promise<Node[]> {
   const declared = listExpectedExits(test);
   if (declared.length === 0) return [];
-  const lifetimes = await listLifetimes(cluster.nodes.filter(isMonitored), recorder.nowNs);
+  const lifetimes = await listLifetimes(cluster.nodes, recorder.nowNs);
   return cluster.nodes.filter(({ id }) => {
     const last = lifetimes.findLast(({ node }) => node === id);
     if (last?.exit === undefined) return false;
@@ -149,31 +148,35 @@ function listExits(lifetimes: readonly Lifetime[], context: ExcuseContext): Cras
     .sort((one, other) => one.endNs - other.endNs)
     .flatMap((each): Crash | [] => {
       if (each.exit === undefined) return [];
-      const crash = excuseCrash(describeExit(each, each.exit), context, each.startNs);
+      const crash = excuseCrash(describeExit(each, each.exit), context, each);
       if (crash.excuse !== undefined || !refused.has(each)) return crash;
       if (final.has(each)) return { ...crash, failedAfterHealing: true };
       return { ...crash, excuse: 'refusing to start during a fault' };
     });
 }
 
-function findCrashes(
-  { test, recorder }: MonitorContext,
-  lifetimes: readonly Lifetime[],
-  logs: { readonly startup: Logs; readonly final: Logs },
-): Pick<Monitoring, 'crashes' | 'wentDown'> {
-  const history = recorder.history();
-  const windows = listFaultWindows(history);
-  const context = { ...test, windows };
-  const wentDown = findNodesThatWentDown(history, windows, lifetimes);
-  const logged = [...logs.final].flatMap(([node, log]) => {
+interface NodeObservations {
+  readonly lifetimes: readonly Lifetime[];
+  /** The beginning of `logs` in which an exception is not a crash. */
+  readonly startupLogs?: Logs | undefined;
+  readonly logs: Logs;
+  readonly wentDown: readonly NodeId[];
+}
+
+/** Returns the exits in the order of time, then the crashes that only a log shows. */
+export function findCrashes(
+  { lifetimes, startupLogs, logs, wentDown }: NodeObservations,
+  context: ExcuseContext,
+): Crash[] {
+  const logged = [...logs.excerpts].flatMap(([node, log]) => {
     const known = [
-      ...findUncaughtExceptions(logs.startup.get(node) ?? ''),
+      ...findUncaughtExceptions(startupLogs?.excerpts.get(node) ?? ''),
       ...lifetimes
         .filter((each) => each.node === node)
         .flatMap(({ exit }) => findUncaughtExceptions(exit?.log ?? '').slice(-1)),
     ];
-    return findLoggedCrashes({ node, log, known, wentDown: wentDown.has(node) });
+    return findLoggedCrashes({ node, log, known, wentDown: wentDown.includes(node) });
   });
   const excused = logged.map((crash) => excuseCrash(crash, context));
-  return { crashes: [...listExits(lifetimes, context), ...excused], wentDown: [...wentDown] };
+  return [...listExits(lifetimes, context), ...excused];
 }

@@ -1,6 +1,7 @@
 import type { Thrown } from '../../core/cluster.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import { type Execution, executeTest } from '../../runner/execute.ts';
+import { evaluateDespiteError } from '../../runner/verdict/despite-error.ts';
 import { evaluateRun } from '../../runner/verdict/evaluate.ts';
 import type { EventSink, RunListener } from '../../runner/test.ts';
 import type { Trace } from '../../worlds/simulator/trace.ts';
@@ -43,11 +44,13 @@ export async function simulate(
     { plan, parts: found, world, keep: false },
     { runId: 'simulated', workDir: '' },
   );
-  const execution = await time.run(() => executeTest(test, createTraceSink(trace), listener));
-  const results = await evaluateRun(plan, execution, found.workload.checker(plan), {
-    hasNoLeader: test.system.traits?.hasNoLeader,
-    workload: test.workload,
-  });
+  const { execution, results } = await evaluateDespiteError(
+    (onRecorded) => time.run(() => executeTest(test, createTraceSink(trace), { ...listener, onRecorded })),
+    (recorded) => evaluateRun(plan, recorded, found.workload.checker(plan), {
+      hasNoLeader: test.system.traits?.hasNoLeader,
+      workload: test.workload,
+    }),
+  );
   const ended = { execution, results, virtualNs: time.nowNs(), events: time.events() };
   const { simulation: { coveragePoints = [] } = {} } = test.system;
   return coveragePoints.length === 0 ? ended : { ...ended, reached: [...reached] };

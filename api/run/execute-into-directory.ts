@@ -5,9 +5,9 @@ import type { StatusSample } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { Plan } from '../../core/run.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
-import { type Execution, executeTest } from '../../runner/execute.ts';
+import { type Execution, type ExecutionListener, executeTest } from '../../runner/execute.ts';
 import { noSink } from '../../runner/recorder.ts';
-import type { Test, RunListener } from '../../runner/test.ts';
+import type { Test } from '../../runner/test.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { type Journal, openJournal } from '../../results/journal.ts';
 import {
@@ -23,7 +23,7 @@ import { type TestRequest, createTest } from '../plan/create-test.ts';
 export async function executeIntoDirectory(
   directory: RunDirectory,
   request: TestRequest,
-  listener: RunListener,
+  listener: ExecutionListener,
 ): Promise<Execution> {
   // Beside the history, because the temporary directory may be in memory, where fsync is free.
   const workDir = join(directory.path, 'work');
@@ -61,7 +61,7 @@ export async function executeIntoDirectory(
 }
 
 /** Returns a listener whose messages call nodes by their names. */
-function nameNodesIn(listener: RunListener, plan: Plan): RunListener {
+function nameNodesIn(listener: ExecutionListener, plan: Plan): ExecutionListener {
   const { onNote, onProgress } = listener;
   const nameNodes = createNodeNamer(plan);
   return {
@@ -87,7 +87,7 @@ function nameNodesIn(listener: RunListener, plan: Plan): RunListener {
 async function executeInVirtualTime(
   test: Test,
   journal: Journal<HistoryEvent>,
-  listener: RunListener,
+  listener: ExecutionListener,
 ): Promise<Execution> {
   const { time } = test.world;
   if (time === undefined) throw new Error('expected a world with virtual time');

@@ -1,123 +1,23 @@
-// cspell:ignore SEGV ABRT egmentation
 import { join } from 'node:path';
-import {
-  type LogPattern,
-  type NodeLog,
-  commonPatterns,
-  findLogPattern,
-  logPatterns,
-} from '../../checkers/log-patterns.ts';
-import type { Checker } from '../../core/checker.ts';
-import type { Plan, RunWarning } from '../../core/run.ts';
+import type { Plan } from '../../core/run.ts';
 import type { System } from '../../core/system.ts';
-import { maskSecrets } from '../../core/secrets/mask.ts';
-import type { Execution } from '../../runner/execute.ts';
-import { isLogText, listExpectedExits } from '../../runner/verdict/crash-excuses.ts';
-import { listTargetsOf } from '../../runner/faults/fault-windows.ts';
-import { findUncaughtExceptions, normalizeLine } from '../../runner/verdict/uncaught-exceptions.ts';
-import { type RunDirectory, historyFile } from '../../results/run-directory.ts';
 import { readNodeLogs } from '../../histories/check/run-logs.ts';
+import { type RunDirectory, historyFile } from '../../results/run-directory.ts';
+import type { Execution } from '../../runner/execute.ts';
+import { listTargetsOf } from '../../runner/faults/fault-windows.ts';
+import { type LogAnalysis, analyzeLogs } from '../../runner/logs/analyze.ts';
 import { getNemeses } from '../registry/parts.ts';
 
-export interface LogCheckerOptions {
-  readonly plan: Plan;
-  readonly system: System;
-  readonly execution: Execution;
-  readonly directory: RunDirectory;
-}
-
-/** What the logs of a run's nodes contribute to its result. */
-export interface LogAnalysis {
-  readonly checkers: readonly Checker[];
-  readonly warnings: readonly RunWarning[];
-}
-
-/** Reports of a runtime or a sanitizer, which a program has no way to handle. */
-const fatalReport =
-  /WARNING: DATA RACE|Sanitizer|\bSIG(?:SEGV|ABRT)\b|[Ss]egmentation fault|double free|heap out of memory|Out of memory: Killed|\bPANIC\b|"level":\s?"(?:panic|fatal)"|Assertion [`'].*' failed/;
-
-/**
- * Searches the nodes' logs for the user's patterns, and for panics, failed assertions and the like.
- * Those that a node handled are warnings. In the simulator, invariants replace dtest's own patterns.
- */
-export function analyzeLogs(options: LogCheckerOptions): LogAnalysis {
-  const { plan, system, execution, directory } = options;
-  const declared = [
-    ...(system.traits?.logViolations ?? []),
-    ...(plan.logViolations ?? []).map((source) => new RegExp(source)),
-  ].map((expression): LogPattern => ({ name: `match of ${String(expression)}`, expression }));
-  const logs = plan.world === 'sim' ? [] : [...readNodeLogs(join(directory.path, historyFile))];
-  const checkers =
-    declared.length === 0 ? [] : [logPatterns({ logs: () => logs, patterns: declared })];
-  if (logs.length === 0) return { checkers, warnings: [] };
-
-  // The search for crashes tells uncaught exceptions from handled ones, which one line cannot.
-  const patterns = commonPatterns.filter(
-    ({ name }) => name !== 'uncaught error' || execution.crashes === undefined,
-  );
-  const sorted = logs.map((log) => sortLines(log, patterns, options));
-  return {
-    checkers: [...checkers, logPatterns({ logs: () => sorted.map(({ log }) => log), patterns })],
-    warnings: sorted.flatMap(({ warnings }) => warnings),
-  };
-}
-
-/** Returns the log without the lines that are no violation, and a warning for each kind of them. */
-function sortLines(
-  log: NodeLog,
-  patterns: readonly LogPattern[],
-  options: LogCheckerOptions,
-): { readonly log: NodeLog; readonly warnings: readonly RunWarning[] } {
-  const lines = [...log.lines];
-  const isExpected = createExpectedTest(log.node, options);
-  const isViolation = createViolationTest({ ...log, lines }, options);
-  const handled: { readonly name: string; readonly line: string; readonly number: number }[] = [];
-  const kept = lines.map((line, at) => {
-    const name = findLogPattern(line, patterns)?.name;
-    if (name === undefined || isExpected(line)) return '';
-    if (isViolation(line)) return line;
-    handled.push({ name, line, number: at + 1 });
-    return '';
-  });
-  const warnings = [...Map.groupBy(handled, ({ name }) => name)].map(([name, all]) => {
-    const { line = '', number = 0 } = all[0] ?? {};
-    const total = all.length === 1 ? '' : ` (lines: ${all.length})`;
-    const summary = `${log.node} logged an error (${name}) in line ${number} of ${log.file ?? 'its log'}${total}`;
-    return { summary, log: [normalizeLine(line)] };
-  });
-  return { log: { ...log, lines: kept }, warnings };
-}
-
-/** Accepts the lines of crashes that have an excuse, and lines that are declared as expected. */
-function createExpectedTest(node: string, options: LogCheckerOptions): (line: string) => boolean {
-  const { crashes = [] } = options.execution;
-  const crashLines = new Set(
-    crashes
-      .filter((crash) => crash.node === node && crash.excuse !== undefined)
-      .flatMap(({ cause, log }) => [cause, ...log].map(maskSecrets)),
-  );
-  const texts = listExpectedExits(options).filter(isLogText);
-  return (line) => crashLines.has(normalizeLine(line)) || texts.some((text) => line.includes(text));
-}
-
-/** An error counts as handled only if dtest watched the node's process, and the node stayed up. */
-function createViolationTest(
-  { node, lines }: NodeLog,
-  { system, execution }: LogCheckerOptions,
-): (line: string) => boolean {
-  // A node whose disk failed, or that ran out of memory, may panic.
-  const nemeses = getNemeses(system);
+/** Analyzes the logs that a run saved. In the simulator, invariants replace dtest's own patterns. */
+export function analyzeSavedLogs(
+  { path }: RunDirectory,
+  { history, crashes, wentDown }: Execution,
+  { plan, system }: { readonly plan: Plan; readonly system: System },
+): LogAnalysis {
+  const logs = plan.world === 'sim' ? [] : [...readNodeLogs(join(path, historyFile))];
   const mayCrash = (kind: string): boolean =>
-    nemeses[kind]?.effects?.mayCrashNodes === true &&
+    getNemeses(system)[kind]?.effects?.mayCrashNodes === true &&
     system.traits?.mustSurvive?.includes(kind) !== true;
-  if (listTargetsOf(execution.history, mayCrash).has(node)) return () => false;
-  if (execution.crashes === undefined || execution.wentDown?.includes(node) === true)
-    return () => true;
-  const uncaught = new Set(
-    findUncaughtExceptions([...lines].join('\n')).flatMap(({ message, lines: [first] }) => [
-      message,
-      first,
-    ]),
-  );
-  return (line) => fatalReport.test(line) || uncaught.has(normalizeLine(line));
+  const mayPanic = (node: string): boolean => listTargetsOf(history, mayCrash).has(node);
+  return analyzeLogs(logs, { plan, system, crashes, wentDown, mayPanic });
 }

@@ -8,6 +8,7 @@ import type { Plan, PlannedOperation, Results, Run } from '../../core/run.ts';
 import { maskData, maskError, maskSecrets } from '../../core/secrets/mask.ts';
 import { discoverInSettings } from '../../core/settings.ts';
 import type { Execution } from '../../runner/execute.ts';
+import { evaluateDespiteError } from '../../runner/verdict/despite-error.ts';
 import { evaluateRun } from '../../runner/verdict/evaluate.ts';
 import type { RunListener } from '../../runner/test.ts';
 import {
@@ -27,7 +28,7 @@ import { formatRunCommand } from '../plan/command-line.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
 import { executeIntoDirectory } from './execute-into-directory.ts';
 import { createChecker } from '../plan/checker-options.ts';
-import { analyzeLogs } from './log-checkers.ts';
+import { analyzeSavedLogs } from './log-checkers.ts';
 import { describeMachine } from '../machine-facts.ts';
 import { type Parts, loadParts } from '../registry/parts.ts';
 import { findCounterexample } from '../../reports/evidence/witness.ts';
@@ -138,8 +139,7 @@ export async function recordRun(
   await writeJson(join(directory.path, planFile), describeTest());
   await markAsLocal(directory.path, planFile);
   if (operations !== undefined) await writeArtifacts(directory, [serializeOperations(operations)]);
-  const execution = await executeIntoDirectory(directory, request, listener).catch(
-    async (cause: unknown) => {
+  const abort = async (cause: unknown): Promise<never> => {
       maskError(cause);
       const stack = cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
       await tryWriteArtifacts(directory, [
@@ -148,20 +148,25 @@ export async function recordRun(
       ]);
       await markAsLocal(directory.path, planFile);
       throw new BrokenOff(directory, cause);
-    },
+  };
+  const problems: string[] = [];
+  const collectFacts = ({ facts }: Execution) => maskData({ ...describeTest().facts, ...facts });
+  const evaluate = async (recorded: Execution): Promise<Results> => {
+    const test = jsonArtifact(planFile, { ...describeTest(), facts: collectFacts(recorded) });
+    // From here on, a full disk must not prevent the verdict from being shown.
+    problems.push(...(await tryWriteArtifacts(directory, [test])));
+    await markAsLocal(directory.path, planFile);
+    listener.onProgress?.({ ...checkingProgress, elapsedMs: plan.timeMs, totalMs: plan.timeMs });
+    // Ctrl-C during the workload asks for a verdict on the partial history; only a second one cancels
+    // the check.
+    const signal = recorded.cutShort === null ? listener.signal : undefined;
+    return checkRun(plan, recorded, { directory, parts, ...(signal && { signal }) });
+  };
+  const { execution, results: checked } = await evaluateDespiteError(
+    (onRecorded) => executeIntoDirectory(directory, request, { ...listener, onRecorded }).catch(abort),
+    evaluate,
   );
   const saved = describeTest();
-  const facts = maskData({ ...saved.facts, ...execution.facts });
-  // From here on, a full disk must not prevent the verdict from being shown.
-  const problems = [
-    ...(await tryWriteArtifacts(directory, [jsonArtifact(planFile, { ...saved, facts })])),
-  ];
-  await markAsLocal(directory.path, planFile);
-  listener.onProgress?.({ ...checkingProgress, elapsedMs: plan.timeMs, totalMs: plan.timeMs });
-  // Ctrl-C during the workload asks for a verdict on the partial history; only a second one cancels
-  // the check.
-  const signal = execution.cutShort === null ? listener.signal : undefined;
-  const checked = await checkRun(plan, execution, { directory, parts, ...(signal && { signal }) });
   const unwritten = await tryWriteArtifacts(directory, [
     jsonArtifact(resultsFile, { schema: 1, ...checked }),
   ]);
@@ -176,7 +181,7 @@ export async function recordRun(
     startedAt: saved.startedAt,
     command: saved.command,
     plan: maskPlan(plan, parts.system),
-    facts,
+    facts: collectFacts(execution),
     history: execution.history,
     results: maskData(results),
     statusSamples: maskData(execution.statusSamples),
@@ -229,7 +234,7 @@ export async function checkRun(
 ): Promise<Results> {
   const found = parts ?? (await loadParts(plan));
   const { workload, system } = found;
-  const logs = analyzeLogs({ plan, system, execution, directory });
+  const logs = analyzeSavedLogs(directory, execution, { plan, system });
   const results = await evaluateRun(plan, execution, createChecker(plan, workload), {
     ...context,
     threads: availableParallelism(),

@@ -18,7 +18,7 @@ import { type Statuses, computeOperationCosts } from '../analysis/node-costs.ts'
 import { minWarmUpFraction } from '../analysis/warm-up.ts';
 import { type FaultLoop, createFaultLoop } from '../../runner/faults/fault-loop.ts';
 import { observe } from '../../runner/observer.ts';
-import { waitForReadiness } from '../../runner/phases/readiness.ts';
+import { prepareCluster } from '../../runner/phases/prepare-cluster.ts';
 import { monitorStart } from '../../runner/phases/start-monitor.ts';
 import { type Recorder, createRecorder } from '../../runner/recorder.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
@@ -101,7 +101,7 @@ export async function measureRound(
     const cluster = withAdministration(started, system, realClock);
     assertFaultSupported(fault, cluster);
     context.onFacts(cluster.facts);
-    await prepareCluster(cluster, context);
+    await waitUntilReady(cluster, context);
     if (fault !== null) await assertFaultsWork([fault.planned], [fault.nemesis], cluster);
     const job = await createJob(cluster, { cell, round, journalDir }, context);
     const { hasIntegerValues = false } = job;
@@ -124,7 +124,7 @@ export async function measureRound(
 }
 
 /** Sets the cluster up and waits until it is ready. It reports what a slow start is waiting for. */
-async function prepareCluster(
+async function waitUntilReady(
   cluster: Cluster,
   { system, signal, onSlowStart }: MeasureContext,
 ): Promise<void> {
@@ -134,9 +134,8 @@ async function prepareCluster(
     realClock,
     onSlowStart && ((line) => onSlowStart(nameNodes(line))),
   );
-  await system.driver.setup?.(cluster.nodes, undefined, { signal, onProgress: monitor.update });
   const listener = { signal, onUnready: monitor.update };
-  await waitForReadiness({ system, clock: realClock }, cluster, listener);
+  await prepareCluster({ system, clock: realClock }, cluster, listener, monitor.update);
 }
 
 /** Describes the load for the generator's threads, and pins the nodes. */

@@ -8,7 +8,7 @@ export function* readNodeLogs(historyPath: string): Generator<NodeLog> {
   if (!existsSync(directory)) return;
   for (const node of readdirSync(directory).sort()) {
     for (const file of listLogFiles(join(directory, node))) {
-      // A log may contain any bytes. The runner keeps at most its last mebibyte.
+      // A log may contain any bytes. The runner saves an excerpt of bounded size.
       yield { node, file: basename(file), lines: readFileSync(file, 'utf8').split('\n') };
     }
   }

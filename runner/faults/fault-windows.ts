@@ -1,5 +1,6 @@
 import type { ImpairmentCounts, Link } from '../../core/cluster.ts';
 import { type FaultEvent, isFaultEvent } from '../../core/event.ts';
+import { type FaultPhases, assembleFaults, listFaultTargets, readFaultField } from '../../core/fault-spans.ts';
 import type { History } from '../../core/history.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import type { NodeId } from '../../core/node-id.ts';
@@ -44,7 +45,7 @@ const aftermathNs = 1e9;
 export function listFaultWindows(history: History): readonly FaultWindow[] {
   const events: FaultEvent[] = [];
   for (const event of history.events()) if (isFaultEvent(event)) events.push(event);
-  return [...Map.groupBy(events, ({ faultId }) => faultId).values()].map(createWindow);
+  return assembleFaults(events).map(createWindow);
 }
 
 /** Lists the targets of the faults of certain kinds. */
@@ -56,31 +57,28 @@ export function listTargetsOf(
   return new Set(windows.flatMap(({ targets }) => targets));
 }
 
-function createWindow(events: readonly FaultEvent[]): FaultWindow {
-  const of = (phase: FaultEvent['phase']): FaultEvent | undefined =>
-    events.find((event) => event.phase === phase);
+function createWindow({ events, active, heal, end, failed }: FaultPhases): FaultWindow {
   const [first] = events as readonly [FaultEvent];
-  const active = of('active');
   // A fault that failed is over, and must not make the rest of the run look faulty.
-  const over = of('end') ?? of('failed');
-  const { targets, variant, data } = (first.value ?? {}) as JsonObject;
+  const over = end ?? failed;
+  const { variant, data } = (first.value ?? {}) as JsonObject;
   return {
     fault: first.fault,
-    targets: Array.isArray(targets) ? (targets as readonly NodeId[]) : [],
+    targets: listFaultTargets({ begin: first }),
     beginNs: first.timeNs,
     ...(active === undefined ? {} : { activeNs: active.timeNs }),
     error:
       first.phase === 'begin'
-        ? (of('failed')?.value as { why?: string } | undefined)?.why
+        ? (failed?.value as { why?: string } | undefined)?.why
         : undefined,
-    healNs: of('heal')?.timeNs,
+    healNs: heal?.timeNs,
     variant: typeof variant === 'string' ? variant : undefined,
     cut: (data as { readonly cut?: readonly Link[] } | undefined)?.cut,
     hasData: readSeen(active).hasData,
     failover: readSeen(over).failover,
     endNs: over === undefined ? Infinity : over.timeNs + aftermathNs,
-    dropped: droppedBetween(active, of('end')),
-    impaired: countImpairedBetween(active, of('end')),
+    dropped: droppedBetween(active, end),
+    impaired: countImpairedBetween(active, end),
     tally: sumCounters(events),
     reportsEffect: readSeen(active).effect !== undefined,
   };
@@ -97,13 +95,9 @@ function readSeen(event: FaultEvent | undefined): Seen {
 }
 
 function droppedBetween(from: FaultEvent | undefined, to: FaultEvent | undefined): number | null {
-  const [before, after] = [from, to].map((event) => readDropped(event?.value ?? null));
-  return before == null || after == null ? null : Math.max(0, after - before);
-}
-
-function readDropped(value: Json): number | null {
-  const dropped = (value as { readonly dropped?: Json } | null)?.dropped;
-  return typeof dropped === 'number' ? dropped : null;
+  const [before, after] = [from, to].map((event) => event && readFaultField(event, 'dropped'));
+  if (typeof before !== 'number' || typeof after !== 'number') return null;
+  return Math.max(0, after - before);
 }
 
 function countImpairedBetween(

@@ -1,5 +1,6 @@
 import type { Clock } from '../../core/clock.ts';
 import type { Link, LinkTraffic, Network } from '../../core/cluster.ts';
+import { messageOf } from '../../core/message-of.ts';
 import type { PlannedFault } from '../../core/run.ts';
 import type { Test } from '../test.ts';
 
@@ -47,12 +48,14 @@ export interface LinkRecord {
   readonly samples: readonly LinkSample[];
   /** The links that a connection bypassed. One that was open only between two scans is missed. */
   readonly bypassed: readonly Link[];
+  /** Why the record is incomplete, if it is. */
+  readonly error?: string;
 }
 
 export interface LinkSampler {
   stop(): void;
-  /** Takes a last sample, and returns all. Returns undefined if a count could not be read. */
-  finish(): Promise<LinkRecord | undefined>;
+  /** Takes a last sample, and returns all. */
+  finish(): Promise<LinkRecord>;
 }
 
 const sampleIntervalMs = 200;
@@ -86,7 +89,12 @@ export function sampleLinks(
     while (!stopped.signal.aborted) {
       const isLate = samples.length > maxFrequentSamples;
       await clock.sleep(isLate ? lateSampleIntervalMs : intervalMs, stopped.signal);
-      const after = await readTraffic();
+      // The counters are cumulative, so the next count makes up for one that fails, unless it is the last.
+      const after = await readTraffic().catch((error: unknown) => {
+        if (stopped.signal.aborted) throw error;
+        return null;
+      });
+      if (after === null) continue;
       const toNs = nowNs();
       samples.push({ fromNs, toNs, links: subtractTraffic(after, before) });
       before = after;
@@ -105,7 +113,7 @@ export function sampleLinks(
   };
   const record = Promise.all([collect(), scan()]).then(
     ([samples, bypassed]) => ({ samples, bypassed }),
-    () => undefined,
+    (error: unknown) => ({ samples: [], bypassed: [], error: messageOf(error) }),
   );
   return {
     stop: () => stopped.abort(),

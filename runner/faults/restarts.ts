@@ -3,7 +3,7 @@ import { isMonitored } from '../../core/incarnation.ts';
 import { hasCrashed } from '../monitor.ts';
 import { waitForRecovery } from '../phases/readiness.ts';
 import type { RunContext } from '../run-context.ts';
-import { minUptimeMs } from '../verdict/refused-starts.ts';
+import { minUptimeMs } from '../verdict/crashes.ts';
 
 const pollIntervalMs = 250;
 const maxBackoffMs = 4000;

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../core/cluster.ts';
-import { describeLastExit } from '../../core/incarnation.ts';
+import { assertRunning } from '../../core/incarnation.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
@@ -11,7 +11,7 @@ import { isSharded } from '../shards.ts';
 import type { Test, RunListener } from '../test.ts';
 import { worldTraits } from '../world-traits.ts';
 
-const readyDeadlineMs = 60_000;
+const defaultStartTimeoutMs = 60_000;
 const pollIntervalMs = 50;
 
 /** The nodes run, but did not become ready in time. */
@@ -50,6 +50,7 @@ export async function waitForReadiness(
   { signal, onUnready }: ReadinessListener,
 ): Promise<void> {
   const hasLeader = system.traits?.hasNoLeader !== true;
+  const timeoutMs = system.traits?.startTimeoutMs ?? defaultStartTimeoutMs;
   const startNs = clock.nowNs();
   const nowNs = (): number => clock.nowNs() - startNs;
   await using observer = observe({ cluster, system, clock, nowNs, intervalMs: pollIntervalMs });
@@ -57,7 +58,9 @@ export async function waitForReadiness(
     const statusSample = await observer.look();
     if (signal?.aborted === true) throw new Error(interruptedMessage);
     if (isSettled(statusSample)) return;
-    await assertNoneExited(cluster, statusSample);
+    for (const node of cluster.nodes) {
+      if (statusSample.statuses[node.id] === null) await assertRunning(node);
+    }
     const wanted =
       hasLeader && reportsRoles(statusSample)
         ? `follow one leader${isSharded(statusSample) ? ' per shard' : ''}`
@@ -67,14 +70,15 @@ export async function waitForReadiness(
       `waiting for every node to ${wanted}; ${output}`,
       listUnavailableNodes(statusSample),
     );
-    if (nowNs() > readyDeadlineMs * 1e6) {
-      const seconds = readyDeadlineMs / 1000;
+    if (nowNs() > timeoutMs * 1e6) {
+      const seconds = timeoutMs / 1000;
       const leaders = Object.values(statusSample.statuses).filter(
         (each) => each?.role === 'leader',
       );
       const Failure = leaders.length > 1 ? SeveralLeaders : NotReady;
+      const advice = system.traits?.needsBaseline === undefined ? '' : '; if they need longer, set `startTimeoutMs` in the system file';
       throw new Failure(
-        `expected every node to ${wanted} within ${seconds} s of the start, got: ${output}`,
+        `expected every node to ${wanted} within ${seconds} s of the start, got: ${output}${advice}`,
       );
     }
     await clock.sleep(pollIntervalMs);
@@ -120,14 +124,6 @@ export async function waitForRecovery(
       return `${seconds} s after all faults were healed, the nodes still ${missing} (${formatSample(statusSample, hasLeader)})`;
     }
     await clock.sleep(pollIntervalMs);
-  }
-}
-
-/** Throws if a node has exited before the run began, quoting its log. */
-async function assertNoneExited(cluster: Cluster, { statuses }: StatusSample): Promise<void> {
-  for (const node of cluster.nodes.filter(({ id }) => statuses[id] === null)) {
-    if (await node.isRunning()) continue;
-    throw new Error(`expected ${node.id} to run, but it ${await describeLastExit(node)}`);
   }
 }
 

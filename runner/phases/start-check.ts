@@ -4,7 +4,8 @@ import type { Verdict } from '../../core/verdict.ts';
 import { createNotReadyVerdict, runBaseline } from './baseline.ts';
 import type { StopConditions } from '../stop-conditions.ts';
 import type { ProgressMeter } from '../progress.ts';
-import { NotReady, SeveralLeaders, explainInterruption, waitForReadiness } from './readiness.ts';
+import { prepareCluster } from './prepare-cluster.ts';
+import { NotReady, SeveralLeaders } from './readiness.ts';
 import { monitorStart } from './start-monitor.ts';
 import type { Test, RunListener } from '../test.ts';
 import { worldTraits } from '../world-traits.ts';
@@ -39,19 +40,13 @@ export async function checkStart(
     test.clock,
     test.world.time === undefined ? listener.onNote : undefined,
   );
-  const { signal } = listener;
   const startListener = { ...listener, onUnready: monitor.update };
   const say = (message: string): void => {
     meter.say(message);
     monitor.update(message);
   };
-  await explainInterruption(
-    system.driver.setup?.(cluster.nodes, test.workload, { signal, onProgress: say }),
-    listener,
-  );
-  say('waiting until all nodes are ready');
   try {
-    await waitForReadiness(test, cluster, startListener);
+    await prepareCluster(test, cluster, startListener, say);
   } catch (error) {
     if (error instanceof NotReady && system.traits?.needsBaseline === true) {
       return { notReady: error.message, baseline: createNotReadyVerdict(error.message, test) };

@@ -105,7 +105,10 @@ export async function runScript(
       isRunning: () => Promise.resolve(running.has(id)),
       logs: () => Promise.resolve(''),
       ...(readLog && {
-        logs: () => clock.sleep(1000).then(() => readLog(id)),
+        async *streamLogs() {
+          await clock.sleep(1000);
+          yield readLog(id);
+        },
         incarnations: () => Promise.resolve([]),
       }),
       storesData: () => Promise.resolve(script.storesData === true),

@@ -1,11 +1,17 @@
 import type { ExpectedExit } from '../../core/incarnation.ts';
 import type { Plan } from '../../core/run.ts';
 import type { System } from '../../core/system.ts';
-import { type Crash, declaredExcuse } from './crashes.ts';
+import { type Crash, type Lifetime, declaredExcuse, hasStarted } from './crashes.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import type { Test } from '../test.ts';
 
-export interface ExcuseContext extends Pick<Test, 'plan' | 'system' | 'nemeses'> {
+/** Where the user declares which exits are expected, and which log lines are violations. */
+export interface Declarations {
+  readonly plan: Pick<Plan, 'settings' | 'expectedExits' | 'logViolations'>;
+  readonly system: System;
+}
+
+export interface ExcuseContext extends Declarations, Pick<Test, 'nemeses'> {
   readonly windows: readonly FaultWindow[];
 }
 
@@ -13,29 +19,29 @@ export interface ExcuseContext extends Pick<Test, 'plan' | 'system' | 'nemeses'>
 const addressInUse = /EADDRINUSE|address already in use/i;
 
 /**
- * Marks a crash as expected if a fault, a declaration or a port conflict explains it. `startNs` is
- * when the crashed process started; it is unknown for a crash that only the log shows.
+ * Marks a crash as expected if a fault, a declaration or a port conflict explains it. `lifetime` is
+ * unknown for a crash that only the log shows.
  */
-export function excuseCrash(crash: Crash, context: ExcuseContext, startNs = -Infinity): Crash {
+export function excuseCrash(crash: Crash, context: ExcuseContext, lifetime?: Lifetime): Crash {
+  const startNs = lifetime?.startNs ?? -Infinity;
   const fault = context.windows.findLast((window) => explains(window, { crash, startNs }, context));
   if (fault !== undefined) return { ...crash, excuse: `explained by the fault "${fault.fault}"` };
   if (listExpectedExits(context).some((expected) => matchesExpectedExit(expected, crash))) {
     return { ...crash, excuse: declaredExcuse };
   }
-  // Another process of this machine, or a connection in TIME_WAIT, held the port.
-  if (addressInUse.test([crash.cause, ...crash.log.slice(-5)].join('\n')))
-    return { ...crash, excuse: 'because its port was in use' };
-  return crash;
+  return failedToBind(crash, lifetime) ? { ...crash, excuse: 'because its port was in use' } : crash;
+}
+
+/** Whether a start failed because another process, or a connection in TIME_WAIT, held a port. */
+function failedToBind({ cause, log }: Crash, lifetime: Lifetime | undefined): boolean {
+  if (lifetime === undefined) return addressInUse.test(cause);
+  if (lifetime.respondedNs === undefined) return addressInUse.test([cause, ...log.slice(-5)].join());
+  // After a restart, a node may respond on one port just before it fails to open another.
+  return lifetime.startNs > 0 && !hasStarted(lifetime) && addressInUse.test(cause);
 }
 
 /** Lists the process exits that the system or the plan declares as expected. */
-export function listExpectedExits({
-  plan,
-  system,
-}: {
-  readonly plan: Plan;
-  readonly system: System;
-}): string[] {
+export function listExpectedExits({ plan, system }: Declarations): string[] {
   const all: ExpectedExit[] = [
     ...(system.traits?.expectedExits ?? []),
     ...(plan.expectedExits ?? []),

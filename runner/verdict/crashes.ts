@@ -11,7 +11,7 @@ import {
   findUncaughtExceptions,
   maxExcerptLines,
   splitLog,
-} from './uncaught-exceptions.ts';
+} from '../logs/uncaught-exceptions.ts';
 
 /** A node's process ended, or its log shows an uncaught exception, although dtest did not stop it. */
 export interface Crash {
@@ -40,6 +40,15 @@ export interface Lifetime {
   /** Infinity if it ran until the end. */
   readonly endNs: number;
   readonly exit?: NodeExit;
+}
+
+/** A program may open its port, fail to join, and exit. It has started if it survives this long. */
+export const minUptimeMs = 1000;
+
+/** Whether a process got past its start. */
+export function hasStarted({ respondedNs, endNs, exit }: Lifetime): boolean {
+  if (respondedNs === undefined) return false;
+  return exit === undefined || endNs - respondedNs > minUptimeMs * 1e6;
 }
 
 /** Builds a crash report from a node's exit status and log. */
@@ -170,13 +179,17 @@ export function listExitWarnings(all: readonly Crash[]): RunWarning[] {
   });
 }
 
+/** Says how a node ended, as in `exited with code 1`. */
+export function describeCrashKind({ atNs, code, signal }: Crash): string {
+  if (atNs === null) return 'logged an uncaught exception';
+  if (code === null) return `was terminated by ${signal ?? 'a signal'}`;
+  return `exited with code ${code}${signal === null ? '' : ` (${signal})`}`;
+}
+
 function describeEnd(crash: Crash, isViolation = true): string {
-  const { node, atNs, code, signal } = crash;
-  if (atNs === null) return `${node} logged an uncaught exception`;
-  const how =
-    code === null
-      ? `was terminated by ${signal ?? 'a signal'}`
-      : `exited with code ${code}${signal === null ? '' : ` (${signal})`}`;
+  const { node, atNs } = crash;
+  const how = describeCrashKind(crash);
+  if (atNs === null) return `${node} ${how}`;
   const when = atNs > 0 ? `at ${(atNs / 1e9).toFixed(3)} s` : 'before the workload began,';
   if (!isViolation) return `${node} ${how} ${when.replace(/,$/, '')}`;
   if (crash.failedAfterHealing === true)

@@ -1,10 +1,7 @@
 /* Tells a node that refused to start while the cluster was disturbed from one that cannot recover. */
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import type { ExcuseContext } from './crash-excuses.ts';
-import type { Lifetime } from './crashes.ts';
-
-/** A program may open its port, fail to join, and exit. It has started if it survives this long. */
-export const minUptimeMs = 1000;
+import { type Lifetime, hasStarted } from './crashes.ts';
 
 export interface RefusedStarts {
   /** Processes that exited at their start during a fault, or during the retries that followed. */
@@ -35,12 +32,6 @@ export function findRefusedStarts(
     for (const lifetime of streak) if (lifetime.startNs > healedNs) final.add(lifetime);
   }
   return { refused, final };
-}
-
-/** Whether a process got past its start. */
-function hasStarted({ respondedNs, endNs, exit }: Lifetime): boolean {
-  if (respondedNs === undefined) return false;
-  return exit === undefined || endNs - respondedNs > minUptimeMs * 1e6;
 }
 
 /** Whether the process started under a fault that the system declares it survives. */

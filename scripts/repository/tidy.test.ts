@@ -33,7 +33,7 @@ const mayImport: Record<string, readonly string[]> = {
   systems: ['core', 'bundled', 'nemesis'],
   docker: ['core', 'worlds'],
   workloads: ['core', 'checkers'],
-  runner: ['core', 'workloads'],
+  runner: ['core', 'checkers', 'workloads'],
   api: belowApi,
   benchmark: [...belowApi, 'api'],
   campaign: [...belowApi, 'api'],

@@ -75,6 +75,7 @@ export function createCustomSystem(
       mayHoldOldKeys: true,
       expectedExits: definition.expectedExits ?? [],
       mustSurvive: definition.mustSurvive ?? [],
+      startTimeoutMs: definition.startTimeoutMs,
       logViolations: (definition.logViolations ?? []).map((pattern) =>
         typeof pattern === 'string'
           ? new RegExp(pattern.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&'))

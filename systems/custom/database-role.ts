@@ -13,7 +13,7 @@ const pollIntervalMs = 25;
 
 /** Converts the roles that `postgres()` and `redis()` define. `directory` is the base of their paths. */
 export function listDatabases(
-  { roles: definitions = {} }: SystemDefinition<unknown>,
+  { roles: definitions = {}, startTimeoutMs = startDeadlineMs }: SystemDefinition<unknown>,
   roles: readonly Role[] = [],
   directory: string,
 ): readonly Database[] {
@@ -22,7 +22,7 @@ export function listDatabases(
     const node = roles.find(({ name }) => name === role)?.nodes[0] ?? '';
     const prepare: Database['prepare'] = async (address, isWorthWaiting) => {
       const url = database.formatUrl(address);
-      const endMs = performance.now() + startDeadlineMs;
+      const endMs = performance.now() + startTimeoutMs;
       for (;;) {
         try {
           await database.ping(url);

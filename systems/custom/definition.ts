@@ -48,6 +48,11 @@ export interface SystemDefinition<Connection = undefined> {
    */
   readonly startIntervalMs?: number;
   /**
+   * The limit for each step of the start. Default: 60 s for the nodes to become ready, 120 s for a
+   * database, 180 s for `setup`, and 300 s for pods.
+   */
+  readonly startTimeoutMs?: number;
+  /**
    * The working directory of `command` and of a client program. Default: the directory of the
    * system file.
    */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node } from '../../core/cluster.ts';
-import { describeLastExit } from '../../core/incarnation.ts';
+import { ExitedAtStart, assertRunning } from '../../core/incarnation.ts';
 import type { SetupOptions } from '../../core/system.ts';
 import { createDeadline } from './deadline.ts';
 import type { SystemDefinition } from './definition.ts';
@@ -39,13 +39,13 @@ type SetupFunction = Exclude<SystemDefinition['setup'], readonly string[] | unde
  * deadline, if a node exits, and as soon as the signal aborts.
  */
 export async function runSetup(
-  { name, setup, roles }: Pick<SystemDefinition<unknown>, 'name' | 'setup' | 'roles'>,
+  { name, setup, roles, startTimeoutMs = deadlineMs }: Pick<SystemDefinition<unknown>, 'name' | 'setup' | 'roles' | 'startTimeoutMs'>,
   nodes: readonly Node[],
   context: SetupContext,
 ): Promise<void> {
   if (setup === undefined) return;
   const { directory, signal: interruption, onProgress, pollStartHook } = context;
-  using deadline = createDeadline(systemClock, deadlineMs);
+  using deadline = createDeadline(systemClock, startTimeoutMs);
   const signal = AbortSignal.any([deadline.signal, ...(interruption ? [interruption] : [])]);
   using _polling = setInterval(() => nodes.forEach(pollStartHook), pollIntervalMs);
   const listeners = nodes.filter(
@@ -68,6 +68,7 @@ export async function runSetup(
     if (typeof setup === 'function') await callUntilSuccess(setup, nodes, signal, context);
     else for (const line of setup) await runUntilSuccess(line, directory, signal);
   } catch (error) {
+    if (error instanceof ExitedAtStart) throw error;
     throw new Error(`expected the setup of ${name} to succeed, but: ${formatError(error)}`, {
       cause: error,
     });
@@ -159,8 +160,4 @@ async function waitUntilListening(
       await sleep(pollIntervalMs);
     }
   }
-}
-
-async function assertRunning(node: Node): Promise<void> {
-  if (!(await node.isRunning())) throw new Error(`${node.id} ${await describeLastExit(node)}`);
 }

@@ -135,7 +135,8 @@ async function deploy(start: StartContext): Promise<Omit<Cluster, typeof Symbol.
   const namespace = await watchNamespace(watched, context);
   for (const { state } of watched) reconcileNode(state, context).catch(lifecycle.fail);
   try {
-    await rollOut(watched, { ...context, namespace, onProgress: run.onProgress });
+    const timeoutMs = run.system.traits?.startTimeoutMs;
+    await rollOut(watched, { ...context, namespace, timeoutMs, onProgress: run.onProgress });
   } catch (error) {
     const started = watched.map(({ state, history }) => ({
       id: state.id,

@@ -1,4 +1,5 @@
 /* The first start of the nodes. */
+import { ExitedAtStart } from '../../core/incarnation.ts';
 import type { WorldOptions } from '../../core/system.ts';
 import { startsInOrder } from './deployment.ts';
 import type { Workload } from './manifest.ts';
@@ -9,6 +10,7 @@ import { hasCondition } from './resources.ts';
 export interface RolloutContext extends NodeContext {
   readonly namespace: NamespaceState;
   readonly onProgress: WorldOptions['onProgress'];
+  readonly timeoutMs: number | undefined;
 }
 
 /** Covers pulling a large image. */
@@ -60,7 +62,7 @@ async function scaleUp(
 async function waitForNodes(
   nodes: readonly WatchedNode[],
   { goal, isDone }: { readonly goal: string; readonly isDone: (node: WatchedNode) => boolean },
-  { lifecycle, namespace, onProgress }: RolloutContext,
+  { lifecycle, namespace, onProgress, timeoutMs = startTimeoutMs }: RolloutContext,
 ): Promise<void> {
   const describe = (): string => {
     const waiting = nodes.find((node) => !isDone(node));
@@ -72,12 +74,12 @@ async function waitForNodes(
     onProgress?.(`waiting for each pod to ${isSlow ? `${goal}; ${describe()}` : 'start'}`);
     for (const { history } of nodes) {
       const crashLoop = await history.findCrashLoop();
-      if (crashLoop !== null) throw new Error(crashLoop);
+      if (crashLoop !== null) throw new ExitedAtStart(crashLoop);
     }
   };
   const timer = setInterval(() => void check().catch(lifecycle.fail), progressIntervalMs);
   try {
-    const deadline = { expected: `each pod to ${goal}`, timeoutMs: startTimeoutMs, describe };
+    const deadline = { expected: `each pod to ${goal}`, timeoutMs, describe };
     await lifecycle.waitUntil(() => nodes.every(isDone), deadline);
   } finally {
     clearInterval(timer);

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../../core/cluster.ts';
 import type { Exchange, ExchangeMember } from '../../core/exchange.ts';
+import { ExitedAtStart } from '../../core/incarnation.ts';
 import { summarizeLog } from '../../core/log-summary.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { StartKind } from '../../core/node-start.ts';
@@ -139,7 +140,7 @@ async function startWithRetries(
     }
     if (kind !== 'first' && (await child.ownExit) !== null) return;
     const log = await readOwnLog(options, logPath, logStart);
-    throw new Error(`expected ${id} to start, but it ${end}; its log:\n${summarizeLog(log)}`);
+    throw new ExitedAtStart(`expected ${id} to start, but it ${end}; its log:\n${summarizeLog(log)}`);
   }
 }
 

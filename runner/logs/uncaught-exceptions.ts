@@ -11,6 +11,8 @@ export interface UncaughtException {
   readonly lines: readonly string[];
   /** False if a program that keeps running can print the same text. */
   readonly isConclusive: boolean;
+  /** The range of the log's lines from which the same report would be detected again. */
+  readonly span: readonly [from: number, to: number];
 }
 
 /** Returns the exception whose distinctive line is `lines[at]`, or null. */
@@ -19,22 +21,22 @@ type Detector = (lines: readonly string[], at: number) => UncaughtException | nu
 /** A verdict shows at most this many lines of a log. */
 export const maxExcerptLines = 20;
 /** How far a detector looks for the other parts of a report. */
-const maxReportLines = 400;
+export const maxReportLines = 400;
 const maxLineLength = 1000;
 
 export function findUncaughtExceptions(log: string): UncaughtException[] {
   const lines = splitLog(log);
-  const found: UncaughtException[] = [];
-  for (let at = 0; at < lines.length; at++) {
-    for (const detect of detectors) {
-      const exception = detect(lines, at);
-      if (exception === null) continue;
-      found.push(exception);
-      break;
-    }
-  }
-  return found;
+  return lines.flatMap((_, at) => detectException(lines, at) ?? []);
 }
+
+/** Applies every detector to one of a log's normalized lines. */
+export const detectException: Detector = (lines, at) => {
+  for (const detect of detectors) {
+    const exception = detect(lines, at);
+    if (exception !== null) return exception;
+  }
+  return null;
+};
 
 const colorCode = /\u001b\[[\d;]*m/g;
 /** Process managers label each line: `app_1  | ` (foreman, pm2), `[0] ` (concurrently). */
@@ -66,7 +68,8 @@ const detectNode: Detector = (lines, at) => {
   const start = caret >= 0 ? caret + 1 : error;
   if (start < 0) return null;
   const report = before.slice(start).filter((line) => line !== '');
-  return reportFrom(report, 0, true);
+  const startAt = at - 1 - before.length + start;
+  return { ...reportFrom(report, 0, true), span: [startAt - 1, at + 1] };
 };
 
 /** Go prints the panic and then its goroutine. A handler that recovers gets the stack from `debug.Stack`. */
@@ -109,7 +112,7 @@ const detectPython: Detector = (lines, at) => {
   const end = report.findIndex((line, offset) => offset > 0 && /^\S/.test(line));
   const message = report[end];
   if (message === undefined || message.startsWith('KeyboardInterrupt')) return null;
-  return { message, lines: report.slice(0, end + 1).slice(-maxExcerptLines), isConclusive: false };
+  return { message, lines: report.slice(0, end + 1).slice(-maxExcerptLines), isConclusive: false, span: [at - 1, at + end + 1] };
 };
 
 const detectCpp: Detector = (lines, at) =>
@@ -139,5 +142,6 @@ function reportFrom(
   at: number,
   isConclusive: boolean,
 ): UncaughtException {
-  return { message: lines[at] ?? '', lines: lines.slice(at, at + maxExcerptLines), isConclusive };
+  const span = [at, at + maxExcerptLines] as const;
+  return { message: lines[at] ?? '', lines: lines.slice(...span), isConclusive, span };
 }

@@ -1,0 +1,123 @@
+import { type LogPattern, commonPatterns, findLogPattern } from '../../checkers/log-patterns.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
+import { type Declarations, isLogText, listExpectedExits } from '../verdict/crash-excuses.ts';
+import { fatalReport, listDeclaredPatterns } from './analyze.ts';
+import { detectException, maxReportLines, normalizeLine } from './uncaught-exceptions.ts';
+
+/** A longer line continues on the next one, with an overlap so that no match is split. */
+const maxLineLength = 16_384;
+const overlapLength = 1024;
+
+/**
+ * Reduces a log of any length to its tail and the earlier lines that the analysis looks for, so that
+ * both have the same verdict. Each kind of line has its own limit, and cannot crowd out another.
+ */
+export class LogExcerpt {
+  /** Whether so many crashes were logged that some were dropped, which may lack the others' excuse. */
+  hasOverflowed = false;
+  readonly #declared: readonly LogPattern[];
+  readonly #expectedTexts: readonly string[];
+  readonly #maxLength: number;
+  readonly #kept: string[] = [];
+  readonly #lengthByKind = new Map<string, number>();
+  /** The lines that have not been kept or omitted yet. */
+  readonly #window: { readonly text: string; isKept?: true }[] = [];
+  #scannedLines = 0;
+  #addedLength = 0;
+  #omittedLines = 0;
+  #partialLine = '';
+
+  /** `maxLength` is the number of characters of the tail, and of each kind of line. */
+  constructor(declarations: Declarations, maxLength = 1 << 20) {
+    this.#declared = listDeclaredPatterns(declarations);
+    this.#expectedTexts = listExpectedExits(declarations).filter(isLogText);
+    this.#maxLength = maxLength;
+  }
+
+  add(chunk: string): void {
+    const lines = (this.#partialLine + chunk).split('\n');
+    const last = lines.pop() ?? '';
+    for (const line of lines) this.#window.push({ text: this.#wrap(line) });
+    this.#partialLine = this.#wrap(last);
+    this.#addedLength += chunk.length;
+    if (this.#addedLength > 2 * this.#maxLength) this.#trim();
+  }
+
+  finish(): string {
+    this.#trim();
+    this.#noteOmission();
+    return [...this.#kept, ...this.#window.map(({ text }) => text), this.#partialLine].join('\n');
+  }
+
+  /** Adds all parts of a long line but the last, which it returns. */
+  #wrap(line: string): string {
+    // Half of a secret could not be masked later.
+    let rest = line.length > 2 * maxLineLength ? maskSecrets(line) : line;
+    while (rest.length > 2 * maxLineLength) {
+      this.#window.push({ text: rest.slice(0, maxLineLength) });
+      rest = `…${rest.slice(maxLineLength - overlapLength)}`;
+    }
+    return rest;
+  }
+
+  /** Scans the lines before the tail, and removes them from the window. */
+  #trim(): void {
+    this.#addedLength = 0;
+    let length = 0;
+    const tailAt = this.#window.findLastIndex(
+      ({ text }) => (length += text.length + 1) > this.#maxLength,
+    );
+    // A detector looks this far back, and as far ahead.
+    const count = Math.min(tailAt + 1, this.#window.length - 2 * maxReportLines);
+    if (count <= 0) return;
+    const normalized = this.#window
+      .slice(0, count + 2 * maxReportLines)
+      .map(({ text }) => normalizeLine(text));
+    for (let at = this.#scannedLines; at < count + maxReportLines; at++) this.#scan(normalized, at);
+    this.#scannedLines = maxReportLines;
+    for (const { text, isKept } of this.#window.splice(0, count)) {
+      if (isKept) {
+        this.#noteOmission();
+        // A substring would keep its whole chunk in memory.
+        this.#kept.push(structuredClone(text));
+      } else this.#omittedLines++;
+    }
+  }
+
+  #scan(normalized: readonly string[], at: number): void {
+    const line = this.#window[at]?.text ?? '';
+    if (findLogPattern(line, this.#declared) !== undefined) this.#keep('declared', at);
+    const name = findLogPattern(line, commonPatterns)?.name;
+    if (name !== undefined && !this.#isExpected(line)) {
+      this.#keep(fatalReport.test(line) ? 'crash' : name, at);
+    }
+    const exception = detectException(normalized, at);
+    if (exception === null) return;
+    const { lines, message, isConclusive, span } = exception;
+    if (lines.some((each) => this.#isExpected(each))) this.#keep('expected', ...span);
+    else if (isConclusive) this.#keep('crash', ...span);
+    else this.#keep(`trace ${findLogPattern(message, commonPatterns)?.name ?? ''}`, ...span);
+  }
+
+  #isExpected(line: string): boolean {
+    return this.#expectedTexts.some((text) => line.includes(text));
+  }
+
+  #keep(kind: string, from: number, to = from + 1): void {
+    let length = this.#lengthByKind.get(kind) ?? 0;
+    if (length > this.#maxLength) {
+      this.hasOverflowed ||= kind === 'crash';
+      return;
+    }
+    for (const line of this.#window.slice(Math.max(0, from), to)) {
+      line.isKept = true;
+      length += line.text.length + 1;
+    }
+    this.#lengthByKind.set(kind, length);
+  }
+
+  #noteOmission(): void {
+    if (this.#omittedLines > 0) this.#kept.push(`[dtest] lines omitted: ${this.#omittedLines}`);
+    this.#omittedLines = 0;
+  }
+}

@@ -1,0 +1,69 @@
+import type { Cluster, Node } from '../../core/cluster.ts';
+import { type LogCursor, isMonitored } from '../../core/incarnation.ts';
+import { messageOf } from '../../core/message-of.ts';
+import type { NodeId } from '../../core/node-id.ts';
+import type { RunListener } from '../test.ts';
+import type { Declarations } from '../verdict/crash-excuses.ts';
+import { listDeclaredPatterns } from './analyze.ts';
+import { LogExcerpt } from './excerpt.ts';
+
+/** The result of one pass over the logs of a cluster. */
+export interface Logs {
+  readonly excerpts: ReadonlyMap<NodeId, string>;
+  /** Why a violation may have been missed. */
+  readonly gaps: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+/** Scans the whole logs of the monitored nodes, in bounded memory. Never rejects. */
+export async function readLogs(
+  nodes: readonly Node[],
+  declarations: Declarations,
+  cursor?: LogCursor,
+): Promise<Logs> {
+  const gaps: string[] = [];
+  const unmatched = new Set(nodes.some(isMonitored) ? declarations.system.launch.logs : []);
+  const reads = nodes.filter(isMonitored).map(async (node) => {
+    const excerpt = new LogExcerpt(declarations);
+    try {
+      for await (const chunk of node.streamLogs(cursor)) {
+        if (typeof chunk === 'string') excerpt.add(chunk);
+        else unmatched.delete(chunk.matched);
+      }
+    } catch (error) {
+      gaps.push(`the log of ${node.id} could not be read to its end: ${messageOf(error)}`);
+    }
+    const text = excerpt.finish();
+    if (excerpt.hasOverflowed) gaps.push(`${node.id} logged too many crashes to examine them all`);
+    return [node.id, text] as const;
+  });
+  const excerpts = new Map(await Promise.all(reads));
+  const missing = [...unmatched].map(
+    (pattern) => `no node had a log file "${pattern}" that dtest could read; correct \`logs\``,
+  );
+  return listDeclaredPatterns(declarations).length > 0
+    ? { excerpts, gaps: [...gaps, ...missing], warnings: [] }
+    : { excerpts, gaps, warnings: missing };
+}
+
+/** The last pass over the logs. It happens once, so the verdict is about the text that is saved. */
+export interface FinalLogs extends AsyncDisposable {
+  read(): Promise<Logs>;
+}
+
+/** Passes on the nodes' logs before the cluster stops, however the test ends. */
+export function saveLogsOnDispose(
+  { nodes }: Cluster,
+  declarations: Declarations,
+  onLog: RunListener['onLog'],
+): FinalLogs {
+  let logs: Promise<Logs> | undefined;
+  const read = (): Promise<Logs> => (logs ??= readLogs(nodes, declarations));
+  return {
+    read,
+    async [Symbol.asyncDispose]() {
+      const { excerpts } = await read();
+      for (const node of nodes) await onLog?.(node.id, excerpts.get(node.id) ?? (await node.logs()));
+    },
+  };
+}

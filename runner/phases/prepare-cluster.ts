@@ -1,0 +1,44 @@
+import type { Clock } from '../../core/clock.ts';
+import type { Cluster, Node } from '../../core/cluster.ts';
+import { assertRunning, isMonitored } from '../../core/incarnation.ts';
+import type { Test } from '../test.ts';
+import { type ReadinessListener, explainInterruption, waitForReadiness } from './readiness.ts';
+
+const exitPollIntervalMs = 250;
+
+/**
+ * Sets up a cluster that has just started, and waits until it is ready: for runs, benchmarks and
+ * explorations. If a node exits, it rejects at once, whatever it was waiting for.
+ */
+export async function prepareCluster(
+  test: Pick<Test, 'system' | 'clock'> & Partial<Pick<Test, 'workload'>>,
+  cluster: Cluster,
+  listener: ReadinessListener,
+  onProgress: (message: string) => void,
+): Promise<void> {
+  const ended = new AbortController();
+  const failed = new AbortController();
+  const signal = AbortSignal.any([failed.signal, listener.signal ?? failed.signal]);
+  const prepare = async (): Promise<void> => {
+    const setup = test.system.driver.setup?.(cluster.nodes, test.workload, { signal, onProgress });
+    await explainInterruption(setup, listener);
+    onProgress('waiting until all nodes are ready');
+    if (cluster.nodes.length > 0) await waitForReadiness(test, cluster, { ...listener, signal });
+  };
+  if (!cluster.nodes.some(isMonitored)) return prepare();
+  try {
+    await Promise.race([prepare(), watchForExits(cluster.nodes, test.clock, ended.signal)]);
+  } catch (error) {
+    failed.abort();
+    throw error;
+  } finally {
+    ended.abort();
+  }
+}
+
+async function watchForExits(nodes: readonly Node[], clock: Clock, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    for (const node of nodes) await assertRunning(node);
+    await clock.sleep(exitPollIntervalMs, signal);
+  }
+}
