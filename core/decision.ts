@@ -30,6 +30,17 @@ export function notEstablished(reason: string): Assessment {
   return { status: 'not-established', reason };
 }
 
+/** Defines a condition that cannot be violated. `findGaps` has a sentence for each thing that is missing. */
+export function requireEvidence<Facts>(id: string, findGaps: (facts: Facts) => readonly string[]): Condition<Facts> {
+  return {
+    id,
+    assess(facts) {
+      const gaps = findGaps(facts);
+      return gaps.length === 0 ? met : notEstablished(gaps.join('; '));
+    },
+  };
+}
+
 export interface Decision<Result extends Assessment = Assessment> {
   readonly valid: Validity;
   /** One for each condition, in the order of the list. */

@@ -1,5 +1,5 @@
 import { UsageError } from '../core/failure.ts';
-import { type FaultKind, faultKinds } from './faults.ts';
+import { type FaultKind, faultKinds, resolveFault } from './faults.ts';
 
 /** One way to run a scenario. */
 export interface Case {
@@ -43,9 +43,9 @@ export function parsePin(pin: string): readonly Case[] {
     const faults: PlacedFault[] = [];
     const switches: Switch[] = [];
     for (const part of text.split(' + ')) {
-      const [, name, moment, position] = /^(\S+) (before|after) (\S.*)$/.exec(part) ?? [];
+      const [, name = '', moment, position] = /^(\S+) (before|after) (\S.*)$/.exec(part) ?? [];
       const [, request, before] = /^run (\d+) before (\S.*)$/.exec(part) ?? [];
-      const kind = faultKinds.find((each) => each.name === name && each.moment === moment);
+      const kind = faultKinds.find((each) => each.name === resolveFault(name) && each.moment === moment);
       if (kind !== undefined && position !== undefined) faults.push({ kind, position });
       else if (before !== undefined) switches.push({ request: Number(request), before });
       else {

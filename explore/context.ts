@@ -1,11 +1,11 @@
-import { request as sendHttp } from 'node:http';
-import { text as readText } from 'node:stream/consumers';
+import { Agent } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../core/cluster.ts';
 import type { Json } from '../core/json.ts';
 import { discoverInHeaders } from '../core/secrets/discover.ts';
 import { formatDuration, parseDuration } from '../api/durations.ts';
 import { UsageError, messageOf } from '../core/failure.ts';
+import { type Exchange, sendRequest } from '../systems/custom/clients/http-exchange.ts';
 import type { CaseClock } from './case-clock.ts';
 import type { Scenario, ScenarioResponse, ScenarioRole, ScenarioTools } from './scenario.ts';
 import type { Scheduler } from './scheduler.ts';
@@ -19,16 +19,24 @@ export interface ContextOptions {
   readonly clock: CaseClock;
   readonly timeoutMs: number;
   /** Aborts when the case is over, so that an abandoned scenario cannot disturb the next one. */
-  readonly signal: AbortSignal;
+  readonly getSignal: () => AbortSignal;
   readonly defer: ScenarioTools['defer'];
   /** Called with the time for which the scenario is about to wait on purpose. */
   readonly onWait: (timeoutMs: number) => void;
   /** Called when a request ends, with why the application did not serve it, if so. */
   readonly onOutcome: (error: string | null) => void;
+  readonly onWarning: (message: string) => void;
 }
 
 /** `eventually` gave up. */
-export class TimeoutError extends Error {}
+export class TimeoutError extends Error {
+  readonly check: () => unknown;
+
+  constructor(timeoutMs: number, cause: unknown, check: () => unknown) {
+    super(`still after ${formatDuration(timeoutMs)}`, { cause });
+    this.check = check;
+  }
+}
 
 export const toolNames: readonly string[] = ['id', 'eventually', 'concurrently', 'defer'];
 
@@ -59,7 +67,7 @@ const maxPollIntervalMs = 100;
 
 async function pollUntil<Result>(
   check: () => Result | Promise<Result>,
-  { clock, timeoutMs, signal, onWait }: ContextOptions,
+  { clock, timeoutMs, getSignal, onWait, onWarning }: ContextOptions,
 ): Promise<Result> {
   onWait(timeoutMs);
   const deadlineMs = clock.elapsedMs + timeoutMs;
@@ -68,13 +76,16 @@ async function pollUntil<Result>(
     let cause: unknown = new Error('the check returned false');
     try {
       const result = await check();
+      if (result === 0 || result === null) {
+        onWarning(`a check of \`eventually\` returned ${String(result)}, which counts as success; to keep waiting, return false or throw`);
+      }
       if (result !== false) return result;
     } catch (error) {
       if (error instanceof UsageError) throw error;
       cause = error;
     }
-    if (isLast) throw new TimeoutError(`still after ${formatDuration(timeoutMs)}`, { cause });
-    await sleep(intervalMs, undefined, { signal });
+    if (isLast) throw new TimeoutError(timeoutMs, cause, check);
+    await sleep(intervalMs, undefined, { signal: getSignal() });
   }
 }
 
@@ -99,10 +110,10 @@ async function runConcurrently<Result>(
 const retryIntervalMs = 20;
 
 function createRole(role: TestbedRole, options: ContextOptions): ScenarioRole {
-  const { testbed, scheduler, signal, onOutcome } = options;
+  const { testbed, scheduler, getSignal, onOutcome } = options;
   const { name, addresses, database } = role;
   const query = async (protocol: string, statement: string, parameters?: readonly unknown[]) => {
-    signal.throwIfAborted();
+    getSignal().throwIfAborted();
     if (database?.protocol === protocol) return database.client.query(statement, parameters);
     throw new UsageError(
       `expected \`query\` on a postgres() role or \`command\` on a redis() role, but ${name} is not ${protocol}()`,
@@ -129,7 +140,7 @@ function createRole(role: TestbedRole, options: ContextOptions): ScenarioRole {
           if (address === undefined || database !== undefined) {
             throw new UsageError(`expected a role that serves HTTP for "${text}", got ${name}`);
           }
-          const response = await send(address, request, signal);
+          const response = await send(address, request, getSignal());
           const isError = response.status === 0 || response.status >= 500;
           if (!isError || attempt >= retries) {
             const isServed = !isError && response.status !== 404;
@@ -138,27 +149,27 @@ function createRole(role: TestbedRole, options: ContextOptions): ScenarioRole {
             );
             return response;
           }
-          await sleep(retryIntervalMs * (attempt + 1), undefined, { signal });
+          await sleep(retryIntervalMs * (attempt + 1), undefined, { signal: getSignal() });
         }
       });
     },
   };
 }
 
-interface HttpRequest {
-  readonly method: string;
-  readonly path: string;
-  readonly headers: Readonly<Record<string, string | number>>;
-  readonly body: string;
-}
+type HttpRequest = Omit<Exchange, 'agent' | 'signal'>;
 
-function parseRequest(text: string, headers: HttpRequest['headers']): HttpRequest {
+function parseRequest(text: string, headers: Readonly<Record<string, string | number>>): HttpRequest {
   const [, method, path, body = ''] = /^([A-Z]+)\s+(\/\S*)\s*(.*)$/s.exec(text) ?? [];
   if (method === undefined || path === undefined) {
     throw new UsageError(`expected a request such as POST /orders {"key": 1}, got "${text}"`);
   }
-  const type = typeof parseBody(body) === 'string' ? {} : { 'content-type': 'application/json' };
-  return { method, path, body, headers: { ...type, ...headers } };
+  return {
+    method,
+    path,
+    body: body === '' ? undefined : body,
+    headers: Object.fromEntries(Object.entries(headers).map(([name, each]) => [name, `${each}`])),
+    ...(typeof parseBody(body) === 'string' && { contentType: null }),
+  };
 }
 
 function parseBody(text: string): Json {
@@ -170,23 +181,10 @@ function parseBody(text: string): Json {
 }
 
 /** Opens a new connection, because a fault of an earlier request may have broken a pooled one. */
-function send(
-  address: Address,
-  { body, ...request }: HttpRequest,
-  signal: AbortSignal,
-): Promise<ScenarioResponse> {
+async function send(address: Address, request: HttpRequest, signal: AbortSignal): Promise<ScenarioResponse> {
   signal.throwIfAborted();
-  return new Promise((resolve) => {
-    const fail = (error: unknown): void =>
-      resolve({ ok: false, status: 0, body: messageOf(error) });
-    sendHttp({ ...address, ...request, signal, agent: false }, (response) => {
-      const status = response.statusCode ?? 0;
-      readText(response).then(
-        (text) => resolve({ ok: status >= 200 && status < 300, status, body: parseBody(text) }),
-        fail,
-      );
-    })
-      .on('error', fail)
-      .end(body);
-  });
+  const reply = await sendRequest(address, { ...request, signal, agent: new Agent() }, undefined);
+  if (reply.kind !== 'answer') return { ok: false, status: 0, body: messageOf(reply.error) };
+  const { status, text } = reply;
+  return { ok: status >= 200 && status < 300, status, body: parseBody(text) };
 }

@@ -1,7 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { mkdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import type { Cluster } from '../core/cluster.ts';
 import { nodeIds } from '../core/node-id.ts';
 import { formatRoles } from '../core/roles.ts';
 import { maskData, maskError, maskSecrets } from '../core/secrets/mask.ts';
@@ -13,7 +12,9 @@ import { escapeOutput } from '../reports/markup/terminal.ts';
 import { createNodeNamer } from '../reports/node-names.ts';
 import { tryWriteArtifacts } from '../results/run-directory.ts';
 import { createTimestampedDirectory } from '../results/timestamped-directory.ts';
-import { waitForReadiness } from '../runner/phases/readiness.ts';
+import { readLogs, saveLogsOnDispose } from '../runner/logs/read.ts';
+import { prepareCluster } from '../runner/phases/prepare-cluster.ts';
+import { monitorStart } from '../runner/phases/start-monitor.ts';
 import type { DefinedSystem } from '../systems/custom/definition.ts';
 import { parseDuration } from '../api/durations.ts';
 import { UsageError, messageOf } from '../core/failure.ts';
@@ -109,7 +110,7 @@ export async function exploreScenarios(
 
   const parent = join(options.store, `explore-${system.name.replaceAll(/[^\w.-]/g, '-')}`);
   const directory = await createTimestampedDirectory(parent, startedAt);
-  let results: readonly ScenarioResult[];
+  let results: readonly ScenarioResult[] = [];
   const nameNodes = createNodeNamer(topology);
   try {
     await using undo = new AsyncDisposableStack();
@@ -118,6 +119,10 @@ export async function exploreScenarios(
     undo.defer(() => rm(workDir, { recursive: true, force: true }));
     onProgress?.('starting the system');
     const runId = createRunId('explore', system.name);
+    const onLog = async (node: string, log: string): Promise<void> => {
+      const path = `nodes/${node}/node.log`;
+      await tryWriteArtifacts(directory, [{ path, content: maskSecrets(log) }]);
+    };
     const cluster = undo.use(
       await world.start({
         runId,
@@ -130,14 +135,22 @@ export async function exploreScenarios(
         statements: true,
         workDir,
         signal,
+        onLog,
       }),
     );
-    undo.defer(() => saveLogs(cluster, directory.path));
-    const testbed = undo.use(await openTestbed(system, cluster, signal));
+    const test = { system, plan: { settings }, clock: realClock };
+    undo.use(saveLogsOnDispose(cluster, test, onLog));
+    undo.defer(() => system.driver.close?.());
+    {
+      using monitor = monitorStart(cluster.nodes, realClock, (line) => onNote?.(nameNodes(line)));
+      await prepareCluster(test, cluster, { signal, onUnready: monitor.update }, monitor.update);
+    }
+    const testbed = undo.use(new Testbed(test, cluster, await readLogs(cluster.nodes, test)));
     results = await searchAll(scenarios, { ...limits, testbed, signal }, onProgress);
   } catch (error) {
     if (error instanceof Error) error.message = nameNodes(error.message);
-    throw error;
+    if (!results.some(hasFailure)) throw error;
+    onNote?.(`warning: ${messageOf(error)}`);
   }
 
   const exploration: Exploration = maskData({
@@ -166,15 +179,20 @@ async function searchAll(
   const first = randomInt(...idRange);
   let current = first;
   const nextIds = () => ({ first, current: ++current });
-  let search: Search | undefined;
   for (const [name, scenario] of Object.entries(scenarios)) {
-    if (options.signal?.aborted !== true) await search?.recover();
     const report = (message: string): void => onProgress?.(`${name} · ${message}`);
     const pins = options.pinsByScenario?.get(name) ?? options.pins;
-    search = new Search({ ...options, pins, name, scenario, nextIds, onProgress: report });
-    results.push(await search.run());
+    const search = new Search({ ...options, pins, name, scenario, nextIds, onProgress: report });
+    const ended = await search.run();
+    results.push(ended.result);
+    if ('error' in ended && !results.some(hasFailure)) throw ended.error;
   }
   return results;
+}
+
+/** An error of the harness must not discard such a result. */
+function hasFailure({ valid, failures }: ScenarioResult): boolean {
+  return valid === 'invalid' || failures.length > 0;
 }
 
 type Limits = Omit<
@@ -218,30 +236,4 @@ function assertExplorable({ name, traits, launch }: System): void {
   throw new UsageError(
     `expected roles that are not called ${toolNames.join(', ')}, got ${taken}; rename it`,
   );
-}
-
-async function openTestbed(
-  system: System,
-  cluster: Cluster,
-  signal?: AbortSignal,
-): Promise<Testbed> {
-  if (cluster.statements === undefined) {
-    throw new Error(`expected statement proxies for ${system.name}, got none`);
-  }
-  await system.driver.setup?.(cluster.nodes, undefined, { signal });
-  if (cluster.nodes.length > 0) {
-    await waitForReadiness(
-      { system, clock: realClock },
-      cluster,
-      signal === undefined ? {} : { signal },
-    );
-  }
-  return new Testbed(system, cluster, cluster.statements);
-}
-
-async function saveLogs({ nodes }: Cluster, path: string): Promise<void> {
-  for (const node of nodes) {
-    const content = makePathsRelative(maskSecrets(await node.logs().catch(messageOf)), path);
-    await tryWriteArtifacts({ path }, [{ path: `nodes/${node.id}/node.log`, content }]);
-  }
 }

@@ -10,7 +10,7 @@ export const exploreOptions = {
     group: 'Fault',
     valueName: 'NAMES',
     description:
-      'Faults to try at each statement, comma-separated: reset, close, idle-close, failover, conflict, kill, pause, delay, duplicate, default (all but duplicate) or none.',
+      'Faults to try at each statement, comma-separated: reset, close (or fin), idle-close, failover, conflict, kill, pause, delay, duplicate, default (all but duplicate) or none.',
   },
   pairs: {
     kind: 'switch',

@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
+import { ExitedAtStart } from '../core/incarnation.ts';
 import { maskExternalText } from '../core/secrets/mask.ts';
 import type { StatementConnection } from '../core/statement.ts';
 import type { Problem, Step } from '../reports/exploration/exploration.ts';
+import { NotReady } from '../runner/phases/readiness.ts';
 import { runWithOwner } from '../systems/custom/stray-errors.ts';
 import { formatDuration } from '../api/durations.ts';
 import { UsageError, messageOf } from '../core/failure.ts';
@@ -28,11 +30,14 @@ export interface CaseOptions {
   readonly signal: AbortSignal | undefined;
   /** Uncaught exceptions in the test's own process, which an earlier case may have started. */
   readonly uncaught: unknown[];
+  readonly onWarning: (message: string) => void;
 }
 
 /** What happened in one run of a scenario. */
 export interface CaseRun {
   readonly problem: Problem | undefined;
+  /** Repeats the check at which `eventually` gave up. False if there is none. */
+  readonly passesNow: () => Promise<boolean>;
   /** Whether all faults were injected, and all switches made. */
   readonly isReached: boolean;
   /** The most requests that were in progress at the same time. */
@@ -73,6 +78,8 @@ class Execution implements Disposable {
   #deadlineMs: number;
   #durationMs = 0;
   #isAbandoned = false;
+  #contextSignal = this.#end.signal;
+  #failedCheck: TimeoutError['check'] = () => false;
 
   constructor({ faults, switches }: Case, options: CaseOptions) {
     const { testbed, ids, background, delayMs, stallMs } = options;
@@ -115,9 +122,10 @@ class Execution implements Disposable {
     signal?.throwIfAborted();
     // A crash explains whatever else went wrong.
     problem =
-      (await Promise.race([this.#crash.promise, Promise.resolve(problem)])) ?? cleanUpProblem;
+      (await Promise.race([this.#crash.promise, Promise.resolve(problem)])) ?? cleanUpProblem ?? (await testbed.watch.takeLogs()).problem;
     return {
       problem,
+      passesNow: () => this.#repeatCheck(),
       isReached: this.#trace.hasInjectedAll && this.#scheduler.hasMadeAllSwitches,
       concurrency: this.#scheduler.concurrency,
       outcomes: this.#outcomes,
@@ -143,7 +151,8 @@ class Execution implements Disposable {
       timeoutMs,
       scheduler: this.#scheduler,
       clock: this.#clock,
-      signal: this.#end.signal,
+      getSignal: () => this.#contextSignal,
+      onWarning: this.#options.onWarning,
       defer: (cleanUp) => void this.#cleanUps.unshift(cleanUp),
       onWait: (waitMs) => (this.#deadlineMs += waitMs),
       onOutcome: (error) => this.#outcomes.push(error),
@@ -153,9 +162,24 @@ class Execution implements Disposable {
     const getDeadlineMs = (): number => (signal?.aborted === true ? 0 : this.#deadlineMs);
     const hasEnded = await this.#clock.endsBefore(running, getDeadlineMs);
     this.#durationMs = performance.now() - startMs;
-    if (hasEnded) return running.then(() => undefined, describeError);
+    if (hasEnded) {
+      return running.then(() => undefined, (error: unknown) => {
+        if (error instanceof TimeoutError) this.#failedCheck = error.check;
+        return describeError(error);
+      });
+    }
     const message = `the scenario hung: it had not ended after ${(this.#deadlineMs / 1000).toFixed(1)} s`;
     return { kind: 'hang', message, log: [] };
+  }
+
+  async #repeatCheck(): Promise<boolean> {
+    using clock = new CaseClock();
+    const end = new AbortController();
+    this.#contextSignal = end.signal;
+    const result = this.#callUser(this.#failedCheck).catch(() => false);
+    const hasEnded = await clock.endsBefore(result, () => this.#options.timeoutMs);
+    end.abort();
+    return hasEnded && (await result) !== false;
   }
 
   /** Waits until the application is idle. Reports a transaction that stays open without a statement. */
@@ -198,13 +222,16 @@ class Execution implements Disposable {
     await Promise.allSettled(this.#faultWork);
   }
 
-  /** An error is no problem here, since the fault may have closed what a function wants to close. */
+  /** Only a failed assertion counts as an error here, since the fault may have closed what a function wants to close. */
   async #cleanUp(): Promise<Problem | undefined> {
     const timeoutMs = this.#isAbandoned ? maxTrailingMs : this.#options.timeoutMs;
     let problem: Problem | undefined;
     for (const cleanUp of this.#cleanUps) {
       const deadlineMs = this.#clock.elapsedMs + timeoutMs;
-      if (await this.#clock.endsBefore(this.#callUser(cleanUp), () => deadlineMs)) continue;
+      const called = this.#callUser(cleanUp).catch((error: unknown) => {
+        if (isAssertion(error) || error instanceof TimeoutError) problem ??= describeError(error);
+      });
+      if (await this.#clock.endsBefore(called, () => deadlineMs)) continue;
       const message = `a deferred function hung for ${formatDuration(timeoutMs)}`;
       problem ??= { kind: 'hang', message, log: [String(cleanUp)] };
     }
@@ -221,7 +248,8 @@ class Execution implements Disposable {
   #track(work: Promise<unknown>): void {
     const tracked = this.#clock.suspendDuring(work).catch((error: unknown) => {
       const [message = '', ...log] = maskExternalText(messageOf(error)).split('\n');
-      this.#crash.resolve({ kind: 'crash', message, log });
+      const kind = error instanceof NotReady ? 'hang' : 'error';
+      this.#crash.resolve({ kind: error instanceof ExitedAtStart ? 'crash' : kind, message, log });
     });
     this.#faultWork.push(tracked);
   }
@@ -235,7 +263,7 @@ class Execution implements Disposable {
         const message = `uncaught exception in the test's process: ${formatMessage(error)}`;
         this.#crash.resolve({ kind: 'crash', message, log: listFrames(error) });
       }
-      for (const { node, problem } of await testbed.takeExits()) {
+      for (const { node, problem } of await testbed.watch.takeExits()) {
         if (problem === undefined) this.#track(testbed.restart(node));
         else this.#crash.resolve(problem);
       }

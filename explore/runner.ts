@@ -25,11 +25,6 @@ const minColdTimeoutMs = 15_000;
 const minStallMs = 200;
 /** A failure that depends on timing within the application may need several attempts. */
 const maxRepeats = 3;
-/**
- * The first hang is suspected after this share of the timeout, since its repetition waits for all of
- * it. If the application was merely slow to recover, all later cases get the whole timeout.
- */
-const suspicionShare = 0.2;
 const timedProblems: readonly Problem['kind'][] = ['timeout', 'hang', 'open-transaction'];
 
 /**
@@ -37,7 +32,9 @@ const timedProblems: readonly Problem['kind'][] = ['timeout', 'hang', 'open-tran
  * one, or because the machine was busy, so a failure counts only if it recurs on new processes.
  */
 export class Runner {
-  readonly warnings: string[] = [];
+  readonly warnings = new Set<string>();
+  /** The failure whose repetition is in progress. It stands if that is cut off. */
+  unconfirmed: Failure | undefined;
   /** Whether the scenario no longer passes without faults, even on new processes. */
   isBroken = false;
   /** How the scenario runs without faults: in order, once its requests are known to race. */
@@ -52,8 +49,6 @@ export class Runner {
   #ids: CaseIds = { first: 0, current: 0 };
   /** How long the first run on new processes took. */
   #coldMs = 0;
-  #needsReset = false;
-  #isPatient = false;
 
   constructor(options: RunnerOptions) {
     this.#options = options;
@@ -75,24 +70,20 @@ export class Runner {
   /** Runs a case. If it fails, finds out whether it, an earlier case or neither is the cause. */
   async attempt(plan: Case): Promise<Attempt> {
     const warmUp =
-      this.#needsReset || this.#options.testbed.isCold ? await this.#run(this.control) : undefined;
+      this.#options.testbed.needsReset || this.#options.testbed.isCold ? await this.#run(this.control) : undefined;
     const run =
       warmUp?.problem === undefined ? await this.#run(plan) : { ...warmUp, isReached: false };
     const { problem } = run;
     if (problem === undefined) return { run };
     const isFaulted = run.isReached && formatPin(plan) !== '';
     const pin = isFaulted ? formatPin(plan) : '';
-    const toAttempt = (doubt: string): Attempt => ({
-      run,
-      failure: { ...problem, pin, steps: run.steps, doubt },
-    });
+    const failure = { ...problem, pin, steps: run.steps };
     if (problem.kind === 'error' && isFaulted) {
-      return toAttempt(
-        'A call may fail under a fault. Catch its error, and assert what must hold afterwards.',
-      );
+      const doubt = 'A call may fail under a fault. Catch its error, and assert what must hold afterwards.';
+      return { run, failure: { ...failure, doubt } };
     }
-    const wasHasty = problem.kind === 'hang' && !this.#isPatient;
-    this.#isPatient ||= wasHasty;
+    // A crash needs no repetition to count, only to find its case.
+    const addDoubt = (doubt: string): Failure => problem.kind === 'crash' && isFaulted ? failure : { ...failure, doubt };
     const isTimed = timedProblems.includes(problem.kind);
     const earlier = this.#history.filter((each) => each !== plan);
     const sinceKill = earlier.slice(Math.max(0, earlier.findLastIndex(killsProcess)));
@@ -104,35 +95,29 @@ export class Runner {
       // The processes that were not killed have kept their state.
       ...(earlier.length > sinceKill.length ? [[...earlier, plan]] : []),
     ];
+    this.unconfirmed = addDoubt('The exploration ended before it could be repeated.');
+    let repeated: Failure | undefined;
     for (const cases of suspects) {
-      const failure = await this.#reproduce(cases.filter((each) => formatPin(each) !== ''));
-      if (failure !== undefined) return { run, failure };
-      if (this.isBroken) {
-        return toAttempt(
-          'Afterwards the scenario also failed without faults. Give each case its own data, with `id`.',
-        );
-      }
+      repeated = await this.#reproduce(cases.filter((each) => formatPin(each) !== ''));
+      if (repeated !== undefined || this.isBroken) break;
     }
-    if (wasHasty) return this.attempt(plan);
-    if (problem.kind === 'crash' && isFaulted)
-      return { run, failure: { ...problem, pin, steps: run.steps } };
-    if (!isTimed)
-      return toAttempt('It did not fail again. The scenario or the application depends on timing.');
-    this.warnings.push(
-      `a case timed out once, but not when it was repeated: ${formatPin(plan) || 'no fault'}: ${problem.message}`,
+    this.unconfirmed = undefined;
+    if (repeated !== undefined) return { run, failure: repeated };
+    if (this.isBroken || problem.kind !== 'timeout' || !(await run.passesNow())) {
+      const doubt = this.isBroken
+        ? 'Afterwards the scenario also failed without faults. Give each case its own data, with `id`.'
+        : 'It did not fail again. The scenario or the application depends on timing.';
+      return { run, failure: addDoubt(doubt) };
+    }
+    this.warnings.add(
+      `a check timed out once, but passed later and when its case was repeated: ${formatPin(plan) || 'no fault'}: ${problem.message}`,
     );
     return { run: { ...run, problem: undefined } };
   }
 
-  /** Leaves working processes to the next scenario. */
-  async recover(): Promise<void> {
-    if (this.#needsReset) await this.#options.testbed.reset();
-    this.#needsReset = false;
-  }
-
   /** Runs cases on new processes, and then the scenario without faults, to see whether they recovered. */
   async #reproduce(cases: readonly Case[]): Promise<Failure | undefined> {
-    this.#needsReset = true;
+    this.#options.testbed.needsReset = true;
     const control = cases.some(({ switches }) => switches !== undefined) ? inOrder : this.control;
     this.isBroken = (await this.#run(control)).problem !== undefined;
     if (this.isBroken || cases.length === 0) return undefined;
@@ -159,8 +144,10 @@ export class Runner {
 
   async #run(plan: Case): Promise<CaseRun> {
     const { testbed, nextIds } = this.#options;
-    if (this.#needsReset) this.#history = [];
-    await this.recover();
+    if (testbed.needsReset) {
+      this.#history = [];
+      await testbed.reset();
+    }
     this.#ids = nextIds();
     const timeoutMs = Math.max(this.#options.timeoutMs, testbed.isCold ? minColdTimeoutMs : 0);
     testbed.isCold = false;
@@ -168,7 +155,6 @@ export class Runner {
     // In an interleaving, requests that would overlap run one after the other.
     const turns = plan.switches === undefined ? 1 : Math.max(1, this.#usual?.concurrency ?? 1);
     const usualMs = turns * (this.#usual?.durationMs ?? timeoutMs) + (isKill ? this.#coldMs : 0);
-    const isPatient = this.#isPatient || plan.faults.length === 0;
     const usualStallMs = minStallMs + 1.5 * (this.#usual?.longestSilenceMs ?? minStallMs);
     const run = await runCase(plan, {
       ...this.#options,
@@ -176,11 +162,12 @@ export class Runner {
       ids: this.#ids,
       background: this.background,
       uncaught: this.#uncaught,
-      hangMs: usualMs + (isPatient ? timeoutMs : suspicionShare * timeoutMs),
+      onWarning: (message) => this.warnings.add(message),
+      hangMs: usualMs + timeoutMs,
       // The run in order is the reference, so a slow request must not let another overtake it.
       stallMs: Math.max(usualStallMs, plan.switches?.length === 0 ? timeoutMs / 2 : 0),
     });
-    this.#needsReset = run.problem !== undefined;
+    testbed.needsReset = run.problem !== undefined;
     if (plan.faults.length > 0) this.#history.push(plan);
     return run;
   }

@@ -1,8 +1,10 @@
-import type { Validity } from '../core/verdict.ts';
+import { decide } from '../core/decision.ts';
+import { messageOf } from '../core/failure.ts';
 import type { CaseResult, Failure, ScenarioResult } from '../reports/exploration/exploration.ts';
 import { plural } from '../reports/format.ts';
 import { formatDuration } from '../api/durations.ts';
 import { type Case, formatPin, inOrder } from './cases.ts';
+import { type BaselineFacts, baselineConditions, scenarioConditions } from './conditions.ts';
 import type { FaultKind } from './faults.ts';
 import { Interleavings, listFaultCases } from './queues.ts';
 import type { CaseRun } from './run-case.ts';
@@ -37,53 +39,87 @@ const maxInconclusive = 3;
 export class Search {
   readonly #options: SearchOptions;
   readonly #runner: Runner;
-  readonly #startMs = performance.now();
+  #startMs = performance.now();
   readonly #cases: CaseResult[] = [];
   readonly #failures: Failure[] = [];
   #baseline: CaseRun | undefined;
   #faultCases: Case[] = [];
   #interleavings: Interleavings | undefined;
   #hasRace = false;
+  #hasInjectedFault = false;
+  #harnessError: string | undefined;
 
   constructor(options: SearchOptions) {
     this.#options = options;
     this.#runner = new Runner(options);
   }
 
-  async run(): Promise<ScenarioResult> {
+  /** `error` is what ended the search, if the harness failed or the scenario misused it. */
+  async run(): Promise<{ readonly result: ScenarioResult; readonly error?: unknown }> {
+    const { signal, testbed } = this.#options;
     try {
+      signal?.throwIfAborted();
+      // The damage of an earlier scenario must not use up this one's budget.
+      if (testbed.needsReset) await testbed.reset();
+      this.#startMs = performance.now();
       await this.#explore();
     } catch (error) {
-      if (this.#options.signal?.aborted !== true) throw error;
+      testbed.needsReset = true;
+      const { unconfirmed } = this.#runner;
+      if (unconfirmed !== undefined) {
+        const { pin } = unconfirmed;
+        if (pin !== '') this.#cases.push({ pin, result: 'inconclusive', durationMs: 0 });
+        this.#addFailure(unconfirmed);
+      }
+      if (signal?.aborted !== true) {
+        this.#harnessError = messageOf(error);
+        return { result: await this.#conclude(), error };
+      }
     }
-    const [valid, reason] = this.#decide();
+    return { result: await this.#conclude() };
+  }
+
+  async #conclude(): Promise<ScenarioResult> {
+    const { name, testbed, signal, pins, faults } = this.#options;
+    const logs = await testbed.scenarioWatch.takeLogs();
+    const exits = await testbed.scenarioWatch.takeExits();
     const leftOut = this.#countLeftOut();
-    return {
-      name: this.#options.name,
-      valid,
-      reason,
+    const coverage = {
       cases: this.#cases,
       leftOut,
       ...(Object.keys(leftOut).length > 0 && { leftOutBecause: this.#explainLeftOut() }),
       failures: this.#failures.toSorted(
         (one, other) => Number('doubt' in one) - Number('doubt' in other),
       ),
+    };
+    const { valid, unmet } = decide(scenarioConditions, {
+      ...this.#describeBaseline(),
+      ...coverage,
+      crash: exits.find(({ problem }) => problem !== undefined)?.problem,
+      logs,
+      isInterrupted: signal?.aborted === true,
+      harnessError: this.#harnessError,
+      isPinned: pins.length > 0,
+      wantsFaults: faults.length > 0 && pins.length === 0,
+      hasInjectedFault: this.#hasInjectedFault,
+    });
+    return {
+      name,
+      valid,
+      reason: unmet[0]?.reason ?? `${plural(this.#count('passed'), 'case')} passed`,
+      ...coverage,
       baseline: { durationMs: this.#baseline?.durationMs ?? 0, steps: this.#baseline?.steps ?? [] },
-      warnings: [...this.#runner.warnings, ...this.#listWarnings()],
+      warnings: [...this.#runner.warnings, ...this.#listWarnings(), ...logs.warnings],
       elapsedMs: performance.now() - this.#startMs,
     };
-  }
-
-  /** Leaves working processes to the next scenario. */
-  recover(): Promise<void> {
-    return this.#runner.recover();
   }
 
   async #explore(): Promise<void> {
     const { pins, faults, preemptions, budget, onProgress } = this.#options;
     onProgress('running without faults');
     const baseline = await this.#runBaseline();
-    if (baseline.problem !== undefined || this.#findGap() !== null) return;
+    if (baseline.problem !== undefined) return;
+    if (decide(baselineConditions, this.#describeBaseline()).valid !== 'valid') return;
     if (pins.length > 0) {
       for (const pin of pins) if (!this.#runner.isBroken) await this.#try(pin);
     } else {
@@ -168,6 +204,7 @@ export class Search {
     );
     const startMs = performance.now();
     const { run, failure } = await this.#runner.attempt(plan);
+    this.#hasInjectedFault ||= run.isReached && plan.faults.length > 0;
     const result = run.isReached ? 'passed' : 'not-reached';
     this.#cases.push({ pin, result, durationMs: performance.now() - startMs });
     if (failure !== undefined) this.#addFailure(failure);
@@ -196,6 +233,7 @@ export class Search {
   #findStop(): string | null {
     const { maxFailures, signal } = this.#options;
     if (signal?.aborted === true) return 'the exploration was interrupted';
+    if (this.#harnessError !== undefined) return 'the exploration was aborted';
     if (this.#runner.isBroken) return 'the scenario no longer passed without faults';
     if (this.#count('failed') >= maxFailures) return `\`maxFailures\` is ${maxFailures}`;
     if (this.#count('inconclusive') >= Math.max(maxFailures, maxInconclusive)) {
@@ -220,83 +258,36 @@ export class Search {
     return interleaving === 0 ? counts : { ...counts, interleaving };
   }
 
-  #listUnusedDatabases(): readonly string[] {
-    const { roles } = this.#options.testbed;
-    const callees = this.#baseline?.steps.map(({ callee }) => callee) ?? [];
-    return roles.flatMap(({ name, database }) =>
-      database === undefined || callees.includes(name) ? [] : name,
-    );
-  }
-
-  /** Returns why passing cases would not show that the application was tested, or null. */
-  #findGap(): string | null {
-    const { testbed } = this.#options;
+  #describeBaseline(): BaselineFacts {
     const { outcomes = [], steps = [] } = this.#baseline ?? {};
-    if (outcomes.length > 0 && !outcomes.includes(null)) {
-      return `no request succeeded without faults: ${outcomes[0] ?? ''}`;
-    }
-    const opaque = testbed.proxies
-      .listOpaqueConnections()
-      .find(({ protocol }) => protocol !== 'http');
-    if (opaque !== undefined) {
-      return `dtest cannot see the statements from ${testbed.getName(opaque.caller)} to ${testbed.getName(opaque.callee)}: ${opaque.reason}`;
-    }
-    const unused = this.#listUnusedDatabases();
-    if (
-      unused.length > 0 &&
-      unused.length === testbed.roles.filter(({ database }) => database).length
-    ) {
-      return `no statement reached ${unused.join(' or ')} through dtest; connect to the \`url\` of the role`;
-    }
-    return steps.length === 0 ? 'the scenario sent no statement through dtest' : null;
+    return {
+      outcomes,
+      statements: steps.length,
+      opaqueConnections: this.#describeOpaqueConnections('http'),
+      databases: this.#options.testbed.roles
+        .filter(({ database }) => database !== undefined)
+        .map(({ name }) => ({ name, isUsed: steps.some(({ callee }) => callee === name) })),
+    };
   }
 
-  #listWarnings(): readonly string[] {
+  #describeOpaqueConnections(exceptProtocol?: string): readonly string[] {
     const { testbed } = this.#options;
-    const opaque = testbed.proxies
+    return testbed.proxies
       .listOpaqueConnections()
+      .filter(({ protocol }) => protocol !== exceptProtocol)
       .map(
         ({ caller, callee, reason }) =>
           `dtest cannot see the statements from ${testbed.getName(caller)} to ${testbed.getName(callee)}: ${reason}`,
       );
-    const unused = this.#listUnusedDatabases().map((name) => `no statement reached ${name}`);
-    return this.#cases.length === 0 ? [] : [...opaque, ...unused];
   }
 
-  #decide(): readonly [Validity, string] {
-    const cases = plural(this.#cases.length, 'case');
-    const proven = this.#failures.find(({ doubt }) => doubt === undefined);
-    if (proven !== undefined)
-      return ['invalid', `${this.#count('failed')} of ${cases}: ${proven.message}`];
-    if (this.#options.signal?.aborted === true) return ['unknown', `interrupted after ${cases}`];
-    const [doubtful] = this.#failures;
-    if (doubtful?.pin === '')
-      return ['unknown', `the scenario fails without faults: ${doubtful.message}`];
-    if (doubtful !== undefined) {
-      return [
-        'unknown',
-        `${this.#count('inconclusive')} of ${cases} inconclusive: ${doubtful.message}`,
-      ];
-    }
-    const gap = this.#findGap();
-    if (gap !== null) return ['unknown', gap];
-    const missed = this.#cases.find(({ result }) => result === 'not-reached');
-    if (this.#options.pins.length > 0 && missed !== undefined) {
-      return ['unknown', `the pinned case was not reached: ${missed.pin}; explore without the pin`];
-    }
-    if (this.#cases.length === 0 && this.#faultCases.length === 0) {
-      return ['unknown', 'the scenario passes without faults, but no other case ran'];
-    }
-    const passed = this.#cases.filter(({ result }) => result === 'passed').map(({ pin }) => pin);
-    const hasFired = passed.some((pin) => pin !== formatPin(inOrder) && !pin.startsWith('run '));
-    const wantsFaults = this.#options.faults.length > 0 && this.#options.pins.length === 0;
-    if (passed.length === 0 || (wantsFaults && !hasFired)) {
-      const why = this.#faultCases.length === 0 ? null : this.#explainLeftOut();
-      return [
-        'unknown',
-        `no fault was injected in ${cases}${why === null ? '' : `, because ${why}`}`,
-      ];
-    }
-    return ['valid', `${plural(passed.length, 'case')} passed`];
+  #listWarnings(): readonly string[] {
+    if (this.#cases.length === 0) return [];
+    const unused = this.#describeBaseline().databases.filter(({ isUsed }) => !isUsed);
+    return [
+      ...this.#describeOpaqueConnections(),
+      ...unused.map(({ name }) => `no statement reached ${name}`),
+      ...(this.#harnessError === undefined ? [] : [`aborted: ${this.#harnessError}`]),
+    ];
   }
 }

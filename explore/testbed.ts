@@ -1,18 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address, Cluster, Node } from '../core/cluster.ts';
 import { type Database, findDatabaseAddress } from '../core/database.ts';
-import { isMonitored } from '../core/incarnation.ts';
 import { type Role, listStartStages, mapNodeNames } from '../core/roles.ts';
 import { type Statement, type StatementProxies, clientCaller } from '../core/statement.ts';
 import type { System } from '../core/system.ts';
-import type { Problem } from '../reports/exploration/exploration.ts';
+import type { Logs } from '../runner/logs/read.ts';
 import { waitForReadiness } from '../runner/phases/readiness.ts';
-import { matchesExpectedExit } from '../runner/verdict/crash-excuses.ts';
-import { describeExit } from '../runner/verdict/crashes.ts';
+import type { Declarations } from '../runner/verdict/crash-excuses.ts';
 import { toRoleEndpoint } from '../systems/custom/database-role.ts';
 import type { RoleEndpoint } from '../systems/custom/peer.ts';
 import { type DatabaseClient, openDatabase } from '../systems/databases/database-client.ts';
 import { realClock } from '../api/real-clock.ts';
+import { NodeWatch } from './node-watch.ts';
 
 /** A role as the scenario reaches it: through the proxies. */
 export interface TestbedRole {
@@ -29,19 +28,29 @@ export class Testbed implements AsyncDisposable {
   readonly proxies: StatementProxies;
   /** Whether a process has started since the scenario last ran without faults. */
   isCold = true;
+  /** Whether a failed case may have left damage in the processes. */
+  needsReset = false;
+  /** Attributes exits and log lines to cases. */
+  readonly watch: NodeWatch;
+  /** Covers a whole scenario, and so what happens between its cases. */
+  readonly scenarioWatch: NodeWatch;
   readonly #system: System;
   readonly #cluster: Cluster;
   readonly #topology: readonly Role[];
   readonly #programs: readonly Node[];
   readonly #names: ReadonlyMap<string, string>;
   readonly #restarts = new Set<Promise<void>>();
-  /** By node, how many of its exits have been seen. */
-  readonly #exitCounts = new Map<string, number>();
 
-  constructor(system: System, cluster: Cluster, proxies: StatementProxies) {
+  constructor(declarations: Declarations, cluster: Cluster, startupLogs: Logs) {
+    const { system } = declarations;
+    if (cluster.statements === undefined) {
+      throw new Error(`expected statement proxies for ${system.name}, got none`);
+    }
     const { databases = [] } = system.launch;
     const roles = system.traits?.roles ?? [];
-    this.proxies = proxies;
+    this.proxies = cluster.statements;
+    this.watch = new NodeWatch(cluster.nodes, declarations, startupLogs);
+    this.scenarioWatch = new NodeWatch(cluster.nodes, declarations, startupLogs);
     this.#system = system;
     this.#cluster = cluster;
     this.#topology = roles;
@@ -91,35 +100,13 @@ export class Testbed implements AsyncDisposable {
     await this.waitForRestarts();
     await Promise.all(this.#programs.map((node) => node.kill()));
     for (const { id } of this.proxies.listBusyConnections()) this.proxies.closeConnection(id);
-    await this.takeExits();
+    await this.watch.takeExits();
     this.isCold = true;
     for (const ids of listStartStages({ nodes: 0, roles: this.#topology })) {
       await this.#start(this.#programs.filter(({ id }) => ids.includes(id)));
     }
-  }
-
-  /** Returns the exits since the last call. One without a problem is among the `expectedExits`. */
-  async takeExits(): Promise<readonly { readonly node: Node; readonly problem?: Problem }[]> {
-    const expected = (this.#system.traits?.expectedExits ?? []).map(String);
-    const found = [];
-    for (const node of this.#programs.filter(isMonitored)) {
-      const exits = (await node.incarnations()).flatMap(({ exit }) => exit ?? []);
-      const fresh = exits.slice(this.#exitCounts.get(node.id));
-      this.#exitCounts.set(node.id, exits.length);
-      for (const exit of fresh) {
-        const crash = describeExit({ node: node.id, startNs: 0, endNs: 0 }, exit);
-        const how =
-          crash.code === null
-            ? `was terminated by ${crash.signal ?? 'a signal'}`
-            : `exited with code ${crash.code}`;
-        const message = `${this.getName(node.id)} ${how}${crash.cause === '' ? '' : `: ${crash.cause}`}`;
-        const problem: Problem = { kind: 'crash', message, log: crash.log };
-        found.push(
-          expected.some((each) => matchesExpectedExit(each, crash)) ? { node } : { node, problem },
-        );
-      }
-    }
-    return found;
+    await this.watch.takeLogs();
+    this.needsReset = false;
   }
 
   /** Asks PostgreSQL whether a statement waits for a lock. */

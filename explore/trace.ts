@@ -7,8 +7,8 @@ import {
   type StatementMoment,
   type StatementReply,
   clientCaller,
-  supportsAction,
 } from '../core/statement.ts';
+import { findStatementAction } from '../nemesis/statement-actions.ts';
 import type { Step } from '../reports/exploration/exploration.ts';
 import type { PlacedFault } from './cases.ts';
 import { type FaultKind, faultKinds } from './faults.ts';
@@ -150,15 +150,16 @@ export class Trace implements StatementInterceptor {
     return this.#inject(due.kind, statement);
   }
 
-  #isPossible({ name, moment, action }: FaultKind, statement: Statement): boolean {
-    if (action !== undefined) return supportsAction(statement, moment, action);
+  #isPossible({ name, moment }: FaultKind, statement: Statement): boolean {
     if (name === 'idle-close') return statement.protocol !== 'http';
     if (name === 'delay') return true;
+    if (name !== 'kill' && name !== 'pause') return findStatementAction(name, statement, moment) !== undefined;
     const node = this.#options.testbed.findFaultableNode(statement.caller);
     return node !== undefined && (name === 'kill' || isPausable(node));
   }
 
-  async #inject({ name, action }: FaultKind, statement: Statement): Promise<StatementDecision> {
+  async #inject({ name, moment }: FaultKind, statement: Statement): Promise<StatementDecision> {
+    const action = findStatementAction(name, statement, moment);
     if (action !== undefined) return action;
     const { testbed, delayMs, onFaultWork } = this.#options;
     const node = testbed.findFaultableNode(statement.caller);

@@ -3,6 +3,7 @@ import type { Fault, FaultTime, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
 import type { Statement, StatementAction, StatementMoment } from '../core/statement.ts';
 import { chooseAllowance, chooseAmount } from './intensity.ts';
+import { findStatementAction } from './statement-actions.ts';
 import { countHits, recordHit, reportHits } from './statement-log.ts';
 import { chooseOne, formatNodes, getNode } from './targets.ts';
 
@@ -179,26 +180,9 @@ function createLocator(): (statement: Statement, moment: StatementMoment) => str
 }
 
 /** Returns undefined if the variant is impossible there. */
-function findAction(
-  { variant, data }: Fault,
-  { failures, canDuplicate }: Statement,
-  moment: StatementMoment,
-): StatementAction | undefined {
-  switch (variant) {
-    case 'reset':
-      return { kind: 'reset' };
-    case 'fin':
-      return { kind: 'close' };
-    case 'failover':
-    case 'conflict':
-      return failures[moment].includes(variant) ? { kind: 'fail', failure: variant } : undefined;
-    case 'delay':
-      return { kind: 'delay', delayMs: Number(data.delayMs) };
-    case 'request':
-      return moment === 'before' && canDuplicate ? { kind: 'duplicate' } : undefined;
-    default:
-      throw new Error(`expected one of ${variants.join(', ')}, got ${variant}`);
-  }
+function findAction({ kind, variant, data }: Fault, at: Statement, moment: StatementMoment): StatementAction | undefined {
+  if (variant === 'delay') return { kind: 'delay', delayMs: Number(data.delayMs) };
+  return findStatementAction(kind === 'duplicate' ? kind : variant, at, moment);
 }
 
 /** Kills or pauses the caller at one moment, and holds that statement until the time is over. */

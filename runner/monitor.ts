@@ -31,7 +31,7 @@ export interface Monitoring {
   /** The nodes that refused connections while their process ran, with no fault to explain it. */
   readonly wentDown?: readonly NodeId[] | undefined;
   readonly links?: LinkRecord | undefined;
-  readonly logs?: Omit<Logs, 'excerpts'> | undefined;
+  readonly logs?: Pick<Logs, 'gaps' | 'warnings'> | undefined;
 }
 
 export interface Monitor extends Disposable {
@@ -60,9 +60,10 @@ export function monitorCluster(context: MonitorContext, startupLogs: Logs, final
       const history = recorder.history();
       const windows = listFaultWindows(history);
       const wentDown = [...findNodesThatWentDown(history, windows, lifetimes)];
-      const seen = { lifetimes, startupLogs, logs: final, wentDown };
+      // If the start could not be read, any exception may belong to it.
+      const seen = { lifetimes, startupLogs: startupLogs.isWhole ? startupLogs : final, logs: final, wentDown };
       const crashes = findCrashes(seen, { ...test, windows });
-      const logs = { gaps: final.gaps, warnings: final.warnings };
+      const logs = { gaps: startupLogs.isWhole ? final.gaps : startupLogs.gaps, warnings: final.warnings };
       return { links, lifetimes, crashes, wentDown, logs };
     },
     [Symbol.dispose]: () => sampler?.stop(),

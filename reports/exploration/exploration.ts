@@ -56,8 +56,11 @@ export interface CaseResult {
 
 /** What went wrong in one run of a scenario. */
 export interface Problem {
-  /** `timeout`: `eventually` gave up. `error`: the scenario threw something other than an assertion. */
-  readonly kind: 'assertion' | 'timeout' | 'hang' | 'crash' | 'open-transaction' | 'error';
+  /**
+   * `timeout`: `eventually` gave up. `log`: a node logged a violation. `error`: the scenario threw
+   * something other than an assertion.
+   */
+  readonly kind: 'assertion' | 'timeout' | 'hang' | 'crash' | 'log' | 'open-transaction' | 'error';
   readonly message: string;
   /** A stack trace, or the end of a node's log. */
   readonly log: readonly string[];

@@ -10,6 +10,8 @@ import { LogExcerpt } from './excerpt.ts';
 /** The result of one pass over the logs of a cluster. */
 export interface Logs {
   readonly excerpts: ReadonlyMap<NodeId, string>;
+  /** Whether every log that exists was examined to its end. */
+  readonly isWhole: boolean;
   /** Why a violation may have been missed. */
   readonly gaps: readonly string[];
   readonly warnings: readonly string[];
@@ -41,9 +43,10 @@ export async function readLogs(
   const missing = [...unmatched].map(
     (pattern) => `no node had a log file "${pattern}" that dtest could read; correct \`logs\``,
   );
+  const isWhole = gaps.length === 0;
   return listDeclaredPatterns(declarations).length > 0
-    ? { excerpts, gaps: [...gaps, ...missing], warnings: [] }
-    : { excerpts, gaps, warnings: missing };
+    ? { excerpts, isWhole, gaps: [...gaps, ...missing], warnings: [] }
+    : { excerpts, isWhole, gaps, warnings: missing };
 }
 
 /** The last pass over the logs. It happens once, so the verdict is about the text that is saved. */

@@ -38,7 +38,10 @@ export async function prepareCluster(
 
 async function watchForExits(nodes: readonly Node[], clock: Clock, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
-    for (const node of nodes) await assertRunning(node);
+    for (const node of nodes.filter(isMonitored)) {
+      // A pod may serve before Kubernetes reports that it runs.
+      if ((await node.incarnations()).at(-1)?.exit !== undefined) await assertRunning(node);
+    }
     await clock.sleep(exitPollIntervalMs, signal);
   }
 }

@@ -1,3 +1,4 @@
+import { type Assessment, type Condition, type Decision, decide, met, notEstablished, requireEvidence, violated } from '../../core/decision.ts';
 import { labelInvariant } from '../../core/display-labels.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
@@ -11,8 +12,8 @@ import { checkExceptions } from './exceptions.ts';
 import { explainIneffectiveFaults, summarizeEffectiveFaults } from './ineffective-faults.ts';
 import { checkLiveness } from './liveness.ts';
 
-// This file is the definition of VALID: a run is valid if it meets every condition
-// below. docs/reference/verdicts.md has a row for each `id`, and a test keeps the two in agreement.
+// A run is valid if it meets every condition below. docs/reference/verdicts.md has a row for each
+// `id`, and a test keeps the two in agreement.
 
 /** The facts about a finished run that the conditions read. */
 export interface RunFacts extends Pick<Results, 'faults' | 'stats'> {
@@ -26,51 +27,52 @@ export interface RunFacts extends Pick<Results, 'faults' | 'stats'> {
   readonly reads: readonly string[] | undefined;
 }
 
-/** A guarantee of the system. A violation makes the run INVALID. */
-export interface CorrectnessCondition {
-  readonly id: string;
-  /** Returns parts of the run's verdict, or null if there is nothing to report. */
-  check(facts: RunFacts): Verdict | readonly Verdict[] | null;
+/** A condition with `parts` appears in the results with these verdicts; any other, in `vacuity`. */
+type RunCondition = Condition<RunFacts, Assessment & { readonly parts?: readonly Verdict[] }>;
+
+/** A condition that checkers decide. `check` returns null if there is nothing to report. */
+function defineCheck(id: string, check: (facts: RunFacts) => Verdict | readonly Verdict[] | null): RunCondition {
+  return {
+    id,
+    assess(facts) {
+      const parts = [check(facts) ?? []].flat();
+      const invalid = parts.find(({ valid }) => valid === 'invalid');
+      if (invalid !== undefined) return { ...violated(invalid.summary), parts };
+      const unknown = parts.find(({ valid }) => valid !== 'valid');
+      return { ...(unknown === undefined ? met : notEstablished(unknown.summary)), parts };
+    },
+  };
 }
 
-/** Evidence that the run tested something. If it is missing, the run is UNKNOWN. */
-export interface EvidenceCondition {
-  readonly id: string;
-  /** Returns one sentence for each piece of missing evidence; none if the condition is met. */
-  findGaps(facts: RunFacts): readonly string[];
-}
+const noNodeCrashed = defineCheck('no-node-crashed', ({ plan, execution: { crashes = [], thrown = [], outside } }) =>
+  countsExceptionsAsCrashes(plan) ? checkExceptions(thrown, outside) : checkCrashes(crashes));
+const baselinePassed = defineCheck('baseline-passed', ({ execution }) => execution.baseline ?? null);
 
-/** If the baseline fails, the workload never starts, and only a crash can make the run invalid. */
-export const baselineCondition = {
-  id: 'baseline-passed',
-  check: ({ execution }: RunFacts): Verdict | null => execution.baseline ?? null,
-};
-
-/** In order of precedence: the first violated condition provides the headline. */
-export const correctnessConditions: readonly CorrectnessCondition[] = [
-  { id: 'invariants-hold', check: checkInvariants },
+/** In order of precedence for the headline. */
+export const runConditions: readonly RunCondition[] = [
+  defineCheck('invariants-hold', checkInvariants),
   // Before the history, because a crash, and dtest's restart after it, can be the cause of an anomaly.
-  {
-    id: 'no-node-crashed',
-    check: ({ plan, execution: { crashes = [], thrown = [], outside } }) =>
-      countsExceptionsAsCrashes(plan) ? checkExceptions(thrown, outside) : checkCrashes(crashes),
-  },
-  { id: 'history-is-correct', check: checkHistory },
-  {
-    id: 'no-data-was-lost',
-    // No client of the simulator reports a loss.
-    check: ({ plan, execution, reads }) =>
-      plan.world === 'sim' ? null : checkDataLoss(execution.history, reads),
-  },
-  { id: 'one-leader-remained', check: ({ execution }) => execution.splitBrain ?? null },
-  {
-    id: 'no-protocol-threw',
-    check: ({ plan, execution: { thrown = [], outside } }) =>
-      countsExceptionsAsCrashes(plan) ? null : checkExceptions(thrown, outside),
-  },
-  { id: 'logs-show-no-bug', check: ({ logVerdicts }) => logVerdicts },
-  { id: 'cluster-made-progress', check: ({ plan, execution }) => checkLiveness(plan, execution) },
-  { id: 'operations-succeeded-again', check: ({ execution }) => execution.recovery ?? null },
+  noNodeCrashed,
+  defineCheck('history-is-correct', checkHistory),
+  // No client of the simulator reports a loss.
+  defineCheck('no-data-was-lost', ({ plan, execution, reads }) =>
+    plan.world === 'sim' ? null : checkDataLoss(execution.history, reads)),
+  defineCheck('one-leader-remained', ({ execution }) => execution.splitBrain ?? null),
+  defineCheck('no-protocol-threw', ({ plan, execution: { thrown = [], outside } }) =>
+    countsExceptionsAsCrashes(plan) ? null : checkExceptions(thrown, outside)),
+  defineCheck('logs-show-no-bug', ({ logVerdicts }) => logVerdicts),
+  defineCheck('cluster-made-progress', ({ plan, execution }) => checkLiveness(plan, execution)),
+  defineCheck('operations-succeeded-again', ({ execution }) => execution.recovery ?? null),
+  baselinePassed,
+  requireEvidence('every-phase-finished', ({ execution }) => describeUnfinishedPhases(execution.phases)),
+  requireEvidence('cluster-recovered', ({ plan, execution }) => unlessSimulated(plan, execution.phases.healing)),
+  requireEvidence('every-operation-succeeded', findOperationsWithoutSuccess),
+  requireEvidence('reads-saw-writes', findBlindReads),
+  requireEvidence('links-were-counted', ({ execution: { links } }) =>
+    links?.error === undefined ? [] : [`the traffic could not be counted: ${links.error}`]),
+  requireEvidence('faults-had-effect', ({ plan, faults, execution }) => explainIneffectiveFaults(plan, faults, execution)),
+  requireEvidence('written-keys-were-read', ({ plan, execution }) => unlessSimulated(plan, execution.phases.finalReads)),
+  requireEvidence('logs-were-read', ({ execution }) => execution.logs?.gaps ?? []),
 ];
 
 /** An exception in a user's code is the likely cause of any anomaly, so it is reported first. */
@@ -78,61 +80,30 @@ function countsExceptionsAsCrashes({ world, systemFile }: Plan): boolean {
   return world === 'sim' && systemFile !== undefined;
 }
 
-/** In the order in which the reason for UNKNOWN lists them. */
-export const evidenceConditions: readonly EvidenceCondition[] = [
-  {
-    id: 'every-phase-finished',
-    findGaps: ({ execution }) => describeUnfinishedPhases(execution.phases),
-  },
-  {
-    id: 'cluster-recovered',
-    findGaps: ({ plan, execution }) => unlessSimulated(plan, execution.phases.healing),
-  },
-  { id: 'every-operation-succeeded', findGaps: findOperationsWithoutSuccess },
-  { id: 'reads-saw-writes', findGaps: findBlindReads },
-  {
-    id: 'faults-had-effect',
-    findGaps: ({ plan, faults, execution }) => explainIneffectiveFaults(plan, faults, execution),
-  },
-  {
-    id: 'written-keys-were-read',
-    findGaps: ({ plan, execution }) => unlessSimulated(plan, execution.phases.finalReads),
-  },
-];
-
-/**
- * Checks every condition that a run must meet to be valid, and returns their verdicts, ending with
- * `vacuity`, which says whether the run tested enough. If the fault-free baseline was inconclusive,
- * returns only the crash and baseline verdicts.
- */
-export function checkConditions(facts: RunFacts): Verdict[] {
-  const baseline = baselineCondition.check(facts);
-  const parts =
-    baseline?.valid === 'unknown'
-      ? [checkCrashes(facts.execution.crashes ?? []), baseline]
-      : [
-          ...correctnessConditions.flatMap((condition) => condition.check(facts)),
-          baseline,
-          checkEvidence(facts),
-        ];
-  return parts.filter((part) => part !== null);
+/** Returns the run's verdict, and the ID of the condition that provides its summary unless it is valid. */
+export function decideRun(facts: RunFacts): { readonly verdict: Verdict; readonly decidedBy: string | undefined } {
+  // After a failed baseline the workload never starts, and only a crash can make the run invalid.
+  const hasStarted = facts.execution.baseline?.valid !== 'unknown';
+  const conditions = hasStarted ? runConditions : [noNodeCrashed, baselinePassed];
+  const { valid, assessments, unmet } = decide(conditions, facts);
+  const parts = assessments.flatMap((each) => each.parts ?? []);
+  const gaps = unmet.filter((each) => !('parts' in each));
+  if (hasStarted) parts.push(summarizeEvidence(facts, gaps));
+  const summary = parts.find((part) => part.valid === valid)?.summary ?? '';
+  return { verdict: { checker: 'run', valid, summary, parts }, decidedBy: unmet[0]?.id };
 }
 
-function checkEvidence(facts: RunFacts): Verdict {
-  const { plan, faults, execution } = facts;
-  const unmet = evidenceConditions
-    .map((condition) => ({ id: condition.id, gaps: condition.findGaps(facts) }))
-    .filter(({ gaps }) => gaps.length > 0);
+function summarizeEvidence({ plan, faults, execution }: RunFacts, gaps: Decision['unmet']): Verdict {
   const earlyEnd = execution.cutShort === null ? [] : [execution.cutShort];
-  if (unmet.length === 0) {
+  if (gaps.length === 0) {
     const summary = [...earlyEnd, summarizeEffectiveFaults(plan, faults)].join('; ');
     return { checker: 'vacuity', valid: 'valid', summary };
   }
   return {
     checker: 'vacuity',
     valid: 'unknown',
-    summary: [...earlyEnd, ...unmet.flatMap(({ gaps }) => gaps)].join('; '),
-    details: { unmet: unmet.map(({ id }) => id) },
+    summary: [...earlyEnd, ...gaps.map(({ reason }) => reason)].join('; '),
+    details: { unmet: gaps.map(({ id }) => id) },
   };
 }
 

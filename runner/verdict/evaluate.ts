@@ -1,8 +1,8 @@
 import type { CheckContext, Checker } from '../../core/checker.ts';
 import type { Plan, Results, RunStats, RunWarning } from '../../core/run.ts';
-import { type Verdict, mergeValidity } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict.ts';
 import type { Settling } from '../phases/settle.ts';
-import { checkConditions } from './conditions.ts';
+import { decideRun } from './conditions.ts';
 import { listExitWarnings } from './crashes.ts';
 import type { Execution } from '../execute.ts';
 import { type ExercisedOptions, summarizeExercised } from './exercised.ts';
@@ -48,10 +48,10 @@ export async function evaluateRun(
   for (const other of others) logVerdicts.push(await other.check(history, context));
 
   const facts = { plan, execution, stats, faults, reads, historyVerdict, logVerdicts };
-  const verdict = mergeParts(checkConditions(facts));
+  const { verdict, decidedBy = 'history-is-correct' } = decideRun(facts);
   const thresholds = plan.thresholds.map((text) => checkThreshold(parseThreshold(text), stats));
   const areThresholdsMet = thresholds.every(({ met }) => met);
-  const warnings = [...listExitWarnings(execution.crashes ?? []), ...logWarnings];
+  const warnings = [...listExitWarnings(execution.crashes ?? []), ...logWarnings, ...(execution.logs?.warnings ?? []).map((summary) => ({ summary, log: [] }))];
   return {
     valid: verdict.valid,
     reason: addSettling(
@@ -59,7 +59,7 @@ export async function evaluateRun(
         ? describeValidRun(plan, historyVerdict, execution)
         : describeProblem(verdict, execution),
       historyVerdict,
-      execution.settling,
+      decidedBy === 'history-is-correct' ? execution.settling : undefined,
     ),
     verdict,
     faults,
@@ -87,13 +87,6 @@ function computeStats(execution: Execution): RunStats {
   };
 }
 
-/** The first part with the worst result provides the summary. */
-function mergeParts(parts: readonly Verdict[]): Verdict {
-  const valid = mergeValidity(parts.map((part) => part.valid));
-  const summary = parts.find((part) => part.valid === valid)?.summary ?? '';
-  return { checker: 'run', valid, summary, parts };
-}
-
 /** Adds the two limits of a verdict that a reader of this one line must not miss. */
 function describeValidRun({ nodes }: Plan, { summary }: Verdict, { cutShort }: Execution): string {
   const singleNode = nodes === 1 ? 'a single node, so replication was not tested' : null;
@@ -104,9 +97,9 @@ function describeProblem({ summary }: Verdict, { outside }: Execution): string {
   return outside.length === 0 ? summary : `outside assumptions (${outside.join(', ')}): ${summary}`;
 }
 
-/** Adds how the wait for convergence ended to the reason for a run's verdict, if that is about the history. */
+/** Adds how the wait for convergence ended to the reason for a run's verdict. */
 function addSettling(reason: string, history: Verdict, settling?: Settling): string {
-  if (settling === undefined || !reason.includes(history.summary)) return reason;
+  if (settling === undefined) return reason;
   const { outcome, afterMs, polls, isStrict } = settling;
   if (isStrict === true && outcome === 'timed-out') return reason;
   if (outcome === 'abandoned' || (outcome === 'converged') !== (history.valid === 'valid')) {

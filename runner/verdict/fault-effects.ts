@@ -133,7 +133,7 @@ const minStallNs = 0.5e9;
 
 function assessPartition(window: FaultWindow, run: RunRecord): Finding {
   const { links, lifetimes, windows } = run;
-  if (links?.error !== undefined) return `the traffic between the nodes could not be counted: ${links.error}`;
+  if (links?.error !== undefined) return 'what it blocked is unknown';
   if (links !== undefined && lifetimes !== undefined) {
     const blocked = classifyBlockedTraffic(window, { ...links, lifetimes, windows });
     if (blocked === 'flowing') return true;

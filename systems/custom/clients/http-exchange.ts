@@ -9,6 +9,8 @@ export interface Exchange {
   readonly path: string;
   readonly body: string | undefined;
   readonly headers: Readonly<Record<string, string>>;
+  /** The default for the type of a body, or null for none. Default: JSON. */
+  readonly contentType?: string | null;
   readonly agent: Agent;
   /** Aborts at the deadline. */
   readonly signal: AbortSignal;
@@ -37,7 +39,7 @@ export function createAgent({ tls }: Transport, maxSockets = Infinity): Agent {
 /** Sends one request, without retries. Network errors are returned, not thrown. */
 export function sendRequest(
   to: Address,
-  { body, headers, ...rest }: Exchange,
+  { path, body, headers, contentType = 'application/json', ...rest }: Exchange,
   tls: ConnectionOptions | undefined,
 ): Promise<Reply> {
   return new Promise((resolve) => {
@@ -47,16 +49,19 @@ export function sendRequest(
       const lost = signal.aborted ? 'late' : 'lost';
       resolve({ kind: isSent ? lost : 'unsent', error: signal.aborted ? signal.reason : error });
     };
-    const content = body === undefined ? {} : { 'content-type': 'application/json' };
+    const content = body === undefined || contentType === null ? {} : { 'content-type': contentType };
+    const isChunked = Object.keys(headers).some((name) => /^transfer-encoding$/i.test(name));
     const send = tls === undefined ? request : httpsRequest;
     const sent = send({
       ...rest,
       ...tls,
       host: to.host,
       port: to.port,
+      // Escapes that the path already has stay as they are.
+      path: path.toWellFormed().replaceAll(/[^!-~]+/g, encodeURI),
       headers: {
         ...content,
-        ...(body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) }),
+        ...(body === undefined || isChunked ? {} : { 'content-length': String(Buffer.byteLength(body)) }),
         ...headers,
       },
     });

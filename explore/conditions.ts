@@ -1,0 +1,84 @@
+import { type Condition, met, notEstablished, requireEvidence, violated } from '../core/decision.ts';
+import type { Problem, ScenarioResult } from '../reports/exploration/exploration.ts';
+import { countCases } from '../reports/exploration/steps.ts';
+import { plural } from '../reports/format.ts';
+import type { LogFindings } from './node-watch.ts';
+
+// A scenario is valid if it meets every condition below. docs/reference/verdicts.md has a row for
+// each `id`, and a test keeps the two in agreement.
+
+/** What the run without faults showed. */
+export interface BaselineFacts {
+  /** For each request, why the application did not serve it, or null. */
+  readonly outcomes: readonly (string | null)[];
+  readonly statements: number;
+  /** Describes each connection to a database that the proxy could not decode. */
+  readonly opaqueConnections: readonly string[];
+  readonly databases: readonly { readonly name: string; readonly isUsed: boolean }[];
+}
+
+export interface ScenarioFacts extends BaselineFacts, Pick<ScenarioResult, 'cases' | 'failures' | 'leftOutBecause'> {
+  /** The first unexpected exit, during a case or between two. */
+  readonly crash: Problem | undefined;
+  readonly logs: LogFindings;
+  readonly isInterrupted: boolean;
+  readonly harnessError: string | undefined;
+  readonly isPinned: boolean;
+  readonly wantsFaults: boolean;
+  readonly hasInjectedFault: boolean;
+}
+
+/** If one of these is not met, passing cases would not show that the application was tested. */
+export const baselineConditions: readonly Condition<BaselineFacts>[] = [
+  requireEvidence('a-request-succeeded', ({ outcomes }) =>
+    outcomes.length === 0 || outcomes.includes(null) ? [] : [`no request succeeded without faults: ${outcomes[0] ?? ''}`]),
+  requireEvidence('statements-were-decoded', (facts) => facts.opaqueConnections.slice(0, 1)),
+  requireEvidence('statements-were-seen', ({ databases, statements }) => {
+    if (databases.length > 0 && !databases.some(({ isUsed }) => isUsed)) {
+      const names = databases.map(({ name }) => name).join(' or ');
+      return [`no statement reached ${names} through dtest; connect to the \`url\` of the role`];
+    }
+    return statements === 0 ? ['the scenario sent no statement through dtest'] : [];
+  }),
+];
+
+/** In order of precedence for the headline. */
+export const scenarioConditions: readonly Condition<ScenarioFacts>[] = [
+  requireEvidence('search-finished', (facts) => {
+    if (facts.isInterrupted) return [`interrupted after ${formatCases(facts)}`];
+    return facts.harnessError === undefined ? [] : [`aborted: ${facts.harnessError}`];
+  }),
+  {
+    id: 'no-case-failed',
+    assess(facts) {
+      const proven = facts.failures.find(({ doubt }) => doubt === undefined);
+      const { pin, message } = proven ?? facts.failures[0] ?? {};
+      if (message === undefined) return met;
+      const total = formatCases(facts);
+      if (proven) return violated(`${countCases(facts, 'failed')} of ${total}: ${message}`);
+      if (pin === '') return notEstablished(`the scenario fails without faults: ${message}`);
+      return notEstablished(`${countCases(facts, 'inconclusive')} of ${total} inconclusive: ${message}`);
+    },
+  },
+  { id: 'no-node-crashed', assess: ({ crash }) => (crash ? violated(crash.message) : met) },
+  { id: 'logs-show-no-bug', assess: ({ logs: { problem } }) => (problem ? violated(problem.message) : met) },
+  ...baselineConditions,
+  requireEvidence('pins-were-reached', ({ cases, isPinned }) => {
+    const missed = isPinned ? cases.find(({ result }) => result === 'not-reached') : undefined;
+    if (missed === undefined) return [];
+    return [`the pinned case was not reached: ${missed.pin}; explore without the pin`];
+  }),
+  requireEvidence('faults-were-injected', (facts) => {
+    const { cases, wantsFaults, hasInjectedFault, leftOutBecause } = facts;
+    if (countCases(facts, 'passed') > 0 && (hasInjectedFault || !wantsFaults)) return [];
+    const why = leftOutBecause === undefined ? '' : `, because ${leftOutBecause}`;
+    return cases.length === 0
+      ? [`the scenario passes without faults, but no other case ran${why}`]
+      : [`no fault was injected in ${formatCases(facts)}${why}`];
+  }),
+  requireEvidence('logs-were-read', ({ logs }) => logs.gaps),
+];
+
+function formatCases({ cases }: ScenarioFacts): string {
+  return plural(cases.length, 'case');
+}

@@ -1,0 +1,79 @@
+import type { Node } from '../core/cluster.ts';
+import { historyOf } from '../core/history.ts';
+import type { LogCursor } from '../core/incarnation.ts';
+import { maskSecrets } from '../core/secrets/mask.ts';
+import type { Problem } from '../reports/exploration/exploration.ts';
+import { createNodeNamer } from '../reports/node-names.ts';
+import { analyzeLogs } from '../runner/logs/analyze.ts';
+import { type Logs, readLogs } from '../runner/logs/read.ts';
+import { findCrashes, findExits, listLifetimes } from '../runner/monitor.ts';
+import type { Declarations } from '../runner/verdict/crash-excuses.ts';
+import { type Crash, describeCrashKind } from '../runner/verdict/crashes.ts';
+
+export interface LogFindings extends Pick<Logs, 'gaps' | 'warnings'> {
+  readonly problem: Problem | undefined;
+}
+
+/** Applies the crash detection and the log analysis of runs to what is new since the last call. */
+export class NodeWatch {
+  readonly #nodes: readonly Node[];
+  readonly #declarations: Declarations;
+  readonly #nameNodes: (text: string) => string;
+  readonly #cursor: LogCursor = new Map();
+  readonly #exitCounts = new Map<Node, number>();
+  #startupLogs: Logs | undefined;
+
+  constructor(nodes: readonly Node[], declarations: Declarations, startupLogs: Logs) {
+    const { roles } = declarations.system.traits ?? {};
+    this.#nodes = nodes;
+    this.#declarations = declarations;
+    this.#nameNodes = createNodeNamer({ nodes: nodes.length, roles });
+    this.#startupLogs = startupLogs;
+  }
+
+  /** An exit without a problem has an excuse, such as `expectedExits`. */
+  async takeExits(): Promise<readonly { readonly node: Node; readonly problem?: Problem }[]> {
+    const found = [];
+    for (const node of this.#nodes) {
+      const exits = await findExits(this.#declarations, [node]);
+      for (const exit of exits.slice(this.#exitCounts.get(node))) {
+        found.push(exit.excuse === undefined ? { node, problem: this.#describe(exit) } : { node });
+      }
+      this.#exitCounts.set(node, exits.length);
+    }
+    return found;
+  }
+
+  async takeLogs(): Promise<LogFindings> {
+    const logs = await readLogs(this.#nodes, this.#declarations, this.#cursor);
+    const lifetimes = await listLifetimes(this.#nodes, () => 0);
+    const crashes = findCrashes(
+      { lifetimes, logs, startupLogs: this.#startupLogs, wentDown: [] },
+      { ...this.#declarations, nemeses: new Map(), windows: [] },
+    );
+    this.#startupLogs = undefined;
+    const logged = crashes.find(({ atNs, excuse }) => atNs === null && excuse === undefined);
+    let problem: Problem | undefined = logged && { ...this.#describe(logged), kind: 'log' };
+
+    const file = 'its recent output';
+    const recent = [...logs.excerpts].map(([node, log]) => ({ node, file, lines: maskSecrets(log).split('\n') }));
+    const { checkers, warnings } = analyzeLogs(recent, { ...this.#declarations, crashes });
+    for (const checker of checkers) {
+      const { valid, summary } = await checker.check(historyOf([]));
+      if (valid !== 'invalid') continue;
+      problem ??= { kind: 'log', message: this.#nameNodes(summary), log: [] };
+    }
+    const handled = warnings.map(({ summary, log }) => [summary, ...log].join(': '));
+    return {
+      problem,
+      gaps: logs.gaps.map(this.#nameNodes),
+      warnings: [...logs.warnings, ...handled].map(this.#nameNodes),
+    };
+  }
+
+  #describe(crash: Crash): Problem {
+    const { node, cause, log } = crash;
+    const message = `${this.#nameNodes(node)} ${describeCrashKind(crash)}${cause === '' ? '' : `: ${cause}`}`;
+    return { kind: 'crash', message, log };
+  }
+}
